@@ -19,7 +19,7 @@ export {
 export { type DatabaseHistory, emptyHistory, type History } from "./history/history.ts";
 export { type ObservedChange, type ChangedFact, changesBetween } from "./observe/changes.ts";
 export { elapsedBetween, judgeTime, type Moment, momentOf, soundElapsedBetween } from "./observe/elapsed.ts";
-export { type FileFacts, fileFacts } from "./observe/file-facts.ts";
+export { fileFacts } from "./observe/file-facts.ts";
 export { ofLastProcess, recentLines } from "./observe/log-lines.ts";
 export { type DatabaseAccess, databaseName, type MemberAccess, MEMBERS_MAX, targetsOf } from "./observe/members.ts";
 export { readServerAnswer, selectServer, serverQuestion } from "./observe/server-row.ts";
@@ -27,8 +27,10 @@ export {
   type Answer,
   DATABASE_OF,
   type DatabaseObservation,
+  type DiskFacts,
   type Expected,
   type FileEvidence,
+  type FileFacts,
   type MemberObservation,
   type Observation,
   type ServerRow,

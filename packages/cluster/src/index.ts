@@ -12,12 +12,13 @@ export { emptyHistory, type History } from "./history/history.ts";
 export { type ObservedChange, changesBetween } from "./observe/changes.ts";
 export { observe, type ObserveOptions } from "./observe/edge/observe.ts";
 export { type Watch, watch, type WatchOptions, type WatchUpdate } from "./observe/edge/watch.ts";
-export { type FileFacts, fileFacts } from "./observe/file-facts.ts";
+export { fileFacts } from "./observe/file-facts.ts";
 export type { DatabaseAccess, MemberAccess } from "./observe/members.ts";
 export {
   type DatabaseObservation,
   type Expected,
   type FileEvidence,
+  type FileFacts,
   type MemberObservation,
   type Observation,
   type ServerRow,

@@ -1,5 +1,6 @@
 /** The database files that were inspected, with what connects them to the cluster. */
-import { type FileFacts, fileFacts } from "../observe/file-facts.ts";
+import { fileFacts } from "../observe/file-facts.ts";
+import type { FileFacts } from "../observe/types.ts";
 import type { ConfiguredServer } from "../quorum/view.ts";
 import type { Context, Subject } from "./definition.ts";
 import type { Evidence } from "./types.ts";

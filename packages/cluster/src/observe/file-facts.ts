@@ -1,28 +1,5 @@
 /** Reads what `@ovnha/dbfile` reports about a database file. Fields that are absent are not judged. */
-import type { FileEvidence } from "./types.ts";
-
-/** The facts about the file of a clustered database. Indexes and terms are those of Raft. */
-export type FileFacts = {
-  readonly path: string;
-  readonly serverId?: string;
-  readonly clusterId?: string;
-  /** Its own Raft address. */
-  readonly address?: string;
-  /** The newest term that it knows. A candidate without votes raises it without adding an entry. */
-  readonly term?: number;
-  /** The term of the last entry. Together with `lastIndex`, it shows which of two logs is newer (Raft thesis, §3.6.1). */
-  readonly lastTerm?: number;
-  readonly lastIndex?: number;
-  readonly commitIndex?: number;
-  /** The newest list of members in the file: whole server ids and their addresses. */
-  readonly servers?: Readonly<Record<string, string>>;
-  readonly hasLeft?: boolean;
-  readonly hasJoined?: boolean;
-  /** Why a server refuses the file, or ignores the rest of it. */
-  readonly damage?: string;
-  /** The damage is an incomplete last record, which a server drops with a warning. */
-  readonly isTorn?: boolean;
-};
+import type { FileEvidence, FileFacts } from "./types.ts";
 
 function pick<T>(file: FileEvidence, names: readonly string[], isRight: (value: unknown) => value is T): T | undefined {
   for (const name of names) {

@@ -51,6 +51,50 @@ export type FileEvidence = {
   readonly [detail: string]: unknown;
 };
 
+/** The facts about the file of a clustered database. Indexes and terms are those of Raft. */
+export type FileFacts = {
+  readonly path: string;
+  readonly format?: "clustered" | "joining" | "standalone";
+  /** The name of its schema. */
+  readonly database?: string;
+  readonly sizeBytes?: number;
+  /** When it was last written (Unix time, ms), by the clock of its host. */
+  readonly modifiedMs?: number;
+  readonly electionTimerMs?: number;
+  readonly serverId?: string;
+  readonly clusterId?: string;
+  /** Its own Raft address. */
+  readonly address?: string;
+  /** The newest term that it knows. A candidate without votes raises it without adding an entry. */
+  readonly term?: number;
+  /** The term of the last entry. Together with `lastIndex`, it shows which of two logs is newer (Raft thesis, §3.6.1). */
+  readonly lastTerm?: number;
+  readonly lastIndex?: number;
+  readonly commitIndex?: number;
+  /** The newest list of members in the file: whole server ids and their addresses. */
+  readonly servers?: Readonly<Record<string, string>>;
+  readonly hasLeft?: boolean;
+  readonly hasJoined?: boolean;
+  /** Why a server refuses the file, or ignores the rest of it. */
+  readonly damage?: string;
+  /** The damage is an incomplete last record, which a server drops with a warning. */
+  readonly isTorn?: boolean;
+};
+
+/** What a member's host shows about one database, whether or not its server answers. */
+export type DiskFacts = {
+  /** Absent if there is no database file. */
+  readonly file?: FileFacts;
+  /** Whether a server process of this database exists. A frozen one counts as `running`. */
+  readonly process: "running" | "stopped" | "unknown";
+  /** False if the running server has another file open: its own was deleted or replaced. Absent if that is not known. */
+  readonly isOpenFile?: boolean;
+  /** Of the file system with the database. Absent if the folder does not exist. */
+  readonly freeBytes?: number;
+  /** The file system is in memory, so a reboot empties it. */
+  readonly isVolatile?: boolean;
+};
+
 /** One member's view of one database. */
 export type MemberObservation = {
   /** The operator's name for it, such as the name of the node. Unique in an observation. */
@@ -68,6 +112,8 @@ export type MemberObservation = {
   /** The end of its log file, oldest line first. */
   readonly logText?: string;
   readonly file?: FileEvidence;
+  /** Absent if no runner reaches its host. */
+  readonly disk?: Answer<DiskFacts>;
 };
 
 export type DatabaseObservation = {

@@ -122,6 +122,8 @@ const check = z.discriminatedUnion("kind", [
 
 const checks = z.array(check);
 const actions = z.array(action);
+// Only rehearsals read effects, and a stored plan is not rehearsed again.
+const effects = z.array(z.looseObject({ type: text })).optional();
 const step = z.strictObject({
   id: text,
   phase: text,
@@ -131,6 +133,7 @@ const step = z.strictObject({
   before: checks,
   patienceMs: count.optional(),
   do: actions,
+  effects,
   after: checks,
   waitMs: count,
   during: checks,
@@ -139,7 +142,7 @@ const step = z.strictObject({
   isDestructive: z.boolean(),
   note: text.optional(),
   undo: z.discriminatedUnion("kind", [
-    z.strictObject({ kind: z.literal("actions"), title: text, before: checks, actions }),
+    z.strictObject({ kind: z.literal("actions"), title: text, before: checks, actions, effects }),
     z.strictObject({ kind: z.literal("nothing") }),
     z.strictObject({ kind: z.literal("impossible"), reason: text }),
   ]),

@@ -1,6 +1,7 @@
 /** One step of a plan, as plain data: an operator reads it, `execute` carries it out, and a journal records it. */
 import type { Command, DatabaseKey, Owner } from "@ovnha/cluster/core";
 import type { Condition } from "./condition.ts";
+import type { StepEffect } from "./effect.ts";
 
 /** A value that is known only after a step has run, such as the hash of a file that it made: the name of a fact. */
 export interface FactRef {
@@ -184,6 +185,7 @@ export type Undo =
       readonly title: string;
       readonly before: readonly Check[];
       readonly actions: readonly Action[];
+      readonly effects?: readonly StepEffect[];
     }
   /** There is nothing to take back. */
   | { readonly kind: "nothing" }
@@ -204,6 +206,8 @@ export interface Step {
   /** How long observed conditions in `before` may take to hold, in ms. Default: 10 s. All others must hold at once. */
   readonly patienceMs?: number;
   readonly do: readonly Action[];
+  /** What the actions mean for the cluster. A rehearsal applies these to simulated servers. */
+  readonly effects?: readonly StepEffect[];
   /** The step is done when all of these hold; if there are none, when its actions are done. */
   readonly after: readonly Check[];
   /** How long `after` may take to hold, in ms. */
