@@ -9,6 +9,7 @@ import {
   type Site,
   type SiteMember,
 } from "@ovnha/cluster/core";
+import type { StepEffect } from "./effect.ts";
 import type { Action, RunAction } from "./step.ts";
 
 export interface Paths {
@@ -111,12 +112,25 @@ function byHand(site: Site, verb: ServiceVerb, member: string, databases: readon
   return { kind: "by hand", text: `on ${member}, ${servers.join(" and ")}: ${HOW[verb]}` };
 }
 
-/** Other databases of the member whose servers go down with this one, because one command stops both. */
-export function alsoDown(site: Site, verb: "stop" | "restart", member: string, database: string): string[] {
+/** Other databases of the member whose servers stop or start with this one, because they share a command. */
+export function alsoDown(site: Site, verb: ServiceVerb, member: string, database: string): string[] {
   const textsOf = (of: string): string[] =>
     serviceCommands(site, verb, member, of).map((command) => JSON.stringify(command));
   const own = new Set(textsOf(database));
   return Object.values(DATABASE_NAMES).filter(
     (other) => other !== database && textsOf(other).some((command) => own.has(command)),
   );
+}
+
+/** The effects of starting, stopping or restarting a member's servers, including those that share a command with them. */
+export function serviceEffects(
+  site: Site,
+  verb: ServiceVerb,
+  member: string,
+  databases: readonly string[],
+): StepEffect[] {
+  const served: readonly string[] = memberOf(site, member)?.serves.map((key) => DATABASE_NAMES[key]) ?? [];
+  const shared = databases.flatMap((database) => alsoDown(site, verb, member, database));
+  const all = new Set([...databases, ...shared.filter((database) => served.includes(database))]);
+  return [...all].map((database) => ({ type: verb, database, member }));
 }

@@ -171,6 +171,7 @@ function kickSteps(site: Site, { view }: Judged, voter: Voter, options: RemoveOp
       ),
       patienceMs: silenceMs(view),
       do: [appctl(site, leader, database, "cluster/kick", database, id)],
+      effects: [{ type: "kick", database, member: leader, serverId: voter.serverId ?? voter.short }],
       after: observed({ type: "absent", database, server: voter.key }, { type: "one-leader", database }),
       waitMs: options.withinMs ?? 60_000,
       ifDone: "skip",

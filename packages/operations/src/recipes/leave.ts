@@ -56,6 +56,7 @@ export function planLeave(site: Site, seen: Observation, member: string, options
           ),
         ),
         do: [appctl(site, member, database, "cluster/leave", database)],
+        effects: [{ type: "leave", database, member }],
         after: observed({ type: "absent", database, server: voter.key }, { type: "one-leader", database }),
         waitMs: options.withinMs ?? 60_000,
         ifDone: "skip",

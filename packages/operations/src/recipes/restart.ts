@@ -2,7 +2,7 @@
 import type { Observation, Site } from "@ovnha/cluster/core";
 import { expectedBy, judge, type JudgeOptions, type Judged } from "../judge/conditions.ts";
 import { makePlan, type Plan, type PlanFinding } from "../plan/plan.ts";
-import { alsoDown, keyOfDatabase, memberOf, serviceActions } from "../plan/site.ts";
+import { alsoDown, keyOfDatabase, memberOf, serviceActions, serviceEffects } from "../plan/site.ts";
 import { observed, type Step, step } from "../plan/step.ts";
 
 export type RestartOptions = JudgeOptions & {
@@ -115,6 +115,7 @@ function restartStep(
     before: [{ kind: "gate", member }],
     patienceMs: recoverMs,
     do: serviceActions(site, "restart", member, databases),
+    effects: serviceEffects(site, "restart", member, databases),
     after: databases.flatMap((database) =>
       observed({ type: "caught-up", database, member }, { type: "others-live", database, except: [member] }),
     ),

@@ -49,6 +49,7 @@ export function planTimer(site: Site, seen: Observation, toMs: number, options: 
   if (change !== undefined) blockers.push({ code: "CHANGE_UNDER_WAY", text: `${change}; wait until it is done` });
   const rungs = timerLadder(fromMs, toMs);
   const set = (ms: number) => appctl(site, leader.member, database, "cluster/change-election-timer", database, `${ms}`);
+  const effects = (ms: number) => [{ type: "timer", database, member: leader.member, ms } as const];
   const leads = observed({ type: "leads", database, member: leader.member }, { type: "no-change-under-way", database });
   return makePlan(seen, {
     ...base,
@@ -73,9 +74,16 @@ export function planTimer(site: Site, seen: Observation, toMs: number, options: 
         member: leader.member,
         before: [...observed({ type: "one-leader", database }), ...leads],
         do: [set(ms)],
+        effects: effects(ms),
         after: observed({ type: "timer", database, ms }),
         waitMs: options.withinMs ?? 30_000,
-        undo: { kind: "actions", title: `Change it back to ${beforeMs} ms`, before: leads, actions: [set(beforeMs)] },
+        undo: {
+          kind: "actions",
+          title: `Change it back to ${beforeMs} ms`,
+          before: leads,
+          actions: [set(beforeMs)],
+          effects: effects(beforeMs),
+        },
       });
     }),
     isDone: rungs.length === 0 && blockers.length === 0,

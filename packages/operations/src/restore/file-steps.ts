@@ -1,8 +1,18 @@
 /** Steps that change files of the members. */
-import { baseName, folderOf, type SiteMember } from "@ovnha/cluster/core";
+import { baseName, DATABASE_NAMES, folderOf, type SiteMember } from "@ovnha/cluster/core";
+import type { StepEffect } from "../plan/effect.ts";
 import { type Action, type Check, type Step, step } from "../plan/step.ts";
 import { ASIDE, hashOf } from "../plan/places.ts";
-import { type PlanContext, type Target, asideFolder, inLane, targetText, unlocked } from "./step-parts.ts";
+import {
+  type PlanContext,
+  type Target,
+  asideFolder,
+  effectsOn,
+  inLane,
+  serving,
+  targetText,
+  unlocked,
+} from "./step-parts.ts";
 
 /** Sends the new files to their hosts, beside the old ones: this needs time, and no downtime. */
 export function stageStep(
@@ -66,6 +76,7 @@ export function moveStep(
     isDestructive: true,
     title: `Move the old files of ${targetText(targets)} to ${ASIDE}${context.id}/old beside them`,
     before: [...before, ...targets.map(unlocked)],
+    effects: effectsOn(targets, "take file"),
     do: targets.flatMap((target) => {
       const at = target.member.name;
       const aside = asideFolder(context, target.member.databases[target.key]);
@@ -79,6 +90,7 @@ export function moveStep(
       kind: "actions",
       title: `Move the old files of ${targetText(targets)} back`,
       before: targets.map(unlocked),
+      effects: effectsOn(targets, "return file"),
       actions: targets.flatMap((target) =>
         inLane(
           target,
@@ -125,12 +137,22 @@ export function forgetSteps(context: PlanContext, members: readonly SiteMember[]
   ];
 }
 
-/** Gives the new files their names. `left`: members whose start script makes the file. */
+/** The member gets a file with which it joins through all other members. */
+export function joinEffect({ site }: PlanContext, { member, key }: Target): StepEffect {
+  const through = serving(site, key).flatMap(({ name }) => (name === member.name ? [] : [name]));
+  return { type: "join", database: DATABASE_NAMES[key], member: member.name, through };
+}
+
+/**
+ * Gives the new files their names. `left`: members whose start script makes the file. `effectOf`: what a new file is.
+ * Default: a file with which the member joins.
+ */
 export function placeStep(
   context: PlanContext,
   id: string,
   targets: readonly Target[],
   left: readonly Target[] = [],
+  effectOf = (target: Target): StepEffect => joinEffect(context, target),
 ): Step {
   const all = [...targets, ...left];
   const scripts = left.length === 0 ? "" : `; leave ${targetText(left)} to the start script, which makes new files`;
@@ -138,6 +160,7 @@ export function placeStep(
     id,
     phase: "place",
     title: `Put the new files in place${targets.length === 0 ? "" : `: ${targetText(targets)}`}${scripts}`,
+    effects: all.map(effectOf),
     // A server that was started meanwhile has made its own file, which is never overwritten.
     do: targets.flatMap((target) => {
       const { member, key } = target;
@@ -148,6 +171,7 @@ export function placeStep(
       kind: "actions",
       title: `Move the new files of ${targetText(all)} to ${ASIDE}${context.id}/new`,
       before: all.map(unlocked),
+      effects: effectsOn(all, "take file"),
       actions: all.flatMap((target) => {
         const at = target.member.name;
         const { file, companions } = target.member.databases[target.key];

@@ -277,6 +277,7 @@ function memberSteps(
           ...servers.map((live): Check => ({ kind: "connected", server: live, cid: healthy.cid })),
         ],
         do: [{ ...run(leader.name, [program, ...args]), tools: true, uncut: true }],
+        effects: [{ type: "kick", database, member: leader.name, serverId: sid }],
         isDestructive: true,
         after: [{ kind: "forgotten", server, sid }],
         undo: {

@@ -10,7 +10,9 @@ import {
   type Site,
   type SiteMember,
 } from "@ovnha/cluster/core";
+import type { StepEffect } from "../plan/effect.ts";
 import { ASIDE } from "../plan/places.ts";
+import { serviceEffects } from "../plan/site.ts";
 import type { Action, Check } from "../plan/step.ts";
 import type { MemberFacts, RestoreFacts } from "./facts.ts";
 
@@ -82,6 +84,31 @@ export function control(
       commands.map((command) => ({ ...command, timeoutMs })),
     );
   });
+}
+
+/** The effects of the commands that `control` returns. */
+export function controlEffects(
+  { site }: PlanContext,
+  targets: readonly Target[],
+  verb: "start" | "stop",
+): StepEffect[] {
+  return [...new Set(targets.map(({ member }) => member.name))].flatMap((name) => {
+    const own = targets.filter(({ member }) => member.name === name);
+    return serviceEffects(
+      site,
+      verb,
+      name,
+      own.map(({ key }) => DATABASE_NAMES[key]),
+    );
+  });
+}
+
+/** The same effect on each target. */
+export function effectsOn(
+  targets: readonly Target[],
+  type: "start" | "stop" | "take file" | "return file",
+): StepEffect[] {
+  return targets.map(({ member, key }) => ({ type, database: DATABASE_NAMES[key], member: member.name }));
 }
 
 /** `OVN_Northbound on node-1, node-2`. */

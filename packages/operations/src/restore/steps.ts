@@ -3,7 +3,16 @@ import { DATABASE_NAMES, type DatabaseKey, folderOf } from "@ovnha/cluster/core"
 import type { DiskNeed } from "./disks.ts";
 import { serverRef } from "../plan/server.ts";
 import { type Check, NOTHING, type Step, step } from "../plan/step.ts";
-import { type PlanContext, type Target, control, serving, targetText, wasRunning, unlocked } from "./step-parts.ts";
+import {
+  type PlanContext,
+  type Target,
+  control,
+  controlEffects,
+  serving,
+  targetText,
+  wasRunning,
+  unlocked,
+} from "./step-parts.ts";
 
 /** Stops servers. Undone by starting again those that ran. */
 export function stopStep(context: PlanContext, id: string, targets: readonly Target[], before: readonly Check[]): Step {
@@ -14,6 +23,7 @@ export function stopStep(context: PlanContext, id: string, targets: readonly Tar
     title: `Stop ${targetText(targets)}`,
     before,
     do: control(context, targets, "stop"),
+    effects: controlEffects(context, targets, "stop"),
     after: targets.flatMap((target): Check[] => [
       unlocked(target),
       { kind: "silent", server: serverRef(target.member, target.key) },
@@ -28,6 +38,7 @@ export function stopStep(context: PlanContext, id: string, targets: readonly Tar
             title: `Start ${targetText(ran)} again, on the old files`,
             before: [],
             actions: control(context, ran, "start", true),
+            effects: controlEffects(context, ran, "start"),
           },
   });
 }
@@ -51,6 +62,7 @@ export function startStep(
     phase: "start",
     title: `Start ${targetText(targets)}, and wait until each server is connected`,
     do: control(context, targets, "start"),
+    effects: controlEffects(context, targets, "start"),
     after: targets.map(({ member, key }) => ({
       kind: "connected",
       server: serverRef(member, key),
@@ -63,6 +75,7 @@ export function startStep(
       title: `Stop ${targetText(targets)}`,
       before: [],
       actions: control(context, targets, "stop"),
+      effects: controlEffects(context, targets, "stop"),
     },
   });
 }

@@ -1,13 +1,15 @@
 /** The steps of restoring a whole cluster, in their order. */
 import { DATABASE_NAMES, type DatabaseKey, HERE, type SiteMember } from "@ovnha/cluster/core";
 import { diskNeeds } from "./disks.ts";
+import type { StepEffect } from "../plan/effect.ts";
 import { serverRef } from "../plan/server.ts";
 import { type Action, type Check, NOTHING, type Step, step } from "../plan/step.ts";
 import type { RestoreFacts, SourceFacts } from "./facts.ts";
 import { lostChecks } from "./judge-cluster.ts";
 import type { RestoreOptions } from "./restore-options.ts";
-import { forgetSteps, moveStep, placeStep, stageStep } from "./file-steps.ts";
+import { forgetSteps, joinEffect, moveStep, placeStep, stageStep } from "./file-steps.ts";
 import {
+  effectsOn,
   fileWord,
   type PlanContext,
   run,
@@ -69,12 +71,30 @@ export function wholeSteps(
     ),
     moveStep(context, "move", all, lost),
     ...forgetSteps(context, members),
-    placeStep(context, "place", placed, left),
+    placeStep(context, "place", placed, left, (target) => placeEffect(context, target, source(target.key))),
     ...startSteps(context, restored),
     ...(freeze ? [thawStep(context)] : []),
     backupStep(context, databases, standalone),
     ...(profile.clients.length > 0 ? [clientsStep(profile.clients.length)] : []),
   ];
+}
+
+/** The first member gets the new cluster, with the log of a member if that member's own file is the source. */
+function placeEffect(context: PlanContext, target: Target, source: SourceFacts | undefined): StepEffect {
+  if (!isFirst(context, target)) return joinEffect(context, target);
+  const { member, key } = target;
+  const from = context.site.members.find(
+    ({ name, databases }) => name === source?.at && databases[key].file === source.path,
+  );
+  return { type: "create", database: DATABASE_NAMES[key], member: member.name, ...(from && { from: from.name }) };
+}
+
+/** The effects of a command that starts or stops all servers of the site. */
+function onAll({ site }: PlanContext, verb: "start" | "stop"): StepEffect[] {
+  return effectsOn(
+    site.members.flatMap((member) => member.serves.map((key) => ({ member, key }))),
+    verb,
+  );
 }
 
 /** The first members, then the others side by side: they can only join a cluster that runs. */
@@ -234,6 +254,7 @@ function stopAllStep(context: PlanContext, all: readonly Target[], before: reado
     title: "Stop all members of both databases",
     before,
     do: profile.stopAll.map((command) => run(HERE, command)),
+    effects: onAll(context, "stop"),
     after: all.flatMap((target): Check[] => [
       unlocked(target),
       { kind: "silent", server: serverRef(target.member, target.key) },
@@ -246,6 +267,7 @@ function stopAllStep(context: PlanContext, all: readonly Target[], before: reado
           title: "Start all members again, on their old files",
           before: [],
           actions: profile.startAll.map((command) => run(HERE, command, true)),
+          effects: onAll(context, "start"),
         }
       : NOTHING,
   });
@@ -258,6 +280,7 @@ function startAllStep(context: PlanContext, firsts: readonly Target[]): Step {
     phase: "start",
     title: `Start all members, and wait until ${targetText(firsts)} is connected`,
     do: profile.startAll.map((command) => run(HERE, command)),
+    effects: onAll(context, "start"),
     after: firsts.map(({ member, key }) => ({
       kind: "connected",
       server: serverRef(member, key),
@@ -270,6 +293,7 @@ function startAllStep(context: PlanContext, firsts: readonly Target[]): Step {
       title: "Stop all members",
       before: [],
       actions: profile.stopAll.map((command) => run(HERE, command)),
+      effects: onAll(context, "stop"),
     },
   });
 }
