@@ -1,0 +1,186 @@
+/** Real clusters with a site file, whose acknowledged writes are recorded. `faults.ts` breaks them. */
+import type { ChildProcess } from "node:child_process";
+import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
+import { userInfo } from "node:os";
+import { join } from "node:path";
+import { parseSite, type Site } from "@ovnha/cluster";
+import { startProcess } from "../processes.ts";
+import type { SiteDatabase } from "../site.ts";
+import { waitFor } from "../wait-for.ts";
+import { firstRows, rowsOn, writeOf, writesOn } from "./content.ts";
+import { mountDisk, type Place, reservePlace } from "./machine.ts";
+import { type Host, LabServer } from "./server.ts";
+
+export type LabOptions = {
+  /** Default: 3. Their names are m1, m2 and so on. */
+  readonly members?: number;
+  /** Default: both. */
+  readonly databases?: readonly SiteDatabase[];
+  /** Default: 3. */
+  readonly switches?: number;
+  /** Runs ovn-northd, with its control socket in the run folder of m1. Faults do not touch it. */
+  readonly northd?: boolean;
+  /** Mounts a disk for each member, which the fault "full-disk" needs. */
+  readonly disks?: boolean;
+};
+
+export class Lab implements AsyncDisposable {
+  readonly folder: string;
+  /** The site file. */
+  readonly path: string;
+  readonly keys: readonly SiteDatabase[];
+  readonly members: readonly string[];
+  /** For `ovnha`: keeps its journals in the lab, and lets `ovn-appctl` find ovn-northd. */
+  readonly environment: Readonly<Record<string, string>>;
+  /** The names of all writes that were acknowledged. */
+  readonly acknowledged: Record<SiteDatabase, string[]> = { nb: [], sb: [] };
+  /** The rows that all members had before the first fault. */
+  readonly rows: Record<SiteDatabase, string[]> = { nb: [], sb: [] };
+  /** The servers of other clusters. */
+  readonly foreign: LabServer[] = [];
+  /** Servers of the lab, and the foreign ones that the site file names in their place. */
+  readonly mistaken: Map<LabServer, LabServer> = new Map();
+  readonly #place: Place;
+  readonly #servers: readonly LabServer[];
+  #northd: ChildProcess | undefined;
+  #hosts = 0;
+  #writes = 0;
+
+  constructor(place: Place, { members = 3, databases = ["nb", "sb"] }: LabOptions) {
+    this.#place = place;
+    this.folder = place.folder;
+    this.path = join(this.folder, "site.yaml");
+    this.keys = databases;
+    this.environment = { XDG_STATE_HOME: join(this.folder, "operator"), OVN_RUNDIR: join(this.folder, "m1", "run") };
+    const hosts = Array.from({ length: members }, () => this.addHost());
+    this.members = hosts.map(({ name }) => name);
+    this.#servers = databases.flatMap((key) => hosts.map((host) => new LabServer(host, key, hosts[0] ?? host)));
+    this.writeSite();
+  }
+
+  /** What the site file describes now. */
+  get site(): Site {
+    return parseSite(readFileSync(this.path, "utf8"), this.path);
+  }
+
+  get hasNorthd(): boolean {
+    return this.#northd !== undefined;
+  }
+
+  /** Returns a new host, which is not in the site file. */
+  addHost(): Host {
+    const name = `m${++this.#hosts}`;
+    return { name, home: join(this.folder, name), ip: `${this.#place.network}.${this.#hosts}` };
+  }
+
+  servers(key: SiteDatabase): LabServer[] {
+    return this.#servers.filter((server) => server.key === key);
+  }
+
+  server(member: string, key: SiteDatabase = "nb"): LabServer {
+    const found = this.servers(key).find(({ host }) => host.name === member);
+    if (found === undefined) throw new Error(`the lab has no ${key} server on ${member}`);
+    return found;
+  }
+
+  writeSite(): void {
+    const entry = (server: LabServer): unknown => (this.mistaken.get(server) ?? server).entry();
+    const members = this.members.map((name) => ({
+      ...{ name, nb: false, sb: false },
+      ...Object.fromEntries(this.keys.map((key) => [key, entry(this.server(name, key))])),
+    }));
+    const { uid, gid } = userInfo();
+    const layout = uid === 0 ? undefined : { owner: { user: String(uid), group: String(gid) } };
+    // JSON is valid YAML.
+    writeFileSync(this.path, JSON.stringify({ profile: "debian", layout, members }, undefined, 2), { mode: 0o600 });
+  }
+
+  /** Waits for a leader that has the lab's content. The leader of a second, empty cluster does not count. */
+  leader(key: SiteDatabase = "nb", deadlineMs = 60_000): Promise<LabServer> {
+    const leads = async (server: LabServer): Promise<boolean> => {
+      const row = await server.row();
+      if (!row?.leader || !row.connected) return false;
+      return this.acknowledged[key].length === 0 || (await writesOn(server)).length > 0;
+    };
+    const servers = this.servers(key);
+    const find = async (): Promise<LabServer | undefined> =>
+      servers[(await Promise.all(servers.map(leads))).indexOf(true)];
+    return waitFor(find, { what: `a leader of ${key}`, deadlineMs });
+  }
+
+  /** Writes rows until one is acknowledged. Records its name, and returns it. */
+  write(key: SiteDatabase = "nb", deadlineMs = 60_000): Promise<string> {
+    const attempt = async (): Promise<string> => {
+      const leader = await this.leader(key, 0);
+      const name = `write_${++this.#writes}`;
+      await leader.transact(writeOf(key, name), 5_000);
+      this.acknowledged[key].push(name);
+      return name;
+    };
+    return waitFor(attempt, { what: `a write to ${key}`, deadlineMs });
+  }
+
+  /** Writes a row, and waits until all members have it. */
+  async writeToAll(key: SiteDatabase = "nb"): Promise<void> {
+    const name = await this.write(key);
+    for (const server of this.servers(key))
+      await waitFor(async () => (await writesOn(server)).includes(name), { what: `${name} on ${server.remote}` });
+  }
+
+  /** Changes Northbound, and waits until ovn-northd reports that Southbound has the change. */
+  async translated(deadlineMs = 60_000): Promise<void> {
+    const global = { table: "NB_Global", where: [] };
+    let wanted: number | undefined;
+    const hasArrived = async (): Promise<boolean> => {
+      const raise = wanted === undefined ? [{ op: "mutate", ...global, mutations: [["nb_cfg", "+=", 1]] }] : [];
+      const results = await (await this.leader("nb", 0)).transact([...raise, { op: "select", ...global }]);
+      const row = results.at(-1)?.rows?.[0];
+      wanted ??= Number(row?.["nb_cfg"]);
+      return Number(row?.["sb_cfg"]) >= wanted;
+    };
+    await waitFor(hasArrived, { what: "ovn-northd to translate a change", deadlineMs });
+  }
+
+  async startNorthd(): Promise<void> {
+    const remotes = this.keys.map((key) => `--ovn${key}-db=${this.servers(key).map(({ remote }) => remote)}`);
+    const command = [`OVN_RUNDIR=${this.environment["OVN_RUNDIR"]}`, "ovn-northd", "--pidfile", ...remotes];
+    this.#northd = startProcess("env", command, join(this.folder, "m1", "log", "ovn-northd.log"));
+    await this.translated();
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#northd?.kill("SIGKILL");
+    this.#place.release();
+  }
+}
+
+/** Returns the path of a copy of a server's file that lacks at least one acknowledged write. */
+export function oldFileOf({ host, key }: LabServer): string {
+  return join(host.home, `${key}.old`);
+}
+
+/** Starts healthy clusters. Any number of labs can run side by side. */
+export async function startLab(options: LabOptions = {}): Promise<Lab> {
+  const lab = new Lab(await reservePlace(), options);
+  try {
+    for (const member of options.disks === true ? lab.members : [])
+      if (!mountDisk(join(lab.folder, member, "state"))) throw new Error("cannot mount a disk; run the lab as root");
+    for (const key of lab.keys) {
+      // A single member cannot lose its leadership in the middle of this transaction.
+      await lab.server("m1", key).join();
+      await (await lab.leader(key)).transact(firstRows(key, options.switches ?? 3), 60_000);
+    }
+    for (const member of lab.members.slice(1)) await Promise.all(lab.keys.map((key) => lab.server(member, key).join()));
+    if (options.northd === true) await lab.startNorthd();
+    for (const key of lab.keys) {
+      lab.rows[key] = await rowsOn(await lab.leader(key));
+      await lab.writeToAll(key);
+      for (const server of lab.servers(key)) copyFileSync(server.file, oldFileOf(server));
+      await lab.writeToAll(key);
+    }
+    return lab;
+  } catch (error) {
+    await lab[Symbol.asyncDispose]();
+    throw error;
+  }
+}

@@ -1,0 +1,74 @@
+/** What a lab needs from this machine: addresses, a compiler, the right to mount, and a cleanup that always happens. */
+import { spawn, spawnSync } from "node:child_process";
+import { randomInt } from "node:crypto";
+import { once } from "node:events";
+import { createServer } from "node:net";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { removeFolder, temporaryFolder } from "../processes.ts";
+
+const beside = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
+const RESERVATION_PORT = 7640;
+
+let library: string | undefined;
+
+/** Compiles `preload.c` once, and returns the path of the library. Empty: it could not be compiled. */
+export function preloadLibrary(): string {
+  if (library === undefined) {
+    const path = join(temporaryFolder(), "preload.so");
+    library = spawnSync("cc", ["-shared", "-fPIC", "-o", path, beside("preload.c")]).status === 0 ? path : "";
+  }
+  return library;
+}
+
+/** Mounts a small disk on a folder, and returns whether that was allowed. */
+export function mountDisk(folder: string): boolean {
+  return spawnSync("mount", ["-t", "tmpfs", "-o", "size=64m,mode=755", "tmpfs", folder]).status === 0;
+}
+
+let mayMount: boolean | undefined;
+
+/** Whether this process may mount file systems. */
+export function canMount(): boolean {
+  if (mayMount === undefined) {
+    const folder = temporaryFolder();
+    mayMount = mountDisk(folder) && spawnSync("umount", ["-l", folder]).status === 0;
+  }
+  return mayMount;
+}
+
+export type Place = {
+  readonly folder: string;
+  /** Such as "127.83.5". No other lab has addresses that begin with it. */
+  readonly network: string;
+  readonly release: () => void;
+};
+
+const releases = new Set<() => void>();
+// Disks must be unmounted before temporary folders are deleted.
+process.prependListener("exit", () => {
+  for (const release of releases) release();
+});
+
+/** Reserves a folder and loopback addresses. Servers and disks in the folder end with this process, even if it is killed. */
+export async function reservePlace(): Promise<Place> {
+  for (let tries = 0; tries < 100; tries++) {
+    const network = `127.${randomInt(64, 255)}.${randomInt(256)}`;
+    const reservation = createServer().listen(RESERVATION_PORT, `${network}.254`).unref();
+    if (!(await once(reservation, "listening").catch(() => false))) continue;
+    const folder = temporaryFolder();
+    const clean = [beside("clean.sh"), folder];
+    const guard = spawn("sh", clean, { detached: true, stdio: ["pipe", "ignore", "ignore"] });
+    guard.unref();
+    const release = (): void => {
+      releases.delete(release);
+      spawnSync("sh", clean);
+      guard.kill();
+      reservation.close();
+      removeFolder(folder);
+    };
+    releases.add(release);
+    return { folder, network, release };
+  }
+  throw new Error(`cannot listen on port ${RESERVATION_PORT} in 127.0.0.0/8; stop the process that uses this port`);
+}
