@@ -243,6 +243,9 @@ importers:
 
   packages/cluster:
     dependencies:
+      '@ovnha/dbfile':
+        specifier: workspace:^
+        version: link:../dbfile
       '@ovnha/ovsdb':
         specifier: workspace:^
         version: link:../ovsdb

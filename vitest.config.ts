@@ -5,7 +5,7 @@ export default defineConfig({
   ssr: { resolve: { conditions: ["ovnha-source", "node", "import", "module", "default"] } },
   test: {
     include: ["packages/*/test/**/*.test.ts", "packages/*.test.ts", "examples/test/**/*.test.ts"],
-    setupFiles: [".house/seed.mjs"],
+    setupFiles: [".house/seed.mjs", ".house/state.mjs"],
     testTimeout: 60_000,
     hookTimeout: 60_000,
     pool: "forks",

@@ -1,7 +1,6 @@
 /** Two of three masters are down and one disk was wiped. What has to be done, step by step? */
 import { rename } from "node:fs/promises";
-import { type FileFacts, fileFacts, observe, track } from "@ovnha/cluster";
-import { inspect } from "@ovnha/dbfile";
+import { observe, track } from "@ovnha/cluster";
 import { renderRunbook, runbook } from "@ovnha/operations";
 import { inLab } from "./lab.ts";
 
@@ -14,16 +13,8 @@ await inLab({ about: "Prints a runbook with the ids, paths and commands of this 
     await rename(lab.file("master3", key), `${lab.file("master3", key)}.wiped`);
   }
 
-  const observation = await observe(site, { timeoutMs: 2000 });
+  const observation = await observe(site, { timeoutMs: 2000, extras: ["disk"] });
   const { history, verdict } = track(healthy.history, observation, { expected });
-  // The remaining files have the ids of all members.
-  const factsOf = async (key: "nb" | "sb"): Promise<Record<string, FileFacts>> =>
-    Object.fromEntries(
-      await Promise.all(
-        ["master1", "master2"].map(async (name) => [name, fileFacts(await inspect(lab.file(name, key)))] as const),
-      ),
-    );
-  const files = { OVN_Northbound: await factsOf("nb"), OVN_Southbound: await factsOf("sb") };
   const looks = [
     {
       title: "Ping the gateway of the join network from a pinger pod",
@@ -40,6 +31,6 @@ await inLab({ about: "Prints a runbook with the ids, paths and commands of this 
       ],
     },
   ] as const;
-  const book = runbook(site, verdict, { observation, expected, history, files, lost: ["master3"], looks });
+  const book = runbook(site, verdict, { observation, expected, history, lost: ["master3"], looks });
   console.log(renderRunbook(book, "markdown"));
 });

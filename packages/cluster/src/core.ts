@@ -16,10 +16,15 @@ export {
   type RemedyKind,
   type Severity,
 } from "./findings/types.ts";
-export { type DatabaseHistory, emptyHistory, type History } from "./history/history.ts";
+export {
+  type DatabaseHistory,
+  EMPTY_DATABASE,
+  emptyHistory,
+  type History,
+  type KnownCluster,
+} from "./history/history.ts";
 export { type ObservedChange, type ChangedFact, changesBetween } from "./observe/changes.ts";
 export { elapsedBetween, judgeTime, type Moment, momentOf, soundElapsedBetween } from "./observe/elapsed.ts";
-export { fileFacts } from "./observe/file-facts.ts";
 export { ofLastProcess, recentLines } from "./observe/log-lines.ts";
 export { type DatabaseAccess, databaseName, type MemberAccess, MEMBERS_MAX, targetsOf } from "./observe/members.ts";
 export { readServerAnswer, selectServer, serverQuestion } from "./observe/server-row.ts";
@@ -28,8 +33,8 @@ export {
   DATABASE_OF,
   type DatabaseObservation,
   type DiskFacts,
+  diskOf,
   type Expected,
-  type FileEvidence,
   type FileFacts,
   type MemberObservation,
   type Observation,

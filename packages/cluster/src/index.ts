@@ -12,12 +12,11 @@ export { emptyHistory, type History } from "./history/history.ts";
 export { type ObservedChange, changesBetween } from "./observe/changes.ts";
 export { observe, type ObserveOptions } from "./observe/edge/observe.ts";
 export { type Watch, watch, type WatchOptions, type WatchUpdate } from "./observe/edge/watch.ts";
-export { fileFacts } from "./observe/file-facts.ts";
 export type { DatabaseAccess, MemberAccess } from "./observe/members.ts";
 export {
   type DatabaseObservation,
+  type DiskFacts,
   type Expected,
-  type FileEvidence,
   type FileFacts,
   type MemberObservation,
   type Observation,

@@ -1,6 +1,7 @@
 /** A healthy cluster as `observe` would return it. Tests change one thing in it at a time. */
 import type {
   ClusterStatus,
+  DiskFacts,
   PeerConnection,
   MemberObservation,
   Observation,
@@ -145,6 +146,12 @@ export class SampleCluster {
         return { ...line, ...edit({ ...line }) };
       });
     });
+    return this;
+  }
+
+  /** Sets what the host of a member shows. */
+  disk(index: number, value: DiskFacts, atMs = AT_MS): this {
+    this.at(index).disk = { ok: true, value, ...ANSWER, atMs };
     return this;
   }
 

@@ -6,6 +6,7 @@ import { planRestore, readOperation, readSource, renderPlan, surveyRestore } fro
 import { ACCEPTABLE } from "@ovnha/operations/core";
 import type { Command } from "commander";
 import { findBackups } from "../backup/folder.ts";
+import { acceptClusters, recordClusterId } from "../cluster/memory.ts";
 import type { CommandContext } from "../command.ts";
 import { addConfirmOptions, confirm } from "../terminal/confirm.ts";
 import { UsageError } from "../terminal/errors.ts";
@@ -76,7 +77,15 @@ async function begin(given: readonly string[], flags: Flags, terminal: Terminal)
     rebuildSouthbound: flags.rebuildSb,
     electionTimerMs: typeof timer === "number" ? timer : undefined,
   });
-  return operate(plan, flags, terminal, { site, freshBackup: freshBackup(plan.workFolder, site) });
+  const code = await operate(plan, flags, terminal, { site, freshBackup: freshBackup(plan.workFolder, site) });
+  if (code === EXIT.good && flags.dryRun !== true) await recordClusters(site, plan.databases, terminal);
+  return code;
+}
+
+/** The former ids are no longer valid, even if a member does not answer now and the new ones are learned later. */
+async function recordClusters(site: Site, databases: readonly string[], terminal: Terminal): Promise<void> {
+  for (const database of databases) await recordClusterId(site, terminal.environment, database, undefined);
+  await acceptClusters(site, terminal, databases);
 }
 
 /** The site of `--site`, of a site file, or of the copy beside the backup, which is all that an empty machine has. */
@@ -111,5 +120,13 @@ async function goOn(workFolder: string, flags: Flags, terminal: Terminal): Promi
     return declined;
   }
   const undo = isUndo && (flags.accept?.includes("lose-writes") === true ? "lose writes" : true);
-  return carryOut(plan, isJson, terminal, { site, undo, workFolder, freshBackup: freshBackup(workFolder, site) });
+  const code = await carryOut(plan, isJson, terminal, {
+    site,
+    undo,
+    workFolder,
+    freshBackup: freshBackup(workFolder, site),
+  });
+  const isChanged = plan.kind === "restore" && state.closed === (isUndo ? "done" : undefined);
+  if (code === EXIT.good && isChanged) await recordClusters(site, plan.databases, terminal);
+  return code;
 }

@@ -4,25 +4,30 @@ import { type ContentResult, planRecovery, type ProbeResult, type RecoveryPlan }
 import type { Command } from "commander";
 import type { CommandContext } from "../command.ts";
 import { addSiteOptions } from "../site/options.ts";
-import { siteArguments } from "../site/site.ts";
+import { resolveSite, siteArguments } from "../site/site.ts";
 import { integer } from "../terminal/arguments.ts";
 import { EXIT, exitOfHealth } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
+import { addRiskOption, type RiskFlags } from "../terminal/risk.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
 import { print } from "../terminal/text.ts";
+import { acceptClusters } from "./memory.ts";
 import { compareContents, type Named, probeText, probeWrites } from "./probes.ts";
 import { printStatus } from "./render.ts";
 import { addEvidenceOptions, evidenceArguments, SAMPLES, type Survey, survey, type SurveyFlags } from "./survey.ts";
 
-type Flags = SurveyFlags & {
-  readonly samples: number;
-  readonly probe?: boolean;
-  readonly content?: boolean;
-  readonly json?: boolean;
-};
+type Flags = SurveyFlags &
+  RiskFlags & {
+    readonly samples: number;
+    readonly probe?: boolean;
+    readonly content?: boolean;
+    readonly json?: boolean;
+  };
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
-  addEvidenceOptions(addSiteOptions(command))
+  addRiskOption(addEvidenceOptions(addSiteOptions(command)), "confirm an intended rebuild or deletion", [
+    "content-lost",
+  ])
     .option("--samples <n>", "one each second; three confirm most findings", integer(1, 1000), SAMPLES.samples)
     .option("--probe", "also write once; the write changes no data")
     .option("--content", "also compare the whole content of all members")
@@ -37,7 +42,10 @@ type Diagnosis = Survey & {
 };
 
 async function examine(flags: Flags, terminal: Terminal): Promise<number> {
-  const extras = ["storage", "memory", "version", "log"] as const;
+  if (flags.accept?.includes("content-lost") === true)
+    for (const failure of await acceptClusters(await resolveSite(flags, terminal), terminal, flags.db))
+      print({ ...terminal, out: terminal.err }, `ovnha: not accepted: ${failure}\n`);
+  const extras = ["version", "log"] as const;
   const seen = await survey(flags, terminal, { ...SAMPLES, samples: flags.samples, extras });
   const { site, observation, verdict, history } = seen;
   const plans = verdict.databases.map(({ database }) =>

@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto";
 import { open, realpath, rename, rm } from "node:fs/promises";
 import { dirname } from "node:path";
 import { z } from "zod";
-import type { History } from "@ovnha/cluster/core";
+import type { History, KnownCluster } from "@ovnha/cluster/core";
 import { UsageError } from "../terminal/errors.ts";
 import { EXIT } from "../terminal/exit.ts";
 import { parseJson, readText } from "../terminal/read.ts";
@@ -37,8 +37,13 @@ const sample = z.looseObject({
   linked: z.array(z.string()).optional(),
   matched: ofEach(z.number()),
 });
-const database = z.looseObject({
+const known = {
   clusterId: z.string().optional(),
+  content: z.object({ cells: z.number(), atMs: z.number() }).optional(),
+};
+export const knownSchema: z.ZodType<KnownCluster> = z.object(known);
+const database = z.looseObject({
+  ...known,
   findings: ofEach(z.looseObject({ firstMs: z.number(), lastMs: z.number(), sightings: z.number() })),
   serverIds: ofEach(z.string()),
   idOfMember: ofEach(z.string()),
@@ -89,7 +94,7 @@ export async function keepHistory(
 }
 
 /** Writes a new file and gives it the old one's name. A symbolic link stays a link. */
-async function replaceFile(path: string, text: string): Promise<void> {
+export async function replaceFile(path: string, text: string): Promise<void> {
   const target = await realpath(path).catch(() => path);
   const draft = `${target}.${randomBytes(4).toString("hex")}`;
   try {

@@ -1,5 +1,5 @@
 /** `ovnha metrics`: for Prometheus, once on standard output, or as an exporter. */
-import { type History, observe, type Site, track } from "@ovnha/cluster";
+import { type History, observe, type Site } from "@ovnha/cluster";
 import { expose, type ProbeSample } from "@ovnha/cluster/metrics";
 import type { NoOpTarget } from "@ovnha/operations";
 import type { Command } from "commander";
@@ -9,6 +9,8 @@ import { resolveSite } from "../site/site.ts";
 import { EXIT } from "../terminal/exit.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { serveMetrics } from "./metrics-server.ts";
+import { trackSite } from "./memory.ts";
+import { GLANCE } from "./survey.ts";
 import { probeWrites } from "./probes.ts";
 
 type Flags = SiteFlags & { readonly listen?: string; readonly probe?: boolean };
@@ -67,12 +69,11 @@ class Exporter {
   }
 
   async #observe(): Promise<string> {
-    const { expected } = this.#site;
     const [observation, probes] = await Promise.all([
-      observe(this.#site, { databases: this.#flags.db, signal: this.#terminal.signal }),
+      observe(this.#site, { ...GLANCE, databases: this.#flags.db, signal: this.#terminal.signal }),
       this.#flags.probe === true ? this.#probe() : [],
     ]);
-    const { history, verdict } = track(this.#history, observation, { expected });
+    const { history, verdict } = await trackSite(this.#site, this.#terminal.environment, this.#history, observation);
     this.#history = history;
     return expose({ observation, verdict, probes });
   }

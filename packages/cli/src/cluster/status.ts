@@ -1,12 +1,13 @@
 /** `ovnha status`: asks every member once, and prints one table for each database. */
 import { observe } from "@ovnha/cluster";
-import { assess } from "@ovnha/cluster/core";
 import type { Command } from "commander";
 import type { CommandContext } from "../command.ts";
 import { addSiteOptions, type SiteFlags } from "../site/options.ts";
 import { resolveSite, siteArguments } from "../site/site.ts";
 import { EXIT, exitOfHealth } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
+import { trackSite } from "./memory.ts";
+import { GLANCE } from "./survey.ts";
 import { printStatus } from "./render.ts";
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
@@ -14,8 +15,8 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .option("--json", "print JSON")
     .action(async (flags: SiteFlags & { readonly json?: boolean }) => {
       const site = await resolveSite(flags, terminal);
-      const observation = await observe(site, { databases: flags.db, signal: terminal.signal });
-      const verdict = assess(observation, { expected: site.expected });
+      const observation = await observe(site, { ...GLANCE, databases: flags.db, signal: terminal.signal });
+      const { verdict } = await trackSite(site, terminal.environment, undefined, observation);
       const code = exitOfHealth(verdict.health);
       end(code);
       if (flags.json === true) return printJson(terminal, { observation, verdict });

@@ -1,26 +1,24 @@
 /** Several samples of a cluster, one after another, with a verdict that knows what was seen before. */
 import { setTimeout as pause } from "node:timers/promises";
 import { observe, type ObserveOptions, type Site } from "@ovnha/cluster";
-import { emptyHistory, type History, type Observation, track, type Verdict } from "@ovnha/cluster/core";
+import { emptyHistory, type History, type Observation, type Verdict } from "@ovnha/cluster/core";
 import type { Command } from "commander";
 import type { SiteFlags } from "../site/options.ts";
 import { quoted, resolveSite } from "../site/site.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { readFiles, withFiles } from "./files.ts";
 import { keepHistory, readHistory } from "./history.ts";
+import { trackSite } from "./memory.ts";
 
-export type SurveyFlags = SiteFlags & { readonly history?: string; readonly files?: string };
+export type SurveyFlags = SiteFlags & { readonly history?: string };
 
 /** Adds the options that make a verdict more certain. */
 export function addEvidenceOptions(command: Command): Command {
-  return command
-    .option("--history <file>", "what earlier runs observed; read and replaced")
-    .option("--files <file>", "JSON of the members' files, from ovnha file inspect");
+  return command.option("--history <file>", "what earlier runs observed; read and replaced");
 }
 
 /** The same options in a command that is suggested to the user, with a leading space. */
-export function evidenceArguments({ history, files }: SurveyFlags): string {
-  return `${history === undefined ? "" : ` --history ${quoted(history)}`}${files === undefined ? "" : ` --files ${quoted(files)}`}`;
+export function evidenceArguments({ history }: SurveyFlags): string {
+  return history === undefined ? "" : ` --history ${quoted(history)}`;
 }
 
 export type Survey = {
@@ -39,11 +37,15 @@ export type SurveyOptions = {
   readonly samples: number;
   /** Between two samples. */
   readonly intervalMs: number;
+  /** In addition to those of {@link GLANCE}. */
   readonly extras?: ObserveOptions["extras"];
 };
 
+/** What every command asks. Those that only report leave the content of large files to a survey, which reads all of it. */
+export const GLANCE = { extras: ["storage", "memory", "disk"], fileBytesMax: 33_554_432 } as const;
+
 /** Findings need up to three samples to be certain. */
-export const SAMPLES: SurveyOptions = { samples: 3, intervalMs: 1_000, extras: ["storage", "log"] };
+export const SAMPLES: SurveyOptions = { samples: 3, intervalMs: 1_000, extras: ["log"] };
 
 /** `check` throws if the arguments do not fit the site. It is called before a member is asked. */
 export async function survey(
@@ -61,22 +63,21 @@ export async function surveySite(
   site: Site,
   flags: SurveyFlags,
   terminal: Terminal,
-  { samples, intervalMs, extras }: SurveyOptions,
+  { samples, intervalMs, extras: more = [] }: SurveyOptions,
 ): Promise<Survey> {
   const { signal } = terminal;
-  const { expected } = site;
-  const files = await readFiles(flags.files, site);
+  const extras = [...GLANCE.extras, ...more];
   let history = (await readHistory(flags.history)) ?? emptyHistory();
   let first: Observation | undefined;
   for (let number = 1; ; number++) {
     terminal.progress.show(`asking the members … ${number} of ${samples}`);
-    const observation = withFiles(await observe(site, { databases: flags.db, extras, signal }), files);
-    const tracked = track(history, observation, { expected });
+    const observation = await observe(site, { databases: flags.db, extras, signal });
+    const tracked = await trackSite(site, terminal.environment, history, observation);
     first ??= observation;
     if (number >= samples) {
       terminal.progress.clear();
       const remember = (code: number): Promise<number> => keepHistory(flags.history, tracked.history, terminal, code);
-      return { site, observation, first, verdict: tracked.verdict, history, remember };
+      return { site, observation, first, verdict: tracked.verdict, history: tracked.before, remember };
     }
     history = tracked.history;
     await pause(intervalMs, undefined, { signal }).catch(() => {});

@@ -1,5 +1,5 @@
 /** `ovnha watch`: the table of `status`, live; in a pipe, one line for each event. */
-import { type History, track } from "@ovnha/cluster/core";
+import type { History } from "@ovnha/cluster/core";
 import { accessesOf, tlsOf, watch } from "@ovnha/cluster";
 import type { Command } from "commander";
 import type { CommandContext } from "../command.ts";
@@ -12,6 +12,8 @@ import { visibleLine } from "../terminal/output.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
 import { print, wrap } from "../terminal/text.ts";
 import { type ClusterEvent, type EventState, eventText, nextEvents } from "./events.ts";
+import { trackSite } from "./memory.ts";
+import { GLANCE } from "./survey.ts";
 import { renderStatus } from "./render.ts";
 
 type Flags = SiteFlags & { readonly interval: number; readonly lines?: boolean; readonly json?: boolean };
@@ -36,9 +38,9 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       try {
         // Regular updates keep the ages on the screen current, and confirm findings that need time.
         const asked = { members: accessesOf(site), tls: tlsOf(site), databases: flags.db };
-        await using updates = watch({ ...asked, pollMs, everyMs: pollMs, signal });
+        await using updates = watch({ ...asked, ...GLANCE, pollMs, everyMs: pollMs, signal });
         for await (const { observation } of updates) {
-          const tracked = track(history, observation, { expected: site.expected });
+          const tracked = await trackSite(site, terminal.environment, history, observation);
           const { verdict } = tracked;
           history = tracked.history;
           end(exitOfHealth(verdict.health));

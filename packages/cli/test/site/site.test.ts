@@ -129,22 +129,8 @@ describe("a command that asks a cluster", () => {
     [["metrics", "--listen", "192.0.2.1:0", "--site", GOOD], "this machine does not have the address"],
   ])("%j is wrong usage", (args, words) => refused(args, words));
 
-  test("reports what is wrong with the files of --files and --history", async () => {
+  test("reports what is wrong with the file of --history", async () => {
     const doctor = ["doctor", "--samples", "1", "--site", GOOD];
-    const files = (name: string, text: string): string[] => [...doctor, "--files", put(name, text)];
-    await refused([...doctor, "--files", join(folder, "none.json")], "none.json does not exist; write {");
-    await refused(files("f1.json", "{"), "f1.json is not valid JSON: ");
-    await refused(files("f2.json", "[]"), "f2.json: is not an object");
-    await refused(files("f3.json", '{"nb": 1}'), "f3.json: nb is not an object of members");
-    await refused(
-      files("f4.json", '{"nb": {"b": {"path": "x"}}}'),
-      "f4.json: nb: no member is named b; the site has a",
-    );
-    await refused(files("f5.json", '{"nb": {"a": {"files": []}}}'), "nb, a: is not the result of one file");
-    await refused(
-      files("f6.json", '{"nb": {"a": {"path": "x", "name": "OVN_Southbound"}}}'),
-      "x is a file of OVN_South",
-    );
     const history = (name: string, text: string): string[] => [...doctor, "--history", put(name, text)];
     await refused(history("h1.json", ""), "h1.json is not valid JSON", "move this one away");
     await refused(

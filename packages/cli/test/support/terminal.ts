@@ -42,7 +42,7 @@ export function fakeTerminal(options: FakeOptions = {}): FakeTerminal {
     rows: options.rows ?? 100,
     signal: controller.signal,
     outputClosed: new AbortController().signal,
-    environment: { ...NO_SITE, ...options.environment },
+    environment: { ...NO_SITE, XDG_STATE_HOME: process.env["XDG_STATE_HOME"], ...options.environment },
     ask: answer === undefined ? undefined : async (question) => answer(question),
     progress: { show: () => options.onProgress?.(() => controller.abort()), clear: () => {} },
     openScreen: async (): Promise<Screen> => ({

@@ -1,9 +1,8 @@
 /** Members that belong to another cluster, and servers that connect from one. */
 import { arrivalsOf, isSameId, type MemberView } from "../quorum/view.ts";
 import type { FindingDefinition, Subject } from "./definition.ts";
-import { inStatus, printLinks } from "./evidence.ts";
+import { clusterIdOf, inStatus, printLinks } from "./evidence.ts";
 import { filesOf, inFile } from "./files-of.ts";
-import type { Evidence } from "./types.ts";
 
 export const clusterIdMismatch: FindingDefinition<"cluster-id-mismatch"> = {
   code: "cluster-id-mismatch",
@@ -15,14 +14,15 @@ export const clusterIdMismatch: FindingDefinition<"cluster-id-mismatch"> = {
   remedy: {
     kind: "stop",
     text: "Stop the server of the new cluster first. If the old cluster has a quorum, remove the old id of that server and let it join again. The contents cannot be merged.",
-    untilConfirmed: "Find out which cluster is the old one. Stop no server because of what a single member reports.",
+    untilConfirmed:
+      "Check that the site file names only hosts of this cluster. Then find out which cluster has the valid data. Until then, stop no server and keep all files.",
   },
   sources: ["status", "server"],
   sightings: 1,
   check(context) {
-    const { view, quorum, expected, history } = context;
+    const { view, quorum, expected } = context;
     const own = ownMembers(view);
-    const known = expected.clusterId ?? history?.clusterId;
+    const known = expected.clusterId ?? context.known.clusterId;
     const isWorking = view.leader !== undefined && (quorum.state === "yes" || quorum.state === "presumed");
     const isKnown = view.clusterId !== undefined && known !== undefined && isSameId(view.clusterId, known);
     const foreign: Subject = {
@@ -33,6 +33,7 @@ export const clusterIdMismatch: FindingDefinition<"cluster-id-mismatch"> = {
       isAgreed: isKnown && isWorking && own.length >= (expected.clusterId === undefined ? 2 : 1),
     };
     const files = filesOf(context).flatMap(({ member, facts, about }): Subject[] => {
+      if (foreign.members.includes(member)) return [];
       const { clusterId, hasJoined, path } = facts;
       if (clusterId === undefined || view.clusterId?.length !== 36 || clusterId === view.clusterId) return [];
       if (hasJoined === false) return [];
@@ -50,39 +51,6 @@ export const clusterIdMismatch: FindingDefinition<"cluster-id-mismatch"> = {
       ];
     });
     return [...(view.foreign.length > 0 ? [foreign] : []), ...files];
-  },
-};
-
-export const unexpectedClusterId: FindingDefinition<"unexpected-cluster-id"> = {
-  code: "unexpected-cluster-id",
-  area: "identity",
-  severity: "critical",
-  title: "the cluster id is not the expected one",
-  explanation:
-    "All members belong to a cluster that was created later. The expected cluster, and its data, may be elsewhere.",
-  remedy: {
-    kind: "inspect",
-    text: "Before clients write to it, find out how this cluster was created and where the members of the expected one are. If it was rebuilt on purpose, reset what clients remember (sb-cluster-state-reset, nb-cluster-state-reset) and start a new history.",
-  },
-  sources: ["status", "server", "expected"],
-  sightings: 1,
-  check({ view, expected, history }) {
-    const wanted = expected.clusterId ?? history?.clusterId;
-    if (wanted === undefined || view.foreign.length > 0) return [];
-    const others = ownMembers(view).filter(({ clusterId = "" }) => !isSameId(clusterId, wanted));
-    if (others.length === 0) return [];
-    const isExpected = expected.clusterId !== undefined;
-    const before: Evidence = isExpected
-      ? { source: "expected", text: `cluster id ${wanted}` }
-      : { source: "history", text: `cluster id ${wanted} before` };
-    return [
-      {
-        members: others.map(({ member }) => member),
-        evidence: [...others.map(clusterIdOf), before],
-        // A cluster that was observed earlier may have been replaced on purpose; one that the operator expects was not.
-        ...(isExpected ? {} : { severity: "warning" }),
-      },
-    ];
   },
 };
 
@@ -168,10 +136,4 @@ function ownMembers({
   foreign: readonly MemberView[];
 }): MemberView[] {
   return members.filter((one) => one.clusterId !== undefined && !foreign.includes(one));
-}
-
-function clusterIdOf({ member, clusterId, status }: MemberView): Evidence {
-  const { servers, log } = status ?? {};
-  const size = servers === undefined ? "" : `, lists ${servers.length}, log [${log?.start}, ${log?.end}]`;
-  return { source: status === undefined ? "server" : "status", member, text: `cluster id ${clusterId}${size}` };
 }

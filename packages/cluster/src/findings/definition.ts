@@ -1,5 +1,5 @@
 /** What the definition of a finding consists of. */
-import type { DatabaseHistory } from "../history/history.ts";
+import type { DatabaseHistory, KnownCluster } from "../history/history.ts";
 import type { Line } from "../observe/log-lines.ts";
 import type { Quorum, Voter } from "../quorum/types.ts";
 import type { DatabaseView } from "../quorum/view.ts";
@@ -68,6 +68,7 @@ export interface Context {
   readonly view: DatabaseView;
   readonly quorum: Quorum;
   readonly expected: ExpectedDatabase;
+  readonly known: KnownCluster;
   /** Undefined if there is no history. */
   readonly history: DatabaseHistory | undefined;
   /** The time of the observation by the clock of the history, in ms. It never jumps. */

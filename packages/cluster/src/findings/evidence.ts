@@ -46,3 +46,10 @@ export function rolesOf({ voices }: DatabaseView, quorum: Quorum): Evidence[] {
     ),
   );
 }
+
+/** Returns the cluster id that a member reports, with the size of its cluster. */
+export function clusterIdOf({ member, clusterId, status }: MemberView): Evidence {
+  const { servers, log } = status ?? {};
+  const size = servers === undefined ? "" : `, lists ${servers.length}, log [${log?.start}, ${log?.end}]`;
+  return { source: status === undefined ? "server" : "status", member, text: `cluster id ${clusterId}${size}` };
+}

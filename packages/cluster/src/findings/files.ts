@@ -4,6 +4,7 @@ import { lineOf } from "../quorum/view.ts";
 import type { Context, FindingDefinition, Subject } from "./definition.ts";
 import { inStatus } from "./evidence.ts";
 import { filesOf, inFile, type MemberFile } from "./files-of.ts";
+import { isCloned } from "./identity.ts";
 
 export const commitBeyondLog: FindingDefinition<"commit-beyond-log"> = {
   code: "commit-beyond-log",
@@ -41,7 +42,7 @@ export const uncommittedInFile: FindingDefinition<"uncommitted-in-file"> = {
   check: (context) =>
     filesOf(context).flatMap((file) => {
       const { commitIndex, lastIndex = 0 } = file.facts;
-      return commitIndex !== undefined && lastIndex > commitIndex ? [indexes(file)] : [];
+      return !file.isRunning && commitIndex !== undefined && lastIndex > commitIndex ? [indexes(file)] : [];
     }),
 };
 
@@ -72,7 +73,7 @@ export const fileDamaged: FindingDefinition<"file-damaged"> = {
     kind: "rejoin",
     text: "Move the file aside, remove the id of the server from the cluster, and let the server join healthy members again.",
     untilConfirmed:
-      "Keep the file. Do not start a cluster from this file alone: the records after the damage would be lost.",
+      'Keep the file, and do not start a server with it: the records after the damage would be lost. "ovnha recover" compares it with the other files.',
   },
   sources: ["log", "file"],
   sightings: 1,
@@ -109,9 +110,11 @@ export const stateWentBackwards: FindingDefinition<"state-went-backwards"> = {
   sightings: 1,
   check(context) {
     const { view, history } = context;
-    const files = filesOf(context).filter((file) => isUpToDate(context, file));
+    const files = filesOf(context).filter(
+      (file) => isUpToDate(context, file) && file.facts.damage === undefined && !isCloned(view, file.facts.serverId),
+    );
     const running = view.members.flatMap(({ member, serverId, status }): Subject[] => {
-      const reached = serverId === undefined ? undefined : history?.reached[serverId];
+      const reached = serverId === undefined || isCloned(view, serverId) ? undefined : history?.reached[serverId];
       if (reached === undefined || status?.term === undefined || status.log === undefined) return [];
       const last = status.log.end - 1;
       if (status.term >= reached.term && last >= reached.acknowledged) return [];
@@ -128,20 +131,16 @@ function indexes({ member, facts, about }: MemberFile): Subject {
 }
 
 function damaged(context: Context, kind: "torn" | "cut" | "damaged"): Subject[] {
-  return filesOf(context).flatMap(({ member, facts, about }) => {
+  return filesOf(context).flatMap(({ member, facts, about, isRunning }) => {
     const { damage, isTorn, path } = facts;
-    if (damage === undefined) return [];
-    const found = isTorn === true ? "torn" : /truncate/.test(damage) ? "cut" : "damaged";
+    if (damage === undefined || (isTorn === true && isRunning)) return [];
+    const found = isTorn === true ? "torn" : /overwrites index/.test(damage) ? "cut" : "damaged";
     return found === kind ? [{ ...about, evidence: [inFile(member, `${path}: ${damage}`)] }] : [];
   });
 }
 
 /** A file that was inspected while its server ran, or before it did, does not have what the server wrote since. */
-function isUpToDate(
-  { view, history, nowMs, wallMs }: Context,
-  { member, atMs = Number.POSITIVE_INFINITY }: MemberFile,
-): boolean {
-  const isRunning = view.members.some((one) => one.member === member && one.hasAnswered && one.serverId !== undefined);
+function isUpToDate({ history, nowMs, wallMs }: Context, { member, atMs, isRunning }: MemberFile): boolean {
   const seenMs = history?.samples.findLast(({ members }) => members[member]?.serverId !== undefined)?.atMs;
   // The time of the file is from the wall clock; the history has a clock of its own.
   return !isRunning && (seenMs === undefined || atMs - (wallMs - nowMs) >= seenMs);

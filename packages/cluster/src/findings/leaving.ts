@@ -121,8 +121,29 @@ export const notClustered: FindingDefinition<"not-clustered"> = {
   remedy: { kind: "none", text: "Nothing to do for a standalone database." },
   sources: ["status", "server"],
   sightings: 1,
-  check: (context) => notServing(context, "not clustered"),
+  check: (context) => [...notServing(context, "not clustered"), ...standaloneFiles(context)],
 };
+
+const STANDALONE: Pick<Subject, "severity" | "remedy"> = {
+  severity: "critical",
+  remedy: {
+    kind: "inspect",
+    text: 'Keep clients away from this member: the cluster does not get their writes. Check its entry in the site file, and save the rows that you need from its file. Then let it join: "ovnha replace MEMBER".',
+    isDestructive: false,
+    isIrreversible: false,
+  },
+};
+
+function standaloneFiles(context: Context): Subject[] {
+  if (context.view.voices.length === 0) return [];
+  return filesOf(context)
+    .filter(({ facts, isRunning }) => facts.format === "standalone" && !isRunning)
+    .map(({ member, facts }) => ({
+      members: [member],
+      evidence: [inFile(member, `${facts.path} is a standalone file`)],
+      ...STANDALONE,
+    }));
+}
 
 export const databaseMissing: FindingDefinition<"database-missing"> = {
   code: "database-missing",
@@ -243,7 +264,7 @@ function detailsOf(
           ? inStatus(member, "the process has never opened a clustered database")
           : inServerRow(member, `model ${row.model}`);
       const isOther = isAmongMembers && row?.model === "standalone";
-      return { evidence: [evidence], ...(isOther ? { severity: "critical" } : {}) };
+      return { evidence: [evidence], ...(isOther ? STANDALONE : {}) };
     }
     case "failed":
       return {

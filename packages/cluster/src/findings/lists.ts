@@ -117,10 +117,11 @@ export const ownIdMissing: FindingDefinition<"own-id-missing"> = {
       const text = `lists ${servers.map(({ short }) => short).join(", ")} and not itself, ${voice.short}`;
       return [{ members: [voice.member], evidence: [inStatus(voice.member, text)] }];
     });
-    const inFiles = filesOf(context).flatMap(({ member, facts, about }): Subject[] => {
+    const inFiles = filesOf(context).flatMap(({ member, facts, about, isRunning }): Subject[] => {
       const { serverId, servers, hasLeft, hasJoined, path } = facts;
       if (serverId === undefined || servers === undefined || servers[serverId] !== undefined) return [];
-      if (hasLeft === true || hasJoined === false) return [];
+      // A server that joins gets the log before the entry that adds it.
+      if (hasLeft === true || hasJoined === false || isRunning) return [];
       const shorts = Object.keys(servers).map((id) => id.slice(0, 4));
       const text = `${path}: lists ${shorts.join(", ")} and not ${serverId.slice(0, 4)}`;
       return [{ ...about, evidence: [inFile(member, text)] }];

@@ -38,8 +38,14 @@ export type Sample = {
   readonly matched: Readonly<Record<string, number>>;
 };
 
-export type DatabaseHistory = {
-  readonly clusterId?: string;
+/** The valid cluster of a database. To accept another cluster, or a loss of rows, remove both fields. */
+export type KnownCluster = {
+  readonly clusterId?: string | undefined;
+  /** Its largest recent size in rows times columns, from `memory/show`, and when that was seen (Unix time, ms). */
+  readonly content?: { readonly cells: number; readonly atMs: number } | undefined;
+};
+
+export type DatabaseHistory = KnownCluster & {
   /** By code and members; see `findingKeys`. */
   readonly findings: Readonly<Record<string, Seen>>;
   /** Whole server ids by `short@address`. The other members print only a part of them. */

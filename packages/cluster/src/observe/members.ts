@@ -14,9 +14,12 @@ export type DatabaseAccess = {
   readonly control?: string | undefined;
   /** Its log file, where the runner runs. It is read if `extras` has "log". */
   readonly logFile?: string | undefined;
-  /** Its database file, where the runner runs. */
+  /** Its database file, on the `host`. It is read if `extras` has "disk". */
   readonly file?: string | undefined;
 };
+
+/** How the machine with the database files is reached. `isPod`: the commands run in a pod, which may not see all processes. */
+export type HostAccess = { readonly runner: Runner; readonly isPod?: boolean | undefined };
 
 /** How one member is reached. */
 export type MemberAccess = {
@@ -28,8 +31,10 @@ export type MemberAccess = {
   readonly sb?: DatabaseAccess | undefined;
   /** Its servers of other databases, by the names of their schemas. */
   readonly databases?: Readonly<Record<string, DatabaseAccess>> | undefined;
-  /** Runs commands where its sockets and files are. Default: on this machine. */
+  /** Runs commands where its sockets and logs are. Default: on this machine. */
   readonly runner?: Runner | undefined;
+  /** Default: its database files are not read. */
+  readonly host?: HostAccess | undefined;
   /** The program that the runner uses for control sockets. Default: `["ovs-appctl"]`. */
   readonly appctl?: readonly string[] | undefined;
 };
@@ -43,6 +48,7 @@ export type Target = {
   readonly logFile: string | undefined;
   readonly file: string | undefined;
   readonly runner: Runner | undefined;
+  readonly host: HostAccess | undefined;
   readonly appctl: readonly string[] | undefined;
 };
 
@@ -98,8 +104,8 @@ function targetOf(member: MemberAccess, database: string, access: DatabaseAccess
       `member ${member.name} has no way to ${database}; give a remote such as tcp:10.0.0.1:6641, or a control socket such as /run/ovn/ovnnb_db.ctl`,
     );
   }
-  const { name, runner, appctl } = member;
-  return { member: name, database, remotes, control, logFile, file, runner, appctl };
+  const { name, runner, host, appctl } = member;
+  return { member: name, database, remotes, control, logFile, file, runner, host, appctl };
 }
 
 /** Returns the schema name of a database. `nb` and `sb` stand for the two databases of OVN. */

@@ -43,17 +43,10 @@ export type ServerRow = {
 /** The answer to `ovsdb-server/get-db-storage-status`. For a clustered database it does not include failed writes. */
 export type StorageStatus = { readonly ok: boolean; readonly text: string };
 
-/** What is known about a database file: the result of `inspect` of `@ovnha/dbfile`. */
-export type FileEvidence = {
-  readonly path: string;
-  /** When it was inspected (Unix time, ms). */
-  readonly atMs?: number;
-  readonly [detail: string]: unknown;
-};
-
 /** The facts about the file of a clustered database. Indexes and terms are those of Raft. */
 export type FileFacts = {
   readonly path: string;
+  /** Absent if the first record is damaged, or if the file is larger than `fileBytesMax` and was not read. */
   readonly format?: "clustered" | "joining" | "standalone";
   /** The name of its schema. */
   readonly database?: string;
@@ -111,7 +104,6 @@ export type MemberObservation = {
   readonly version?: Answer<string>;
   /** The end of its log file, oldest line first. */
   readonly logText?: string;
-  readonly file?: FileEvidence;
   /** Absent if no runner reaches its host. */
   readonly disk?: Answer<DiskFacts>;
 };
@@ -162,6 +154,11 @@ export function statusOf(member: MemberObservation): ClusterStatus | undefined {
 /** Returns the row of `_Server` that a member reported, or undefined. */
 export function serverRowOf(member: MemberObservation): ServerRow | undefined {
   return member.server?.ok === true ? member.server.value : undefined;
+}
+
+/** Returns what a member's host showed, or undefined. */
+export function diskOf(member: MemberObservation): DiskFacts | undefined {
+  return member.disk?.ok === true ? member.disk.value : undefined;
 }
 
 /** Returns whether a member answered at least one question. */

@@ -69,6 +69,8 @@ export interface SiteTls {
 export interface Site {
   /** The file it was read from, or how it was found; for messages. */
   readonly source: string;
+  /** The absolute path of the site file, if this machine has read it. */
+  readonly path?: string | undefined;
   /** The text of the site file, so that a backup can keep a copy of it. Undefined: the site was not read from a file. */
   readonly text?: string | undefined;
   readonly profile: LayoutProfile;

@@ -42,7 +42,8 @@ export function assess(observation: Observation, options: AssessOptions = {}): V
 function assessDatabase(seen: DatabaseObservation, now: Moment, options: AssessOptions): DatabaseVerdict {
   const expected = expectedFor(options.expected, seen.database);
   const past = options.history?.databases[seen.database];
-  const history = options.history === undefined ? undefined : (past ?? undefined);
+  // Without a sample, a history only names the valid cluster.
+  const history = past?.samples.length === 0 ? undefined : past;
   const view = viewDatabase(seen, { ...past, clusterId: expected.clusterId ?? past?.clusterId });
   const quorum = rememberIds(computeQuorum(view, { expectedMembers: expected.members }), past?.serverIds);
   const nowMs = judgeTime(history?.samples.at(-1), now);
@@ -52,7 +53,7 @@ function assessDatabase(seen: DatabaseObservation, now: Moment, options: AssessO
     const lines = recentLines(logText, wallMs);
     return [{ member, lines, ofLastProcess: ofLastProcess(lines) }];
   });
-  const context: Context = { view, quorum, expected, history, nowMs, wallMs, logs };
+  const context: Context = { view, quorum, expected, known: past ?? {}, history, nowMs, wallMs, logs };
   const shiftMs = wallMs - nowMs;
   const findings = findAll(context).map((finding) => ({ ...finding, sinceMs: finding.sinceMs + shiftMs }));
   return {
@@ -91,6 +92,7 @@ function rememberIds(quorum: Quorum, serverIds: Readonly<Record<string, string>>
 }
 
 function healthOf(view: DatabaseView, findings: readonly Finding[]): Health {
+  if (findings.some(({ code }) => code === "content-lost")) return "critical";
   if (view.members.every(({ hasAnswered }) => !hasAnswered)) return "unknown";
   const weights = findings.map(weightOf);
   if (weights.includes("critical")) return "critical";

@@ -1,5 +1,6 @@
 /** Turns what the checks found into findings: one for each code and set of members, with a remedy that is safe now. */
 import type { Context, FindingDefinition, Subject } from "../findings/definition.ts";
+import { isIdentityCertain } from "../findings/identity.ts";
 import { FINDINGS, type FindingCode } from "../findings/index.ts";
 import { findInLogs } from "../findings/logs.ts";
 import { compareSeverity, type Evidence, type Remedy, type Severity } from "../findings/types.ts";
@@ -53,7 +54,8 @@ function toFinding(definition: FindingDefinition<FindingCode>, subject: Subject,
   const witnesses = [...new Set([...sourcesOf(subject.evidence), ...(subject.witnesses ?? [])])];
   // A destructive remedy needs two independent sources. Without a history, nothing shows that the finding lasts.
   const isSeenEnough = history === undefined ? sightingsNeeded === 1 : isConfirmed;
-  const isAgreed = witnesses.length >= 2 && subject.isAgreed !== false && isSeenEnough;
+  const isAgreed =
+    witnesses.length >= 2 && subject.isAgreed !== false && isSeenEnough && isIdentityCertain(context, subject.members);
   const isSplit = view.foreign.length > 0 && isAboutSize(code);
   return {
     code,

@@ -13,11 +13,13 @@ import {
   type Seen,
   TIMES_MAX,
 } from "../history/history.ts";
+import { learn } from "../history/known.ts";
+import { isCloned } from "../findings/identity.ts";
 import { FINDINGS } from "../findings/index.ts";
 import { assess, type AssessOptions } from "./assess.ts";
 import { judgeTime, type Moment, momentOf } from "../observe/elapsed.ts";
 import type { DatabaseVerdict, Verdict } from "./types.ts";
-import { type DatabaseView, isSameId, keyOf, linkState, viewDatabase } from "../quorum/view.ts";
+import { type DatabaseView, keyOf, linkState, viewDatabase } from "../quorum/view.ts";
 
 /** Observations that are further apart do not count as "in a row". */
 const GAP_MAX_MS = 600_000;
@@ -51,7 +53,7 @@ function rememberDatabase(
   judged: DatabaseVerdict,
   now: Moment,
 ): DatabaseHistory {
-  const view = viewDatabase(seen, before);
+  const view = viewDatabase(seen, { ...before, clusterId: judged.clusterId });
   const last = before.samples.at(-1);
   const nowMs = judgeTime(last, now);
   const sample = {
@@ -62,8 +64,9 @@ function rememberDatabase(
   const rose = isElected && last?.term !== undefined && sample.term !== undefined && sample.term > last.term;
   const moved = rose && sample.leader !== last?.leader && sample.leaderReason === "leadership_transfer";
   const isRecent = last !== undefined && nowMs - last.atMs <= GAP_MAX_MS;
+  const isReplaced = judged.findings.some(({ code }) => code === "content-lost" || code === "unexpected-cluster-id");
   return {
-    ...defined({ clusterId: agreedClusterId(view, judged) ?? before.clusterId }),
+    ...learn(before, view, judged.quorum, isReplaced, now.atMs),
     findings: rememberFindings(isRecent ? before.findings : {}, judged, nowMs),
     serverIds: bounded(before.serverIds, { ...listedIds(before, view), ...idsOf(view) }),
     idOfMember: bounded(before.idOfMember, idsByMember(view)),
@@ -89,21 +92,6 @@ function rememberFindings(
   return findings;
 }
 
-/**
- * Returns the cluster id if it is certain: all observed members report it, and they have a quorum. A silent member may have
- * the data of an older cluster that the others no longer know. A rebuilt cluster replaces the old id when all members are in
- * it.
- */
-function agreedClusterId(
-  { members, foreign }: DatabaseView,
-  { clusterId, quorum }: DatabaseVerdict,
-): string | undefined {
-  if (clusterId?.length !== 36 || foreign.length > 0) return undefined;
-  if (quorum.state !== "yes" && quorum.state !== "presumed") return undefined;
-  const isOwn = (id: string | undefined): boolean => id !== undefined && isSameId(id, clusterId);
-  return members.every((one) => isOwn(one.clusterId)) ? clusterId : undefined;
-}
-
 /** Keeps the entries that were seen last. */
 function bounded<T>(before: Readonly<Record<string, T>>, seen: Readonly<Record<string, T>>): Record<string, T> {
   const rest = Object.entries(before).filter(([key]) => !Object.hasOwn(seen, key));
@@ -122,7 +110,7 @@ function listedIds({ serverIds }: DatabaseHistory, { configured }: DatabaseView)
 
 function idsOf(view: DatabaseView): Record<string, string> {
   const ids: Record<string, string> = {};
-  for (const { serverId, short, address } of view.members) {
+  for (const { serverId, short, address } of view.members.filter((member) => !view.foreign.includes(member))) {
     if (serverId !== undefined && short !== undefined && address !== undefined)
       ids[keyOf({ short, address })] = serverId;
   }
@@ -141,7 +129,7 @@ function rememberReached(known: DatabaseHistory["reached"], view: DatabaseView):
   const beforeOf = (serverId: string): { readonly term: number; readonly acknowledged: number } | undefined =>
     reached[serverId] ?? (Object.hasOwn(known, serverId) ? known[serverId] : undefined);
   for (const { serverId, status } of view.voices) {
-    if (serverId === undefined || status?.term === undefined) continue;
+    if (serverId === undefined || status?.term === undefined || isCloned(view, serverId)) continue;
     const past = beforeOf(serverId);
     reached[serverId] = { term: Math.max(past?.term ?? 0, status.term), acknowledged: past?.acknowledged ?? 0 };
   }

@@ -147,8 +147,15 @@ export const CASES: readonly Case[] = [
     make: (built) =>
       built.at(3).change(() => ({ clusterId: { short: "9999", uuid: "99999999-aaaa-4bbb-8ccc-000000000000" } })),
   },
+  { code: "file-unreadable", make: (built) => void Object.assign(built.at(2), { disk: noAnswer }) },
+  { code: "two-servers", make: (built) => void changeRow(built, 2, { sid: "99999999-aaaa-4bbb-8ccc-000000000000" }) },
   {
     code: "unexpected-cluster-id",
+    expected: { clusterIds: { OVN_Southbound: "99999999-aaaa-4bbb-8ccc-000000000000" } },
+    make: (built) => void built.kill(3),
+  },
+  {
+    code: "content-lost",
     expected: { clusterIds: { OVN_Southbound: "99999999-aaaa-4bbb-8ccc-000000000000" } },
     make: () => {},
   },

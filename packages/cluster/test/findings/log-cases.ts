@@ -86,6 +86,15 @@ export const LOG_CASES: readonly Case[] = [
   {
     code: "uncommitted-in-file",
     make: (built) =>
-      void Object.assign(built.at(2), { file: { path: "/f", serverId: idOf(2), commitIndex: 90, logEnd: 101 } }),
+      void built
+        .kill(2)
+        .disk(2, { process: "stopped", file: { path: "/f", serverId: idOf(2), commitIndex: 90, lastIndex: 100 } }),
+  },
+  { code: "file-not-open", make: (built) => void built.disk(2, { process: "running", isOpenFile: false }) },
+  { code: "file-missing", make: (built) => void built.kill(2).disk(2, { process: "stopped" }) },
+  { code: "disk-full", make: (built) => void built.disk(2, { process: "running", freeBytes: 0 }) },
+  {
+    code: "cloned-file",
+    make: (built) => void built.kill(2).disk(2, { process: "stopped", file: { path: "/f", serverId: idOf(1) } }),
   },
 ];

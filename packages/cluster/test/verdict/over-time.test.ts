@@ -188,11 +188,11 @@ describe("over time", () => {
   });
 
   describe("a file that is older than what its server had", () => {
-    const file = (rest: object): object => ({ path: "/db3", serverId: idOf(3), term: 7, commitIndex: 60, ...rest });
+    const file = (rest: object) => ({ path: "/db3", serverId: idOf(3), term: 7, commitIndex: 60, ...rest });
     const put =
-      (rest: object, isDown = true) =>
+      ({ atMs = AT_MS + 60_000, ...rest }: Record<string, number>, isDown = true) =>
       (built: SampleCluster): void => {
-        Object.assign(built.at(3), { file: file(rest) });
+        built.disk(3, { process: isDown ? "stopped" : "running", file: file(rest) }, atMs);
         if (isDown) built.kill(3);
       };
     const first = (): void => {};

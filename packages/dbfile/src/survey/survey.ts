@@ -41,6 +41,8 @@ export type JoiningSurvey = Common & { readonly format: "joining"; readonly head
 export type ClusterSurvey = Common & {
   readonly format: "clustered";
   readonly header: MemberHeader;
+  /** Takes the records that are appended later. */
+  readonly log: LogState;
   readonly snapshot: DataPlace | undefined;
   /** Index of the first entry behind the snapshot, whether it is there or not. */
   readonly logStart: number;
@@ -203,7 +205,7 @@ function* surveyLog(
   }
   const result = log.result();
   const lastEid = result.lastEid ?? (yield* findLastEid(again(place, progress.endOffset), result.truncations));
-  return { format: "clustered", ...progress, header, snapshot, ...result, lastEid: lastEid ?? header.prev_eid };
+  return { format: "clustered", ...progress, header, log, snapshot, ...result, lastEid: lastEid ?? header.prev_eid };
 }
 
 /** The id of the newest data that was not overwritten: ids are not kept, for entries may be as many as fit into a file. */
@@ -224,10 +226,10 @@ const SETTING_BYTES = 100;
 
 type Setting<Value> = { readonly index: number; readonly value: Value };
 
-type Described = "format" | "header" | "snapshot" | "firstDateMs" | "lastDateMs" | "lastEid";
+type Described = "format" | "header" | "log" | "snapshot" | "firstDateMs" | "lastDateMs" | "lastEid";
 
 /** The log as the server has it after reading the records so far (raft_apply_record). */
-class LogState {
+export class LogState {
   readonly #header: MemberHeader;
   readonly #truncations: Truncations;
   readonly #budget: Budget;

@@ -1,5 +1,5 @@
 /** Chooses the recovery for the findings of one database. */
-import { fileFacts, type FileFacts, type Site } from "@ovnha/cluster/core";
+import type { FileFacts, Site } from "@ovnha/cluster/core";
 import { isFrozen } from "@ovnha/cluster/core";
 import { weightOf } from "@ovnha/cluster/core";
 import { compareSeverity, type Finding, type Voter } from "@ovnha/cluster/core";
@@ -57,8 +57,8 @@ function collectFiles(
   { database, files = {} }: RecoveryOptions,
 ): (FileFacts & { member: string })[] {
   const seen = observation.databases.find((one) => one.database === database)?.members ?? [];
-  return seen.flatMap(({ member, file }) => {
-    const facts = files[member] ?? (file === undefined ? undefined : fileFacts(file));
+  return seen.flatMap(({ member, disk }) => {
+    const facts = files[member] ?? (disk?.ok === true ? disk.value.file : undefined);
     return facts === undefined ? [] : [{ ...facts, member }];
   });
 }

@@ -8,10 +8,11 @@ import { type MemberAccess, type Target, targetsOf } from "../members.ts";
 import type { Answer, MemberObservation, Observation } from "../types.ts";
 import type { Site } from "../../site/site.ts";
 import { accessesOf, tlsOf } from "../../site/edge/access.ts";
+import { askDisk, withDisk } from "./ask-disk.ts";
 import { type AskOptions, askLog, askServer, controlOf, timed } from "./ask.ts";
 
 /** Additional questions to each member. */
-export type Extra = "storage" | "memory" | "version" | "log";
+export type Extra = "storage" | "memory" | "version" | "log" | "disk";
 
 export type ObserveOptions = {
   /** How each member is reached. */
@@ -24,6 +25,8 @@ export type ObserveOptions = {
   readonly extras?: readonly Extra[] | undefined;
   /** How much of the end of each log is read, in bytes. Default: 256 KiB. */
   readonly logBytesMax?: number | undefined;
+  /** Of a larger database file, "disk" reports only path, size and time. Default: files of any size are read. */
+  readonly fileBytesMax?: number | undefined;
   /** For `ssl:` remotes; see `filesTls` of `@ovnha/ovsdb`. */
   readonly tls?: TlsSource | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -109,15 +112,16 @@ export async function observeMember(
   const control = controlOf(target, ask);
   const through = async <T>(isAsked: boolean, question: () => Promise<T>): Promise<Answer<T> | undefined> =>
     control === undefined || !isAsked ? undefined : timed(control.name, question);
-  const [server, status, storage, memory, version, logText] = await Promise.all([
+  const [server, status, storage, memory, version, logText, disk] = await Promise.all([
     target.remotes.length === 0 ? undefined : askServer(target, ask),
     through(true, () => need(control).status(target.database)),
     through(extras.has("storage"), () => need(control).storageStatus(target.database)),
     through(extras.has("memory"), () => need(control).memory()),
     through(extras.has("version"), () => need(control).version()),
     extras.has("log") ? askLog(target, options.logBytesMax ?? LOG_BYTES_MAX, ask) : undefined,
+    extras.has("disk") ? askDisk(target, ask, options.fileBytesMax) : undefined,
   ]);
-  return {
+  const seen = {
     member: target.member,
     asked: askedOf(target),
     ...present("server", server),
@@ -127,6 +131,7 @@ export async function observeMember(
     ...present("version", version),
     ...present("logText", logText),
   };
+  return withDisk(seen, disk);
 }
 
 export function askedOf(target: Target): MemberObservation["asked"] {

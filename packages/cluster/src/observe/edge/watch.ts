@@ -8,6 +8,7 @@ import type { Site } from "../../site/site.ts";
 import { type Target, targetsOf } from "../members.ts";
 import { changed, dueMs, newPace, type Pace, type PaceOptions } from "../pace.ts";
 import type { MemberObservation, Observation } from "../types.ts";
+import { askDisk, withDisk } from "./ask-disk.ts";
 import { isThere } from "./ask.ts";
 import { followServer } from "./follow-server.ts";
 import { pause } from "./pause.ts";
@@ -47,12 +48,15 @@ export type WatchUpdate = {
 type Live = {
   readonly target: Target;
   observation: MemberObservation;
+  disk?: MemberObservation["disk"];
   waiting: number;
   poke: (() => void) | undefined;
 };
 
 /** Shortest time between two questions to the same socket, in ms. */
 const POLL_GAP_MS = 50;
+/** A disk is examined once in this many polls. */
+const POLLS_PER_DISK = 5;
 
 /**
  * Watches all members. The first update arrives when all members have answered or reached the time limit. At most one update
@@ -186,10 +190,22 @@ export class Watch implements AsyncIterableIterator<WatchUpdate>, AsyncDisposabl
       );
     }
     if (target.control !== undefined || there) start((first) => this.#poll(live, there, first));
+    if (this.#options.extras?.includes("disk") === true) start((first) => this.#pollDisk(live, first));
+  }
+
+  /** Has a loop of its own, so that a slow disk or host does not delay the answers of the server. */
+  async #pollDisk(live: Live, first: () => void): Promise<void> {
+    const { timeoutMs = OBSERVE_TIMEOUT_MS, pollMs = 1_000, fileBytesMax } = this.#options;
+    const { signal } = this.#whole;
+    while (!signal.aborted) {
+      live.disk = await askDisk(live.target, { timeoutMs, signal }, fileBytesMax);
+      first();
+      await pause(POLLS_PER_DISK * pollMs, signal);
+    }
   }
 
   async #poll(live: Live, there: boolean, first: () => void): Promise<void> {
-    const target = there ? live.target : { ...live.target, remotes: [] };
+    const target = { ...live.target, host: undefined, ...(there ? {} : { remotes: [] }) };
     const { signal } = this.#whole;
     while (!signal.aborted) {
       let observed: MemberObservation;
@@ -260,7 +276,7 @@ export class Watch implements AsyncIterableIterator<WatchUpdate>, AsyncDisposabl
   #observation(): Observation {
     const databases = [...this.#databases].map(([database, members]) => ({
       database,
-      members: members.map(({ observation }) => observation),
+      members: members.map(({ observation, disk }) => withDisk(observation, disk)),
     }));
     const endedMs = Date.now();
     const asked = databases

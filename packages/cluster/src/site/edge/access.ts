@@ -15,13 +15,25 @@ export function accessesOf(site: Site): MemberAccess[] {
   );
   // Two servers cannot have one control socket, so it is unknown which member it belongs to.
   const isShared = (path = ""): boolean => sockets.indexOf(path) !== sockets.lastIndexOf(path);
+  const files = site.members.flatMap((member) =>
+    placeOf(member, "host").kind === "local" ? member.serves.map((key) => member.databases[key].file) : [],
+  );
   return site.members.map((member) => {
     const appctl = [...(member.databases.nb.toolPrefix ?? []), "ovs-appctl"];
     const tools = placeOf(member, "tools");
     const isUnreachable = (control: string | undefined): boolean =>
       tools.kind === "none" || (tools.kind === "local" && isShared(control));
-    const reach = ({ remote, ...rest }: DatabaseAccess): DatabaseAccess =>
-      isUnreachable(rest.control) ? { remote } : { remote, ...rest };
+    const host = placeOf(member, "host");
+    const isOwnFile = (path = ""): boolean =>
+      host.kind === "local" ? files.indexOf(path) === files.lastIndexOf(path) : host.kind !== "none";
+    const reach = ({ remote, file, ...rest }: DatabaseAccess): DatabaseAccess => ({
+      remote,
+      ...(isUnreachable(rest.control) ? {} : rest),
+      ...(isOwnFile(file) ? { file } : {}),
+    });
+    const runner = tools.kind === "local" || tools.kind === "none" ? undefined : runnerOf(tools);
+    // One runner has one connection.
+    const hostRunner = (host === tools ? runner : undefined) ?? runnerOf(host);
     const own = Object.fromEntries(member.serves.map((key) => [key, reach(accessOf(member, key))]));
     return {
       name: member.name,
@@ -32,19 +44,20 @@ export function accessesOf(site: Site): MemberAccess[] {
           reach({ ...access, control: controlSocket }),
         ]),
       ),
-      runner: tools.kind === "local" || tools.kind === "none" ? undefined : runnerOf(tools),
+      runner,
+      host: host.kind === "none" ? undefined : { runner: hostRunner, isPod: host.kind === "pod" },
       ...(appctl.length === 1 ? {} : { appctl }),
     };
   });
 }
 
-function accessOf({ databases, remotes, tools }: SiteMember, key: DatabaseKey): DatabaseAccess {
+function accessOf({ databases, remotes }: SiteMember, key: DatabaseKey): DatabaseAccess {
   const { controlSocket, clientSocket, logFile, file } = databases[key];
   return {
     remote: remotes[key] ?? `unix:${clientSocket}`,
     control: controlSocket,
     logFile,
-    ...(tools.kind === "pod" ? {} : { file }),
+    file,
   };
 }
 

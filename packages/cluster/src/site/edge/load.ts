@@ -2,7 +2,7 @@
 import { constants, type Stats } from "node:fs";
 import { open } from "node:fs/promises";
 import { homedir } from "node:os";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { ClusterError } from "../../error.ts";
 import { parseSite } from "../parse.ts";
 import type { Site } from "../site.ts";
@@ -32,7 +32,7 @@ export function siteFiles(environment: Readonly<Record<string, string | undefine
  * @throws ClusterError `INVALID_CONFIG` with the path, the reason and the remedy.
  */
 export async function readSite(path: string): Promise<Site> {
-  return parseSite((await readTrusted(path)) ?? "", path);
+  return { ...parseSite((await readTrusted(path)) ?? "", path), path: resolve(path) };
 }
 
 /** Reads the first site file that exists. Returns undefined if there is none; `$OVNHA_SITE` must exist. */
@@ -42,7 +42,7 @@ export async function findSite(
   const isNamed = (environment["OVNHA_SITE"] ?? "") !== "";
   for (const path of siteFiles(environment)) {
     const text = await readTrusted(path, !isNamed);
-    if (text !== undefined) return parseSite(text, path);
+    if (text !== undefined) return { ...parseSite(text, path), path: resolve(path) };
   }
   return undefined;
 }

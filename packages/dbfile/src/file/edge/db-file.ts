@@ -23,7 +23,7 @@ const SKIM_WINDOW_BYTES = 1 << 17;
 /** A path, or an open file. Functions close only the files that they have opened. */
 export type DbFileOrPath = DbFile | string;
 
-const newHash = (): ReturnType<typeof createHash> => createHash("sha1");
+export const newHash = (): ReturnType<typeof createHash> => createHash("sha1");
 
 const findBytes = (haystack: Uint8Array, needle: Uint8Array): number =>
   Buffer.from(haystack.buffer, haystack.byteOffset, haystack.byteLength).indexOf(needle);
@@ -48,6 +48,11 @@ export class DbFile implements Disposable {
 
   get sizeBytes(): number {
     return this.file.sizeBytes;
+  }
+
+  /** Whether {@link survey} has read the file. */
+  get isSurveyed(): boolean {
+    return this.#survey !== undefined;
   }
 
   /** Returns a reader that starts at the first record, and checks all hashes and JSON. */

@@ -2,8 +2,16 @@
 import { describe, type Inspection } from "../inspect.ts";
 import { isJsonObject } from "../../scan/text.ts";
 import type { Span } from "../../scan/window.ts";
-import type { Survey } from "../../survey/survey.ts";
-import { type DbFile, type DbFileOrPath, type OpenFileOptions, withDbFile } from "../../file/edge/db-file.ts";
+import { sha1Hex } from "../../file/edge/file.ts";
+import { newBudget } from "../../file/edge/memory.ts";
+import { runPaced } from "../../file/edge/pace.ts";
+import { RecordReader } from "../../record/record-reader.ts";
+import { surveyAppended } from "../../survey/appended.ts";
+import type { ClusterSurvey, Survey } from "../../survey/survey.ts";
+import { type DbFile, type DbFileOrPath, newHash, type OpenFileOptions, withDbFile } from "../../file/edge/db-file.ts";
+
+/** The surveys behind the results that can be continued. */
+const surveys = new WeakMap<Inspection, ClusterSurvey>();
 
 /**
  * Describes a file: ids, members, log, commit index and damage. All hashes are checked, but the rows of long records are not
@@ -15,8 +23,41 @@ export async function inspect(target: DbFileOrPath, options: OpenFileOptions = {
   return await withDbFile(target, async (file) => {
     const survey = await file.skim(options);
     const { path, sizeBytes, modifiedMs } = file.file;
-    return describe(survey, { path, sizeBytes, modifiedMs }, schemaFacts(file, survey));
+    const inspection = describe(survey, { path, sizeBytes, modifiedMs }, schemaFacts(file, survey));
+    // The open file goes on using a survey that it has kept.
+    if (survey.format === "clustered" && survey.refusal === undefined && !file.isSurveyed)
+      surveys.set(inspection, survey);
+    return inspection;
   });
+}
+
+/**
+ * Describes a member's file that has grown, without reading its beginning again. `bytes` is the rest of the file from
+ * `before.damage?.offset ?? before.sizeBytes`. Each result can be continued once, and keeps its `modifiedMs`.
+ * Returns undefined if the whole file must be inspected, for example because the schema has changed.
+ */
+export async function inspectAppended(
+  before: Inspection,
+  bytes: Uint8Array,
+  { signal }: OpenFileOptions = {},
+): Promise<Inspection | undefined> {
+  const past = surveys.get(before);
+  surveys.delete(before);
+  if (past === undefined || before.format !== "clustered") return undefined;
+  const { endOffset: offset, records: ordinal } = past;
+  const sizeBytes = offset + bytes.length;
+  const readAt = (at: number, into: Uint8Array): number => {
+    const part = bytes.subarray(at - offset, at - offset + into.length);
+    into.set(part);
+    return part.length;
+  };
+  const options = { newHash, sha1Hex, budget: newBudget(), magic: "CLUSTER", offset, ordinal } as const;
+  const survey = await runPaced(surveyAppended(past, new RecordReader({ sizeBytes, readAt }, options)), signal);
+  if (survey === undefined) return undefined;
+  const { path, modifiedMs, name, schemaVersion, schemaCksum } = before;
+  const inspection = describe(survey, { path, sizeBytes, modifiedMs }, { name, schemaVersion, schemaCksum });
+  surveys.set(inspection, survey);
+  return inspection;
 }
 
 function schemaFacts(

@@ -1,0 +1,144 @@
+/** Faults of files and identities on real servers, as the commands report them without any option. */
+import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import type { Finding, Verdict } from "@ovnha/cluster";
+import { type OvsdbCluster, realOvs, runCommand, SCHEMAS, startCluster, waitFor } from "@ovnha/testkit";
+import { describe, expect, it } from "vitest";
+import { parsed, run } from "../../support/terminal.ts";
+
+const ALL = [0, 1, 2];
+
+const serverOf = (cluster: OvsdbCluster, index: number) => {
+  const { remote, dir } = cluster.member(index);
+  return { remote, control: join(dir, "ctl"), file: cluster.file(index) };
+};
+
+/** Starts a cluster that this machine has seen healthy once. */
+async function start() {
+  const cluster = await startCluster({ members: 3, schema: SCHEMAS.northbound });
+  const path = join(cluster.dir, "site.json");
+  const name = (servers: readonly object[]): void => {
+    const members = servers.map((nb, index) => ({ name: `m${index}`, nb, sb: false }));
+    writeFileSync(path, JSON.stringify({ members }), { mode: 0o600 });
+  };
+  const ovnha = (...args: string[]) => run(...args, "--site", path);
+  const findings = async (command = ["status"]): Promise<readonly Finding[]> =>
+    (parsed((await ovnha(...command, "--json")).out)["verdict"] as Verdict).databases[0]?.findings ?? [];
+  const found = async (code: string, command?: string[]) => {
+    return (await findings(command)).find((each) => each.code === code);
+  };
+  const healthy = () => waitFor(async () => (await ovnha("status")).code === 0, { what: "a healthy status" });
+  const remotes = ALL.map((index) => cluster.member(index).remote).join(",");
+  /** Returns when all members have applied the change. */
+  const nbctl = async (...args: string[]): Promise<void> => {
+    await runCommand("ovn-nbctl", [`--db=${remotes}`, ...args]);
+    const isEqual = async () => new Set((await cluster.rows()).map((row) => row?.index)).size === 1;
+    await waitFor(isEqual, { what: "one index" });
+  };
+  name(ALL.map((index) => serverOf(cluster, index)));
+  await healthy();
+  const [follower = 0] = await cluster.followers();
+  const dispose = () => cluster[Symbol.asyncDispose]();
+  return { cluster, follower, name, ovnha, findings, found, healthy, nbctl, [Symbol.asyncDispose]: dispose };
+}
+
+describe.skipIf(realOvs() === "skip")("files and identities", () => {
+  it("a file that is deleted or overwritten under its server is found, and the remedy brings it back", async () => {
+    await using lab = await start();
+    const { cluster, follower } = lab;
+    const [server, file] = [cluster.member(follower), cluster.file(follower)];
+    const old = readFileSync(file);
+    await lab.nbctl("--may-exist", "ls-add", "a");
+    writeFileSync(file, old);
+    // An election appends behind a hole, which is damage.
+    const codes = (await lab.findings(["doctor", "--samples", "2"])).map(({ code }) => code);
+    expect(codes.join(" ")).toMatch(/file-not-open|file-damaged/);
+    rmSync(file);
+    expect(await lab.found("file-not-open")).toMatchObject({ severity: "critical", members: [`m${follower}`] });
+    await server.appctl("ovsdb-server/compact");
+    expect(await lab.found("file-not-open")).toBeUndefined();
+    await server.restart();
+    await lab.healthy();
+  });
+
+  it("an old, missing, cloned or standalone file is found before the server starts", async () => {
+    await using lab = await start();
+    const { cluster, follower } = lab;
+    const [server, file] = [cluster.member(follower), cluster.file(follower)];
+    const members = [`m${follower}`];
+    const old = readFileSync(file);
+    await lab.nbctl("--may-exist", "ls-add", "a");
+    await lab.nbctl("--may-exist", "ls-add", "b");
+    // The history keeps what the leader knows, even if another leader is elected.
+    const history = join(cluster.dir, "history");
+    const doctor = ["doctor", "--samples", "1", "--history", history];
+    const [sid, index] = [await cluster.sid(follower), (await cluster.rows())[follower]?.index ?? 0];
+    const isAcknowledged = async (): Promise<boolean> => {
+      await lab.ovnha(...doctor);
+      return JSON.parse(readFileSync(history, "utf8")).databases.OVN_Northbound.reached[sid]?.acknowledged >= index;
+    };
+    await waitFor(isAcknowledged, { what: "the acknowledgement" });
+    await server.kill();
+    writeFileSync(file, old);
+    expect(await lab.found("state-went-backwards", doctor)).toMatchObject({ members });
+    rmSync(file);
+    expect(await lab.found("file-missing")).toMatchObject({ members });
+
+    await runCommand("ovsdb-tool", ["create", file, SCHEMAS.northbound]);
+    const standalone = { members, severity: "critical", remedy: { kind: "inspect" } };
+    expect(await lab.found("not-clustered")).toMatchObject(standalone);
+    await server.start();
+    expect(await lab.found("not-clustered")).toMatchObject(standalone);
+    await server.kill();
+
+    const leader = await cluster.waitForLeader();
+    copyFileSync(cluster.file(leader), file);
+    expect((await lab.found("cloned-file"))?.members).toEqual([...members, `m${leader}`].sort());
+    await server.start();
+    expect(await lab.found("cloned-file")).toBeDefined();
+    expect(await lab.found("state-went-backwards", doctor)).toBeUndefined();
+  });
+
+  it("a site file that mixes up servers or clusters gets no destructive remedy", async () => {
+    await using lab = await start();
+    await using other = await startCluster({ members: 3, schema: SCHEMAS.northbound });
+    const own = ALL.map((index) => serverOf(lab.cluster, index));
+    lab.name([{ ...own[0], remote: own[1]?.remote }, ...own.slice(1)]);
+    expect(await lab.found("two-servers")).toMatchObject({ members: ["m0"] });
+    for (const count of [1, 3]) {
+      lab.name([...own, ...ALL.slice(0, count).map((index) => serverOf(other, index))]);
+      expect(await lab.found("cluster-id-mismatch")).toMatchObject({ members: ["m3", "m4", "m5"].slice(0, count) });
+      expect((await lab.findings()).filter(({ remedy }) => remedy.isDestructive)).toEqual([]);
+    }
+  });
+
+  it("deleted rows are critical until the operator accepts that", async () => {
+    await using lab = await start();
+    const each = (...verb: string[]): string[] =>
+      Array.from({ length: 100 }, (_, at) => ["--", ...verb, `s${at}`]).flat();
+    await lab.nbctl(...each("--may-exist", "ls-add"));
+    await lab.healthy();
+    await lab.nbctl(...each("--if-exists", "ls-del"));
+    await waitFor(() => lab.found("content-lost"), { what: "the finding" });
+    await lab.ovnha("doctor", "--samples", "1", "--accept", "content-lost");
+    await lab.healthy();
+  });
+
+  it("a new cluster on wiped disks is critical in status, gate and metrics", async () => {
+    await using lab = await start();
+    const { cluster } = lab;
+    for (const index of ALL) {
+      await cluster.member(index).kill();
+      rmSync(cluster.member(index).dir, { recursive: true });
+      mkdirSync(cluster.member(index).dir);
+    }
+    expect(await lab.found("content-lost")).toBeDefined();
+    await cluster.bootstrap(SCHEMAS.northbound);
+    expect(await lab.ovnha("status")).toMatchObject({ code: 2, out: expect.stringContaining("content-lost") });
+    expect((await lab.ovnha("gate")).code).toBe(2);
+    expect((await lab.ovnha("metrics")).out).toMatch(/^ovn_cluster_finding\{.*content-lost.*critical.*\} 1$/m);
+    expect((await lab.found("content-lost"))?.remedy.text).toContain("doctor --accept content-lost");
+    await lab.ovnha("doctor", "--samples", "1", "--accept", "content-lost");
+    await lab.healthy();
+  });
+});

@@ -1,0 +1,71 @@
+/** The POSIX shell scripts that examine a database file on its host. They change nothing. Paths are arguments, never code. */
+
+/**
+ * Arguments: the database file, and the control socket. Prints lines that begin with a word; see `readHostReport`.
+ * The number of programs that it starts does not grow with the number of servers on the host.
+ */
+export const REPORT_SCRIPT: string = `
+LC_ALL=C QUOTING_STYLE=literal; export LC_ALL QUOTING_STYLE
+file=$1 control=$2
+die() { printf '%s\\n' "$*" >&2; exit 1; }
+near=$file rest=
+until [ -e "\${near:-/}" ]; do
+  [ ! -L "$near" ] || die "$near is a symbolic link to nothing"
+  rest=/\${near##*/}$rest
+  case $near in */*) near=\${near%/*} ;; *) near=. ;; esac
+done
+real=$(readlink -f -- "\${near:-/}") || die "$near cannot be resolved"
+real=\${real%/}$rest
+case $real in *[[:cntrl:]]*) die 'it leads to a path with control characters' ;; esac
+name=\${real##*/} folder=\${real%/*}
+lock=$folder/.$name.~lock~
+printf 'real %s\\n' "$real"
+if found=$(stat -L -c '%d:%i %f %s %Y %z' -- "$file" 2>&1); then echo "file $found"
+else case $found in *'No such file or directory') found=none ;; *) die "$found" ;; esac; fi
+exec 2>/dev/null
+stat -f -c 'space %a %S %T' -- "$folder/"
+
+lines=
+set --
+for process in /proc/[0-9]*; do
+  read -r command < "$process/comm" && [ "$command" = ovsdb-server ] || continue
+  lines="$lines $process/cmdline"
+  if [ -r "$process/fd" ] && [ -e "$process/root" ]; then
+    set -- "$@" "$process"/fd/*
+    [ "$process/root" -ef / ] || [ ! -e "$process/root" ] || echo "contained $process"
+  else
+    tr '\\0' '\\n' < "$process/cmdline" | while IFS= read -r word; do
+      case $word in /*/"$name") [ -e "$word" ] || echo hidden ;; "$name" | */"$name") echo hidden ;; esac
+    done
+  fi
+done
+tag() { while IFS= read -r line; do printf '%s %s\\n' "$1" "$line"; done; }
+command -v grep > /dev/null && command -v ls > /dev/null && [ $# -lt 50000 ] && [ -r /proc/1/comm ] || echo hidden
+if locked=$(stat -L -c %d:%i -- "$lock"); then
+  echo "lock $locked"
+  grep -F ":\${locked#*:} " /proc/locks | tag held
+fi
+if [ -n "$lines" ]; then
+  grep -lzxF -e "$file" -e "$real" $lines | tag named
+  grep -lzxF -e "$name" $lines | tag relative
+  grep -lzxF -e "--unixctl=$control" $lines | tag controlled
+fi
+if [ $# -gt 0 ]; then
+  ls -lnq "$@" | grep -F "/.$name.~lock~" | tag link
+  stat -L -c 'open %d:%i %n' "$@" | grep -F -e " \${found%% *} " -e " \${locked:-none} "
+fi
+# The first pid namespace, which sees all processes, always has this number (PROC_PID_INIT_INO).
+[ "$(readlink /proc/self/ns/pid)" = 'pid:[4026531836]' ] || { echo nested; tag mount < /proc/self/mountinfo; }
+echo end
+`;
+
+/** Exit code of {@link SEND_SCRIPT}: another file has the name by now, as after a compaction. */
+export const REPLACED = 73;
+
+/** Arguments: the file, its `DEVICE:INODE`, an offset and a length. Prints those bytes. */
+export const SEND_SCRIPT: string = `
+[ -f "$1" ] || exit ${REPLACED}
+exec < "$1"
+[ "$(stat -L -c %d:%i /proc/self/fd/0)" = "$2" ] || exit ${REPLACED}
+tail -c "+$(($3 + 1))" | head -c "$4"
+`;

@@ -1,0 +1,83 @@
+/** A cluster that is not the known one, or no longer has its rows. */
+import { cellsOf, isEmptied } from "../history/known.ts";
+import { diskOf } from "../observe/types.ts";
+import { isSameId, type MemberView } from "../quorum/view.ts";
+import type { Context, FindingDefinition, Subject } from "./definition.ts";
+import { clusterIdOf } from "./evidence.ts";
+import { inFile } from "./files-of.ts";
+import type { Evidence } from "./types.ts";
+
+const CONFIRM =
+  'If the change was intended, confirm it on this machine with "ovnha doctor --accept content-lost", and correct expected.clusterIds if the site file has it.';
+
+export const contentLost: FindingDefinition<"content-lost"> = {
+  code: "content-lost",
+  area: "identity",
+  severity: "critical",
+  title: "the database lost its content",
+  explanation:
+    "No member has the known cluster any more, as after all disks were wiped, or nine tenths of its rows are gone. An empty cluster looks healthy, and its clients take the network down.",
+  remedy: {
+    kind: "inspect",
+    text: `Check that the site file names the right hosts, and that their disks are mounted. If the data is gone, use a backup: "ovnha restore". ${CONFIRM}`,
+  },
+  sources: ["status", "server", "memory", "file", "history", "expected"],
+  sightings: 1,
+  check: (context) => [...replaced(context, true), ...emptied(context)],
+};
+
+export const unexpectedClusterId: FindingDefinition<"unexpected-cluster-id"> = {
+  code: "unexpected-cluster-id",
+  area: "identity",
+  severity: "critical",
+  title: "the cluster id is not the expected one",
+  explanation: "The members that answer belong to another cluster. The other members may still have the expected one.",
+  remedy: {
+    kind: "inspect",
+    text: `Keep the files of all members. Before clients write to this cluster, find out how it was created. ${CONFIRM}`,
+  },
+  sources: ["status", "server", "file", "history", "expected"],
+  sightings: 1,
+  check: (context) => replaced(context, false),
+};
+
+/** No running server has the known id. `isGone`: no disk can have it either. */
+function replaced({ view: { members }, expected, known }: Context, isGone: boolean): Subject[] {
+  const wanted = expected.clusterId ?? known.clusterId;
+  if (wanted === undefined) return [];
+  const running = members.filter(({ clusterId }) => clusterId !== undefined);
+  if (running.some(({ clusterId = "" }) => isSameId(clusterId, wanted))) return [];
+  if (members.some((member) => mayHave(member, wanted)) === isGone || (!isGone && running.length === 0)) return [];
+  const files = members.flatMap(({ member, clusterId, seen }) => {
+    const disk = diskOf(seen);
+    if (clusterId !== undefined || disk === undefined) return [];
+    const text = disk.file === undefined ? "no database file" : `file of cluster ${disk.file.clusterId ?? "unknown"}`;
+    return [inFile(member, text)];
+  });
+  const before: Evidence =
+    expected.clusterId === undefined
+      ? { source: "history", text: `cluster id ${wanted} before` }
+      : { source: "expected", text: `cluster id ${wanted}` };
+  const evidence = [before, ...running.map(clusterIdOf), ...files];
+  return [{ members: isGone ? [] : running.map(({ member }) => member), evidence }];
+}
+
+function mayHave({ seen, clusterId, row, status }: MemberView, wanted: string): boolean {
+  const disk = diskOf(seen);
+  const file = disk?.file;
+  if (file?.clusterId !== undefined && file.hasJoined !== false && isSameId(file.clusterId, wanted)) return true;
+  if (clusterId !== undefined || row?.model === "relay" || status?.state === "joining cluster") return false;
+  // A frozen server can still have the content in its memory.
+  if (disk?.process !== "stopped") return true;
+  return file !== undefined && file.hasJoined !== false && file.clusterId === undefined;
+}
+
+function emptied({ view, known }: Context): Subject[] {
+  const now = view.clusterId === known.clusterId ? cellsOf(view) : undefined;
+  if (now === undefined || !isEmptied(known, now.cells)) return [];
+  const evidence: Evidence[] = [
+    { source: "history", text: `${known.content?.cells} cells (rows times columns) before` },
+    { source: "memory", member: now.member, text: `${now.cells} cells` },
+  ];
+  return [{ members: [], evidence }];
+}

@@ -1,0 +1,99 @@
+/** What a member's host shows: a file that is gone, or a disk that is full. The server reports none of this. */
+import { diskOf } from "../observe/types.ts";
+import type { FindingDefinition, Subject } from "./definition.ts";
+import { unanswered } from "./evidence.ts";
+import { inFile, sampleBeforeDisk } from "./files-of.ts";
+
+/** With less, the next large transaction fails. */
+const FREE_BYTES_MIN = 1 << 20;
+
+export const fileNotOpen: FindingDefinition<"file-not-open"> = {
+  code: "file-not-open",
+  area: "storage",
+  severity: "critical",
+  title: "the file of a running server was deleted or replaced",
+  explanation: "The server works until it ends. After a restart, it has lost what it acknowledged, or its identity.",
+  remedy: {
+    kind: "repair",
+    text: 'Do not restart this member. Create or mount its folder again, and move a file that is there aside. Then let the server write a new file: "ovs-appctl -t SOCKET ovsdb-server/compact".',
+  },
+  sources: ["file"],
+  sightings: 1,
+  check: (context) =>
+    context.view.members.flatMap(({ member, seen, serverId }): Subject[] => {
+      const { file, isOpenFile } = diskOf(seen) ?? {};
+      const found = (text: string): Subject[] => [
+        { members: [member], evidence: [inFile(member, `${seen.disk?.via} ${text}`)] },
+      ];
+      if (isOpenFile === false)
+        return found(file === undefined ? "does not exist" : "is not the file that the server has open");
+      // A copy over the file keeps its inode. A server writes an entry before it applies it.
+      const before = sampleBeforeDisk(context, seen);
+      if (isOpenFile !== true || serverId === undefined || before?.serverId !== serverId) return [];
+      if (file?.serverId !== undefined && file.serverId !== serverId)
+        return found(`belongs to server ${file.serverId}`);
+      if (file?.lastIndex === undefined || file.damage !== undefined || file.lastIndex >= (before.applied ?? 0))
+        return [];
+      return found(`ends with entry ${file.lastIndex}, but the server had applied ${before.applied}`);
+    }),
+};
+
+export const fileMissing: FindingDefinition<"file-missing"> = {
+  code: "file-missing",
+  area: "storage",
+  severity: "warning",
+  title: "a stopped member has no database file",
+  explanation: "Its disk was wiped or is not mounted. A start script can then create a second, empty cluster.",
+  remedy: {
+    kind: "inspect",
+    text: 'Do not start this member. Check that its disk is mounted, and the path in the site file. If the file is gone, run "ovnha recover".',
+  },
+  sources: ["file"],
+  sightings: 1,
+  check: ({ view }) =>
+    view.members.flatMap(({ member, seen }) => {
+      const disk = diskOf(seen);
+      // Without a server or a file anywhere, the paths may be the defaults for servers that run on another machine.
+      const isInUse = view.members.some((other) => other.hasAnswered || diskOf(other.seen)?.file !== undefined);
+      if (disk?.process !== "stopped" || disk.file !== undefined || !isInUse) return [];
+      return [{ members: [member], evidence: [inFile(member, `${seen.disk?.via} does not exist`)] }];
+    }),
+};
+
+export const diskFull: FindingDefinition<"disk-full"> = {
+  code: "disk-full",
+  area: "storage",
+  severity: "critical",
+  title: "the disk of a member is full or nearly full",
+  explanation:
+    "A failed write leaves a gap in the database file. This is a warning while only the second copy for a compaction does not fit.",
+  remedy: {
+    kind: "repair",
+    text: 'Free space on that disk, and keep the database file. Then run "ovnha doctor" before any restart.',
+  },
+  sources: ["file"],
+  sightings: 1,
+  check: ({ view }) =>
+    view.members.flatMap(({ member, seen }): Subject[] => {
+      const { freeBytes, file } = diskOf(seen) ?? {};
+      const sizeBytes = file?.sizeBytes ?? 0;
+      if (freeBytes === undefined || freeBytes >= Math.max(FREE_BYTES_MIN, sizeBytes)) return [];
+      const evidence = [inFile(member, `${seen.disk?.via} has ${sizeBytes} bytes; ${freeBytes} bytes are free`)];
+      return [{ members: [member], evidence, ...(freeBytes < FREE_BYTES_MIN ? {} : { severity: "warning" }) }];
+    }),
+};
+
+export const fileUnreadable: FindingDefinition<"file-unreadable"> = {
+  code: "file-unreadable",
+  area: "storage",
+  severity: "info",
+  title: "the file of a running member could not be read",
+  explanation: "The database may be healthy. It is unknown whether this member would come back after a restart.",
+  remedy: { kind: "inspect", text: "Check the path and the host in the site file, and the rights of this user." },
+  sources: ["observer"],
+  sightings: 2,
+  check: ({ view }) =>
+    view.voices.flatMap(({ member, seen: { disk } }) =>
+      disk?.ok === false ? [{ members: [member], evidence: [unanswered(disk.error.message)] }] : [],
+    ),
+};

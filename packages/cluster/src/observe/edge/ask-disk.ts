@@ -1,0 +1,26 @@
+/** The question about a member's disk. */
+import { readDisk } from "../../disk/edge/read-disk.ts";
+import type { Target } from "../members.ts";
+import { type Answer, type DiskFacts, type MemberObservation, serverRowOf } from "../types.ts";
+import { type AskOptions, timed } from "./ask.ts";
+
+/** Examines the file of a target. Returns undefined if no runner reaches it. */
+export async function askDisk(
+  { member, control, host, file: path }: Target,
+  { timeoutMs, signal }: AskOptions,
+  fileBytesMax: number | undefined,
+): Promise<Answer<DiskFacts> | undefined> {
+  if (host === undefined || path === undefined) return undefined;
+  return await timed(`${path} (${host.runner.name})`, () =>
+    readDisk({ member, control, path, ...host }, { timeoutMs: timeoutMs + 10_000, fileBytesMax, signal }),
+  );
+}
+
+/** Adds the disk to the other answers. A server that answers, or keeps its control socket open, is not proved stopped. */
+export function withDisk(seen: MemberObservation, disk: Answer<DiskFacts> | undefined): MemberObservation {
+  if (disk === undefined) return seen;
+  const { status } = seen;
+  const isAlive = status?.ok === true || status?.error.code === "TIMEOUT" || serverRowOf(seen) !== undefined;
+  if (!disk.ok || disk.value.process !== "stopped" || !isAlive) return { ...seen, disk };
+  return { ...seen, disk: { ...disk, value: { ...disk.value, process: "unknown" } } };
+}

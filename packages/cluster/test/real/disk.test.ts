@@ -1,0 +1,55 @@
+/** What "disk" reports about a real server and its file. */
+import { appendFileSync, copyFileSync, renameSync, rmSync, statSync } from "node:fs";
+import { dirname } from "node:path";
+import { localRunner, type Runner } from "@ovnha/runner";
+import { realOvs, runCommand, SCHEMAS, startCluster } from "@ovnha/testkit";
+import { expect, it } from "vitest";
+import { readDisk } from "../../src/disk/edge/read-disk.ts";
+
+it.skipIf(realOvs() === "skip")("follows a server and its file, and transfers only what was appended", async () => {
+  await using cluster = await startCluster({ members: 1, schema: SCHEMAS.northbound });
+  const [server, path] = [cluster.member(0), cluster.file(0)];
+  let sentBytes = 0;
+  const runner: Runner = {
+    name: "ssh",
+    run(command, args, { onStdout, ...options } = {}) {
+      const count = (chunk: Uint8Array): void => {
+        sentBytes += chunk.length;
+        onStdout?.(chunk);
+      };
+      return localRunner().run(command, args, { ...options, onStdout: onStdout && count });
+    },
+  };
+  const read = (file = path) =>
+    readDisk({ member: "a", control: `${server.dir}/ctl`, runner, path: file }, { timeoutMs: 60_000 });
+  const add = (name: string) => runCommand("ovn-nbctl", [`--db=${server.unix}`, "ls-add", name]);
+  await add("x".repeat(50_000));
+  const first = await read();
+  expect(first).toMatchObject({ process: "running", isOpenFile: true, file: { serverId: await cluster.sid(0) } });
+  await add("y");
+  sentBytes = 0;
+  const lastIndex = (first.file?.lastIndex ?? 0) + 1;
+  expect((await read()).file).toMatchObject({ lastIndex });
+  expect(sentBytes).toBeLessThan(statSync(path).size / 10);
+  await server.appctl("ovsdb-server/compact");
+  expect(await read()).toMatchObject({ isOpenFile: true, file: { lastIndex } });
+  await expect(read(`${path}.wrong`)).rejects.toThrow("the server does not use");
+
+  server.pause();
+  appendFileSync(path, "OVSDB CLUSTER 12");
+  expect((await read()).file).not.toHaveProperty("damage");
+  await server.kill();
+  expect(await read()).toMatchObject({ process: "stopped", file: { isTorn: true } });
+
+  await server.start();
+  server.pause();
+  copyFileSync(path, `${path}.copy`);
+  renameSync(`${path}.copy`, path);
+  expect(await read()).toMatchObject({ process: "running", isOpenFile: false, file: { path } });
+  renameSync(dirname(path), `${dirname(path)}.moved`);
+  expect(await read()).toEqual({ process: "running", isOpenFile: false });
+  rmSync(`${dirname(path)}.moved`, { recursive: true });
+  expect(await read()).toEqual({ process: "running", isOpenFile: false });
+  await server.kill();
+  expect(await read()).toEqual({ process: "stopped" });
+});
