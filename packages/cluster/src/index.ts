@@ -29,7 +29,7 @@ export { accessesOf, tlsOf } from "./site/edge/access.ts";
 export { type DiscoveredSite, discoverSite, type SiteStart } from "./site/edge/discover.ts";
 export { siteHere } from "./site/edge/here.ts";
 export { findSite, readSite, siteFiles } from "./site/edge/load.ts";
-export { hostRunners } from "./site/edge/runners.ts";
+export { hostRunners, kubectlOptions } from "./site/edge/runners.ts";
 export { parseSite } from "./site/parse.ts";
 export { siteOfRemotes } from "./site/remotes.ts";
 export type { Site, SiteMember } from "./site/site.ts";

@@ -74,6 +74,18 @@ export interface ClientReset {
   readonly who: string;
   readonly command: Command;
   readonly note: string;
+  /** Where a recovery can run the command: on the host of every member, or on the operator's machine. Default: nowhere. */
+  readonly at?: "members" | "here" | undefined;
+}
+
+/** What shows that the network on top of the databases works again. `false` leaves a part out. */
+export interface NetworkProof {
+  /** If the folder of `file` is empty on a member's host, it gets a copy of `template`, a file in the member's pod. */
+  readonly cni?: { readonly file: string; readonly template: string } | false | undefined;
+  /** Labels of pods that must be ready, in the namespace of the databases. */
+  readonly pods?: readonly string[] | undefined;
+  /** Succeeds if a pod reaches its gateway. Runs on the operator's machine. */
+  readonly ping?: Command | false | undefined;
 }
 
 export interface LayoutProfile {
@@ -108,6 +120,7 @@ export interface LayoutProfile {
   /** Starts them again, after everything else. */
   readonly thaw: readonly Command[];
   readonly clients: readonly ClientReset[];
+  readonly proof?: NetworkProof | undefined;
   readonly directories: readonly DirectoryRule[];
   /** What an operator should know about this distribution. */
   readonly notes: readonly string[];

@@ -41,14 +41,24 @@ function databases(places: DatabasePlaces): Readonly<Record<DatabaseKey, Databas
   return { nb: one("nb"), sb: one("sb") };
 }
 
-const resets = (before: readonly string[], where: string, rundir = ""): ClientReset[] => {
+const resets = (before: readonly string[], where: string, reach: Pick<ClientReset, "at"> = {}): ClientReset[] => {
   const appctl = (target: string, verb: string): Command => {
-    const [program = "ovn-appctl", ...args] = [...before, "ovn-appctl", "-t", `${rundir}${target}`, verb];
+    const [program = "ovn-appctl", ...args] = [...before, "ovn-appctl", "-t", target, verb];
     return [program, ...args];
   };
   return [
-    { who: "ovn-northd", command: appctl("ovn-northd", "nb-cluster-state-reset"), note: `${where}, every instance` },
-    { who: "ovn-northd", command: appctl("ovn-northd", "sb-cluster-state-reset"), note: `${where}, every instance` },
+    {
+      who: "ovn-northd",
+      command: appctl("ovn-northd", "nb-cluster-state-reset"),
+      note: `${where}, every instance`,
+      ...reach,
+    },
+    {
+      who: "ovn-northd",
+      command: appctl("ovn-northd", "sb-cluster-state-reset"),
+      note: `${where}, every instance`,
+      ...reach,
+    },
     {
       who: "ovn-controller",
       command: appctl("ovn-controller", "sb-cluster-state-reset"),
@@ -88,7 +98,7 @@ const DEBIAN: LayoutProfile = {
   startAll: [],
   freeze: [],
   thaw: [],
-  clients: resets([], "on the members"),
+  clients: resets([], "on the members", { at: "members" }),
   directories: [
     databaseDirectory("/var/lib/ovn"),
     nodeDatabase("/var/lib/openvswitch"),
@@ -207,8 +217,18 @@ const KUBE_OVN: LayoutProfile = {
       who: "ovs-ovn",
       command: ["kubectl", "rollout", "restart", "daemonset", "ovs-ovn", "--namespace={namespace}"],
       note: "in groups, and only when all members are connected; agents that stay up keep their flows",
+      at: "here",
     },
   ],
+  // All pods of Kube-OVN have one image, so the template is also in those of ovn-central, which need no CNI to start.
+  proof: {
+    cni: { file: "/etc/cni/net.d/01-kube-ovn.conflist", template: "/kube-ovn/01-kube-ovn.conflist" },
+    pods: ["app=ovn-central", "app=kube-ovn-controller"],
+    ping: [
+      ...(["kubectl", "exec", "--namespace={namespace}", "daemonset/kube-ovn-pinger", "--"] as const),
+      ...["ping", "-c1", "-W2", "{joinGateway}"],
+    ],
+  },
   directories: [
     databaseDirectory("/etc/origin/ovn", { user: "65534", group: "65534" }),
     nodeDatabase("/etc/origin/openvswitch"),
@@ -222,7 +242,7 @@ const KUBE_OVN: LayoutProfile = {
     "Raft addresses are written with brackets, tcp:[10.0.0.1]:6643, and compared as text.",
     "The chart may put the files elsewhere (ovsOvn.ovnDirectory); inside the pods the folder is /etc/ovn.",
   ],
-  values: { namespace: "kube-system", replicas: "3", controllerReplicas: "3" },
+  values: { namespace: "kube-system", replicas: "3", controllerReplicas: "3", joinGateway: "100.64.0.1" },
 };
 
 const OVN_KUBERNETES: LayoutProfile = {
@@ -292,7 +312,12 @@ const MICROOVN: LayoutProfile = {
     restart: (key) => [["snap", "restart", `microovn.ovn-ovsdb-server-${key}`]],
   }),
   clients: [
-    { who: "ovn-northd", command: ["snap", "restart", "microovn.ovn-northd"], note: "on every central member" },
+    {
+      who: "ovn-northd",
+      command: ["snap", "restart", "microovn.ovn-northd"],
+      note: "on every central member",
+      at: "members",
+    },
     { who: "ovn-controller", command: ["snap", "restart", "microovn.chassis"], note: "on every chassis, in groups" },
   ],
   directories: [
@@ -323,7 +348,7 @@ const KOLLA: LayoutProfile = {
     restart: (key) => [["docker", "restart", KOLLA_NAME(key)]],
   }),
   clients: [
-    { who: "ovn-northd", command: ["docker", "restart", "ovn_northd"], note: "on every controller" },
+    { who: "ovn-northd", command: ["docker", "restart", "ovn_northd"], note: "on every controller", at: "members" },
     {
       who: "southbound relay",
       command: ["docker", "restart", "ovn_sb_db_relay_1"],

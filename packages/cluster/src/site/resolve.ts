@@ -3,7 +3,7 @@ import { ClusterError } from "../error.ts";
 import { databaseName } from "../observe/members.ts";
 import type { Expected } from "../observe/types.ts";
 import { resolveMember } from "./member.ts";
-import { fillCommands, type LayoutProfile } from "./profile.ts";
+import { fillCommand, fillCommands, type LayoutProfile } from "./profile.ts";
 import { findProfile } from "./profiles.ts";
 import { runnerOfSsh } from "./runner-spec.ts";
 import type { SiteFile } from "./site-file.ts";
@@ -48,15 +48,17 @@ function profileOf({ values, layout = {} }: SiteFile, base: LayoutProfile): Layo
     values: given,
     ...(fileMode === undefined ? {} : { fileMode: Number.parseInt(fileMode, 8) }),
   };
+  const proof = { ...base.proof, ...layout.proof };
   return {
     ...changed,
+    ...(changed.proof === undefined ? {} : { proof: { ...proof, ping: proof.ping && fillCommand(proof.ping, given) } }),
     stopAll: fillCommands(changed.stopAll, given),
     startAll: fillCommands(changed.startAll, given),
     freeze: fillCommands(changed.freeze, given),
     thaw: fillCommands(changed.thaw, given),
     clients: changed.clients.map((client) => ({
       ...client,
-      command: fillCommands([client.command], given)[0] ?? client.command,
+      command: fillCommand(client.command, given),
     })),
   };
 }

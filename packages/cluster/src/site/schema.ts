@@ -15,6 +15,7 @@ const commands: z.ZodType<Command[]> = z.array(
   z.tuple([z.string()], z.string(), LINES) as unknown as z.ZodType<Command>,
   LINES,
 );
+const command = z.tuple([text], z.string(), "must be a list of arguments") as unknown as z.ZodType<Command>;
 
 const ssh = z.union([
   text.describe("[USER@]HOST[:PORT]"),
@@ -114,6 +115,28 @@ export const siteSchema: z.ZodType<SiteFile> = z.strictObject({
       startAll: commands.optional(),
       freeze: commands.optional(),
       thaw: commands.optional(),
+      clients: z
+        .array(
+          z.strictObject({
+            who: text,
+            command,
+            note: text.describe("where and when an operator runs it"),
+            at: z
+              .enum(["members", "here"])
+              .optional()
+              .describe("where a recovery can run it. Default: it is only printed"),
+          }),
+        )
+        .optional()
+        .describe("commands that make clients accept a new cluster"),
+      proof: z
+        .strictObject({
+          cni: z.union([z.strictObject({ file: absolute, template: absolute }), z.literal(false)]).optional(),
+          pods: z.array(text).optional().describe("labels of pods that must be ready"),
+          ping: z.union([command, z.literal(false)]).optional(),
+        })
+        .optional()
+        .describe("what a recovery checks after the databases; false leaves a part out"),
     })
     .optional(),
   tls: z

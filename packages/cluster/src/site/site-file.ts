@@ -1,5 +1,5 @@
 /** The content of a site file, as its schema accepts it. */
-import type { Command, Owner } from "./profile.ts";
+import type { ClientReset, Command, NetworkProof, Owner } from "./profile.ts";
 
 /** Paths and commands of one server, where they differ from the profile. */
 export interface ServerPaths {
@@ -79,6 +79,8 @@ export interface SiteFile {
         readonly startAll?: readonly Command[] | undefined;
         readonly freeze?: readonly Command[] | undefined;
         readonly thaw?: readonly Command[] | undefined;
+        readonly clients?: readonly ClientReset[] | undefined;
+        readonly proof?: NetworkProof | undefined;
       }
     | undefined;
   readonly tls?:

@@ -18,6 +18,13 @@ const server = z.strictObject({
   toolPrefix: z.array(text),
 });
 
+const proof = z.discriminatedUnion("type", [
+  z.strictObject({ type: z.literal("write"), servers: z.array(server) }),
+  z.strictObject({ type: z.literal("northd"), nb: server, sb: server }),
+  z.strictObject({ type: z.literal("pods"), selector: text, absent: z.array(text) }),
+  z.strictObject({ type: z.literal("ping"), command }),
+]);
+
 const at = { at: text, lane: text.optional() };
 const member = { lane: text.optional(), database: key, member: text, to: path, address: text, cid: text, sid: text };
 const action = z.discriminatedUnion("kind", [
@@ -76,6 +83,9 @@ const action = z.discriminatedUnion("kind", [
     remotes: perDatabase(z.array(text)),
     sources: perDatabase(path),
   }),
+  z.strictObject({ kind: z.literal("prove"), proof, waitMs: count, remedy: text }),
+  z.strictObject({ kind: z.literal("reset"), who: text, places: z.array(text), commands: z.array(command) }),
+  z.strictObject({ kind: z.literal("refill"), members: z.array(text), template: path, file: path }),
   z.strictObject({ kind: z.literal("tell"), lane: text.optional(), text }),
   z.strictObject({ kind: z.literal("by hand"), lane: text.optional(), text }),
 ]);
@@ -170,7 +180,7 @@ const plan = z.looseObject({
   members: z
     .array(z.strictObject({ name: text, where: text, addresses, bootstraps: z.boolean(), hadFiles: z.boolean() }))
     .optional(),
-  clients: z.array(z.strictObject({ who: text, command, note: text })).optional(),
+  clients: z.array(z.strictObject({ who: text, command, note: text, at: text.optional() })).optional(),
 });
 
 /** Returns the plan, or the reason why the value is not one. The value itself is returned, because its hash matters. */

@@ -20,6 +20,17 @@ export type Action = { readonly lane?: string } & (
   | { readonly kind: "by hand"; readonly text: string }
   /** Shows a text to the operator, and goes on. */
   | { readonly kind: "tell"; readonly text: string }
+  /** Tries until the proof succeeds, for at most `waitMs`, and leaves one note. If it fails, the operator gets the remedy. */
+  | { readonly kind: "prove"; readonly proof: Proof; readonly waitMs: number; readonly remedy: string }
+  /** Runs the commands that reset a client, at each of the places. A failure is a note. */
+  | {
+      readonly kind: "reset";
+      readonly who: string;
+      readonly places: readonly string[];
+      readonly commands: readonly Command[];
+    }
+  /** Copies a template from each member's tools to its host, if the folder of `file` is empty there. A failure is a note. */
+  | { readonly kind: "refill"; readonly members: readonly string[]; readonly template: string; readonly file: string }
   /** Makes a folder that only its owner may enter. Does nothing if it exists. */
   | { readonly kind: "folder"; readonly at: string; readonly path: string }
   /** Renames a file, but never onto another one. Does nothing if only the target exists; fails if both exist. */
@@ -130,6 +141,16 @@ export interface ServerRef {
   readonly toolPrefix: readonly string[];
 }
 
+/** What shows that a site works. Unlike a check, a proof may write, and may find that it does not apply. */
+export type Proof =
+  /** The servers are together in one cluster, and it commits a write. */
+  | { readonly type: "write"; readonly servers: readonly ServerRef[] }
+  /** ovn-northd carries a new `nb_cfg` to the southbound database, and reports it back. */
+  | { readonly type: "northd"; readonly nb: ServerRef; readonly sb: ServerRef }
+  /** The pods with these labels are ready, except those that `absent` nodes cannot run. */
+  | { readonly type: "pods"; readonly selector: string; readonly absent: readonly string[] }
+  | { readonly type: "ping"; readonly command: Command };
+
 /** A condition that must hold before a step, or that has to follow it. */
 export type Check =
   /** An observation of all members shows it. */
@@ -176,7 +197,9 @@ export type Phase =
   | "change"
   | "remove"
   | "verify"
-  | "after";
+  | "after"
+  /** The change is complete. A failure from here on is no reason to take it back. */
+  | "prove";
 
 /** How a step is taken back. */
 export type Undo =

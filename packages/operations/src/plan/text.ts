@@ -1,7 +1,7 @@
 /** Parts of plans in words: commands as a shell reads them, actions and conditions. */
 import { type Command, DATABASE_NAMES, HERE } from "@ovnha/cluster/core";
 import type { Condition } from "./condition.ts";
-import type { Action, Check, ServerRef } from "./step.ts";
+import type { Action, Check, Proof, ServerRef } from "./step.ts";
 
 /** A command for people, with arguments quoted as POSIX shells read them (XCU §2.2; `$'…'` since Issue 8). */
 export function commandText(command: Command | readonly string[]): string {
@@ -71,11 +71,36 @@ export function actionText(action: Action): string {
     }
     case "backup":
       return `back up ${action.databases.map((key) => `${DATABASE_NAMES[key]} from ${(action.remotes[key] ?? []).join(",")}`).join("; ")}`;
+    case "prove":
+      return proofText(action.proof);
+    case "reset":
+      return action.commands.map((command) => line(action.places.join(", "), command)).join("; ");
+    case "refill":
+      return line(
+        action.members.join(", "),
+        ["cp", "-n", action.template, action.file],
+        "from the pod, if the folder is empty",
+      );
     case "tell":
     case "by hand":
       return `by hand: ${action.text}`;
     default:
       return action satisfies never;
+  }
+}
+
+function proofText(proof: Proof): string {
+  switch (proof.type) {
+    case "write":
+      return `${checkText({ kind: "together", servers: proof.servers, cid: undefined })}; then a write that changes no data`;
+    case "northd":
+      return `[${proof.nb.member}] $ ovn-nbctl --no-leader-only --wait=sb sync   # built in`;
+    case "pods":
+      return `$ ${commandText(["kubectl", "get", "pods", "--all-namespaces", `--selector=${proof.selector}`])}`;
+    case "ping":
+      return `$ ${commandText(proof.command)}`;
+    default:
+      return proof satisfies never;
   }
 }
 

@@ -7,6 +7,8 @@ import { folderOf, HERE } from "@ovnha/cluster/core";
 import type { FileOperation } from "@ovnha/backup/core";
 import { placeOfAction } from "../../plan/places.ts";
 import type { Action } from "../../plan/step.ts";
+import { refill, resetClient } from "../../proof/edge/clients.ts";
+import { prove } from "../../proof/edge/prove.ts";
 import type { Facts } from "../journal.ts";
 import { digestFile } from "@ovnha/backup";
 import { ioError } from "@ovnha/backup";
@@ -86,6 +88,12 @@ async function perform(action: Action, context: Context): Promise<Outcome> {
       return makeJoining(action, context.signal);
     case "backup":
       return backupAndCompare(action, context);
+    case "prove":
+      return note(await prove(action, context));
+    case "reset":
+      return { facts: {}, notes: await resetClient(action, context) };
+    case "refill":
+      return { facts: {}, notes: await refill(action, context) };
     case "tell":
       return note(action.text);
     case "by hand":

@@ -226,7 +226,7 @@ function waysOn(
   error: unknown,
   own: string | undefined,
 ): { readonly remedy: string; readonly canResume: boolean; readonly canUndo: CanUndo } {
-  const canUndo = undoOf(plan, state(), workFolder);
+  const canUndo = move.step.phase === "prove" ? false : undoOf(plan, state(), workFolder);
   if (error instanceof AliveError) return { remedy: LEAVE_ALONE, canResume: false, canUndo };
   const solve = own ?? "solve the problem";
   if (move.kind === "undo") return { remedy: `${solve}, then continue the undo`, canResume: false, canUndo };

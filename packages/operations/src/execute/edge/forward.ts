@@ -127,7 +127,7 @@ async function act(step: Step, attempt: number, run: Run): Promise<void> {
   if (still !== undefined) throw new BackupError("TOOL_FAILED", `${step.title}: ${still}`);
   run.confirmed.push(...step.after.filter(isHostCheck).map((check) => JSON.stringify(check)));
   await record({ type: "done", step: step.id, how: "acted", facts, ...(notes.length === 0 ? {} : { notes }) });
-  if (step.phase === "after" || step.phase === "verify") run.notes.push(...notes);
+  if (["after", "verify", "prove"].includes(step.phase)) run.notes.push(...notes);
   onProgress?.({ type: "done", step, how: "acted", notes });
 }
 

@@ -10,6 +10,7 @@ import { memberOf } from "../../plan/site.ts";
 export type Runners = Readonly<Record<string, Runner>>;
 
 export interface Places {
+  readonly site: Site;
   /** A member's host, or this machine: its files and services. Throws ClusterError `INVALID_CONFIG` for an unknown name. */
   readonly host: (name: string) => Host;
   /** Where `ovs-appctl` and `ovsdb-client` reach the servers of a member: its pod or its host. */
@@ -33,6 +34,7 @@ export function placesOf(site: Site, runners: Runners | undefined, signal: Abort
   });
   const host = (name: string): Host => cached(`host ${name}`, name, () => runnerAt(known, name));
   return {
+    site,
     host,
     tools: (name) => {
       const member = memberOf(site, name);

@@ -11,17 +11,20 @@ const ASK_MS = 10_000;
 /** For a second way to a server that did not answer in the first one: a firewall may drop what is sent there. */
 const SECOND_MS = 3_000;
 
-/** Returns the results of a transaction of selects, as they are on the wire (RFC 7047 §4.1.3). */
-async function ask(
+/** A method of RFC 7047 §4.1 with its parameters. `query` is a transaction that only reads. */
+export type Request = readonly [method: "query" | "transact" | "get_schema", params: readonly Json[]];
+
+/** Returns the result as it is on the wire. A request that fails at one remote is sent again to the next one. */
+export async function callServer(
   tools: Host,
   server: ServerRef,
-  transaction: readonly Json[],
+  request: Request,
   tls: TlsSource | undefined,
-): Promise<readonly Json[]> {
+): Promise<Json> {
   let failure: unknown;
   for (const [index, remote] of server.remotes.entries()) {
     try {
-      return await askAt(remote, index === 0 ? ASK_MS : SECOND_MS, tools, server, transaction, tls);
+      return await askAt(remote, index === 0 ? ASK_MS : SECOND_MS, tools, server, request, tls);
     } catch (error) {
       tools.signal?.throwIfAborted();
       failure ??= error;
@@ -35,19 +38,23 @@ async function askAt(
   limitMs: number,
   tools: Host,
   server: ServerRef,
-  transaction: readonly Json[],
+  [method, params]: Request,
   tls: TlsSource | undefined,
-): Promise<readonly Json[]> {
+): Promise<Json> {
   const isNear = !remote.startsWith("unix:") || (tools.runner.name === "local" && server.toolPrefix.length === 0);
   if (isNear) {
     // A call that is given up tells the server so; if only the session ended, it would wait for its limit.
     const signal = tools.callSignal();
     await using session = openSession(remote, { timeoutMs: limitMs, connectMs: limitMs, signal, tls });
-    return (await session.call("transact", [...transaction], { signal })) as unknown as readonly Json[];
+    return await session.call(method === "query" ? "transact" : method, [...params], { signal });
   }
   const command = [
     ...server.toolPrefix,
-    ...["ovsdb-client", `--timeout=${limitMs / 1000}`, "query", remote, JSON.stringify(transaction)],
+    ...["ovsdb-client", `--timeout=${limitMs / 1000}`],
+    ...(method === "get_schema"
+      ? ["get-schema", remote, server.databaseName]
+      : [method, remote, JSON.stringify(params)]),
+    ...(params[0] === "_Server" ? [] : ["--no-leader-only"]),
   ];
   const { exitCode, stdout, stderr } = await tools.exec(command, { timeoutMs: limitMs + 5_000 });
   if (exitCode !== 0)
@@ -55,7 +62,7 @@ async function askAt(
       "TOOL_FAILED",
       `${serverText(server)} does not answer at ${remote}: ${stderr.trim() || `exit code ${exitCode}`}`,
     );
-  return JSON.parse(stdout) as readonly Json[];
+  return JSON.parse(stdout) as Json;
 }
 
 /**
@@ -63,8 +70,8 @@ async function askAt(
  * @throws BackupError, ClusterError, or the runner's error, if it does not answer.
  */
 export async function askServer(tools: Host, server: ServerRef, tls?: TlsSource): Promise<ServerFacts | undefined> {
-  const answer = await ask(tools, server, serverQuestion(server.databaseName), tls);
-  const row = readServerAnswer(answer as Json);
+  const answer = await callServer(tools, server, ["query", serverQuestion(server.databaseName)], tls);
+  const row = readServerAnswer(answer);
   if (row === undefined) return undefined;
   const { model, connected, leader, cid, sid, index } = row;
   return { model, connected, leader, cid, sid, index };

@@ -9,6 +9,11 @@ const POLL_MS = { least: 20, most: 1_000 } as const;
 /** When to check whether waiting is pointless, in ms. */
 const PATIENCE_MS = 3_000;
 
+/** How long to pause before the next try, in ms. */
+export function pauseAfter(waitedMs: number): number {
+  return Math.max(POLL_MS.least, Math.min(POLL_MS.most, waitedMs / 10));
+}
+
 export function isHostCheck(check: Check): check is HostCheck {
   return !isObserved(check);
 }
@@ -40,7 +45,7 @@ export async function waitUntil(
     if (waitedMs > step.waitMs) return `${reason}, after ${Math.round(waitedMs / 1000)} s`;
     if (reason !== told) onWaiting(reason);
     told = reason;
-    const pauseMs = Math.max(leastMs, Math.min(POLL_MS.most, waitedMs / 10));
+    const pauseMs = Math.max(leastMs, pauseAfter(waitedMs));
     await pause(pauseMs, undefined, signal === undefined ? {} : { signal });
   }
 }

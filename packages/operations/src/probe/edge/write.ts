@@ -78,9 +78,10 @@ const TRIES_MAX = 3;
 const COLUMNS_MAX = 20;
 const GONE = "the row is gone";
 
-type Call = (method: string, params: readonly Json[]) => Promise<Json>;
+export type Call = (method: "transact" | "get_schema", params: readonly Json[]) => Promise<Json>;
 
-async function findTarget(call: Call, database: string): Promise<NoOpTarget | string> {
+/** Returns a row that can take a write without an effect, or the reason why there is none. */
+export async function findTarget(call: Call, database: string): Promise<NoOpTarget | string> {
   const columns = noOpColumns(await call("get_schema", [database])).slice(0, COLUMNS_MAX);
   if (columns.length === 0) return `${database} has no column of weak references`;
   // Questions with short answers first; whole tables only if those find no row.
@@ -121,7 +122,7 @@ async function readIndex(call: Call, database: string): Promise<number> {
 }
 
 /** The error of an operation, or of the commit, which is an additional result (RFC 7047 §4.1.3). */
-function refusalIn(reply: Json): string | undefined {
+export function refusalIn(reply: Json): string | undefined {
   for (const result of reply as unknown as readonly ({ error?: string; details?: string; count?: number } | null)[]) {
     if (typeof result?.error === "string")
       return `${result.error}${result.details === undefined ? "" : `: ${result.details}`}`;

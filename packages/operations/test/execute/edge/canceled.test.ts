@@ -6,6 +6,7 @@ import { join } from "node:path";
 import type { Runner } from "@ovnha/runner";
 import { createStandalone } from "@ovnha/dbfile";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
+import { parseSite } from "@ovnha/cluster";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { performAll } from "../../../src/execute/edge/actions.ts";
 import { verify } from "../../../src/execute/edge/checks.ts";
@@ -69,7 +70,15 @@ describe("a signal ends", () => {
     const host = new Host("a", runner, signal);
     const here = new Host(HERE, runner, signal);
     const at = (name: string): Host => (name === HERE ? here : host);
-    return { signal, freshBackup: undefined, host: at, tools: at, tls: undefined, fact: () => "" };
+    return {
+      signal,
+      site: parseSite("members: [{ name: a }]", "site.yaml"),
+      freshBackup: undefined,
+      host: at,
+      tools: at,
+      tls: undefined,
+      fact: () => "",
+    };
   }
 
   type Wait = (runner: Runner, signal: AbortSignal) => Promise<unknown>;

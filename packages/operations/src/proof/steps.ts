@@ -1,0 +1,131 @@
+/** The last steps of a recovery: they show that the databases, ovn-northd and the network work again. */
+import {
+  type ClientReset,
+  DATABASE_KEYS,
+  DATABASE_NAMES,
+  type DatabaseKey,
+  folderOf,
+  HERE,
+  type Site,
+  type SiteMember,
+} from "@ovnha/cluster/core";
+import { serverRef } from "../plan/server.ts";
+import { type Action, type Proof, type ServerRef, type Step, step } from "../plan/step.ts";
+import { commandText } from "../plan/text.ts";
+
+export interface ProofOptions {
+  /** The members that must be in the cluster of each database. A database that is absent is not proved. */
+  readonly members: Readonly<Partial<Record<DatabaseKey, readonly string[]>>>;
+  /** Clients remember the log index of the old cluster, and refuse a new one with a lower index as stale. */
+  readonly isNewCluster: boolean;
+  /** Runs the resets that the site can reach. The others are always left to the operator. */
+  readonly resetClients: boolean;
+}
+
+/** For members that catch up, and for ovn-northd, which reconnects after up to 8 s and then computes everything again. */
+const DATABASES_MS = 60_000;
+/** Kubernetes waits up to 5 minutes before it starts a container again that kept crashing. */
+const PODS_MS = 360_000;
+const PING_MS = 120_000;
+
+/** Returns steps that each leave one note. None of them stops a server or changes a row of the operator. */
+export function proofSteps(site: Site, options: ProofOptions): Step[] {
+  const membersOf = (key: DatabaseKey): SiteMember[] =>
+    site.members.filter(({ name }) => options.members[key]?.includes(name) === true);
+  const servers = (key: DatabaseKey): ServerRef[] => membersOf(key).map((member) => serverRef(member, key));
+  const keys = DATABASE_KEYS.filter((key) => membersOf(key).length > 0);
+  const present = [...new Set(keys.flatMap(membersOf))];
+  const clients = options.isNewCluster ? site.profile.clients : [];
+  const reached = clients.filter(({ at }) => options.resetClients && at !== undefined);
+  const [[nb], [sb]] = [servers("nb"), servers("sb")];
+  return [
+    ...keys.map((key) =>
+      proving(
+        key,
+        `${DATABASE_NAMES[key]} has one leader and commits a write`,
+        { type: "write", servers: servers(key) },
+        DATABASES_MS,
+        "find the cause with ovnha doctor",
+      ),
+    ),
+    ...refillSteps(site, present),
+    ...resetSteps(reached, present),
+    ...tellSteps(clients.filter((client) => !reached.includes(client))),
+    ...(nb === undefined || sb === undefined
+      ? []
+      : [
+          proving("northd", "ovn-northd translates", { type: "northd", nb, sb }, DATABASES_MS, northdRemedy(site)),
+          ...networkSteps(site, present),
+        ]),
+  ];
+}
+
+function proving(id: string, claim: string, proof: Proof, waitMs: number, remedy: string): Step {
+  return last(`prove.${id}`, `Prove that ${claim}`, [{ kind: "prove", proof, waitMs, remedy }], false);
+}
+
+function last(id: string, title: string, actions: readonly Action[], acts: boolean): Step {
+  return step({ id, phase: "prove", title, do: actions, effects: [], acts });
+}
+
+function northdRemedy({ profile }: Site): string {
+  const resets = profile.clients.filter(({ who }) => who === "ovn-northd").map(({ command }) => commandText(command));
+  const cure = resets.length === 0 ? "restart it" : `reset every instance (${resets.join("; ")})`;
+  return `the databases work, so leave them as they are; start ovn-northd, or if it runs, ${cure}`;
+}
+
+function resetSteps(clients: readonly ClientReset[], present: readonly SiteMember[]): Step[] {
+  const groups = new Map(clients.map(({ who, at }) => [`${at} ${who}`, { who, at }]));
+  const actions = [...groups.values()].map(
+    ({ who, at }): Action => ({
+      kind: "reset",
+      who,
+      places: at === "here" ? [HERE] : present.map(({ name }) => name),
+      commands: clients.filter((client) => client.who === who && client.at === at).map(({ command }) => command),
+    }),
+  );
+  return actions.length === 0 ? [] : [last("reset", `Reset ${namesOf(clients)}`, actions, true)];
+}
+
+function tellSteps(clients: readonly ClientReset[]): Step[] {
+  const actions = clients.map(
+    ({ who, command, note }): Action => ({ kind: "tell", text: `Reset ${who} (${note}):\n  ${commandText(command)}` }),
+  );
+  return actions.length === 0 ? [] : [last("clients", `Reset ${namesOf(clients)}`, actions, false)];
+}
+
+function namesOf(clients: readonly ClientReset[]): string {
+  return [...new Set(clients.map(({ who }) => who))].join(" and ");
+}
+
+function refillSteps({ profile }: Site, present: readonly SiteMember[]): Step[] {
+  const { cni = false } = profile.proof ?? {};
+  // A pod does not see this folder of its host.
+  const members = present.filter(({ host }) => host.kind !== "pod").map(({ name }) => name);
+  if (cni === false || members.length === 0) return [];
+  return [
+    last("refill", `Refill ${folderOf(cni.file)} where it is empty`, [{ kind: "refill", members, ...cni }], true),
+  ];
+}
+
+function networkSteps(site: Site, present: readonly SiteMember[]): Step[] {
+  const { pods = [], ping = false } = site.profile.proof ?? {};
+  const absent = site.members
+    .filter((member) => !present.includes(member))
+    .map(({ name, tools }) => (tools.kind === "pod" ? tools.node : undefined) ?? name);
+  const steps = pods.map((selector) => {
+    const describe = commandText(["kubectl", "describe", "pods", "--all-namespaces", `--selector=${selector}`]);
+    const remedy = `the databases work, so leave them as they are; find what the pods wait for (${describe})`;
+    return proving(
+      `pods.${selector}`,
+      `the pods ${selector} are ready`,
+      { type: "pods", selector, absent },
+      PODS_MS,
+      remedy,
+    );
+  });
+  if (ping === false) return steps;
+  const remedy =
+    "the databases work, so leave them as they are; check the node agents, and the gateway's address (values.joinGateway in the site file)";
+  return [...steps, proving("ping", "a pod reaches its gateway", { type: "ping", command: ping }, PING_MS, remedy)];
+}

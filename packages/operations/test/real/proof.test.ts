@@ -1,0 +1,123 @@
+/** The proof at the end of a recovery, with real servers and a real ovn-northd. */
+import type { ChildProcess } from "node:child_process";
+import { readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { parseSite } from "@ovnha/cluster";
+import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/core";
+import { localRunner } from "@ovnha/runner";
+import {
+  freePort,
+  realOvs,
+  runCommand,
+  SCHEMAS,
+  serverRow,
+  startProcess,
+  temporaryFolder,
+  waitFor,
+} from "@ovnha/testkit";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { proofSteps } from "../../src/proof/steps.ts";
+import { hasty, runSteps } from "../support/proof.ts";
+
+describe.skipIf(realOvs() === "skip").sequential("the proof", { timeout: 120_000 }, () => {
+  const folder = temporaryFolder();
+  const inside = (name: string): string => join(folder, name);
+  const remote = (key: DatabaseKey): string => `unix:${inside(`${key}.sock`)}`;
+  const ctl = (key: DatabaseKey, ...args: string[]) =>
+    runCommand(`ovn-${key}ctl`, [`--db=${remote(key)}`, ...args], 60_000);
+  const indexOf = async (key: DatabaseKey) => Number((await serverRow(remote(key), DATABASE_NAMES[key]))?.index);
+  const children = new Map<string, ChildProcess>();
+  const start = (name: string, program: string, ...args: string[]) =>
+    children.set(name, startProcess(program, [`--unixctl=${inside(`${name}.ctl`)}`, ...args], inside(`${name}.log`)));
+
+  async function create(key: DatabaseKey, from: string): Promise<void> {
+    await runCommand("ovsdb-tool", ["create-cluster", inside(key), from, `unix:${inside(`${key}.raft`)}`]);
+    const global = `db:${DATABASE_NAMES[key]},${key.toUpperCase()}_Global,connections`;
+    start(key, "ovsdb-server", inside(key), `--remote=p${remote(key)}`, `--remote=${global}`);
+    await waitFor(async () => (await serverRow(remote(key), DATABASE_NAMES[key]))?.connected === true, { what: key });
+  }
+
+  function siteWith(more: object = {}) {
+    const clients = DATABASE_KEYS.map((key) => ({
+      who: "ovn-northd",
+      command: ["ovn-appctl", "-t", inside("northd.ctl"), `${key}-cluster-state-reset`],
+      note: "on a",
+      at: "members",
+    }));
+    const members = [
+      { name: "a", nb: remote("nb"), sb: remote("sb"), ...more },
+      { name: "down", nb: `unix:${inside("none")}` },
+    ];
+    return parseSite(JSON.stringify({ members, layout: { clients } }), "site.yaml");
+  }
+  const site = siteWith();
+  const usual = { members: { nb: ["a"], sb: ["a"] }, isNewCluster: false, resetClients: false };
+  // With another name, the sockets are reached through ovsdb-client.
+  const far = { runners: { a: { ...localRunner(), name: "far" } } };
+
+  beforeAll(async () => {
+    await Promise.all([create("nb", SCHEMAS.northbound), create("sb", SCHEMAS.southbound)]);
+  }, 60_000);
+  afterAll(() => {
+    for (const child of children.values()) child.kill("SIGKILL");
+  });
+
+  it.each([{}, far])(
+    "writes to empty databases, leaves no row, and does not wait for an ovn-northd that never ran",
+    async (how) => {
+      const before = await indexOf("sb");
+      expect((await runSteps(site, proofSteps(site, usual), how)).notes).toEqual([
+        "OVN_Northbound: one leader, 1 member in, a write was committed",
+        "OVN_Southbound: one leader, 1 member in, a write was committed",
+        "ovn-northd: not proved, because it has never written to these databases",
+      ]);
+      expect(await indexOf("sb")).toBeGreaterThan(before);
+      expect(await ctl("nb", "list", "Address_Set")).toBe("");
+    },
+  );
+
+  it("fails if a member is not in", async () => {
+    const steps = proofSteps(site, { ...usual, members: { nb: ["a", "down"] } });
+    expect(await runSteps(site, hasty(steps, "prove.nb"))).toMatchObject({ outcome: "stopped" });
+  });
+
+  it("writes past RBAC at the Unix socket, and claims no write without it", async () => {
+    const port = await freePort();
+    await ctl("sb", "set-connection", "role=ovn-controller", `ptcp:${port}:127.0.0.1`);
+    const notes = async (socket: string) => {
+      const guarded = siteWith({ sb: { remote: `tcp:127.0.0.1:${port}`, socket: inside(socket) } });
+      return (await runSteps(guarded, proofSteps(guarded, { ...usual, members: { sb: ["a"] } }))).notes.join();
+    };
+    expect(await notes("sb.sock")).toContain("a write was committed");
+    expect(await notes("none")).toContain("a write is not proved");
+  });
+
+  it("sees ovn-northd translate, and raises nb_cfg once", async () => {
+    start("northd", "ovn-northd", `--ovnnb-db=${remote("nb")}`, `--ovnsb-db=${remote("sb")}`);
+    for (let count = 0; count < 10; count++) await ctl("nb", "--wait=sb", "ls-add", `s${count}`);
+    expect((await runSteps(site, proofSteps(site, usual), far)).notes.at(-1)).toBe(
+      "ovn-northd: translates (nb_cfg 11 arrived)",
+    );
+  });
+
+  it("names the reset that ovn-northd needs after a new cluster, advises no undo, and runs it if agreed", async () => {
+    await new Promise((ended) => children.get("nb")?.once("exit", ended).kill());
+    await runCommand("ovsdb-tool", ["cluster-to-standalone", inside("rows"), inside("nb")]);
+    rmSync(inside("nb"));
+    await create("nb", inside("rows"));
+    await waitFor(() => readFileSync(inside("northd.log"), "utf8").includes("stale data"), {
+      what: "ovn-northd to refuse the new cluster",
+      deadlineMs: 60_000,
+    });
+    const steps = proofSteps(site, { ...usual, isNewCluster: true, resetClients: true });
+    expect(await runSteps(site, hasty(steps, "prove.northd", 200), { workFolder: inside("work") })).toMatchObject({
+      reason: expect.stringContaining("ovn-northd does not translate"),
+      remedy: expect.stringMatching(/nb-cluster-state-reset.*then resume the plan$/),
+      canUndo: false,
+    });
+    expect((await runSteps(site, steps)).notes.slice(2)).toEqual([
+      "ovn-northd: reset on a",
+      expect.stringContaining("translates"),
+    ]);
+  });
+});
