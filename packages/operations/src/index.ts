@@ -8,6 +8,7 @@ export type { FreshBackup } from "./execute/edge/context.ts";
 export { type Operation, readOperation } from "./execute/edge/work-folder.ts";
 export type { PlanState } from "./execute/machine.ts";
 export { gate, type GateOptions, type GateVerdict, settleTimeOf } from "./judge/gate.ts";
+export { operationsUnderWay, releaseClaims, type UnderWay } from "./lock/edge/under-way.ts";
 export { acquireOperationLock, type LockOptions, type OperationLock } from "./lock/edge/lock.ts";
 export type { Plan, PlanCode, PlanFinding, RestorePlan } from "./plan/plan.ts";
 export { type RenderOptions, renderPlan } from "./plan/render.ts";

@@ -15,10 +15,10 @@ export type FileOperation =
   | readonly ["hash", path: string]
   /** Writes the input to a new file, compares it, and gives it its name. Prints `done`. */
   | readonly ["put", to: string, sha256: string, mode: string, owner: string]
-  /** Writes the input to a new file, unless the file exists. Prints `done` or `taken`. */
-  | readonly ["claim", path: string, draft: string]
-  /** Prints the first 4,096 bytes of a regular file, or `missing`; only as the last operation. */
-  | readonly ["read", path: string]
+  /** Gives a file this text and the present time. Prints `done`, or `touched` if the disk has no room for the text. */
+  | readonly ["claim", path: string, text: string, sync: "sync" | ""]
+  /** Prints `SUFFIX SECONDS TEXT` for each file whose path begins so, with its age by this host's clock; only as the last operation. */
+  | readonly ["claims", prefix: string]
   /** Prints the file as it is; only as the last operation. */
   | readonly ["send", path: string]
   /** Prints `INODE|DEVICE` of the lock file of a database and then /proc/locks, or `free`; only as the last operation. */
@@ -36,6 +36,7 @@ there() { [ -e "$1" ] || [ -L "$1" ]; }
 die() { code=$1; shift; printf '%s\\n' "$*" >&2; exit "$code"; }
 flush() { sync -- "$@" 2>/dev/null || sync; }
 folder_of() { case $1 in */*) folder=\${1%/*} ;; *) folder=. ;; esac; }
+line_of() { dd "if=$1" bs=8192 count=1 2>/dev/null | tr -d '\\000\\n'; }
 while [ $# -gt 0 ]; do
   verb=$1; shift
   case $verb in
@@ -79,21 +80,26 @@ while [ $# -gt 0 ]; do
     folder_of "$1"; flush "$folder"
     echo done; shift 4 ;;
   claim)
-    rm -f -- "$2"
-    set -C
-    cat > "$2" || { rm -f -- "$2"; exit 1; }
-    set +C
-    flush "$2"
-    if why=$(ln -- "$2" "$1" 2>&1); then answer=done
-    elif there "$1"; then answer=taken
-    else rm -f -- "$2"; die 1 "$why"; fi
-    rm -f -- "$2"
-    folder_of "$1"; flush "$folder"
-    echo $answer; shift 2 ;;
-  read)
-    if ! there "$1"; then echo missing
-    elif [ -f "$1" ]; then dd "if=$1" bs=4096 count=1 2>/dev/null
-    else die 1 "$1 is not a regular file"; fi
+    answer=done
+    if [ -f "$1" ] && [ "$(line_of "$1")" = "$2" ]; then touch -h -- "$1" || exit 1
+    elif (umask 022; set -C; printf '%s\\n' "$2" > "$1.$$") 2>/dev/null; then
+      [ -z "$3" ] || flush "$1.$$"
+      mv -f -- "$1.$$" "$1" || exit 1
+      folder_of "$1"; [ -z "$3" ] || flush "$folder"
+    else
+      rm -f -- "$1.$$"; answer=touched
+      (set -C; : > "$1") 2>/dev/null || { ! [ -L "$1" ] && touch -- "$1"; } || exit 1
+    fi
+    echo $answer; shift 3 ;;
+  claims)
+    folder_of "$1"
+    [ -r "$folder" ] && [ -x "$folder" ] || die 1 "the folder does not exist, or this user may not read it"
+    for file in "$1"*; do
+      suffix=\${file#"$1"}
+      case $suffix in *[!0-9a-f-]*) continue ;; esac
+      [ -f "$file" ] && ! [ -L "$file" ] && text=$(line_of "$file") && at=$(stat -c %Y -- "$file" 2>/dev/null) || continue
+      printf '%s %s %s\\n' "$suffix" "$(($(date +%s) - at))" "$text"
+    done
     exit ;;
   send)
     cat -- "$1"

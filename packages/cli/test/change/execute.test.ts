@@ -5,7 +5,7 @@ import { rawCall, realOvs, waitFor } from "@ovnha/testkit";
 import { type OvnClusters, startOvnClusters } from "@ovnha/testkit/ovn-clusters";
 import { type ServiceCommands, startServiceCommands } from "@ovnha/testkit/service-commands";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { acquireOperationLock } from "@ovnha/operations";
+import { otherOperation } from "../support/other-operation.ts";
 import { writeSite } from "../support/site-file.ts";
 import { type Ran, runWith } from "../support/terminal.ts";
 
@@ -67,7 +67,7 @@ describe.skipIf(realOvs() === "skip").sequential("commands that change a cluster
     expect(declined).toMatchObject({ code: 1, err: expect.stringContaining("Nothing was changed.") });
     expect(declined.out).toContain("node0");
     expect(asked).toEqual(["Carry out this plan?"]);
-    await using other = await acquireOperationLock({ remotes: { [NB]: both.nb.members.map(({ remote }) => remote) } });
+    using _other = otherOperation(both.nb.file(0));
     const [silent, dry, locked] = await Promise.all([
       run(restart),
       run([...restart, "--dry-run", "--yes"]),
@@ -75,8 +75,7 @@ describe.skipIf(realOvs() === "skip").sequential("commands that change a cluster
     ]);
     expect(silent).toMatchObject({ code: 1, err: expect.stringContaining("add --yes") });
     expect(dry).toMatchObject({ code: 0, err: "" });
-    expect(locked).toMatchObject({ code: 1, err: expect.stringMatching(/another operation .*OVN_North/) });
-    expect(other.isHeld).toBe(true);
+    expect(locked).toMatchObject({ code: 1, err: expect.stringMatching(/another operation .*ann@elsewhere/) });
     expect(hands.calls).toEqual([]);
   }, 60_000);
 
@@ -96,7 +95,7 @@ describe.skipIf(realOvs() === "skip").sequential("commands that change a cluster
     expect(await both.nb.status(await both.nb.waitForLeader())).not.toContain((await both.nb.sid(other)).slice(0, 4));
   }, 60_000);
 
-  it("recovery without a quorum: the lock is held by those who are left, and the dead are started", async () => {
+  it("recovery without a quorum: the dead are started", async () => {
     hands.calls.length = 0;
     const [one = 0, two = 0] = await both.sb.followers();
     await Promise.all([both.sb.member(one).kill("SIGKILL"), both.sb.member(two).kill("SIGKILL")]);
@@ -104,7 +103,6 @@ describe.skipIf(realOvs() === "skip").sequential("commands that change a cluster
     await waitFor(down, { what: "a critical verdict" });
     const { code, err, out } = await run(["recover", "sb", "--db", "sb", "--yes", "--history", history]);
     expect({ code, err, out }).toMatchObject({ code: 0 });
-    expect(err).toContain("only 1 members grant the operation lock");
     expect([...hands.calls].sort()).toEqual([one, two].sort().map((index) => `start node${index} ${SB}`));
     await both.sb.waitConnected();
     expect(JSON.parse(readFileSync(history, "utf8"))).toMatchObject({ version: 1 });

@@ -73,8 +73,8 @@ async function script(world: World, words: readonly string[], options: RunOption
     writable: 1,
     hash: 1,
     put: 4,
-    claim: 2,
-    read: 1,
+    claim: 3,
+    claims: 1,
     send: 1,
     lock: 1,
   };
@@ -125,11 +125,9 @@ async function operate(
       return "done";
     }
     case "claim":
-      if (existsSync(path)) return "taken";
-      writeFileSync(path, await inputOf(options));
       return "done";
-    case "read":
-      return existsSync(path) ? readFileSync(path, "utf8").replace(/\n$/, "") : "missing";
+    case "claims":
+      return "";
     case "send": {
       for (const half of halves(readFileSync(path))) options?.onStdout?.(half);
       return "";

@@ -1,6 +1,6 @@
 /** What runs over ssh, over a real sshd: arguments, folders of another host, and a restore of three members. */
 import { randomBytes } from "node:crypto";
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Runner, sshRunner } from "@ovnha/runner";
 import { dumpRows, realOvs, removeFolder, runCommand, SCHEMAS, temporaryFolder } from "@ovnha/testkit";
@@ -148,7 +148,7 @@ describe.skipIf(sshd === undefined)("over ssh", () => {
       for (const [index, home] of lab.folders.entries()) {
         const kept = readFileSync(join(home, `ovnha-restore-${id}/old/db.db`));
         expect(kept.equals(old[index] ?? Buffer.alloc(0))).toBe(true);
-        expect(existsSync(join(home, "db.db.ovnha-restore"))).toBe(false);
+        expect(readdirSync(home).join()).not.toContain("ovnha-claim");
       }
       expect(existsSync("PWNED")).toBe(false);
     });

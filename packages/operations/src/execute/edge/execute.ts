@@ -3,22 +3,12 @@ import { isAbsolute } from "node:path";
 import { BackupError } from "@ovnha/backup/core";
 import { observe } from "@ovnha/cluster";
 import { ClusterError, HERE } from "@ovnha/cluster/core";
+import { isHalfDone, resumeCommand } from "../../lock/unfinished.ts";
 import { protect } from "../../lock/edge/protect.ts";
 import type { Plan } from "../../plan/plan.ts";
-import { commandText } from "../../plan/text.ts";
 import type { Step } from "../../plan/step.ts";
 import type { JournalEvent } from "../journal.ts";
-import {
-  applyEvent,
-  type Direction,
-  foldJournal,
-  hasActed,
-  hasServed,
-  type Move,
-  nextMove,
-  type PlanState,
-} from "../machine.ts";
-import { Claims } from "./claims.ts";
+import { applyEvent, type Direction, foldJournal, hasServed, type Move, nextMove, type PlanState } from "../machine.ts";
 import type { Context } from "./context.ts";
 import { AliveError, back, forward } from "./forward.ts";
 import { openJournal } from "./journal-file.ts";
@@ -79,18 +69,27 @@ export async function execute(plan: Plan, options: ExecuteOptions): Promise<Resu
     signal,
   });
   const onNote = (text: string): void => options.onProgress?.({ type: "note", text });
+  const purpose = { kind: plan.kind, plan: plan.id, workFolder, isHalfDone: isHalfDone(plan, state) };
+  // The old file of a member that was being replaced may be what brings the majority back.
+  const isRescue = ["recovery", "restore"].includes(plan.kind) || (plan.kind === "replace" && direction === "undo");
   await using own =
     options.lock === undefined
-      ? await protect(plan, site, { runners, voters: () => watcher.voters(), onNote, isUndo: direction === "undo" })
+      ? await protect(site, purpose, {
+          runners,
+          signal,
+          isRescue,
+          voters: isRescue ? {} : await watcher.voters(),
+          onNote,
+        })
       : undefined;
-  // A restore stops the servers that grant the lock. From then on, its claims protect it.
-  const lost = plan.kind === "restore" ? undefined : (options.lock ?? own)?.signal;
+  const isLocked = async (): Promise<boolean> => (await own?.isHeld()) ?? options.lock?.signal.aborted !== true;
 
   await using journal = await openJournal(plan, site, workFolder);
   if (workFolder !== undefined) state = foldJournal(plan, sha256, journal.events);
   const record = async (event: JournalEvent): Promise<void> => {
     await journal.append(event, Date.now());
     state = applyEvent(plan, sha256, state, event);
+    if (workFolder !== undefined) await own?.change({ isHalfDone: isHalfDone(plan, state) });
   };
   await record({ type: "opened", planId: plan.id, planSha256: sha256, by: `process ${process.pid}` });
   const context: Context = {
@@ -103,38 +102,17 @@ export async function execute(plan: Plan, options: ExecuteOptions): Promise<Resu
       throw new BackupError("JOURNAL", `the journal does not have the ${fact}`, { remedy: "make a new plan" });
     },
   };
-  const run: Run = { plan, options, context, watcher, record, state: () => state, lost, notes, confirmed: [] };
-  const claims = new Claims(plan, places.host);
-  // Claims are released even if the caller's signal was raised.
-  const release = (): Promise<string[]> => new Claims(plan, placesOf(site, runners, undefined).host).release();
-  let isClaimed = false;
-  try {
-    for (;;) {
-      if (signal?.aborted === true) throw interrupted(signal, workFolder);
-      const move = nextMove(plan, state, direction);
-      refuse(move);
-      if (move.kind === "closed")
-        return { outcome: move.outcome, canUndo: undoOf(plan, state, workFolder), state, notes };
-      if (move.kind === "close") {
-        // Before the journal is closed: if the process ends in between, the next one closes it, and no claim is left.
-        notes.push(...(await release()));
-        await record({ type: "closed", outcome: move.outcome });
-        return { outcome: move.outcome, canUndo: undoOf(plan, state, workFolder), state, notes };
-      }
-      if (move.kind === "refused") continue;
-      const changes = move.kind === "undo" ? hasActed(plan, state) : move.step.phase !== "preflight";
-      if (!isClaimed && changes) {
-        isClaimed = true;
-        await claims.take(hasActed(plan, state)).catch((error: unknown) => {
-          throw signal?.aborted === true ? interrupted(signal, workFolder) : error;
-        });
-      }
-      const end = await tryMove(move, run, workFolder);
-      if (end !== undefined) return { ...end, state, notes };
-    }
-  } finally {
-    // An execution that has changed nothing must not keep others from theirs.
-    if (isClaimed && state.closed === undefined && !hasActed(plan, state)) await release();
+  const run: Run = { plan, options, context, watcher, record, state: () => state, isLocked, notes, confirmed: [] };
+  for (;;) {
+    if (signal?.aborted === true) throw interrupted(signal, plan, workFolder);
+    const move = nextMove(plan, state, direction);
+    refuse(move);
+    if (move.kind === "close") await record({ type: "closed", outcome: move.outcome });
+    if (move.kind === "close" || move.kind === "closed")
+      return { outcome: move.outcome, canUndo: undoOf(plan, state, workFolder), state, notes };
+    if (move.kind === "refused") continue;
+    const end = await tryMove(move, run, workFolder);
+    if (end !== undefined) return { ...end, state, notes };
   }
 }
 
@@ -175,13 +153,13 @@ function wouldLoseWrites(): BackupError {
   );
 }
 
-function interrupted(signal: AbortSignal, workFolder: string | undefined): BackupError {
+function interrupted(signal: AbortSignal, plan: Plan, workFolder: string | undefined): BackupError {
   return new BackupError("ABORTED", "the operation was interrupted", {
     cause: signal.reason,
     remedy:
       workFolder === undefined
         ? "check the cluster, then make a new plan"
-        : `go on with: ovnha restore --resume ${commandText([workFolder])}`,
+        : `go on with: ${resumeCommand(plan.kind, workFolder, "--resume")}`,
   });
 }
 
@@ -205,7 +183,7 @@ async function tryMove(move: StepMove, run: Run, workFolder: string | undefined)
     return undefined;
   } catch (error) {
     const { signal } = run.options;
-    if (signal?.aborted === true) throw interrupted(signal, workFolder);
+    if (signal?.aborted === true) throw interrupted(signal, run.plan, workFolder);
     if (error instanceof BackupError && ["JOURNAL", "LIMIT"].includes(error.code)) throw error;
     if (error instanceof ClusterError && error.code === "INVALID_CONFIG") throw error;
     const reason = error instanceof BackupError ? error.reason : (error as Error).message;

@@ -49,12 +49,16 @@ export async function forward(
   }
   const byHand = step.do.find(({ kind }) => kind === "by hand");
   if (byHand?.kind === "by hand") throw refused(`an operator has to do this: ${byHand.text}`);
-  if (step.acts && run.lost?.aborted === true)
-    throw refused("the operation lock was lost, so that another operation may be under way");
+  await checkLock(step, run);
   // A step that is refused was not begun, so an undo has nothing to take back.
   await record({ type: "begun", step: step.id, attempt });
   await act(step, attempt, run);
   return { step, isDeclined: false };
+}
+
+async function checkLock({ acts }: Step, { isLocked }: Run): Promise<void> {
+  if (acts && !(await isLocked()))
+    throw refused("the operation lock was lost, so that another operation may be under way");
 }
 
 function openCount({ plan, state }: Run): number {
@@ -148,6 +152,7 @@ async function withoutMade(actions: readonly Action[], context: Context): Promis
 export async function back(step: Step, attempt: number, run: Run): Promise<void> {
   const { context, options, record } = run;
   const { onProgress } = options;
+  await checkLock(step, run);
   await record({ type: "undo-begun", step: step.id, attempt });
   onProgress?.({ type: "undo", step, attempt });
   let notes: readonly string[] = [];

@@ -11,18 +11,13 @@ async function readText(path: string): Promise<string | undefined> {
   return readFile(path, "utf8").catch(() => undefined);
 }
 
-/** Returns the number of the process that holds the mark, if it is alive. */
-export async function holderOf(path: string): Promise<number | undefined> {
-  const mark = await readOwn(path, MARK_BYTES_MAX).catch(() => undefined);
-  const pid = Number(mark?.split(" ")[0]);
-  return mark !== undefined && (await isAlive(pid, mark)) ? pid : undefined;
-}
-
 /** Identifies a process by its number and its start time (proc_pid_stat(5), field 22): numbers are used again. */
-async function processMark(pid: number): Promise<string | undefined> {
+export async function processMark(pid: number): Promise<string | undefined> {
   const text = await readText(`/proc/${pid}/stat`);
   if (text === undefined) return undefined;
-  const began = text.slice(text.lastIndexOf(")") + 2).split(" ")[19];
+  const fields = text.slice(text.lastIndexOf(")") + 2).split(" ");
+  // A process that was killed stays in the table until its parent asks for its exit code.
+  const began = fields[0] === "Z" ? "ended" : fields[19];
   const boot = (await readText("/proc/sys/kernel/random/boot_id"))?.trim();
   return `${pid} ${began ?? ""} ${boot ?? ""} ${await pidNamespace()}`;
 }

@@ -74,8 +74,8 @@ export interface Run {
   readonly watcher: Watcher;
   readonly record: (event: JournalEvent) => Promise<void>;
   readonly state: () => PlanState;
-  /** Raised when the operation lock is lost. */
-  readonly lost: AbortSignal | undefined;
+  /** Whether the operation lock is still held. */
+  readonly isLocked: () => Promise<boolean>;
   readonly notes: string[];
   /** Conditions, as JSON, that held at the end of the step before. */
   readonly confirmed: string[];

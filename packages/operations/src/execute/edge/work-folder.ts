@@ -9,7 +9,6 @@ import { checkPlan } from "../../plan/schema.ts";
 import { type JournalLine, type ParsedJournal, parseJournal } from "../journal.ts";
 import { foldJournal, type PlanState } from "../machine.ts";
 import { readOwn } from "./own-files.ts";
-import { holderOf } from "./process-lock.ts";
 
 const PLAN_FILE = "plan.json";
 const JOURNAL_FILE = "journal.jsonl";
@@ -83,17 +82,6 @@ async function noPlan(workFolder: string, path: string): Promise<BackupError> {
 export async function readJournal(workFolder: string): Promise<ParsedJournal> {
   const path = journalPath(workFolder);
   return parseJournal((await readOwn(path, WORK_BYTES_MAX)) ?? "", path);
-}
-
-/**
- * Describes whether a process works on a plan of this machine. Undefined if the folder has no such plan, or one that
- * another user could have written.
- */
-export async function whoWorks(workFolder: string, planId: string): Promise<string | undefined> {
-  const found = await readPlanFile(workFolder).catch(() => undefined);
-  if (found?.plan.id !== planId) return undefined;
-  const pid = await holderOf(join(workFolder, LOCK_FILE));
-  return pid === undefined ? "no process works on it now" : `process ${pid} works on it now`;
 }
 
 /** Writes the plan and its site, or checks that the folder has the same plan. @throws BackupError `JOURNAL` */

@@ -1,95 +1,83 @@
 /**
- * What keeps two operations on one cluster apart. This is the only place that decides it.
+ * The operation lock, which keeps two operations on one cluster apart. This is the only place that decides what it consists of.
  *
- * - The operation lock (`lock.ts`) is an OVSDB lock that servers grant. It protects while a majority of the members answers.
- *   Every plan takes it before its first step: restart, kick, leave, timer, replace, recovery and restore.
- * - Claims (`execute/edge/claims.ts`) are files beside the database files. They protect where no server answers: a restore
- *   stops all servers, so it claims every database file before it changes anything, and keeps the claims until it is
- *   finished or undone. All other plans are refused while there is a claim.
- *
- * If too few members answer for a majority, a recovery and a restore take the lock at the members that are left. That
- * excludes only operators who reach one of the same members, so the operator is told.
+ * - Claims (`claim.ts`) on every host that answers, and at least on a majority. They need no server, so they survive a rebuild.
+ * - If commands reach no majority of the hosts by design, also an advisory OVSDB lock (`lock.ts`). It is taken on Northbound
+ *   only: any client can steal an OVSDB lock, and every chassis is a client of Southbound.
  */
 import { tlsOf } from "@ovnha/cluster";
-import { ClusterError, DATABASE_KEYS, type Site } from "@ovnha/cluster/core";
-import { refuseClaimed } from "../../execute/edge/claims.ts";
-import { placesOf, type Runners } from "../../execute/edge/places.ts";
-import type { Plan } from "../../plan/plan.ts";
-import { keyOfDatabase, pathsOf } from "../../plan/site.ts";
+import { ClusterError, DATABASE_NAMES, majorityOf, type Site } from "@ovnha/cluster/core";
+import type { Claim } from "../claim.ts";
+import { Claims } from "./claims.ts";
+import { countMembers, listFolders, type ListOptions } from "./folder.ts";
 import { acquireOperationLock, type OperationLock } from "./lock.ts";
-
-/** How long the hosts may take to report claims, in ms. Hosts that are down must not delay a recovery. */
-const CLAIMS_MS = 10_000;
+import { whoAmI } from "./token.ts";
+import { failuresOf, rivalsIn } from "./under-way.ts";
 
 const SEE = "make sure that no other operation is under way";
+/** How long a rescue waits for a server that may be frozen, in ms. */
+const RESCUE_MS = 1_000;
 
-export interface ProtectOptions {
-  readonly runners: Runners | undefined;
-  /** How many voters each database has, if that can be observed. */
-  readonly voters: () => Promise<Readonly<Record<string, number>>>;
+export interface ProtectOptions extends ListOptions {
+  /** The operation brings a lost cluster back, so it goes on with the hosts that are left. */
+  readonly isRescue: boolean;
+  /** How many voters each database has. A site file may list fewer. Empty if that is not known. */
+  readonly voters: Readonly<Record<string, number>>;
   readonly onNote: (text: string) => void;
-  readonly isUndo: boolean;
 }
 
-/**
- * Takes the operation lock for a plan. Undefined, with a note, if the members cannot be reached from this machine.
- * @throws ClusterError `LOCKED`, `UNREACHABLE`; BackupError `BUSY` if a restore has claimed a database file.
- */
-export async function protect(plan: Plan, site: Site, options: ProtectOptions): Promise<OperationLock | undefined> {
-  const { runners, voters, onNote, isUndo } = options;
-  if (plan.kind !== "restore" && plan.kind !== "replace") {
-    const { host } = placesOf(site, runners, AbortSignal.timeout(CLAIMS_MS));
-    await refuseClaimed(databaseFiles(site, plan.databases), host);
-  }
-  const { remotes, without } = lockRemotes(site, plan.databases);
-  if (without.length > 0)
-    onNote(
-      `there is no operation lock on ${without.join(" and ")}, because not all members have a client remote: ${SEE}`,
-    );
-  if (Object.keys(remotes).length === 0) return undefined;
-  const common = { remotes, tls: tlsOf(site) };
-  // A rebuild stops the majority that would grant the lock.
-  const isRebuild = plan.kind === "recovery" && plan.steps.filter(({ phase }) => phase === "stop").length > 1;
+export interface Protection extends AsyncDisposable {
+  isHeld(): Promise<boolean>;
+  /** Changes what the claims say. Returns whether a majority of the members has stored it. */
+  change(fields: Pick<Claim, "isHalfDone" | "hold">): Promise<boolean>;
+}
+
+/** Takes the operation lock. @throws ClusterError `LOCKED`, `UNREACHABLE`, `INVALID_CONFIG` */
+export async function protect(site: Site, purpose: Omit<Claim, "by">, options: ProtectOptions): Promise<Protection> {
+  const { runners, isRescue, voters, onNote } = options;
+  const size = Math.max(0, ...Object.values(voters)) || site.members.length;
+  const majority = majorityOf(size);
+  const folders = await listFolders(site, options);
+  const isAdvisory = countMembers(folders.filter(({ hasRunner }) => hasRunner)) < majority;
+  const needed = isRescue || isAdvisory ? 0 : majority;
+  const claims = new Claims(folders, { ...purpose, by: whoAmI() }, needed, () => rivalsIn(folders, site, runners));
+  await claims.take();
+  const short = `only ${claims.members} of ${size} members have the claim of this operation`;
+  let advisory: OperationLock | undefined;
   try {
-    // The majority is one of all voters, so that operators who name different members exclude each other too.
-    if (!isRebuild)
-      return await acquireOperationLock(plan.kind === "restore" ? common : { ...common, voters: await voters() });
+    if (claims.members < needed)
+      throw new ClusterError(
+        "UNREACHABLE",
+        `${short}, and ${needed} are needed: ${failuresOf(folders).join("; ")}; check "file" and "ssh" in the site file, and the rights of this user`,
+      );
+    if (isAdvisory) advisory = await advisoryLock(site, options);
+    if (advisory !== undefined)
+      onNote(`the operation lock is only advisory, because commands reach too few hosts: ${SEE}`);
+    else if (claims.members < majority) onNote(`${short}: ${SEE}`);
   } catch (error) {
-    const isShort = error instanceof ClusterError && ["UNREACHABLE", "INVALID_CONFIG"].includes(error.code);
-    // The old file of a member that was being replaced may be what brings the majority back.
-    const mayBeShort = plan.kind === "recovery" || plan.kind === "restore" || (plan.kind === "replace" && isUndo);
-    if (!isShort || !mayBeShort) throw error;
+    await claims.end();
+    throw error;
   }
-  const lock = await acquireOperationLock({ ...common, needs: "reachable" });
-  if (plan.kind !== "restore") onNote(`only ${lock.granted.length} members grant the operation lock: ${SEE}`);
-  return lock;
+  return {
+    isHeld: async () => advisory?.isHeld !== false && (await claims.isHeld()),
+    change: async (fields) => (await claims.change(fields)) >= majority,
+    [Symbol.asyncDispose]: async () => void (await Promise.all([claims.end(), advisory?.release()])),
+  };
 }
 
-function databaseFiles(site: Site, databases: readonly string[]): { readonly at: string; readonly path: string }[] {
-  const keys = DATABASE_KEYS.filter((key) => databases.some((database) => keyOfDatabase(database) === key));
-  return site.members.flatMap(({ name, serves, databases: layouts }) =>
-    keys.filter((key) => serves.includes(key)).map((key) => ({ at: name, path: layouts[key].file })),
-  );
-}
-
-/** The client remotes of all members, for each database of which all members can be called from this machine. */
-function lockRemotes(
-  site: Site,
-  databases: readonly string[],
-): { readonly remotes: Readonly<Record<string, string[]>>; readonly without: string[] } {
-  const remotes: Record<string, string[]> = {};
-  const without: string[] = [];
-  for (const database of databases) {
-    const key = keyOfDatabase(database);
-    const members = site.members.filter(({ serves, others }) =>
-      key === undefined ? others[database] !== undefined : serves.includes(key),
+async function advisoryLock(site: Site, { isRescue, voters }: ProtectOptions): Promise<OperationLock | undefined> {
+  const remotes = site.members.flatMap(({ serves, remotes: { nb }, tools }) => {
+    const isElsewhere = nb?.startsWith("unix:") === true && (tools.kind === "ssh" || tools.kind === "pod");
+    return nb === undefined || !serves.includes("nb") || isElsewhere ? [] : [nb];
+  });
+  const common = { remotes: { [DATABASE_NAMES.nb]: remotes }, tls: tlsOf(site) };
+  if (remotes.length > 0)
+    return acquireOperationLock(
+      isRescue ? { ...common, needs: "reachable", timeoutMs: RESCUE_MS } : { ...common, voters },
     );
-    const reachable = members.flatMap(({ name, tools }) => {
-      const { remote } = pathsOf(site, name, database);
-      return remote.startsWith("unix:") && tools.kind !== "local" ? [] : [remote];
-    });
-    if (reachable.length === members.length && members.length > 0) remotes[database] = reachable;
-    else without.push(database);
-  }
-  return { remotes, without };
+  if (isRescue) return undefined;
+  throw new ClusterError(
+    "INVALID_CONFIG",
+    'the operation lock needs commands on most hosts, or their Northbound addresses; list all members in the site file, with "ssh" or "pod"',
+  );
 }

@@ -10,14 +10,13 @@ import { parseSite } from "@ovnha/cluster";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { performAll } from "../../../src/execute/edge/actions.ts";
 import { verify } from "../../../src/execute/edge/checks.ts";
-import { Claims } from "../../../src/execute/edge/claims.ts";
+import { listFolders } from "../../../src/lock/edge/folder.ts";
 import { makeFirst, makeJoining } from "../../../src/execute/edge/content.ts";
 import type { Context } from "../../../src/execute/edge/context.ts";
 import { Host } from "@ovnha/backup";
 import { askServer, configuredServers } from "../../../src/execute/edge/servers.ts";
 import { surveyRestore } from "../../../src/index.ts";
 import { HERE } from "@ovnha/cluster/core";
-import type { Plan } from "../../../src/index.ts";
 import type { ServerRef } from "../../../src/plan/step.ts";
 import { makeSite } from "../../support/scene.ts";
 
@@ -109,16 +108,7 @@ describe("a signal ends", () => {
       (runner, signal) =>
         performAll([action({ kind: "fetch", at: "a", from: "/x", to: join(folder, "to") })], contextOf(runner, signal)),
     ],
-    [
-      "a claim",
-      (runner, signal) => {
-        const steps = [
-          { before: [{ kind: "unlocked", at: "a", path: "/x/db" }], after: [], undo: { kind: "nothing" } },
-        ];
-        const plan = { id: "1", workFolder: "/w", steps } as unknown as Plan;
-        return new Claims(plan, (name) => new Host(name, runner, signal)).take(false);
-      },
-    ],
+    ["a claim", (runner, signal) => listFolders(makeSite(undefined, ["a"]), { runners: { a: runner }, signal })],
     [
       "a survey",
       (runner, signal) => {

@@ -14,6 +14,7 @@ import {
   type RestorePlan,
   surveyRestore,
 } from "../../../src/index.ts";
+import { protect, type Protection } from "../../../src/lock/edge/protect.ts";
 
 const mounts: string[] = [];
 
@@ -90,15 +91,25 @@ describe.skipIf(!mayMount)("a disk that fills up during a restore", { timeout: 1
   const drafts = (): string[] =>
     lab.folders.flatMap((home) =>
       readdirSync(home, { recursive: true, encoding: "utf8" }).filter((name) =>
-        /partial|incoming|restore\.[0-9a-f]/.test(name),
+        /partial|incoming|claim\..*\./.test(name),
       ),
     );
 
-  test("the host's, before its claim: nothing was begun, and nothing is claimed", async () => {
-    const last = plan.steps.findLast(({ phase }) => phase === "preflight")?.id;
-    expect(await runAndFill(disk, "done", (id) => id === last)).toMatch(/No space left.*free space/s);
-    expect(kept()).toEqual(before);
-    expect(lab.folders.flatMap((home) => readdirSync(home).filter((name) => /ovnha/.test(name)))).toEqual([]);
+  test("the host's, before its claim: an empty file is a claim too", async () => {
+    const ballast = join(disk, "ballast");
+    const take = (): Promise<Protection> =>
+      protect(lab.site, { kind: "recovery" }, { isRescue: true, voters: {}, onNote: expect.unreachable });
+    const claims = (): string[] =>
+      lab.folders.flatMap((home) => readdirSync(home).filter((name) => /ovnha/.test(name)));
+    fillUp(ballast);
+    try {
+      await using _lock = await take();
+      expect(claims()).toHaveLength(3);
+      await expect(take()).rejects.toMatchObject({ code: "LOCKED" });
+    } finally {
+      rmSync(ballast);
+    }
+    expect(claims()).toEqual([]);
   });
 
   test.each([

@@ -156,15 +156,15 @@ describe.skipIf(realOvs() === "skip")("a restore that is killed", () => {
   }, async () => {
     await using lab = await startServiceCluster(source);
     const plans = [await plan(lab, "000000c1"), await plan(lab, "000000c2")] as const;
-    // Both at once, and each would be killed when it has stopped the servers: only one comes that far.
-    const ends = await Promise.all(plans.map(({ file }) => run(file, "acted", "stop")));
+    // Both at once, and each would be killed when it has moved the files: only one comes that far.
+    const ends = await Promise.all(plans.map(({ file }) => run(file, "acted", "move")));
     expect(ends.map(({ signal }) => signal).sort()).toEqual(["SIGKILL", null]);
     const [first, second] = ends[0]?.signal === "SIGKILL" ? plans : [plans[1], plans[0]];
     expect(claimsIn(lab)).toHaveLength(3);
     const refused = await run(second.file, "", "");
     expect(refused.code).toBe(1);
-    expect(refused.output).toContain(`is claimed by another restore, ${first.plan.id}`);
-    expect(refused.output).toContain("no process works on it now");
+    expect(refused.output).toContain("has moved database files and is not finished");
+    expect(refused.output).toContain(first.plan.workFolder);
     // The one that has it goes on.
     expect(await run(first.file, "", "", "undo")).toMatchObject({ output: expect.stringContaining('"undone"') });
     expect(claimsIn(lab)).toEqual([]);
@@ -172,9 +172,7 @@ describe.skipIf(realOvs() === "skip")("a restore that is killed", () => {
 });
 
 function claimsIn(lab: ServiceCluster): string[] {
-  return lab.folders.flatMap((home) =>
-    readdirSync(home).filter((name) => name.includes("ovnha-restore") && !name.startsWith("ovnha-restore")),
-  );
+  return lab.folders.flatMap((home) => readdirSync(home).filter((name) => name.startsWith("ovnha-claim.")));
 }
 
 function bare(rows: Rows): Rows {

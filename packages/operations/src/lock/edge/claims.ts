@@ -1,0 +1,115 @@
+/** The claim of this process: taken, renewed, and removed or left behind. `claim.ts` explains the protocol. */
+import { setTimeout as pause } from "node:timers/promises";
+import { ClusterError } from "@ovnha/cluster/core";
+import { type Claim, LIFE_MS } from "../claim.ts";
+import { type ClaimFolder, countMembers } from "./folder.ts";
+import { newToken } from "./token.ts";
+import { countingIn, refuseRivals, type Rival } from "./under-way.ts";
+
+const RENEW_MS: number = LIFE_MS / 6;
+/** How long the holder relies on a write, in ms. It stops well before others regard the claim as expired. */
+const TRUST_MS: number = LIFE_MS * 0.75;
+/** How often an operation tries again after it has met another one that began at the same moment. */
+const TRIES = 10;
+
+export class Claims {
+  readonly #folders: readonly ClaimFolder[];
+  readonly #findRivals: () => Promise<Rival[]>;
+  /** On how many members the claim must be at all times. */
+  readonly #needed: number;
+  #claim: Claim;
+  #token = "";
+  #timer: NodeJS.Timeout | undefined;
+  #hasLapsed = false;
+
+  constructor(folders: readonly ClaimFolder[], claim: Claim, needed: number, findRivals: () => Promise<Rival[]>) {
+    this.#folders = folders;
+    this.#claim = claim;
+    this.#needed = needed;
+    this.#findRivals = findRivals;
+  }
+
+  /** The number of members that have a fresh claim. */
+  get members(): number {
+    return countMembers(this.#folders.filter(({ writtenMs }) => Date.now() - writtenMs < TRUST_MS));
+  }
+
+  /** Claims every folder that answers. @throws ClusterError `LOCKED`, and then leaves no claim. */
+  async take(): Promise<void> {
+    this.#token = await newToken();
+    for (let tries = 1; tries <= TRIES; tries++) {
+      refuseRivals(await this.#rivals());
+      const startedMs = performance.now();
+      await this.#write();
+      if ((await this.#rivals()).length === 0) {
+        await this.#each((folder) =>
+          folder.remove(folder.copies.map(({ token }) => token).filter((token) => token !== this.#token)),
+        );
+        this.#timer = setInterval(() => this.#renew(), RENEW_MS).unref();
+        return;
+      }
+      await this.#each((folder) => folder.remove([this.#token]));
+      for (const folder of this.#folders) folder.writtenMs = 0;
+      await pause(Math.random() * Math.min(RENEW_MS, tries * (performance.now() - startedMs)));
+      await this.#each((folder) => folder.list());
+    }
+    throw new ClusterError("LOCKED", "other operations begin again and again on this cluster; try again later");
+  }
+
+  /** Whether no other operation can be running. Asks the hosts only if the last renewal leaves that open. */
+  async isHeld(): Promise<boolean> {
+    if (this.#hasLapsed || this.members < this.#needed) return false;
+    if (this.members === 0) await this.#write();
+    // An operation that is only trying to begin sees this claim, and withdraws its own.
+    for (let tries = 0; tries < TRIES; tries++) {
+      const counting = await countingIn(this.#folders);
+      if (counting.every(({ token, state }) => token === this.#token || state !== "running")) return true;
+      await pause(tries * 50);
+      await this.#each((folder) => folder.list());
+    }
+    return false;
+  }
+
+  /** Changes what the claim says. Returns the number of members that have stored it. */
+  async change(fields: Partial<Claim>): Promise<number> {
+    const claim = { ...this.#claim, ...fields };
+    if (JSON.stringify(claim) !== JSON.stringify(this.#claim)) {
+      this.#hasLapsed ||= this.members < this.#needed;
+      this.#claim = claim;
+      await this.#write();
+    }
+    return countMembers(this.#folders.filter(({ stored }) => stored === this.#claim));
+  }
+
+  /** Removes the claim, unless it must outlive this process. On a host that does not answer, it expires. */
+  async end(): Promise<void> {
+    clearInterval(this.#timer);
+    const { isHalfDone, hold } = this.#claim;
+    const written = this.#folders.filter(({ writtenMs, failure }) => writtenMs > 0 || failure === undefined);
+    if (isHalfDone === true || hold !== undefined) await this.change({ isLeft: true });
+    else await Promise.all(written.map((folder) => folder.remove([this.#token])));
+    for (const folder of this.#folders) folder.close();
+  }
+
+  async #rivals(): Promise<Rival[]> {
+    const { plan } = this.#claim;
+    const isOwn = ({ token, state, claim }: Rival): boolean =>
+      token === this.#token || (state === "unfinished" && plan !== undefined && claim?.plan === plan);
+    return (await this.#findRivals()).filter((rival) => !isOwn(rival));
+  }
+
+  /** Also tries the folders that failed: a host may be back, or a folder made again. */
+  #renew(): void {
+    this.#hasLapsed ||= this.members < this.#needed;
+    for (const folder of this.#folders) if (!folder.isBusy) void folder.write(this.#token, this.#claim);
+  }
+
+  #write(): Promise<void> {
+    return this.#each((folder) => folder.write(this.#token, this.#claim));
+  }
+
+  /** Never waits for a folder whose last call failed. */
+  async #each(call: (folder: ClaimFolder) => Promise<void>): Promise<void> {
+    await Promise.all(this.#folders.filter(({ failure }) => failure === undefined).map(call));
+  }
+}

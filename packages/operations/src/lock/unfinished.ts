@@ -1,0 +1,25 @@
+/** When a plan that has stopped must keep other operations out, and how it is continued. */
+import type { PlanState } from "../execute/machine.ts";
+import type { Plan, PlanKind } from "../plan/plan.ts";
+import { commandText } from "../plan/text.ts";
+
+/**
+ * Whether a restore or a rebuild has moved files, and has not started all new servers yet. Another plan would take the members
+ * for wiped ones, or start an old file beside the new cluster.
+ */
+export function isHalfDone({ steps }: Plan, state: PlanState): boolean {
+  if (!steps.some((step) => step.do.some(({ kind }) => kind === "convert" || kind === "create-cluster"))) return false;
+  let isMoved = false;
+  for (const { id, phase } of steps) {
+    const now = state.steps.get(id);
+    if (phase === "move away" && now !== "waiting" && now !== "undone") isMoved = true;
+    if (["verify", "after", "prove"].includes(phase) && !state.undoing) isMoved = false;
+    if (now !== "done") break;
+  }
+  return isMoved && state.closed === undefined;
+}
+
+/** Returns the command that resumes a plan, or takes it back. */
+export function resumeCommand(kind: PlanKind, workFolder: string, flag: "--resume" | "--undo"): string {
+  return kind === "recovery" ? `ovnha recover ${flag}` : `ovnha restore ${flag} ${commandText([workFolder])}`;
+}
