@@ -299,6 +299,9 @@ importers:
       '@ovnha/runner':
         specifier: workspace:^
         version: link:../runner
+      '@ovnha/simulator':
+        specifier: workspace:^
+        version: link:../simulator
       zod:
         specifier: 'catalog:'
         version: 4.6.7

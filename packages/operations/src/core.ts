@@ -1,5 +1,6 @@
 /** `@ovnha/operations/core`: what programs need that show plans in their own way. Everything here is pure. */
 export { checkCondition } from "./judge/conditions.ts";
+export { rehearsalText } from "./plan/render.ts";
 export { type Action, type Check, isByHand, type Undo } from "./plan/step.ts";
 export { rankFiles } from "./recovery/rank.ts";
 export { ACCEPTABLE } from "./restore/findings.ts";

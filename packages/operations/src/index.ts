@@ -22,6 +22,7 @@ export { planRestart } from "./recipes/restart.ts";
 export { planTimer } from "./recipes/timer.ts";
 export { planRecovery, type RecoveryPlan } from "./recovery/recovery.ts";
 export { renderRunbook, runbook } from "./recovery/runbook.ts";
+export { rehearsePlan } from "./rehearse/edge/rehearse-plan.ts";
 export { planReplace } from "./restore/plan-replace.ts";
 export { planRestore } from "./restore/plan-restore.ts";
 export { readSource } from "./restore/edge/source.ts";

@@ -22,6 +22,6 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       const database = databaseNamed(given, site);
       const serverIds = await findServerIds(site, database, terminal.signal);
       const plan = planKick(site, observation, target, { database, history, serverIds });
-      end(await operate(plan, flags, terminal, { site, history }));
+      end(await operate(plan, flags, terminal, { site, observation, history }));
     });
 }

@@ -20,6 +20,6 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
         memberNamed(member, found);
       });
       const plan = planLeave(site, observation, member, { database: databaseNamed(given, site), history });
-      end(await operate(plan, flags, terminal, { site, history }));
+      end(await operate(plan, flags, terminal, { site, observation, history }));
     });
 }

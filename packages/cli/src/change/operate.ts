@@ -1,4 +1,5 @@
 /** Prints a plan, asks once, and carries it out. Every command that changes a cluster ends here. */
+import type { Observation } from "@ovnha/cluster/core";
 import { execute, type ExecuteOptions, type Plan, type Progress, renderPlan, type Result } from "@ovnha/operations";
 import { isByHand } from "@ovnha/operations/core";
 import type { Command } from "commander";
@@ -9,6 +10,7 @@ import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { print } from "../terminal/text.ts";
+import { rehearsed } from "./rehearsed.ts";
 
 export type ChangeFlags = SiteFlags & ConfirmFlags & { readonly json?: boolean };
 
@@ -19,11 +21,12 @@ export function addChangeOptions(command: Command): Command {
 
 /** Returns the exit code: 0 done, 1 refused or declined, 3 stopped before the end. */
 export async function operate(
-  plan: Plan,
+  planned: Plan,
   flags: ChangeFlags,
   terminal: Terminal,
-  options: Omit<ExecuteOptions, "signal" | "onProgress">,
+  { observation, ...options }: Omit<ExecuteOptions, "signal" | "onProgress"> & { readonly observation?: Observation },
 ): Promise<number> {
+  const plan = await rehearsed(planned, options.site, terminal, { observation, history: options.history });
   const isJson = flags.json === true;
   const isRefused = plan.blockers.length > 0;
   if (!isJson) print(terminal, renderPlan(plan, { brief: isRefused || plan.workFolder !== undefined }));

@@ -22,6 +22,6 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
         for (const name of members) memberNamed(name, found);
       });
       const plan = planRestart(site, observation, { history, ...(members.length > 0 ? { members } : {}) });
-      end(await operate(plan, flags, terminal, { site, history, settleMs: flags.settle }));
+      end(await operate(plan, flags, terminal, { site, observation, history, settleMs: flags.settle }));
     });
 }

@@ -20,6 +20,6 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
         databaseNamed(given, found),
       );
       const plan = planTimer(site, observation, ms, { database: databaseNamed(given, site), history });
-      end(await operate(plan, flags, terminal, { site, history }));
+      end(await operate(plan, flags, terminal, { site, observation, history }));
     });
 }

@@ -20,6 +20,8 @@ export type Terminal = {
   readonly ask: ((question: string, signal: AbortSignal) => Promise<boolean>) | undefined;
   /** A line on standard error that shows progress. It does nothing if standard error is not a terminal. */
   readonly progress: LiveLine;
+  /** The most variations in which a plan is rehearsed. Tests lower it. */
+  readonly variationsMax?: number;
   /** Text that replaces itself; for `watch`. */
   readonly openScreen: () => Promise<Screen>;
 };

@@ -45,6 +45,7 @@ export function fakeTerminal(options: FakeOptions = {}): FakeTerminal {
     environment: { ...NO_SITE, XDG_STATE_HOME: process.env["XDG_STATE_HOME"], ...options.environment },
     ask: answer === undefined ? undefined : async (question) => answer(question),
     progress: { show: () => options.onProgress?.(() => controller.abort()), clear: () => {} },
+    variationsMax: 20,
     openScreen: async (): Promise<Screen> => ({
       show: (shown) => screens.push(shown),
       close: () => {

@@ -197,7 +197,7 @@ const NOT_RUNNING =
   /\((ECONNREFUSED|ENOENT)\)|connect (ECONNREFUSED|ENOENT)|(cannot|failed to) connect to .*\((Connection refused|No such file or directory)\)|\(NotFound\): pods "|container not found|[Nn]o such container|container .*(is )?not running|container state improper|completed pod/;
 
 /** Whether no process listens at the member's sockets. A server that hangs is not stopped, nor one that cannot be reached. */
-function isStopped({ member, seen, isUnreachable }: MemberView): Held {
+export function isStopped({ member, seen, isUnreachable }: MemberView): Held {
   if (!isUnreachable) return no(`${member} answers`);
   for (const answer of [seen.status, seen.server]) {
     if (answer === undefined || answer.ok) continue;

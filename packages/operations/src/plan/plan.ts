@@ -35,6 +35,8 @@ export interface Plan {
   readonly steps: readonly Step[];
   /** The sources that agree that a member is dead or unusable; for plans that take something away. */
   readonly witnesses: readonly string[];
+  /** In how many variations `rehearsePlan` has run it on simulated servers. */
+  readonly rehearsal?: { readonly variations: number };
   /**
    * Of a rolling restart: the expected order, members that lead nothing first. `execute` chooses the next member again
    * after each restart, because leaders move.
@@ -80,6 +82,7 @@ export type PlanCode =
   // Why a change of the membership, the timer or a member's process is refused.
   | "NO_LEADER"
   | "NO_QUORUM"
+  | "REHEARSAL"
   | "NOT_FOUND"
   | "AMBIGUOUS"
   | "FULL_ID_UNKNOWN"

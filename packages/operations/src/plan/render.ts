@@ -53,6 +53,7 @@ export function renderPlan(plan: Plan, options: RenderOptions = {}): string {
   const facts = [...restoreFacts(plan), ...plan.blockers.flatMap(blockerLines), ...plan.warnings.flatMap(warningLines)];
   if (plan.isDone) facts.push("Nothing is left to do.");
   if (plan.witnesses.length > 0) facts.push(`according to: ${plan.witnesses.join(", ")}`);
+  if (plan.rehearsal !== undefined && plan.blockers.length === 0) facts.push(rehearsalText(plan));
   if (facts.length > 0) lines.push(...facts.map(style.fact), "");
   for (const [index, step] of plan.steps.entries()) {
     const now = state?.steps.get(step.id);
@@ -62,6 +63,15 @@ export function renderPlan(plan: Plan, options: RenderOptions = {}): string {
   if (plan.blockers.length > 0 && plan.steps.length > 0)
     lines.push("", style.fact("REFUSED: this plan must not be executed now; the reasons are at the top."));
   return `${lines.join("\n").trimEnd()}\n`;
+}
+
+/** Fewer variations than this prove too little. */
+const VARIATIONS_MIN = 50;
+
+/** Returns "rehearsed in 312 variations", or "not rehearsed" if there were fewer than 50. */
+export function rehearsalText({ rehearsal }: Pick<Plan, "rehearsal">): string {
+  const count = rehearsal?.variations ?? 0;
+  return count < VARIATIONS_MIN ? "not rehearsed" : `rehearsed in ${count} variations`;
 }
 
 function blockerLines({ code, text, remedy }: PlanFinding): string[] {

@@ -256,6 +256,9 @@ export const NOTHING: Undo = { kind: "nothing" };
 /** How long a stopped server may keep its lock, and the usual limit for what follows a step, in ms. */
 const WAIT_MS = 60_000;
 
+/** How long observed conditions may take to hold before a step, in ms. */
+export const PATIENCE_MS = 10_000;
+
 /** Fills in what most steps have in common. */
 export function step(fields: Pick<Step, "id" | "phase" | "title"> & Partial<Step>): Step {
   return {

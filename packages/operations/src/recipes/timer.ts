@@ -1,5 +1,6 @@
 /** Changes the election timer: through the leader, at most by a factor of two at a time, each change committed first. */
 import { ELECTION_TIMER_MAX_MS, ELECTION_TIMER_MIN_MS, type Observation, type Site } from "@ovnha/cluster/core";
+import { timerLadder } from "@ovnha/simulator/core";
 import { changeUnderWay, expectedBy, judge, type JudgeOptions } from "../judge/conditions.ts";
 import { makePlan, type Plan, type PlanFinding } from "../plan/plan.ts";
 import { appctl } from "../plan/site.ts";
@@ -11,17 +12,6 @@ export type TimerOptions = JudgeOptions & {
   /** How long each change may take until all members have it, in ms. Default: 30,000. */
   readonly withinMs?: number | undefined;
 };
-
-/** The values to set one after another; the last one is `toMs`. Each is at most twice, and at least half, of the one before. */
-export function timerLadder(fromMs: number, toMs: number): number[] {
-  const rungs: number[] = [];
-  let at = fromMs;
-  while (at !== toMs) {
-    at = toMs > at ? Math.min(toMs, at * 2) : Math.max(toMs, Math.ceil(at / 2));
-    rungs.push(at);
-  }
-  return rungs;
-}
 
 /** Plans to set the election timer of one database to `toMs`. */
 export function planTimer(site: Site, seen: Observation, toMs: number, options: TimerOptions): Plan {

@@ -99,5 +99,5 @@ export { checkCondition } from "../../src/judge/conditions.ts";
 export { gate, type GateReason } from "../../src/judge/gate.ts";
 export type { Condition } from "../../src/plan/condition.ts";
 export type { PlanCode } from "../../src/plan/plan.ts";
-export { timerLadder } from "../../src/recipes/timer.ts";
+export { timerLadder } from "@ovnha/simulator/core";
 export { rankFiles } from "../../src/recovery/rank.ts";

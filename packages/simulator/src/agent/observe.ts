@@ -26,7 +26,7 @@ export function observeWorld(world: World, from?: Host<Server>): Observation {
   return { startedMs: nowMs, endedMs: nowMs, databases: [{ database: DATABASE, members }] };
 }
 
-function observeMember(
+export function observeMember(
   world: World,
   host: Host<Server>,
   from: Host<Server> | undefined,
@@ -41,7 +41,7 @@ function observeMember(
     const isSilent = !isReachable || server?.isPaused === true;
     const error = isSilent
       ? ({ code: "TIMEOUT", message: `${name} did not answer in time` } as const)
-      : ({ code: "UNREACHABLE", message: `no server is listening on ${name}` } as const);
+      : ({ code: "UNREACHABLE", message: `no server is listening on ${name} (ECONNREFUSED)` } as const);
     return { member: name, asked: {}, server: { ok: false, error, ...times }, status: { ok: false, error, ...times } };
   }
   const status = nodeStatus(server.node, server.nowMs);

@@ -66,6 +66,12 @@ export class Stream {
   }
 }
 
+/** Returns a function that draws whole numbers from 0 to `range - 1`. The same seed gives the same numbers. */
+export function drawsOf(seed: number): (range: number) => number {
+  const stream = new Stream(seed, STREAM.fault, 0);
+  return (range) => stream.below(range);
+}
+
 /** 64 bits over everything that happened, in order. */
 export class TraceHash {
   #a = 0x811c9dc5;

@@ -40,7 +40,7 @@ export type TimerAdvice = {
   readonly splitVote: number;
   /** Mean time to a leader after restarts with unequal terms, from 3.3 on. */
   readonly healMs: number;
-  /** Values for cluster/change-election-timer, one after the other: at most doubled in a step. */
+  /** Values for cluster/change-election-timer, one after the other: at most doubled or halved in a step. */
   readonly ladderMs: readonly number[];
   readonly notes: readonly string[];
 };
@@ -94,16 +94,19 @@ export function advise(question: TimerQuestion): TimerAdvice {
     staleLeaderMs: staleLeaderMs(timerMs),
     splitVote: split,
     healMs: healMs(timerMs),
-    ladderMs: ladder(currentMs, timerMs),
+    ladderMs: timerLadder(currentMs, timerMs),
     notes,
   };
 }
 
-/** The steps of `cluster/change-election-timer`: a leader takes at most the double of its value, and any smaller one at once. */
-export function ladder(fromMs: number, toMs: number): number[] {
+/**
+ * Returns the values for `cluster/change-election-timer`, one after another. A leader accepts at most the double of its value.
+ * It accepts any smaller one, but its next heartbeat may still be a third of the old value away, so each step at most halves it.
+ */
+export function timerLadder(fromMs: number, toMs: number): number[] {
   const steps: number[] = [];
   for (let ms = fromMs; ms !== toMs; ) {
-    ms = Math.min(toMs, ms * 2);
+    ms = toMs > ms ? Math.min(toMs, ms * 2) : Math.max(toMs, Math.ceil(ms / 2));
     steps.push(ms);
   }
   return steps;

@@ -2,7 +2,7 @@
 import { describe, expect, test } from "vitest";
 import { advise, parseScenario, planWait, ScenarioError, simulate, whatIf } from "../../src/index.ts";
 import { runSeed } from "../../src/search/sweep.ts";
-import { falseElection, falseElectionsPerDay, ladder } from "../../src/plan/advise.ts";
+import { falseElection, falseElectionsPerDay, timerLadder } from "../../src/plan/advise.ts";
 import { agrees, sample } from "../../src/odds/sampled.ts";
 
 const MASTERS = {
@@ -93,10 +93,10 @@ describe("advise", () => {
   });
 
   test("the ladder doubles at most, and goes down in one step", async () => {
-    expect(ladder(1000, 16_000)).toEqual([2000, 4000, 8000, 16_000]);
-    expect(ladder(1000, 5000)).toEqual([2000, 4000, 5000]);
-    expect(ladder(5000, 1000)).toEqual([1000]);
-    expect(ladder(1000, 1000)).toEqual([]);
+    expect(timerLadder(1000, 16_000)).toEqual([2000, 4000, 8000, 16_000]);
+    expect(timerLadder(1000, 5000)).toEqual([2000, 4000, 5000]);
+    expect(timerLadder(5000, 1000)).toEqual([2500, 1250, 1000]);
+    expect(timerLadder(1000, 1000)).toEqual([]);
   });
 
   test("what no timer helps against is said", async () => {

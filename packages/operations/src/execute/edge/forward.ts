@@ -1,6 +1,6 @@
 /** One step of a plan, done or taken back. */
 import { BackupError } from "@ovnha/backup/core";
-import { type Action, type Check, isObserved, type Step } from "../../plan/step.ts";
+import { type Action, type Check, isObserved, PATIENCE_MS, type Step } from "../../plan/step.ts";
 import { attemptOf, openSteps } from "../machine.ts";
 import { type Outcome, performAll, sideBySide } from "./actions.ts";
 import { firstFailure } from "./checks.ts";
@@ -10,8 +10,6 @@ import { firstMissing, isHostCheck, waitUntil } from "./wait.ts";
 
 /** How long the purpose of a command may take to be fulfilled although the command failed, in ms. */
 const ALREADY_MS = 5_000;
-/** How long observed conditions may take to hold before a step, in ms. */
-const PATIENCE_MS = 10_000;
 
 /** Thrown if a cluster that was lost works again. A resume must not replace it. */
 export class AliveError extends BackupError {}

@@ -1,0 +1,39 @@
+/** Rehearses a plan for a limited time. */
+import { setImmediate as nextTurn } from "node:timers/promises";
+import type { Observation, Site } from "@ovnha/cluster/core";
+import type { Plan } from "../../plan/plan.ts";
+import type { Knowledge } from "../known.ts";
+import { rehearse } from "../rehearsal.ts";
+import { hasEffects } from "../variation.ts";
+
+export interface RehearsePlanOptions extends Knowledge {
+  /** No variation begins after this time, in ms. Default: 2,000. */
+  readonly budgetMs?: number | undefined;
+  /** The most variations. Default: 1,000. */
+  readonly variationsMax?: number | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/**
+ * Runs a plan and its undo on simulated servers that begin in the observed state, and varies what is not known. Returns the
+ * plan with `rehearsal`, and with the blocker `REHEARSAL` if it can lose a quorum, an acknowledged write or a member that doing
+ * nothing would keep. A plan that is refused already, or that changes no server, is returned as it is.
+ */
+export async function rehearsePlan<P extends Plan>(
+  plan: P,
+  site: Site,
+  observation: Observation,
+  options: RehearsePlanOptions = {},
+): Promise<P> {
+  if (plan.blockers.length > 0 || !plan.steps.some(hasEffects)) return plan;
+  const { budgetMs = 2_000, variationsMax = 1_000, signal } = options;
+  const endMs = performance.now() + budgetMs;
+  let result: P = { ...plan, rehearsal: { variations: 0 } };
+  let count = 0;
+  for (result of rehearse(plan, site, observation, options)) {
+    await nextTurn();
+    signal?.throwIfAborted();
+    if (++count >= variationsMax || performance.now() >= endMs) break;
+  }
+  return result;
+}

@@ -1,0 +1,118 @@
+/** What a database has when it is left alone, and what of that is gone after a plan. */
+import type { LoadedMachine } from "@ovnha/simulator/core";
+import type { Plan } from "../plan/plan.ts";
+import type { KnownMember } from "./known.ts";
+import type { Stage } from "./stage.ts";
+
+type Content = NonNullable<ReturnType<LoadedMachine["file"]>>;
+
+export interface Standing {
+  /** The clusters that commit a write, each with the file of its leader. */
+  readonly working: ReadonlyMap<string, Content>;
+  /** The members that have a vote and a usable file. */
+  readonly seats: ReadonlyMap<string, { readonly clusterId: string; readonly runs: boolean }>;
+  /** The entries in all files that servers use or would use. */
+  readonly stored: ReadonlySet<number>;
+  readonly acknowledged: ReadonlyMap<string, readonly number[]>;
+}
+
+/** Waits until each cluster that has a majority commits a write, for at most this many election rounds. */
+export function standingOf({ world }: Stage, rounds: number): Standing {
+  const working = new Map<string, Content>();
+  for (const id of world.withMajority()) {
+    const file = world.write(id, rounds * world.roundMs)?.file();
+    if (file !== undefined) working.set(id, file);
+  }
+  const usable = world.machines.flatMap((machine) => {
+    const file = machine.file();
+    return file?.servers === undefined || file.damage !== undefined || file.hasLeft === true ? [] : [{ machine, file }];
+  });
+  const seats = usable.flatMap(({ machine, file }) => {
+    const { clusterId = "", serverId = "" } = file;
+    const { servers = {} } = working.get(clusterId) ?? file;
+    return serverId in servers
+      ? [[machine.member.name, { clusterId, runs: machine.active !== undefined }] as const]
+      : [];
+  });
+  const stored = new Set(usable.flatMap(({ file }) => file.entries));
+  return { working, seats: new Map(seats), stored, acknowledged: new Map(world.acknowledged) };
+}
+
+export interface Comparison {
+  readonly plan: Plan;
+  readonly stage: Stage;
+  /** After doing nothing. */
+  readonly before: Standing;
+  readonly after: Standing;
+  /** How the plan was undone, as `execute` calls it. */
+  readonly undo: boolean | "lose writes";
+}
+
+/** Returns what is worse than after doing nothing, as a sentence. */
+export function harmOf(comparison: Comparison): string | undefined {
+  const { stage, before, after } = comparison;
+  const { database, clusters } = stage;
+  const neighbours = stage.accept.includes("SECOND_CLUSTER") ? [] : clusters.neighbours;
+  for (const id of neighbours.filter((each) => before.working.has(each))) {
+    const taken = [...before.seats].find(([name, { clusterId, runs }]) => {
+      const now = after.seats.get(name);
+      return clusterId === id && runs && (now?.clusterId !== id || !now.runs);
+    });
+    if (taken !== undefined) return `the working cluster ${id.slice(0, 4)} of ${database} loses its member ${taken[0]}`;
+  }
+  const serving = [...after.working].filter(([id]) => id === clusters.own || !before.working.has(id));
+  if (serving.length > 1) return `two clusters of ${database} accept writes`;
+  const had = before.working.get(clusters.own ?? "");
+  const has = serving[0]?.[1];
+  if (had !== undefined && has === undefined) return `${database} loses its quorum`;
+  if (losesEntries(comparison, had, has)) return `${database} loses acknowledged writes`;
+  // A seat in a cluster that does not work is worth less than a new cluster that does.
+  if (had === undefined && has !== undefined && has.clusterId === stage.created) return undefined;
+  const lost = stage.members.find((member) => losesSeat(comparison, member, has));
+  return lost && `${database} loses its member ${lost.name}`;
+}
+
+/** `had` and `has`: what the database serves after doing nothing, and after the plan. */
+function losesEntries({ plan, stage, before, after, undo }: Comparison, had?: Content, has?: Content): boolean {
+  const {
+    database,
+    created = "",
+    clusters: { own = "" },
+  } = stage;
+  const restoresBackup = plan.steps.some(({ effects = [] }) =>
+    effects.some((effect) => effect.database === database && effect.type === "create" && effect.from === undefined),
+  );
+  const old = before.acknowledged.get(own) ?? [];
+  const owed = [
+    ...(restoresBackup && undo === false ? [] : (after.acknowledged.get(own) ?? [])),
+    ...(undo === "lose writes" ? [] : (after.acknowledged.get(created) ?? [])),
+  ];
+  return owed.some((entry) => {
+    if (old.includes(entry) && !before.stored.has(entry)) return false;
+    if (old.includes(entry) && had?.entries.includes(entry) !== true && stage.accept.includes("NEWER_FILE"))
+      return false;
+    const wasDropped = old.includes(entry) && had?.entries.includes(entry) === false;
+    return has === undefined || wasDropped ? !after.stored.has(entry) : !has.entries.includes(entry);
+  });
+}
+
+function losesSeat({ plan, stage, before, after, undo }: Comparison, member: KnownMember, has?: Content): boolean {
+  const [was, now] = [before.seats.get(member.name), after.seats.get(member.name)];
+  if (was === undefined || was.clusterId !== stage.clusters.own) return false;
+  if (now !== undefined && now.clusterId === (has ?? now).clusterId && (now.runs || !was.runs)) return false;
+  // An id that no machine of the site has, and that no server hears, is a ghost.
+  if (member.isOutside === true && member.mayRun === true) return false;
+  // No undo brings back a file that was lost before the plan.
+  if (member.isGivenUp === true || member.isLeaving === true || (undo !== false && member.afterStop !== undefined))
+    return false;
+  // The operator has asked for this removal. A kick is meant for a dead server, so it is no excuse for one that is known to run.
+  const isNamed = plan.steps.some(({ effects = [] }) =>
+    effects.some((effect) => {
+      if (effect.database !== stage.database) return false;
+      if (effect.type === "leave") return effect.member === member.name;
+      const isKicked = effect.type === "kick" && member.file?.serverId.startsWith(effect.serverId.slice(0, 4)) === true;
+      return isKicked && (plan.kind === "kick" || plan.kind === "replace") && (!was.runs || member.mayRun === true);
+    }),
+  );
+  return !isNamed;
+}

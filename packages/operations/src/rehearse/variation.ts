@@ -1,0 +1,159 @@
+/** Runs a plan once on simulated servers. The result depends only on the plan, on what is known, and on a number. */
+import type { Site } from "@ovnha/cluster/core";
+import { drawsOf } from "@ovnha/simulator/core";
+import { hasServed, initialState, nextMove, type PlanState } from "../execute/machine.ts";
+import type { StepEffect } from "../plan/effect.ts";
+import type { Plan } from "../plan/plan.ts";
+import { PATIENCE_MS, type Step } from "../plan/step.ts";
+import { Checker } from "./checks.ts";
+import { type Comparison, harmOf, type Standing, standingOf } from "./harm.ts";
+import type { KnownDatabase } from "./known.ts";
+import { Stage } from "./stage.ts";
+import type { Draw } from "./vary.ts";
+
+export interface Variation {
+  /** What is worse than after doing nothing. */
+  readonly harm: string | undefined;
+  /** What was assumed about things that the observation leaves open. */
+  readonly assumed: readonly string[];
+  /** Where the plan stopped or was undone, and in which order servers started. */
+  readonly course: readonly string[];
+  /** No check has stopped the plan before its last effect. */
+  readonly isComplete: boolean;
+}
+
+/** How many election rounds a cluster gets to commit a write. It gets more after the plan, so that bad luck is not a harm. */
+const ROUNDS = { before: 8, after: 60 } as const;
+/** The least time that a command takes, in ms. */
+const COMMAND_MS = 50;
+
+/** Even numbers run the whole plan. Odd numbers undo it, each after another step. */
+export function runVariation(plan: Plan, site: Site, known: readonly KnownDatabase[], number: number): Variation {
+  const points = plan.steps.flatMap((step, index) =>
+    hasEffects(step) && undoAfter(plan, index + 1) !== false ? [index + 1] : [],
+  );
+  return new Trial(plan, site, known, drawsOf(number)).run(
+    number % 2 === 0 ? undefined : points[(number >> 1) % points.length],
+  );
+}
+
+export function hasEffects({ effects = [] }: Pick<Step, "effects">): boolean {
+  return effects.length > 0;
+}
+
+/** Whether `execute` would take back the first steps, and that would change anything. */
+function undoAfter(plan: Plan, count: number): Comparison["undo"] {
+  const begun = plan.steps.slice(0, count);
+  if (!begun.some(({ undo }) => undo.kind === "actions" && hasEffects(undo))) return false;
+  const state: PlanState = { ...initialState(plan), steps: new Map(begun.map(({ id }) => [id, "done"])) };
+  if (nextMove(plan, state, "undo").kind !== "undo") return false;
+  return hasServed(plan, state) ? "lose writes" : true;
+}
+
+class Trial {
+  readonly #plan: Plan;
+  readonly #draw: Draw;
+  readonly #stages: readonly Stage[];
+  readonly #before: readonly (readonly [Stage, Standing])[];
+  readonly #checker: Checker;
+  /** The databases that must not be without a majority even for a moment. */
+  readonly #guarded: readonly Stage[];
+  readonly #course: string[] = [];
+  #harm: string | undefined;
+  #begun = 0;
+
+  constructor(plan: Plan, site: Site, known: readonly KnownDatabase[], draw: Draw) {
+    this.#plan = plan;
+    this.#draw = draw;
+    this.#stages = known.map((database) => new Stage(database, draw));
+    this.#before = this.#stages.map((stage) => [stage, standingOf(stage, ROUNDS.before)]);
+    this.#checker = new Checker(site, this.#stages, plan.databases);
+    // A plan that creates a cluster announces that it stops all servers.
+    const stopsAll = plan.steps.some(({ effects }) => effects?.some(({ type }) => type === "create"));
+    this.#guarded = this.#before.flatMap(([stage, { working }]) => {
+      const { own = "" } = stage.clusters;
+      const hasLeader = stage.members.some(({ leads, file }) => leads === true && file?.clusterId === own);
+      return !stopsAll && hasLeader && working.has(own) ? [stage] : [];
+    });
+  }
+
+  /** `undoAt`: after how many steps the plan is undone. A plan that stops is undone too, if that is possible. */
+  run(undoAt: number | undefined): Variation {
+    const plan = this.#plan;
+    const last = plan.steps.findLastIndex(hasEffects) + 1;
+    const failed = plan.steps.slice(0, undoAt).findIndex((step) => !this.#forward(step));
+    if (failed >= 0 && this.#harm === undefined) this.#course.push(`the plan stops at step ${failed + 1}`);
+    const isComplete = this.#begun >= last;
+    const undo = undoAt !== undefined || !isComplete ? undoAfter(plan, this.#begun) : false;
+    if (undo !== false && this.#harm === undefined) this.#undo();
+    this.#checker.pass(this.#roundMs());
+    for (const [stage, before] of this.#before) this.#harm ??= this.#judge({ plan, stage, before, undo });
+    const assumed = [...new Set(this.#stages.flatMap((stage) => stage.assumed))];
+    return { harm: this.#harm, assumed, course: this.#course, isComplete };
+  }
+
+  /** A harm counts if it lasts: a member may still be joining. */
+  #judge(comparison: Omit<Comparison, "after">): string | undefined {
+    const { stage } = comparison;
+    const look = (): string | undefined => harmOf({ ...comparison, after: standingOf(stage, ROUNDS.after) });
+    if (look() === undefined) return undefined;
+    stage.world.run(ROUNDS.after * stage.world.roundMs);
+    return look();
+  }
+
+  #roundMs(): number {
+    return Math.max(...this.#stages.map(({ world }) => world.roundMs));
+  }
+
+  #forward(step: Step): boolean {
+    const checker = this.#checker;
+    const isDone = step.ifDone === "skip" && step.after.length > 0 && checker.wait(step.after, 0);
+    // Where `execute` does not wait, the operator resumes the plan.
+    if (!isDone && !checker.wait(step.before, step.patienceMs ?? PATIENCE_MS)) return false;
+    this.#begun++;
+    if (isDone) return true;
+    this.#apply(step.effects ?? [], `step ${this.#begun}`);
+    return this.#harm === undefined && checker.wait(step.after, step.waitMs);
+  }
+
+  #undo(): void {
+    this.#course.push(`the plan is undone after step ${this.#begun}`);
+    // Clients use a cluster as soon as it works again, so a quorum that the plan has brought back must stay.
+    const working = this.#stages.filter(hasMajority);
+    for (const { undo, waitMs } of this.#plan.steps.slice(0, this.#begun).reverse()) {
+      if (undo.kind !== "actions") continue;
+      if (!this.#checker.wait(undo.before, waitMs)) break;
+      this.#apply(undo.effects ?? [], "the undo");
+    }
+    const lost = working.find((stage) => !hasMajority(stage));
+    if (lost !== undefined) this.#harm ??= `${lost.database} loses its quorum`;
+  }
+
+  #apply(effects: readonly StepEffect[], where: string): void {
+    if (effects.length === 0) return;
+    // Clients write all the time.
+    for (const { world } of this.#stages) for (const id of world.withMajority()) world.write(id, 0);
+    const apply = (effect: StepEffect): void =>
+      this.#stages.find(({ database }) => database === effect.database)?.apply(effect);
+    // A file that joins needs the id of a cluster that the same step creates.
+    for (const effect of effects) if (effect.type !== "start" && effect.type !== "join") apply(effect);
+    for (const effect of effects) if (effect.type === "join") apply(effect);
+    this.#checker.pass(COMMAND_MS);
+    const down = this.#guarded.find((stage) => !hasMajority(stage));
+    if (down !== undefined) this.#harm ??= `${down.database} loses its quorum in ${where}`;
+    // Members start side by side, and one of them may need longer than an election.
+    const starts = effects.filter(({ type }) => type === "start" || type === "restart");
+    const waiting = [...new Set(starts.map(({ member }) => member))];
+    const order = waiting.slice().flatMap(() => waiting.splice(this.#draw(waiting.length), 1));
+    if (order.length > 1) this.#course.push(`${where} starts ${order.join(", then ")}`);
+    for (const name of order) {
+      this.#checker.pass(this.#draw(this.#draw(3) === 0 ? 2 * this.#roundMs() : COMMAND_MS));
+      for (const { database, member } of starts) if (member === name) apply({ type: "start", database, member });
+    }
+    if (order.length > 0) this.#checker.pass(this.#roundMs() / 4);
+  }
+}
+
+function hasMajority({ world, clusters }: Stage): boolean {
+  return world.withMajority().includes(clusters.own ?? "");
+}
