@@ -47,7 +47,7 @@ const database = z.looseObject({
   findings: ofEach(z.looseObject({ firstMs: z.number(), lastMs: z.number(), sightings: z.number() })),
   serverIds: ofEach(z.string()),
   idOfMember: ofEach(z.string()),
-  reached: ofEach(z.looseObject({ term: z.number(), acknowledged: z.number() })),
+  reached: ofEach(z.looseObject({ term: z.number(), acknowledged: z.number(), atMs: z.number().optional() })),
   elections: z.array(z.number()),
   transfers: z.array(z.number()),
   samples: z.array(sample),

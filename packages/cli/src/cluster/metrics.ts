@@ -1,5 +1,5 @@
 /** `ovnha metrics`: for Prometheus, once on standard output, or as an exporter. */
-import { type History, observe, type Site } from "@ovnha/cluster";
+import { type History, type Observation, observe, type Site } from "@ovnha/cluster";
 import { expose, type ProbeSample } from "@ovnha/cluster/metrics";
 import type { NoOpTarget } from "@ovnha/operations";
 import type { Command } from "commander";
@@ -42,6 +42,7 @@ class Exporter {
   readonly #flags: Flags;
   readonly #terminal: Terminal;
   #history: History | undefined;
+  #previous: Observation | undefined;
   /** The rows that the probes write to, so that each is searched once. */
   readonly #targets = new Map<string, NoOpTarget>();
   #current: Promise<string> | undefined;
@@ -70,11 +71,17 @@ class Exporter {
 
   async #observe(): Promise<string> {
     const [observation, probes] = await Promise.all([
-      observe(this.#site, { ...GLANCE, databases: this.#flags.db, signal: this.#terminal.signal }),
+      observe(this.#site, {
+        ...GLANCE,
+        databases: this.#flags.db,
+        previous: this.#previous,
+        signal: this.#terminal.signal,
+      }),
       this.#flags.probe === true ? this.#probe() : [],
     ]);
     const { history, verdict } = await trackSite(this.#site, this.#terminal.environment, this.#history, observation);
     this.#history = history;
+    this.#previous = observation;
     return expose({ observation, verdict, probes });
   }
 

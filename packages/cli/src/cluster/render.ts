@@ -44,7 +44,8 @@ function renderDatabase(terminal: Terminal, seen: DatabaseObservation, judged: D
 
 function headline({ quorum, leader, answered, asked }: DatabaseVerdict): string {
   if (quorum.state === "not-applicable") return `${answered} of ${asked} answer`;
-  const who = leader === undefined ? "no leader" : `${leader.member ?? leader.short ?? "an unknown member"} leads`;
+  const none = quorum.state === "unknown" ? "leader not known" : "no leader";
+  const who = leader === undefined ? none : `${leader.member ?? leader.short ?? "an unknown member"} leads`;
   if (quorum.configured === 0) return who;
   const spare = quorum.toleranceLeft > 0 ? `${quorum.toleranceLeft} more may fail` : "no more may fail";
   return `${who}, ${quorum.live} of ${count(quorum.configured, "member")} live, ${spare}`;

@@ -2,6 +2,14 @@
 import { ClusterError, type ClusterErrorCode } from "../error.ts";
 import { changesSomething } from "./types.ts";
 
+/** Ends the message of a timeout that the server caused, not the way to its host. */
+export const NOT_RESPONDING = "the server is busy, frozen or stopped";
+
+/** Returns the error for a socket whose queue is full: a process listens, but has not accepted the earlier calls. */
+export function queueIsFull(where: string): ClusterError {
+  return new ClusterError("TIMEOUT", `${where}: its queue of connections is full; ${NOT_RESPONDING}`);
+}
+
 /** Returns the error for a command that the server refused. `words`: its reason. */
 export function refusalOf(name: string, command: string, words: string): ClusterError {
   const text = words.trimEnd();

@@ -13,4 +13,5 @@ export * from "./members.ts";
 export * from "./mixed-up.ts";
 export * from "./quorum.ts";
 export * from "./server-ids.ts";
+export * from "./slow.ts";
 export * from "./storage.ts";

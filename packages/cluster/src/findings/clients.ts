@@ -3,9 +3,10 @@ import { hostOf } from "../address.ts";
 import type { Line } from "../observe/log-lines.ts";
 import { failureText } from "../quorum/view.ts";
 import type { FindingDefinition } from "./definition.ts";
-import { inStatus, unanswered } from "./evidence.ts";
+import { inServerRow, inStatus, unanswered } from "./evidence.ts";
 import { quote } from "./logs.ts";
 import type { Answer } from "../observe/types.ts";
+import { hasEnded } from "./expiry.ts";
 
 export const clientPortSilent: FindingDefinition<"client-port-silent"> = {
   code: "client-port-silent",
@@ -94,7 +95,7 @@ export const clientsSeeStaleData: FindingDefinition<"clients-see-stale-data"> = 
   },
   sources: ["log"],
   sightings: 1,
-  log: { pattern: /clustered database server has stale data/ },
+  log: { lasts: "while repeated", pattern: /clustered database server has stale data/ },
 };
 
 export const clientsDisconnected: FindingDefinition<"clients-disconnected"> = {
@@ -109,7 +110,7 @@ export const clientsDisconnected: FindingDefinition<"clients-disconnected"> = {
   },
   sources: ["log"],
   sightings: 1,
-  log: { pattern: /clustered database server is disconnected from cluster/, least: 3 },
+  log: { lasts: "while repeated", pattern: /clustered database server is disconnected from cluster/, least: 3 },
 };
 
 /** Hosts whose clients did not answer a probe within the hour. A problem of one host affects fewer. */
@@ -128,7 +129,8 @@ export const clientReconnects: FindingDefinition<"client-reconnects"> = {
   },
   sources: ["log"],
   sightings: 1,
-  check({ view, logs }) {
+  check(context) {
+    const { view, logs } = context;
     const own = new Set(view.configured.map(({ address }) => hostOf(address)));
     return logs.flatMap(({ member, lines }) => {
       const hosts = new Map<string, Line>();
@@ -138,8 +140,9 @@ export const clientReconnects: FindingDefinition<"client-reconnects"> = {
         const host = remote === undefined ? undefined : hostOf(remote.replace(/^.*\|/, ""));
         if (host !== undefined && !own.has(host)) hosts.set(host, line);
       }
-      if (hosts.size < SILENT_HOSTS_LEAST) return [];
-      return [{ members: [member], evidence: [quote(member, [...hosts.values()])] }];
+      const last = [...hosts.values()].sort((one, other) => (one.atMs ?? 0) - (other.atMs ?? 0));
+      if (hosts.size < SILENT_HOSTS_LEAST || hasEnded(context, member, last, "while repeated")) return [];
+      return [{ members: [member], evidence: [quote(member, last)] }];
     });
   },
 };
@@ -156,10 +159,49 @@ export const tlsError: FindingDefinition<"tls-error"> = {
   },
   sources: ["log"],
   sightings: 1,
+  order: "cause",
   log: {
+    lasts: "while repeated",
     pattern:
       /certificate (has )?expired|certificate verify failed|Private key must be configured|SSL_(accept|connect): .{0,300}error/i,
   },
+};
+
+export const descriptorsExhausted: FindingDefinition<"descriptors-exhausted"> = {
+  code: "descriptors-exhausted",
+  area: "clients",
+  severity: "warning",
+  title: "a server has no file descriptors left",
+  explanation: "It runs, but it accepts no new connection from clients, from members or on its control socket.",
+  remedy: {
+    kind: "repair",
+    text: "Raise the limit of the running process (`prlimit --pid PID --nofile=65536`) and of its service (LimitNOFILE). Then look for a client that leaks connections.",
+  },
+  sources: ["log"],
+  sightings: 1,
+  order: "cause",
+  log: { pattern: /Too many open files/ },
+};
+
+export const wrongDatabase: FindingDefinition<"wrong-database"> = {
+  code: "wrong-database",
+  area: "clients",
+  severity: "warning",
+  title: "an address leads to the other database of OVN",
+  explanation: "The Northbound and the Southbound address are probably swapped. The servers may be healthy.",
+  remedy: {
+    kind: "repair",
+    text: "Swap the addresses in --nb and --sb, or in the site file. Northbound usually has port 6641, and Southbound 6642.",
+  },
+  sources: ["server"],
+  sightings: 1,
+  order: "cause",
+  check: ({ view }) =>
+    view.members.flatMap(({ member, seen: { servesInstead: other } }) =>
+      other === undefined
+        ? []
+        : [{ members: [member], evidence: [inServerRow(member, `${other.via} serves ${other.database}`)] }],
+    ),
 };
 
 export const prerequisiteStorm: FindingDefinition<"prerequisite-storm"> = {
@@ -172,7 +214,7 @@ export const prerequisiteStorm: FindingDefinition<"prerequisite-storm"> = {
   remedy: { kind: "repair", text: "Let clients that write connect to the leader. Upgrade to 3.4 or later." },
   sources: ["log"],
   sightings: 1,
-  log: { pattern: /does not match prerequisite \S+|prerequisite check failed/, least: 100 },
+  log: { lasts: "while repeated", pattern: /does not match prerequisite \S+|prerequisite check failed/, least: 100 },
 };
 
 export const forcedCompaction: FindingDefinition<"forced-compaction"> = {
@@ -187,7 +229,7 @@ export const forcedCompaction: FindingDefinition<"forced-compaction"> = {
   },
   sources: ["log"],
   sightings: 1,
-  log: { pattern: /compacting \S+ database by user request/, least: 4 },
+  log: { lasts: "while repeated", pattern: /compacting \S+ database by user request/, least: 4 },
 };
 
 export const clusterCommandOnStandalone: FindingDefinition<"cluster-command-on-standalone"> = {
@@ -199,7 +241,7 @@ export const clusterCommandOnStandalone: FindingDefinition<"cluster-command-on-s
   remedy: { kind: "repair", text: "Let the script check with `ovsdb-tool db-is-clustered` first." },
   sources: ["log"],
   sightings: 1,
-  log: { pattern: /not a clustered database|Database is not clustered/i },
+  log: { lasts: "while repeated", pattern: /not a clustered database|Database is not clustered/i },
 };
 
 function isNoAnswer(answer: Answer<unknown> | undefined): answer is Extract<Answer<unknown>, { readonly ok: false }> {

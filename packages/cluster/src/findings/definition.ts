@@ -34,6 +34,8 @@ export interface FindingDefinition<Code extends string = string> {
   readonly sightings: 1 | 2 | 3;
   /** It follows from the number of members, so it is listed after its causes. */
   readonly isAboutSize?: boolean;
+  /** Among findings of the same severity, causes are listed first and consequences last. */
+  readonly order?: "cause" | "consequence";
   /** It is about the connection of its members: another pair is another finding. */
   readonly isBetweenMembers?: boolean;
   /** Finds it in the logs of the last hour. */
@@ -47,6 +49,11 @@ export interface LogPattern {
   readonly pattern: RegExp;
   /** How many lines must match. Default: 1. */
   readonly least?: number;
+  /**
+   * How long the lines count. Default: until the member acknowledges something. `"while repeated"` is for problems that a
+   * working member can have, and `"until restarted"` for damage that stays hidden while the process runs.
+   */
+  readonly lasts?: "while repeated" | "until restarted";
   /** Leaves out lines that follow from another finding, or that no longer hold. */
   readonly keep?: (
     context: Context,
@@ -75,6 +82,8 @@ export interface Context {
   readonly nowMs: number;
   /** The same time by the wall clock, for comparison with the times in logs and files. */
   readonly wallMs: number;
+  /** When the first question was sent and the observation ended, by the wall clock. */
+  readonly span: { readonly startedMs: number; readonly endedMs: number };
   /** The logs of the last hour. */
   readonly logs: readonly MemberLog[];
 }
@@ -119,5 +128,10 @@ export const TEMPORARY: { readonly severity: "info"; readonly remedy: NonNullabl
 
 /** Returns a remedy that consists of waiting. */
 export function waitRemedy(text: string): NonNullable<Subject["remedy"]> {
-  return { kind: "wait", text, isDestructive: false, isIrreversible: false };
+  return advice("wait", text);
+}
+
+/** Returns a remedy that destroys nothing. */
+export function advice(kind: RemedyKind, text: string): NonNullable<Subject["remedy"]> {
+  return { kind, text, isDestructive: false, isIrreversible: false };
 }

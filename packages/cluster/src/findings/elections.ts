@@ -1,13 +1,16 @@
 /** Elections that come too often or take too long, and the election timer. */
 import { HOUR_MS } from "../observe/log-lines.ts";
 import { decidedElections } from "../observe/log-lines.ts";
-import type { Context, FindingDefinition } from "./definition.ts";
+import { advice, type Context, type FindingDefinition } from "./definition.ts";
 import { inStatus } from "./evidence.ts";
 import { lasting } from "./lasting.ts";
 import { quote } from "./logs.ts";
+import { hasEnded, isRecurring } from "./expiry.ts";
+import { timerCommand } from "./timer-advice.ts";
 
 const ELECTIONS_PER_HOUR = 5;
-const TRANSFERS_PER_HOUR = 4;
+/** Of one member. A busy server compacts automatically, at most every 10 minutes. */
+const TRANSFERS_PER_HOUR = 7;
 
 export const frequentElections: FindingDefinition<"frequent-elections"> = {
   code: "frequent-elections",
@@ -15,14 +18,16 @@ export const frequentElections: FindingDefinition<"frequent-elections"> = {
   severity: "warning",
   title: "leaders change often",
   explanation:
-    "Each election stops writes for about one election timer. The timer is too short for the disks, the processors or the size of the database.",
+    "Each election stops writes for about one election timer. A longer timer helps against pauses, but not against crashes or broken links.",
   remedy: {
-    kind: "timer",
-    text: "Raise the election timer on the leader, each time by at most a factor of two, and look for a slow disk or a busy processor.",
+    kind: "inspect",
+    text: "Look for a member that restarts, a broken link, a slow disk or a busy processor. `ovnha doctor` proposes a longer timer if the logs show that it helps.",
   },
   sources: ["log", "history"],
   sightings: 1,
+  order: "consequence",
   log: {
+    lasts: "while repeated",
     pattern: /timeout expired, starting election/,
     least: ELECTIONS_PER_HOUR,
     keep({ view, quorum }, _member, matching, all) {
@@ -32,8 +37,8 @@ export const frequentElections: FindingDefinition<"frequent-elections"> = {
     },
   },
   check(context) {
-    const { elections, transfers } = countElections(context);
-    if (transfers >= TRANSFERS_PER_HOUR || elections < ELECTIONS_PER_HOUR) return [];
+    const { elections } = countElections(context);
+    if (elections < ELECTIONS_PER_HOUR) return [];
     const text = `the term rose between ${elections} pairs of observations within the hour; election timer ${context.view.timerMs} ms`;
     return [{ members: leaderOf(context), evidence: [{ source: "history", text }] }];
   },
@@ -52,10 +57,10 @@ export const compactionElections: FindingDefinition<"compaction-elections"> = {
   },
   sources: ["log", "history"],
   sightings: 1,
-  log: { pattern: /Transferring leadership to write a snapshot/, least: TRANSFERS_PER_HOUR },
+  log: { lasts: "while repeated", pattern: /Transferring leadership to write a snapshot/, least: TRANSFERS_PER_HOUR },
   check(context) {
     const { transfers } = countElections(context);
-    if (transfers < TRANSFERS_PER_HOUR) return [];
+    if (transfers < TRANSFERS_PER_HOUR * Math.max(1, context.quorum.configured)) return [];
     const text = `${transfers} leadership transfers within the hour`;
     return [{ members: leaderOf(context), evidence: [{ source: "history", text }] }];
   },
@@ -71,37 +76,17 @@ export const successorCompacting: FindingDefinition<"successor-compacting"> = {
   remedy: { kind: "repair", text: "Upgrade to 2.17 or later. Until then, raise the election timer." },
   sources: ["log"],
   sightings: 1,
-  check: ({ logs }) =>
-    logs.flatMap(({ member, lines }) => {
+  check: (context) =>
+    context.logs.flatMap(({ member, lines }) => {
       const received = lines.findLastIndex(({ text }) => /received leadership transfer/.test(text));
       if (received < 0) return [];
       const after = lines.slice(received);
       const elected = after.findIndex(({ text }) => /elected leader/.test(text));
       const until = elected < 0 ? after : after.slice(0, elected);
       const compaction = until.filter(({ text }) => /Database compaction took (\d+)ms/i.test(text));
-      return compaction.length === 0 ? [] : [{ members: [member], evidence: [quote(member, compaction)] }];
-    }),
-};
-
-export const slowPoll: FindingDefinition<"slow-poll"> = {
-  code: "slow-poll",
-  area: "leader",
-  severity: "warning",
-  title: "a server pauses for longer than half its election timer",
-  explanation: "While it pauses, it sends no heartbeats and no votes. The others may elect a new leader each time.",
-  remedy: {
-    kind: "timer",
-    text: "Raise the election timer above the longest pause, and find the cause: processor, disk, or the size of the database.",
-  },
-  sources: ["log"],
-  sightings: 1,
-  check: ({ view, logs }) =>
-    logs.flatMap(({ member, lines }) => {
-      const slow = lines.filter(({ text }) => {
-        const ms = /Unreasonably long (\d+)ms poll interval/i.exec(text)?.[1];
-        return ms !== undefined && Number(ms) > view.timerMs / 2;
-      });
-      return slow.length === 0 ? [] : [{ members: [member], evidence: [quote(member, slow)] }];
+      return hasEnded(context, member, compaction)
+        ? []
+        : [{ members: [member], evidence: [quote(member, compaction)] }];
     }),
 };
 
@@ -124,14 +109,15 @@ export const timerDiffers: FindingDefinition<"timer-differs"> = {
   severity: "info",
   title: "the election timer is not the expected one",
   explanation: "The operator expects another election timer than the cluster has.",
-  remedy: { kind: "timer", text: "Change it on the leader, each time by at most a factor of two." },
+  remedy: { kind: "timer", text: "Change it with `ovnha timer`." },
   sources: ["status", "expected"],
   sightings: 1,
-  check({ view: { authority }, expected }) {
+  check({ view: { authority, database }, expected }) {
     const timerMs = authority?.status?.role === undefined ? undefined : authority.status.electionTimer?.ms;
     const wantedMs = expected.electionTimerMs;
     if (authority === undefined || timerMs === undefined || wantedMs === undefined || timerMs === wantedMs) return [];
-    return [{ members: [], evidence: [inStatus(authority.member, `${timerMs} ms; expected: ${wantedMs} ms`)] }];
+    const remedy = advice("timer", `Change it: ${timerCommand(database, wantedMs)}.`);
+    return [{ members: [], remedy, evidence: [inStatus(authority.member, `${timerMs} ms; expected: ${wantedMs} ms`)] }];
   },
 };
 
@@ -167,14 +153,20 @@ export const timerChangeStuck: FindingDefinition<"timer-change-stuck"> = {
   check: lasting(electionTimerChanging, { timers: 2, leastMs: 2_000 }),
 };
 
-/** The elections and the leadership transfers of the last hour that observations have shown. */
+/** The elections and the leadership transfers of the last hour that observations have shown, if they still go on. */
 function countElections({ view, quorum, history, nowMs }: Context): { elections: number; transfers: number } {
-  const recent = (times: readonly number[] = []): number => times.filter((atMs) => atMs > nowMs - HOUR_MS).length;
+  const recent = (times: readonly number[] = []): number => {
+    const ofHour = times.filter((atMs) => atMs > nowMs - HOUR_MS);
+    return isRecurring(ofHour, nowMs) ? ofHour.length : 0;
+  };
   const last = history?.samples.at(-1)?.term;
   const now = view.leader?.status?.term ?? view.authority?.status?.term;
   // Without a majority the term rises for as long as that lasts, and no member is elected.
   const isElected = quorum.state !== "no" && last !== undefined && now !== undefined && now > last;
-  return { elections: recent(history?.elections) + Number(isElected), transfers: recent(history?.transfers) };
+  // A leader that hands over has not failed.
+  const failures = history?.elections.filter((atMs) => !history.transfers.includes(atMs)) ?? [];
+  const hasFailed = isElected && view.authority?.status?.electionStarted?.reason !== "leadership_transfer";
+  return { elections: recent(hasFailed ? [...failures, nowMs] : failures), transfers: recent(history?.transfers) };
 }
 
 function leaderOf({ view: { leader } }: Context): string[] {

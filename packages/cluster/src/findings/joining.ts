@@ -1,9 +1,10 @@
 /** Servers that join the cluster. */
-import { arrivalsOf } from "../quorum/view.ts";
-import type { FindingDefinition, Subject } from "./definition.ts";
+import { arrivalsOf, keyOf, type MemberView } from "../quorum/view.ts";
+import { type Context, type FindingDefinition, type Subject, waitRemedy } from "./definition.ts";
 import { inServerRow, inStatus } from "./evidence.ts";
 import { lasting } from "./lasting.ts";
 import { lostLinks } from "./lost-links.ts";
+import { hasSlowDisk } from "./delays.ts";
 
 export const joining: FindingDefinition<"joining"> = {
   code: "joining",
@@ -46,7 +47,7 @@ export const joiningStuck: FindingDefinition<"joining-stuck"> = {
   },
   sources: ["history"],
   sightings: 1,
-  check: lasting(joining, { timers: 10, leastMs: 10_000 }),
+  check: (context) => stuck(joining, context).filter(({ severity }) => severity !== "info"),
 };
 
 export const remotesUnreachable: FindingDefinition<"remotes-unreachable"> = {
@@ -95,12 +96,12 @@ export const catchupStuck: FindingDefinition<"catchup-stuck"> = {
   title: "the leader has been adding a server for too long",
   explanation: "The new server does not catch up. Releases before 3.4 can wait forever after a lost connection.",
   remedy: {
-    kind: "restart",
-    text: "Restart the server that joins. If that fails and all members are healthy, let another member lead. Release 3.4 and later are not affected.",
+    kind: "inspect",
+    text: "Do not restart it: a server may refuse the file of an unfinished join. Check its disk and its link; a large database takes minutes. If both are idle, let it join again with a new file.",
   },
   sources: ["history"],
   sightings: 1,
-  check: lasting(joinInProgress, { timers: 10, leastMs: 10_000 }),
+  check: (context) => stuck(joinInProgress, context),
 };
 
 export const leaderWhileJoining: FindingDefinition<"leader-while-joining"> = {
@@ -116,11 +117,15 @@ export const leaderWhileJoining: FindingDefinition<"leader-while-joining"> = {
   },
   sources: ["status"],
   sightings: 1,
-  check({ view: { leader } }) {
+  check(context) {
+    const { leader } = context.view;
     if (leader?.status?.state !== "joining cluster") return [];
     const { uncommitted = 0, unapplied = 0 } = leader.status;
     const text = `"joining cluster" and leader, ${uncommitted} entries not committed, ${unapplied} not applied`;
-    return [{ members: [leader.member], evidence: [inStatus(leader.member, text)] }];
+    const patience = hasSlowDisk(context, [leader.member])
+      ? { remedy: waitRemedy("Do not restart it while its disk is slow; see slow-disk.") }
+      : {};
+    return [{ members: [leader.member], evidence: [inStatus(leader.member, text)], ...patience }];
   },
 };
 
@@ -155,3 +160,26 @@ export const unreadableAddress: FindingDefinition<"unreadable-address"> = {
   sightings: 1,
   log: { pattern: /name resolution (failed|is not)|could not (be resolved|resolve)|expected a numeric address/i },
 };
+
+const PATIENCE = { timers: 10, leastMs: 10_000 };
+
+/** The occurrences of a join that have lasted, without those of servers that are only slow. */
+function stuck(join: FindingDefinition, context: Context): Subject[] {
+  const slow = context.view.members.filter((one) => hasSlowDisk(context, [one.member]) || advances(context, one));
+  return lasting(
+    join,
+    PATIENCE,
+  )(context).filter(({ members, servers = [] }) =>
+    slow.every(
+      ({ member, short = "", address = "" }) =>
+        !members.includes(member) && !servers.includes(keyOf({ short, address })),
+    ),
+  );
+}
+
+function advances({ view, history, nowMs }: Context, { member, status }: MemberView): boolean {
+  const sinceMs = nowMs - Math.max(PATIENCE.leastMs, PATIENCE.timers * view.timerMs);
+  const samples = history?.samples ?? [];
+  const before = (samples.findLast(({ atMs }) => atMs <= sinceMs) ?? samples[0])?.members[member]?.lastIndex;
+  return before !== undefined && status?.log !== undefined && status.log.end - 1 > before;
+}

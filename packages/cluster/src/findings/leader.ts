@@ -1,9 +1,12 @@
 /** Whether there is one leader, and whether the members follow it. */
-import { isReplicationStalled } from "../quorum/quorum.ts";
+import { followsLeader, isReplicationStalled } from "../quorum/quorum.ts";
 import { type DatabaseView, type MemberView, nameOf } from "../quorum/view.ts";
 import type { FindingDefinition, Subject } from "./definition.ts";
 import { inServerRow, inStatus, printLinks, printQuorum, rolesOf } from "./evidence.ts";
 import type { Evidence } from "./types.ts";
+import { judgeRows } from "../quorum/rows.ts";
+import { remedyOfCause } from "./outage.ts";
+import { askedMs, givenMs } from "./times.ts";
 
 export const noLeader: FindingDefinition<"no-leader"> = {
   code: "no-leader",
@@ -18,14 +21,15 @@ export const noLeader: FindingDefinition<"no-leader"> = {
   },
   sources: ["status", "server"],
   sightings: 2,
-  check({ view, quorum }) {
+  check(context) {
+    const { view, quorum, expected } = context;
     const { voices, members, authority } = view;
-    const isKnown = view.leader !== undefined || voices.some(knowsLeader);
+    const isKnown = view.leader !== undefined || voices.some((voice) => followsLeader(view, voice));
     const isPartial = voices.every(({ status }) => status?.role === undefined);
     const rows = members.filter(({ row }) => row?.model === "clustered");
-    const rowsKnowNone =
-      voices.length === 0 && rows.length > 0 && rows.every(({ row }) => row?.leader !== true || !row.connected);
-    const onlyJoining = voices.length === 0 && members.some(({ status }) => status !== undefined);
+    const byRows = judgeRows(view, expected.members);
+    const rowsKnowNone = byRows?.hasLeader === false;
+    const onlyJoining = voices.length === 0 && quorum.state === "no";
     if (!((!isKnown && !isPartial && voices.length > 0) || rowsKnowNone || onlyJoining)) return [];
     const fromRows = rows.map(({ member, row }) =>
       inServerRow(member, `leader ${row?.leader}, connected ${row?.connected}`),
@@ -34,6 +38,7 @@ export const noLeader: FindingDefinition<"no-leader"> = {
       {
         members: authority === undefined ? [] : [authority.member],
         evidence: voices.length > 0 ? rolesOf(view, quorum) : fromRows,
+        ...remedyOfCause(context),
       },
     ];
   },
@@ -52,12 +57,18 @@ export const staleLeader: FindingDefinition<"stale-leader"> = {
   },
   sources: ["status", "server"],
   sightings: 1,
-  check({ view: { leader, voices }, quorum }) {
+  check(context) {
+    const { view, quorum } = context;
+    const { leader, voices } = view;
     if (leader === undefined) return [];
     const found: Subject[] = [];
     if (quorum.state === "no") found.push({ members: [leader.member], evidence: [claim(leader)] });
     for (const other of voices) {
       if (other === leader || other.status?.role !== "leader" || other.status.term === leader.status?.term) continue;
+      const wonMs =
+        givenMs(context, leader.seen.status) - (leader.status?.electionWon?.agoMs ?? Number.POSITIVE_INFINITY);
+      // It may have answered before it handed over.
+      if (askedMs(context, other.seen.status) <= wonMs) continue;
       // The other members have elected a new leader, so the cluster works.
       found.push({ members: [other.member], evidence: [claim(other), claim(leader)], severity: "warning" });
     }
@@ -114,12 +125,13 @@ export const connectedWithoutQuorum: FindingDefinition<"connected-without-quorum
   },
   sources: ["status", "server"],
   sightings: 2,
-  check: ({ view, quorum }) =>
-    listedVoices(view).flatMap(({ member, status, row }) => {
+  check: (context) =>
+    listedVoices(context.view).flatMap(({ member, status, row }) => {
+      const { view, quorum } = context;
       if (row?.connected !== true || status?.role === "leader" || status?.leader !== "unknown") return [];
       const text = `_Server reports connected true, the leader is unknown; ${printQuorum(quorum)}`;
       const severity = view.leader !== undefined || quorum.state === "yes" ? "info" : "critical";
-      return [{ members: [member], severity, evidence: [inServerRow(member, text)] }];
+      return [{ members: [member], severity, evidence: [inServerRow(member, text)], ...remedyOfCause(context) }];
     }),
 };
 
@@ -159,6 +171,7 @@ export const termAhead: FindingDefinition<"term-ahead"> = {
   },
   sources: ["status"],
   sightings: 2,
+  order: "consequence",
   check({ view }) {
     const leaderTerm = view.leader?.status?.term;
     if (leaderTerm === undefined) return [];
@@ -179,6 +192,7 @@ export const leaderSilent: FindingDefinition<"leader-silent"> = {
   remedy: { kind: "inspect", text: "Ask the leader and the other members for their status before you do anything." },
   sources: ["status"],
   sightings: 2,
+  order: "consequence",
   check: ({ view }) =>
     listedVoices(view).flatMap((voice) => {
       const { member, status } = voice;
@@ -204,6 +218,7 @@ export const replicationStalled: FindingDefinition<"replication-stalled"> = {
   },
   sources: ["status"],
   sightings: 2,
+  order: "consequence",
   check({ view, quorum }) {
     const { leader, configured } = view;
     if (leader === undefined || quorum.state === "no" || !isReplicationStalled(view, leader, quorum.needed)) return [];

@@ -240,6 +240,7 @@ function absenceOf(
   { isStandalone, isUnknownCluster, seen, row }: MemberView,
   former: ConfiguredServer | undefined,
 ): Absence | undefined {
+  if (seen.servesInstead !== undefined) return undefined;
   if (isStandalone) return "not clustered";
   const hasNoRow = seen.server?.ok === true && seen.server.value === undefined;
   if (!isUnknownCluster && !hasNoRow) return undefined;

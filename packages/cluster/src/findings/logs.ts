@@ -3,6 +3,7 @@ import type { Line } from "../observe/log-lines.ts";
 import type { Context, FindingDefinition, Subject } from "./definition.ts";
 import { leaderMissesSince } from "./log-evidence.ts";
 import type { Evidence } from "./types.ts";
+import { hasEnded } from "./expiry.ts";
 
 /** Returns one occurrence for each member whose log has enough lines that match. */
 export function findInLogs({ log, remedy }: FindingDefinition, context: Context): Subject[] {
@@ -14,7 +15,7 @@ export function findInLogs({ log, remedy }: FindingDefinition, context: Context)
     const counted = remedy.untilConfirmed === undefined ? lines : ofLastProcess;
     const all = counted.filter(({ text }) => pattern.test(text));
     const matching = keep === undefined ? all : keep(context, member, all, lines);
-    if (matching.length < least) return [];
+    if (matching.length < least || hasEnded(context, member, matching, log.lasts)) return [];
     const voter = context.quorum.voters.find((one) => one.member === member);
     const isWitness = leader !== undefined && leader !== member && isConfirmed(context, member, voter, matching);
     return [

@@ -1,11 +1,12 @@
 /** Members that are down or do not answer, and links between members. */
-import { majority } from "@ovnha/raft";
 import { lineOf, type MemberView, nameOf } from "../quorum/view.ts";
-import type { Context, FindingDefinition, Subject } from "./definition.ts";
+import { type Context, type FindingDefinition, type Subject, waitRemedy } from "./definition.ts";
 import { inServerRow, inStatus, unanswered } from "./evidence.ts";
 import { LAG_MAX, leaderByRow } from "./server-rows.ts";
 import { brokenLinks, silentServers } from "./silence.ts";
-import { lostLinks } from "./lost-links.ts";
+import { flappingMembers } from "./lost-links.ts";
+import { findingKey } from "../history/history.ts";
+import { askedMs, givenMs, sampleBefore } from "./times.ts";
 
 export const peerDown: FindingDefinition<"peer-down"> = {
   code: "peer-down",
@@ -53,12 +54,15 @@ export const peerLinkDown: FindingDefinition<"peer-link-down"> = {
   check: (context) => [...silentServers(context, "disconnected"), ...brokenLinks(context, "down")],
 };
 
+/** A server waits up to 8 s before it connects again to a member that was down. In ms. */
+const RECONNECT_MS = 10_000;
+
 export const oneWayLink: FindingDefinition<"one-way-link"> = {
   code: "one-way-link",
   area: "members",
   severity: "warning",
   title: "two members are connected in one direction only",
-  explanation: "One member can connect to the other, but not the reverse.",
+  explanation: "One member can connect to the other, but not the reverse. For the first 10 s this is only information.",
   remedy: {
     kind: "repair",
     text: "Look for a firewall, a wrong address or a missing listener at the member that cannot be reached.",
@@ -66,7 +70,16 @@ export const oneWayLink: FindingDefinition<"one-way-link"> = {
   sources: ["status"],
   sightings: 2,
   isBetweenMembers: true,
-  check: (context) => brokenLinks(context, "one-way"),
+  check: (context) =>
+    brokenLinks(context, "one-way").map((subject) => {
+      const { history, nowMs } = context;
+      const sinceMs = history?.findings[findingKey("one-way-link", subject.members)]?.firstMs ?? nowMs;
+      if (nowMs - sinceMs >= RECONNECT_MS) return subject;
+      const remedy = waitRemedy(
+        "This is normal for 10 s after a member has started. `ovnha doctor` checks whether it lasts.",
+      );
+      return { ...subject, severity: "info", remedy };
+    }),
 };
 
 export const linkFlapping: FindingDefinition<"link-flapping"> = {
@@ -78,7 +91,7 @@ export const linkFlapping: FindingDefinition<"link-flapping"> = {
   remedy: { kind: "repair", text: "Look for packet loss, a short probe interval, or a member that restarts." },
   sources: ["history"],
   sightings: 1,
-  check: (context) => lostLinks(context, (state) => state !== "joining cluster"),
+  check: (context) => flappingMembers(context),
 };
 
 export const memberUnreachable: FindingDefinition<"member-unreachable"> = {
@@ -124,20 +137,9 @@ export const memberSilent: FindingDefinition<"member-silent"> = {
   sources: ["observer"],
   sightings: 2,
   check(context) {
-    const { view } = context;
     const { members, isHeard } = unlistedSilent(context);
     if (isHeard !== undefined) return [];
-    const isClustered = ({ row }: MemberView): boolean => row?.model === "clustered";
-    const connected = view.members.filter((member) => isClustered(member) && member.row?.connected === true).length;
-    const needed = majority(view.members.length);
-    // If a member reported the list of members, that list decides about the quorum.
-    const isLost = view.configured.length === 0 && view.members.some(isClustered) && connected < needed;
-    const count = `; ${connected} of ${view.members.length} answer and are connected, ${needed} needed`;
-    return members.map(({ member, failure = "no answer" }) => ({
-      members: [member],
-      evidence: [unanswered(isLost ? `${failure}${count}` : failure)],
-      ...(isLost ? { severity: "critical" } : {}),
-    }));
+    return members.map(({ member, failure = "no answer" }) => ({ members: [member], evidence: [unanswered(failure)] }));
   },
 };
 
@@ -153,8 +155,8 @@ export const disconnected: FindingDefinition<"disconnected"> = {
   },
   sources: ["server"],
   sightings: 2,
-  check({ view }) {
-    if (leaderByRow(view) === undefined && view.leader === undefined) return [];
+  check({ view, quorum }) {
+    if (leaderByRow(view) === undefined && view.leader === undefined && quorum.state !== "unknown") return [];
     return view.members.flatMap(({ member, status, row, clusterId }) => {
       // The status of the leader is better evidence, where there is one.
       if (status !== undefined || row?.model !== "clustered" || row.connected) return [];
@@ -175,7 +177,8 @@ export const followerLagging: FindingDefinition<"follower-lagging"> = {
   remedy: { kind: "inspect", text: "Take no backup from it, and stop no member, until it has caught up." },
   sources: ["status", "server"],
   sightings: 2,
-  check({ view, quorum }) {
+  check(context) {
+    const { view, quorum } = context;
     const { leader } = view;
     const last = (leader?.status?.log?.end ?? 0) - 1;
     const byStatus = view.configured.flatMap((server, index): Subject[] => {
@@ -188,11 +191,13 @@ export const followerLagging: FindingDefinition<"follower-lagging"> = {
       return [{ members: [nameOf(server)], servers: [server.key], evidence }];
     });
     const first = leaderByRow(view);
-    const index = first?.row?.index;
-    if (first === undefined || index === undefined) return byStatus;
-    const byRow = view.members.flatMap(({ member, row, clusterId }): Subject[] => {
+    if (first === undefined) return byStatus;
+    const byRow = view.members.flatMap(({ member, row, clusterId, seen }): Subject[] => {
       if (row?.index === undefined || row.model !== "clustered" || clusterId !== first.clusterId) return [];
-      if (index - row.index <= LAG_MAX) return [];
+      // An older answer is compared with what the leader had before it.
+      const isOlder = givenMs(context, seen.server) < askedMs(context, first.seen.server);
+      const index = isOlder ? sampleBefore(context, seen.server)?.members[first.member]?.rowIndex : first.row?.index;
+      if (index === undefined || index - row.index <= LAG_MAX) return [];
       const text = `has applied ${row.index}, the leader ${first.member} ${index}`;
       return [{ members: [member], evidence: [inServerRow(member, text)] }];
     });

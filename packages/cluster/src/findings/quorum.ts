@@ -3,8 +3,10 @@ import { toleranceOf } from "../quorum/quorum.ts";
 import type { Quorum } from "../quorum/types.ts";
 import { arrivalsOf, type DatabaseView } from "../quorum/view.ts";
 import { type Context, type FindingDefinition, type Subject, TEMPORARY, waitRemedy } from "./definition.ts";
-import { inStatus, printQuorum, rolesOf, unanswered } from "./evidence.ts";
+import { inStatus, printLinks, printQuorum, rolesOf, unanswered } from "./evidence.ts";
 import type { Evidence } from "./types.ts";
+import { judgeRows } from "../quorum/rows.ts";
+import { remedyOfCause, splitMembers } from "./outage.ts";
 
 export const noQuorum: FindingDefinition<"no-quorum"> = {
   code: "no-quorum",
@@ -19,7 +21,54 @@ export const noQuorum: FindingDefinition<"no-quorum"> = {
   },
   sources: ["status", "server"],
   sightings: 1,
-  check: ({ view, quorum }) => (hasNoQuorum(quorum) ? [{ members: [], ...lostQuorum(view, quorum) }] : []),
+  check: (context) =>
+    hasNoQuorum(context.quorum)
+      ? [{ members: [], ...lostQuorum(context.view, context.quorum), ...remedyOfCause(context) }]
+      : [],
+};
+
+export const networkSplit: FindingDefinition<"network-split"> = {
+  code: "network-split",
+  area: "quorum",
+  severity: "critical",
+  title: "enough members run, but they cannot reach each other",
+  explanation: "No member has links to a majority, so no election can succeed.",
+  remedy: {
+    kind: "repair",
+    text: "Repair the network, the firewall or the certificates between the members; links in parentheses are down. Do not restart or rebuild anything.",
+  },
+  sources: ["status"],
+  sightings: 2,
+  order: "cause",
+  check(context) {
+    const members = splitMembers(context);
+    const evidence = members.map((one) => inStatus(one.member, `links ${printLinks(one)}`));
+    return members.length === 0 ? [] : [{ members: members.map(({ member }) => member), evidence }];
+  },
+};
+
+export const partialView: FindingDefinition<"partial-view"> = {
+  code: "partial-view",
+  area: "quorum",
+  severity: "info",
+  title: "the answers do not show the whole cluster",
+  explanation: "A client address does not reveal the other members. The health is unknown; the cluster may be healthy.",
+  remedy: {
+    kind: "inspect",
+    text: "Give the client addresses of all members, or let `ovnha status` find them with --ssh, --pod or --control.",
+  },
+  sources: ["server"],
+  sightings: 1,
+  order: "cause",
+  check({ view, expected }) {
+    const rows = judgeRows(view, expected.members);
+    if (rows === undefined || rows.hasLeader === false || (rows.hasLeader && view.members.length >= rows.size))
+      return [];
+    const answered = view.members.filter(({ hasAnswered }) => hasAnswered).length;
+    const size = `${expected.members === undefined ? "probably " : ""}${rows.size}`;
+    const text = `${answered} of ${size} members answered${rows.hasLeader ? "" : ", but not the leader"}; no control socket lists the members`;
+    return [{ members: [], evidence: [unanswered(text)] }];
+  },
 };
 
 export const quorumLostToDeadIds: FindingDefinition<"quorum-lost-to-dead-ids"> = {

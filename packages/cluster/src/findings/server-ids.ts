@@ -73,6 +73,7 @@ export const misroutedMessages: FindingDefinition<"misrouted-messages"> = {
   log: {
     pattern: MISROUTED,
     least: 2,
+    lasts: "while repeated",
     keep(context, _member, matching) {
       const lines = stillSent(context, matching);
       if (!isWorking(context)) return lines;
@@ -100,7 +101,7 @@ export const foreignServerAtAddress: FindingDefinition<"foreign-server-at-addres
   },
   sources: ["log"],
   sightings: 2,
-  log: { pattern: /(wrong cluster|unexpected server ID) \S+ \(expected/, least: 2 },
+  log: { pattern: /(wrong cluster|unexpected server ID) \S+ \(expected/, least: 2, lasts: "while repeated" },
 };
 
 export const identityChanged: FindingDefinition<"identity-changed"> = {

@@ -12,6 +12,7 @@ import {
 import type { Context, Subject } from "./definition.ts";
 import { inStatus, printLinks, unanswered } from "./evidence.ts";
 import type { Evidence } from "./types.ts";
+import { NOT_RESPONDING } from "../control/errors.ts";
 
 export type Silence = "down" | "hung" | "disconnected" | "not replicating";
 
@@ -35,7 +36,9 @@ function reasonOf(view: DatabaseView, server: ConfiguredServer): Silence {
     if (hearsLeader && link !== "down") return "not replicating";
     return link !== "up" || own.role === "candidate" ? "disconnected" : "hung";
   }
-  if (isFrozen(server.view)) return "hung";
+  const disk = server.view?.seen.disk;
+  const runs = server.view?.isUnreachable === true && disk?.ok === true && disk.value.process === "running";
+  if (runs || isFrozen(server.view)) return "hung";
   if (link === "down" || (view.leader === undefined && link !== "up")) return "down";
   const isUnreachable = server.view?.isUnreachable === true;
   const line = view.leader === undefined ? undefined : lineOf(view.leader, server);
@@ -50,7 +53,9 @@ function reasonOf(view: DatabaseView, server: ConfiguredServer): Silence {
  */
 export function isFrozen(view: MemberView | undefined): boolean {
   const status = view?.seen.status;
-  return status?.ok === false && status.error.code === "TIMEOUT" && view?.seen.asked.control === status.via;
+  if (status?.ok !== false || status.error.code !== "TIMEOUT") return false;
+  // Through a runner, the connection to the host can time out too.
+  return view?.seen.asked.control === status.via || status.error.message.endsWith(NOT_RESPONDING);
 }
 
 /** What each member reports about a silent server, the leader first. */

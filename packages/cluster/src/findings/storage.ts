@@ -7,6 +7,9 @@ import { isWorkingMember, leaderMissesSince } from "./log-evidence.ts";
 import { quote } from "./logs.ts";
 import { leaderByRow } from "./server-rows.ts";
 import { silentServers } from "./silence.ts";
+import { hasSlowDisk } from "./delays.ts";
+import { hasEnded } from "./expiry.ts";
+import { sampleBefore } from "./times.ts";
 
 /** Entries. Automatic compaction starts long before, at twice the size or after 24 hours. */
 const LOG_ENTRIES_MAX = 100_000;
@@ -27,10 +30,11 @@ export const peerNotReplicating: FindingDefinition<"peer-not-replicating"> = {
   sources: ["status"],
   sightings: 2,
   check(context) {
-    const { view, quorum, history } = context;
+    const { view, quorum } = context;
     const { leader } = view;
-    const before = history?.samples.at(-1);
-    const silent = silentServers(context, "not replicating");
+    const before = sampleBefore(context, leader?.seen.status);
+    const isUnexplained = ({ members }: Subject): boolean => !hasSlowDisk(context, members);
+    const silent = silentServers(context, "not replicating").filter(isUnexplained);
     const lastBefore = before?.leaderLastIndex;
     if (before === undefined || leader?.status === undefined || lastBefore === undefined) return silent;
     const last = (leader.status.log?.end ?? 0) - 1;
@@ -45,7 +49,7 @@ export const peerNotReplicating: FindingDefinition<"peer-not-replicating"> = {
       const text = `match_index ${matched} in two observations; the log ended with ${lastBefore}, then ${last}`;
       return [{ members: [nameOf(server)], servers: [server.key], evidence: [inStatus(leader.member, text)] }];
     });
-    return [...silent, ...standing];
+    return [...silent, ...standing.filter(isUnexplained)];
   },
 };
 
@@ -65,6 +69,7 @@ export const writeErrors: FindingDefinition<"write-errors"> = {
   sources: ["log"],
   sightings: 1,
   log: {
+    lasts: "until restarted",
     // A leader also logs that another member "reported I/O error".
     pattern: /write failed|(?<!reported )I\/O error|past last synced index [1-9]|No space left on device/,
     // A server whose writes fail still answers. One that does not answer may only hang.
@@ -81,6 +86,10 @@ export const writeErrors: FindingDefinition<"write-errors"> = {
         const server = view.configured.find((one) => one.short === short && one.address === address);
         if (isSelf || matching.length === 0 || server === undefined) return [];
         const name = nameOf(server);
+        // A server that has started since has accepted its file, so there is no gap.
+        const log = context.logs.find((one) => one.member === name);
+        const startMs = log?.ofLastProcess.length === log?.lines.length ? undefined : log?.ofLastProcess[0]?.atMs;
+        if ((startMs ?? 0) > (matching.at(-1)?.atMs ?? 0) && hasEnded(context, name, matching)) return [];
         // Old lines of several leaders say nothing about a server that works again.
         const isAgreed = !isWorkingMember(context, name);
         return [{ members: [name], servers: [server.key], evidence: [quote(member, matching)], isAgreed }];
@@ -118,14 +127,14 @@ export const frozenEntries: FindingDefinition<"frozen-entries"> = {
   remedy: { kind: "inspect", text: "Check its processor usage and its log." },
   sources: ["status", "history"],
   sightings: 2,
-  check({ view, history }) {
-    const before = history?.samples.at(-1);
-    if (before === undefined) return [];
+  check(context) {
+    const { view } = context;
     const first = leaderByRow(view);
     const index = first?.row?.index;
-    const indexBefore = first === undefined ? undefined : before.members[first.member]?.rowIndex;
-    const byRow = view.members.flatMap(({ member, status, row, clusterId }): Subject[] => {
-      const past = before.members[member]?.rowIndex;
+    const byRow = view.members.flatMap(({ member, status, row, clusterId, seen }): Subject[] => {
+      const before = sampleBefore(context, seen.server);
+      const indexBefore = first === undefined ? undefined : before?.members[first.member]?.rowIndex;
+      const past = before?.members[member]?.rowIndex;
       if (status !== undefined || row?.model !== "clustered" || past === undefined || row.index !== past) return [];
       if (first === undefined || index === undefined || indexBefore === undefined) return [];
       // It lacked entries at the previous observation, and has applied none of them since.
@@ -134,9 +143,9 @@ export const frozenEntries: FindingDefinition<"frozen-entries"> = {
       return [{ members: [member], evidence: [inServerRow(member, text)] }];
     });
     const last = (view.leader?.status?.log?.end ?? 0) - 1;
-    const lastBefore = before.leaderLastIndex;
-    if (view.leader?.status === undefined || lastBefore === undefined || last <= lastBefore) return byRow;
-    const byStatus = view.voices.flatMap(({ member, status }): Subject[] => {
+    const byStatus = view.voices.flatMap(({ member, status, seen }): Subject[] => {
+      const before = sampleBefore(context, seen.status);
+      if (before?.leaderLastIndex === undefined || last <= before.leaderLastIndex) return [];
       const { log, unapplied = 0, uncommitted = 0 } = status ?? {};
       const applied = log === undefined ? undefined : log.end - 1 - unapplied;
       if (applied === undefined || applied !== before.members[member]?.applied || unapplied <= uncommitted) return [];
@@ -174,10 +183,10 @@ export const sendBacklog: FindingDefinition<"send-backlog"> = {
   severity: "warning",
   title: "messages to a slow member accumulate",
   explanation: "The member takes longer than the election timer for its messages, so the leader keeps them in memory.",
-  remedy: { kind: "timer", text: "Raise the election timer, and repair the slow host. Upgrade to 2.15 or later." },
+  remedy: { kind: "repair", text: "Repair the slow host or its network. Upgrade to 2.15 or later." },
   sources: ["log", "memory"],
   sightings: 1,
-  log: { pattern: /excessive sending backlog/ },
+  log: { lasts: "while repeated", pattern: /excessive sending backlog/ },
   check: ({ view }) =>
     view.members.flatMap(({ member, seen: { memory } }) => {
       const backlogKb = memory?.ok === true ? (memory.value["raft-backlog-kB"] ?? 0) : 0;
@@ -198,7 +207,7 @@ export const schemaDiffers: FindingDefinition<"schema-differs"> = {
   },
   sources: ["log"],
   sightings: 1,
-  log: { pattern: /unknown column|No column \S+ in table|unexpected record/i },
+  log: { lasts: "while repeated", pattern: /unknown column|No column \S+ in table|unexpected record/i },
 };
 
 export const versionsDiffer: FindingDefinition<"versions-differ"> = {

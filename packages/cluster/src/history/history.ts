@@ -45,6 +45,9 @@ export type KnownCluster = {
   readonly content?: { readonly cells: number; readonly atMs: number } | undefined;
 };
 
+/** `atMs`: the sample in which one of the numbers last rose. An answer from before it may be lower. */
+export type Reached = { readonly term: number; readonly acknowledged: number; readonly atMs?: number };
+
 export type DatabaseHistory = KnownCluster & {
   /** By code and members; see `findingKeys`. */
   readonly findings: Readonly<Record<string, Seen>>;
@@ -53,7 +56,7 @@ export type DatabaseHistory = KnownCluster & {
   /** The last server id of each member. */
   readonly idOfMember: Readonly<Record<string, string>>;
   /** The last acknowledged entry and the highest term of each server id. Neither ever goes back. */
-  readonly reached: Readonly<Record<string, { readonly term: number; readonly acknowledged: number }>>;
+  readonly reached: Readonly<Record<string, Reached>>;
   /** When observations showed a new term while a majority was alive, newest last. */
   readonly elections: readonly number[];
   /** When observations showed that the leadership was transferred, newest last. */
@@ -104,14 +107,12 @@ export function findingKeys(code: string, members: readonly string[], isBetweenM
 }
 
 /** Returns since when one of the keys has been seen, and how often. */
-export function seenBefore(
-  findings: DatabaseHistory["findings"],
-  keys: readonly string[],
-): Pick<Seen, "firstMs" | "sightings"> | undefined {
+export function seenBefore(findings: DatabaseHistory["findings"], keys: readonly string[]): Seen | undefined {
   const past = keys.flatMap((key) => findings[key] ?? []);
   if (past.length === 0) return undefined;
   return {
     firstMs: Math.min(...past.map(({ firstMs }) => firstMs)),
+    lastMs: Math.max(...past.map(({ lastMs }) => lastMs)),
     sightings: Math.max(...past.map(({ sightings }) => sightings)),
   };
 }

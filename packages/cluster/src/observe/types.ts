@@ -102,6 +102,10 @@ export type MemberObservation = {
   readonly memory?: Answer<Readonly<Record<string, number>>>;
   /** The release, such as "ovsdb-server (Open vSwitch) 3.1.0". */
   readonly version?: Answer<string>;
+  /** The server at `via` does not have this database, but the other one of OVN. */
+  readonly servesInstead?: { readonly database: string; readonly via: string };
+  /** In how many observations in a row a question to it has timed out. */
+  readonly timeouts?: number;
   /** The end of its log file, oldest line first. */
   readonly logText?: string;
   /** Absent if no runner reaches its host. */

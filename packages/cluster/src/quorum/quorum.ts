@@ -11,6 +11,7 @@ import {
 } from "./view.ts";
 import { ofLastProcess, recentLines } from "../observe/log-lines.ts";
 import type { Liveness, Quorum, QuorumState, Voter } from "./types.ts";
+import { judgeRows } from "./rows.ts";
 
 export { majorityOf };
 
@@ -30,8 +31,9 @@ function hears(view: MemberView, server: ConfiguredServer, timerMs: number): Liv
   const role = view.status?.role;
   if (age !== undefined && age <= timerMs) return "live";
   if (role === "leader") {
-    if (age !== undefined) return "silent";
     const wonAgoMs = view.status?.electionWon?.agoMs ?? Number.POSITIVE_INFINITY;
+    // Followers send each other nothing, so the ages of a new leader are old until its first heartbeat is answered.
+    if (age !== undefined) return wonAgoMs < timerMs / 3 ? "unknown" : "silent";
     if (!printsAges(view) || wonAgoMs < timerMs) return "unknown";
     return "silent";
   }
@@ -189,7 +191,7 @@ function stateOf(
   { expectedMembers }: { readonly expectedMembers?: number | undefined },
 ): QuorumState {
   const { leader, authority } = view;
-  if (authority === undefined) return stateWithoutVoices(view);
+  if (authority === undefined) return stateWithoutVoices(view, expectedMembers);
   if (leader !== undefined) {
     if (looksLikeSecondCluster(view, expectedMembers)) return "own";
     return stateByLeader(view, leader, voters, needed);
@@ -202,26 +204,16 @@ function stateOf(
   return certain >= needed ? "at-risk" : "unknown";
 }
 
-function stateWithoutVoices({ members }: DatabaseView): QuorumState {
+function stateWithoutVoices(view: DatabaseView, expectedMembers: number | undefined): QuorumState {
+  const { members } = view;
   if (members.length > 0 && members.every(({ isStandalone, hasAnswered }) => isStandalone && hasAnswered))
     return "not-applicable";
+  const byRows = judgeRows(view, expectedMembers);
   const isJoining = members.some(({ status }) => status !== undefined);
-  if (isJoining) return "no";
-  const rows = members.filter(({ row }) => row?.model === "clustered");
-  if (rows.length > 0) return stateByRows(members, rows);
+  if (isJoining && !members.some(({ row }) => row?.connected === true)) return "no";
+  if (byRows !== undefined) return byRows.state;
   const answered = members.filter(({ hasAnswered }) => hasAnswered);
   return answered.length > 0 ? "not-applicable" : "unknown";
-}
-
-/** The quorum by the rows of `_Server` alone: a leader, and a majority of the observed members that is connected. */
-function stateByRows(members: readonly MemberView[], rows: readonly MemberView[]): QuorumState {
-  const connected = rows.filter(({ row }) => row?.connected === true).length;
-  // A relay has no vote.
-  const needed = majorityOf(members.filter(({ row }) => row?.model !== "relay").length);
-  if (!rows.some(({ row }) => row?.leader === true && row.connected)) {
-    return connected >= needed ? "unknown" : "no";
-  }
-  return connected >= needed ? "presumed" : "unknown";
 }
 
 /** Whether a server has created a cluster of its own: it is the only member, more are expected, and others connect to it. */
@@ -261,11 +253,16 @@ export function isReplicationStalled(view: DatabaseView, leader: MemberView, nee
   return prompt.length < needed;
 }
 
+/** Returns whether a member names a leader that does not deny it. A leader that leaves steps down, and is still heard. */
+export function followsLeader({ voices }: DatabaseView, { status }: MemberView): boolean {
+  if (status?.leader === undefined || status.leader === "unknown") return false;
+  const named = voices.find((voice) => (voice.status?.nickname ?? voice.short) === status.leader)?.status;
+  return named?.role !== "follower" || (named.term ?? 0) < (status.term ?? 0);
+}
+
 /** The quorum if no leader answered, but followers report one. */
 function followedLeader(view: DatabaseView): QuorumState | undefined {
-  const follow = view.voices.filter(
-    ({ status }) => status?.role === "follower" && status.leader !== undefined && status.leader !== "unknown",
-  );
+  const follow = view.voices.filter((voice) => voice.status?.role === "follower" && followsLeader(view, voice));
   let best: QuorumState | undefined;
   for (const follower of follow) {
     const named = follower.status?.servers?.find(({ nickname, short }) => {

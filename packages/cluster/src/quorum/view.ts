@@ -145,7 +145,10 @@ export type Known = {
 
 /** Combines what the members report about one database. */
 export function viewDatabase(seen: DatabaseObservation, known: Known = {}): DatabaseView {
-  const members = seen.members.map(viewOf);
+  const all = seen.members.map(viewOf);
+  // A relay has no vote and no file. It is judged only if nothing else is observed.
+  const servers = all.filter(({ row }) => row?.model !== "relay");
+  const members = servers.length > 0 ? servers : all;
   const clusterId = chooseCluster(members, known.clusterId);
   const isForeign = (view: MemberView): boolean =>
     clusterId !== undefined && view.clusterId !== undefined && !isSameId(view.clusterId, clusterId);

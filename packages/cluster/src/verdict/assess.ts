@@ -4,7 +4,7 @@ import type { History } from "../history/history.ts";
 import { judgeTime, type Moment, momentOf } from "../observe/elapsed.ts";
 import { ofLastProcess, recentLines } from "../observe/log-lines.ts";
 import type { DatabaseObservation, Expected, Observation } from "../observe/types.ts";
-import { computeQuorum } from "../quorum/quorum.ts";
+import { computeQuorum, followsLeader } from "../quorum/quorum.ts";
 import type { Quorum } from "../quorum/types.ts";
 import { type DatabaseView, isSameId, viewDatabase } from "../quorum/view.ts";
 import { findAll, weightOf } from "./to-findings.ts";
@@ -16,6 +16,7 @@ import {
   type Verdict,
   worstHealth,
 } from "./types.ts";
+import { askedMs } from "../findings/times.ts";
 
 export type AssessOptions = {
   /** What the operator expects of the cluster. */
@@ -35,11 +36,16 @@ export type AssessOptions = {
 export function assess(observation: Observation, options: AssessOptions = {}): Verdict {
   const nowMs = options.nowMs ?? observation.endedMs;
   const now = momentOf(observation, nowMs);
-  const databases = observation.databases.map((database) => assessDatabase(database, now, options));
+  const databases = observation.databases.map((database) => assessDatabase(database, observation, now, options));
   return { atMs: nowMs, health: worstHealth(databases.map(({ health }) => health)), databases };
 }
 
-function assessDatabase(seen: DatabaseObservation, now: Moment, options: AssessOptions): DatabaseVerdict {
+function assessDatabase(
+  seen: DatabaseObservation,
+  span: Context["span"],
+  now: Moment,
+  options: AssessOptions,
+): DatabaseVerdict {
   const expected = expectedFor(options.expected, seen.database);
   const past = options.history?.databases[seen.database];
   // Without a sample, a history only names the valid cluster.
@@ -53,7 +59,17 @@ function assessDatabase(seen: DatabaseObservation, now: Moment, options: AssessO
     const lines = recentLines(logText, wallMs);
     return [{ member, lines, ofLastProcess: ofLastProcess(lines) }];
   });
-  const context: Context = { view, quorum, expected, known: past ?? {}, history, nowMs, wallMs, logs };
+  const context: Context = withoutLater({
+    view,
+    quorum,
+    expected,
+    known: past ?? {},
+    history,
+    nowMs,
+    wallMs,
+    span,
+    logs,
+  });
   const shiftMs = wallMs - nowMs;
   const findings = findAll(context).map((finding) => ({ ...finding, sinceMs: finding.sinceMs + shiftMs }));
   return {
@@ -68,6 +84,16 @@ function assessDatabase(seen: DatabaseObservation, now: Moment, options: AssessO
     asked: view.members.length,
     findings,
   };
+}
+
+/** Leaves out what a server has reached after it was asked, so that its old answer does not look like lost state. */
+function withoutLater(context: Context): Context {
+  const { view, history } = context;
+  if (history === undefined) return context;
+  const earlier = Object.entries(history.reached).filter(([id, { atMs = 0 }]) =>
+    view.voices.every(({ serverId, seen }) => serverId !== id || askedMs(context, seen.status) >= atMs),
+  );
+  return { ...context, history: { ...history, reached: Object.fromEntries(earlier) } };
 }
 
 function expectedFor(expected: Expected | undefined, database: string): ExpectedDatabase {
@@ -96,6 +122,7 @@ function healthOf(view: DatabaseView, findings: readonly Finding[]): Health {
   if (view.members.every(({ hasAnswered }) => !hasAnswered)) return "unknown";
   const weights = findings.map(weightOf);
   if (weights.includes("critical")) return "critical";
+  if (findings.some(({ code }) => code === "partial-view")) return "unknown";
   if (weights.includes("warning")) return "warning";
   return view.members.every(({ isStandalone, hasAnswered }) => isStandalone || !hasAnswered) ? "not-applicable" : "ok";
 }
@@ -110,7 +137,7 @@ function leaderOf(view: DatabaseView): KnownLeader | undefined {
       ...(status?.term === undefined ? {} : { term: status.term }),
     };
   }
-  for (const { status } of view.voices) {
+  for (const { status } of view.voices.filter((voice) => followsLeader(view, voice))) {
     const named = status?.leader;
     if (named === undefined || named === "unknown" || named === "self") continue;
     const server = view.configured.find(({ nickname, short }) => nickname === named || isSameId(short, named));

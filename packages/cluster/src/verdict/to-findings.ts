@@ -6,15 +6,18 @@ import { findInLogs } from "../findings/logs.ts";
 import { compareSeverity, type Evidence, type Remedy, type Severity } from "../findings/types.ts";
 import { BETWEEN_SIGHTINGS_MS, findingKey, findingKeys, seenBefore } from "../history/history.ts";
 import type { Finding } from "./types.ts";
+import { evidenceMs } from "../findings/times.ts";
 
 /** Returns all findings, the worst first. */
 export function findAll(context: Context): Finding[] {
   const found = Object.values(FINDINGS).flatMap((definition) => findOne(definition, context));
   return found.sort(
-    (one, other) =>
-      compareSeverity(weightOf(one), weightOf(other)) ||
-      Number(isAboutSize(one.code)) - Number(isAboutSize(other.code)),
+    (one, other) => compareSeverity(weightOf(one), weightOf(other)) || rankOf(one.code) - rankOf(other.code),
   );
+}
+
+function rankOf(code: FindingCode): number {
+  return isAboutSize(code) ? 3 : ["cause", undefined, "consequence"].indexOf(FINDINGS[code].order);
 }
 
 function isAboutSize(code: FindingCode): boolean {
@@ -47,10 +50,13 @@ function toFinding(definition: FindingDefinition<FindingCode>, subject: Subject,
   const keys = findingKeys(code, subject.members, isBetweenMembers);
   const before = history === undefined ? undefined : seenBefore(history.findings, keys);
   const sinceMs = before?.firstMs ?? nowMs;
-  const sightings = (before?.sightings ?? 0) + 1;
+  // An answer that was counted before is not another sighting.
+  const isNew = before === undefined || evidenceMs(context, subject) > before.lastMs;
+  const sightings = (before?.sightings ?? 0) + Number(isNew);
+  const lastMs = isNew ? nowMs : before.lastMs;
   const needed = history === undefined ? 1 : sightingsNeeded;
   const leastMs = Math.min(BETWEEN_SIGHTINGS_MS, view.timerMs);
-  const isConfirmed = sightings >= needed && nowMs - sinceMs >= (needed - 1) * leastMs;
+  const isConfirmed = sightings >= needed && lastMs - sinceMs >= (needed - 1) * leastMs;
   const witnesses = [...new Set([...sourcesOf(subject.evidence), ...(subject.witnesses ?? [])])];
   // A destructive remedy needs two independent sources. Without a history, nothing shows that the finding lasts.
   const isSeenEnough = history === undefined ? sightingsNeeded === 1 : isConfirmed;

@@ -11,6 +11,7 @@ import {
   type Sample,
   SAMPLES_MAX,
   type Seen,
+  seenBefore,
   TIMES_MAX,
 } from "../history/history.ts";
 import { learn } from "../history/known.ts";
@@ -70,7 +71,7 @@ function rememberDatabase(
     findings: rememberFindings(isRecent ? before.findings : {}, judged, nowMs),
     serverIds: bounded(before.serverIds, { ...listedIds(before, view), ...idsOf(view) }),
     idOfMember: bounded(before.idOfMember, idsByMember(view)),
-    reached: bounded(before.reached, rememberReached(before.reached, view)),
+    reached: bounded(before.reached, dated(before.reached, rememberReached(before.reached, view), nowMs)),
     elections: rose ? [...before.elections, nowMs].slice(-TIMES_MAX) : before.elections,
     transfers: moved ? [...before.transfers, nowMs].slice(-TIMES_MAX) : before.transfers,
     samples: [...before.samples, sample].slice(-SAMPLES_MAX),
@@ -83,10 +84,15 @@ function rememberFindings(
   nowMs: number,
 ): Record<string, Seen> {
   const findings: Record<string, Seen> = {};
-  for (const { code, members } of judged.findings) {
-    for (const key of findingKeys(code, members, FINDINGS[code].isBetweenMembers === true)) {
+  for (const { code, members, sightings } of judged.findings) {
+    const keys = findingKeys(code, members, FINDINGS[code].isBetweenMembers === true);
+    const isRepeated = sightings === seenBefore(before, keys)?.sightings;
+    for (const key of keys) {
       const past = before[key];
-      findings[key] = { firstMs: past?.firstMs ?? nowMs, lastMs: nowMs, sightings: (past?.sightings ?? 0) + 1 };
+      findings[key] =
+        isRepeated && past !== undefined
+          ? past
+          : { firstMs: past?.firstMs ?? nowMs, lastMs: nowMs, sightings: (past?.sightings ?? 0) + 1 };
     }
   }
   return findings;
@@ -148,6 +154,19 @@ function rememberReached(known: DatabaseHistory["reached"], view: DatabaseView):
   return reached;
 }
 
+function dated(
+  known: DatabaseHistory["reached"],
+  reached: DatabaseHistory["reached"],
+  atMs: number,
+): DatabaseHistory["reached"] {
+  return Object.fromEntries(
+    Object.entries(reached).map(([id, now]) => {
+      const past = known[id];
+      return [id, past?.term === now.term && past.acknowledged === now.acknowledged ? past : { ...now, atMs }];
+    }),
+  );
+}
+
 function sampleOf(view: DatabaseView, atMs: number): Sample {
   const { leader } = view;
   const status = leader?.status;
@@ -176,7 +195,7 @@ function sampleOf(view: DatabaseView, atMs: number): Sample {
     ...defined({
       term: status?.term ?? view.authority?.status?.term,
       leader: own === undefined ? undefined : keyOf(own),
-      leaderReason: status?.electionStarted?.reason,
+      leaderReason: view.authority?.status?.electionStarted?.reason,
       leaderLogStart: status?.log?.start,
       leaderLastIndex: status?.log === undefined ? undefined : status.log.end - 1,
     }),

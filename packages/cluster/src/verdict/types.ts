@@ -3,7 +3,7 @@ import type { FindingCode } from "../findings/index.ts";
 import type { Evidence, Remedy, Severity } from "../findings/types.ts";
 import type { Quorum } from "../quorum/types.ts";
 
-/** `"unknown"`: no member answered. `"not-applicable"`: the database is not clustered. */
+/** `"unknown"`: no member answered, or too few to know. `"not-applicable"`: the database is not clustered. */
 export type Health = "ok" | "warning" | "critical" | "unknown" | "not-applicable";
 
 export type Finding = {

@@ -110,6 +110,22 @@ export const CASES: readonly Case[] = [
       });
     },
   },
+  { code: "partial-view", make: (built) => void rowsOnly(built).kill(1) },
+  {
+    code: "wrong-database",
+    make: (built) => void Object.assign(built.at(2), { servesInstead: { database: "OVN_Northbound", via: "x" } }),
+  },
+  {
+    code: "network-split",
+    make(built) {
+      for (const one of built.members)
+        one.change(({ connections = [] }) => ({
+          role: "candidate",
+          leader: "unknown",
+          connections: connections.map((link) => ({ ...link, isConnected: false })),
+        }));
+    },
+  },
   { code: "member-silent", make: (built) => void rowsOnly(built).kill(3) },
   {
     code: "disconnected",
@@ -366,6 +382,7 @@ export const OVER_TIME: readonly FindingCode[] = [
   "catchup-stuck",
   "joining-stuck",
   "link-flapping",
+  "slow-link",
   "identity-changed",
   "state-went-backwards",
   "frozen-entries",

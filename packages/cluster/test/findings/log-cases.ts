@@ -10,7 +10,7 @@ export type Case = {
 };
 
 const log = (text: string, times = 1): string =>
-  Array.from({ length: times }, () => `2023-11-14T22:10:00.000Z|00012|raft|WARN|${text}\n`).join("");
+  Array.from({ length: times }, () => `2023-11-14T22:13:20.000Z|00012|raft|WARN|${text}\n`).join("");
 const logs = (code: FindingCode, text: string, times = 1): Case => ({
   code,
   make: (built) => void Object.assign(built.at(2), { logText: log(text, times) }),
@@ -59,7 +59,7 @@ export const LOG_CASES: readonly Case[] = [
         ).join(""),
       }),
   },
-  logs("compaction-elections", "Transferring leadership to write a snapshot.", 4),
+  logs("compaction-elections", "Transferring leadership to write a snapshot.", 7),
   {
     code: "frequent-elections",
     make: (built) =>
@@ -75,6 +75,14 @@ export const LOG_CASES: readonly Case[] = [
       }),
   },
   logs("joiner-disconnects", "joining: connection dropped (Connection reset by peer)", 3),
+  logs("descriptors-exhausted", "accept failed: Too many open files"),
+  {
+    code: "slow-disk",
+    make: (built) =>
+      void Object.assign(built.at(2), {
+        logText: log("Unreasonably long 2300ms poll interval").replace("raft", "timeval(log_fsync1)"),
+      }),
+  },
   logs("slow-poll", "Unreasonably long 2300ms poll interval (100ms user, 20ms system)"),
   {
     code: "successor-compacting",

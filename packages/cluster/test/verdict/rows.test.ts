@@ -24,7 +24,7 @@ describe("rows alone", () => {
 
   it.each<[string, (built: SampleCluster) => unknown, Health, string, string]>([
     ["a follower down", (built) => dead(built, 3), "warning", "member-silent", "node3"],
-    ["two down, a leader that may be stale", (built) => dead(built, 2, 3), "critical", "member-silent", "node2"],
+    ["two down, a leader that may be stale", (built) => dead(built, 2, 3), "warning", "member-silent", "node2"],
     [
       "two down, a follower that has lost its leader",
       (built) => changeRow(dead(built, 1, 2), 3, { connected: false }),
@@ -32,7 +32,7 @@ describe("rows alone", () => {
       "no-leader",
       "",
     ],
-    ["the leader down, and nobody elected", (built) => dead(built, 1), "critical", "no-leader", ""],
+    ["the leader down, or its port filtered", (built) => dead(built, 1), "unknown", "partial-view", ""],
     [
       "a leader that is cut off claims to lead and not to be connected",
       (built) => changeRow(dead(built, 2, 3), 1, { connected: false }),

@@ -4,7 +4,7 @@ import { assess, emptyHistory, type Finding, track } from "@ovnha/cluster/core";
 import { planRecovery } from "../support/planned.ts";
 import { SampleCluster, CLUSTER_ID, idOf, nameOf, shortOf, noAnswer, AT_MS } from "@ovnha/testkit/sample-cluster";
 
-const line = (module: string, text: string): string => `2023-11-14T22:10:00.000Z|00012|${module}|${text}\n`;
+const line = (module: string, text: string): string => `2023-11-14T22:12:30.000Z|00012|${module}|${text}\n`;
 const findings = (index: number, text: string): readonly Finding[] => {
   const built = new SampleCluster(3);
   Object.assign(built.at(index), { logText: text });
@@ -69,7 +69,7 @@ describe("an old write error", () => {
       Object.assign(built.at(2), { logText: `${stamp}|00012|raft|WARN|write failed (Input/output error)\n` });
       return assess(built.observation()).databases[0]?.quorum.state;
     };
-    expect(quorum("2023-11-14T22:10:00.000Z")).toBe("unknown");
+    expect(quorum("2023-11-14T22:12:30.000Z")).toBe("unknown");
     expect(quorum("2023-11-14T20:10:00.000Z")).toBe("yes");
   });
 });

@@ -69,7 +69,7 @@ describe("a ghost", () => {
 
 describe("messages to the former life of a member", () => {
   const misrouted = (to: string): string =>
-    `2023-11-14T22:10:00.000Z|00012|raft|WARN|tcp:10.0.0.1:47624: syntax "${"x".repeat(300)}": misrouted message (addressed to ${to} but we're ${idOf(4)})\n`.repeat(
+    `2023-11-14T22:12:30.000Z|00012|raft|WARN|tcp:10.0.0.1:47624: syntax "${"x".repeat(300)}": misrouted message (addressed to ${to} but we're ${idOf(4)})\n`.repeat(
       3,
     );
   const judge = (one: SampleCluster, to: string): ReturnType<typeof assess>["databases"][number] | undefined => {
@@ -96,13 +96,13 @@ describe("messages to the former life of a member", () => {
     expect(judge(leaderless, idOf(3))?.findings).toContainEqual(expect.objectContaining(critical));
     // No leader writes to a server that no member lists. Just after a change, a member that cannot be asked may still list it.
     expect(judge(leaderless, idOf(9))?.findings.map(({ code }) => code)).not.toContain("misrouted-messages");
-    Object.assign(leaderless.at(3), { logText: misrouted(idOf(9)).replaceAll("22:10:00", "22:13:10") });
+    Object.assign(leaderless.at(3), { logText: misrouted(idOf(9)).replaceAll("22:12:30", "22:13:10") });
     expect(codesOf(leaderless)).toContain("critical misrouted-messages");
   });
 });
 
 describe("elections", () => {
-  const started = "2023-11-14T22:10:00.000Z|00012|raft|INFO|term 9: 1200 ms timeout expired, starting election\n";
+  const started = "2023-11-14T22:12:30.000Z|00012|raft|INFO|term 9: 1200 ms timeout expired, starting election\n";
   const won = "2023-11-14T22:10:01.000Z|00013|raft|INFO|term 9: elected leader by 2+ of 3 servers\n";
   const logged = (one: SampleCluster, logText: string): string[] => {
     Object.assign(one.at(1), { logText });

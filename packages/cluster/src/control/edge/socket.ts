@@ -4,7 +4,7 @@
  */
 import { OvsdbError, openSession, type RawSession, TimeoutError, TransportError } from "@ovnha/ovsdb";
 import { socketDialer } from "@ovnha/ovsdb/transport";
-import { refusalOf, unanswered } from "../errors.ts";
+import { NOT_RESPONDING, queueIsFull, refusalOf, unanswered } from "../errors.ts";
 import { Control } from "../control.ts";
 import {
   CONTROL_ANSWER_BYTES_MAX,
@@ -129,12 +129,13 @@ class SocketCaller implements ControlCaller {
     const where = `${this.name}: ${command}`;
     if (ending === "ABORTED") return unanswered("ABORTED", command, isSent, `${where}: aborted`, error);
     if (ending === "TIMEOUT" || error instanceof TimeoutError) {
-      const what = `${where}: no answer within ${timeoutMs} ms; the server is busy, frozen or stopped`;
+      const what = `${where}: no answer within ${timeoutMs} ms; ${NOT_RESPONDING}`;
       return unanswered("TIMEOUT", command, isSent, what, error);
     }
     if (!(error instanceof OvsdbError)) return error;
     if (error.code === "LIMIT") return unanswered("LIMIT", command, isSent, `${where}: ${error.message}`, error);
     if (error.origin === "remote") return refusalOf(this.name, command, error.tag ?? error.message);
+    if (!isSent && error instanceof TransportError && error.reason === "EAGAIN") return queueIsFull(where);
     if (!isSent) return unanswered("UNREACHABLE", command, false, unreachable(this.name, error), error);
     return unanswered(
       "PROTOCOL",
@@ -153,7 +154,6 @@ const REMEDY: Readonly<Record<string, string>> = {
   ENOENT: "the socket does not exist; check that the server runs with this --unixctl path",
   ECONNREFUSED: "no server is listening on this socket; start the server",
   EACCES: "permission denied; run as root or as the user of the server",
-  EAGAIN: "its queue of connections is full; the server has not responded for some time",
   ENOTSOCK: "this is not a socket",
 };
 

@@ -1,7 +1,7 @@
 /** The control protocol through `ovs-appctl` in a pod, over ssh, or on this machine as another user. */
 import { type Runner, RunnerError, type RunResult } from "@ovnha/runner";
 import { Control } from "../control.ts";
-import { refusalOf, unanswered } from "../errors.ts";
+import { NOT_RESPONDING, queueIsFull, refusalOf, unanswered } from "../errors.ts";
 import {
   CONTROL_ANSWER_BYTES_MAX,
   CONTROL_TIMEOUT_MS,
@@ -110,6 +110,9 @@ class RunnerCaller implements ControlCaller {
     const where = `${this.name}: ${command}`;
     const words = stderr.split(/^\S*appctl: .*: server returned an error$/m, 1)[0] ?? "";
     if (exitCode === 2 && /server returned an error/.test(stderr)) return refusalOf(this.name, command, words);
+    // Open vSwitch reports EAGAIN of a Unix socket as EPROTO.
+    if (/cannot connect to .*\((Protocol error|Resource temporarily unavailable)\)/.test(stderr))
+      return queueIsFull(where);
     if (/cannot connect to|cannot read pidfile|could not open/.test(stderr))
       return unanswered("UNREACHABLE", command, false, `${where}: ${lastLine(stderr)}`);
     if (/transaction error/.test(stderr))
@@ -122,12 +125,7 @@ class RunnerCaller implements ControlCaller {
     // 14 is SIGALRM, by which --timeout ends the program.
     if (exitCode === undefined || exitCode === 142 || /SIGALRM|Alarm clock|terminating with signal 14/.test(stderr)) {
       const timeoutMs = options.timeoutMs ?? this.#options.timeoutMs ?? CONTROL_TIMEOUT_MS;
-      return unanswered(
-        "TIMEOUT",
-        command,
-        true,
-        `${where}: no answer within ${timeoutMs} ms; the server is busy, frozen or stopped`,
-      );
+      return unanswered("TIMEOUT", command, true, `${where}: no answer within ${timeoutMs} ms; ${NOT_RESPONDING}`);
     }
     const isMissing = exitCode === 126 || exitCode === 127;
     return unanswered(

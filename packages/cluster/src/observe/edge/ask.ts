@@ -6,7 +6,7 @@ import type { Control } from "../../control/control.ts";
 import { ClusterError, type ClusterErrorCode } from "../../error.ts";
 import type { Target } from "../members.ts";
 import { readServerAnswer, selectServer, serverQuestion } from "../server-row.ts";
-import type { Answer, AnswerError, ServerRow } from "../types.ts";
+import { type Answer, type AnswerError, DATABASE_OF, type MemberObservation, type ServerRow } from "../types.ts";
 import { unixctl } from "../../control/edge/socket.ts";
 import { unixctlThrough } from "../../control/edge/through-runner.ts";
 
@@ -83,6 +83,27 @@ export function askServer(target: Target, options: AskOptions): Promise<Answer<S
     await using session = openSession([...target.remotes], sessionOptions(options));
     return await selectServer(session, target.database, options.timeoutMs);
   });
+}
+
+/** Asks a server that does not have one database of OVN whether it has the other one. */
+export async function askOther(
+  target: Target,
+  server: MemberObservation["server"],
+  status: MemberObservation["status"],
+  options: AskOptions,
+): Promise<MemberObservation["servesInstead"]> {
+  const { nb, sb } = DATABASE_OF;
+  if (target.database !== nb && target.database !== sb) return undefined;
+  const database = target.database === nb ? sb : nb;
+  if (server?.ok === true && server.value === undefined) {
+    const row = await askServer({ ...target, database }, options);
+    if (row.ok && row.value !== undefined) return { database, via: row.via };
+  }
+  const control = controlOf(target, options);
+  if (control === undefined || status?.ok !== true || status.value.type !== "unknown-cluster") return undefined;
+  const names = await timed(control.name, () => control.listDatabases());
+  const isOther = names.ok && names.value.includes(database) && !names.value.includes(target.database);
+  return isOther ? { database, via: names.via } : undefined;
 }
 
 export function sessionOptions(options: AskOptions): {

@@ -9,7 +9,8 @@ import type { Answer, MemberObservation, Observation } from "../types.ts";
 import type { Site } from "../../site/site.ts";
 import { accessesOf, tlsOf } from "../../site/edge/access.ts";
 import { askDisk, withDisk } from "./ask-disk.ts";
-import { type AskOptions, askLog, askServer, controlOf, timed } from "./ask.ts";
+import { type AskOptions, askLog, askOther, askServer, controlOf, timed } from "./ask.ts";
+import { countTimeouts, limitAfter } from "../patience.ts";
 
 /** Additional questions to each member. */
 export type Extra = "storage" | "memory" | "version" | "log" | "disk";
@@ -21,6 +22,8 @@ export type ObserveOptions = {
   readonly databases?: readonly string[] | undefined;
   /** Time limit for each question in ms. Default: 5,000. A runner may take up to 10 s longer. */
   readonly timeoutMs?: number | undefined;
+  /** The observation before this one. A member that timed out in it gets 1 s, and the whole limit every fifth time. */
+  readonly previous?: Observation | undefined;
   /** Additional questions. Default: `["storage"]`. */
   readonly extras?: readonly Extra[] | undefined;
   /** How much of the end of each log is read, in bytes. Default: 256 KiB. */
@@ -109,11 +112,15 @@ export async function observeMember(
     tls: options.tls,
     signal: options.signal,
   };
-  const control = controlOf(target, ask);
+  const before = options.previous?.databases
+    .find(({ database }) => database === target.database)
+    ?.members.find(({ member }) => member === target.member);
+  const ofServer = { ...ask, timeoutMs: limitAfter(before, ask.timeoutMs) };
+  const control = controlOf(target, ofServer);
   const through = async <T>(isAsked: boolean, question: () => Promise<T>): Promise<Answer<T> | undefined> =>
     control === undefined || !isAsked ? undefined : timed(control.name, question);
   const [server, status, storage, memory, version, logText, disk] = await Promise.all([
-    target.remotes.length === 0 ? undefined : askServer(target, ask),
+    target.remotes.length === 0 ? undefined : askServer(target, ofServer),
     through(true, () => need(control).status(target.database)),
     through(extras.has("storage"), () => need(control).storageStatus(target.database)),
     through(extras.has("memory"), () => need(control).memory()),
@@ -126,6 +133,8 @@ export async function observeMember(
     asked: askedOf(target),
     ...present("server", server),
     ...present("status", status),
+    ...present("servesInstead", await askOther(target, server, status, ask)),
+    ...present("timeouts", countTimeouts(before, [server, status])),
     ...present("storage", storage),
     ...present("memory", memory),
     ...present("version", version),

@@ -23,7 +23,7 @@ import {
   optionsOf,
 } from "./observe.ts";
 
-export type WatchOptions = Omit<ObserveOptions, "signal"> & {
+export type WatchOptions = Omit<ObserveOptions, "signal" | "previous"> & {
   /** Time between two questions to the same socket in ms. Default: 1,000. */
   readonly pollMs?: number | undefined;
   /** Time without further changes before an update is delivered, in ms. Default: 100. */

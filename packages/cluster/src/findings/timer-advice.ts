@@ -1,0 +1,22 @@
+/** When a longer election timer helps, and the command for it. */
+import { DATABASE_OF } from "../observe/types.ts";
+import { advice, type Context, type Subject } from "./definition.ts";
+
+/** No longer timer is proposed, in ms: every failure of a leader stops all writes for that long. */
+const TIMER_CEILING_MS = 10_000;
+
+/** Returns the command that sets the election timer of a database. */
+export function timerCommand(database: string, ms: number): string {
+  const name = Object.entries(DATABASE_OF).find(([, schema]) => schema === database)?.[0] ?? database;
+  return `\`ovnha timer ${name} ${ms % 1_000 === 0 ? `${ms / 1_000}s` : `${ms}ms`}\``;
+}
+
+/** Returns a remedy that adds a longer timer to a repair, if a timer below the ceiling outlasts the delay. */
+export function withLongerTimer({ view }: Context, delayMs: number, repair: string): Pick<Subject, "remedy"> {
+  if (2 * delayMs <= view.timerMs || 2 * delayMs > TIMER_CEILING_MS) return {};
+  const ms = Math.min(TIMER_CEILING_MS, Math.ceil((3 * delayMs) / 1_000) * 1_000);
+  const when = view.leader === undefined ? "As soon as a member leads" : "Until then";
+  return {
+    remedy: advice("timer", `${repair} ${when}, raise the election timer: ${timerCommand(view.database, ms)}.`),
+  };
+}
