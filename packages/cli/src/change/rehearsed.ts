@@ -1,7 +1,7 @@
 /** Rehearses a plan before it is shown. */
-import { observe, type Site } from "@ovnha/cluster";
-import type { Observation } from "@ovnha/cluster/core";
+import type { Observation, Site } from "@ovnha/cluster/core";
 import { type Plan, rehearsePlan } from "@ovnha/operations";
+import { surveySite } from "../cluster/survey.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
 type Evidence = NonNullable<Parameters<typeof rehearsePlan>[3]> & {
@@ -18,10 +18,13 @@ export async function rehearsed<P extends Plan>(
 ): Promise<P> {
   if (plan.kind === "restore" || plan.rehearsal !== undefined || plan.blockers.length > 0 || plan.isDone) return plan;
   const { signal, progress, variationsMax } = terminal;
-  progress.show("rehearsing the plan …");
   try {
-    const observation = evidence.observation ?? (await observe(site, { extras: ["version"], signal }));
-    return await rehearsePlan(plan, site, observation, { ...evidence, variationsMax, signal });
+    const { observation, history } =
+      evidence.observation === undefined
+        ? await surveySite(site, {}, terminal, { samples: 1, intervalMs: 0, extras: ["version"] })
+        : { observation: evidence.observation, history: evidence.history };
+    progress.show("rehearsing the plan …");
+    return await rehearsePlan(plan, site, observation, { ...evidence, history, variationsMax, signal });
   } finally {
     progress.clear();
   }

@@ -45,7 +45,7 @@ export type SurveyOptions = {
 export const GLANCE = { extras: ["storage", "memory", "disk"], fileBytesMax: 33_554_432 } as const;
 
 /** Findings need up to three samples to be certain. */
-export const SAMPLES: SurveyOptions = { samples: 3, intervalMs: 1_000, extras: ["log"] };
+export const SAMPLES: SurveyOptions = { samples: 3, intervalMs: 1_000, extras: ["log", "version"] };
 
 /** `check` throws if the arguments do not fit the site. It is called before a member is asked. */
 export async function survey(

@@ -88,6 +88,7 @@ describe.skipIf(realOvs() === "skip").sequential("commands that change a cluster
     const kick = await run(["kick", "nb", `node${dead}`, "--yes"]);
     expect({ code: kick.code, err: kick.err, out: kick.out }).toMatchObject({ code: 0 });
     expect(kick.out).toContain(sid);
+    expect(kick.out).toContain("rehearsed");
     expect(await both.nb.status(await both.nb.waitForLeader())).not.toContain(sid.slice(0, 4));
 
     const leave = await run(["leave", "nb", `node${other}`, "--yes"]);

@@ -21,7 +21,7 @@ export type Held = { readonly isHeld: boolean; readonly why: string };
 /** One database with its verdict. */
 export type Judged = {
   readonly view: DatabaseView;
-  readonly verdict: DatabaseVerdict;
+  readonly verdict: Pick<DatabaseVerdict, "database" | "quorum" | "findings" | "health">;
   /** Keys of the servers to which another member had a link within the last two election rounds. */
   readonly linkedLately?: ReadonlySet<string>;
 };

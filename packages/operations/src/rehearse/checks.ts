@@ -1,21 +1,21 @@
-/** The checks of a step, asked of simulated servers. Conditions and the gate are judged by the code that `execute` uses. */
-import type { Expected, Observation, Site } from "@ovnha/cluster/core";
-import { holds, judge, type Judged } from "../judge/conditions.ts";
-import { gate, settleTimeOf } from "../judge/gate.ts";
+/** The checks of a step, asked of simulated servers. Conditions are judged by the code that `execute` uses. */
+import { assess, computeQuorum, type Site, viewDatabase } from "@ovnha/cluster/core";
+import { holds, type Judged } from "../judge/conditions.ts";
+import type { Condition } from "../plan/condition.ts";
 import { hasQuorum } from "../plan/server.ts";
 import { pathsOf } from "../plan/site.ts";
 import type { Check, ServerRef } from "../plan/step.ts";
 import type { Stage } from "./stage.ts";
 
 /** The first pause between two tries, in ms. Each further one is twice as long. */
-const PAUSE_MS = 100;
+const PAUSE_MS = 400;
 
 export class Checker {
   readonly #site: Site;
   readonly #stages: readonly Stage[];
   readonly #databases: readonly string[];
   /** Verdicts by database, until time passes. */
-  readonly #judged = new Map<string, Judged | undefined>();
+  readonly #judged = new Map<Stage, Judged>();
 
   /** `databases`: those that a gate observes. */
   constructor(site: Site, stages: readonly Stage[], databases: readonly string[]) {
@@ -47,19 +47,13 @@ export class Checker {
 
   #holds(check: Check): boolean {
     switch (check.kind) {
-      case "observed": {
-        const { database } = check.condition;
-        if (!this.#judged.has(database))
-          this.#judged.set(database, judge(this.#observe([database]), { expected: this.#expected() }).get(database));
-        const judged = this.#judged.get(database);
-        return judged === undefined || holds(check.condition, judged).isHeld;
-      }
-      case "gate": {
-        const previous = this.#observe(this.#databases);
-        this.pass(settleTimeOf(previous));
-        return gate(this.#observe(this.#databases), { member: check.member, previous, expected: this.#expected() })
-          .isOpen;
-      }
+      case "observed":
+        return this.#shows(check.condition);
+      case "gate":
+        return this.#stages.every(
+          (stage) =>
+            !this.#databases.includes(stage.database) || gateOf(stage).every((condition) => this.#shows(condition)),
+        );
       case "unlocked": {
         const stage = this.#stages.find(({ database }) => pathsOf(this.#site, check.at, database).file === check.path);
         return stage?.machine(check.at)?.host.server === undefined;
@@ -98,18 +92,49 @@ export class Checker {
     return cid === undefined || server.node.cid === (stage.wasObserved(cid) ? cid : stage.created);
   }
 
-  #observe(names: readonly string[]): Observation {
-    const stages = this.#stages.filter(({ database }) => names.includes(database));
-    const nowMs = Math.max(0, ...stages.map(({ world }) => world.nowMs));
-    const times = { startedMs: nowMs, endedMs: nowMs };
-    return { ...times, monotonic: { ...times, boot: "rehearsal" }, databases: stages.map((stage) => stage.observe()) };
+  #shows(condition: Condition): boolean {
+    const stage = this.#stage(condition.database);
+    if (stage === undefined) return true;
+    const judged = this.#judged.get(stage) ?? judgeStage(stage);
+    this.#judged.set(stage, judged);
+    return holds(condition, judged).isHeld;
   }
+}
 
-  #expected(): Expected {
-    const ids = this.#stages.flatMap(({ database, created, clusters }) => {
-      const id = created ?? clusters.own;
-      return id === undefined ? [] : [[database, id] as const];
-    });
-    return { ...this.#site.expected, clusterIds: Object.fromEntries(ids) };
-  }
+/** The part of the gate that is about Raft. The real gate asks for more, so it opens no sooner. */
+function gateOf({ database, members }: Stage): Condition[] {
+  return [
+    { type: "one-leader", database },
+    { type: "no-change-under-way", database },
+    { type: "tolerance", database, least: 1 },
+    ...members.flatMap(({ name: member, file, isOutside }) =>
+      file?.log === undefined || isOutside === true ? [] : [{ type: "caught-up", database, member } as const],
+    ),
+  ];
+}
+
+/** Findings would take most of the time of a rehearsal, and few conditions read them. They are computed on demand. */
+function judgeStage(stage: Stage): Judged {
+  const {
+    database,
+    world: { nowMs },
+  } = stage;
+  const seen = stage.observe();
+  const clusterId = stage.created ?? stage.clusters.own;
+  const view = viewDatabase(seen, { clusterId });
+  const whole = () => {
+    const expected = clusterId === undefined ? {} : { clusterIds: { [database]: clusterId } };
+    return assess({ startedMs: nowMs, endedMs: nowMs, databases: [seen] }, { expected }).databases[0];
+  };
+  const verdict = {
+    database,
+    quorum: computeQuorum(view),
+    get findings() {
+      return whole()?.findings ?? [];
+    },
+    get health() {
+      return whole()?.health ?? "unknown";
+    },
+  };
+  return { view, verdict };
 }

@@ -1,5 +1,5 @@
 /** The file of a simulated server, from the facts about the real file or from the status of the real server. */
-import type { ClusterStatus, DiskFacts, FileFacts, MemberView, ServerLine } from "@ovnha/cluster/core";
+import { type ClusterStatus, diskOf, type FileFacts, type MemberView, type ServerLine } from "@ovnha/cluster/core";
 import type { LoadedFile, LoadedLog, LoadedMember } from "@ovnha/simulator/core";
 
 /** The election timer of ovsdb-server if none is reported, in ms. */
@@ -11,10 +11,6 @@ const padded = (short: string): string => `${short}0000-0000-4000-8000-000000000
 
 /** A file with which no clustered server starts. */
 export const REFUSED: LoadedFile = { serverId: padded("0000"), clusterId: undefined, log: undefined, isRefused: true };
-
-export function diskOf({ seen: { disk } }: MemberView): DiskFacts | undefined {
-  return disk?.ok === true ? disk.value : undefined;
-}
 
 export function fileOfFacts(facts: FileFacts): LoadedFile {
   const { serverId, clusterId, servers, lastIndex, lastTerm = UNKNOWN_TERM, term = lastTerm } = facts;
@@ -59,7 +55,7 @@ export function fileOfStatus(
 function wholeId({ short, address }: ServerLine, views: readonly MemberView[]): string {
   const known = [
     ...views.map((view) => [view.serverId, view.address ?? address]),
-    ...views.flatMap((view) => Object.entries(diskOf(view)?.file?.servers ?? {})),
+    ...views.flatMap((view) => Object.entries(diskOf(view.seen)?.file?.servers ?? {})),
   ];
   return known.find(([id, at]) => id?.startsWith(short) === true && at === address)?.[0] ?? padded(short);
 }

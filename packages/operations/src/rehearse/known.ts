@@ -3,6 +3,7 @@ import {
   type ClusterStatus,
   comparable,
   type DatabaseObservation,
+  diskOf,
   type FileFacts,
   type History,
   linkState,
@@ -13,7 +14,7 @@ import {
 import type { LoadedFile, LoadedMember } from "@ovnha/simulator/core";
 import { isStopped } from "../judge/conditions.ts";
 import { keyOfDatabase, memberOf } from "../plan/site.ts";
-import { alignLogs, diskOf, fileOfFacts, fileOfStatus, newestFirst, REFUSED } from "./files.ts";
+import { alignLogs, fileOfFacts, fileOfStatus, newestFirst, REFUSED } from "./files.ts";
 
 export interface KnownMember extends LoadedMember {
   /** Its server is given as stopped, but it may be running. */
@@ -59,7 +60,7 @@ export function knownOf(
   const [version] = views.flatMap((view) => versionOf(view) ?? []);
   const read = alignLogs(
     views.map((view, index): KnownMember => {
-      const own = view.address ?? diskOf(view)?.file?.address;
+      const own = view.address ?? diskOf(view.seen)?.file?.address;
       const isCopy =
         view.status === undefined && !isSame(own, addresses[index]) && addresses.some((other) => isSame(own, other));
       const listed = configured.find((server) => server.view === view)?.address;
@@ -67,7 +68,7 @@ export function knownOf(
         name: view.member,
         address: (isCopy ? undefined : own) ?? listed ?? addresses[index] ?? `unix:${view.member}`,
         version: versionOf(view) ?? version,
-        isDiskFull: (diskOf(view)?.freeBytes ?? BLOCK_BYTES) < BLOCK_BYTES,
+        isDiskFull: (diskOf(view.seen)?.freeBytes ?? BLOCK_BYTES) < BLOCK_BYTES,
         ...(view.status === undefined ? withoutStatus(view, isCopy) : withStatus(view, view.status, views)),
       };
     }),
@@ -94,7 +95,7 @@ function versionOf({ seen: { version } }: MemberView): string | undefined {
 }
 
 function withStatus(view: MemberView, status: ClusterStatus, views: readonly MemberView[]): State {
-  const disk = diskOf(view);
+  const disk = diskOf(view.seen);
   const stored = disk?.file && fileOfFacts(disk.file);
   const isOpen = disk?.isOpenFile !== false && stored?.serverId === view.serverId && stored?.isRefused !== true;
   const facts: FileFacts | undefined = isOpen ? disk?.file : undefined;
@@ -117,7 +118,7 @@ function withStatus(view: MemberView, status: ClusterStatus, views: readonly Mem
 
 /** `isCopy`: its file has the address of another member. */
 function withoutStatus(view: MemberView, isCopy: boolean): State {
-  const disk = diskOf(view);
+  const disk = diskOf(view.seen);
   const file = isCopy ? REFUSED : disk?.file && fileOfFacts(disk.file);
   // Such a process takes no part in Raft.
   if (view.isUnknownCluster || view.isStandalone)

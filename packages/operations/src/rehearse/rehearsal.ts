@@ -4,6 +4,9 @@ import type { Plan, PlanFinding } from "../plan/plan.ts";
 import { type Knowledge, type KnownDatabase, knownOf } from "./known.ts";
 import { runVariation, type Variation } from "./variation.ts";
 
+/** A status can list any number of servers. With more than this, a plan is not rehearsed. */
+const SERVERS_MAX = 32;
+
 /**
  * Yields the plan with the result so far, after each variation. It ends after a harm, and at once if the observation shows
  * nothing of a database that the plan changes. Variations count only once the plan has reached its last effect in one of them.
@@ -19,6 +22,7 @@ export function* rehearse<P extends Plan>(plan: P, site: Site, seen: Observation
       (one) => one.seen.database === database && hasFacts(one) && one.members.some(({ name }) => name === member),
     );
   if (!effects.every(({ database, member }) => isShown(database, member))) return;
+  if (known.some(({ members }) => members.length > SERVERS_MAX)) return;
   let wasComplete = false;
   for (let count = 1; ; count++) {
     const variation = runVariation(plan, site, known, count - 1);

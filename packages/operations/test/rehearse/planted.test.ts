@@ -7,7 +7,7 @@ import { serviceEffects } from "../../src/plan/site.ts";
 import { observed as checks, type Step, step } from "../../src/plan/step.ts";
 import { planTimer } from "../../src/recipes/timer.ts";
 import { rehearsePlan, type RehearsePlanOptions } from "../../src/rehearse/edge/rehearse-plan.ts";
-import { CLUSTER, idOf, NB, observed, OTHER, outcomeOf, SB, siteOf, State } from "./states.ts";
+import { addressOf, CLUSTER, idOf, NB, observed, OTHER, outcomeOf, SB, siteOf, State } from "./states.ts";
 
 const database = NB;
 type Part = Partial<Step> & { readonly effects: readonly StepEffect[] };
@@ -169,6 +169,11 @@ describe("limits", () => {
       renderPlan(await rehearsePlan(plan, site, seen, { budgetMs, variationsMax: 50 }));
     expect(await shown(Infinity)).toContain("rehearsed in 50 variations");
     expect(await shown(0)).toContain("not rehearsed");
+  });
+
+  it("does not rehearse a cluster that lists too many servers", async () => {
+    const servers = Object.fromEntries(Array.from({ length: 100 }, (_, n) => [idOf(n), addressOf(n)]));
+    expect(await outcome(new State().with("power cut", 1).log(1, { servers }), [on("start", 1)])).toBe("stuck");
   });
 
   it("ends when its signal is aborted", async () => {

@@ -6,6 +6,7 @@ import {
   failureTest,
   logEnd,
   majority,
+  type Profile,
   profileOf,
   RaftError,
 } from "@ovnha/raft";
@@ -30,7 +31,7 @@ export class LoadedWorld {
 
   /** The seed decides all timing. */
   constructor(database: string, members: readonly LoadedMember[], seed: number) {
-    const world = new World(settingOf(database, members), seed, new Recorder("none"));
+    const world = new World(settingOf(database), seed, new Recorder("none"));
     this.#world = world;
     // Of two files that end at the same entry, the first one gives the list of servers.
     const files = members
@@ -45,13 +46,15 @@ export class LoadedWorld {
       clusters.set(id, logs);
       if (id !== undefined) this.acknowledged.set(id, logs.acknowledged());
     }
+    const versions = new Set(members.map(({ version }) => version));
+    const profiles = new Map([...versions].map((version) => [version, profileOrDefault(version)]));
     this.machines = members.map((member) => {
       const { address, file, afterStop } = member;
       const stored = (of: LoadedFile | undefined): Stored => ({
         image: of && clusters.get(of.clusterId)?.imageOf(of, database, address, members),
         isRefused: of?.isRefused,
       });
-      const host = world.addHost();
+      const host = world.addHost(profiles.get(member.version));
       host.address = address;
       return new LoadedMachine(world, host, member, stored(file), afterStop && stored(afterStop.file));
     });
@@ -143,17 +146,16 @@ export class LoadedWorld {
   }
 }
 
-function knownRelease(version: string | undefined): string {
+function profileOrDefault(version: string | undefined): Profile {
   try {
-    return version === undefined ? DEFAULT_VERSION : profileOf(version).version;
+    return profileOf(version);
   } catch (error) {
-    if (error instanceof RaftError) return DEFAULT_VERSION;
+    if (error instanceof RaftError) return profileOf();
     throw error;
   }
 }
 
-function settingOf(name: string, members: readonly LoadedMember[]): Setting {
-  const profiles = Object.fromEntries(members.map(({ version }, index) => [`m${index + 1}`, knownRelease(version)]));
+function settingOf(name: string): Setting {
   return {
     ...{ version: 1, name, title: "", reason: "", groups: [], clients: [], expect: {}, forMs: 0, seeds: 1 },
     cluster: {
@@ -161,7 +163,7 @@ function settingOf(name: string, members: readonly LoadedMember[]): Setting {
       electionTimerMs: ELECTION_TIMER_DEFAULT_MS,
       profile: DEFAULT_VERSION,
       flags: {},
-      profiles,
+      profiles: {},
       watchdog: "none",
     },
     models: {

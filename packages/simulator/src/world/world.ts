@@ -1,5 +1,5 @@
 /** A simulated world: hosts, links, disks and clients with one clock, and the loop that handles their events. */
-import { type ControlAnswer, type CrashPoint, type Note, profileOf, RaftError } from "@ovnha/raft";
+import { type ControlAnswer, type CrashPoint, type Note, type Profile, profileOf, RaftError } from "@ovnha/raft";
 import { Check } from "../check/check.ts";
 import { EventQueue } from "../kernel/queue.ts";
 import { Stream, STREAM } from "../kernel/random.ts";
@@ -59,11 +59,11 @@ export class World {
     for (let i = 0; i < scenario.cluster.members; i++) this.addHost();
   }
 
-  addHost(): Host<Server> {
+  addHost(release?: Profile): Host<Server> {
     const { cluster, models } = this.scenario;
     const index = this.hosts.length;
     if (index >= HOSTS_MAX) throw new RangeError(`a world has at most ${HOSTS_MAX} hosts`);
-    const profile = profileOf(cluster.profiles[`m${index + 1}`] ?? cluster.profile, cluster.flags);
+    const profile = release ?? profileOf(cluster.profiles[`m${index + 1}`] ?? cluster.profile, cluster.flags);
     const host = new Host<Server>({ index, seed: this.seed, profile, fsync: models.fsync });
     this.hosts.push(host);
     return host;
