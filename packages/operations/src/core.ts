@@ -2,5 +2,7 @@
 export { checkCondition } from "./judge/conditions.ts";
 export { rehearsalText } from "./plan/render.ts";
 export { type Action, type Check, isByHand, type Undo } from "./plan/step.ts";
-export { rankFiles } from "./recovery/rank.ts";
+export { isHalfDone } from "./lock/unfinished.ts";
+export { outlineRecovery } from "./recovery/recovery.ts";
+export type { RecoverySummary } from "./recovery/summary.ts";
 export { ACCEPTABLE } from "./restore/findings.ts";

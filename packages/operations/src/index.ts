@@ -20,6 +20,7 @@ export { planKick } from "./recipes/kick.ts";
 export { planLeave } from "./recipes/leave.ts";
 export { planRestart } from "./recipes/restart.ts";
 export { planTimer } from "./recipes/timer.ts";
+export { surveyRecovery } from "./recovery/edge/survey.ts";
 export { planRecovery, type RecoveryPlan } from "./recovery/recovery.ts";
 export { renderRunbook, runbook } from "./recovery/runbook.ts";
 export { rehearsePlan } from "./rehearse/edge/rehearse-plan.ts";

@@ -50,7 +50,10 @@ export async function carryOut(
   plan: Plan,
   isJson: boolean,
   terminal: Terminal,
-  options: Omit<ExecuteOptions, "signal" | "onProgress">,
+  {
+    report,
+    ...options
+  }: Omit<ExecuteOptions, "signal" | "onProgress"> & { readonly report?: (result: Result) => void },
 ): Promise<number> {
   const { signal } = terminal;
   const onAbort = (): void =>
@@ -59,7 +62,10 @@ export async function carryOut(
   let result: Result;
   try {
     const onProgress = (progress: Progress): void => {
-      const text = progressText(progress);
+      // The journal of a recovery has the details, and its end repeats the proof.
+      const isDetail =
+        plan.kind === "recovery" && progress.type === "done" && !["start", "restart"].includes(progress.step.phase);
+      const text = isDetail ? undefined : progressText(progress);
       if (text !== undefined) print({ ...terminal, out: terminal.err }, `${text}\n`);
     };
     result = await execute(plan, { ...options, signal, onProgress });
@@ -67,6 +73,7 @@ export async function carryOut(
     signal.removeEventListener("abort", onAbort);
   }
   if (isJson) printJson(terminal, { plan, result: resultJson(plan, result) });
+  else if (report !== undefined) report(result);
   else printResult(terminal, plan, result);
   if (result.outcome === "declined") return EXIT.warning;
   if (result.outcome !== "stopped") return EXIT.good;

@@ -1,34 +1,102 @@
-/** `ovnha recover`: repairs one database, with the smallest change that is enough. */
-import { planRecovery } from "@ovnha/operations";
-import type { Command } from "commander";
-import { addEvidenceOptions, SAMPLES, survey, type SurveyFlags } from "../cluster/survey.ts";
+/** `ovnha recover`: one command from a broken cluster to one that works, for both databases. */
+import type { Site } from "@ovnha/cluster";
+import { planRecovery, type RecoveryPlan, renderPlan } from "@ovnha/operations";
+import { type Command, Option } from "commander";
 import type { CommandContext } from "../command.ts";
-import { databaseNamed, memberNamed } from "../site/members.ts";
-import { collect } from "../terminal/arguments.ts";
-import { addChangeOptions, type ChangeFlags, operate } from "./operate.ts";
-import { findServerIds } from "./server-ids.ts";
+import { resolveSite, siteArguments } from "../site/site.ts";
+import { addConfirmOptions, confirm } from "../terminal/confirm.ts";
+import { UsageError } from "../terminal/errors.ts";
+import { EXIT } from "../terminal/exit.ts";
+import { printJson } from "../terminal/json.ts";
+import { addRiskOption, type RiskFlags, riskName } from "../terminal/risk.ts";
+import type { Terminal } from "../terminal/terminal.ts";
+import { type ChangeFlags, carryOut } from "./operate.ts";
+import { addRecoveryOptions, type RecoveryFlags, recoveryFacts } from "./recover-facts.ts";
+import { isFrozen, type LastRecovery, lastRecovery, mustResume, recordIds } from "./recover-journal.ts";
+import { printEnd, printQuestions, printSummary } from "./recover-text.ts";
+import { rehearsed } from "./rehearsed.ts";
 
-type Flags = ChangeFlags & SurveyFlags & { readonly lost?: readonly string[] };
+type Flags = ChangeFlags & RecoveryFlags & RiskFlags & { readonly resume?: boolean; readonly undo?: boolean };
+
+const LOSSES = ["SECOND_CLUSTER", "NEWER_FILE"] as const;
 
 const HELP = `
-Starts or restarts a member, removes a dead one, lets one join again, or builds
-a new cluster from the best file.`;
+Starts or restarts members, removes old ids, replaces members, rebuilds from the
+best file, or restores a backup. "ovnha runbook" prints every step.`;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
-  addEvidenceOptions(addChangeOptions(command))
-    .argument("<database>", "nb, sb or a schema's name")
-    .option("--lost <member>", "its file is lost for good; can be repeated", collect)
+  const risks = [...LOSSES.map(riskName), "lose-writes"];
+  addRiskOption(addConfirmOptions(addRecoveryOptions(command)), "accept a loss that recover has named", risks)
+    .addOption(new Option("--resume", "continue the last recovery").conflicts("undo"))
+    .option("--undo", "take back the last recovery")
+    .option("--json", "print JSON")
     .addHelpText("after", HELP)
-    .action(async (given: string, flags: Flags) => {
-      const { lost = [] } = flags;
-      const found = await survey(flags, terminal, SAMPLES, (site) => {
-        databaseNamed(given, site);
-        for (const name of lost) memberNamed(name, site);
-      });
-      const { site, observation, history, remember } = found;
-      const database = databaseNamed(given, site);
-      const serverIds = await findServerIds(site, database, terminal.signal);
-      const plan = planRecovery(site, observation, { database, history, lost, serverIds });
-      end(await remember(await operate(plan, flags, terminal, { site, history })));
-    });
+    .action(async (flags: Flags) => end(await recover(flags, terminal)));
+}
+
+async function recover(flags: Flags, terminal: Terminal): Promise<number> {
+  const site = await resolveSite(flags, terminal);
+  const last = await lastRecovery(site, terminal);
+  if (flags.undo === true && last === undefined)
+    throw new UsageError("this user has begun no recovery of this site on this machine, so there is nothing to undo");
+  if (last !== undefined && (flags.undo === true || mustResume(last, flags.resume === true)))
+    return goOn(last, flags, terminal);
+  const plan = await makePlan(site, last, flags, terminal);
+  const show = (to: Terminal): void => printSummary(to, plan);
+  if (flags.json !== true) show(terminal);
+  const idle = plan.blockers.length > 0 ? EXIT.warning : plan.isDone ? EXIT.good : undefined;
+  const code = idle ?? (await confirm(terminal, flags, "Do this?", show));
+  if (code === undefined) return run(plan, site, false, flags, terminal);
+  if (flags.json === true) printJson(terminal, { plan });
+  else printQuestions(terminal, [...new Set([...plan.blockers, ...plan.questions])], commandOf(flags));
+  return code;
+}
+
+async function makePlan(
+  site: Site,
+  last: LastRecovery | undefined,
+  flags: Flags,
+  terminal: Terminal,
+): Promise<RecoveryPlan> {
+  const facts = await recoveryFacts(site, flags, terminal);
+  const { observation, history } = facts;
+  const answers = { stopped: flags.stopped, accept: LOSSES.filter((code) => flags.accept?.includes(riskName(code))) };
+  const plan = planRecovery(site, facts, {
+    ...answers,
+    resetClients: true,
+    thaw: last !== undefined && isFrozen(last),
+  });
+  return rehearsed(plan, site, terminal, { observation, history, ...answers });
+}
+
+async function goOn({ plan, site, state }: LastRecovery, flags: Flags, terminal: Terminal): Promise<number> {
+  const isUndo = flags.undo === true || state.undoing;
+  const show = (to: Terminal): void => {
+    to.out(`Begun on ${new Date(plan.createdMs).toISOString()}: ${renderPlan(plan, { brief: true, state })}`);
+  };
+  if (flags.json !== true) show(terminal);
+  const declined = await confirm(terminal, flags, isUndo ? "Take back the steps that were done?" : "Continue?", show);
+  if (declined === undefined) return run(plan, site, isUndo, flags, terminal);
+  if (flags.json === true) printJson(terminal, { plan });
+  return declined;
+}
+
+async function run(plan: RecoveryPlan, site: Site, isUndo: boolean, flags: Flags, terminal: Terminal): Promise<number> {
+  const code = await carryOut(plan, flags.json === true, terminal, {
+    site,
+    undo: isUndo && (flags.accept?.includes("lose-writes") === true ? "lose writes" : true),
+    // Before the new cluster runs, so that no interruption leaves this machine with the old id.
+    confirm: async ({ id }) => {
+      if (id === "place") await recordIds(plan, site, terminal, "new");
+      return true;
+    },
+    report: (result) => printEnd(terminal, plan, site, result, commandOf(flags)),
+  });
+  if (code !== EXIT.good) return code;
+  if (isUndo) await recordIds(plan, site, terminal, "old");
+  return isUndo || plan.questions.length === 0 ? EXIT.good : EXIT.warning;
+}
+
+function commandOf(flags: Flags): string {
+  return `ovnha recover${siteArguments(flags)}`;
 }

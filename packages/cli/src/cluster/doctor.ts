@@ -1,6 +1,7 @@
 /** `ovnha doctor`: takes several samples, reads the logs, and says what is wrong, why, and what to do. */
 import { weightOf } from "@ovnha/cluster/core";
-import { type ContentResult, planRecovery, type ProbeResult, type RecoveryPlan } from "@ovnha/operations";
+import type { ContentResult, ProbeResult } from "@ovnha/operations";
+import { outlineRecovery, type RecoverySummary } from "@ovnha/operations/core";
 import type { Command } from "commander";
 import type { CommandContext } from "../command.ts";
 import { addSiteOptions } from "../site/options.ts";
@@ -14,7 +15,7 @@ import { print } from "../terminal/text.ts";
 import { acceptClusters } from "./memory.ts";
 import { compareContents, type Named, probeText, probeWrites } from "./probes.ts";
 import { printStatus } from "./render.ts";
-import { addEvidenceOptions, evidenceArguments, SAMPLES, type Survey, survey, type SurveyFlags } from "./survey.ts";
+import { addEvidenceOptions, SAMPLES, type Survey, survey, type SurveyFlags } from "./survey.ts";
 
 type Flags = SurveyFlags &
   RiskFlags & {
@@ -36,7 +37,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
 }
 
 type Diagnosis = Survey & {
-  readonly plans: readonly RecoveryPlan[];
+  readonly recovery: RecoverySummary;
   readonly probes: readonly Named<ProbeResult>[];
   readonly contents: readonly Named<ContentResult>[];
 };
@@ -48,30 +49,28 @@ async function examine(flags: Flags, terminal: Terminal): Promise<number> {
   const extras = ["version", "log"] as const;
   const seen = await survey(flags, terminal, { ...SAMPLES, samples: flags.samples, extras });
   const { site, observation, verdict, history } = seen;
-  const plans = verdict.databases.map(({ database }) =>
-    planRecovery(site, observation, { database, expected: site.expected, history }),
-  );
+  const recovery = outlineRecovery(site, observation, { history });
   const probes = flags.probe === true ? await probeWrites(site, flags.db) : [];
   const contents = flags.content === true ? await compareContents(site, flags.db) : [];
-  if (flags.json === true) printJson(terminal, { observation, verdict, plans, probes, contents });
-  else printDiagnosis(terminal, { ...seen, plans, probes, contents }, flags);
+  if (flags.json === true) printJson(terminal, { observation, verdict, recovery, probes, contents });
+  else printDiagnosis(terminal, { ...seen, recovery, probes, contents }, flags);
   const isBroken = probes.some(({ type }) => type === "failed") || contents.some(({ type }) => type === "different");
   return seen.remember(Math.max(isBroken ? EXIT.critical : EXIT.good, exitOfHealth(verdict.health)));
 }
 
 function printDiagnosis(terminal: Terminal, diagnosis: Diagnosis, flags: Flags): void {
-  const { observation, verdict, plans, probes, contents } = diagnosis;
+  const { observation, verdict, recovery, probes, contents } = diagnosis;
   const { bold } = colours(terminal);
   printStatus(terminal, observation, verdict);
   if (probes.length + contents.length > 0) terminal.out("\n");
   for (const probe of probes) print(terminal, `${probeText(probe)}\n`);
   for (const { database, type } of contents) print(terminal, `${database}: the content of the members is ${type}\n`);
-  const needed = plans.filter(({ decision, because }) => decision !== "none" && because.length > 0);
-  for (const { title, databases, blockers } of needed) {
-    const wait = blockers.length === 0 ? "" : `Not yet: ${blockers.map(({ text }) => text).join("; ")}\n`;
-    print(terminal, `\n${bold("What to do")}: ${title}\n${wait}`);
-    terminal.out(`  ovnha recover ${databases[0]}${siteArguments(flags)}${evidenceArguments(flags)}\n`);
-  }
   const wrong = verdict.databases.flatMap(({ findings }) => findings.filter((finding) => weightOf(finding) !== "info"));
   if (wrong.length === 0) print(terminal, `\n${bold("Nothing is wrong")} in ${flags.samples} samples.\n`);
+  else if (recovery.problems.length > 0) {
+    const lines =
+      recovery.actions.length > 0 ? recovery.actions : ["this command finds the way out, or names the missing fact"];
+    print(terminal, `\n${bold("What to do")}: ${lines.join("; ")}\n`);
+    terminal.out(`  ovnha recover${siteArguments(flags)}\n`);
+  }
 }

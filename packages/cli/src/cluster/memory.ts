@@ -64,6 +64,12 @@ function textOf({ clusterId, content }: KnownCluster = {}): string {
   return `${JSON.stringify({ clusterId, content })}\n`;
 }
 
+/** Returns a history that has only what this machine remembers of these databases. */
+export async function recall(site: Site, environment: Environment, databases: readonly string[]): Promise<History> {
+  const known = databases.map(async (name) => [name, { ...EMPTY_DATABASE, ...(await read(site, environment, name)) }]);
+  return { version: 1, databases: Object.fromEntries(await Promise.all(known)) };
+}
+
 /** Records the id of a cluster that was created on purpose; undefined forgets the id. Returns false if it cannot be stored. */
 export function recordClusterId(
   site: Site,

@@ -77,7 +77,12 @@ export const fileDamaged: FindingDefinition<"file-damaged"> = {
   },
   sources: ["log", "file"],
   sightings: 1,
-  log: { pattern: /bytes starting at offset \d+ have SHA-1 hash|parse error at offset \d+ in header line/ },
+  log: {
+    pattern: /bytes starting at offset \d+ have SHA-1 hash|parse error at offset \d+ in header line/,
+    // A torn last record causes the same lines, and a cut link the same silence. Only the file tells them apart.
+    keep: (context, member, matching) => (filesOf(context).some((file) => file.member === member) ? [] : matching),
+    isConfirmed: () => false,
+  },
   check: (context) => damaged(context, "damaged"),
 };
 

@@ -15,6 +15,7 @@ import {
   viewDatabase,
 } from "@ovnha/cluster/core";
 import type { Condition } from "../plan/condition.ts";
+import { fileFailure } from "./files.ts";
 
 export type Held = { readonly isHeld: boolean; readonly why: string };
 
@@ -88,6 +89,8 @@ export function isDead(voter: Voter, { view, linkedLately }: Judged): Held {
   if (!silence.isHeld || voter.isGhost) return silence;
   const server = view.configured.find(({ key }) => key === voter.key);
   if (server === undefined) return silence;
+  const alive = answersItself(voter, view);
+  if (alive !== undefined) return alive;
   for (const voice of view.voices) {
     if (voice === server.view) continue;
     if (linkState(voice, server) === "up") return no(`${voice.member} has a link to ${voter.short}`);
@@ -96,6 +99,14 @@ export function isDead(voter: Voter, { view, linkedLately }: Judged): Held {
   }
   if (linkedLately?.has(voter.key) === true) return no(`${voter.short} had links a moment ago; look again`);
   return silence;
+}
+
+/** A server that is cut off is silent to all members. It returns with its link, unless its id was removed. */
+function answersItself({ key }: Voter, { configured }: DatabaseView): Held | undefined {
+  const own = configured.find((server) => server.key === key)?.view;
+  return own?.hasAnswered === true
+    ? no(`${own.member} runs and answers, so it is only cut off from the others; repair the link`)
+    : undefined;
 }
 
 /** Judges one condition by an observation. */
@@ -115,17 +126,38 @@ export function holds(condition: Condition, judged: Judged): Held {
         : no(
             `${view.leader === undefined ? "no member leads" : `${view.leader.member} leads`}, not ${condition.member}; plan again`,
           );
-    case "no-quorum": {
-      const { state, live, needed } = verdict.quorum;
-      // A member that cannot be asked may still work. Only members that are known to be stopped count as down.
-      const isOut = (member: MemberView): boolean =>
-        condition.except?.includes(member.member) === true ||
-        (member.hasAnswered ? member.row?.connected !== true : isStopped(member).isHeld);
-      if (view.voices.length === 0)
-        return view.members.every(isOut) ? yes("no server runs") : no("not all members can be asked");
-      return state === "no" && view.leader === undefined
-        ? yes(`${live} live, ${needed} needed`)
-        : no(`quorum: ${state}, ${live} live, ${needed} needed; plan again`);
+    case "no-leader": {
+      const leader = view.members.find(
+        ({ member, status, row }) =>
+          !condition.except.includes(member) && (status?.role === "leader" || row?.leader === true),
+      );
+      return leader === undefined ? yes("no member leads") : no(`${leader.member} leads`);
+    }
+    case "spare": {
+      const { voters, needed } = verdict.quorum;
+      const others = voters.filter(
+        ({ member, liveness }) =>
+          liveness === "live" && member !== undefined && member !== condition.member && caughtUp(judged, member).isHeld,
+      );
+      return {
+        isHeld: others.length >= needed,
+        why: `${others.length} other members have all entries, ${needed} needed`,
+      };
+    }
+    case "answers":
+      return view.members.some(({ member, status }) => member === condition.member && status !== undefined)
+        ? yes("answers")
+        : no(`${condition.member} does not answer`);
+    case "unheard": {
+      const voter = verdict.quorum.voters.find(({ key }) => key === condition.server);
+      if (voter === undefined || voter.isGhost) return yes("no server has this id");
+      if (voter.heardBy.length > 0) return no(`${voter.short} was heard by ${voter.heardBy.join(", ")}`);
+      return answersItself(voter, view) ?? yes("no member hears it");
+    }
+    case "has-file":
+    case "no-newer-file": {
+      const why = fileFailure(condition, view);
+      return why === undefined ? yes("the file is as planned") : no(why);
     }
     case "quorum-without":
       return quorumHoldsWithout(verdict.quorum.voters, condition.server);
@@ -241,7 +273,10 @@ function oneLeader({ view, verdict }: Judged): Held {
   const apart = others.filter(
     ({ status }) => status?.leader !== leader.short && status?.leader !== leader.status?.nickname,
   );
-  return apart.length === 0
+  const following = verdict.quorum.voters.filter(
+    ({ member, liveness }) => liveness !== "silent" && !apart.some((voice) => voice.member === member),
+  );
+  return following.length >= verdict.quorum.needed
     ? yes(`${leader.member} leads in term ${leader.status?.term}`)
     : no(`${apart.map(({ member }) => member).join(", ")} have another leader, or none`);
 }

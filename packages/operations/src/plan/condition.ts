@@ -1,15 +1,27 @@
 /** Conditions on the state of a cluster. An observation decides whether they hold, never the result of a command. */
 export type Condition =
-  /** One leader that all members that answer agree on, and a quorum. */
+  /** A leader that has a quorum, and that a majority follows. A member that is cut off does not count against it. */
   | { readonly type: "one-leader"; readonly database: string }
   /** The named member is the leader, so that its control socket accepts the command. */
   | { readonly type: "leads"; readonly database: string; readonly member: string }
-  /** No member leads with a majority, and the members that answer cannot elect a leader. */
+  /** No member leads, except these, which belong to other clusters. */
+  | { readonly type: "no-leader"; readonly database: string; readonly except: readonly string[] }
+  /** A majority without the named member has acknowledged everything that is committed. */
+  | { readonly type: "spare"; readonly database: string; readonly member: string }
+  /** The control socket of the named member answers. */
+  | { readonly type: "answers"; readonly database: string; readonly member: string }
+  /** No member hears the server (`short@address`) or answers as it. Enough only if a disk has shown that its file is gone. */
+  | { readonly type: "unheard"; readonly database: string; readonly server: string }
+  /** The named member has a usable file with this server id. */
+  | { readonly type: "has-file"; readonly database: string; readonly member: string; readonly serverId: string }
+  /** The named member has no log of this cluster that ends after `index` and is newer than that of the member `than`. */
   | {
-      readonly type: "no-quorum";
+      readonly type: "no-newer-file";
       readonly database: string;
-      /** Members whose files are lost. They count as stopped if they do not answer. */
-      readonly except?: readonly string[];
+      readonly member: string;
+      readonly clusterId: string;
+      readonly index: number;
+      readonly than?: string;
     }
   /** Without this server (`short@address`), the live members are still a majority of the others. */
   | { readonly type: "quorum-without"; readonly database: string; readonly server: string }

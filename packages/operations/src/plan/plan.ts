@@ -27,6 +27,8 @@ export interface Plan {
   readonly title: string;
   /** Schema names, such as `OVN_Northbound`. */
   readonly databases: readonly string[];
+  /** The clusters that it is about, by schema name. Members can run others too. */
+  readonly clusterIds?: Readonly<Record<string, string>>;
   /** Nothing is left to do: the cluster is already in the state that the plan leads to. */
   readonly isDone: boolean;
   /** Reasons why the plan must not be executed. Empty: it may be. */
@@ -65,7 +67,7 @@ export interface PlannedSource {
   readonly path: string;
   /** What it is and when it was taken, in words. */
   readonly what: string;
-  readonly sha256: string;
+  readonly sha256: string | undefined;
 }
 
 /** The plan of a restore, or of the replacement of one member. */
@@ -94,16 +96,14 @@ export type PlanCode =
   | "OUT_OF_RANGE"
   | "NOT_HEALTHY"
   | "NO_FILE"
+  | "SECOND_CLUSTER"
+  | "NEWER_FILE"
   // What to know before it is done.
   | "ID_FROM_LOG"
-  | "ID_UNKNOWN"
   | "NO_TOLERANCE"
   | "SHORT_TIMER"
   | "EXTRA_ELECTIONS"
   | "ALSO_DOWN"
-  | "TOO_FEW_MEMBERS"
-  | "MAY_LOSE_ENTRIES"
-  | "NEW_CLUSTER"
   | "LEFT_OUT"
   // Of restores.
   | "SOURCE_UNVERIFIED"

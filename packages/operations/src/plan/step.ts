@@ -120,8 +120,8 @@ export interface RunAction {
 /** What the source is known to contain. */
 export interface ExpectedContent {
   readonly databaseName: string;
-  /** Of the first `sizeBytes` bytes: a running server may append to its file. */
-  readonly sha256: string;
+  /** Of the first `sizeBytes` bytes: a running server may append to its file. Undefined: the plan fetches the file itself. */
+  readonly sha256: string | undefined;
   readonly sizeBytes: number;
   /** Size of a backup when uncompressed, by its manifest. Undefined for a file without a manifest. */
   readonly contentBytes: number | undefined;
@@ -235,6 +235,8 @@ export interface Step {
   readonly after: readonly Check[];
   /** How long `after` may take to hold, in ms. */
   readonly waitMs: number;
+  /** The actions are requests that can get lost: they are repeated after this time until `after` holds, in ms. */
+  readonly repeatMs?: number;
   /** Conditions without which waiting for `after` is pointless, such as free space. */
   readonly during: readonly Check[];
   /**

@@ -55,7 +55,11 @@ export function actionText(action: Action): string {
     case "fetch":
       return `${line(action.at, ["cat", action.from])} > <here: ${commandText([action.to])}>   # SHA-256 compared`;
     case "convert":
-      return line(HERE, ["ovsdb-tool", "cluster-to-standalone", action.to, action.from], "built in; rows are counted");
+      return line(
+        HERE,
+        ["ovsdb-tool", "cluster-to-standalone", action.to, action.from],
+        "built in; by hand only with 2.17.7, 3.0.5, 3.1.2 or later, because older releases can empty sets",
+      );
     case "create-cluster": {
       const timer = action.electionTimerMs === undefined ? [] : [`--election-timer=${action.electionTimerMs}`];
       return line(
@@ -139,11 +143,21 @@ export function conditionText(condition: Condition): string {
   const { database } = condition;
   switch (condition.type) {
     case "one-leader":
-      return `${database} has a quorum and one leader that all members know`;
+      return `${database} has a quorum and a leader that a majority follows`;
     case "leads":
       return `${condition.member} leads ${database}`;
-    case "no-quorum":
-      return `${database} has no quorum and cannot elect a leader`;
+    case "no-leader":
+      return `${database} has no leader`;
+    case "spare":
+      return `${database} has a majority without ${condition.member}`;
+    case "answers":
+      return `${condition.member}'s server of ${database} answers`;
+    case "unheard":
+      return `no member hears ${condition.server.replace("@", " at ")}`;
+    case "has-file":
+      return `${condition.member} has a usable file of server ${condition.serverId}`;
+    case "no-newer-file":
+      return `${condition.member} has no log of ${database} that is newer than ${condition.than === undefined ? `index ${condition.index}` : `that of ${condition.than}`}`;
     case "quorum-without":
       return `${database} has a quorum without ${condition.server.replace("@", " at ")}`;
     case "tolerance":

@@ -1,20 +1,10 @@
 /** What to do in an emergency, on paper: numbered steps with the real ids and paths, those that only read first. */
-import {
-  type Command,
-  type FileFacts,
-  type Finding,
-  type Observation,
-  type Site,
-  type Verdict,
-  weightOf,
-} from "@ovnha/cluster/core";
-import type { JudgeOptions } from "../judge/conditions.ts";
+import { assess, type Observation, type Site, type Verdict, weightOf } from "@ovnha/cluster/core";
 import { type RenderFormat, stepLines, styleOf } from "../plan/render.ts";
 import { pathsOf, runAt } from "../plan/site.ts";
 import { type Step, step } from "../plan/step.ts";
 import { statusLook } from "../recipes/looks.ts";
-import { planRecovery, type RecoveryPlan } from "./recovery.ts";
-import { fileLook } from "./steps.ts";
+import { planRecovery, type RecoveryFacts, type RecoveryOptions } from "./recovery.ts";
 
 export type RunbookSection = {
   readonly title: string;
@@ -28,60 +18,45 @@ export type Runbook = {
   readonly health: Verdict["health"];
   readonly summary: readonly string[];
   readonly sections: readonly RunbookSection[];
-  readonly plans: readonly RecoveryPlan[];
 };
 
-export type RunbookOptions = JudgeOptions & {
-  readonly observation: Observation;
-  /** What is known of the members' files: by database, by member. */
-  readonly files?: Readonly<Record<string, Readonly<Record<string, FileFacts>>>> | undefined;
-  /** Members whose files are lost, for example because a disk was wiped. */
-  readonly lost?: readonly string[] | undefined;
-  /** Full server ids by `short@address`, if no live member reports them. */
-  readonly serverIds?: Readonly<Record<string, string>> | undefined;
-  /** Further commands that only read, such as one that shows the logs of pods. `at` is a member, or `here`. */
-  readonly looks?: readonly { readonly title: string; readonly at: string; readonly command: Command }[] | undefined;
-};
-
-/** Makes a runbook from a verdict and the observation that it was made from. */
-export function runbook(site: Site, verdict: Verdict, options: RunbookOptions): Runbook {
-  const { observation } = options;
+/** Makes a runbook: commands that show the state, and then every step of the plan that `planRecovery` makes. */
+export function runbook(site: Site, facts: RecoveryFacts, options: RecoveryOptions = {}): Runbook {
+  const { observation, history } = facts;
+  const verdict = assess(observation, { expected: site.expected, history });
+  const { problems, actions, losses, questions, steps } = planRecovery(site, facts, options);
   let number = 0;
-  const numbered = (steps: readonly Step[]): RunbookSection["steps"] =>
-    steps.map((one) => ({ ...one, number: ++number }));
-  const plans = verdict.databases
-    .filter(({ health }) => health !== "not-applicable")
-    .map(({ database }) => planRecovery(site, observation, { ...options, database, files: options.files?.[database] }));
-  const sections: RunbookSection[] = [
-    {
-      title: "Read the state",
-      notes: ["These commands change nothing. Keep what they print."],
-      steps: numbered(lookSteps(site, verdict, options)),
-    },
+  const section = (title: string, notes: readonly string[], own: readonly Step[]): RunbookSection[] =>
+    notes.length + own.length === 0 ? [] : [{ title, notes, steps: own.map((one) => ({ ...one, number: ++number })) }];
+  const about = [
+    ...problems.map((text) => `wrong: ${text}`),
+    ...actions.map((text) => `plan: ${text}`),
+    ...losses.map((text) => `loses: ${text}`),
   ];
-  for (const plan of plans) {
-    if (plan.decision === "none") continue;
-    const acting = plan.steps.filter(({ phase }) => phase !== "look");
-    const notes = [
-      ...plan.because.map(noteOf),
-      ...plan.warnings.map(({ text }) => `Warning: ${text}.`),
-      ...plan.blockers.map(({ text }) => `Not yet: ${text}.`),
-    ];
-    sections.push({ title: plan.title, notes, steps: numbered(acting) });
-  }
-  const checks = verdict.databases.flatMap(
-    ({ database }) =>
-      observation.databases
-        .find((one) => one.database === database)
-        ?.members.map(({ member }) => statusLook(site, member, database)) ?? [],
-  );
-  sections.push({
-    title: "Check that everything works",
-    notes: ["One leader, one cluster id, all members caught up, no uncommitted entries: `ovnha gate` checks this."],
-    steps: numbered(checks),
-  });
+  const sections = [
+    ...section(
+      "Read the state",
+      ["These commands change nothing. Keep what they print."],
+      lookSteps(site, verdict, observation),
+    ),
+    ...section(
+      "Recover",
+      about,
+      steps.filter(({ phase }) => phase !== "prove"),
+    ),
+    ...section(
+      "Check that everything works",
+      [],
+      steps.filter(({ phase }) => phase === "prove"),
+    ),
+    ...section(
+      "Left for you",
+      questions.map(({ text, remedy }) => `${text}; ${remedy}`),
+      [],
+    ),
+  ];
   const { atMs, health } = verdict;
-  return { title: titleOf(verdict), atMs, health, summary: summaryOf(verdict), sections, plans };
+  return { title: titleOf(verdict), atMs, health, summary: summaryOf(verdict), sections };
 }
 
 function titleOf({ health, databases }: Verdict): string {
@@ -98,14 +73,8 @@ function summaryOf({ databases }: Verdict): string[] {
   });
 }
 
-function noteOf({ code, title, members, evidence, remedy }: Finding): string {
-  const who = members.length > 0 ? ` (${members.join(", ")})` : "";
-  const shown = evidence.slice(0, 3).map(({ member, text }) => (member === undefined ? text : `${member}: ${text}`));
-  return `${code}${who}: ${title}. ${shown.join("; ")}. ${remedy.text}`;
-}
-
-/** Every member of every database in every possible way; then what is outside of the databases. */
-function lookSteps(site: Site, verdict: Verdict, { observation, looks = [] }: RunbookOptions): Step[] {
+/** Every member of every database in every possible way. */
+function lookSteps(site: Site, verdict: Verdict, observation: Observation): Step[] {
   const steps: Step[] = [];
   const look = (id: string, title: string, action: ReturnType<typeof runAt>): Step =>
     step({ id, phase: "look", title, do: [{ ...action, mayFail: true }], acts: false });
@@ -130,10 +99,8 @@ function lookSteps(site: Site, verdict: Verdict, { observation, looks = [] }: Ru
       if (health === "ok") continue;
       const log = runAt(member, ["tail", "-n", "50", logFile]);
       steps.push(look(`log.${member}`, `Read the end of ${member}'s log`, log));
-      steps.push(fileLook({ database, member, site, stamp: "" }));
     }
   }
-  for (const { title, at, command } of looks) steps.push(look("look", title, runAt(at, command)));
   return steps;
 }
 

@@ -67,8 +67,10 @@ export interface SourceFacts {
   readonly sizeBytes: number;
   /** Of the standalone database in it; an estimate for files without a manifest. */
   readonly contentBytes: number;
-  /** Of its first `sizeBytes` bytes. */
-  readonly sha256: string;
+  /** Of its first `sizeBytes` bytes. Undefined for a file that is fetched after its server has stopped. */
+  readonly sha256: string | undefined;
+  /** For the new cluster, in ms, unless the options of the restore have one. */
+  readonly electionTimerMs?: number;
   /** Milliseconds since 1970. */
   readonly takenMs: number;
   /** Rows by table; tables without rows may be missing. */

@@ -44,7 +44,7 @@ export function stopStep(context: PlanContext, id: string, targets: readonly Tar
 }
 
 /** A server that cannot write its log never becomes connected. */
-const ROOM_BYTES = 1 << 20;
+export const ROOM_BYTES: number = 1 << 20;
 
 export function hasRoom({ member, key }: Target): Check {
   return { kind: "space", at: member.name, path: folderOf(member.databases[key].file), bytes: ROOM_BYTES };

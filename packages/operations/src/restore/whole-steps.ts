@@ -25,7 +25,7 @@ import { backupStep, clientsStep, hasRoom, preflightStep, startStep, stopStep, t
 /**
  * Everything that needs time is done while the servers run: the new files are made, compared and sent to their hosts. While
  * they are stopped, files are only renamed. All old files are away before a new one is in place, so that at no moment two
- * clusters can be started.
+ * clusters can be started. `lost`: what must hold before servers are stopped and files are moved.
  */
 export function wholeSteps(
   context: PlanContext,
@@ -33,6 +33,7 @@ export function wholeSteps(
   options: RestoreOptions,
   databases: readonly DatabaseKey[],
   cleared: readonly DatabaseKey[],
+  lost: readonly Check[] = lostChecks(context, facts, databases, facts.atMs),
 ): Step[] {
   const { site } = context;
   const { profile, members } = site;
@@ -54,7 +55,6 @@ export function wholeSteps(
           ...keys.flatMap((key) => prepareSteps(context, source(key), key, options)),
           stageStep(context, id, filesOf(keys)),
         ];
-  const lost = lostChecks(context, facts, databases, facts.atMs);
   const freeze = options.freeze !== false && profile.freeze.length > 0;
   const placed = filesOf(restored);
   const left = all.filter((one) => !placed.some(({ member, key }) => member === one.member && key === one.key));
@@ -196,7 +196,7 @@ function prepareSteps(
           from: standalone,
           to: workFile(context, memberFile(key, first.name)),
           address: address(first),
-          electionTimerMs: options.electionTimerMs,
+          electionTimerMs: options.electionTimerMs ?? source.electionTimerMs,
           cid: context.ids.cid(key),
           sid: context.ids.sid(key, first.name),
         },
@@ -236,7 +236,7 @@ function freezeStep({ site: { profile } }: PlanContext, before: readonly Check[]
   });
 }
 
-function thawStep({ site: { profile } }: PlanContext): Step {
+export function thawStep({ site: { profile } }: PlanContext): Step {
   return step({
     id: "thaw",
     phase: "after",

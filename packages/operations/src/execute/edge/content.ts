@@ -80,7 +80,7 @@ async function copySource(
   });
   const now = hash.digest("hex");
   const isBackup = contentBytes !== undefined;
-  if (now === sha256 && (bytes === sizeBytes || !isBackup)) return;
+  if (sha256 === undefined || (now === sha256 && (bytes === sizeBytes || !isBackup))) return;
   throw new BackupError("INCONSISTENT", `${from} has changed since the plan was made (SHA-256 ${now}, not ${sha256})`, {
     path: from,
     remedy: "make a new plan",

@@ -61,8 +61,9 @@ export async function execute(plan: Plan, options: ExecuteOptions): Promise<Resu
 
   const notes: string[] = [];
   const watcher = new Watcher({
-    observe: options.observe ?? (() => observe(site, { databases: databasesIn(plan), extras: ["storage"], signal })),
-    expected: options.expected ?? site.expected,
+    observe:
+      options.observe ?? (() => observe(site, { databases: databasesIn(plan), extras: ["storage", "disk"], signal })),
+    expected: { ...(options.expected ?? site.expected), ...(plan.clusterIds && { clusterIds: plan.clusterIds }) },
     history: options.history,
     settleMs: options.settleMs,
     pollMs: options.pollMs,

@@ -125,7 +125,13 @@ async function act(step: Step, attempt: number, run: Run): Promise<void> {
   const actions = attempt > 1 ? await withoutMade(step.do, context) : step.do;
   const { facts, notes } = await sideBySide(actions, perform);
   onProgress?.({ type: "acted", step });
-  const still = await waitUntil(step.after, step, run, onWaiting);
+  const { waitMs, repeatMs = waitMs } = step;
+  const wait = (): Promise<string | undefined> => waitUntil(step.after, { ...step, waitMs: repeatMs }, run, onWaiting);
+  let still = await wait();
+  for (let waitedMs = repeatMs; still !== undefined && waitedMs < waitMs; waitedMs += repeatMs) {
+    if ((await firstMissing(step.before, run)) === undefined) await sideBySide(actions, perform);
+    still = await wait();
+  }
   if (still !== undefined) throw new BackupError("TOOL_FAILED", `${step.title}: ${still}`);
   run.confirmed.push(...step.after.filter(isHostCheck).map((check) => JSON.stringify(check)));
   await record({ type: "done", step: step.id, how: "acted", facts, ...(notes.length === 0 ? {} : { notes }) });

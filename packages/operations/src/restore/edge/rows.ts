@@ -54,7 +54,8 @@ async function ofMembers(
   return undefined;
 }
 
-async function countRows(
+/** Counts the rows in the file of a member. Undefined if this machine has no room for a copy. */
+export async function countRows(
   host: Host,
   path: string,
   sizeBytes: number,

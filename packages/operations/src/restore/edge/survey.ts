@@ -30,6 +30,8 @@ export interface SurveyOptions {
   /** For the journal and the files that are made, on this machine. Default: `ovnha-ID` in the current folder. */
   readonly workFolder?: string | undefined;
   readonly signal?: AbortSignal | undefined;
+  /** Asks no server, because the caller observes them. A frozen server then delays nothing. */
+  readonly hostsOnly?: boolean | undefined;
   /** Replaces the runners of the site. */
   readonly runners?: Runners | undefined;
 }
@@ -46,7 +48,9 @@ export async function surveyRestore(site: Site, options: SurveyOptions = {}): Pr
   const asked = [...databases, ...stoppedWith(site.members, databases)];
   const places = placesOf(site, runners, signal);
   const hosts = new Map(site.members.map(({ name }) => [name, places.host(name)]));
-  const members = await Promise.all(site.members.map((member) => askMember(site, member, places, asked)));
+  const members = await Promise.all(
+    site.members.map((member) => askMember(site, member, places, asked, options.hostsOnly === true)),
+  );
   const references = await rowReferences(site, members, sources, hosts, signal);
   if (signal?.aborted === true)
     throw new BackupError("ABORTED", "the survey of the hosts was interrupted", { cause: signal.reason });
@@ -73,6 +77,7 @@ async function askMember(
   member: SiteMember,
   places: Places,
   databases: readonly DatabaseKey[],
+  hostsOnly: boolean,
 ): Promise<MemberFacts> {
   const host = places.host(member.name);
   const served = databases.filter((key) => member.serves.includes(key));
@@ -87,7 +92,9 @@ async function askMember(
     const identityPath = site.identity ?? IDENTITY_PATH;
     const isKnown = missingTools.length === 0;
     const [found, identity] = await Promise.all([
-      Promise.all((isKnown ? served : []).map(async (key) => [key, await askDatabase(member, key, places)] as const)),
+      Promise.all(
+        (isKnown ? served : []).map(async (key) => [key, await askDatabase(member, key, places, hostsOnly)] as const),
+      ),
       isKnown ? attempt(() => host.find(identityPath), undefined) : undefined,
     ]);
     return {
@@ -116,7 +123,12 @@ async function missingClients(member: SiteMember, databases: readonly DatabaseKe
   return [...commands.keys()].filter((_, index) => codes[index]?.exitCode === 127);
 }
 
-async function askDatabase(member: SiteMember, key: DatabaseKey, places: Places): Promise<MemberDatabaseFacts> {
+async function askDatabase(
+  member: SiteMember,
+  key: DatabaseKey,
+  places: Places,
+  hostsOnly: boolean,
+): Promise<MemberDatabaseFacts> {
   const layout = member.databases[key];
   const folder = folderOf(layout.file);
   const ref = serverRef(member, key);
@@ -125,7 +137,7 @@ async function askDatabase(member: SiteMember, key: DatabaseKey, places: Places)
   const [file, folderFound, server, installed] = await Promise.all([
     host.find(layout.file),
     host.find(folder),
-    attempt<ServerFacts | undefined>(() => askServer(tools, ref, places.tls), undefined),
+    hostsOnly ? undefined : attempt<ServerFacts | undefined>(() => askServer(tools, ref, places.tls), undefined),
     attempt(() => schemaVersion(host, layout.schema), undefined),
   ]);
   const isFolder = folderFound?.isFolder === true;
@@ -138,7 +150,9 @@ async function askDatabase(member: SiteMember, key: DatabaseKey, places: Places)
       file === undefined
         ? undefined
         : { sizeBytes: file.sizeBytes, modifiedMs: file.modifiedMs, mode: file.mode, owner: file.owner },
-    ...(file === undefined ? NO_IDS : await attempt(() => fileIds(host, layout.file, layout.toolPrefix), NO_IDS)),
+    ...(file === undefined || hostsOnly
+      ? NO_IDS
+      : await attempt(() => fileIds(host, layout.file, layout.toolPrefix), NO_IDS)),
     ...(isFolder ? await askFolder(host, folder, layout.file) : { lock: "free", folder: "missing" }),
     freeBytes: isFolder ? await host.freeBytes(folder) : undefined,
     disk: isFolder ? `${host.runner.name} ${folderFound.device}` : undefined,

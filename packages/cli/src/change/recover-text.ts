@@ -1,0 +1,58 @@
+/** What `ovnha recover` prints before its question and at its end. */
+import type { Site } from "@ovnha/cluster";
+import type { PlanFinding, RecoveryPlan, Result } from "@ovnha/operations";
+import { rehearsalText } from "@ovnha/operations/core";
+import { colours, type Terminal } from "../terminal/terminal.ts";
+import { count, duration, print } from "../terminal/text.ts";
+
+/** At most ten lines: two each for problems, actions and losses, and one each for clients, questions and the time. */
+export function printSummary(terminal: Terminal, plan: RecoveryPlan): void {
+  const { problems, actions, losses, questions, blockers, steps } = plan;
+  const { bold } = colours(terminal);
+  const say = (label: string, lines: readonly string[]): void => {
+    for (const [index, line] of lines.entries())
+      print(terminal, `${bold((index === 0 ? label : "").padEnd(7))}${line}\n`);
+  };
+  if (plan.isDone) return print(terminal, `Nothing to recover in ${plan.databases.join(" and ")}.\n`);
+  say("Wrong", problems);
+  if (blockers.length > 0) return print(terminal, "Nothing was changed.\n");
+  const more = steps.filter(({ id }) => id === "reset" || (id === "thaw" && actions.length === 0));
+  say("Plan", [...actions, ...more.map(({ title }) => `then ${title.replace(/^./, (first) => first.toLowerCase())}`)]);
+  const nothing = plan.rebuilt.length > 0 ? "nothing that a disk still has; the old files are kept" : "nothing";
+  say("Loses", losses.length > 0 ? losses : [nothing]);
+  if (questions.length > 0) say("Leaves", [`${count(questions.length, "problem")} for you, listed at the end`]);
+  say("Takes", [`about ${duration(Math.ceil(plan.estimatedMs / 10_000 || 1) * 10_000)}; ${rehearsalText(plan)}`]);
+}
+
+/** `command`: how to run the recovery again. */
+export function printQuestions(terminal: Terminal, questions: readonly PlanFinding[], command: string): void {
+  if (questions.length === 0) return;
+  terminal.out("\nLeft for you:\n");
+  for (const { text, remedy } of questions)
+    print(terminal, `  ${text}\n${remedy === undefined ? "" : `    → ${remedy}\n`}`);
+  terminal.out(`Then run:\n  ${command}\n`);
+}
+
+export function printEnd(terminal: Terminal, plan: RecoveryPlan, site: Site, result: Result, command: string): void {
+  const say = (text: string): void => print(terminal, `${text}\n`);
+  if (result.outcome === "undone") return say("Undone. Servers that were started with their own files keep running.");
+  for (const note of result.notes) say(note);
+  if (result.outcome === "stopped") {
+    const step = plan.steps.find(({ id }) => id === result.step);
+    say(`Stopped at "${step?.title}": ${result.reason.replace(`${step?.title}: `, "")}`);
+    // An undo is not offered: it cannot bring the service back.
+    const own = result.remedy.replace(/, then (resume|continue).*$/, "");
+    const remedy = own === "solve the problem" ? "ovnha doctor shows the cause" : own;
+    return printQuestions(terminal, [...plan.questions, { code: "NOT_HEALTHY", text: remedy }], command);
+  }
+  if (plan.steps.some(({ phase }) => phase === "move away"))
+    say(`Old files are kept in ovnha-restore-${plan.id}/old beside the databases.`);
+  if (plan.rebuilt.some((database) => site.expected?.clusterIds?.[database] !== undefined))
+    say("Write the new ids, which ovnha status shows, as expected.clusterIds into the site file.");
+  if (plan.questions.length === 0) say("Recovered.");
+  printQuestions(terminal, plan.questions, command);
+  if (plan.rebuilt.length > 0 && plan.questions.length === 0)
+    terminal.out(
+      `Take a backup of the new cluster now:\n  ${command.replace("recover", "backup take")}${site.backups === undefined ? " --into ." : ""}\n`,
+    );
+}

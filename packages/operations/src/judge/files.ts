@@ -1,0 +1,36 @@
+/** Conditions on the files of members. They keep a plan from acting on what was true when it was made. */
+import { type DatabaseView, type DiskFacts, diskOf } from "@ovnha/cluster/core";
+import type { Condition } from "../plan/condition.ts";
+
+export type FileCondition = Extract<Condition, { readonly type: "has-file" | "no-newer-file" }>;
+
+/** Returns why a server cannot start with its file, in a few words. Undefined: it can. */
+export function flawOf({ file, isOpenFile }: DiskFacts): string | undefined {
+  if (file === undefined) return "no file";
+  if (isOpenFile === false) return "file replaced";
+  if (file.hasLeft === true) return "removed from the cluster";
+  // ovsdb-server drops a torn last record, although `ovsdb-tool check-cluster` refuses the file.
+  if (file.damage !== undefined && file.isTorn !== true) return "damaged file";
+  return (file.commitIndex ?? 0) > (file.lastIndex ?? Number.POSITIVE_INFINITY) ? "damaged file" : undefined;
+}
+
+/** Returns why the condition does not hold. Undefined: it holds. */
+export function fileFailure(condition: FileCondition, { members }: DatabaseView): string | undefined {
+  const diskAt = (name: string | undefined): DiskFacts | undefined => {
+    const found = members.find(({ member }) => member === name);
+    return found === undefined ? undefined : diskOf(found.seen);
+  };
+  const { member } = condition;
+  const disk = diskAt(member);
+  if (disk === undefined) return `the disk of ${member} cannot be read`;
+  const { file } = disk;
+  if (condition.type === "has-file") {
+    const flaw = flawOf(disk) ?? (file?.serverId === condition.serverId ? undefined : "another file than planned");
+    return flaw === undefined ? undefined : `${member}: ${flaw}`;
+  }
+  const { lastTerm = 0, lastIndex = 0 } = file ?? {};
+  if (file?.clusterId !== condition.clusterId || lastIndex <= condition.index) return undefined;
+  const other = diskAt(condition.than)?.file;
+  const isOlder = other !== undefined && (lastTerm - (other.lastTerm ?? 0) || lastIndex - (other.lastIndex ?? 0)) <= 0;
+  return isOlder ? undefined : `the file of ${member} now has entries up to ${lastIndex}, which the plan did not know`;
+}

@@ -1,0 +1,95 @@
+/** The way out when too few usable files are left for a majority: a new cluster from the newest content (ovsdb(7)). */
+import type { PlanFinding } from "../plan/plan.ts";
+import type { SourceFacts } from "../restore/facts.ts";
+import { askAboutStranger } from "./choose-repair.ts";
+import { ask, type Need } from "./need.ts";
+import { guardNewerFile } from "./newer-file.ts";
+import { namesOf, newestFirst, type Server } from "./server.ts";
+import { idsAt, isHeard, type Situation, strangersOf } from "./situation.ts";
+import type { Way } from "./way.ts";
+
+export function chooseRebuild(situation: Situation, given: readonly Need[]): Partial<Way> {
+  const { options, key, clusterId } = situation;
+  const stopped = options.stopped ?? [];
+  const isAway = ({ server }: Need): boolean => stopped.includes(server.name) && mayBeStopped(situation, server);
+  const isForeign = ({ question }: Need): boolean => question?.code === "NOT_THE_MEMBER";
+  const present = given.filter((need) => !isAway(need) && !isForeign(need));
+  const [best] = present
+    .map(({ server }) => server)
+    .filter(({ file, flaw }) => flaw === undefined && file?.format === "clustered" && file.clusterId === clusterId)
+    .sort(newestFirst);
+  const backup = options.backups?.find(({ database, cid }) => database === key && cid === (clusterId ?? cid));
+  const source = best === undefined || (backup?.index ?? 0) > best.log.index ? backup : best;
+  const lastIndex = Math.max(best?.log.index ?? 0, backup?.index ?? 0);
+  const needs = present.map((need) => guardNewerFile(situation, mustBeKnown(situation, need), lastIndex));
+  const strangers = strangersOf(situation);
+  const open = [
+    ...needs.flatMap(({ question }) => question ?? []),
+    ...strangers.filter((line) => !stopped.includes(line.address) || isHeard(situation, line)).map(askAboutStranger),
+  ];
+  const foreign = given.filter(isForeign);
+  const aboutForeign = foreign.flatMap(({ question }) => question ?? []);
+  // The server that really has a listed address may be elsewhere, and run.
+  const isMisled = foreign.some(({ server }) => idsAt(situation, server).length > 0) || needs.length === 0;
+  if (open.length > 0 || (isMisled && foreign.length > 0)) return { questions: [...open, ...aboutForeign] };
+  if (source === undefined || needs.length === 0) return { questions: [NO_CONTENT, ...aboutForeign] };
+  const members = needs.map(({ server }) => server);
+  const away = [
+    ...given.filter(isAway).map(({ server }) => server),
+    ...strangers.map(({ address }) => ({ name: address })),
+  ];
+  return {
+    rebuild: { source, members },
+    proved: members.map(({ name }) => name),
+    losses: [...lossesOf(source, away), ...needs.flatMap(({ loss }) => loss ?? [])],
+    questions: [...(away.length === 0 ? [] : [keepStopped(away)]), ...aboutForeign],
+  };
+}
+
+const NO_CONTENT: PlanFinding = {
+  code: "NO_FILE",
+  text: "no member has a usable file, and no backup of this cluster was found",
+  remedy: "write the folder of the backups as backups: into the site file, or run: ovnha restore FILE",
+};
+
+/** The operator's word counts only where no observation contradicts it. */
+function mayBeStopped(situation: Situation, server: Server): boolean {
+  const isAlive = server.view.hasAnswered || idsAt(situation, server).some((line) => isHeard(situation, line));
+  return server.disk === undefined && !isAlive;
+}
+
+/** Every old server is stopped by the plan, and every log is compared. */
+function mustBeKnown(situation: Situation, need: Need): Need {
+  const { server, question } = need;
+  if (question !== undefined && mayBeStopped(situation, server)) {
+    const remedy = `${question.remedy}. It may still work and have newer data; only if it is switched off and stays off, add --stopped ${server.name}`;
+    return { ...need, question: { ...question, remedy } };
+  }
+  if (question !== undefined) return need;
+  if (server.disk === undefined)
+    return ask(server, "its file cannot be read", "NO_FILE", "give ssh access to its host in the site file");
+  if (server.process === "hung" && server.disk.isOpenFile === false) {
+    const remedy = "copy the deleted file from /proc/PID/fd/ of that server back to its place, then kill the server";
+    return ask(server, "only its hung server still has its file open", "NO_FILE", remedy);
+  }
+  return need;
+}
+
+function lossesOf(source: Server | SourceFacts, away: readonly { readonly name: string }[]): string[] {
+  const timeOf = (ms: number): string => `${new Date(ms).toISOString().slice(0, 16).replace("T", " ")} UTC`;
+  if ("takenMs" in source) {
+    const rows = Object.values(source.rows ?? {}).reduce((sum, count) => sum + count, 0);
+    return [`writes since ${timeOf(source.takenMs)} (the backup has ${rows} rows)`];
+  }
+  return away.length === 0
+    ? []
+    : [`writes since ${timeOf(source.file?.modifiedMs ?? 0)}, if ${namesOf(away)} took any`];
+}
+
+function keepStopped(away: readonly { readonly name: string }[]): PlanFinding {
+  return {
+    code: "LEFT_OUT",
+    text: `${namesOf(away)}: not in the new cluster`,
+    remedy: "when a host returns, keep its servers from starting with the old files, and let ovnha recover add it",
+  };
+}

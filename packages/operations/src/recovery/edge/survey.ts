@@ -1,0 +1,116 @@
+/** Collects what a recovery is planned from. It changes nothing. */
+import { setTimeout as pause } from "node:timers/promises";
+import { listBackups } from "@ovnha/backup";
+import { observe } from "@ovnha/cluster";
+import { databasesOf, emptyHistory, type History, type Observation, type Site, track } from "@ovnha/cluster/core";
+import { placesOf } from "../../execute/edge/places.ts";
+import { countRows } from "../../restore/edge/rows.ts";
+import { readSource } from "../../restore/edge/source.ts";
+import { type SurveyOptions, surveyRestore } from "../../restore/edge/survey.ts";
+import type { SourceFacts } from "../../restore/facts.ts";
+import { chooseWays } from "../choose.ts";
+import { clustersOf } from "../identity.ts";
+import type { RecoveryFacts } from "../recovery.ts";
+import { newestFirst } from "../server.ts";
+import type { Way } from "../way.ts";
+
+type Options = Pick<SurveyOptions, "databases" | "workFolder" | "signal"> & {
+  /** What earlier observations have shown, above all the ids of the clusters. */
+  readonly history?: History | undefined;
+};
+
+/** Findings need three samples, a second apart. A join counts as stuck after 10 s. */
+const SAMPLES = { least: 3, most: 20, intervalMs: 1_000 };
+/** How many backups of a database are verified before the search is given up. */
+const BACKUPS_MAX = 3;
+/** Tables that ovn-northd and start scripts fill in an empty database. */
+const OWN_TABLES = /^([NS]B_Global|Connection|SSL|RBAC_Role|RBAC_Permission)$/;
+const OWN_SOUTHBOUND = /^DHCP(v6)?_Options$/;
+
+/**
+ * Observes all members several times, reads their files, and looks for backups if a database has no quorum. A host that cannot
+ * be reached is a fact, not an error.
+ */
+export async function surveyRecovery(site: Site, options: Options = {}): Promise<RecoveryFacts> {
+  const { databases = databasesOf(site), workFolder, signal } = options;
+  const [hosts, { observation, history }] = await Promise.all([
+    surveyRestore(site, { databases, workFolder, signal, hostsOnly: true }),
+    sample(site, { ...options, databases }),
+  ]);
+  const rows: Record<string, Record<string, number>> = {};
+  for (const way of chooseWays(site, observation, { history })) rows[way.key] = await rowsOf(site, way, signal);
+  const backups: SourceFacts[] = [];
+  for (const way of chooseWays(site, observation, { history, rows }))
+    backups.push(...(await backupOf(site, way, signal)));
+  return { observation, history, hosts, rows, backups };
+}
+
+async function sample(site: Site, options: Options): Promise<{ observation: Observation; history: History }> {
+  const { databases, signal } = options;
+  let history = options.history ?? emptyHistory();
+  let previous: Observation | undefined;
+  for (let number = 1; ; number++) {
+    const observation = await observe(site, {
+      databases,
+      extras: ["storage", "memory", "version", "log", "disk"],
+      previous,
+      signal,
+    });
+    const isEnough = number >= SAMPLES.least && !chooseWays(site, observation, { history }).some(isChanging);
+    if (isEnough || number === SAMPLES.most) return { observation, history };
+    history = track(history, observation, { expected: site.expected }).history;
+    previous = observation;
+    await pause(SAMPLES.intervalMs, undefined, { signal });
+  }
+}
+
+/** A server is joining, or one has only just gone silent. */
+function isChanging({ works, servers, repair, questions }: Way): boolean {
+  const isJoining = servers.some(
+    (server) =>
+      server.isJoining && server.process === "answers" && !repair?.renewals.some((one) => one.server === server),
+  );
+  return (works && isJoining) || questions.some(({ code }) => code === "NOT_SILENT");
+}
+
+/** Counts what clients have stored in each cluster, if there is another one than the operator's. */
+async function rowsOf(site: Site, way: Way, signal: AbortSignal | undefined): Promise<Record<string, number>> {
+  const clusters = [...clustersOf(way.servers)];
+  if (clusters.every(([id]) => id === way.clusterId)) return {};
+  const { host } = placesOf(site, undefined, signal);
+  const rows: Record<string, number> = {};
+  for (const [id, own] of clusters) {
+    const [best] = own.sort(newestFirst);
+    if (best?.file === undefined || best.flaw !== undefined) continue;
+    const counted = await countRows(host(best.name), best.file.path, best.file.sizeBytes ?? 0, signal).catch(
+      () => undefined,
+    );
+    if (counted === undefined) continue;
+    rows[id] = Object.entries(counted.rows)
+      .filter(([table]) => !OWN_TABLES.test(table) && !(way.key === "sb" && OWN_SOUTHBOUND.test(table)))
+      .reduce((sum, [, count]) => sum + count, 0);
+  }
+  signal?.throwIfAborted();
+  return rows;
+}
+
+/** The newest sound backup of this cluster, if it has more than the members' files. */
+async function backupOf({ backups: folder }: Site, way: Way, signal: AbortSignal | undefined): Promise<SourceFacts[]> {
+  const { database, clusterId, servers, repair } = way;
+  if (folder === undefined || repair !== undefined) return [];
+  const { backups } = await listBackups(folder).catch(() => ({ backups: [] }));
+  const own = backups.filter(
+    ({ manifest }) => manifest.database === database && manifest.cluster?.cid === (clusterId ?? manifest.cluster?.cid),
+  );
+  if (new Set(own.map(({ manifest }) => manifest.cluster?.cid)).size !== 1) return [];
+  const usable = servers.filter(
+    (server) => server.clusterId === clusterId && server.flaw === undefined && !server.isJoining,
+  );
+  const newer = own.filter(({ manifest }) => usable.every(({ log }) => (manifest.cluster?.index ?? 0) > log.index));
+  for (const { path } of newer.slice(0, BACKUPS_MAX)) {
+    const source = await readSource(path, { signal }).catch(() => undefined);
+    signal?.throwIfAborted();
+    if (source?.problems.length === 0) return [source];
+  }
+  return [];
+}

@@ -1,0 +1,156 @@
+/** What each member needs, judged alone. `choose.ts` decides what the cluster can afford. */
+import { arrivalsOf, folderOf } from "@ovnha/cluster/core";
+import type { PlanCode, PlanFinding } from "../plan/plan.ts";
+import { ROOM_BYTES } from "../restore/steps.ts";
+import { judgeOther, lists } from "./identity.ts";
+import { isListedAs, isSameAddress, namesOf, type Server, STANDALONE } from "./server.ts";
+import { hasFinding, idsAt, isHeard, isListed, type Situation, strangersOf, voterOf } from "./situation.ts";
+
+export interface Need {
+  readonly server: Server;
+  /** `start` also stands for a restart. `renew`: a new file and a new id. `wait`: it is joining. */
+  readonly need: "nothing" | "start" | "renew" | "wait" | "person";
+  /** In a few words. */
+  readonly problem?: string;
+  readonly question?: PlanFinding;
+  readonly loss?: string;
+}
+
+export function needOf(situation: Situation, server: Server): Need {
+  const need = doubtOf(situation, server) ?? needByIdentity(situation, server);
+  const isFull = (server.disk?.freeBytes ?? ROOM_BYTES) < ROOM_BYTES;
+  if (need.need === "person" || !isFull) return need;
+  const folder = folderOf(server.member.databases[situation.key].file);
+  return ask(server, "disk full", "SPACE", `free space in ${folder}, and do not restart its server before that`);
+}
+
+export function ask(server: Server, problem: string, code: PlanCode, remedy: string, detail = problem): Need {
+  return { server, need: "person", problem, question: { code, text: `${server.name}: ${detail}`, remedy } };
+}
+
+/** Nothing is done to a member about which the observations are incomplete or contradict each other. */
+function doubtOf(situation: Situation, server: Server): Need | undefined {
+  const { key, database, servers } = situation;
+  const { name, process, disk, file, view, member } = server;
+  if (file?.database !== undefined && file.database !== database)
+    return ask(server, `file of ${file.database}`, "FILE_MISMATCH", "correct the paths of nb and sb in the site file");
+  const twin = servers.find((other) => other !== server && other.id !== undefined && other.id === server.id);
+  if (twin !== undefined && !isSameAddress(member.addresses[key], server.address))
+    return ask(
+      server,
+      `same server id as ${twin.name}`,
+      "AMBIGUOUS",
+      `check that the site file leads to two hosts; if the file is a copy, run: ovnha replace ${name}`,
+    );
+  if (process === "unknown") {
+    const reason = [view.seen.disk, view.seen.status].flatMap((answer) => (answer?.ok === false ? [answer.error] : []));
+    const detail = `it is not known whether its server runs (${reason[0]?.message ?? "no access to its host"})`;
+    const remedy = "bring the host back, or correct its ssh or pod entry and its paths in the site file";
+    return ask(server, "cannot be reached", "MEMBER_UNREACHABLE", remedy, detail);
+  }
+  if (process !== "answers" && idsAt(situation, server).some((line) => isHeard(situation, line)))
+    return ask(
+      server,
+      "no answer, but other members hear it",
+      "NOT_SILENT",
+      "wait for one election timer; if that does not help, correct its paths in the site file",
+    );
+  if (disk !== undefined && file === undefined && disk.freeBytes === undefined) {
+    const folder = folderOf(member.databases[key].file);
+    const remedy = `mount the disk of ${folder}; if the data is lost, create the folder with its old owner`;
+    return ask(server, "no database folder", "FOLDER", remedy);
+  }
+  return undefined;
+}
+
+function needByIdentity(situation: Situation, server: Server): Need {
+  const { clusterId, isJoining, flaw, process } = server;
+  const isMember = isListed(situation, server);
+  if (isJoining && !(isMember && process === "answers")) return needOfJoiner(situation, server);
+  if (clusterId === undefined) return renewBare(situation, server, flaw ?? "not in the cluster");
+  if (clusterId !== situation.clusterId) return needOfOther(situation, server, clusterId);
+  if (flaw !== undefined) return { server, need: "renew", problem: flaw };
+  if (isMember) return needOfMember(situation, server);
+  // The members answer at different moments, and this one may have joined in between.
+  if (server.view.row?.connected === true && !hasFinding(situation, server, "removed-while-down", "not-a-member"))
+    return { server, need: "wait", problem: "not listed" };
+  return { server, need: "renew", problem: "removed from the cluster" };
+}
+
+function needOfMember(situation: Situation, server: Server): Need {
+  const { leader, listed, servers } = situation;
+  const { process, view, file } = server;
+  const has = (...codes: readonly string[]): boolean => hasFinding(situation, server, ...codes);
+  // Without a leader its vote is needed, and the order of the starts keeps it from winning.
+  if (process === "stopped" && leader !== undefined && file?.isTorn !== true && has("state-went-backwards"))
+    return { server, need: "renew", problem: "old file" };
+  if (process !== "answers") return { server, need: "start", problem: process === "hung" ? "hung" : "down" };
+  // Before 3.6 it starts no election, and it leaves as soon as there is a leader. A restart cancels the request.
+  if (view.status?.state === "leaving cluster" && leader === undefined)
+    return { server, need: "start", problem: "cannot leave" };
+  if (has("storage-inconsistent") && leader?.view.seen.storage?.ok === true && leader.view.seen.storage.value.ok)
+    return { server, need: "renew", problem: "cannot apply entries" };
+  if (has("leader-while-joining", "stuck-candidate") && !has("slow-disk") && file?.format === "clustered")
+    return { server, need: "start", problem: "stuck" };
+  const line = listed.find((other) => isListedAs(server, other));
+  if (leader === undefined || line === undefined || voterOf(situation, line)?.liveness !== "silent")
+    return { server, need: "nothing" };
+  const others = namesOf(servers.filter((other) => other !== server));
+  const remedy = `check its disk, and the network and certificates between it and ${others}`;
+  return ask(server, "cut off", "NOT_HEALTHY", remedy, "its server runs, but the leader does not hear it");
+}
+
+/** A server that joins is never restarted: on 3.1.0 it may then refuse its own file. It has no data, so it can get a new one. */
+function needOfJoiner(situation: Situation, server: Server): Need {
+  const { servers, judged, clusterId } = situation;
+  const has = (...codes: readonly string[]): boolean => hasFinding(situation, server, ...codes);
+  if (server.process !== "answers") return renewBare(situation, server, "never joined");
+  const isAdded = [...arrivalsOf(judged.view.voices).values()].some(({ short }) => server.id?.startsWith(short));
+  const members = servers.filter((other) => isListed(situation, other));
+  const asksMember = (server.view.status?.remotesForJoining ?? []).some(
+    // A host name may stand for any address.
+    (remote) => !/^\w+:[\d.[]/.test(remote) || members.some(({ address }) => isSameAddress(address, remote)),
+  );
+  const isMisled = !isAdded && (!asksMember || (server.clusterId ?? clusterId) !== clusterId);
+  if (isMisled || (has("catchup-stuck") && !has("slow-disk"))) return renewBare(situation, server, "cannot join");
+  if (situation.leader !== undefined && has("remotes-unreachable"))
+    return ask(server, "cannot join", "NOT_HEALTHY", "check the network and certificates between it and the members");
+  return { server, need: "wait", problem: "joining" };
+}
+
+/** A member without data joins, unless there are signs that the site file does not describe this cluster. */
+function renewBare(situation: Situation, server: Server, problem: string): Need {
+  const strangers = strangersOf(situation).map(({ address }) => address);
+  if (server.address !== undefined && (strangers.length === 0 || lists(situation.listed, server.address)))
+    return { server, need: "renew", problem };
+  const hint = strangers.length === 0 ? "" : `; the cluster lists ${[...new Set(strangers)].join(", ")}`;
+  const detail = `${problem}, and the site file does not have a Raft address of this cluster for it`;
+  return ask(server, problem, "ADDRESS", `give its address in the site file${hint}`, detail);
+}
+
+function needOfOther(situation: Situation, server: Server, clusterId: string): Need {
+  const { servers, listed, options, key, leader, database } = situation;
+  const rows = options.rows?.[key] ?? {};
+  const kind = judgeOther(server, servers, listed, rows);
+  const isStandalone = clusterId.startsWith(STANDALONE);
+  const what = isStandalone ? "a standalone database" : `cluster ${clusterId}`;
+  if (kind === "foreign") {
+    const remedy = "remove it from the site file, or correct its entry";
+    return ask(server, "another cluster", "NOT_THE_MEMBER", remedy, `it belongs to ${what}, not to this one`);
+  }
+  if (kind === "empty") return { server, need: "renew", problem: "empty new database" };
+  if (kind === "ended" && leader !== undefined) return { server, need: "renew", problem: "file of a former cluster" };
+  const content = `${rows[clusterId] ?? "the"} rows`;
+  if (options.accept?.includes("SECOND_CLUSTER") === true)
+    return { server, need: "renew", problem: "second cluster", loss: `${content} of ${what}` };
+  const keep = isStandalone
+    ? "restore its file with ovnha restore"
+    : `write that id as expected.clusterIds.${database} into the site file`;
+  return ask(
+    server,
+    "second cluster",
+    "SECOND_CLUSTER",
+    `to keep those rows, ${keep}; to give them up for cluster ${situation.clusterId}, add --accept second-cluster`,
+    `it has ${content} of ${what}, and two databases cannot be merged`,
+  );
+}

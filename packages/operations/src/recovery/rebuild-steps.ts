@@ -1,0 +1,87 @@
+/** The steps of a rebuild: those of a restore, from a member's file or a backup, with checks that nothing newer is left behind. */
+import type { Site } from "@ovnha/cluster/core";
+import { type Check, observed, type Step, step } from "../plan/step.ts";
+import type { RestoreFacts, SourceFacts } from "../restore/facts.ts";
+import type { PlanContext } from "../restore/step-parts.ts";
+import { wholeSteps } from "../restore/whole-steps.ts";
+import { electionMs } from "./repair-steps.ts";
+import type { Rebuild, Way } from "./way.ts";
+
+export type Rebuilt = Way & { readonly rebuild: Rebuild };
+
+export function rebuildSteps(context: PlanContext, hosts: RestoreFacts, ways: readonly Rebuilt[]): Step[] {
+  if (ways.length === 0) return [];
+  const facts = { ...hosts, sources: ways.map(sourceOf) };
+  const compare = step({
+    id: "compare",
+    phase: "look",
+    title: "Check that no stopped member has a newer log",
+    before: ways.flatMap(noNewerFile),
+    acts: false,
+  });
+  const keys = ways.map(({ key }) => key);
+  const steps = wholeSteps(
+    { ...context, site: siteOf(context.site, ways) },
+    facts,
+    {},
+    keys,
+    [],
+    ways.flatMap(noLeader),
+  );
+  // A leader without a majority needs two election timers to give up.
+  const patienceMs = Math.max(...ways.map(electionMs));
+  return steps.flatMap((each) => {
+    // The proof takes their place.
+    if (each.id === "backup" || each.id === "clients") return [];
+    if (each.phase === "freeze") return [{ ...each, patienceMs }];
+    return each.phase === "stop" ? [{ ...each, patienceMs }, compare] : [each];
+  });
+}
+
+/** The members of the new clusters, at the Raft addresses that they had. */
+function siteOf(site: Site, ways: readonly Rebuilt[]): Site {
+  const members = site.members.flatMap((member) => {
+    const own = ways.flatMap(({ key, rebuild }) =>
+      rebuild.members.filter(({ name }) => name === member.name).map(({ address = "" }) => [key, address] as const),
+    );
+    return own.length === 0 ? [] : [{ ...member, serves: own.map(([key]) => key), addresses: Object.fromEntries(own) }];
+  });
+  return { ...site, members };
+}
+
+function noLeader({ database, servers, clusterId }: Rebuilt): Check[] {
+  const except = servers.filter((server) => server.clusterId !== clusterId).map(({ name }) => name);
+  return observed({ type: "no-leader", database, except });
+}
+
+function noNewerFile({ database, clusterId: known, rebuild: { source, members } }: Rebuilt): Check[] {
+  const clusterId = known ?? ("cid" in source ? source.cid : undefined) ?? "";
+  return members.flatMap((server) => {
+    const { name: member, id: serverId = "" } = server;
+    if (server === source) return observed({ type: "has-file", database, member, serverId });
+    const index = server.clusterId === clusterId ? server.log.index : 0;
+    const than = "takenMs" in source ? {} : { than: source.name };
+    return observed({ type: "no-newer-file", database, member, clusterId, index, ...than });
+  });
+}
+
+function sourceOf({ key, database, timerMs, rebuild: { source } }: Rebuilt): SourceFacts {
+  if ("takenMs" in source) return { ...source, electionTimerMs: timerMs };
+  const { sizeBytes = 0, modifiedMs = 0 } = source.file ?? {};
+  return {
+    database: key,
+    databaseName: database,
+    at: source.name,
+    path: source.member.databases[key].file,
+    kind: "clustered file",
+    sizeBytes,
+    contentBytes: sizeBytes,
+    takenMs: modifiedMs,
+    cid: source.clusterId,
+    index: source.log.index,
+    term: source.log.term,
+    electionTimerMs: timerMs,
+    ...{ sha256: undefined, schemaVersion: undefined, rows: undefined, verifiedMs: undefined, setId: undefined },
+    ...{ problems: [], uncommitted: 0, left: false },
+  };
+}

@@ -1,0 +1,92 @@
+/** What is known about one database before anything is decided. */
+import { DATABASE_NAMES, type DatabaseKey, type Observation, type Site, type Voter } from "@ovnha/cluster/core";
+import { expectedBy, judge, type Judged } from "../judge/conditions.ts";
+import { memberOf } from "../plan/site.ts";
+import { likeliestCluster } from "./identity.ts";
+import { isListedAs, isSameAddress, type Listed, newestFirst, type Server, serverOf } from "./server.ts";
+import type { WayOptions } from "./way.ts";
+
+export interface Situation {
+  readonly key: DatabaseKey;
+  readonly database: string;
+  readonly options: WayOptions;
+  readonly judged: Judged;
+  readonly servers: readonly Server[];
+  readonly clusterId: string | undefined;
+  /** The leader, if it has a quorum. */
+  readonly leader: Server | undefined;
+  /** The valid list of members: that of the leader, or else that of the newest log. */
+  readonly listed: readonly Listed[];
+  readonly timerMs: number;
+}
+
+/** Undefined if the database was not observed. */
+export function situationOf(
+  site: Site,
+  observation: Observation,
+  key: DatabaseKey,
+  given: WayOptions,
+): Situation | undefined {
+  const options = expectedBy(site, given);
+  const { expected, history } = options;
+  const database = DATABASE_NAMES[key];
+  const unpinned = judge(observation, options).get(database);
+  if (unpinned === undefined) return undefined;
+  const found = unpinned.view.members.flatMap((view) => {
+    const member = memberOf(site, view.member);
+    return member === undefined ? [] : [serverOf(member, key, view)];
+  });
+  const clusterId =
+    expected?.clusterIds?.[database] ??
+    history?.databases[database]?.clusterId ??
+    likeliestCluster(found, options.rows?.[key] ?? {});
+  const pinned = clusterId === undefined ? expected : { ...expected, clusterIds: { [database]: clusterId } };
+  const judged = judge(observation, { ...options, expected: pinned }).get(database) ?? unpinned;
+  const ours = found.filter((server) => clusterId !== undefined && server.clusterId === clusterId);
+  const hasQuorum = ["yes", "presumed", "at-risk", "own"].includes(judged.verdict.quorum.state);
+  const leader = hasQuorum ? ours.find(({ name }) => name === judged.view.leader?.member) : undefined;
+  const authority = leader ?? ours.filter(({ listed }) => listed.length > 0).sort(newestFirst)[0];
+  const listed = authority?.listed ?? [];
+  const timerMs = authority?.view.status?.electionTimer?.ms ?? authority?.file?.electionTimerMs ?? judged.view.timerMs;
+  return { key, database, options, judged, servers: withAddresses(found, listed), clusterId, leader, listed, timerMs };
+}
+
+/** If one member has no known Raft address, and one listed address has no member, they belong together. */
+function withAddresses(servers: readonly Server[], listed: readonly Listed[]): readonly Server[] {
+  const free = new Set(strangersOf({ servers, listed }).map(({ address }) => address));
+  const [address] = free;
+  if (free.size !== 1 || servers.filter((server) => server.address === undefined).length !== 1) return servers;
+  return servers.map((server) => (server.address === undefined ? { ...server, address } : server));
+}
+
+/** The listed servers at addresses that no member of the site has. */
+export function strangersOf({ servers, listed }: Pick<Situation, "servers" | "listed">): Listed[] {
+  return listed.filter(({ address }) => !servers.some((server) => isSameAddress(server.address, address)));
+}
+
+/** The listed ids at the address of a server, its own included. */
+export function idsAt({ listed }: Situation, server: Server): Listed[] {
+  return listed.filter(({ address }) => isSameAddress(address, server.address));
+}
+
+export function isListed({ listed, clusterId }: Situation, server: Server): boolean {
+  return server.clusterId === clusterId && listed.some((line) => isListedAs(server, line));
+}
+
+export function voterOf({ judged }: Situation, { id, address }: Listed): Voter | undefined {
+  return judged.verdict.quorum.voters.find((voter) => id.startsWith(voter.short) && voter.address === address);
+}
+
+/** Whether another member has heard this id within an election timer. */
+export function isHeard(situation: Situation, line: Listed): boolean {
+  const voter = voterOf(situation, line);
+  return voter !== undefined && !voter.isGhost && voter.heardBy.length > 0;
+}
+
+/** Whether a confirmed finding with one of these codes names the server. */
+export function hasFinding({ judged }: Situation, { name, address }: Server, ...codes: readonly string[]): boolean {
+  return judged.verdict.findings.some(
+    ({ code, members, isConfirmed }) =>
+      isConfirmed && codes.includes(code) && members.some((text) => text === name || text.endsWith(`(${address})`)),
+  );
+}
