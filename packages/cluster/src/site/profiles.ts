@@ -242,7 +242,7 @@ const KUBE_OVN: LayoutProfile = {
     "Raft addresses are written with brackets, tcp:[10.0.0.1]:6643, and compared as text.",
     "The chart may put the files elsewhere (ovsOvn.ovnDirectory); inside the pods the folder is /etc/ovn.",
   ],
-  values: { namespace: "kube-system", replicas: "3", controllerReplicas: "3", joinGateway: "100.64.0.1" },
+  values: { namespace: "kube-system", controllerReplicas: "3", joinGateway: "100.64.0.1" },
 };
 
 const OVN_KUBERNETES: LayoutProfile = {
@@ -293,7 +293,7 @@ const OVN_KUBERNETES: LayoutProfile = {
     "Pod 0 bootstraps and sets the election timer and the connection row: it must be the first of the plan.",
     "OpenShift uses the ports 9641 to 9644, the namespace openshift-ovn-kubernetes and the pods ovnkube-master.",
   ],
-  values: { namespace: "ovn-kubernetes", replicas: "3", pod: "ovnkube-db-0" },
+  values: { namespace: "ovn-kubernetes", pod: "ovnkube-db-0" },
 };
 
 const SNAP = "/var/snap/microovn/common";

@@ -38,8 +38,8 @@ export function resolveSite(
   };
 }
 
-function profileOf({ values, layout = {} }: SiteFile, base: LayoutProfile): LayoutProfile {
-  const given = { ...base.values, ...values };
+function profileOf({ values, members, layout = {} }: SiteFile, base: LayoutProfile): LayoutProfile {
+  const given = { ...base.values, replicas: String(members.length), ...values };
   const { fileMode, ...changes } = layout;
   const defined = Object.fromEntries(Object.entries(changes).filter(([, value]) => value !== undefined));
   const changed: LayoutProfile = {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { ClusterError } from "../../src/index.ts";
+import { ClusterError, parseSite } from "../../src/index.ts";
 import { DATABASE_KEYS, fillCommand, fillCommands, folderOf } from "../../src/site/profile.ts";
 import { findProfile, PROFILES } from "../../src/site/profiles.ts";
 
@@ -18,7 +18,7 @@ describe.each(PROFILES.map((profile) => [profile.name, profile] as const))("layo
   });
 
   test("knows how its servers are stopped and started, with every value given", () => {
-    const values = { ...profile.values, node: "n" };
+    const values = { ...profile.values, node: "n", replicas: "3" };
     const all = [
       profile.stopAll,
       profile.startAll,
@@ -46,4 +46,9 @@ test("a value is one argument, whatever it holds", () => {
 test("a value that is missing, and a layout that there is not, are named", () => {
   expect(() => fillCommand(["kubectl", "{toString}"], {})).toThrow(ClusterError);
   expect(() => findProfile("ubuntu")).toThrow(/there is no layout profile "ubuntu"; choose one of debian, rpm/);
+});
+
+test("a platform starts as many pods as the site has members", () => {
+  const text = JSON.stringify({ profile: "kube-ovn", members: [..."abcde"].map((name) => ({ name })) });
+  expect(parseSite(text, "site.yaml").profile.startAll.flat()).toContain("--replicas=5");
 });
