@@ -38,6 +38,7 @@ export const COMMANDS: readonly CommandEntry[] = [
   { name: "gate", summary: "say whether a member may go down now", load: () => import("./cluster/gate.ts") },
   { name: "restart", summary: "restart members, one after another", load: () => import("./change/restart.ts") },
   { name: "kick", summary: "remove a dead member from its cluster", load: () => import("./change/kick.ts") },
+  { name: "join", summary: "add a new member to the cluster", load: () => import("./change/replace.ts") },
   { name: "leave", summary: "make a running member leave its cluster", load: () => import("./change/leave.ts") },
   { name: "timer", summary: "change the election timer", load: () => import("./change/timer.ts") },
   { name: "replace", summary: "rebuild a member with a new host or disk", load: () => import("./change/replace.ts") },

@@ -1,9 +1,10 @@
 /** `ovnha kick`: removes a dead member from its cluster. */
 import { planKick } from "@ovnha/operations";
+import { combinePlans } from "@ovnha/operations/core";
 import type { Command } from "commander";
 import { SAMPLES, survey } from "../cluster/survey.ts";
 import type { CommandContext } from "../command.ts";
-import { databaseNamed } from "../site/members.ts";
+import { databasesNamed } from "../site/members.ts";
 import { addChangeOptions, type ChangeFlags, operate } from "./operate.ts";
 import { findServerIds } from "./server-ids.ts";
 
@@ -13,15 +14,18 @@ quorum.`;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   addChangeOptions(command)
-    .argument("<database>", "nb, sb or a schema's name")
+    .argument("<database>", "nb, sb, all or a schema's name")
     .argument("<member>", "its name, server id or Raft address")
     .addHelpText("after", HELP)
     .action(async (given: string, target: string, flags: ChangeFlags) => {
-      const found = await survey(flags, terminal, SAMPLES, (site) => databaseNamed(given, site));
+      const found = await survey(flags, terminal, SAMPLES, (site) => databasesNamed(given, site, target));
       const { site, observation, history } = found;
-      const database = databaseNamed(given, site);
-      const serverIds = await findServerIds(site, database, terminal.signal);
-      const plan = planKick(site, observation, target, { database, history, serverIds });
+      const planOf = async (database: string) => {
+        const serverIds = await findServerIds(site, database, terminal.signal);
+        return planKick(site, observation, target, { database, history, serverIds });
+      };
+      const [first, ...others] = databasesNamed(given, site, target);
+      const plan = combinePlans(observation, await Promise.all([planOf(first), ...others.map(planOf)]));
       end(await operate(plan, flags, terminal, { site, observation, history }));
     });
 }

@@ -1,25 +1,29 @@
 /** `ovnha leave`: makes a running member leave its cluster. */
 import { planLeave } from "@ovnha/operations";
+import { combinePlans } from "@ovnha/operations/core";
 import type { Command } from "commander";
 import { SAMPLES, survey } from "../cluster/survey.ts";
 import type { CommandContext } from "../command.ts";
-import { databaseNamed, memberNamed } from "../site/members.ts";
+import { databasesNamed, memberNamed } from "../site/members.ts";
 import { addChangeOptions, type ChangeFlags, operate } from "./operate.ts";
 
 const HELP = `
-Its database file cannot be used again. If the member is down, use "ovnha kick".`;
+Its database file cannot be used again. If the member is down, use "ovnha kick".
+Afterwards disable its services, and remove it from the site file.`;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   addChangeOptions(command)
-    .argument("<database>", "nb, sb or a schema's name")
+    .argument("<database>", "nb, sb, all or a schema's name")
     .argument("<member>", "its name")
     .addHelpText("after", HELP)
     .action(async (given: string, member: string, flags: ChangeFlags) => {
       const { site, observation, history } = await survey(flags, terminal, SAMPLES, (found) => {
-        databaseNamed(given, found);
+        databasesNamed(given, found, member);
         memberNamed(member, found);
       });
-      const plan = planLeave(site, observation, member, { database: databaseNamed(given, site), history });
+      const planOf = (database: string) => planLeave(site, observation, member, { database, history });
+      const [first, ...others] = databasesNamed(given, site, member);
+      const plan = combinePlans(observation, [planOf(first), ...others.map(planOf)]);
       end(await operate(plan, flags, terminal, { site, observation, history }));
     });
 }

@@ -1,4 +1,4 @@
-/** `ovnha replace`: gives a member new files, after its host or its disk was replaced. */
+/** `ovnha replace` and `ovnha join`: give a member new files, with which it joins the others. */
 import { resolve } from "node:path";
 import { DATABASE_NAMES } from "@ovnha/cluster/core";
 import { planReplace, surveyRestore } from "@ovnha/operations";
@@ -17,16 +17,22 @@ type Flags = ChangeFlags & RiskFlags & { readonly work?: string };
 
 const HELP = `
 The other members must have a quorum. The member joins again and gets its rows
-from them. Without a quorum, use "ovnha recover" or "ovnha restore".`;
+from them. Without a quorum, use "ovnha recover" or "ovnha restore".
+For a host at a new address: "ovnha kick all OLD", then "ovnha join NEW".`;
+
+const JOIN_HELP = `
+First install OVN on the host, and add the member to the site file. It gets its
+rows from the others. Afterwards give its address to the clients.`;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
+  const isNew = command.name() === "join";
   addRiskOption(addConfirmOptions(command), "go on in spite of a refusal, by its code", [...ACCEPTABLE].map(riskName))
     .argument("<member>", "its name")
     .option("--site <file>", "the site file, which describes the cluster")
     .option("--db <names...>", "only these databases: nb, sb")
     .option("--work <folder>", "for the journal (default: a new folder here)")
     .option("--json", "print JSON")
-    .addHelpText("after", HELP)
+    .addHelpText("after", isNew ? JOIN_HELP : HELP)
     .action(async (name: string, flags: Flags) => {
       const site = await resolveSite(flags, terminal);
       const { serves } = memberNamed(name, site);
@@ -39,7 +45,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       terminal.progress.show("asking the members …");
       const facts = await surveyRestore(site, { databases, workFolder, signal });
       terminal.progress.clear();
-      const plan = planReplace(site, facts, name, { accept: acceptedCodes(flags.accept) });
+      const plan = planReplace(site, facts, name, { accept: acceptedCodes(flags.accept), isNew });
       end(await operate(plan, flags, terminal, { site, freshBackup: freshBackup(plan.workFolder, site) }));
     });
 }

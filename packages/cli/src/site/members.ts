@@ -1,5 +1,5 @@
 /** Names of members and databases in arguments. */
-import { databaseName, type Site, type SiteMember } from "@ovnha/cluster/core";
+import { databaseName, databasesOf, type Site, type SiteMember } from "@ovnha/cluster/core";
 import { UsageError } from "../terminal/errors.ts";
 
 /** @throws UsageError if the site has no such member */
@@ -18,4 +18,11 @@ export function databaseNamed(text: string, { members, source }: Site): string {
   );
   if (served.has(name)) return name;
   throw new UsageError(`no member of ${source} serves ${text}; there are ${[...served].join(", ")}`);
+}
+
+/** Like `databaseNamed`; `all` stands for those of OVN's two databases that the member, or else the site, serves. */
+export function databasesNamed(text: string, site: Site, member: string): [string, ...string[]] {
+  const served = site.members.find(({ name }) => name === member)?.serves ?? databasesOf(site);
+  const [first = text, ...others] = text === "all" ? served : [];
+  return [databaseNamed(first, site), ...others.map((key) => databaseName(key))];
 }

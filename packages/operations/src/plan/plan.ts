@@ -152,6 +152,23 @@ export function makePlan({ endedMs }: Observation, fields: Fields): Plan {
   };
 }
 
+/** Makes one plan of several that were made from the same observation, each for another database. */
+export function combinePlans(observation: Observation, plans: readonly [Plan, ...Plan[]]): Plan {
+  if (plans.length === 1) return plans[0];
+  const named = (part: "blockers" | "warnings"): PlanFinding[] =>
+    plans.flatMap((plan) => plan[part].map((found) => ({ ...found, text: `${plan.databases.join()}: ${found.text}` })));
+  return makePlan(observation, {
+    kind: plans[0].kind,
+    title: plans.map(({ title }) => title).join(". "),
+    databases: plans.flatMap(({ databases }) => databases),
+    isDone: plans.every(({ isDone }) => isDone),
+    blockers: named("blockers"),
+    warnings: named("warnings"),
+    steps: plans.flatMap(({ steps }) => steps),
+    witnesses: [...new Set(plans.flatMap(({ witnesses }) => witnesses))],
+  });
+}
+
 /** The last 8 hexadecimal digits of a time: two plans of one cluster are never made in the same millisecond. */
 export function idOf(atMs: number): string {
   return (Math.floor(atMs) >>> 0).toString(16).padStart(8, "0");

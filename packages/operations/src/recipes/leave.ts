@@ -41,7 +41,7 @@ export function planLeave(site: Site, seen: Observation, member: string, options
       step({
         id: `leave.${member}`,
         phase: "remove",
-        title: `Let ${member} leave`,
+        title: `Let ${member} leave ${database}`,
         database,
         member,
         before: observed(

@@ -37,7 +37,10 @@ export function removalBlockers({ view, verdict }: Judged, after: QuorumAfter): 
 export function sizeWarnings({ configured, live, needed }: QuorumAfter): PlanFinding[] {
   const warnings: PlanFinding[] = [];
   if (configured % 2 === 0)
-    warnings.push({ code: "MEMBER_COUNT", text: `${configured} members remain, an even number; add one afterwards` });
+    warnings.push({
+      code: "MEMBER_COUNT",
+      text: `${configured} members remain, an even number; add or remove one more afterwards`,
+    });
   if (live - needed < 1)
     warnings.push({ code: "NO_TOLERANCE", text: "the next failure stops the database until a member has joined" });
   return warnings;

@@ -6,9 +6,11 @@ export interface ReplaceOptions {
   readonly accept?: readonly PlanCode[] | undefined;
   /** How long one member may take to be connected, in ms. Default: 180,000. */
   readonly connectMs?: number | undefined;
+  /** Only adds the member: the plan is refused if the cluster has a server at its address. */
+  readonly isNew?: boolean | undefined;
 }
 
-export interface RestoreOptions extends ReplaceOptions {
+export interface RestoreOptions extends Omit<ReplaceOptions, "isNew"> {
   /** A source that is older is refused, in ms. Default: 24 hours. */
   readonly sourceAgeMsMax?: number | undefined;
   /** Of the new cluster, in ms. Default: 1,000, as ovsdb-server has it. */

@@ -74,7 +74,9 @@ export function control(
   verb: "start" | "stop",
   mayFail = false,
 ): Action[] {
-  return targets.flatMap((target) => {
+  // One pod may run both servers of a member.
+  const textOf = ({ member, key }: Target): string => JSON.stringify([member.name, member.databases[key][verb]]);
+  return [...new Map(targets.map((target) => [textOf(target), target])).values()].flatMap((target) => {
     const at = commandsAt(context.site.profile, target.member);
     const commands = target.member.databases[target.key][verb].map((command) => run(at, command, mayFail));
     // A server with a large database reads it before the command that starts it ends.

@@ -272,13 +272,14 @@ describe("the plan for one member", () => {
     const plan = planMember({ ...cluster, members }, facts, "n3", ["nb"]);
     expect(codes(plan)).toContain("refuse ADDRESS");
   });
-  test("reports a server of the cluster at an address that no member has", () => {
+  test("is refused at a new address while the dead server at the old one counts", () => {
     const cluster = makeSite();
     const members = cluster.members.map((member) =>
       member.name === "n3" ? { ...member, addresses: { nb: "tcp:10.0.0.33:6643" } } : member,
     );
     const plan = planMember({ ...cluster, members }, facts, "n3", ["nb"]);
-    expect(codes(plan)).toEqual(["warn ADDRESS"]);
+    expect(codes(plan)).toEqual(["refuse QUORUM_AFTER", "warn ADDRESS", "warn MEMBER_COUNT"]);
+    expect(plan.blockers[0]?.remedy).toContain("ovnha kick nb tcp:10.0.0.3:6643");
   });
   test.each<[string, RestoreFacts, string]>([
     ["no member leads", makeFacts((name) => (name === "n2" ? up(name) : DOWN)), "refuse NO_QUORUM"],
@@ -313,6 +314,27 @@ describe("the plan for one member", () => {
     const half = makeFacts((name, key) => (name === "n3" && key === "sb" ? DOWN : up(name)));
     const { blockers } = planMember(makeSite(), half, "n3", ["nb", "sb"]);
     expect(blockers.find(({ code }) => code === "STILL_ALIVE")?.remedy).toContain("--db sb");
+  });
+  test("gives a pod both new files before it starts, and stops it once", () => {
+    const plan = planMember(makeSite(findProfile("kube-ovn")), facts, "n3", ["nb", "sb"]);
+    expect(ids(plan).filter((id) => /^(stop|place|start)/.test(id))).toEqual([
+      "stop.nb.sb",
+      "place.nb.sb",
+      "start.nb.sb",
+    ]);
+    expect(plan.steps.find(({ phase }) => phase === "stop")?.do).toHaveLength(2);
+  });
+  test("adds a member without waiting for the next one, and never takes its vote away by an undo", () => {
+    const alone = makeFacts((name) => (name === "n1" ? up(name, ["n1"]) : DOWN));
+    const { blockers, steps } = planMember(makeSite(), alone, "n2", ["nb"], { isNew: true });
+    expect(blockers).toEqual([]);
+    expect(steps.find(({ phase }) => phase === "start")?.undo.kind).toBe("impossible");
+    expect(steps.find(({ phase }) => phase === "verify")?.after).toMatchObject([
+      { servers: [{ member: "n1" }, { member: "n2" }] },
+    ]);
+  });
+  test("does not add a member that the cluster has", () => {
+    expect(codes(planMember(makeSite(), facts, "n3", ["nb"], { isNew: true }))).toContain("refuse ADDRESS");
   });
   test("is refused for a member that there is not", () => {
     expect(() => planMember(makeSite(), facts, "n9", ["nb"])).toThrow(/no member "n9"; name one of n1, n2, n3/);
