@@ -14,7 +14,7 @@ export type { ColumnChange, RowChange, RowPlace } from "./history/history.ts";
 export type { RowDifference, TableDifference } from "./history/difference.ts";
 export type { DatabaseContent } from "./rows/database-content.ts";
 export type { TableRows } from "./rows/table-rows.ts";
-export type { Damage, RecordPlace } from "./record/record.ts";
+export type { Damage } from "./record/record.ts";
 export { DbFileError, type DbFileErrorCode } from "./error.ts";
 
 // Checking the files of a cluster.

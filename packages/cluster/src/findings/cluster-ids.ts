@@ -27,7 +27,7 @@ export const clusterIdMismatch: FindingDefinition<"cluster-id-mismatch"> = {
     const isKnown = view.clusterId !== undefined && known !== undefined && isSameId(view.clusterId, known);
     const foreign: Subject = {
       members: view.foreign.map(({ member }) => member),
-      evidence: [...own, ...view.foreign].map(clusterIdOf),
+      evidence: [...view.foreign, ...own].map(clusterIdOf),
       // The number of members does not tell which cluster is the old one. The operator does, or earlier observations do if
       // more than one member still belongs to it. And a cluster that does not work is not a reason to stop one that does.
       isAgreed: isKnown && isWorking && own.length >= (expected.clusterId === undefined ? 2 : 1),

@@ -8,7 +8,7 @@ import { inFile } from "./files-of.ts";
 import type { Evidence } from "./types.ts";
 
 const CONFIRM =
-  'If the change was intended, confirm it on this machine with "ovnha doctor --accept content-lost", and correct expected.clusterIds if the site file has it.';
+  'If the change was intended, confirm it on this machine with "ovnha doctor --accept content-lost", and correct expected.clusterIds if the site file has it. After a rebuild, clients need sb-cluster-state-reset or nb-cluster-state-reset.';
 
 export const contentLost: FindingDefinition<"content-lost"> = {
   code: "content-lost",

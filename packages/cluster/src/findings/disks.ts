@@ -15,7 +15,7 @@ export const fileNotOpen: FindingDefinition<"file-not-open"> = {
   explanation: "The server works until it ends. After a restart, it has lost what it acknowledged, or its identity.",
   remedy: {
     kind: "repair",
-    text: 'Do not restart this member. Create or mount its folder again, and move a file that is there aside. Then let the server write a new file: "ovs-appctl -t SOCKET ovsdb-server/compact".',
+    text: 'Do not restart this member. Create or mount its folder again, and move a file that is there aside. Then let the server write a new file: "ovs-appctl -t SOCKET ovsdb-server/compact". If it refuses a duplicate snapshot, write to the database first.',
   },
   sources: ["file"],
   sightings: 1,
@@ -30,9 +30,8 @@ export const fileNotOpen: FindingDefinition<"file-not-open"> = {
       // A copy over the file keeps its inode. A server writes an entry before it applies it.
       const before = sampleBeforeDisk(context, seen);
       if (isOpenFile !== true || serverId === undefined || before?.serverId !== serverId) return [];
-      if (file?.serverId !== undefined && file.serverId !== serverId)
-        return found(`belongs to server ${file.serverId}`);
-      if (file?.lastIndex === undefined || file.damage !== undefined || file.lastIndex >= (before.applied ?? 0))
+      if (file?.serverId !== serverId) return [];
+      if (file.lastIndex === undefined || file.damage !== undefined || file.lastIndex >= (before.applied ?? 0))
         return [];
       return found(`ends with entry ${file.lastIndex}, but the server had applied ${before.applied}`);
     }),

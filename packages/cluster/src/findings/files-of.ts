@@ -21,7 +21,7 @@ export interface MemberFile {
  * Returns the file of each member that has one. The leader can witness one fact only: that a former member is not listed.
  * Silence says nothing about a file.
  */
-export function filesOf({ view }: Context): MemberFile[] {
+export function filesOf({ view, quorum }: Context): MemberFile[] {
   return view.members.flatMap(({ member, seen, hasAnswered, serverId }) => {
     const disk = diskOf(seen);
     const facts = disk?.file;
@@ -49,7 +49,9 @@ export function filesOf({ view }: Context): MemberFile[] {
       ...(server === undefined ? {} : { servers: [server.key] }),
       witnesses: isWitness ? [leader] : [],
     };
-    const isRunning = running !== undefined || disk?.process === "running";
+    // The server may have started since the reading, or run where its host does not show it.
+    const isHeard = quorum.voters.some(({ key, liveness }) => key === server?.key && liveness === "live");
+    const isRunning = running !== undefined || isHeard || disk?.process === "running";
     return [{ member, facts, atMs: seen.disk.atMs - seen.disk.tookMs, isRunning, server, about }];
   });
 }

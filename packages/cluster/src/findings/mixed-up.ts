@@ -1,8 +1,8 @@
 /** Two members that are one server, and one member that is two servers. */
 import { diskOf } from "../observe/types.ts";
-import type { FindingDefinition, Subject } from "./definition.ts";
+import type { Context, FindingDefinition, Subject } from "./definition.ts";
 import { inServerRow, inStatus } from "./evidence.ts";
-import { inFile } from "./files-of.ts";
+import { inFile, sampleBeforeDisk } from "./files-of.ts";
 import { groupBy } from "./group.ts";
 import { hasTwoServers, serverIdOf } from "./identity.ts";
 
@@ -38,14 +38,18 @@ export const twoServers: FindingDefinition<"two-servers"> = {
   code: "two-servers",
   area: "identity",
   severity: "warning",
-  title: "the client address and the control socket lead to two servers",
+  title: "the site file leads to two servers for one member",
   explanation:
-    "The address belongs to another member or to a load balancer. A plan could check one server and stop another.",
-  remedy: { kind: "repair", text: 'Correct "remote" or "control" of this member in the site file.' },
-  sources: ["status", "server"],
+    "Its client address, control socket and file do not belong to the same server. A plan could check one server and stop another.",
+  remedy: {
+    kind: "repair",
+    text: 'Check "remote", "control", "file" and "ssh" of this member in the site file. If they are right, its file was overwritten: do not restart it.',
+  },
+  sources: ["status", "server", "file"],
   sightings: 2,
-  check: ({ view }) =>
-    view.members.filter(hasTwoServers).map(({ member, status, row, seen: { asked } }) => ({
+  check: (context) => [
+    ...otherFiles(context),
+    ...context.view.members.filter(hasTwoServers).map(({ member, status, row, seen: { asked } }) => ({
       members: [member],
       evidence: [
         inStatus(member, `${asked.control} is server ${status?.serverId?.uuid}`),
@@ -55,4 +59,20 @@ export const twoServers: FindingDefinition<"two-servers"> = {
         ),
       ],
     })),
+  ],
 };
+
+function otherFiles(context: Context): Subject[] {
+  return context.view.voices.flatMap(({ member, seen, serverId }) => {
+    const { file, isOpenFile } = diskOf(seen) ?? {};
+    if (isOpenFile !== true || file?.serverId === undefined || serverId === undefined || file.serverId === serverId)
+      return [];
+    // The member may have joined with a new id since the reading.
+    if (context.history !== undefined && sampleBeforeDisk(context, seen)?.serverId !== serverId) return [];
+    const evidence = [
+      inStatus(member, `${seen.asked.control} is server ${serverId}`),
+      inFile(member, `${seen.disk?.via} belongs to server ${file.serverId}`),
+    ];
+    return [{ members: [member], evidence }];
+  });
+}

@@ -5,13 +5,14 @@ import { FINDINGS, type FindingCode } from "../findings/index.ts";
 import { findInLogs } from "../findings/logs.ts";
 import { compareSeverity, type Evidence, type Remedy, type Severity } from "../findings/types.ts";
 import { BETWEEN_SIGHTINGS_MS, findingKey, findingKeys, seenBefore } from "../history/history.ts";
+import { withoutHarmfulStarts } from "./harmful-starts.ts";
 import type { Finding } from "./types.ts";
 import { evidenceMs } from "../findings/times.ts";
 
 /** Returns all findings, the worst first. */
 export function findAll(context: Context): Finding[] {
   const found = Object.values(FINDINGS).flatMap((definition) => findOne(definition, context));
-  return found.sort(
+  return withoutHarmfulStarts(found).sort(
     (one, other) => compareSeverity(weightOf(one), weightOf(other)) || rankOf(one.code) - rankOf(other.code),
   );
 }

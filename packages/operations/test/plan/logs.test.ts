@@ -94,7 +94,7 @@ describe("a cluster that is another one than before", () => {
     const later = moved(OTHER).observation(AT_MS + 5_000);
     const { verdict } = track(history, later);
     const [finding] = verdict.databases[0]?.findings ?? [];
-    expect(finding).toMatchObject({ code: "unexpected-cluster-id", severity: "warning", isConfirmed: true });
+    expect(finding).toMatchObject({ code: "content-lost", severity: "critical", isConfirmed: true });
     expect(finding?.remedy.text).toContain("cluster-state-reset");
     expect(verdict.databases[0]?.findings).toHaveLength(1);
     const plan = planRecovery(later, { database: "OVN_Southbound", history });

@@ -1,4 +1,5 @@
 /** `ovnha restore` and `ovnha replace` on real servers: a lost cluster, one lost member, a server that does not start. */
+import { randomUUID } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { takeBackup } from "@ovnha/backup";
@@ -14,6 +15,7 @@ import {
 } from "@ovnha/testkit";
 import { readSite } from "@ovnha/cluster";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { recordClusterId } from "../../../src/cluster/memory.ts";
 import { parsed, run } from "../../support/terminal.ts";
 import { writeLabSite } from "./commands.ts";
 import { DATABASE, type ServiceCluster, startServiceCluster } from "@ovnha/testkit/service-cluster";
@@ -48,6 +50,8 @@ describe.skipIf(realOvs() === "skip")("ovnha restore", { timeout: 120_000 }, () 
     const wanted = await names(lab.remotes[0] ?? "");
     expect(wanted).toEqual(["first", "second"]);
 
+    const copy = join(into, readdirSync(into).find((name) => name.endsWith(".site.yaml")) ?? "");
+    await recordClusterId(await readSite(copy), process.env, DATABASE, randomUUID());
     const alive = await run("restore", into, ...site, "--yes");
     expect(alive.code).toBe(1);
     expect(alive.out).toContain("REFUSED STILL_ALIVE");
@@ -63,12 +67,15 @@ describe.skipIf(realOvs() === "skip")("ovnha restore", { timeout: 120_000 }, () 
     const json = await run("restore", into, ...site, "--work", work, "--dry-run", "--json");
     expect(parsed(json.out)).toMatchObject({ version: 1, plan: { kind: "restore", databases: [DATABASE] } });
 
+    const isReplaced = async (): Promise<boolean> =>
+      /content-lost|unexpected-cluster-id/.test((await run("status", "--site", copy)).out);
     // Without a site file: the copy beside the backup is enough.
     const done = await run("restore", into, "--work", work, "--yes");
     expect(done.code, done.out + done.err).toBe(0);
     expect(done.out).toContain("Done.");
     await lab.connected();
     for (const remote of lab.remotes) expect(await names(remote)).toEqual(wanted);
+    expect(await isReplaced()).toBe(false);
     expect(readdirSync(join(work, "backup")).some((name) => name.endsWith(".db"))).toBe(true);
 
     const status = await run("restore", "--status", work, "--json");

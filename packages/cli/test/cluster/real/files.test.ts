@@ -2,8 +2,8 @@
 import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Finding, Verdict } from "@ovnha/cluster";
-import { type OvsdbCluster, realOvs, runCommand, SCHEMAS, startCluster, waitFor } from "@ovnha/testkit";
-import { describe, expect, it } from "vitest";
+import { type OvsdbCluster, realOvs, runCommand, SCHEMAS, startCluster, startProcess, waitFor } from "@ovnha/testkit";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { parsed, run } from "../../support/terminal.ts";
 
 const ALL = [0, 1, 2];
@@ -80,7 +80,8 @@ describe.skipIf(realOvs() === "skip")("files and identities", () => {
     await waitFor(isAcknowledged, { what: "the acknowledgement" });
     await server.kill();
     writeFileSync(file, old);
-    expect(await lab.found("state-went-backwards", doctor)).toMatchObject({ members });
+    const isOld = () => lab.found("state-went-backwards", doctor);
+    expect(await waitFor(isOld, { what: "the finding" })).toMatchObject({ members });
     rmSync(file);
     expect(await lab.found("file-missing")).toMatchObject({ members });
 
@@ -94,8 +95,12 @@ describe.skipIf(realOvs() === "skip")("files and identities", () => {
     const leader = await cluster.waitForLeader();
     copyFileSync(cluster.file(leader), file);
     expect((await lab.found("cloned-file"))?.members).toEqual([...members, `m${leader}`].sort());
-    await server.start();
-    expect(await lab.found("cloned-file")).toBeDefined();
+    expect(await lab.found("state-went-backwards", doctor)).toBeUndefined();
+    // The copy cannot listen at the Raft address, which `start` treats as a failure.
+    const clone = startProcess("ovsdb-server", [file, `--unixctl=${server.dir}/ctl`], join(server.dir, "output"));
+    onTestFinished(() => void clone.kill("SIGKILL"));
+    const isRunning = async () => (await lab.found("cloned-file"))?.evidence.every(({ source }) => source === "status");
+    await waitFor(isRunning, { what: "the copy to answer" });
     expect(await lab.found("state-went-backwards", doctor)).toBeUndefined();
   });
 

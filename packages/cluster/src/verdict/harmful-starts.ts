@@ -1,0 +1,19 @@
+/** A member with a missing, old, damaged or foreign file must not be started, whatever its silence suggests. */
+import type { Finding } from "./types.ts";
+
+/** Replaces each remedy that starts or restarts a member whose file has a finding. */
+export function withoutHarmfulStarts(findings: readonly Finding[]): Finding[] {
+  return findings.map((finding) => {
+    const { remedy, members } = finding;
+    if (remedy.kind !== "start" && remedy.kind !== "restart") return finding;
+    const causes = findings.flatMap(({ code, severity, evidence }) =>
+      evidence.flatMap(({ source, member = "" }) => {
+        const isUnfit = source === "file" && (severity === "critical" || code === "file-missing");
+        return isUnfit && (members.length === 0 || members.includes(member)) ? [`${code} (${member})`] : [];
+      }),
+    );
+    if (causes.length === 0) return finding;
+    const text = `Do not ${remedy.kind} a server by hand before this is resolved: ${[...new Set(causes)].join(", ")}. "ovnha recover" finds a safe order.`;
+    return { ...finding, remedy: { ...remedy, kind: "inspect", text } };
+  });
+}
