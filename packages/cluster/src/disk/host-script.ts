@@ -55,7 +55,11 @@ if [ $# -gt 0 ]; then
   stat -L -c 'open %d:%i %n' "$@" | grep -F -e " \${found%% *} " -e " \${locked:-none} "
 fi
 # The first pid namespace, which sees all processes, always has this number (PROC_PID_INIT_INO).
-[ "$(readlink /proc/self/ns/pid)" = 'pid:[4026531836]' ] || { echo nested; tag mount < /proc/self/mountinfo; }
+[ "$(readlink /proc/self/ns/pid)" = 'pid:[4026531836]' ] || {
+  echo nested
+  tag mount < /proc/self/mountinfo
+  [ -z "$control" ] || ! grep -qF -e " $control" /proc/net/unix || echo hidden
+}
 echo end
 `;
 

@@ -62,11 +62,11 @@ function replaced({ view: { members }, expected, known }: Context, isGone: boole
   return [{ members: isGone ? [] : running.map(({ member }) => member), evidence }];
 }
 
-function mayHave({ seen, clusterId, row, status }: MemberView, wanted: string): boolean {
+function mayHave({ seen, clusterId, status }: MemberView, wanted: string): boolean {
   const disk = diskOf(seen);
   const file = disk?.file;
   if (file?.clusterId !== undefined && file.hasJoined !== false && isSameId(file.clusterId, wanted)) return true;
-  if (clusterId !== undefined || row?.model === "relay" || status?.state === "joining cluster") return false;
+  if (clusterId !== undefined || status?.state === "joining cluster") return false;
   // A frozen server can still have the content in its memory.
   if (disk?.process !== "stopped") return true;
   return file !== undefined && file.hasJoined !== false && file.clusterId === undefined;

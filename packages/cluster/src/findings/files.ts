@@ -116,7 +116,10 @@ export const stateWentBackwards: FindingDefinition<"state-went-backwards"> = {
   check(context) {
     const { view, history } = context;
     const files = filesOf(context).filter(
-      (file) => isUpToDate(context, file) && file.facts.damage === undefined && !isCloned(view, file.facts.serverId),
+      (file) =>
+        isUpToDate(context, file) &&
+        (file.facts.damage === undefined || file.facts.isTorn === true) &&
+        !isCloned(view, file.facts.serverId),
     );
     const running = view.members.flatMap(({ member, serverId, status }): Subject[] => {
       const reached = serverId === undefined || isCloned(view, serverId) ? undefined : history?.reached[serverId];

@@ -52,8 +52,7 @@ export function learn(
 /** All observed members report the id, and they have a quorum. A silent member may have the data of an older cluster. */
 function agreedClusterId({ members, clusterId }: DatabaseView, { state }: Quorum): string | undefined {
   if (clusterId?.length !== 36 || (state !== "yes" && state !== "presumed")) return undefined;
-  const voters = members.filter(({ row }) => row?.model !== "relay");
-  return voters.every((voter) => voter.clusterId !== undefined && isSameId(voter.clusterId, clusterId))
+  return members.every((voter) => voter.clusterId !== undefined && isSameId(voter.clusterId, clusterId))
     ? clusterId
     : undefined;
 }

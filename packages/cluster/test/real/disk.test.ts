@@ -5,6 +5,7 @@ import { localRunner, type Runner } from "@ovnha/runner";
 import { realOvs, runCommand, SCHEMAS, startCluster } from "@ovnha/testkit";
 import { expect, it } from "vitest";
 import { readDisk } from "../../src/disk/edge/read-disk.ts";
+import { watch } from "../../src/index.ts";
 
 it.skipIf(realOvs() === "skip")("follows a server and its file, and transfers only what was appended", async () => {
   await using cluster = await startCluster({ members: 1, schema: SCHEMAS.northbound });
@@ -52,4 +53,16 @@ it.skipIf(realOvs() === "skip")("follows a server and its file, and transfers on
   expect(await read()).toEqual({ process: "running", isOpenFile: false });
   await server.kill();
   expect(await read()).toEqual({ process: "stopped" });
+});
+
+it.skipIf(realOvs() === "skip")("a watch notices a file that is deleted later", async () => {
+  await using cluster = await startCluster({ members: 1, schema: SCHEMAS.northbound });
+  const nb = { control: `${cluster.member(0).dir}/ctl`, file: cluster.file(0) };
+  const members = [{ name: "a", nb, host: { runner: localRunner() } }];
+  for await (const { observation } of watch({ members, extras: ["disk"], pollMs: 60, everyMs: 60 })) {
+    const disk = observation.databases[0]?.members[0]?.disk;
+    expect(disk).toBeDefined();
+    if (disk?.ok === true && disk.value.isOpenFile === false) break;
+    rmSync(nb.file, { force: true });
+  }
 });

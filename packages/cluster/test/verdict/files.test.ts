@@ -22,7 +22,13 @@ const stopped = (facts: Partial<FileFacts>) =>
 
 it("proposes a start only with a file that is fit", () => {
   expect(stopped({ damage: "cut", isTorn: true }).get("peer-down")?.remedy.kind).toBe("start");
-  for (const facts of [{ lastIndex: 60 }, { damage: "hash" }, { serverId: idOf(1) }, { clusterId: idOf(9) }])
+  for (const facts of [
+    { lastIndex: 60 },
+    { lastIndex: 60, damage: "cut", isTorn: true },
+    { damage: "hash" },
+    { serverId: idOf(1) },
+    { clusterId: idOf(9) },
+  ])
     expect(stopped(facts).get("peer-down")?.remedy.text).toContain("Do not start");
 });
 

@@ -28,6 +28,12 @@ async function start() {
     return (await findings(command)).find((each) => each.code === code);
   };
   const healthy = () => waitFor(async () => (await ovnha("status")).code === 0, { what: "a healthy status" });
+  // It is refused during an election.
+  const accept = () =>
+    waitFor(
+      async () => !(await ovnha("doctor", "--samples", "1", "--accept", "content-lost")).err.includes("not accepted"),
+      { what: "the acceptance" },
+    );
   const remotes = ALL.map((index) => cluster.member(index).remote).join(",");
   /** Returns when all members have applied the change. */
   const nbctl = async (...args: string[]): Promise<void> => {
@@ -39,10 +45,10 @@ async function start() {
   await healthy();
   const [follower = 0] = await cluster.followers();
   const dispose = () => cluster[Symbol.asyncDispose]();
-  return { cluster, follower, name, ovnha, findings, found, healthy, nbctl, [Symbol.asyncDispose]: dispose };
+  return { cluster, follower, name, ovnha, findings, found, healthy, accept, nbctl, [Symbol.asyncDispose]: dispose };
 }
 
-describe.skipIf(realOvs() === "skip")("files and identities", () => {
+describe.skipIf(realOvs() === "skip")("files and identities", { timeout: 180_000 }, () => {
   it("a file that is deleted or overwritten under its server is found, and the remedy brings it back", async () => {
     await using lab = await start();
     const { cluster, follower } = lab;
@@ -125,7 +131,7 @@ describe.skipIf(realOvs() === "skip")("files and identities", () => {
     await lab.healthy();
     await lab.nbctl(...each("--if-exists", "ls-del"));
     await waitFor(() => lab.found("content-lost"), { what: "the finding" });
-    await lab.ovnha("doctor", "--samples", "1", "--accept", "content-lost");
+    await lab.accept();
     await lab.healthy();
   });
 
@@ -143,7 +149,7 @@ describe.skipIf(realOvs() === "skip")("files and identities", () => {
     expect((await lab.ovnha("gate")).code).toBe(2);
     expect((await lab.ovnha("metrics")).out).toMatch(/^ovn_cluster_finding\{.*content-lost.*critical.*\} 1$/m);
     expect((await lab.found("content-lost"))?.remedy.text).toContain("doctor --accept content-lost");
-    await lab.ovnha("doctor", "--samples", "1", "--accept", "content-lost");
+    await lab.accept();
     await lab.healthy();
   });
 });
