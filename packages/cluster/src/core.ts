@@ -42,7 +42,7 @@ export {
   serverRowOf,
   statusOf,
 } from "./observe/types.ts";
-export { computeQuorum, toleranceOf } from "./quorum/quorum.ts";
+export { computeQuorum, SETTLE_TIMERS, toleranceOf } from "./quorum/quorum.ts";
 export type { Liveness, Quorum, QuorumState, Voter } from "./quorum/types.ts";
 export {
   arrivalsOf,

@@ -2,5 +2,5 @@
 export { writesOn } from "./lab/content.ts";
 export { canMake, cutLink, fault, type FaultName, repair, slowDisk } from "./lab/faults.ts";
 export { type Lab, type LabOptions, startLab } from "./lab/lab.ts";
-export { ovnha } from "./lab/ovnha.ts";
+export { ovnha, ovnhaProgram } from "./lab/ovnha.ts";
 export { LabServer } from "./lab/server.ts";

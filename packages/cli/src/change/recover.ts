@@ -1,6 +1,6 @@
 /** `ovnha recover`: one command from a broken cluster to one that works, for both databases. */
-import type { Site } from "@ovnha/cluster";
-import { planRecovery, type RecoveryPlan, renderPlan } from "@ovnha/operations";
+import { ClusterError, type Site } from "@ovnha/cluster";
+import { operationsUnderWay, planRecovery, type RecoveryPlan, renderPlan } from "@ovnha/operations";
 import { type Command, Option } from "commander";
 import type { CommandContext } from "../command.ts";
 import { resolveSite, siteArguments } from "../site/site.ts";
@@ -41,7 +41,9 @@ async function recover(flags: Flags, terminal: Terminal): Promise<number> {
     throw new UsageError("this user has begun no recovery of this site on this machine, so there is nothing to undo");
   if (last !== undefined && (flags.undo === true || mustResume(last, flags.resume === true)))
     return goOn(last, flags, terminal);
-  const plan = await makePlan(site, last, flags, terminal);
+  const [plan, [other]] = await Promise.all([makePlan(site, last, flags, terminal), operationsUnderWay(site)]);
+  // What looks broken may be the work of that operation.
+  if (other !== undefined && !plan.isDone) throw new ClusterError("LOCKED", `${other.text}; ${other.remedy}`);
   const show = (to: Terminal): void => printSummary(to, plan);
   if (flags.json !== true) show(terminal);
   const idle = plan.blockers.length > 0 ? EXIT.warning : plan.isDone ? EXIT.good : undefined;

@@ -1,6 +1,6 @@
 /** `ovnha doctor`: takes several samples, reads the logs, and says what is wrong, why, and what to do. */
 import { weightOf } from "@ovnha/cluster/core";
-import type { ContentResult, ProbeResult } from "@ovnha/operations";
+import { type ContentResult, operationsUnderWay, type ProbeResult, type UnderWay } from "@ovnha/operations";
 import { outlineRecovery, type RecoverySummary } from "@ovnha/operations/core";
 import type { Command } from "commander";
 import type { CommandContext } from "../command.ts";
@@ -14,6 +14,7 @@ import { colours, type Terminal } from "../terminal/terminal.ts";
 import { print } from "../terminal/text.ts";
 import { acceptClusters } from "./memory.ts";
 import { compareContents, type Named, probeText, probeWrites } from "./probes.ts";
+import { printUnderWay, withoutAdvice } from "./hold.ts";
 import { printStatus } from "./render.ts";
 import { addEvidenceOptions, SAMPLES, type Survey, survey, type SurveyFlags } from "./survey.ts";
 
@@ -52,19 +53,21 @@ async function examine(flags: Flags, terminal: Terminal): Promise<number> {
   const recovery = outlineRecovery(site, observation, { history });
   const probes = flags.probe === true ? await probeWrites(site, flags.db) : [];
   const contents = flags.content === true ? await compareContents(site, flags.db) : [];
-  if (flags.json === true) printJson(terminal, { observation, verdict, recovery, probes, contents });
-  else printDiagnosis(terminal, { ...seen, recovery, probes, contents }, flags);
+  const operations = await operationsUnderWay(site);
+  if (flags.json === true) printJson(terminal, { observation, verdict, recovery, probes, contents, operations });
+  else printDiagnosis(terminal, { ...seen, recovery, probes, contents }, flags, operations);
   const isBroken = probes.some(({ type }) => type === "failed") || contents.some(({ type }) => type === "different");
   return seen.remember(Math.max(isBroken ? EXIT.critical : EXIT.good, exitOfHealth(verdict.health)));
 }
 
-function printDiagnosis(terminal: Terminal, diagnosis: Diagnosis, flags: Flags): void {
+function printDiagnosis(terminal: Terminal, diagnosis: Diagnosis, flags: Flags, operations: readonly UnderWay[]): void {
   const { observation, verdict, recovery, probes, contents } = diagnosis;
   const { bold } = colours(terminal);
-  printStatus(terminal, observation, verdict);
+  printStatus(terminal, observation, withoutAdvice(verdict, operations));
   if (probes.length + contents.length > 0) terminal.out("\n");
   for (const probe of probes) print(terminal, `${probeText(probe)}\n`);
   for (const { database, type } of contents) print(terminal, `${database}: the content of the members is ${type}\n`);
+  if (operations.length > 0) return printUnderWay(terminal, operations);
   const wrong = verdict.databases.flatMap(({ findings }) => findings.filter((finding) => weightOf(finding) !== "info"));
   if (wrong.length === 0) print(terminal, `\n${bold("Nothing is wrong")} in ${flags.samples} samples.\n`);
   else if (recovery.problems.length > 0) {

@@ -1,31 +1,49 @@
-/** `ovnha gate`: whether a member may go down now. With `-- COMMAND`, runs the command if it may. */
-import { observe, type Site } from "@ovnha/cluster";
-import { gate, type GateVerdict, settleTimeOf } from "@ovnha/operations";
-import type { Command } from "commander";
+/** `ovnha gate`: whether a member may go down now. With `--hold` or `-- COMMAND`, it also reserves that right. */
+import type { Site } from "@ovnha/cluster";
+import { type Passage, passGate } from "@ovnha/operations";
+import { type Command, Option } from "commander";
 import type { CommandContext } from "../command.ts";
 import { addSiteOptions, type SiteFlags } from "../site/options.ts";
 import { memberNamed } from "../site/members.ts";
 import { resolveSite, siteArguments } from "../site/site.ts";
-import { time } from "../terminal/arguments.ts";
+import { option, time } from "../terminal/arguments.ts";
 import { UsageError } from "../terminal/errors.ts";
-import { EXIT } from "../terminal/exit.ts";
+import { EXIT, exitOfHealth } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
 import { print } from "../terminal/text.ts";
-import { surveySite } from "./survey.ts";
+import { runGuarded } from "./guarded.ts";
+import { printHold, release } from "./hold.ts";
+import { trackSite } from "./memory.ts";
 
-type Flags = SiteFlags & { readonly settle?: number; readonly json?: boolean };
+type Flags = SiteFlags & {
+  readonly hold?: boolean;
+  readonly limit: number;
+  readonly wait?: boolean;
+  readonly release?: boolean;
+  readonly yes?: boolean;
+  readonly settle?: number;
+  readonly reboot: boolean;
+  readonly json?: boolean;
+};
 
 const HELP = `
-The exit code is that of the command, or 125 if the gate is shut.
-Example: ovnha gate m2 -- ssh m2 systemctl restart ovn-central`;
+Example: ovnha gate m2 --wait -- ssh m2 reboot`;
 
 export function define(command: Command, { terminal, end, rest }: CommandContext): void {
   addSiteOptions(command)
     .usage("[options] [member] [-- command...]")
     .argument("[member]", "the member that is to go down (default: any)")
-    .argument("[command...]", "runs if the gate is open")
+    .argument("[command...]", "runs inside the gate; exit code 125 if it is shut")
+    .option("--hold", "keep all others out until the member is back")
+    .option("--wait", "wait until the gate is open")
+    .addOption(option("--limit <time>", "of the wait, and of the hold", time, "15m"))
+    .addOption(
+      new Option("--release", "end a hold, or the claim of an unfinished plan").conflicts(["hold", "wait", "json"]),
+    )
+    .option("--yes", "release without a question")
     .option("--settle <time>", "how long all must be healthy (default: 2 election timers)", time)
+    .option("--no-reboot", "the host stays up, so files in memory are safe")
     .option("--json", "print JSON")
     .addHelpText("after", HELP)
     .action(async (_member: string | undefined, _command: readonly string[], flags: Flags) => {
@@ -33,47 +51,64 @@ export function define(command: Command, { terminal, end, rest }: CommandContext
       if (surplus !== undefined)
         throw new UsageError(`put -- before the command: ovnha gate ${member ?? ""} -- ${surplus} …`);
       if (rest?.length === 0) throw new UsageError("there is no command after --");
+      if (flags.release === true && rest !== undefined) throw new UsageError("--release takes no command");
       const site = await resolveSite(flags, terminal);
       if (member !== undefined) memberNamed(member, site);
+      if (flags.release === true) return end(await release(site, member, flags, terminal));
+      if (rest === undefined) return end(await answer(site, member, flags, terminal));
       // The command has standard output for itself.
-      const output = rest === undefined ? terminal : { ...terminal, out: terminal.err };
-      const ask = async (): Promise<readonly [GateVerdict, number]> => {
-        const [answer, code] = await askGate(site, member, flags, terminal);
-        if (flags.json === true) printJson(output, answer);
-        else if (rest === undefined || !answer.isOpen) printAnswer(output, answer, member, flags);
-        return [answer, code];
+      const aside = { ...terminal, out: terminal.err };
+      const pass = async (): Promise<Passage> => {
+        const passage = await ask(site, member, { ...flags, hold: true }, terminal);
+        if (!passage.isOpen || flags.json === true) printAnswer(aside, passage, flags);
+        return passage;
       };
-      if (rest === undefined) return end((await ask())[1]);
-      const { runGuarded } = await import("./guarded.ts");
-      end(await runGuarded(rest, site, terminal, async () => (await ask())[0].isOpen));
+      end(await runGuarded(rest, pass, flags, aside));
     });
 }
 
-async function askGate(
-  site: Site,
-  member: string | undefined,
-  flags: Flags,
-  terminal: Terminal,
-): Promise<readonly [GateVerdict, number]> {
-  const { signal } = terminal;
-  const settleMs = flags.settle ?? settleTimeOf(await observe(site, { databases: flags.db, signal }));
-  // Three samples confirm what needs three; the first and the last are a settle time apart.
-  const intervalMs = Math.max(1_000, Math.ceil(settleMs / 2)) + 25;
-  const options = { samples: 3, intervalMs, extras: ["storage"] } as const;
-  const { observation, first, history, verdict } = await surveySite(site, flags, terminal, options);
-  const answer = gate(observation, { member, previous: first, settleMs, expected: site.expected, history });
-  if (answer.isOpen) return [answer, EXIT.good];
-  const { health } = verdict;
-  return [answer, health === "unknown" ? EXIT.unknown : health === "critical" ? EXIT.critical : EXIT.warning];
+async function answer(site: Site, member: string | undefined, flags: Flags, terminal: Terminal): Promise<number> {
+  const passage = await ask(site, member, flags, terminal);
+  await passage.hold?.[Symbol.asyncDispose]();
+  printAnswer(terminal, passage, flags);
+  if (passage.hold !== undefined && flags.json !== true) printHold(terminal, member, flags.limit, flags);
+  if (passage.isOpen) return EXIT.good;
+  if (passage.reasons.some(({ code }) => code === "NO_STATUS")) return EXIT.unknown;
+  return Math.max(EXIT.warning, exitOfHealth(passage.health));
 }
 
-function printAnswer(terminal: Terminal, answer: GateVerdict, member: string | undefined, flags: SiteFlags): void {
+function ask(site: Site, member: string | undefined, flags: Flags, terminal: Terminal): Promise<Passage> {
+  let shown = "";
+  terminal.progress.show("asking the members …");
+  return passGate(site, {
+    member,
+    databases: flags.db,
+    settleMs: flags.settle,
+    keepsMemory: !flags.reboot,
+    holdMs: flags.hold === true ? flags.limit : undefined,
+    waitMs: flags.wait === true ? flags.limit : 0,
+    signal: terminal.signal,
+    track: (history, observation) => trackSite(site, terminal.environment, history, observation),
+    onWaiting: ([first]) => {
+      if (first === undefined || first.code === shown) return;
+      shown = first.code;
+      terminal.progress.clear();
+      print({ ...terminal, out: terminal.err }, `waiting: ${first.text}\n`);
+    },
+  }).finally(() => terminal.progress.clear());
+}
+
+/** `ovnha doctor` adds nothing to these reasons. */
+const COMPLETE = ["NO_STATUS", "NOT_ASKED", "CRASHING", "PODS_NOT_READY"];
+
+function printAnswer(terminal: Terminal, { isOpen, member, reasons }: Passage, flags: Flags): void {
+  if (flags.json === true) return printJson(terminal, { isOpen, member, reasons });
   const { bold, green, red } = colours(terminal);
-  const who = member ?? "one member";
-  const word = answer.isOpen
-    ? `${green(bold("open"))}: ${who} may go down`
-    : `${red(bold("shut"))}: ${who} must not go down`;
+  const word = isOpen
+    ? `${green(bold("open"))}: ${member ?? "one member"} may go down`
+    : `${red(bold("shut"))}: ${member ?? "one member"} must not go down`;
   print(terminal, `${word}\n`);
-  for (const { database, code, text } of answer.reasons) print(terminal, `  ${database} ${code}: ${text}\n`);
-  if (!answer.isOpen) terminal.out(`\nWhat to do:\n  ovnha doctor${siteArguments(flags)}\n`);
+  for (const { database, code, text } of reasons) print(terminal, `  ${`${database} ${code}`.trim()}: ${text}\n`);
+  if (reasons[0]?.code !== "LOCKED" && reasons.some(({ code }) => !COMPLETE.includes(code)))
+    terminal.out(`\nWhat to do:\n  ovnha doctor${siteArguments(flags)}\n`);
 }

@@ -1,41 +1,40 @@
 /** Runs a command that takes a member down, while no other operation can begin. */
 import { spawn } from "node:child_process";
 import { constants } from "node:os";
-import { type Site, tlsOf } from "@ovnha/cluster";
-import { acquireOperationLock, type OperationLock } from "@ovnha/operations";
-import { remotesOf } from "../site/remotes.ts";
+import type { Passage } from "@ovnha/operations";
+import type { SiteFlags } from "../site/options.ts";
 import { explainError } from "../terminal/errors.ts";
 import { EXIT } from "../terminal/exit.ts";
 import type { Terminal } from "../terminal/terminal.ts";
+import { printHold } from "./hold.ts";
 
 /**
- * Holds the operation lock from before the gate is asked until the command has ended. Otherwise two hosts could find the
- * gate open at the same time, and take down two members. Returns the exit code of the command, or 125 if it never started.
+ * The hold is on the hosts before the command starts, so it lasts even if the command reboots this machine. Returns the exit
+ * code of the command, or 125 if it never started.
  */
 export async function runGuarded(
   command: readonly string[],
-  site: Site,
+  pass: () => Promise<Passage>,
+  flags: SiteFlags & { readonly hold?: boolean; readonly limit: number },
   terminal: Terminal,
-  isOpen: () => Promise<boolean>,
 ): Promise<number> {
-  try {
-    await using lock = await lockSite(site, terminal);
-    if (!(await isOpen()) || terminal.signal.aborted || lock?.isHeld === false) return EXIT.notStarted;
-    return await runCommand(command, terminal);
-  } catch (error) {
+  const explain = (error: unknown): undefined => {
     const explained = explainError(error);
     if (explained === undefined) throw error;
     terminal.err(`ovnha: ${command[0]} was not started: ${explained.message}\n`);
+  };
+  const passage = await pass().catch(explain);
+  if (passage?.hold === undefined) return EXIT.notStarted;
+  await using hold = passage.hold;
+  const code = terminal.signal.aborted ? undefined : await runCommand(command, terminal).catch(explain);
+  if (code === undefined) {
+    await hold.release();
     return EXIT.notStarted;
   }
-}
-
-/** Undefined, with a note, if the members have no addresses for clients on this machine. */
-async function lockSite(site: Site, terminal: Terminal): Promise<OperationLock | undefined> {
-  const remotes = Object.fromEntries([...remotesOf(site)].filter(([, found]) => found.length > 0));
-  if (Object.keys(remotes).length > 0) return acquireOperationLock({ remotes, tls: tlsOf(site) });
-  terminal.err("ovnha: there is no operation lock, because no member has an address for clients\n");
-  return undefined;
+  // The signal may come from the shutdown of this machine.
+  const leftMs = flags.hold === true || terminal.signal.aborted ? flags.limit : await hold.finish();
+  if (leftMs > 0) printHold(terminal, passage.member, leftMs, flags);
+  return code;
 }
 
 /** Runs the command in this terminal, and returns its exit code as a shell would. */

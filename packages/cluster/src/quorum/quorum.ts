@@ -285,3 +285,6 @@ function hasWriteErrors({ seen }: MemberView): boolean {
   const lines = ofLastProcess(recentLines(seen.logText, seen.status?.atMs ?? 0));
   return lines.some(({ text }) => WRITE_ERROR.test(text));
 }
+
+/** For how many election timers a cluster must have been healthy before a member may go down. */
+export const SETTLE_TIMERS = 2;

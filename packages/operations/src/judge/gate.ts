@@ -3,11 +3,12 @@
  * keeps a majority without the member. It compares two observations: the first shows where the log ended, the second that all
  * members have acknowledged the log up to there.
  */
-import { soundElapsedBetween } from "@ovnha/cluster/core";
+import { SETTLE_TIMERS, soundElapsedBetween } from "@ovnha/cluster/core";
 import type { Observation } from "@ovnha/cluster/core";
 import { type ClusterStatus, statusOf } from "@ovnha/cluster/core";
 import { weightOf } from "@ovnha/cluster/core";
 import { lineOf, nameOf } from "@ovnha/cluster/core";
+import { whyCrashing, whyNotBack } from "./coming-back.ts";
 import { changeUnderWay, holds, judge, type JudgeOptions, type Judged } from "./conditions.ts";
 
 export type GateReasonCode =
@@ -24,7 +25,15 @@ export type GateReasonCode =
   | "UNEXPECTED_SIZE"
   | "CHANGE_UNDER_WAY"
   | "STORAGE"
+  | "NO_STATUS"
+  | "CANNOT_COME_BACK"
+  | "CRASHING"
+  | "PODS_NOT_READY"
+  | "LOCKED"
   | "FINDING";
+
+/** Reasons that concern only what has happened since the previous observation. */
+export const PROGRESS: readonly GateReasonCode[] = ["NOT_SETTLED", "NOT_COMMITTED", "NOT_CAUGHT_UP", "TOO_OLD"];
 
 export type GateReason = { readonly code: GateReasonCode; readonly database: string; readonly text: string };
 
@@ -46,6 +55,8 @@ export type GateOptions = JudgeOptions & {
   readonly previous?: Observation | undefined;
   /** How long everything must have been healthy, in ms. Default: two election timers. */
   readonly settleMs?: number | undefined;
+  /** Only the servers go down and the host stays up, so a file system in memory keeps its files. Default: false. */
+  readonly keepsMemory?: boolean | undefined;
 };
 
 /** The election timer of ovsdb-server if a member reports none, in ms. */
@@ -56,7 +67,7 @@ export function settleTimeOf(observation: Observation): number {
   const timers = observation.databases.flatMap(({ members }) =>
     members.map((member) => statusOf(member)?.electionTimer?.ms ?? TIMER_MS),
   );
-  return 2 * Math.max(TIMER_MS, ...timers);
+  return SETTLE_TIMERS * Math.max(TIMER_MS, ...timers);
 }
 
 /** Returns whether a member may go down now, and why not. */
@@ -69,7 +80,9 @@ export function gate(observation: Observation, options: GateOptions = {}): GateV
     if (judged.verdict.health === "not-applicable" && judged.view.members.every(({ hasAnswered }) => hasAnswered))
       continue;
     const add = (code: GateReasonCode, text: string): unknown => reasons.push({ code, database, text });
+    if (!checkAccess(judged, add)) continue;
     checkHealth(judged, options, add);
+    checkComingBack(judged, observation.endedMs, options, add);
     checkProgress(judged, before?.get(database), observation, options, add);
     if (options.member !== undefined) checkMember(judged, options.member, add);
   }
@@ -78,6 +91,34 @@ export function gate(observation: Observation, options: GateOptions = {}): GateV
 }
 
 type Add = (code: GateReasonCode, text: string) => unknown;
+
+/** Without the status of a server that runs, every other reason would be a guess. */
+function checkAccess({ view }: Judged, add: Add): boolean {
+  const hidden = view.members.filter(
+    ({ row, seen: { status } }) => row?.connected === true && status?.ok !== true && status?.error.code !== "TIMEOUT",
+  );
+  const [first] = hidden;
+  if (first === undefined) return true;
+  const { status } = first.seen;
+  const why =
+    status?.ok === false ? status.error.message : "use a site file that says how to reach the hosts: ovnha init";
+  add("NO_STATUS", `the gate needs the control socket of ${hidden.map(({ member }) => member).join(", ")}; ${why}`);
+  return false;
+}
+
+function checkComingBack(
+  { view }: Judged,
+  nowMs: number,
+  { member, keepsMemory = false }: GateOptions,
+  add: Add,
+): void {
+  for (const { seen } of view.members) {
+    const lost = member === undefined || member === seen.member ? whyNotBack(seen, keepsMemory) : undefined;
+    if (lost !== undefined) add("CANNOT_COME_BACK", lost);
+    const crashing = whyCrashing(seen, nowMs);
+    if (crashing !== undefined) add("CRASHING", crashing);
+  }
+}
 
 function checkHealth({ view, verdict }: Judged, options: GateOptions, add: Add): void {
   const { quorum, database } = verdict;
@@ -117,7 +158,7 @@ function checkProgress(
   const { view } = judged;
   const { leader } = view;
   if (leader?.status?.log === undefined) return;
-  const settleMs = options.settleMs ?? 2 * view.timerMs;
+  const settleMs = options.settleMs ?? SETTLE_TIMERS * view.timerMs;
   const past = before?.view.leader?.status;
   if (before === undefined || options.previous === undefined || past?.log === undefined) {
     add("NOT_SETTLED", "a second observation must show that all members have acknowledged the log");

@@ -1,4 +1,5 @@
 /** A restart plan as an operator carries it out: conditions, commands, and what to do if a condition is not met. */
+import { SETTLE_TIMERS } from "@ovnha/cluster/core";
 import { DATABASE_OF, type DatabaseLayout, findProfile } from "@ovnha/cluster/core";
 import { formatDuration } from "../scenario/duration.ts";
 import type { StopHow } from "../scenario/types.ts";
@@ -116,7 +117,7 @@ function gateOf({ wait }: Variant, last: string | undefined, electionTimerMs: nu
       "cluster/status of every member shows the same leader and the same term",
       "every configured server is connected, and every configured id belongs to a server",
       "match_index of every follower has reached the commit index of the leader",
-      `all of this has been true for ${formatDuration(5 * electionTimerMs)}`,
+      `all of this has been true for ${formatDuration(SETTLE_TIMERS * electionTimerMs)}`,
     ];
   if (last === undefined) return [];
   return [wait === "joined" ? `${last} is connected` : `${formatDuration(wait)} have passed since the last stop`];

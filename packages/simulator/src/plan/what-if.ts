@@ -1,4 +1,5 @@
 /** Turns a restart plan into a scenario. */
+import { SETTLE_TIMERS } from "@ovnha/cluster/core";
 import { DEFAULT_VERSION } from "@ovnha/raft";
 import { ScenarioError } from "../scenario/error.ts";
 import type { Scenario, Step } from "../scenario/scenario.ts";
@@ -7,7 +8,7 @@ import type { StepAction } from "../verbs/table.ts";
 
 /**
  * The time between two restarts: milliseconds from stop to stop, or a condition. `healthy` waits until the whole cluster is
- * healthy for five election timers. `joined` waits only until the last restarted member is connected again.
+ * healthy for two election timers, as the gate does. `joined` waits only until the last restarted member is connected again.
  */
 export type Wait = number | "healthy" | "joined";
 
@@ -113,13 +114,13 @@ export function whatIf(given: RestartPlan): Scenario {
       wait === "joined" && last !== undefined
         ? ({ is: "joined", target: last } as const)
         : ({ is: "healthy" } as const);
-    return { when: { condition, afterMs: 5 * electionTimerMs, withinMs: gateMs }, action, line: undefined };
+    return { when: { condition, afterMs: SETTLE_TIMERS * electionTimerMs, withinMs: gateMs }, action, line: undefined };
   });
   const settleMs = 60_000 + 40 * electionTimerMs;
   const lastMs =
     typeof wait === "number"
       ? FIRST_MS + order.length * wait + downMs
-      : order.length * (downMs + gateMs + 5 * electionTimerMs);
+      : order.length * (downMs + gateMs + SETTLE_TIMERS * electionTimerMs);
   const pace =
     typeof wait === "number"
       ? `${wait / 1000} s apart`

@@ -7,7 +7,6 @@ import { type OvnClusters, startOvnClusters } from "@ovnha/testkit/ovn-clusters"
 
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { runOvnha } from "../../../src/program.ts";
-import { acquireOperationLock } from "@ovnha/operations";
 
 import { writeSite } from "../../support/site-file.ts";
 import { type FakeTerminal, fakeTerminal, parsed, type Ran, run as runAny } from "../../support/terminal.ts";
@@ -81,9 +80,9 @@ describe.skipIf(realOvs() === "skip").sequential("commands over time", () => {
 
   it("gate: 0 while all is well, for one and for anybody", async () => {
     const [anybody, one, json] = await Promise.all([
-      run("gate", "--settle", "1s"),
-      run("gate", "node1", "--settle", "1s"),
-      run("gate", "node2", "--settle", "1s", "--json"),
+      run("gate", "--no-reboot", "--settle", "1s"),
+      run("gate", "node1", "--no-reboot", "--settle", "1s"),
+      run("gate", "node2", "--no-reboot", "--settle", "1s", "--json"),
     ]);
     expect(anybody).toEqual({ code: 0, out: "open: one member may go down\n", err: "" });
     expect(one).toEqual({ code: 0, out: "open: node1 may go down\n", err: "" });
@@ -94,18 +93,6 @@ describe.skipIf(realOvs() === "skip").sequential("commands over time", () => {
       member: "node2",
       reasons: [],
     });
-  });
-
-  it("gate -- COMMAND: returns the command's code, and does not start it while another operation runs", async () => {
-    const gate = ["gate", "node1", "--settle", "1s", "--site", file, "--", "sh", "-c", "exit 7"];
-    expect(await runAny(...gate)).toEqual({ code: 7, out: "", err: "" });
-    const remotes = { [NB]: both.nb.members.map(({ remote }) => remote) };
-    await using other = await acquireOperationLock({ remotes });
-    expect(await runAny(...gate)).toMatchObject({
-      code: 125,
-      err: expect.stringContaining("sh was not started: another operation"),
-    });
-    expect(other.isHeld).toBe(true);
   });
 
   it("with a member down: it is scraped, the screen is narrow, the gate is shut, and the history believes it at last", async () => {

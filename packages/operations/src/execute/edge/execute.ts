@@ -2,7 +2,8 @@
 import { isAbsolute } from "node:path";
 import { BackupError } from "@ovnha/backup/core";
 import { observe } from "@ovnha/cluster";
-import { ClusterError, HERE } from "@ovnha/cluster/core";
+import { ClusterError, HERE, type Observation } from "@ovnha/cluster/core";
+import { GATE_EXTRAS, reasonsAtHosts } from "../../judge/edge/hosts.ts";
 import { isHalfDone, resumeCommand } from "../../lock/unfinished.ts";
 import { protect } from "../../lock/edge/protect.ts";
 import type { Plan } from "../../plan/plan.ts";
@@ -60,9 +61,18 @@ export async function execute(plan: Plan, options: ExecuteOptions): Promise<Resu
   if (direction === "undo" && options.undo !== "lose writes" && hasServed(plan, state)) throw wouldLoseWrites();
 
   const notes: string[] = [];
+  const hasGate = plan.steps.some(({ before }) => before.some(({ kind }) => kind === "gate"));
+  let previous: Observation | undefined;
+  const look = async (): Promise<Observation> => {
+    const extras = hasGate ? GATE_EXTRAS : (["storage", "disk"] as const);
+    previous = await observe(site, { databases: databasesIn(plan), extras, previous, signal });
+    return previous;
+  };
   const watcher = new Watcher({
-    observe:
-      options.observe ?? (() => observe(site, { databases: databasesIn(plan), extras: ["storage", "disk"], signal })),
+    observe: options.observe ?? look,
+    atHosts: options.observe === undefined ? (seen, member) => reasonsAtHosts(site, places, seen, member) : undefined,
+    // A service keeps files in memory when it restarts. A pod may not.
+    keepsMemory: site.profile.pods === undefined,
     expected: { ...(options.expected ?? site.expected), ...(plan.clusterIds && { clusterIds: plan.clusterIds }) },
     history: options.history,
     settleMs: options.settleMs,

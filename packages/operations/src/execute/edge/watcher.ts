@@ -10,12 +10,15 @@ import {
   remember,
 } from "@ovnha/cluster/core";
 import { checkCondition } from "../../judge/conditions.ts";
-import { gate, type GateReasonCode, settleTimeOf } from "../../judge/gate.ts";
+import { gate, type GateReason, PROGRESS, settleTimeOf } from "../../judge/gate.ts";
 import { type Check, isObserved, type Step } from "../../plan/step.ts";
 import { nextMember } from "../../recipes/restart.ts";
 
 export interface WatcherOptions {
   readonly observe: () => Promise<Observation>;
+  /** Asked when the observations open a gate. */
+  readonly atHosts?: ((observation: Observation, member: string) => Promise<GateReason[]>) | undefined;
+  readonly keepsMemory?: boolean | undefined;
   readonly expected?: Expected | undefined;
   readonly history?: History | undefined;
   /** How long everything must have been healthy before a member may go down, in ms. Default: two election timers. */
@@ -35,9 +38,6 @@ type Judgement = {
   /** Of a gate: something is wrong, so the settle time begins again. */
   readonly isUnhealthy?: boolean;
 };
-
-/** Reasons that concern only what has happened since the previous observation. */
-const PROGRESS: readonly GateReasonCode[] = ["NOT_SETTLED", "NOT_COMMITTED", "NOT_CAUGHT_UP", "TOO_OLD"];
 
 export class Watcher {
   readonly #options: WatcherOptions;
@@ -60,7 +60,7 @@ export class Watcher {
   /** Returns the reason why one of the checks does not hold in a new observation. Undefined: all hold. */
   async missing(checks: readonly Check[]): Promise<string | undefined> {
     const observation = await this.#options.observe();
-    const { why } = this.#judge(checks, observation);
+    const { why } = await this.#judge(checks, observation);
     if (why !== undefined) this.#remember(observation, 0);
     return why;
   }
@@ -80,7 +80,7 @@ export class Watcher {
     for (;;) {
       const observation = await this.#options.observe();
       const step = this.#next(steps, observation);
-      const { why, settleMs = 0, hasSettled, isUnhealthy = false } = this.#judge(step.before, observation);
+      const { why, settleMs = 0, hasSettled, isUnhealthy = false } = await this.#judge(step.before, observation);
       if (why === undefined) return { step };
       onWaiting(step, why);
       this.#remember(observation, settleMs);
@@ -99,23 +99,24 @@ export class Watcher {
     return steps.find(({ member }) => member === next) ?? steps[0];
   }
 
-  #judge(checks: readonly Check[], observation: Observation): Judgement {
+  async #judge(checks: readonly Check[], observation: Observation): Promise<Judgement> {
     const { expected } = this.#options;
     for (const check of checks.filter(isObserved)) {
-      if (check.kind === "gate") return this.#judgeGate(check.member, observation);
+      if (check.kind === "gate") return await this.#judgeGate(check.member, observation);
       const { isHeld, why } = checkCondition(check.condition, observation, { expected, history: this.#history });
       if (!isHeld) return { why };
     }
     return { why: undefined };
   }
 
-  #judgeGate(member: string, observation: Observation): Judgement {
-    const { expected } = this.#options;
+  async #judgeGate(member: string, observation: Observation): Promise<Judgement> {
+    const { expected, keepsMemory, atHosts } = this.#options;
     const settleMs = this.#options.settleMs ?? settleTimeOf(observation);
     const previous = this.#previous.findLast((look) => elapsedBetween(look, observation) >= settleMs);
-    const verdict = gate(observation, { member, previous, settleMs, expected, history: this.#history });
-    const reasons = verdict.reasons.map(({ database, text }) => `${database}: ${text}`).join("; ");
-    const why = verdict.isOpen ? undefined : `the gate is shut: ${reasons}`;
+    const verdict = gate(observation, { member, previous, settleMs, keepsMemory, expected, history: this.#history });
+    const reasons = verdict.isOpen ? ((await atHosts?.(observation, member)) ?? []) : verdict.reasons;
+    const texts = reasons.map(({ database, text }) => (database === "" ? text : `${database}: ${text}`));
+    const why = texts.length === 0 ? undefined : `the gate is shut: ${texts.join("; ")}`;
     const isUnhealthy = verdict.reasons.some(({ code }) => !PROGRESS.includes(code));
     return { why, settleMs, hasSettled: previous !== undefined, isUnhealthy };
   }

@@ -7,7 +7,7 @@ import { placesOf, type Runners } from "../../execute/edge/places.ts";
 import { type Claim, claimFolders, type Copy, parseCopies } from "../claim.ts";
 
 /** Limit for one command, in ms. Hosts that are down must not delay a recovery for long. */
-const COMMAND_MS = 10_000;
+export const COMMAND_MS = 10_000;
 const OUTPUT_BYTES_MAX: number = 256 * 1024;
 
 /** No method rejects: a host that fails has `failure` set, and no copies. Calls run one after the other. */

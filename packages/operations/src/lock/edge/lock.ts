@@ -1,5 +1,6 @@
 /**
- * The operation lock: one operation at a time changes a cluster. An OVSDB lock (RFC 7047 §4.1.8) exists in one server
+ * The advisory form of the operation lock, for hosts that no command reaches (see `protect.ts`).
+ * An OVSDB lock (RFC 7047 §4.1.8) exists in one server
  * process. The operation lock is therefore requested from every member, and is held while a majority of the members of
  * every database grants it. It ends with the connections, so nothing is left over after a crash.
  *

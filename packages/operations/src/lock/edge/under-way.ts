@@ -11,7 +11,13 @@ import { isBack, readStarts, type Started } from "./starts.ts";
 import { isDead } from "./token.ts";
 
 /** An operation that keeps others from changing the cluster. */
-export type UnderWay = { readonly state: ClaimState; readonly text: string; readonly remedy: string };
+export type UnderWay = {
+  readonly state: ClaimState;
+  readonly text: string;
+  readonly remedy: string;
+  /** The member for which the gate is held, by the name that the holder gave. */
+  readonly member?: string | undefined;
+};
 
 type Counting = Copy & { readonly state: ClaimState };
 export type Rival = Counting & UnderWay;
@@ -19,9 +25,9 @@ export type Rival = Counting & UnderWay;
 /** Limit for each question that only informs, in ms. */
 const QUICK_MS = 3_000;
 
-/** Returns the operations that have a claim on the cluster. Changes nothing. Hosts that do not answer in 3 s are left out. */
-export async function operationsUnderWay(site: Site): Promise<UnderWay[]> {
-  return (await rivalsIn(await listFolders(site, { timeoutMs: QUICK_MS }), site, undefined)).map(shown);
+/** Returns the operations that have a claim on the cluster. Changes nothing. Hosts that do not answer in time are left out. */
+export async function operationsUnderWay(site: Site, timeoutMs: number = QUICK_MS): Promise<UnderWay[]> {
+  return (await rivalsIn(await listFolders(site, { timeoutMs }), site, undefined)).map(shown);
 }
 
 /**
@@ -54,8 +60,8 @@ export function refuseRivals([first]: readonly UnderWay[]): void {
   if (first !== undefined) throw new ClusterError("LOCKED", `${first.text}; ${first.remedy}`);
 }
 
-function shown({ state, text, remedy }: UnderWay): UnderWay {
-  return { state, text, remedy };
+function shown({ state, text, remedy, claim }: Rival): UnderWay {
+  return { state, text, remedy, member: claim?.hold?.member };
 }
 
 /** Returns the claims that count by their files alone. A claim counts as long as its copy on any host does. */

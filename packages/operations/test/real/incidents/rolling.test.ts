@@ -1,6 +1,7 @@
 import { rawCall, realOvs, waitFor } from "@ovnha/testkit";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { acquireOperationLock, compareContent, gate, probeWrite } from "../../../src/index.ts";
+import { acquireOperationLock } from "../../../src/lock/edge/lock.ts";
+import { compareContent, gate, probeWrite } from "../../../src/index.ts";
 import { planRollingRestart } from "../../support/planned.ts";
 import { type Lab, NB, SB, startLab } from "./lab.ts";
 
@@ -66,11 +67,6 @@ describe.skipIf(realOvs() === "skip").sequential("a rolling restart of a loaded 
   afterAll(() => lab?.[Symbol.asyncDispose]());
 
   it("through the gate: no acknowledged write is lost, and the pauses are those of elections", async () => {
-    const remotes = {
-      [NB]: lab.cluster(NB).members.map(({ remote }) => remote),
-      [SB]: lab.cluster(SB).members.map(({ remote }) => remote),
-    };
-    await using lock = await acquireOperationLock({ remotes });
     const writer = new Writer(lab, "gated");
     // With what was seen before: under load one look may show entries that are under way a moment longer than usual.
     const plan = planRollingRestart(await lab.look(), {
@@ -81,11 +77,10 @@ describe.skipIf(realOvs() === "skip").sequential("a rolling restart of a loaded 
     expect(plan.blockers).toEqual([]);
     const leaders = await Promise.all([lab.cluster(NB).waitForLeader(), lab.cluster(SB).waitForLeader()]);
     expect(leaders.map((leader) => lab.name(leader))).toContain(plan.order.at(-1)?.member);
-    const result = await lab.execute(plan, { settleMs: 500, pollMs: 150, lock });
+    const result = await lab.execute(plan, { settleMs: 500, pollMs: 150 });
     await writer.stop();
     expect(result).toMatchObject({ outcome: "done" });
     expect([...result.state.steps.values()]).toEqual(["done", "done", "done"]);
-    expect(lock.isHeld).toBe(true);
     const names = await namesIn(lab);
     expect(writer.acknowledged.filter((name) => !names.includes(name))).toEqual([]);
     expect(names.filter((name, index) => names.indexOf(name) !== index)).toEqual([]);

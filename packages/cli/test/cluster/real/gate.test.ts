@@ -1,0 +1,141 @@
+/** The gate on real servers. Every test has clusters of its own. */
+import { readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { execute, type Plan, planRestart } from "@ovnha/operations";
+import { observe } from "@ovnha/cluster";
+import { realOvs } from "@ovnha/testkit";
+import { type Lab, startLab } from "@ovnha/testkit/lab";
+import { describe, expect, test } from "vitest";
+import { otherOperation } from "../../support/other-operation.ts";
+import { parsed, type Ran, run } from "../../support/terminal.ts";
+
+/** The temporary folder may be in memory. */
+const gate = (lab: Lab, ...args: readonly string[]): Promise<Ran> =>
+  run("gate", "--no-reboot", "--site", lab.path, ...args);
+const flat = ({ out, err }: Ran): string => `${out}${err}`.replace(/\s+/g, " ");
+/** A slow machine can shut the gate for other reasons first. */
+const shutBy = (lab: Lab, member: string, text: string): Promise<void> =>
+  expect.poll(async () => flat(await gate(lab, member)), { timeout: 60_000 }).toContain(text);
+
+function claims(lab: Lab): string[] {
+  const folders = lab.servers("nb").map(({ file }) => dirname(file));
+  return folders.flatMap((folder) =>
+    readdirSync(folder).flatMap((name) => (/^ovnha-claim/.test(name) ? join(folder, name) : [])),
+  );
+}
+
+/** Without the blockers of one observation: the gate of each step is what is tested. */
+async function restartOf({ site }: Lab, member: string): Promise<Plan> {
+  return { ...planRestart(site, await observe(site), { members: [member] }), blockers: [] };
+}
+
+async function expectRestartToWait(lab: Lab, member: string, text: string): Promise<void> {
+  const stop = new AbortController();
+  const ended = execute(await restartOf(lab, member), {
+    site: lab.site,
+    settleMs: 0,
+    signal: stop.signal,
+    onProgress: (progress) => void (progress.type === "waiting" && progress.reason.includes(text) && stop.abort()),
+  });
+  await expect(ended).rejects.toMatchObject({ code: "ABORTED" });
+}
+
+function editSite(lab: Lab, fields: object, ofMembers: object): void {
+  const site = JSON.parse(readFileSync(lab.path, "utf8")) as { readonly members: readonly object[] };
+  writeFileSync(
+    lab.path,
+    JSON.stringify({ ...site, ...fields, members: site.members.map((member) => ({ ...member, ...ofMembers })) }),
+  );
+}
+
+describe.skipIf(realOvs() === "skip").sequential("the gate", { timeout: 180_000 }, () => {
+  test("opens for one of two operators, and for the next when both servers of that member are back", async () => {
+    await using lab = await startLab();
+    const racing = ["m2", "m3"].map(async (name) => ({
+      name,
+      ...(await gate(lab, name, "--hold", "--wait")),
+    }));
+    const { name } = await Promise.race(racing);
+    const held = `the gate is held for "${name}"`;
+    await expect(execute(await restartOf(lab, "m1"), { site: lab.site })).rejects.toMatchObject({ code: "LOCKED" });
+    await lab.server(name, "nb").service("restart");
+    await lab.writeToAll("nb");
+    await shutBy(lab, "m1", held);
+    expect((await gate(lab, "m1", "--", "true")).code).toBe(125);
+    await lab.server(name, "sb").service("restart");
+    expect(await Promise.all(racing)).toMatchObject([{ code: 0 }, { code: 0 }]);
+    expect(flat(await gate(lab, name, "--release"))).toContain("is not held for");
+    expect([(await gate(lab, "--release")).code, claims(lab).length]).toEqual([1, 3]);
+    expect([(await gate(lab, "--release", "--yes")).code, claims(lab)]).toEqual([0, []]);
+  });
+
+  test("stays held after a command that has not stopped the member yet, until the time is over", async () => {
+    await using lab = await startLab({ databases: ["nb"] });
+    const ran = await gate(lab, "m2", "--wait", "--", "sh", "-c", "exit 7");
+    expect(ran).toMatchObject({ code: 7, out: "", err: expect.stringContaining("ovnha gate m2 --release") });
+    await shutBy(lab, "m3", 'held for "m2"');
+    for (const file of claims(lab)) utimesSync(file, 0, Date.now() / 1_000 - 1_000);
+    expect(flat(await gate(lab, "m3", "--wait", "--", "/no/such/program"))).toContain("was not started");
+    expect(claims(lab)).toEqual([]);
+  });
+
+  test("is shut, also for a restart, if the folder of a running server was deleted", async () => {
+    await using lab = await startLab({ databases: ["nb"] });
+    rmSync(dirname(lab.server("m2").file), { recursive: true });
+    await shutBy(lab, "m2", "m2 has no database file");
+    await expectRestartToWait(lab, "m2", "m2 has no database file");
+  });
+
+  test("needs control sockets, and both databases of a host", async () => {
+    await using lab = await startLab();
+    const blind = await run(
+      "gate",
+      "--json",
+      "--nb",
+      lab
+        .servers("nb")
+        .map(({ remote }) => remote)
+        .join(),
+    );
+    expect({ code: blind.code, ...parsed(blind.out) }).toMatchObject({ code: 3, reasons: [{ code: "NO_STATUS" }] });
+    editSite(lab, {}, { sb: false });
+    await expectRestartToWait(lab, "m2", "OVN_Southbound: m2 also has a server");
+  });
+
+  test("waits for the pods of the node that restarted last", async () => {
+    await using lab = await startLab({ databases: ["nb"] });
+    const kubectl = join(lab.folder, "kubectl");
+    const script = `#!/bin/sh
+case "$*" in
+*" exec "*|exec*) while [ "$1" != -- ]; do shift; done; shift; exec "$@" ;;
+*--output=name*) echo pod/central ;;
+*--all-namespaces*nodeName=m3*) cat "$0.json" ;;
+*) exit 1 ;;
+esac`;
+    writeFileSync(kubectl, script, { mode: 0o700 });
+    const setReady = (status: string): void => {
+      const web = { metadata: { name: "web" }, status: { phase: "Running", conditions: [{ type: "Ready", status }] } };
+      writeFileSync(
+        `${kubectl}.json`,
+        JSON.stringify({ items: [web, { metadata: { name: "job" }, status: { phase: "Succeeded" } }] }),
+      );
+    };
+    for (const name of ["m1", "m2"]) utimesSync(`${lab.server(name).run}.ctl`, 0, 0);
+    editSite(lab, { profile: "kube-ovn" }, { pod: { kubectl } });
+    setReady("False");
+    await shutBy(lab, "m2", "PODS_NOT_READY: pod web on node m3 is not ready");
+    setReady("True");
+    expect(await gate(lab, "m2", "--wait", "--hold")).toMatchObject({ code: 0 });
+  });
+
+  test("status, doctor and recover name a running restore, and give no advice against it", async () => {
+    await using lab = await startLab({ databases: ["nb"] });
+    for (const server of lab.servers("nb")) await server.kill();
+    using _other = otherOperation(lab.server("m2").file);
+    for (const command of [["status"], ["doctor", "--samples", "1"], ["recover", "--dry-run"]]) {
+      const text = flat(await run(...command, "--site", lab.path));
+      expect(text).toContain('under way: restore by "ann@elsewhere');
+      expect(text).not.toMatch(/ovnha recover|→ [A-Z]/);
+    }
+  });
+});
