@@ -94,7 +94,8 @@ export class Checker {
 
   #shows(condition: Condition): boolean {
     const stage = this.#stage(condition.database);
-    if (stage === undefined) return true;
+    // Simulated logs are shorter than real ones, so their indexes cannot be compared with those of the plan.
+    if (stage === undefined || condition.type === "no-newer-file") return true;
     const judged = this.#judged.get(stage) ?? judgeStage(stage);
     this.#judged.set(stage, judged);
     return holds(condition, judged).isHeld;

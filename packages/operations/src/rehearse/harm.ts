@@ -60,7 +60,9 @@ export function harmOf(comparison: Comparison): string | undefined {
     });
     if (taken !== undefined) return `the working cluster ${id.slice(0, 4)} of ${database} loses its member ${taken[0]}`;
   }
-  const serving = [...after.working].filter(([id]) => id === clusters.own || !before.working.has(id));
+  // An undo returns to what was there, and that includes a second cluster.
+  const wasThere = (id: string): boolean => before.working.has(id) || (comparison.undo !== false && stage.wasObserved(id));
+  const serving = [...after.working].filter(([id]) => id === clusters.own || !wasThere(id));
   if (serving.length > 1) return `two clusters of ${database} accept writes`;
   const had = before.working.get(clusters.own ?? "");
   const has = serving[0]?.[1];
@@ -102,6 +104,8 @@ function losesSeat({ plan, stage, before, after, undo }: Comparison, member: Kno
   if (now !== undefined && now.clusterId === (has ?? now).clusterId && (now.runs || !was.runs)) return false;
   // An id that no machine of the site has, and that no server hears, is a ghost.
   if (member.isOutside === true && member.mayRun === true) return false;
+  // A server with a full disk fails at the next election, whatever causes it.
+  if (member.isDiskFull === true && now !== undefined) return false;
   // No undo brings back a file that was lost before the plan.
   if (member.isGivenUp === true || member.isLeaving === true || (undo !== false && member.afterStop !== undefined))
     return false;

@@ -29,7 +29,7 @@ export interface KnownMember extends LoadedMember {
 
 export interface KnownDatabase {
   readonly seen: DatabaseObservation;
-  /** The id that the site file or the history gives. */
+  /** The id that the site file, the history or the plan gives. */
   readonly clusterId: string | undefined;
   readonly members: readonly KnownMember[];
   readonly accept: readonly string[];
@@ -51,9 +51,10 @@ export function knownOf(
   site: Site,
   seen: DatabaseObservation,
   { history, stopped = [], accept = [] }: Knowledge,
+ plannedId: string | undefined,
 ): KnownDatabase {
   const past = history?.databases[seen.database];
-  const clusterId = site.expected?.clusterIds?.[seen.database] ?? past?.clusterId;
+  const clusterId = site.expected?.clusterIds?.[seen.database] ?? past?.clusterId ?? plannedId;
   const { members: views, configured } = viewDatabase(seen, { ...past, clusterId });
   const key = keyOfDatabase(seen.database);
   const addresses = views.map(({ member }) => key && memberOf(site, member)?.addresses[key]);

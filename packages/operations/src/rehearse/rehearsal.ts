@@ -16,7 +16,7 @@ export function* rehearse<P extends Plan>(plan: P, site: Site, seen: Observation
   const names = new Set([...plan.databases, ...effects.map(({ database }) => database)]);
   const known = seen.databases
     .filter(({ database }) => names.has(database))
-    .map((one) => knownOf(site, one, knowledge));
+    .map((one) => knownOf(site, one, knowledge, plan.clusterIds?.[one.database]));
   const isShown = (database: string, member: string): boolean =>
     known.some(
       (one) => one.seen.database === database && hasFacts(one) && one.members.some(({ name }) => name === member),
