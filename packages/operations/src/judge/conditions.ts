@@ -309,8 +309,13 @@ function absent({ voices, leader, configured }: DatabaseView, key: string): Held
   const isListed = (voice: MemberView): boolean =>
     leader === undefined || configured.some((server) => server.view === voice);
   const others = voices.filter((voice) => isListed(voice) && (voice.short !== short || voice.address !== address));
-  for (const { member, status } of others) {
-    if (status?.servers?.some((line) => keyOf(line) === key)) return no(`${member} still lists ${short} at ${address}`);
+  const knowing = others.filter(({ status }) => !status?.servers?.some((line) => keyOf(line) === key));
+  // A member behind a cut link, or with a full disk, learns of the removal when it is back.
+  const isCommitted =
+    leader !== undefined && knowing.includes(leader) && knowing.length >= majorityOf(configured.length);
+  for (const voice of isCommitted ? knowing : others) {
+    const { member, status } = voice;
+    if (!knowing.includes(voice)) return no(`${member} still lists ${short} at ${address}`);
     if (status?.removing !== undefined && keyOf(status.removing) === key)
       return no(`${member} is still removing ${short}`);
     if (status?.adding.some((one) => keyOf(one) === key)) return no(`${member} is adding ${short}`);

@@ -112,6 +112,9 @@ function renewalsOf(
   live: number,
   size: number,
 ): { renewals: Renewal[]; refused: PlanFinding[] } {
+  // A member with a full disk keeps the leader in office, but it cannot commit a change of the members.
+  const hasFullDisk = needs.some(({ question }) => question?.code === "SPACE");
+  if (hasFullDisk && live < majorityOf(size)) return { renewals: [], refused: [] };
   const all = needs
     .filter(({ need }) => need === "renew")
     .map((need): Renewal => {

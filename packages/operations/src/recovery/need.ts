@@ -69,7 +69,8 @@ function needByIdentity(situation: Situation, server: Server): Need {
   if (isJoining && !(isMember && process === "answers")) return needOfJoiner(situation, server);
   if (clusterId === undefined) return renewBare(situation, server, flaw ?? "not in the cluster");
   if (clusterId !== situation.clusterId) return needOfOther(situation, server, clusterId);
-  if (flaw !== undefined) return { server, need: "renew", problem: flaw };
+  // A new server could not join through a broken link.
+  if (flaw !== undefined) return cutOff(situation, server) ?? { server, need: "renew", problem: flaw };
   if (isMember) return needOfMember(situation, server);
   // The members answer at different moments, and this one may have joined in between.
   if (server.view.row?.connected === true && !hasFinding(situation, server, "removed-while-down", "not-a-member"))
@@ -78,7 +79,7 @@ function needByIdentity(situation: Situation, server: Server): Need {
 }
 
 function needOfMember(situation: Situation, server: Server): Need {
-  const { leader, listed, servers } = situation;
+  const { leader } = situation;
   const { process, view, file } = server;
   const has = (...codes: readonly string[]): boolean => hasFinding(situation, server, ...codes);
   // Without a leader its vote is needed, and the order of the starts keeps it from winning.
@@ -92,9 +93,14 @@ function needOfMember(situation: Situation, server: Server): Need {
     return { server, need: "renew", problem: "cannot apply entries" };
   if (has("leader-while-joining", "stuck-candidate") && !has("slow-disk") && file?.format === "clustered")
     return { server, need: "start", problem: "stuck" };
+  return cutOff(situation, server) ?? { server, need: "nothing" };
+}
+
+function cutOff(situation: Situation, server: Server): Need | undefined {
+  const { leader, listed, servers } = situation;
   const line = listed.find((other) => isListedAs(server, other));
-  if (leader === undefined || line === undefined || voterOf(situation, line)?.liveness !== "silent")
-    return { server, need: "nothing" };
+  if (leader === undefined || line === undefined || server.view.status === undefined) return undefined;
+  if (voterOf(situation, line)?.liveness !== "silent") return undefined;
   const others = namesOf(servers.filter((other) => other !== server));
   const remedy = `check its disk, and the network and certificates between it and ${others}`;
   return ask(server, "cut off", "NOT_HEALTHY", remedy, "its server runs, but the leader does not hear it");

@@ -75,9 +75,17 @@ export function planRecovery(site: Site, facts: RecoveryFacts, options: Recovery
 /** Service comes first, in both databases; tolerance of the next fault comes after it. */
 function stepsOf(context: PlanContext, hosts: RestoreFacts, ways: readonly Way[], rebuilt: readonly Rebuilt[]): Step[] {
   const { site } = context;
-  const wake = (way: Way, when: "first" | "later"): Step[] =>
-    (way.repair?.[when] ?? []).map((server) => wakeStep(context, ways, way, server));
   const renewals = renewalsByMember(ways);
+  // One command may start both servers. The one without a usable file must not run before it has its new file.
+  const startsRenewed = ({ database }: Way, name: string): boolean =>
+    renewals.some(
+      ([renewed, parts]) =>
+        renewed === name && parts.some(({ way }) => alsoDown(site, "start", name, way.database).includes(database)),
+    );
+  const wake = (way: Way, when: "first" | "later"): Step[] =>
+    (way.repair?.[when] ?? [])
+      .filter(({ name }) => when === "first" || !startsRenewed(way, name))
+      .map((server) => wakeStep(context, ways, way, server));
   // Clients must never have two databases to write to.
   const silence = renewals.flatMap(([name, parts]) => {
     const serving = parts.filter(

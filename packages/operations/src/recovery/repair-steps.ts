@@ -102,7 +102,9 @@ export function retireStep(context: PlanContext, ways: readonly Way[], name: str
       [...own, ...beside].includes(database) && repair?.voters.some((voter) => voter.name === name) === true,
   );
   const before = [...voting.flatMap((way) => observed(spare(way, name))), ...parts.flatMap(unchanged)];
-  return { ...stopStep(context, `stop.${name}`, parts, before), patienceMs: Math.max(...ways.map(electionMs)) };
+  const stop = { ...stopStep(context, `stop.${name}`, parts, before), patienceMs: Math.max(...ways.map(electionMs)) };
+  const isLast = parts.some(({ server }) => server.disk?.isOpenFile === false);
+  return isLast ? { ...stop, undo: { kind: "impossible", reason: "the file of its server is gone" } } : stop;
 }
 
 /** The file may have come back since the plan was made, for example with a disk that was mounted late. */

@@ -61,7 +61,8 @@ export function harmOf(comparison: Comparison): string | undefined {
     if (taken !== undefined) return `the working cluster ${id.slice(0, 4)} of ${database} loses its member ${taken[0]}`;
   }
   // An undo returns to what was there, and that includes a second cluster.
-  const wasThere = (id: string): boolean => before.working.has(id) || (comparison.undo !== false && stage.wasObserved(id));
+  const wasThere = (id: string): boolean =>
+    before.working.has(id) || (comparison.undo !== false && stage.wasObserved(id));
   const serving = [...after.working].filter(([id]) => id === clusters.own || !wasThere(id));
   if (serving.length > 1) return `two clusters of ${database} accept writes`;
   const had = before.working.get(clusters.own ?? "");

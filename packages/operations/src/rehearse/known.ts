@@ -51,7 +51,7 @@ export function knownOf(
   site: Site,
   seen: DatabaseObservation,
   { history, stopped = [], accept = [] }: Knowledge,
- plannedId: string | undefined,
+  plannedId: string | undefined,
 ): KnownDatabase {
   const past = history?.databases[seen.database];
   const clusterId = site.expected?.clusterIds?.[seen.database] ?? past?.clusterId ?? plannedId;

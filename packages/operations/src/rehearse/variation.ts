@@ -65,7 +65,7 @@ class Trial {
 
   constructor(plan: Plan, site: Site, known: readonly KnownDatabase[], draw: Draw) {
     this.#plan = plan;
-this.#site = site;
+    this.#site = site;
     this.#draw = draw;
     this.#stages = known.map((database) => new Stage(database, draw));
     this.#before = this.#stages.map((stage) => [stage, standingOf(stage, ROUNDS.before)]);
@@ -114,13 +114,13 @@ this.#site = site;
     if (!isDone && !checker.wait(step.before, step.patienceMs ?? PATIENCE_MS)) return false;
     this.#begun++;
     if (isDone) return true;
-const { effects = [], waitMs, repeatMs = waitMs } = step;
-for (let waitedMs = 0; ; waitedMs += repeatMs) {
-if (waitedMs === 0 || checker.wait(step.before, 0)) this.#apply(effects, `step ${this.#begun}`);
-if (this.#harm !== undefined) return false;
-if (checker.wait(step.after, repeatMs)) return true;
-if (waitedMs + repeatMs >= waitMs) return false;
-}
+    const { effects = [], waitMs, repeatMs = waitMs } = step;
+    for (let waitedMs = 0; ; waitedMs += repeatMs) {
+      if (waitedMs === 0 || checker.wait(step.before, 0)) this.#apply(effects, `step ${this.#begun}`);
+      if (this.#harm !== undefined) return false;
+      if (checker.wait(step.after, repeatMs)) return true;
+      if (waitedMs + repeatMs >= waitMs) return false;
+    }
   }
 
   #undo(): void {
@@ -130,18 +130,21 @@ if (waitedMs + repeatMs >= waitMs) return false;
     for (const { undo, waitMs } of this.#plan.steps.slice(0, this.#begun).reverse()) {
       if (undo.kind !== "actions") continue;
       if (!this.#checker.wait(undo.before, waitMs)) break;
-      this.#apply((undo.effects ?? []).filter((effect) => !this.#happensAnyway(effect)), "the undo");
+      this.#apply(
+        (undo.effects ?? []).filter((effect) => !this.#happensAnyway(effect)),
+        "the undo",
+      );
     }
     const lost = working.find((stage) => !hasMajority(stage));
     if (lost !== undefined) this.#harm ??= `${lost.database} loses its quorum`;
   }
 
-/** A platform that runs all servers together also starts those that are down if the operator does nothing. */
-#happensAnyway({ type, database, member }: StepEffect): boolean {
-if (type !== "start" || this.#site.profile.control !== "together") return false;
-const was = this.#stages.find((stage) => stage.database === database)?.machine(member)?.member;
-return was?.process === "stopped" || was?.afterStop !== undefined;
-}
+  /** A platform that runs all servers together also starts those that are down if the operator does nothing. */
+  #happensAnyway({ type, database, member }: StepEffect): boolean {
+    if (type !== "start" || this.#site.profile.control !== "together") return false;
+    const was = this.#stages.find((stage) => stage.database === database)?.machine(member)?.member;
+    return was?.process === "stopped" || was?.afterStop !== undefined;
+  }
 
   #apply(effects: readonly StepEffect[], where: string): void {
     if (effects.length === 0) return;

@@ -123,7 +123,11 @@ export interface RestoreFacts {
 }
 
 /** Whether a member has a file of one of the databases. True if the member cannot be reached. */
-export function hadFiles({ members }: RestoreFacts, name: string, databases: readonly DatabaseKey[]): boolean {
+export function hadFiles(
+  { members }: Pick<RestoreFacts, "members">,
+  name: string,
+  databases: readonly DatabaseKey[],
+): boolean {
   const found = members.find((member) => member.name === name);
   return found?.reachable !== true || databases.some((key) => found.databases[key]?.file !== undefined);
 }

@@ -1,6 +1,7 @@
 /** Steps that stop, start and check servers. */
 import { DATABASE_NAMES, type DatabaseKey, folderOf } from "@ovnha/cluster/core";
 import type { DiskNeed } from "./disks.ts";
+import { hadFiles } from "./facts.ts";
 import { serverRef } from "../plan/server.ts";
 import { type Check, NOTHING, type Step, step } from "../plan/step.ts";
 import {
@@ -16,7 +17,10 @@ import {
 
 /** Stops servers. Undone by starting again those that ran. */
 export function stopStep(context: PlanContext, id: string, targets: readonly Target[], before: readonly Check[]): Step {
-  const ran = targets.filter(({ member, key }) => wasRunning(context, member.name, key));
+  // A server that finds no file may create a cluster of its own.
+  const ran = targets.filter(
+    ({ member, key }) => wasRunning(context, member.name, key) && hadFiles(context, member.name, [key]),
+  );
   return step({
     id,
     phase: "stop",

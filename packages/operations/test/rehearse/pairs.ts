@@ -11,7 +11,11 @@ export interface Pair {
   readonly faults: readonly (readonly [fault: Fault, member: number, where: "nb" | "sb" | "both"])[];
 }
 
-const fault = fc.tuple(fc.constantFrom(...(Object.keys(FAULTS) as Fault[])), fc.constantFrom(1, 2, 3), fc.constantFrom("both", "both", "nb", "sb"));
+const fault = fc.tuple(
+  fc.constantFrom(...(Object.keys(FAULTS) as Fault[])),
+  fc.constantFrom(1, 2, 3),
+  fc.constantFrom("both", "both", "nb", "sb"),
+);
 
 export const pairs: fc.Arbitrary<Pair> = fc.record({
   size: fc.constantFrom(3, 3, 5),
@@ -23,7 +27,8 @@ export const pairs: fc.Arbitrary<Pair> = fc.record({
 export function plannedFor({ size, version, isShared, faults }: Pair) {
   const states = Object.entries({ nb: NB, sb: SB }).map(([key, database]) => {
     const state = new State(size, database, version);
-    for (const [name, n, where] of faults) if (where === "both" || where === key || name === "unreachable") state.with(name, n);
+    for (const [name, n, where] of faults)
+      if (where === "both" || where === key || name === "unreachable") state.with(name, n);
     return state;
   });
   const site = { ...siteOf(size, isShared), expected: { clusterIds: { [NB]: CLUSTER, [SB]: CLUSTER } } };

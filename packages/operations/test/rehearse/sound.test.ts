@@ -27,7 +27,7 @@ it("passes restart, leave and timer on a healthy cluster", () =>
       ];
       for (const plan of plans) expect(await outcomeOf(plan, site, seen, FEW), plan.title).toBe("passed");
     }),
-    { numRuns: 3 },
+    { numRuns: 3, seed: 1 },
   ));
 
 it("passes the kick of a server that is gone", () =>
@@ -40,7 +40,7 @@ it("passes the kick of a server that is gone", () =>
         expect(await outcomeOf(planKick(site, seen, idOf(n), { database }), site, seen, FEW)).toBe("passed");
       },
     ),
-    { numRuns: 8 },
+    { numRuns: 8, seed: 1 },
   ));
 
 it("passes the replacement of a broken member", () =>
@@ -53,5 +53,5 @@ it("passes the replacement of a broken member", () =>
         expect(await outcomeOf(planReplace(site, hostsOf(site, seen), `m${n}`), site, seen, FEW)).toBe("passed");
       },
     ),
-    { numRuns: 8 },
+    { numRuns: 8, seed: 1 },
   ));

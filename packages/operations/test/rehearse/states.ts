@@ -15,20 +15,16 @@ export const addressOf = (n: number, database = NB): string => `tcp:10.0.0.${n}:
 const upTo = (size: number): number[] => Array.from({ length: size }, (_, index) => index + 1);
 const LAST = 5_000_000_000;
 
-/** `isShared`: one command stops or starts both servers of a member. */
+/** `isShared`: Kube-OVN, where one command stops or starts both servers of a member. */
 export function siteOf(size: number, isShared = false): Site {
-  const commands = (key: string) =>
-    Object.fromEntries(
-      ["start", "stop", "restart"].map((verb) => [verb, [["service", isShared ? "both" : key, verb]]]),
-    );
   const members = upTo(size).map((n) => ({
     name: `m${n}`,
     address: `10.0.0.${n}`,
     ssh: `m${n}`,
-    nb: commands("nb"),
-    sb: commands("sb"),
+    nb: { address: addressOf(n, NB) },
+    sb: { address: addressOf(n, SB) },
   }));
-  return parseSite(JSON.stringify({ members }), "test");
+  return parseSite(JSON.stringify({ profile: isShared ? "kube-ovn" : "debian", members }), "test");
 }
 
 type Member = LoadedMember & { readonly isUnreachable?: boolean; readonly isTorn?: boolean };
@@ -151,6 +147,8 @@ export function observed(...states: readonly State[]): Observation {
   return { startedMs: atMs, endedMs: atMs, databases };
 }
 
+const HOST_FILE = { sizeBytes: 1, modifiedMs: 0, mode: 0o640, owner: { user: "0", group: "0" } };
+
 /** What a survey of the hosts finds at the time of an observation. */
 export function hostsOf(site: Site, { databases, endedMs }: Observation): RestoreFacts {
   const keyOf = (database: string) => (database === NB ? "nb" : "sb");
@@ -158,7 +156,8 @@ export function hostsOf(site: Site, { databases, endedMs }: Observation): Restor
     const row = server?.ok === true ? server.value : undefined;
     const lines = status?.ok === true && status.value.type === "status" ? status.value.status.servers : undefined;
     return {
-      ...{ file: undefined, folder: "writable", freeBytes: 2 ** 40, schemaVersion: undefined },
+      file: disk?.ok === true && disk.value.file !== undefined ? HOST_FILE : undefined,
+      ...{ folder: "writable", freeBytes: 2 ** 40, schemaVersion: undefined },
       fileSid: disk?.ok === true ? disk.value.file?.serverId : undefined,
       lock: disk?.ok === true && disk.value.process === "running" ? "held" : "free",
       server: row && { cid: undefined, sid: undefined, index: undefined, ...row },
