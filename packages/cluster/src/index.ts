@@ -15,7 +15,6 @@ export { type Watch, watch, type WatchOptions, type WatchUpdate } from "./observ
 export type { DatabaseAccess, MemberAccess } from "./observe/members.ts";
 export {
   type DatabaseObservation,
-  type DiskFacts,
   type Expected,
   type FileFacts,
   type MemberObservation,
