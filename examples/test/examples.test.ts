@@ -40,6 +40,7 @@ const STORIES: Record<string, RegExp> = {
   backup:
     /OVN_Northbound: 1\d\d\d rows\n {2}verified: complete\n {2}rehearsed: every row is back[\s\S]*to keep: 1, to remove: 0/,
   "restore-cluster": /two files are lost[\s\S]*\[\d+\/\d+\] [\s\S]*restore: done\n100 of 100 switches are back/,
+  recover: /no file\n\[nb\] rebuild from the file of master\d\n100 of 100 switches are back/,
   "row-history": /insert {2}ada: .* → green\n.*modify {2}bob: .*green → blue\n.*delete {2}eve: /,
   "best-file":
     /1\. master\d: good; [\s\S]*lacks 1 entries of master\d, 1 of them committed[\s\S]*with every acknowledged write/,

@@ -1,0 +1,90 @@
+/** Ways out that pairs of faults do not reach: backups, losses that the operator accepts, and an undo. */
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { realOvs, runCommand } from "@ovnha/testkit";
+import { fault, type Lab, ovnha, startLab } from "@ovnha/testkit/lab";
+import { describe, expect, it } from "vitest";
+
+async function expectRun(lab: Lab, args: string, code: number): Promise<string> {
+  const ran = await ovnha(lab, args.split(" "));
+  expect(ran.code, ran.output).toBe(code);
+  return ran.output;
+}
+
+async function expectAllWrites(lab: Lab): Promise<void> {
+  await lab.writeToAll();
+  for (const server of lab.servers("nb")) {
+    const [sets, ports] = await server.transact(
+      ["Address_Set", "Logical_Switch_Port"].map((table) => ({ op: "select", table, where: [], columns: ["name"] })),
+    );
+    expect(sets?.rows?.map((row) => row["name"])).toEqual(expect.arrayContaining(lab.acknowledged.nb));
+    expect(ports?.rows).toHaveLength(3);
+  }
+}
+
+describe.skipIf(realOvs() === "skip")("ovnha recover", () => {
+  it("restores the backup when all disks were wiped and an empty cluster runs", async () => {
+    await using lab = await startLab({ databases: ["nb"] });
+    const backups = join(lab.folder, "m1", "log");
+    writeFileSync(lab.path, JSON.stringify({ ...JSON.parse(readFileSync(lab.path, "utf8")), backups }));
+    await expectRun(lab, "backup take", 0);
+    await ovnha(lab, ["status"]);
+    for (const member of lab.members) await fault(lab, "wiped", member);
+    for (const server of lab.servers("nb")) await server.join();
+    await expectRun(lab, "status", 2);
+    expect(await expectRun(lab, "recover --yes", 0)).toMatch(
+      /Loses +\[nb\] writes since .* \(the backup has \d+ rows\)/,
+    );
+    await expectAllWrites(lab);
+    expect((await ovnha(lab, ["status"])).output).not.toContain("content-lost");
+  });
+
+  it("keeps all sets and the timer in a rebuild after a conversion, and can take the rebuild back", async () => {
+    await using lab = await startLab({ databases: ["nb"] });
+    const { remote, schema } = await lab.leader();
+    const newer = join(lab.folder, "newer.ovsschema");
+    writeFileSync(newer, JSON.stringify({ ...JSON.parse(readFileSync(schema, "utf8")), version: "99.0.0" }));
+    await runCommand("ovsdb-client", ["convert", remote, newer]);
+    await expectRun(lab, "timer nb 2s --yes", 0);
+    await lab.writeToAll();
+    await fault(lab, "power-cut");
+    for (const member of ["m1", "m2"]) await fault(lab, "wiped", member);
+    const before = readFileSync(lab.server("m3").file);
+    expect((await expectRun(lab, "recover --dry-run", 0)).trimEnd().split("\n").length).toBeLessThanOrEqual(10);
+    await expectRun(lab, "recover", 1);
+    await expectRun(lab, "recover --yes", 0);
+    expect(await expectRun(lab, "recover --undo --yes", 1)).toContain("--accept lose-writes");
+    await expectRun(lab, "recover --undo --yes --accept lose-writes", 0);
+    expect(readFileSync(lab.server("m3").file).equals(before)).toBe(true);
+    await expectRun(lab, "recover --yes", 0);
+    await expectAllWrites(lab);
+    expect(await lab.server("m1").status()).toContain("Election timer: 2000");
+  });
+
+  it("replaces all members in turn when their files were deleted under the running servers", async () => {
+    await using lab = await startLab({ databases: ["nb"] });
+    for (const { file } of lab.servers("nb")) rmSync(file);
+    expect(await expectRun(lab, "recover --yes", 0)).toContain("replace m1, m2, m3");
+    await expectAllWrites(lab);
+  });
+
+  it("asks before it gives up rows that a client wrote to a second cluster", async () => {
+    await using lab = await startLab({ databases: ["nb"] });
+    await fault(lab, "second-bootstrap", "m3");
+    await lab.server("m3").transact([{ op: "insert", table: "Logical_Switch", row: { name: "late" } }]);
+    expect(await expectRun(lab, "recover --yes", 1)).toContain("--accept second-cluster");
+    await expectRun(lab, "recover --yes --accept second-cluster", 0);
+    await expectAllWrites(lab);
+  });
+
+  it("does not start the only newest file under a leader that old files have elected", async () => {
+    await using lab = await startLab({ databases: ["nb"] });
+    for (let count = 0; count < 3; count++) await lab.writeToAll();
+    await fault(lab, "power-cut");
+    for (const member of ["m1", "m2"]) await fault(lab, "old-file", member);
+    for (const member of ["m1", "m2"]) await lab.server(member).service("start");
+    for (let count = 0; count < 10; count++) await lab.write();
+    expect(await expectRun(lab, "recover --yes", 1)).toContain("--accept newer-file");
+    expect(lab.server("m3").pid()).toBeUndefined();
+  });
+});
