@@ -66,7 +66,9 @@ describe("a malformed _Server row", () => {
     const world = new World(1);
     world.fake(0).lies = { name: "Other" };
     world.start();
-    expect(world.state.status.reasons).toMatchObject([{ reason: "no-database", detail: /it serves Other$/ }]);
+    expect(world.state.status.reasons).toMatchObject([
+      { reason: "no-database", detail: expect.stringMatching(/it serves Other$/) },
+    ]);
   });
 });
 

@@ -58,6 +58,8 @@ async function addWaitGuard(
   options: TransactOptions,
   leftMs: () => number,
 ): Promise<Guard | undefined> {
+  // A dry run is sent only once. If the server is already gone, this harmless call notices it and follows the new leader.
+  await host.call("echo", [], leftMs(), callOptions(options));
   const touch = touchProbe(operations);
   const touched = touchedRows(touch, await read(host, touch, leftMs(), options));
   const probe = stateProbe(operations, touched);

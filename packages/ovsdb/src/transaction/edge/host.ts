@@ -24,8 +24,8 @@ export type TransactOptions = {
    *
    * Default: true for transactions that insert rows, where it costs nothing: the client chooses the new rows' uuids.
    * Servers before 2.13 refuse that; the transaction is then sent without a guard, and a warning is published. For
-   * other transactions it is false by default, because it costs two reads before the write. If another writer changes
-   * the rows between these reads and the write, the transaction runs again. The outcome of a change that depends on the
+   * other transactions it is false by default, because it costs three calls before the write. If another writer changes
+   * the rows between these calls and the write, the transaction runs again. The outcome of a change that depends on the
    * old value (`m.n.add(1)`, `edit`) is certain only under a `lock`.
    */
   readonly once?: boolean | undefined;

@@ -154,3 +154,13 @@ test.skipIf(realOvs() === "skip")(
     expect(await db.select("Host")).toHaveLength(1);
   },
 );
+
+test.each([
+  [true, "call error.resolve() to find out"],
+  [false, "Read the rows that it changes before you send it again"],
+])("the error of a lost reply says what to do next, once: %s", async (once, remedy) => {
+  const servers = new MemoryServer(LAB);
+  servers.onTransact = () => "hang up";
+  await using db = await openDatabase(Lab, { ...THREE, transport: servers.dialer });
+  await expect(db.transact((tx) => tx.insert("Host", { name: "web" }), { once })).rejects.toThrow(remedy);
+});
