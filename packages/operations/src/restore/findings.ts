@@ -129,7 +129,7 @@ function judgePair(first: SourceFacts, second: SourceFacts, findings: Findings):
   if (first.kind === "clustered file" && second.kind === "clustered file") return;
   findings.refuse(
     "PAIR_APART",
-    `${first.path} and ${second.path} were not taken together${apartMs > 0 ? `, but ${hours(apartMs)} apart` : ""}`,
+    `${first.path} and ${second.path} were not taken together${apartMs >= 1_000 ? `, but ${hours(apartMs)} apart` : ""}`,
     "use two backups that were taken as a pair, or restore only the northbound database: northd then corrects the southbound one",
   );
 }

@@ -17,7 +17,9 @@ const DAY_MS = 24 * 3_600_000;
  */
 export function planRestore(site: Site, facts: RestoreFacts, options: RestoreOptions = {}): RestorePlan {
   const { id, atMs, workFolder } = facts;
-  const { sourceAgeMsMax = DAY_MS, accept = [], connectMs = 180_000, includeUncommitted = true } = options;
+  const { sourceAgeMsMax = DAY_MS, accept = [], includeUncommitted = true } = options;
+  const megabytes = Math.floor(facts.sources.reduce((sum, { contentBytes }) => sum + contentBytes, 0) / 1e6);
+  const { connectMs = 180_000 + megabytes * 1_000 } = options;
   const restored = (["nb", "sb"] as const).filter((key) => facts.sources.some(({ database }) => database === key));
   const cleared: DatabaseKey[] = options.rebuildSouthbound === true && !restored.includes("sb") ? ["sb"] : [];
   const databases = [...restored, ...cleared];

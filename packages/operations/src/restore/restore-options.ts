@@ -4,7 +4,7 @@ import type { PlanCode } from "../plan/plan.ts";
 export interface ReplaceOptions {
   /** Refusals that the operator accepts, by code. */
   readonly accept?: readonly PlanCode[] | undefined;
-  /** How long one member may take to be connected, in ms. Default: 180,000. */
+  /** How long one member may take to be connected, in ms. Default: 180,000, and 1,000 for each MB that is restored. */
   readonly connectMs?: number | undefined;
   /** Only adds the member: the plan is refused if the cluster has a server at its address. */
   readonly isNew?: boolean | undefined;

@@ -341,6 +341,19 @@ describe("the plan for one member", () => {
   });
 });
 
+test("members get more time to connect for a larger source", () => {
+  const { steps } = planRestore(makeSite(), makeFacts(undefined, [{ ...SOURCE, contentBytes: 1e9 }]));
+  expect(steps.find(({ id }) => id === "start.others")?.waitMs).toBe(1_180_000);
+});
+
+test("two backups of different sets are not said to be 0 minutes apart", () => {
+  const textOf = (apartMs: number) =>
+    planRestore(makeSite(), makeFacts(undefined, [SOURCE, { ...SB, setId: "other", takenMs: SB.takenMs - apartMs }]))
+      .blockers[0]?.text;
+  expect(textOf(0)).toMatch(/not taken together$/);
+  for (const apartMs of [100, 5_000]) expect(textOf(apartMs)).not.toMatch(/ 0 /);
+});
+
 describe("a plan in print", () => {
   const nasty = "x\n\u001b[31m`|*'$(x)";
   const plan = planRestore(
