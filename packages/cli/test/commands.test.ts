@@ -46,6 +46,13 @@ describe("every command", () => {
     expect(options.length).toBeLessThanOrEqual(478 / 2);
   });
 
+  test("takes times with a unit, never as a bare number", () => {
+    const flags = leaves.flatMap(({ options }) => options.map(({ flags }) => flags));
+    const timed = flags.filter((text) => /timeout|interval|settle|<(seconds|ms|duration)>/.test(text));
+    expect(timed).not.toEqual([]);
+    expect(timed.filter((text) => !/[<[]times?[>\]]$/.test(text))).toEqual([]);
+  });
+
   test("prints JSON, unless its output is text for another program", () => {
     const without = leaves.filter(({ options }) => !options.some(({ long }) => long === "--json"));
     expect(without.map(({ path }) => path.join(" "))).toEqual(["metrics", "completion"]);

@@ -120,3 +120,9 @@ describe("the choice of a member", () => {
     ).toEqual([]);
   });
 });
+
+test("if one of two remotes answers, it is read with a warning", () => {
+  const { candidates, warnings } = chooseMembers([member("a"), { remote: "b", row: undefined, problem: "down" }], {});
+  expect(candidates).toHaveLength(1);
+  expect(warnings).toContainEqual(expect.stringContaining("only 1 of 2 members answer"));
+});

@@ -3,6 +3,7 @@ import { temporaryFolder } from "@ovnha/testkit";
 import { type FakeMember, fakeMember } from "@ovnha/testkit/fake-member";
 import { namesIn } from "@ovnha/testkit/lab-database";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { startFaultyServer } from "@ovnha/testkit/faulty-server";
 import { takeBackup } from "../../src/index.ts";
 
 const NO_ROWS = [false, "00000000-0000-0000-0000-000000000000", {}];
@@ -62,6 +63,15 @@ describe("a backup of a server", () => {
     await expect(taking).rejects.toMatchObject({ code: "ABORTED" });
     expect(namesIn(into)).toEqual([]);
     await expect(take(into, { signal: AbortSignal.abort() })).rejects.toMatchObject({ code: "ABORTED" });
+  });
+
+  test("gives up a server that accepts the connection and never answers, after connectMs", async () => {
+    await using mute = await startFaultyServer([{ about: "_Server", effect: { kind: "mute" } }]);
+    const databases = [{ database: "Lab", remote: mute.remote }];
+    await expect(takeBackup({ databases, into: temporaryFolder(), connectMs: 100 })).rejects.toMatchObject({
+      code: "NO_SOURCE",
+      message: expect.not.stringContaining("5000 ms"),
+    });
   });
 
   test("counts a server that falls silent in the middle as lost", async () => {

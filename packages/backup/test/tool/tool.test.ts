@@ -58,7 +58,10 @@ describe("ovsdb-tool", () => {
       const withTimer = tool.createCluster({ ...first, electionTimerMs: 2_000 });
       if (engine === "native" || ovsHas("2.16.0")) await withTimer;
       else {
-        await expect(withTimer).rejects.toMatchObject({ code: "UNSUPPORTED", message: /no --election-timer/ });
+        await expect(withTimer).rejects.toMatchObject({
+          code: "UNSUPPORTED",
+          message: expect.stringMatching(/no --election-timer/),
+        });
         await tool.createCluster(first);
       }
       await tool.createCluster({ target: at("other.db"), contents: schema, localAddress: LOCAL });
