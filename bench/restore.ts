@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { takeBackup } from "@ovnha/backup";
 import { removeFolder, runCommand, temporaryFolder } from "@ovnha/testkit";
-import { startSite } from "@ovnha/testkit/site";
+import { type RealSite, startSite } from "@ovnha/testkit/site";
 import { Clients } from "./support/clients.ts";
 import { makeNorthbound } from "./support/northbound.ts";
 import { median, type Row, verdict } from "./support/table.ts";
@@ -12,8 +12,7 @@ import { median, type Row, verdict } from "./support/table.ts";
 const OURS = fileURLToPath(new URL("children/restore-ours.mjs", import.meta.url));
 const BY_HAND = fileURLToPath(new URL("children/restore-by-hand.sh", import.meta.url));
 const RIVAL = "script by hand: stop, create-cluster, start, join twice";
-/** Servers with a large database are too busy for a shorter one. */
-const ELECTION_MS = 10_000;
+const ROUNDS = 5;
 const LIMIT_MS = 3_600_000;
 
 type Pause = {
@@ -23,43 +22,46 @@ type Pause = {
   readonly allMs: number;
 };
 
-export function run(): Promise<Row[]> {
-  return restore(0.1, 5);
-}
-
-/** `megabytes`: size of the Northbound database; 0.1 MB are 300 rows. */
-export async function restore(megabytes: number, rounds: number): Promise<Row[]> {
+export async function run(): Promise<Row[]> {
   const folder = temporaryFolder();
   const ours: Pause[] = [];
   const theirs: Pause[] = [];
   try {
     const content = join(folder, "northbound.db");
-    await makeNorthbound(content, megabytes);
-    await using lab = await startSite({ databases: ["nb"], content: { nb: content }, electionTimerMs: ELECTION_MS });
+    await makeNorthbound(content, 0.1);
+    await using lab = await startSite({ databases: ["nb"], content: { nb: content } });
     await using clients = new Clients(lab.site.members.flatMap(({ remotes }) => remotes.nb ?? []));
     const { backups } = await takeBackup({ site: lab.site, into: folder });
     const backup = backups[0]?.path ?? "";
-    // sh SERVICE start FOLDER REMOTE
-    const starts = lab.site.members.map(({ databases, addresses }) => ({
-      command: databases.nb.start[0] ?? [],
-      address: addresses.nb ?? "",
-    }));
-    const members = starts.flatMap(({ command, address }) => [...command.slice(3), address]);
-    for (let round = 0; round < rounds; round++) {
+    for (let round = 0; round < ROUNDS; round++) {
       const work = join(folder, `work-${round}`);
-      clients.pauseMs();
+      await clients.pauseMs();
       await runCommand(process.execPath, [OURS, lab.path, backup, work], LIMIT_MS);
-      ours.push({ writesMs: clients.pauseMs(), allMs: stoppedMs(join(work, "journal.jsonl")) });
-      await lab.connected();
-      clients.pauseMs();
-      const startMs = performance.now();
-      await runCommand("sh", [BY_HAND, starts[0]?.command[1] ?? "", backup, ...members], LIMIT_MS);
-      theirs.push({ writesMs: clients.pauseMs(), allMs: performance.now() - startMs });
+      ours.push({ writesMs: await clients.pauseMs(), allMs: stoppedMs(join(work, "journal.jsonl")) });
+      theirs.push(await restoreByHand(lab, clients, backup, 1_000));
     }
   } finally {
     removeFolder(folder);
   }
-  const size = megabytes < 1 ? "300 rows" : `${megabytes} MB`;
+  return comparePauses("300 rows", ours, theirs);
+}
+
+export async function restoreByHand(lab: RealSite, clients: Clients, backup: string, timerMs: number): Promise<Pause> {
+  // sh SERVICE start FOLDER REMOTE
+  const starts = lab.site.members.map(({ databases, addresses }) => ({
+    command: databases.nb.start[0] ?? [],
+    address: addresses.nb ?? "",
+  }));
+  const members = starts.flatMap(({ command, address }) => [...command.slice(3), address]);
+  await lab.connected();
+  await clients.pauseMs();
+  const startMs = performance.now();
+  await runCommand("sh", [BY_HAND, starts[0]?.command[1] ?? "", backup, String(timerMs), ...members], LIMIT_MS);
+  const allMs = performance.now() - startMs;
+  return { writesMs: await clients.pauseMs(), allMs };
+}
+
+export function comparePauses(size: string, ours: readonly Pause[], theirs: readonly Pause[]): Row[] {
   const seconds = (ms: number): string => `${(ms / 1000).toFixed(2)} s`;
   const compare = (what: string, of: keyof Pause): Row => {
     const [mine, rival] = [median(ours.map((pause) => pause[of])), median(theirs.map((pause) => pause[of]))];
@@ -77,7 +79,7 @@ export async function restore(megabytes: number, rounds: number): Promise<Row[]>
 }
 
 /** From the moment that the first server is stopped until all members are connected, by the journal. */
-function stoppedMs(journal: string): number {
+export function stoppedMs(journal: string): number {
   const events = readFileSync(journal, "utf8")
     .trim()
     .split("\n")

@@ -3,7 +3,7 @@
  * `npm run bench -- framing sync`: only these. Each part is a file beside this one and runs in a process of its own.
  */
 import { spawn, spawnSync } from "node:child_process";
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { cpus, totalmem } from "node:os";
 import { fileURLToPath } from "node:url";
 import { markdown, type Row } from "./support/table.ts";
@@ -52,13 +52,18 @@ const about = [
   `Rivals: ${version("ovsdb-server", ["--version"])}; ${version("ovn-sbctl", ["--version"])}; python-ovs ${version("/usr/bin/python3", ["-c", "import ovs.version; print(ovs.version.VERSION)"])}.`,
 ].join("\n");
 console.log(`${markdown(rows)}\n\n${about}`);
-if (asked.length === 0) {
+if (asked.length === 0) record("Every run");
+else if (asked.every((name) => Object.hasOwn(ON_REQUEST, name))) record("On request");
+
+/** Replaces one section of RESULTS.md, and keeps the other. */
+function record(title: string): void {
+  const path = fileURLToPath(new URL("RESULTS.md", import.meta.url));
   const missed = rows.filter(({ verdict }) => verdict !== "passed").map(({ promise }) => promise);
   const summary = missed.length === 0 ? "Every promise is kept." : `Not kept: ${missed.join("; ")}. See NOTES.md.`;
-  writeFileSync(
-    fileURLToPath(new URL("RESULTS.md", import.meta.url)),
-    `# Results\n\nWritten by \`npm run bench\`. NOTES.md explains how to read it.\n\n${about}\n\n${markdown(rows)}\n\n${summary}\n`,
-  );
+  const [head, ...sections] = readFileSync(path, "utf8").split("\n## ");
+  const others = sections.filter((section) => !section.startsWith(title));
+  const own = `${title}\n\n${about}\n\n${markdown(rows)}\n\n${summary}\n`;
+  writeFileSync(path, [head, ...[own, ...others].sort()].join("\n## "));
 }
 
 /** Runs one part. If it fails or reaches its limit, its only row says so. */

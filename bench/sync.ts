@@ -15,7 +15,7 @@ export const IDL_FIND: readonly string[] = [
   "--",
   "find",
   "Port_Binding",
-  "tunnel_key=9999999",
+  "tunnel_key=32767",
 ];
 
 const ROUNDS = 3;

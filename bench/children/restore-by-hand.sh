@@ -1,9 +1,9 @@
 #!/bin/sh
-# Restores three members as an operator's script does: restore-by-hand.sh SERVICE SOURCE (FOLDER REMOTE ADDRESS) for each member.
+# Restores three members as an operator's script does: restore-by-hand.sh SERVICE SOURCE TIMER (FOLDER REMOTE ADDRESS) for each member.
 # SERVICE starts and stops the server of a folder; each FOLDER has a member's db.db.
 set -eu
-service=$1 source=$2 database=OVN_Northbound
-shift 2
+service=$1 source=$2 timer=$3 database=OVN_Northbound
+shift 3
 connected() { ovsdb-client --timeout=600 wait "unix:$1/db.sock" "$database" connected; }
 each() {
   verb=$1
@@ -19,7 +19,7 @@ each() {
 each stop "$@"
 each away "$@"
 first=$3
-ovsdb-tool create-cluster "$1/db.db" "$source" "$first" 2>/dev/null
+ovsdb-tool --election-timer="$timer" create-cluster "$1/db.db" "$source" "$first" 2>/dev/null
 sh "$service" start "$1" "$2"
 connected "$1"
 shift 3

@@ -5,8 +5,8 @@ import { execute, planRestore, readSource, surveyRestore } from "@ovnha/operatio
 const [siteFile, backup, workFolder] = process.argv.slice(2);
 const site = await readSite(siteFile);
 const facts = await surveyRestore(site, { sources: [await readSource(backup)], workFolder });
-// The cluster still serves clients, and has a new id after each round. A member with a large database needs long to join.
-const plan = planRestore(site, facts, { accept: ["STILL_ALIVE", "SOURCE_CLUSTER"], connectMs: 3_600_000 });
+// The cluster still serves clients, and has a new id after each round.
+const plan = planRestore(site, facts, { accept: ["STILL_ALIVE", "SOURCE_CLUSTER"] });
 const result = await execute(plan, { site });
 if (result.outcome !== "done") throw new Error(`${result.outcome}: ${result.reason ?? result.step}`);
 console.log(JSON.stringify({ outcome: result.outcome }));

@@ -1,5 +1,5 @@
-/** Clients that insert rows all the time, through whichever member accepts them, and measure how long they could not. */
-import { rawCall } from "@ovnha/testkit";
+/** Clients that insert and delete rows all the time, through whichever member accepts them, and measure how long they could not. */
+import { rawCall, waitFor } from "@ovnha/testkit";
 
 const PACE_MS = 50;
 const WRITE_MS = 5_000;
@@ -16,9 +16,11 @@ export class Clients implements AsyncDisposable {
     this.#running = Promise.all(Array.from({ length: count }, (_none, client) => this.#run(client)));
   }
 
-  /** The longest time between two acknowledged writes since the last call, in ms. */
-  pauseMs(): number {
-    const pause = Math.max(this.#longestMs, performance.now() - this.#lastMs);
+  /** The longest time between two acknowledged writes since the last call, in ms. Waits for the next write. */
+  async pauseMs(): Promise<number> {
+    const askedMs = performance.now();
+    await waitFor(() => this.#lastMs > askedMs, { what: "an acknowledged write", deadlineMs: 600_000 });
+    const pause = this.#longestMs;
     this.#longestMs = 0;
     return pause;
   }
@@ -31,7 +33,9 @@ export class Clients implements AsyncDisposable {
   async #run(client: number): Promise<void> {
     for (let count = 0; !this.#isOver; count++) {
       const insert = { op: "insert", table: "Address_Set", row: { name: `client${client}-${count}` } };
-      for (const remote of this.#remotes) if (await this.#write(remote, insert)) break;
+      const where = [["name", "==", `client${client}-${count - 1}`]];
+      const operation = count % 3 === 2 ? { op: "delete", table: "Address_Set", where } : insert;
+      for (const remote of this.#remotes) if (await this.#write(remote, operation)) break;
       await new Promise((resolve) => setTimeout(resolve, PACE_MS));
     }
   }

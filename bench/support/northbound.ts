@@ -6,10 +6,12 @@ import { SCHEMAS } from "@ovnha/testkit";
 const PORT_BYTES = 330;
 const SET_BYTES = 1_000;
 const PORTS = 100;
+const LONG_BYTES = 8_000;
 
-export async function makeNorthbound(path: string, megabytes: number): Promise<void> {
+/** `longMegabytes`: additional rows with one long string each, for which a server needs far less memory. */
+export async function makeNorthbound(path: string, megabytes: number, longMegabytes = 0): Promise<void> {
   const schema = JSON.parse(readFileSync(SCHEMAS.northbound, "utf8"));
-  await createStandalone({ path, schema, rows: northboundRows(megabytes * 1e6) });
+  await createStandalone({ path, schema, rows: northboundRows(megabytes * 1e6, longMegabytes * 1e6) });
 }
 
 /** Row uuids are computed, because those of a large database would need much memory. */
@@ -18,7 +20,11 @@ function uuid(table: number, index: number): string {
 }
 
 /** Rows of one table follow each other, as the file needs it. */
-function* northboundRows(bytes: number): Generator<FileRow> {
+function* northboundRows(bytes: number, longBytes: number): Generator<FileRow> {
+  for (let index = 0; index < longBytes / LONG_BYTES; index++) {
+    const external_ids = ["map", [["policy", "".padEnd(LONG_BYTES, `${uuid(5, index)} `)]]];
+    yield { table: "Port_Group", uuid: uuid(5, index), columns: { name: `group${index}`, external_ids } };
+  }
   const addresses = ["set", Array.from({ length: 60 }, (_, index) => `10.20.30.${index}/32`)];
   for (let index = 0; index < bytes / 10 / SET_BYTES; index++)
     yield { table: "Address_Set", uuid: uuid(1, index), columns: { name: `set${index}`, addresses } };
