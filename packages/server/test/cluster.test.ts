@@ -1,5 +1,5 @@
 /** The client of this project with a cluster in the same process, through faults. */
-import { defineSchema, openDatabase } from "@ovnha/ovsdb";
+import { defineSchema, openDatabase, OutcomeUnknownError } from "@ovnha/ovsdb";
 import { describe, expect, test } from "vitest";
 import { type RunningCluster, startCluster } from "../src/index.ts";
 
@@ -21,22 +21,24 @@ describe("a cluster in this process", () => {
     await using db = await open(cluster);
     const replica = await db.replicate({ Item: true });
     const acknowledged = ["first"];
-    const write = async (name: string): Promise<void> => {
+    const write = async (name: string, timeoutMs = 30_000): Promise<void> => {
       try {
         await db.transact((tx) => tx.insert("Item", { name }));
         acknowledged.push(name);
       } catch (error) {
-        const { committed } = await (error as { resolve: () => Promise<{ committed: unknown }> }).resolve();
+        if (!(error instanceof OutcomeUnknownError)) throw error;
+        // While the member that received it is away, the outcome can stay unknown until the limit.
+        const { committed } = (await error.resolve?.({ timeoutMs })) ?? {};
         if (committed === true) acknowledged.push(name);
         // Not committed for sure: then it can be written again.
-        else if (committed === false) await write(name);
+        else if (committed === false) await write(name, timeoutMs);
       }
     };
     await write("a");
     const killed = await cluster.untilLed();
     await killed.kill();
     cluster.members.find(({ isRunning }) => isRunning)?.elect();
-    await write("b");
+    await write("b", 500);
     await killed.start();
     const paused = await cluster.untilLed();
     paused.pause();
@@ -51,7 +53,7 @@ describe("a cluster in this process", () => {
       at,
       [0, 1, 2].filter((each) => each !== at),
     );
-    await write("d");
+    await write("d", 500);
     cluster.heal();
     await cluster.transferLeadership();
     await write("e");

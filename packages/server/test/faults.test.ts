@@ -119,6 +119,6 @@ test("a member that has crashed in the middle of a step writes nothing more", ()
   const host = withoutLeader();
   const before = [...host.image.records];
   host.kill();
-  host.append(2, { term: 9 });
+  host.append(2, { term: 9, data: undefined, eid: ZERO_UUID, servers: undefined, election_timer: 0 });
   expect(host.image.records).toEqual(before);
 });

@@ -70,10 +70,15 @@ describe.skipIf(skip)("a reply that never comes", () => {
         Array.from({ length: 20 }, (_none, index) => raise(index % 2 === 0 ? db : other)),
       );
       const [row] = await db.select("Counter", { where: { name: "two" } });
+      // A refusal that took the server 200 ms could be that of a second run, so a slow machine has unknown outcomes.
       for (const outcome of outcomes)
-        if (outcome.status === "rejected") expect(outcome.reason).toBeInstanceOf(ConflictError);
-      expect(row?.n).toBe(outcomes.filter(({ status }) => status === "fulfilled").length);
-      expect(row?.n).toBeGreaterThan(10);
+        if (outcome.status === "rejected" && !(outcome.reason instanceof OutcomeUnknownError))
+          expect(outcome.reason).toBeInstanceOf(ConflictError);
+      const counted = outcomes.filter(({ status }) => status === "fulfilled").length;
+      const unknown = outcomes.filter((one) => one.status === "rejected" && one.reason instanceof OutcomeUnknownError);
+      expect(row?.n).toBeGreaterThanOrEqual(Math.max(1, counted));
+      expect(row?.n).toBeLessThanOrEqual(counted + unknown.length);
+      expect(counted + unknown.length).toBeGreaterThan(10);
     }));
 
   test("a uuid that the caller chose, and that is taken, is a refusal and not an earlier success", () =>

@@ -129,7 +129,7 @@ export async function startCluster(options: StartClusterOptions): Promise<Runnin
   try {
     for (const member of members) await member.start();
     // Members connect to each other within a few turns of the event loop; waiting for the election timer would take a second.
-    for (let turn = 0; turn < 3; turn++) await new Promise((resolve) => setImmediate(resolve));
+    await new Promise((resolve) => setTimeout(resolve, 5));
     members[0]?.elect();
     await cluster.untilLed();
   } catch (error) {
