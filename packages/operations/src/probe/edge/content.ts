@@ -1,7 +1,10 @@
 /** Compares the content of members by hashes that were taken at the same transaction. */
 import { createHash } from "node:crypto";
+import { runPaced } from "@ovnha/backup";
 import { type Json, openSession, type TlsSource } from "@ovnha/ovsdb";
 import { canonical } from "../canonical.ts";
+
+type Tables = Record<string, Record<string, unknown>>;
 
 export type ContentOptions = {
   readonly database: string;
@@ -55,16 +58,22 @@ async function readContent(remote: string, options: ContentOptions): Promise<Mem
     );
     const none = "00000000-0000-0000-0000-000000000000";
     const reply = await session.call("monitor_cond_since", [database, "content", requests as Json, none]);
-    const [, transaction, tables] = reply as unknown as [boolean, string, Record<string, Record<string, unknown>>];
-    const rows = Object.values(tables).reduce((sum, table) => sum + Object.keys(table).length, 0);
-    return {
-      remote,
-      ok: true,
-      transaction,
-      sha256: createHash("sha256").update(canonical(tables)).digest("hex"),
-      rows,
-    };
+    const [, transaction, tables] = reply as unknown as [boolean, string, Tables];
+    return { remote, ok: true, transaction, ...(await runPaced(hashRows(tables), signal)) };
   } catch (error) {
     return { remote, ok: false, why: (error as Error).message };
   }
+}
+
+/** Combines the hashes of all rows, so that their order does not count. Yields after each row. */
+export function* hashRows(tables: Tables): Generator<undefined, { sha256: string; rows: number }> {
+  let [sum, rows] = [0n, 0];
+  for (const [name, table] of Object.entries(tables))
+    for (const uuid in table) {
+      const text = canonical([name, uuid, table[uuid]]);
+      sum += BigInt(`0x${createHash("sha256").update(text).digest("hex")}`);
+      rows++;
+      yield undefined;
+    }
+  return { sha256: createHash("sha256").update(String(sum)).digest("hex"), rows };
 }
