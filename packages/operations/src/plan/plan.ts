@@ -119,6 +119,7 @@ export type PlanCode =
   | "PAIR_INCOMPLETE"
   | "SCHEMA_OLD"
   | "SCHEMA_NEW"
+  | "SOURCE_LARGE"
   | "MEMBER_UNREACHABLE"
   | "MEMBER_COUNT"
   | "ADDRESS"

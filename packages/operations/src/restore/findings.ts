@@ -54,6 +54,8 @@ export class Findings {
   }
 }
 
+/** From this size on, a busy leader can be silent for longer than a joining server waits (bench/NOTES.md). */
+const LARGE_BYTES = 200e6;
 const HOUR_MS = 3_600_000;
 const hours = (ms: number): string => {
   if (ms < 120_000) return `${Math.round(ms / 1000)} seconds`;
@@ -258,6 +260,12 @@ export function judgeVersions(facts: RestoreFacts, bootstrap: string, findings: 
   const member = facts.members.find(({ name }) => name === bootstrap);
   if (member === undefined || !member.reachable) return;
   for (const source of facts.sources) {
+    if (source.contentBytes >= LARGE_BYTES && facts.members.length > 1)
+      findings.warn(
+        "SOURCE_LARGE",
+        `${source.path} has ${Math.round(source.contentBytes / 1e6)} MB; before Open vSwitch 2.17.10, 3.0.7, 3.1.5, 3.2.3 and 3.3.1, no member can join while ${bootstrap} needs more than 4 s to prepare the snapshot`,
+        `upgrade first, or keep other work away from ${bootstrap} until all members have joined`,
+      );
     const installed = member.databases[source.database]?.schemaVersion;
     if (installed === undefined || source.schemaVersion === undefined) continue;
     const order = compareVersions(source.schemaVersion, installed);

@@ -341,9 +341,10 @@ describe("the plan for one member", () => {
   });
 });
 
-test("members get more time to connect for a larger source", () => {
-  const { steps } = planRestore(makeSite(), makeFacts(undefined, [{ ...SOURCE, contentBytes: 1e9 }]));
+test("members get more time to connect for a large source, and the operator gets a warning", () => {
+  const { steps, warnings } = planRestore(makeSite(), makeFacts(undefined, [{ ...SOURCE, contentBytes: 1e9 }]));
   expect(steps.find(({ id }) => id === "start.others")?.waitMs).toBe(1_180_000);
+  expect(warnings.map(({ code }) => code)).toContain("SOURCE_LARGE");
 });
 
 test("two backups of different sets are not said to be 0 minutes apart", () => {
