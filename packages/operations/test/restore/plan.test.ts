@@ -221,7 +221,7 @@ describe("the plan for a lost cluster", () => {
       workDisk: "local 8",
     });
     // Six new files, twice as large in the end; and in the work folder four files for each database.
-    expect(codes(planRestore(makeSite(), free(20 * GIGA)))).toEqual([]);
+    expect(planRestore(makeSite(), free(20 * GIGA)).blockers).toEqual([]);
     const [full, ...others] = planRestore(makeSite(), free(20 * GIGA - 1)).blockers;
     expect(full).toMatchObject({ code: "SPACE", text: expect.stringContaining("20000000000 are needed") });
     expect(others).toEqual([]);
