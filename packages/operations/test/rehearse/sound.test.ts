@@ -6,7 +6,7 @@ import { planLeave } from "../../src/recipes/leave.ts";
 import { planRestart } from "../../src/recipes/restart.ts";
 import { planTimer } from "../../src/recipes/timer.ts";
 import { planReplace } from "../../src/restore/plan-replace.ts";
-import { hostsOf, idOf, NB, observed, outcomeOf, SB, siteOf, State } from "./states.ts";
+import { CLUSTER, hostsOf, idOf, NB, observed, outcomeOf, SB, siteOf, State } from "./states.ts";
 
 const database = NB;
 const clusters = fc.record({
@@ -55,3 +55,8 @@ it("passes the replacement of a broken member", () =>
     ),
     { numRuns: 8, seed: 1 },
   ));
+
+it("passes the joining of a new member", async () => {
+  const [site, seen] = [siteOf(4), observed(new State(4).cluster(CLUSTER, [1, 2, 3]).with("wiped", 4))];
+  expect(await outcomeOf(planReplace(site, hostsOf(site, seen), "m4"), site, seen)).toBe("passed");
+});
