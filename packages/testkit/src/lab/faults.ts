@@ -38,6 +38,7 @@ export const FAULTS: Readonly<Record<FaultName, Fault>> = {
       await lab.write(key);
       await ghost.kill();
       rmSync(ghost.host.home, { recursive: true });
+      lab.ghosts.push(ghost.address);
     },
   },
   "slow-disk": {
@@ -50,7 +51,7 @@ export const FAULTS: Readonly<Record<FaultName, Fault>> = {
     about: "the disk with both database files has no free byte",
     lasts: true,
     needs: "the right to mount",
-    async make({ file }) {
+    make({ file }) {
       const disk = dirname(file);
       if (!textOf("/proc/mounts").includes(` ${disk} `)) throw new Error("start the lab with disks: true to fill one");
       try {
@@ -162,6 +163,13 @@ export function repair(lab: Lab): void {
   }
   lab.mistaken.clear();
   lab.writeSite();
+}
+
+/** The masters were restarted too fast, and two came back with empty disks. Only m3 has the content, without a majority. */
+export async function foundingDisaster(lab: Lab): Promise<void> {
+  await fault(lab, "power-cut");
+  for (const member of ["m1", "m2"]) await fault(lab, "wiped", member);
+  for (const key of lab.keys) for (const server of lab.servers(key)) await server.service("start");
 }
 
 /** Cuts the connections that one server opens to another. */

@@ -36,6 +36,8 @@ export class Lab implements AsyncDisposable {
   readonly acknowledged: Record<SiteDatabase, string[]> = { nb: [], sb: [] };
   /** The rows that all members had before the first fault. */
   readonly rows: Record<SiteDatabase, string[]> = { nb: [], sb: [] };
+  /** The Raft addresses of servers whose hosts have disappeared. */
+  readonly ghosts: string[] = [];
   /** The servers of other clusters. */
   readonly foreign: LabServer[] = [];
   /** Servers of the lab, and the foreign ones that the site file names in their place. */
