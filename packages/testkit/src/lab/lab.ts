@@ -173,6 +173,8 @@ export async function startLab(options: LabOptions = {}): Promise<Lab> {
       await (await lab.leader(key)).transact(firstRows(key, options.switches ?? 3), 60_000);
     }
     for (const member of lab.members.slice(1)) await Promise.all(lab.keys.map((key) => lab.server(member, key).join()));
+    // The first chassis would make ovn-northd replace some of its flows.
+    for (const key of lab.keys) await lab.write(key);
     if (options.northd === true) await lab.startNorthd();
     for (const key of lab.keys) {
       lab.rows[key] = await rowsOn(await lab.leader(key));
