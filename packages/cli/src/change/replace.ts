@@ -1,5 +1,6 @@
 /** `ovnha replace` and `ovnha join`: give a member new files, with which it joins the others. */
 import { resolve } from "node:path";
+import { observe } from "@ovnha/cluster";
 import { DATABASE_NAMES } from "@ovnha/cluster/core";
 import { planReplace, surveyRestore } from "@ovnha/operations";
 import { ACCEPTABLE } from "@ovnha/operations/core";
@@ -44,8 +45,9 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       const workFolder = flags.work === undefined ? undefined : resolve(flags.work);
       terminal.progress.show("asking the members …");
       const facts = await surveyRestore(site, { databases, workFolder, signal });
+      const observation = await observe(site, { extras: ["disk", "version"], signal });
       terminal.progress.clear();
-      const plan = planReplace(site, facts, name, { accept: acceptedCodes(flags.accept), isNew });
-      end(await operate(plan, flags, terminal, { site, freshBackup: freshBackup(plan.workFolder, site) }));
+      const plan = planReplace(site, observation, facts, name, { accept: acceptedCodes(flags.accept), isNew });
+      end(await operate(plan, flags, terminal, { site, observation, freshBackup: freshBackup(plan.workFolder, site) }));
     });
 }

@@ -5,16 +5,18 @@ import { chooseRebuild } from "./choose-rebuild.ts";
 import { chooseRepair, isVoting } from "./choose-repair.ts";
 import { clustersOf } from "./identity.ts";
 import { type Need, needOf } from "./need.ts";
+import { fitPods } from "./pods.ts";
 import { namesOf, STANDALONE } from "./server.ts";
 import { isHeard, type Situation, situationOf } from "./situation.ts";
 import type { Way, WayOptions } from "./way.ts";
 
 /** Returns the way out for each of OVN's databases that was observed. */
 export function chooseWays(site: Site, observation: Observation, options: WayOptions = {}): Way[] {
-  return DATABASE_KEYS.flatMap((key) => {
+  const ways = DATABASE_KEYS.flatMap((key) => {
     const situation = situationOf(site, observation, key, options);
     return situation === undefined ? [] : [chooseWay(situation)];
   });
+  return fitPods(site, ways);
 }
 
 function chooseWay(situation: Situation): Way {

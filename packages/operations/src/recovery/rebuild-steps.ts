@@ -46,7 +46,12 @@ function siteOf(site: Site, ways: readonly Rebuilt[]): Site {
     );
     return own.length === 0 ? [] : [{ ...member, serves: own.map(([key]) => key), addresses: Object.fromEntries(own) }];
   });
-  return { ...site, members };
+  if (site.profile.pods === undefined) return { ...site, members };
+  // The pod of a node that is away never ends, so a stop of all pods would wait in vain.
+  const control = members.length < site.members.length ? "each" : site.profile.control;
+  // Kube-OVN makes a cluster from a standalone file only on its first node, and only while Northbound has no leader. Otherwise
+  // it sets that file aside. Finished files need neither, and keep the election timer.
+  return { ...site, members, profile: { ...site.profile, control, form: "cluster" } };
 }
 
 function noLeader({ database, servers, clusterId }: Rebuilt): Check[] {

@@ -8,6 +8,7 @@ import type { RestoreFacts } from "../restore/facts.ts";
 import { newIds, type PlanContext } from "../restore/step-parts.ts";
 import { thawStep } from "../restore/whole-steps.ts";
 import { chooseWays } from "./choose.ts";
+import { oncePerPod, scaleSteps } from "./pods.ts";
 import { type Rebuilt, rebuildSteps } from "./rebuild-steps.ts";
 import { electionStep, type MemberRenewal, removeStep, renewSteps, retireStep, wakeStep } from "./repair-steps.ts";
 import { actionsOf, type RecoverySummary, summarize } from "./summary.ts";
@@ -67,7 +68,9 @@ export function planRecovery(site: Site, facts: RecoveryFacts, options: Recovery
     ),
     isDone: isIdle && summary.questions.length === 0,
     blockers: isIdle ? summary.questions : missingCommands(site, ways),
-    steps: isIdle ? [] : [...stepsOf(context, hosts, ways, rebuilt), ...thaw, ...proof],
+    steps: isIdle
+      ? []
+      : [...scaleSteps(context, ways), ...oncePerPod(stepsOf(context, hosts, ways, rebuilt)), ...thaw, ...proof],
   });
   return { ...plan, ...summary, kind: "recovery", workFolder, rebuilt: rebuilt.map(({ database }) => database) };
 }

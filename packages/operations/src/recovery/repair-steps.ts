@@ -7,6 +7,7 @@ import { REMOVED } from "../recipes/kick.ts";
 import { forgetSteps, moveStep, placeStep, stageStep } from "../restore/file-steps.ts";
 import { fileWord, type PlanContext, type Target, unlocked, workFile } from "../restore/step-parts.ts";
 import { startStep, stopStep } from "../restore/steps.ts";
+import { isInPod, podActions } from "./pods.ts";
 import type { Listed, Server } from "./server.ts";
 import type { Renewal, Way } from "./way.ts";
 
@@ -20,20 +21,27 @@ export const electionMs = ({ timerMs }: Way): number => 30_000 + 10 * timerMs;
 export function wakeStep({ site }: PlanContext, ways: readonly Way[], way: Way, server: Server): Step {
   const { key, database } = way;
   const { name: member, process, id = "" } = server;
-  const verb = process === "stopped" ? "start" : "restart";
+  const isPod = isInPod(site, way, server);
+  const verb = process === "stopped" && !isPod ? "start" : "restart";
   const beside = verb === "start" ? [] : alsoDown(site, verb, member, database);
-  const actions = serviceActions(site, verb, member, [database]);
-  const mayBeDone = process === "hung" || (process === "stopped" && actions.some(({ kind }) => kind === "by hand"));
+  const actions = isPod ? podActions(site, way, server) : serviceActions(site, verb, member, [database]);
+  const mayBeDone =
+    process === "hung" || (process === "stopped" && (isPod || actions.some(({ kind }) => kind === "by hand")));
   return step({
-    id: `${verb}.${key}.${member}`,
+    id: isPod ? `pod.${member}` : `${verb}.${key}.${member}`,
     phase: verb,
-    title: `${verb === "start" ? "Start" : "Restart"} ${database} on ${member}, with its own file`,
+    title: isPod
+      ? `Start a new pod on ${member}, with its own files`
+      : `${verb === "start" ? "Start" : "Restart"} ${database} on ${member}, with its own file`,
     database,
     member,
     before: observed(
       // A server that finds no file may create a cluster of its own.
       { type: "has-file", database, member, serverId: id },
-      ...ways.filter((other) => other.works && beside.includes(other.database)).map((other) => spare(other, member)),
+      // A database that is not recovered may work too.
+      ...beside
+        .filter((of) => ways.find((other) => other.database === of)?.works !== false)
+        .map((of) => spare({ database: of }, member)),
     ),
     do: actions.map((action) => (action.kind === "run" ? { ...action, mayFail: true } : action)),
     effects: serviceEffects(site, verb, member, [database]),
@@ -41,7 +49,7 @@ export function wakeStep({ site }: PlanContext, ways: readonly Way[], way: Way, 
   });
 }
 
-function spare({ database }: Way, member: string): Condition {
+function spare({ database }: Pick<Way, "database">, member: string): Condition {
   return { type: "spare", database, member };
 }
 

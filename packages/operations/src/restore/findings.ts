@@ -15,6 +15,7 @@ export const ACCEPTABLE: ReadonlySet<PlanCode> = new Set<PlanCode>([
   "PAIR_APART",
   "PAIR_INCOMPLETE",
   "STILL_ALIVE",
+  "SECOND_CLUSTER",
   "MEMBER_COUNT",
 ]);
 

@@ -1,5 +1,5 @@
 /** The cluster has its quorum, and one member gets new files and joins it: again, or for the first time. */
-import { DATABASE_NAMES, type DatabaseKey, type Site } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, type DatabaseKey, type Observation, type Site } from "@ovnha/cluster/core";
 import { BackupError } from "@ovnha/backup/core";
 import { PLAN_VERSION, type PlannedMember, type RestorePlan } from "../plan/plan.ts";
 import { observed } from "../plan/step.ts";
@@ -7,6 +7,7 @@ import { commandText } from "../plan/text.ts";
 import { diskNeeds } from "./disks.ts";
 import { hadFiles, type RestoreFacts, stoppedWith } from "./facts.ts";
 import { Findings, judgeMembers } from "./findings.ts";
+import { judgeIdentity } from "./judge-identity.ts";
 import { type Healthy, judgeNeighbour, judgeQuorum } from "./judge-replace.ts";
 import { replaceSteps } from "./replace-steps.ts";
 import type { ReplaceOptions } from "./restore-options.ts";
@@ -15,11 +16,17 @@ import { backupStep, preflightStep } from "./steps.ts";
 
 /**
  * Plans the replacement of one member: stop it, keep its files, let the cluster forget its old id, and let it join again.
- * The plan can be undone until the old id is removed: a removed server never comes back.
+ * The plan can be undone until the old id is removed: a removed server never comes back. `observation` needs the extra `disk`.
  *
  * @throws BackupError `ARGUMENT` if the site has no such member.
  */
-export function planReplace(site: Site, facts: RestoreFacts, name: string, options: ReplaceOptions = {}): RestorePlan {
+export function planReplace(
+  site: Site,
+  observation: Observation,
+  facts: RestoreFacts,
+  name: string,
+  options: ReplaceOptions = {},
+): RestorePlan {
   const target = site.members.find((member) => member.name === name);
   if (target === undefined)
     throw new BackupError("ARGUMENT", `the site has no member ${JSON.stringify(name)}`, {
@@ -35,7 +42,10 @@ export function planReplace(site: Site, facts: RestoreFacts, name: string, optio
   const healthy = new Map<DatabaseKey, Healthy>();
   for (const key of databases) {
     const found = judgeQuorum(context, facts, findings, target, key);
-    if (found !== undefined) healthy.set(key, found);
+    if (found !== undefined) {
+      healthy.set(key, found);
+      judgeIdentity(site, observation, findings, name, found);
+    }
     if (options.isNew === true && found !== undefined && found.ghosts.length > 0)
       findings.refuse(
         "ADDRESS",
@@ -73,6 +83,7 @@ export function planReplace(site: Site, facts: RestoreFacts, name: string, optio
     kind: "replace",
     title: `${options.isNew === true ? `Add ${name} to` : `Replace ${name} in`} ${databases.map((key) => DATABASE_NAMES[key]).join(" and ")}`,
     databases: databases.map((key) => DATABASE_NAMES[key]),
+    clusterIds: Object.fromEntries([...healthy.values()].map(({ key, cid }) => [DATABASE_NAMES[key], cid])),
     isDone: false,
     blockers: findings.blockers,
     warnings: findings.warnings,

@@ -50,7 +50,7 @@ it("passes the replacement of a broken member", () =>
       fc.constantFrom("dead", "hung", "wiped", "old", "damaged", "bootstrap"),
       async ({ size, version, n }, fault) => {
         const [site, seen] = [siteOf(size), observed(new State(size, NB, version).with(fault, n))];
-        expect(await outcomeOf(planReplace(site, hostsOf(site, seen), `m${n}`), site, seen, FEW)).toBe("passed");
+        expect(await outcomeOf(planReplace(site, seen, hostsOf(site, seen), `m${n}`), site, seen, FEW)).toBe("passed");
       },
     ),
     { numRuns: 8, seed: 1 },

@@ -3,6 +3,7 @@ import { type DatabaseKey, findProfile, type LayoutProfile, type Site, type Site
 import { planReplace, type RestorePlan } from "../../src/index.ts";
 import type { MemberDatabaseFacts, RestoreFacts, SourceFacts } from "../../src/restore/facts.ts";
 import type { ReplaceOptions } from "../../src/restore/restore-options.ts";
+import { CLUSTER, NB, observed, SB, State } from "../rehearse/states.ts";
 
 export const NOW_MS: number = Date.UTC(2026, 10, 25, 20);
 export const CID = "c0000000-0000-4000-8000-000000000000";
@@ -37,7 +38,14 @@ export function planMember(
   databases: readonly DatabaseKey[],
   options?: ReplaceOptions,
 ): RestorePlan {
-  return planReplace(site, { ...facts, databases }, name, options);
+  // The leader's log is ahead of every file.
+  const { databases: seen, ...times } = observed(
+    ...[NB, SB].map((database) => new State(3, database).with("wiped", 3)),
+  );
+  const text = JSON.stringify(seen)
+    .replace(/"m(\d)"/g, '"n$1"')
+    .replaceAll(CLUSTER, CID);
+  return planReplace(site, { ...times, databases: JSON.parse(text) }, { ...facts, databases }, name, options);
 }
 
 export const DOWN: MemberDatabaseFacts = {

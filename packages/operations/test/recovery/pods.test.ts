@@ -1,0 +1,40 @@
+/** Plans for a platform whose pods run both databases. `kube-ovn.long.test.ts` of the command carries such plans out. */
+import { parseSite } from "@ovnha/cluster";
+import { expect, test } from "vitest";
+import { planRecovery } from "../../src/index.ts";
+import { actionText } from "../../src/plan/text.ts";
+import { hostsOf, NB, observed, outcomeOf, SB, State } from "../rehearse/states.ts";
+
+const members = [1, 2, 3].map((n) => ({ name: `m${n}`, address: `10.0.0.${n}`, ssh: `m${n}` }));
+const site = parseSite(JSON.stringify({ profile: "kube-ovn", members }), "site.yaml");
+const off = (database: string): State => new State(3, database).with("power cut", 1);
+
+async function planned(nb: State, sb: State, stopped: string[] = []) {
+  const observation = observed(nb, sb);
+  const plan = planRecovery(site, { observation, hosts: hostsOf(site, observation) }, { stopped });
+  expect(await outcomeOf(plan, site, observation, { stopped, variationsMax: 2 })).toBe("passed");
+  const starts = plan.steps.filter(({ phase }) => phase.endsWith("start")).map(({ id }) => id);
+  return { plan, starts, text: plan.steps.flatMap((step) => step.do.map(actionText)).join("\n") };
+}
+
+test("a crashed pod is deleted, once for both databases", async () => {
+  const { text } = await planned(off(NB), off(SB));
+  expect(text.match(/kubectl delete pod/g)).toHaveLength(3);
+});
+
+test("a pod that lacks one file starts only with its new one", async () => {
+  expect((await planned(off(NB), off(SB).with("wiped", 1))).starts).toEqual(["pod.m2", "pod.m3", "start.m1"]);
+});
+
+test("a member whose pod an election needs is renewed by the next run", async () => {
+  const { plan, starts } = await planned(off(NB).with("wiped", 2), off(SB).with("wiped", 3));
+  expect(starts.sort()).toEqual(["pod.m1", "pod.m2", "pod.m3"]);
+  expect(plan.questions).toHaveLength(2);
+});
+
+test("a rebuild leaves no file to the start script, and does not wait for the pod of a lost node", async () => {
+  const lost = (database: string): State => off(database).with("unreachable", 1).with("wiped", 2);
+  const { text } = await planned(lost(NB), lost(SB), ["m1"]);
+  expect(text.match(/ (create|join)-cluster /g)).toHaveLength(4);
+  expect(text).not.toContain("kubectl wait");
+});
