@@ -1,11 +1,10 @@
 /** What a log or a file says of a member takes nothing from it unless what is seen today is of the same time. */
 import { describe, expect, it } from "vitest";
-import { assess, emptyHistory, type Finding, track } from "@ovnha/cluster/core";
-import { planRecovery } from "../support/planned.ts";
+import { recoveryOf, withFile } from "../recovery/sample.ts";
+import { emptyHistory, type Finding, track } from "@ovnha/cluster/core";
 import { ofLastProcess, recentLines } from "@ovnha/cluster/core";
-import { SampleCluster, idOf, nameOf, shortOf, AT_MS } from "@ovnha/testkit/sample-cluster";
+import { SampleCluster, nameOf, shortOf, AT_MS } from "@ovnha/testkit/sample-cluster";
 
-const database = "OVN_Southbound";
 const stamped = (atMs: number, number: number, text: string): string =>
   `${new Date(atMs).toISOString()}|${String(number).padStart(5, "0")}|${text}\n`;
 const FAILED = "raft|ERR|I/O error: /db: write failed (No space left on device)";
@@ -18,7 +17,7 @@ function judged(code: string, ...looks: readonly SampleCluster[]): { finding: Fi
     history = track(history, one.observation(AT_MS + index * 1_000)).history;
   const last = (looks.at(-1) ?? new SampleCluster(3)).observation(AT_MS + (looks.length - 1) * 1_000);
   const { verdict } = track(history, last);
-  const plan = planRecovery(last, { database, history });
+  const plan = recoveryOf(last, { history });
   return {
     finding: verdict.databases[0]?.findings.find((one) => one.code === code && one.members.includes(nameOf(3))),
     takes: plan.steps.filter(({ isDestructive }) => isDestructive).map(({ title }) => title),
@@ -105,7 +104,7 @@ describe("a former process", () => {
 });
 
 describe("a file that says that its server left", () => {
-  const file = (serverId: string): object => ({ path: "/var/lib/ovn/ovnsb_db.db", serverId, hasLeft: true });
+  const left = (one: SampleCluster): SampleCluster => withFile(one, 3, { hasLeft: true });
   const put = (one: SampleCluster, more: object): SampleCluster => {
     Object.assign(one.at(3), more);
     return one;
@@ -120,20 +119,14 @@ describe("a file that says that its server left", () => {
   };
   const log = { logText: stamped(AT_MS - 2_000, 9, LEFT) };
 
-  it("is of another time, or another life, where the member lives and is listed", () => {
-    for (const more of [log, { file: file(idOf(3)) }, { file: file(idOf(9)) }]) {
-      expect(judged("kicked-file", put(new SampleCluster(3), more))).toEqual({ finding: undefined, takes: [] });
-    }
-    // Nor does any other harm to the file of a former life count.
-    const damaged = { file: { path: "/db.aside", serverId: idOf(9), damage: "SHA-1", commitIndex: 90, lastIndex: 7 } };
-    const { databases } = assess(put(new SampleCluster(3), damaged).observation());
-    expect(databases[0]?.findings).toEqual([]);
+  it("is an old line of the log where the member lives and is listed", () => {
+    expect(judged("kicked-file", put(new SampleCluster(3), log))).toEqual({ finding: undefined, takes: [] });
   });
 
   it("is right where the member is gone from the list, and takes no more than an id that is known to be gone", () => {
-    for (const more of [log, { file: file(idOf(3)) }]) {
+    for (const one of [put(removed(), log), left(removed())]) {
       const { history } = track(emptyHistory(), new SampleCluster(3).observation(AT_MS - 5_000));
-      const last = put(removed(), more).observation();
+      const last = one.observation();
       const found = track(history, last).verdict.databases[0]?.findings.find(({ code }) => code === "kicked-file");
       expect(found).toMatchObject({ witnesses: [nameOf(3), nameOf(1)], remedy: { kind: "rejoin" } });
     }

@@ -1,7 +1,7 @@
 /** What a log says about which server; the lines are those of real servers. */
 import { describe, expect, it } from "vitest";
+import { recoveryOf } from "../recovery/sample.ts";
 import { assess, emptyHistory, type Finding, track } from "@ovnha/cluster/core";
-import { planRecovery } from "../support/planned.ts";
 import { SampleCluster, CLUSTER_ID, idOf, nameOf, shortOf, noAnswer, AT_MS } from "@ovnha/testkit/sample-cluster";
 
 const line = (module: string, text: string): string => `2023-11-14T22:12:30.000Z|00012|${module}|${text}\n`;
@@ -95,9 +95,9 @@ describe("a cluster that is another one than before", () => {
     const { verdict } = track(history, later);
     const [finding] = verdict.databases[0]?.findings ?? [];
     expect(finding).toMatchObject({ code: "content-lost", severity: "critical", isConfirmed: true });
-    expect(finding?.remedy.text).toContain("cluster-state-reset");
+    expect(finding?.remedy.text).toContain("--accept content-lost");
     expect(verdict.databases[0]?.findings).toHaveLength(1);
-    const plan = planRecovery(later, { database: "OVN_Southbound", history });
+    const plan = recoveryOf(later, { history });
     expect(plan.steps.some(({ isDestructive }) => isDestructive)).toBe(false);
     const expected = { clusterIds: { OVN_Southbound: OTHER } };
     expect(assess(later, { history, expected }).databases[0]).toMatchObject({ health: "ok", findings: [] });

@@ -1,7 +1,8 @@
 /** One cause is told once, and what follows from it is not called a trouble of its own. */
 import { describe, expect, it } from "vitest";
+import { actsOf, recoveryOf, takenBy } from "../recovery/sample.ts";
 import { assess, emptyHistory, type FindingCode, track } from "@ovnha/cluster/core";
-import { gate, planKick, planLeave, planRecovery } from "../support/planned.ts";
+import { gate, planKick, planLeave } from "../support/planned.ts";
 import { addressOf, SampleCluster, idOf, keyOf, nameOf, shortOf, AT_MS } from "@ovnha/testkit/sample-cluster";
 
 const database = "OVN_Southbound";
@@ -261,20 +262,15 @@ describe("a silent member", () => {
     const codes = codesOf(frozen);
     expect(codes).toContain("warning peer-hung");
     expect(codes).not.toContain("warning peer-down");
-    const plan = planRecovery(frozen.observation(), { database });
-    expect(plan.decision).toBe("look");
-    expect(plan.title).toContain("(node3)");
+    const plan = recoveryOf(frozen.observation());
+    expect([plan.actions, takenBy(plan)]).toEqual([["[sb] restart node3"], []]);
     expect(codesOf(new SampleCluster(3).kill(3))).toContain("warning peer-down");
-    // For a member without a file, the plan says what is missing before it can join again.
-    const lost = planRecovery(new SampleCluster(3).kill(3).observation(), { database, lost: [nameOf(3)] });
-    expect(lost.warnings).toEqual([expect.stringContaining(`only ${shortOf(3)} is known of the id that node3 had`)]);
-    // Without a quorum too: the dead one is started, and is enough.
+    // Without a quorum too.
     const none = new SampleCluster(3).kill(2).kill(3);
     none.at(1).change(() => ({ role: "candidate" as const, leader: "unknown" }));
     none.at(3).status = { ok: false, error: { code: "TIMEOUT", message: "no answer within 1000 ms" }, ...at };
-    const start = planRecovery(none.observation(), { database });
-    expect(start.decision).toBe("start");
-    expect(start.steps.filter(({ kind }) => kind === "act").map(({ member }) => member)).toEqual([nameOf(2)]);
+    const start = recoveryOf(none.observation());
+    expect(actsOf(start)).toEqual(["start.sb.node2", "restart.sb.node3"]);
   });
 
   it("is not called reachable for others when no member hears it", () => {

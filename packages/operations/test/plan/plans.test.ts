@@ -7,25 +7,11 @@ import {
   planElectionTimer,
   planKick,
   planLeave,
-  planRecovery,
   planRollingRestart,
-  rankFiles,
   renderPlan,
-  renderRunbook,
-  runbook,
   timerLadder,
 } from "../support/planned.ts";
-import {
-  addressOf,
-  SampleCluster,
-  idOf,
-  keyOf,
-  nameOf,
-  rowsOnly,
-  shortOf,
-  noAnswer,
-  AT_MS,
-} from "@ovnha/testkit/sample-cluster";
+import { addressOf, SampleCluster, idOf, keyOf, nameOf, shortOf, AT_MS } from "@ovnha/testkit/sample-cluster";
 
 const SB = "OVN_Southbound";
 const database = SB;
@@ -174,6 +160,7 @@ describe("plans", () => {
     expect(plan.witnesses.length).toBeGreaterThanOrEqual(2);
     expect(plan.steps.filter(({ isDestructive }) => isDestructive)).toHaveLength(1);
     expect(plan.warnings).toHaveLength(2);
+    expect(renderPlan(planKick(built(3, [2, 3]).observation(), shortOf(2), { database }))).toContain("REFUSED");
   });
 
   it("are the same again, and done once they are done", () => {
@@ -183,14 +170,9 @@ describe("plans", () => {
     const after = new SampleCluster(2).observation();
     expect(planKick(after, idOf(3), { database })).toMatchObject({ isDone: true, steps: [], blockers: [] });
     expect(planElectionTimer(after, 1_000, { database })).toMatchObject({ isDone: true, steps: [] });
-    expect(planRecovery(new SampleCluster().observation(), { database })).toMatchObject({
-      decision: "none",
-      isDone: true,
-    });
     fc.assert(
       fc.property(outage, ([size, down]) => {
         const seen = built(size, down).observation();
-        expect(planRecovery(seen, { database })).toEqual(planRecovery(seen, { database }));
         expect(planRollingRestart(seen)).toEqual(planRollingRestart(seen));
       }),
       { numRuns: 50 },
@@ -220,131 +202,4 @@ describe("plans", () => {
     expect(steps.map(({ command }) => command?.args.at(-1))).toEqual(["2000", "4000", "5000"]);
     expect(new Set(steps.map(({ member }) => member))).toEqual(new Set([nameOf(1)]));
   });
-
-  it("recovery: the best whole file is built on when no majority can be started", () => {
-    const one = built(3, [2, 3]);
-    const file = (index: number, rest: object): object => ({
-      path: `/db${index}`,
-      serverId: idOf(index),
-      address: addressOf(index),
-      ...rest,
-    });
-    const files = {
-      [nameOf(1)]: file(1, { term: 7, commitIndex: 100, lastIndex: 100 }),
-      [nameOf(2)]: file(2, { term: 7, commitIndex: 120, lastIndex: 90 }),
-      [nameOf(3)]: file(3, { term: 9, damage: "SHA-1" }),
-    } as never;
-    const history = {
-      version: 1,
-      databases: {
-        [SB]: {
-          ...emptyOf(),
-          serverIds: { [keyOf(2)]: idOf(2), [keyOf(3)]: idOf(3) },
-          idOfMember: { [nameOf(2)]: idOf(2), [nameOf(3)]: idOf(3) },
-        },
-      },
-    } as never;
-    const plan = planRecovery(one.observation(), { database, files, history });
-    expect(plan).toMatchObject({ decision: "rebuild", blockers: [] });
-    expect(plan.files.map(({ member, unfit }) => [member, unfit !== undefined])).toEqual([
-      [nameOf(1), false],
-      [nameOf(2), true],
-      [nameOf(3), true],
-    ]);
-    // All stop, all is copied, before anything is set aside.
-    const kinds = plan.steps.map(({ command }) => command?.program);
-    expect(kinds.lastIndexOf("cp")).toBeLessThan(kinds.indexOf("mv"));
-    expect(rankFiles([])).toEqual([]);
-  });
-
-  it("never take anything away on the word of one", () => {
-    fc.assert(
-      fc.property(outage, ([size, down]) => {
-        const plan = planRecovery(built(size, down).observation(), { database });
-        if (plan.steps.some(({ isDestructive }) => isDestructive) && plan.blockers.length === 0)
-          expect(plan.witnesses.length).toBeGreaterThanOrEqual(2);
-      }),
-      { numRuns: 100 },
-    );
-  });
-
-  it("recovery: one member starts with its file, the wiped one is removed and joins again; the files have the ids", () => {
-    const one = built(3, [2, 3]);
-    const servers = Object.fromEntries([1, 2, 3].map((index) => [idOf(index), addressOf(index)]));
-    const files = Object.fromEntries(
-      [1, 2].map((index) => [
-        nameOf(index),
-        { path: `/db${index}`, serverId: idOf(index), address: addressOf(index), term: 7, commitIndex: 100, servers },
-      ]),
-    );
-    const observation = one.observation();
-    const lost = [nameOf(3)];
-    const plan = planRecovery(observation, { database, files, lost });
-    expect(plan).toMatchObject({ decision: "start", blockers: [], warnings: [] });
-    expect(plan.witnesses).toContain("operator");
-    const acts = plan.steps.filter(({ kind }) => kind === "act");
-    expect(acts.map(({ member, command }) => [member, command?.program, command?.args.at(-1)])).toEqual([
-      [nameOf(2), "systemctl", "ovn-ovsdb-server-sb.service"],
-      [nameOf(1), "ovs-appctl", idOf(3)],
-      [nameOf(3), "ovsdb-tool", addressOf(2)],
-      [nameOf(3), "systemctl", "ovn-ovsdb-server-sb.service"],
-    ]);
-    expect(acts[1]?.before.map(({ type }) => type)).toEqual([
-      "one-leader",
-      "no-change-under-way",
-      "silent",
-      "quorum-without",
-      "stopped",
-    ]);
-    // The same in the book, given the same.
-    const book = runbook(assess(observation), { observation, lost, files: { [SB]: files } });
-    expect(book.plans[0]).toMatchObject({ decision: "start", title: plan.title });
-    expect(renderRunbook(book)).toContain(`cluster/kick OVN_Southbound ${idOf(3)}`);
-    // Whole ids may be given instead, and without any it is said what is missing.
-    Object.assign(one.at(3), { asked: { remote: "tcp:10.0.0.3:6642" } });
-    const told = planRecovery(one.observation(), { database, lost, serverIds: { [keyOf(3)]: idOf(3) } });
-    expect(told.steps.map(({ command }) => command?.args.at(-1))).toContain(idOf(3));
-    const untold = planRecovery(observation, { database, lost });
-    expect(untold.warnings).toEqual([expect.stringContaining("which id node3 had is not known")]);
-    expect(planRecovery(one.observation(), { database, lost }).warnings).toEqual([
-      expect.stringContaining("only 3333 is known of the id that node3 had"),
-    ]);
-    expect(untold.steps.some(({ isDestructive }) => isDestructive)).toBe(false);
-  });
-
-  it("recovery: with a leader, the wiped member joins again", () => {
-    const observation = built(3, [3]).observation();
-    const options = { database, lost: [nameOf(3)], serverIds: { [keyOf(3)]: idOf(3) } };
-    const plan = planRecovery(observation, options);
-    expect(plan).toMatchObject({ decision: "rejoin", blockers: [] });
-    expect(plan.steps.filter(({ kind }) => kind === "act").map(({ command }) => command?.program)).toEqual([
-      "ovs-appctl",
-      "ovsdb-tool",
-      "systemctl",
-    ]);
-  });
-
-  it("recovery: nothing is planned on rows alone", () => {
-    const rows = rowsOnly(new SampleCluster(3));
-    Object.assign(rows.at(3), { server: noAnswer });
-    expect(planRecovery(rows.observation(), { database })).toMatchObject({ decision: "look" });
-  });
-
-  it("as a runbook: looks first, numbered through, in three formats", () => {
-    const observation = built(3, [2, 3]).observation();
-    const book = runbook(assess(observation), { observation });
-    const steps = book.sections.flatMap((section) => section.steps);
-    expect(steps.map(({ number }) => number)).toEqual(steps.map((_, index) => index + 1));
-    expect(book.sections[0]?.steps.every(({ phase, acts }) => phase === "look" && !acts)).toBe(true);
-    for (const step of steps) expect(step.undo).not.toBe("");
-    const text = renderRunbook(book);
-    expect(text).toContain("ovs-appctl -t /run/node1.ctl cluster/status OVN_Southbound");
-    expect(renderRunbook(book, "markdown")).toMatch(/^# Runbook for OVN_Southbound: critical/);
-    expect(JSON.parse(renderRunbook(book, "json"))).toMatchObject({ health: "critical" });
-    expect(renderPlan(planKick(observation, shortOf(2), { database }))).toContain("REFUSED");
-  });
 });
-
-function emptyOf(): object {
-  return { findings: {}, reached: {}, elections: [], transfers: [], samples: [] };
-}

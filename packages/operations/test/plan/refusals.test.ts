@@ -7,7 +7,6 @@ import {
   planElectionTimer,
   planKick,
   planLeave,
-  planRecovery,
   planRollingRestart,
   timerLadder,
 } from "../support/planned.ts";
@@ -291,19 +290,5 @@ describe("a rolling restart", () => {
     expect(codes(new SampleCluster(3).observation())).toEqual([]);
     expect(codes(new SampleCluster(2).observation())).toEqual(["NOT_HEALTHY", "QUORUM_AFTER"]);
     expect(planRollingRestart(new SampleCluster(3).observation(), { members: [] })).toMatchObject({ isDone: true });
-  });
-});
-
-describe("a rebuild", () => {
-  it("is not planned while those who live and whose files can still be started are a majority", () => {
-    const file = { path: "/db", term: 7, lastTerm: 7, commitIndex: 100, lastIndex: 100 };
-    const files = { [nameOf(1)]: file, [nameOf(2)]: file };
-    for (const lost of [[], [nameOf(3)]]) {
-      const plan = planRecovery(outOf(3, 2, 3).observation(), { database, files, lost });
-      expect(plan.decision).toBe("start");
-      expect(plan.steps.filter(({ isDestructive, command }) => isDestructive && command?.program === "mv")).toEqual([]);
-    }
-    const gone = planRecovery(outOf(3, 2, 3).observation(), { database, files, lost: [nameOf(2), nameOf(3)] });
-    expect(gone.decision).toBe("rebuild");
   });
 });

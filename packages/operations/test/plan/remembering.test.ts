@@ -1,7 +1,8 @@
 /** What is remembered of a cluster from look to look, and by which clock. */
 import { describe, expect, it } from "vitest";
+import { askedBy, recoveryOf, takenBy } from "../recovery/sample.ts";
 import { assess, emptyHistory, type Finding, type Observation, track } from "@ovnha/cluster/core";
-import { gate, planKick, planRecovery } from "../support/planned.ts";
+import { gate, planKick } from "../support/planned.ts";
 import {
   addressOf,
   SampleCluster,
@@ -117,17 +118,18 @@ describe("nothing is taken from anybody", () => {
       return one;
     };
     for (const expected of [undefined, { members: 3 }]) {
-      const plan = planRecovery(split().observation(), { database, expected });
-      expect(plan.decision).toBe("look");
-      expect(plan.steps.filter(({ kind }) => kind === "act")).toEqual([]);
-      expect(plan.title).toContain("log [400000, 500001]");
+      const plan = recoveryOf(split().observation(), { expected });
+      expect(takenBy(plan)).toEqual([]);
+      expect(askedBy(plan)).toContain("SECOND_CLUSTER");
       const { findings = [] } = assess(split().observation(), { expected: { members: 5 } }).databases[0] ?? {};
       const sizes = findings.filter(({ code }) => code === "missing-members" || code === "no-fault-tolerance");
       expect(sizes.length).toBeGreaterThan(0);
       for (const { remedy } of sizes) expect(remedy).toMatchObject({ kind: "wait", isDestructive: false });
     }
-    const told = planRecovery(split().observation(), { database, expected: { clusterIds: { [DATABASE]: OTHER } } });
-    expect(told).toMatchObject({ decision: "stop", because: [{ members: [nameOf(1)] }] });
+    const expected = { clusterIds: { [DATABASE]: OTHER } };
+    expect(takenBy(recoveryOf(split().observation(), { expected }))).toEqual([]);
+    const told = recoveryOf(split().observation(), { expected, accept: ["SECOND_CLUSTER"] });
+    expect(told.actions).toEqual([expect.stringContaining("replace node1")]);
   });
 
   it("to which any member has a link, or which it has heard just now, though the leader has not", () => {
@@ -172,12 +174,12 @@ describe("nothing is taken from anybody", () => {
     expect(verdict.databases[0]?.quorum).toMatchObject({ state: "yes", configured: 4, live: 3 });
   });
 
-  it("on the word of its own log and its own file: that is one source", () => {
+  it("for damage that its log reports and its file does not have", () => {
     const one = new SampleCluster(3);
     const logText = `${new Date(AT_MS - 60_000).toISOString()}|1|ovsdb|ERR|812 bytes starting at offset 9 have SHA-1 hash aa\n`;
-    Object.assign(one.at(3), { file: { path: "/db", serverId: idOf(3), damage: "SHA-1" }, logText });
-    const plan = planRecovery(one.observation(), { database });
-    expect(plan.because.map(({ code }) => code)).toContain("file-damaged");
+    Object.assign(one.at(3), { logText });
+    const plan = recoveryOf(one.observation());
+    expect(assess(one.observation()).databases[0]?.findings.map(({ code }) => code)).toContain("file-damaged");
     expect(plan.steps.filter(({ isDestructive }) => isDestructive)).toEqual([]);
   });
 
@@ -194,7 +196,7 @@ describe("nothing is taken from anybody", () => {
       for (const [index, one] of looks.slice(0, -1).entries())
         history = track(history, one.observation(AT_MS + index * 1_000)).history;
       const last = looks.at(-1) ?? new SampleCluster();
-      const plan = planRecovery(last.observation(AT_MS + looks.length * 1_000), { database, history });
+      const plan = recoveryOf(last.observation(AT_MS + looks.length * 1_000), { history });
       return plan.steps.filter(({ isDestructive }) => isDestructive);
     };
     expect(acts(lagging(102, 100))).toEqual([]);
@@ -255,7 +257,7 @@ describe("with a history", () => {
     const destroys = (...times: readonly number[]): boolean => {
       let history = emptyHistory();
       for (const atMs of times.slice(0, -1)) history = track(history, look(atMs)).history;
-      const plan = planRecovery(look(times.at(-1) ?? AT_MS), { database, history });
+      const plan = recoveryOf(look(times.at(-1) ?? AT_MS), { history });
       return plan.steps.some(({ isDestructive }) => isDestructive);
     };
     expect(destroys(AT_MS, AT_MS + 20)).toBe(false);

@@ -1,5 +1,5 @@
 /** Plans as tests read them: the one command of each step, conditions as they are, and warnings as texts. */
-import type { Command, Observation, Site, Verdict } from "@ovnha/cluster/core";
+import type { Command, Observation, Site } from "@ovnha/cluster/core";
 import { parseSite } from "@ovnha/cluster";
 import type { Condition } from "../../src/plan/condition.ts";
 import type { Plan } from "../../src/plan/plan.ts";
@@ -9,8 +9,6 @@ import * as kick from "../../src/recipes/kick.ts";
 import * as leave from "../../src/recipes/leave.ts";
 import * as restart from "../../src/recipes/restart.ts";
 import * as timer from "../../src/recipes/timer.ts";
-import * as recovery from "../../src/recovery/recovery.ts";
-import * as book from "../../src/recovery/runbook.ts";
 
 type Services = { readonly [verb in "start" | "stop" | "restart"]?: readonly Command[] };
 
@@ -45,13 +43,12 @@ const conditions = (checks: readonly Check[]): Condition[] =>
   checks.flatMap((check) => (check.kind === "observed" ? [check.condition] : []));
 
 function commandOf(action: Action | undefined): StepView["command"] {
-  if (action?.kind === "move") return { at: action.at, program: "mv", args: [action.from, action.to] };
   if (action?.kind !== "run") return undefined;
   const [program, ...args] = action.command;
   return { at: action.at, program, args };
 }
 
-export function view<P extends Plan>(plan: P): View<P> {
+function view<P extends Plan>(plan: P): View<P> {
   const steps = plan.steps.map((step): StepView => {
     const command = commandOf(step.do[0]);
     return {
@@ -86,18 +83,10 @@ export const planRollingRestart = (
   seen: Observation,
   { site = SITE, ...options }: WithSite<restart.RestartOptions> = {},
 ): View<restart.RestartPlan> => view(restart.planRestart(site, seen, options));
-export type RecoveryOptions = WithSite<Parameters<typeof recovery.planRecovery>[2]>;
-export type RecoveryPlan = View<recovery.RecoveryPlan>;
-export const planRecovery = (seen: Observation, { site = SITE, ...options }: RecoveryOptions): RecoveryPlan =>
-  view(recovery.planRecovery(site, seen, options));
 
 export const renderPlan = ({ plan }: View<Plan>, format?: "text" | "markdown"): string => render(plan, { format });
-export const runbook = (verdict: Verdict, { site = SITE, ...options }: WithSite<book.RunbookOptions>): book.Runbook =>
-  book.runbook(site, verdict, options);
-export { renderRunbook } from "../../src/recovery/runbook.ts";
 export { checkCondition } from "../../src/judge/conditions.ts";
 export { gate, type GateReason } from "../../src/judge/gate.ts";
 export type { Condition } from "../../src/plan/condition.ts";
 export type { PlanCode } from "../../src/plan/plan.ts";
 export { timerLadder } from "@ovnha/simulator/core";
-export { rankFiles } from "../../src/recovery/rank.ts";

@@ -29,7 +29,7 @@ describe.skipIf(!canMount).sequential("cut links", () => {
     expect(finding.members).toContain(lab.name(follower));
     expect(finding.remedy).toMatchObject({ kind: "repair", isDestructive: false });
     expect(verdict).toMatchObject({ health: "warning", quorum: { state: "yes", live: 2 } });
-    expect(await lab.recovery()).toMatchObject({ decision: "look" });
+    expect(await lab.plan()).toMatchObject({ steps: [], isDone: false });
     if (ovsHas("3.3.0")) {
       // It asks for votes before it raises its term, and gets none.
       const asks = async (): Promise<boolean> => (await cluster.status(follower)).includes("Status: disconnected");
@@ -78,7 +78,7 @@ describe.skipIf(!canMount).sequential("a full disk", () => {
     const disk = join(dirname(file), "disk");
     await server.kill("SIGTERM");
     mkdirSync(disk);
-    execFileSync("mount", ["-t", "tmpfs", "-o", "size=2m", "tmpfs", disk]);
+    execFileSync("mount", ["-t", "tmpfs", "-o", "size=8m", "tmpfs", disk]);
     mounts.push(disk);
     execFileSync("mv", [file, join(disk, "db.db")]);
     symlinkSync(join(disk, "db.db"), file);
@@ -103,10 +103,10 @@ describe.skipIf(!canMount).sequential("a full disk", () => {
     expect(confirmed.finding.witnesses.length).toBeGreaterThanOrEqual(2);
     expect(confirmed.finding.remedy).toMatchObject({ kind: "rejoin", isDestructive: true });
     // Room first, as the remedy says.
+    expect(await lab.plan()).toMatchObject({ steps: [], questions: [{ code: "SPACE" }] });
     rmSync(ballast);
-    const plan = await lab.recovery();
-    expect(plan).toMatchObject({ decision: "rejoin", blockers: [] });
-    expect(await lab.execute(plan)).toMatchObject({ outcome: "done" });
+    const plan = await lab.recovery([`[sb] replace ${lab.name(index)}`]);
+    await lab.recover(plan);
     // What its log says of the past hour is about a file that is gone.
     renameSync(join(server.dir, "log"), join(server.dir, "log.old"));
     lab.withLogs = false;

@@ -1,6 +1,7 @@
 import { copyFileSync, renameSync } from "node:fs";
 import { realOvs } from "@ovnha/testkit";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import { kickedBy, takenBy } from "../../recovery/sample.ts";
 import { damage } from "./damage.ts";
 import { type Lab, NB, SB, startLab } from "./lab.ts";
 
@@ -15,15 +16,10 @@ describe.skipIf(realOvs() === "skip").sequential("incidents of files, seen befor
 
   /** A member with a new file has a new id, and the same content as the others. */
   async function healed(index: number, former: string): Promise<void> {
-    const plan = await lab.recovery();
-    expect(plan).toMatchObject({ decision: "rejoin", blockers: [] });
-    // The old file is set aside and not opened again; from here on there is another one.
-    expect(plan.steps.find(({ command }) => command?.program === "mv")?.command?.args).toContain(
-      lab.cluster().file(index),
-    );
-    expect(plan.steps.find(({ command }) => command?.args.includes("cluster/kick"))?.command?.args).toContain(former);
-    lab.files = {};
-    expect(await lab.execute(plan)).toMatchObject({ outcome: "done" });
+    const plan = await lab.recovery([`[sb] replace ${lab.name(index)}`]);
+    expect(takenBy(plan)).toContain(`move.${lab.name(index)}`);
+    expect(kickedBy(plan)).toEqual([former]);
+    await lab.recover(plan);
     expect(await lab.cluster().sid(index)).not.toBe(former);
     await lab.cluster().waitConnected();
   }
@@ -35,12 +31,11 @@ describe.skipIf(realOvs() === "skip").sequential("incidents of files, seen befor
     await lab.cluster().waitConnected();
     await lab.cluster().member(index).kill("SIGTERM");
     damage(lab.cluster().file(index));
-    lab.files = { [lab.name(index)]: await lab.readFile(index) };
+    lab.withDisks = true;
     await lab.until("peer-down");
     const { finding, verdict } = await lab.until("file-damaged");
     expect(finding).toMatchObject({ members: [lab.name(index)], severity: "critical" });
-    expect(finding.remedy).toMatchObject({ kind: "rejoin", isDestructive: true });
-    expect(finding.witnesses.length).toBeGreaterThanOrEqual(2);
+    expect(finding.remedy).toMatchObject({ isDestructive: false });
     expect(verdict.quorum).toMatchObject({ state: "yes", live: 2 });
     await healed(index, former);
   }, 120_000);
@@ -57,11 +52,11 @@ describe.skipIf(realOvs() === "skip").sequential("incidents of files, seen befor
     await lab.cluster().member(index).kill("SIGTERM");
     renameSync(file, `${file}.newer`);
     renameSync(`${file}.snapshot`, file);
-    lab.files = { [lab.name(index)]: await lab.readFile(index) };
+    lab.withDisks = true;
     await lab.until("peer-down");
     const { finding } = await lab.until("state-went-backwards");
     expect(finding).toMatchObject({ members: [lab.name(index)], severity: "critical" });
-    expect(finding.remedy).toMatchObject({ kind: "rejoin", isDestructive: true });
+    expect(finding.remedy).toMatchObject({ isDestructive: false });
     expect(finding.evidence[0]?.text).toMatch(/last entry \d+, had acknowledged \d+/);
     await healed(index, former);
   }, 120_000);
@@ -80,9 +75,9 @@ describe.skipIf(realOvs() === "skip").sequential("incidents of files, seen befor
     renameSync(file, `${file}.newest`);
     renameSync(`${file}.snapshot`, file);
     lab.history = { version: 1, databases: {} };
-    lab.files = { [lab.name(index)]: await lab.readFile(index) };
+    lab.withDisks = true;
     const { finding } = await lab.until("state-went-backwards");
-    expect(finding.remedy).toMatchObject({ kind: "rejoin", isDestructive: true });
+    expect(finding.remedy).toMatchObject({ isDestructive: false });
     await lab.until("peer-down");
     await healed(index, former);
   }, 120_000);

@@ -1,6 +1,7 @@
 import { realOvs, waitFor } from "@ovnha/testkit";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
-import { type Lab, SB, startLab } from "./lab.ts";
+import { actsOf, kickedBy } from "../../recovery/sample.ts";
+import { type Lab, startLab } from "./lab.ts";
 
 describe.skipIf(realOvs() === "skip").sequential("incidents of a cluster of five, seen and healed", () => {
   let lab: Lab;
@@ -18,9 +19,9 @@ describe.skipIf(realOvs() === "skip").sequential("incidents of a cluster of five
     const { verdict } = await lab.until("no-leader");
     expect(verdict).toMatchObject({ health: "critical", quorum: { state: "no", configured: 5, needed: 3, live: 2 } });
     expect(lab.cluster().member(leader).pid).toBeDefined();
-    const plan = await lab.recovery();
-    expect(plan).toMatchObject({ decision: "start", blockers: [], databases: [SB] });
-    expect(await lab.execute(plan)).toMatchObject({ outcome: "done" });
+    const plan = await lab.plan();
+    expect(actsOf(plan).toSorted()).toEqual(followers.slice(0, 3).map((index) => `start.sb.${lab.name(index)}`));
+    await lab.recover(plan);
     await lab.untilWell();
   }, 40_000);
 
@@ -43,21 +44,9 @@ describe.skipIf(realOvs() === "skip").sequential("incidents of a cluster of five
       { what: "two ghosts", deadlineMs: 60_000 },
     );
     expect(quorum).toMatchObject({ state: "yes", configured: 7, needed: 4, live: 5, ghosts: 2 });
-    const kicked: (string | undefined)[] = [];
-    for (const _ghost of ghosts) {
-      // A removal is proposed when the leader and the live server have said the same often enough. Until then the plan only looks.
-      const plan = await waitFor(
-        async () => {
-          await lab.until("duplicate-address");
-          const proposed = await lab.recovery();
-          return proposed.decision === "look" ? undefined : proposed;
-        },
-        { what: "something to do about a ghost", deadlineMs: 60_000 },
-      );
-      expect(plan).toMatchObject({ decision: "kick", blockers: [] });
-      kicked.push(plan.steps.find(({ kind }) => kind === "act")?.command?.args.at(-1));
-      expect(await lab.execute(plan)).toMatchObject({ outcome: "done" });
-    }
-    expect(kicked.toSorted()).toEqual(ghosts.toSorted());
+    const plan = await lab.plan();
+    expect(kickedBy(plan).toSorted()).toEqual(ghosts.toSorted());
+    expect(actsOf(plan)).toHaveLength(2);
+    await lab.recover(plan);
   }, 120_000);
 });

@@ -1,5 +1,6 @@
-import { realOvs } from "@ovnha/testkit";
+import { realOvs, runCommand } from "@ovnha/testkit";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import { joinsOf, kickedBy } from "../../recovery/sample.ts";
 import { type Lab, NB, SB, startLab } from "./lab.ts";
 import { startSlowLink } from "./slow-link.ts";
 
@@ -29,22 +30,23 @@ describe.skipIf(realOvs() === "skip").sequential("incidents of joining, seen and
       expect(finding).toMatchObject({ members: [member], remedy: { isDestructive: false } });
       expect(finding.remedy.text).toContain("Create its join file again");
       expect(verdict).toMatchObject({ health: "warning", quorum: { state: "yes", configured: 2, live: 2 } });
-      const plan = await lab.recovery({ database });
-      expect(plan).toMatchObject({ decision: "rejoin", blockers: [] });
-      expect(plan.steps.some(({ command }) => command?.args.includes("cluster/kick"))).toBe(false);
-      const join = plan.steps.find(({ command }) => command?.args.includes("join-cluster"))?.command?.args;
+      const key = database === SB ? "sb" : "nb";
+      const plan = await lab.recovery([`[${key}] replace ${member}`], { databases: [key] });
+      // In case it is added at the last moment.
+      expect(kickedBy(plan)).toEqual([
+        (await runCommand("ovsdb-tool", ["db-sid", lab.cluster(database).file(index)])).trim(),
+      ]);
       const members = await Promise.all(
         [...lab.cluster(database).members.keys()]
           .filter((one) => one !== index)
           .map((one) => lab.raftAddress(one, database)),
       );
-      expect(join).toEqual(expect.arrayContaining(members));
-      expect(join).not.toContain(stale[database]);
-      expect(await lab.execute(plan)).toMatchObject({ outcome: "done" });
+      expect(joinsOf(plan)).toMatchObject([{ remotes: members }]);
+      await lab.recover(plan);
     }
   }, 120_000);
 
-  it("C3: a server catches up for ever, over a connection that trickles; it is restarted", async () => {
+  it("C3: a server catches up for ever, over a connection that trickles; it gets a new join file", async () => {
     const [index = 0] = await lab.cluster().followers();
     const leader = await lab.cluster().waitForLeader();
     await lab.kick(index);
@@ -52,13 +54,9 @@ describe.skipIf(realOvs() === "skip").sequential("incidents of joining, seen and
     await lab.loseFile(index, [link.remote]);
     await lab.cluster().member(index).start();
     const { finding } = await lab.until("catchup-stuck");
-    expect(finding).toMatchObject({ severity: "warning", remedy: { kind: "restart" } });
+    expect(finding).toMatchObject({ severity: "warning", remedy: { isDestructive: false } });
     expect(finding.members[0]).toContain(await lab.raftAddress(index));
-    const plan = await lab.recovery();
-    expect(plan).toMatchObject({ decision: "restart", blockers: [] });
-    expect(plan.steps.filter(({ kind }) => kind === "act").map(({ member }) => member)).toEqual([lab.name(index)]);
-    expect(plan.steps.some(({ isDestructive }) => isDestructive)).toBe(false);
-    link.isSlow = false;
-    expect(await lab.execute(plan)).toMatchObject({ outcome: "done" });
+    const plan = await lab.recovery([`[sb] replace ${lab.name(index)}`]);
+    await lab.recover(plan);
   }, 120_000);
 });

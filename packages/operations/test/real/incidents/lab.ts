@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { localRunner, type Runner, type RunResult } from "@ovnha/runner";
 import { type OvsdbCluster, ovsdbTransact, rawCall, runCommand, SCHEMAS, startCluster, waitFor } from "@ovnha/testkit";
 import {
+  type DatabaseKey,
   type DatabaseVerdict,
   emptyHistory,
   type Expected,
-  type FileFacts,
   type Finding,
   type FindingCode,
   type History,
@@ -18,8 +18,16 @@ import {
   type Verdict,
 } from "@ovnha/cluster/core";
 import { observe, parseSite } from "@ovnha/cluster";
-import { execute, type ExecuteOptions, type Plan, type Result } from "../../../src/index.ts";
-import { planRecovery, type RecoveryOptions, type RecoveryPlan } from "../../support/planned.ts";
+import {
+  execute,
+  type ExecuteOptions,
+  type Plan,
+  planRecovery,
+  type RecoveryPlan,
+  type Result,
+  surveyRecovery,
+  surveyRestore,
+} from "../../../src/index.ts";
 
 export const [NB, SB] = ["OVN_Northbound", "OVN_Southbound"] as const;
 
@@ -31,17 +39,28 @@ const result = (exitCode: number, stderr = ""): RunResult => ({
   durationMs: 0,
 });
 
+type RecoveryOptions = {
+  readonly databases?: readonly DatabaseKey[];
+  readonly site?: Site;
+  /** Takes the whole survey, which lasts two seconds and finds out whether a second cluster is empty. */
+  readonly countsRows?: boolean;
+};
+
 export class Lab implements AsyncDisposable {
   readonly clusters: Readonly<Record<string, OvsdbCluster>>;
   history: History = emptyHistory();
   expected: Expected;
   withLogs = false;
-  /** What is known of the members' files of the Southbound database, by member. */
-  files: Record<string, FileFacts> = {};
+  withDisks = false;
+  /** By file. They outlive the files, as in a site file. */
+  readonly #addresses = new Map<string, string | undefined>();
 
   constructor(clusters: Readonly<Record<string, OvsdbCluster>>, size: number) {
     this.clusters = clusters;
     this.expected = { members: size };
+    for (const cluster of Object.values(clusters))
+      for (const file of cluster.members.map((_, index) => cluster.file(index)))
+        this.#addresses.set(file, /"local_address":"([^"]+)"/.exec(readFileSync(file, "latin1"))?.[1]);
   }
 
   cluster(database: string = SB): OvsdbCluster {
@@ -82,6 +101,7 @@ export class Lab implements AsyncDisposable {
         control: databases[database]?.control,
         log: databases[database]?.logFile,
         file: this.cluster(database).file(index),
+        raft: this.#addresses.get(this.cluster(database).file(index)),
         start: commands("start", database),
         stop: commands("stop", database),
         restart: commands("restart", database),
@@ -92,7 +112,7 @@ export class Lab implements AsyncDisposable {
         sb: this.clusters[SB] === undefined ? false : server(SB),
       };
     });
-    return parseSite(JSON.stringify({ members }), "lab");
+    return parseSite(JSON.stringify({ members, layout: { clients: [] } }), "lab");
   }
 
   get runners(): Readonly<Record<string, Runner>> {
@@ -123,38 +143,12 @@ export class Lab implements AsyncDisposable {
     };
   }
 
-  async look(): Promise<Observation> {
-    const observation = await observe({
-      members: this.access,
+  look(withDisks: boolean = this.withDisks, databases?: readonly DatabaseKey[]): Promise<Observation> {
+    return observe(this.site, {
+      databases,
       timeoutMs: 600,
-      extras: this.withLogs ? ["storage", "log"] : ["storage"],
+      extras: ["storage", ...(this.withLogs ? (["log"] as const) : []), ...(withDisks ? (["disk"] as const) : [])],
     });
-    const databases = observation.databases.map(({ database, members }) => ({
-      database,
-      members: members.map((seen) => {
-        const file = database === SB ? this.files[seen.member] : undefined;
-        return file === undefined ? seen : { ...seen, file: { ...file } };
-      }),
-    }));
-    return { ...observation, databases };
-  }
-
-  /** The facts about a stopped member's file: who it is by `ovsdb-tool`, what it holds by its records. */
-  async readFile(index: number, database: string = SB): Promise<FileFacts> {
-    const path = this.cluster(database).file(index);
-    const tool = async (command: string): Promise<string> => (await runCommand("ovsdb-tool", [command, path])).trim();
-    const damage = await tool("check-cluster").then(
-      () => undefined,
-      (error: unknown) => (error as Error).message,
-    );
-    return {
-      path,
-      serverId: await tool("db-sid"),
-      clusterId: await tool("db-cid"),
-      address: await tool("db-local-address"),
-      ...readRecords(path),
-      ...(damage === undefined ? {} : { damage }),
-    };
   }
 
   /** The address for the other members. */
@@ -185,7 +179,7 @@ export class Lab implements AsyncDisposable {
 
   /** A new incident is not judged by what the ones before left in the memory. */
   async forget(): Promise<void> {
-    this.files = {};
+    this.withDisks = false;
     this.history = emptyHistory();
     await this.untilWell();
   }
@@ -240,15 +234,44 @@ export class Lab implements AsyncDisposable {
     });
   }
 
-  async recovery(options: Partial<RecoveryOptions> = {}): Promise<RecoveryPlan> {
-    const observation = await this.look();
-    return planRecovery(observation, {
-      database: SB,
-      expected: this.expected,
-      history: this.history,
-      site: this.site,
-      ...options,
+  /** Plans until the plan has these actions: the members notice a fault one after the other. */
+  async recovery(actions: readonly string[], options: RecoveryOptions = {}): Promise<RecoveryPlan> {
+    let seen = "";
+    return waitFor(
+      async () => {
+        const plan = await this.plan(options);
+        seen = JSON.stringify([plan.problems, plan.actions, plan.questions]);
+        if (plan.actions.join() === actions.join()) return plan;
+        await this.judge();
+        return undefined;
+      },
+      { what: `the plan "${actions.join()}"`, deadlineMs: 30_000 },
+    ).catch((error: unknown) => {
+      throw new Error(`${(error as Error).message}; seen: ${seen}`);
     });
+  }
+
+  async plan({ databases = ["sb"], site = this.site, countsRows }: RecoveryOptions = {}): Promise<RecoveryPlan> {
+    const { history } = this;
+    const options = { databases, workFolder: join(this.cluster().dir, `work-${process.hrtime.bigint()}`) };
+    if (countsRows === true) return planRecovery(site, await surveyRecovery(site, { ...options, history }));
+    const hosts = await surveyRestore(site, { ...options, hostsOnly: true });
+    return planRecovery(site, { hosts, history, observation: await this.look(true, databases) });
+  }
+
+  /** Carries out a recovery. No ovn-northd runs here. */
+  async recover(recovery: RecoveryPlan): Promise<void> {
+    const plan = { ...recovery, steps: recovery.steps.filter(({ id }) => id !== "prove.northd") };
+    const end = await this.execute({ plan }, { observe: () => this.look(true) });
+    if (end.outcome !== "done") throw new Error(`not recovered: ${JSON.stringify(end)}`);
+  }
+
+  /** As a plan names them. */
+  names(...indexes: readonly number[]): string {
+    return indexes
+      .toSorted()
+      .map((index) => this.name(index))
+      .join(", ");
   }
 
   execute({ plan }: { readonly plan: Plan }, more: Partial<ExecuteOptions> = {}): Promise<Result> {
@@ -284,40 +307,6 @@ export class Lab implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all(Object.values(this.clusters).map((cluster) => cluster[Symbol.asyncDispose]()));
   }
-}
-
-type FileRecord = {
-  readonly term?: number;
-  readonly index?: number;
-  readonly commit_index?: number;
-  readonly servers?: Readonly<Record<string, string>>;
-  readonly prev_term?: number;
-  readonly prev_index?: number;
-  readonly prev_servers?: Readonly<Record<string, string>>;
-};
-
-/** As ovsdb-server reads them: up to the first one that is damaged. */
-function readRecords(path: string): Partial<FileFacts> {
-  let facts: { -readonly [K in keyof FileFacts]?: FileFacts[K] } = {};
-  for (const [, json = ""] of readFileSync(path, "latin1").matchAll(/^OVSDB CLUSTER \d+ [\da-f]{40}\n(.*)$/gm)) {
-    let record: FileRecord;
-    try {
-      record = JSON.parse(json) as FileRecord;
-    } catch {
-      break;
-    }
-    const { term, index, commit_index: commitIndex, servers, prev_index: prevIndex } = record;
-    if (prevIndex !== undefined) {
-      const prevTerm = record.prev_term ?? 0;
-      facts = { term: prevTerm, lastTerm: prevTerm, lastIndex: prevIndex, commitIndex: prevIndex };
-      if (record.prev_servers !== undefined) facts.servers = record.prev_servers;
-    }
-    if (term !== undefined) facts.term = Math.max(facts.term ?? 0, term);
-    if (index !== undefined) Object.assign(facts, { lastIndex: index, lastTerm: term });
-    if (commitIndex !== undefined) facts.commitIndex = commitIndex;
-    if (servers !== undefined) facts.servers = servers;
-  }
-  return facts;
 }
 
 export async function startLab(size = 3): Promise<Lab> {

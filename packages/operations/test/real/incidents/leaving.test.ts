@@ -1,5 +1,6 @@
-import { realOvs, waitFor } from "@ovnha/testkit";
+import { realOvs } from "@ovnha/testkit";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import { actsOf, kickedBy, takenBy } from "../../recovery/sample.ts";
 import { gate, planElectionTimer, planKick, planLeave } from "../../support/planned.ts";
 import { type Lab, SB, startLab } from "./lab.ts";
 
@@ -25,14 +26,11 @@ describe.skipIf(realOvs() === "skip").sequential("incidents of leaving and remov
     expect(finding).toMatchObject({ members: [lab.name(leaver)], severity: "critical" });
     expect(finding.remedy).toMatchObject({ kind: "start", isDestructive: false });
     expect(verdict.health).toBe("critical");
-    const plan = await lab.recovery();
-    expect(plan).toMatchObject({ decision: "start", blockers: [] });
-    const acts = plan.steps.filter(({ kind }) => kind === "act");
-    expect(acts[0]).toMatchObject({ member: lab.name(leaver), isDestructive: false });
-    expect(new Set(acts.slice(1).map(({ member }) => member))).toEqual(
-      new Set(followers.map((index) => lab.name(index))),
-    );
-    expect(await lab.execute(plan)).toMatchObject({ outcome: "done" });
+    const plan = await lab.plan();
+    const [first, ...others] = actsOf(plan);
+    expect(first).toBe(`restart.sb.${lab.name(leaver)}`);
+    expect(others.toSorted()).toEqual(followers.map((index) => `start.sb.${lab.name(index)}`));
+    await lab.recover(plan);
     await lab.untilWell();
     expect((await lab.judge()).verdict.databases[0]?.quorum.configured).toBe(3);
   }, 120_000);
@@ -50,13 +48,7 @@ describe.skipIf(realOvs() === "skip").sequential("incidents of leaving and remov
     await lab.cluster().member(other).kill("SIGKILL");
     const { verdict } = await lab.until("no-quorum");
     expect(verdict).toMatchObject({ health: "critical", quorum: { configured: 2, needed: 2, live: 1 } });
-    const start = await lab.recovery();
-    expect(start).toMatchObject({ decision: "start", blockers: [] });
-    expect(await lab.execute(start)).toMatchObject({ outcome: "done" });
-    await lab.until("not-a-member");
-    const join = await lab.recovery();
-    expect(join).toMatchObject({ decision: "rejoin", blockers: [] });
-    expect(await lab.execute(join)).toMatchObject({ outcome: "done" });
+    await lab.recover(await lab.recovery([`[sb] start ${lab.name(other)}; replace ${lab.name(leaver)}`]));
   }, 120_000);
 
   it("B10: a removal is not committed; it is not repeated, and the removed one comes back as another", async () => {
@@ -78,23 +70,13 @@ describe.skipIf(realOvs() === "skip").sequential("incidents of leaving and remov
       expect(again.blockers.map(({ code }) => code)).toContain("CHANGE_UNDER_WAY");
       await expect(lab.execute(again)).rejects.toMatchObject({ code: "REFUSED" });
     }
-    const meanwhile = await lab.recovery();
-    expect(meanwhile.steps.some(({ isDestructive }) => isDestructive)).toBe(false);
+    expect(kickedBy(await lab.plan())).toEqual([]);
     lab.cluster().member(hung).resume();
     // Now it is committed, and an operator who does not know of it starts the removed server.
     await lab.cluster().waitConnected();
     await lab.cluster().member(victim).start();
     await lab.until("removed-while-down");
-    const plan = await waitFor(
-      async () => {
-        await lab.judge();
-        const next = await lab.recovery();
-        return next.decision === "rejoin" ? next : undefined;
-      },
-      { what: "a plan to let it join again", deadlineMs: 60_000 },
-    );
-    expect(plan.blockers).toEqual([]);
-    expect(await lab.execute(plan)).toMatchObject({ outcome: "done" });
+    await lab.recover(await lab.recovery([`[sb] replace ${lab.name(victim)}`]));
     const back = planElectionTimer(await lab.look(), 1_000, { database: SB, site: lab.site });
     expect(await lab.execute(back)).toMatchObject({ outcome: "done" });
   }, 120_000);
@@ -115,7 +97,7 @@ describe.skipIf(realOvs() === "skip").sequential("incidents of leaving and remov
     const [still = 0, further = 0] = behind(later.finding.evidence[0]?.text);
     expect(still).toBe(matched);
     expect(further).toBeGreaterThan(last);
-    expect(await lab.recovery()).toMatchObject({ decision: "look", blockers: [] });
+    expect(takenBy(await lab.recovery([`[sb] restart ${lab.name(frozen)}`]))).toEqual([]);
     const closed = gate(await lab.look(), { member: lab.name(other), expected: lab.expected, history: lab.history });
     expect(closed.reasons.map(({ code }) => code)).toEqual(expect.arrayContaining(["MEMBER_SILENT", "QUORUM_AFTER"]));
     lab.cluster().member(frozen).resume();

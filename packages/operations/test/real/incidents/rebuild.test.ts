@@ -1,7 +1,6 @@
 import { renameSync } from "node:fs";
 import { dumpRows, realOvs } from "@ovnha/testkit";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { FileFacts } from "@ovnha/cluster/core";
 import { damage } from "./damage.ts";
 import { type Lab, SB, startLab } from "./lab.ts";
 
@@ -28,17 +27,9 @@ describe.skipIf(realOvs() === "skip")("a quorum that is lost for good", () => {
     for (const index of lost) renameSync(cluster.file(index), `${cluster.file(index)}.gone`);
     await lab.until("no-quorum");
     // Two can be had of the three that it takes, so that starting is no way out.
-    const files: Record<string, FileFacts> = {};
-    for (const index of [best, behind, damaged]) files[lab.name(index)] = await lab.readFile(index);
-    const plan = await lab.recovery({ files, lost: lost.map((index) => lab.name(index)) });
-    expect(plan).toMatchObject({ decision: "rebuild", blockers: [] });
-    expect(plan.files.map(({ member, unfit }) => [member, unfit === undefined])).toEqual([
-      [lab.name(best), true],
-      [lab.name(behind), true],
-      [lab.name(damaged), false],
-    ]);
-    expect(plan.warnings.join()).toContain("the cluster id changes");
-    expect(await lab.execute(plan)).toMatchObject({ outcome: "done" });
+    const plan = await lab.recovery([`[sb] rebuild from the file of ${lab.name(best)}`]);
+    expect(plan).toMatchObject({ rebuilt: [SB], losses: [], questions: [] });
+    await lab.recover(plan);
     expect(await cluster.cid(best)).not.toBe(old);
     await cluster.waitConnected();
     for (const index of cluster.members.keys()) expect(new Map(await rowsOf(lab, index))).toEqual(new Map(rows));

@@ -1,6 +1,7 @@
 import { rmSync } from "node:fs";
 import { realOvs, runCommand, SCHEMAS } from "@ovnha/testkit";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import { joinsOf, kickedBy } from "../../recovery/sample.ts";
 import { type Lab, startLab } from "./lab.ts";
 
 describe.skipIf(realOvs() === "skip").sequential("members of five that lose their files and come back wrong", () => {
@@ -22,13 +23,12 @@ describe.skipIf(realOvs() === "skip").sequential("members of five that lose thei
     const { finding, verdict } = await lab.until("remotes-unreachable");
     expect(finding).toMatchObject({ members: [lab.name(index)], remedy: { isDestructive: false } });
     expect(verdict.quorum).toMatchObject({ state: "yes", configured: 5, live: 4, ghosts: 1 });
-    const plan = await lab.recovery();
-    expect(plan).toMatchObject({ decision: "rejoin", blockers: [] });
-    expect(plan.steps.find(({ command }) => command?.args.includes("cluster/kick"))?.command?.args).toContain(ghost);
-    const join = plan.steps.find(({ command }) => command?.args.includes("join-cluster"))?.command?.args ?? [];
-    expect(join.filter((word) => word === address)).toHaveLength(1);
-    expect(join).not.toContain("tcp:127.0.0.1:1");
-    expect(await lab.execute(plan)).toMatchObject({ outcome: "done" });
+    const plan = await lab.recovery([`[sb] replace ${lab.name(index)}`]);
+    expect(kickedBy(plan)).toContain(ghost);
+    const [join] = joinsOf(plan);
+    expect(join?.address).toBe(address);
+    for (const wrong of [address, "tcp:127.0.0.1:1"]) expect(join?.remotes).not.toContain(wrong);
+    await lab.recover(plan);
   }, 120_000);
 
   it("B2: the first node bootstraps a second cluster, and another joins it; both come back, one by one", async () => {
@@ -42,16 +42,13 @@ describe.skipIf(realOvs() === "skip").sequential("members of five that lose thei
     await lab.cluster().member(first).start();
     await lab.loseFile(second, [address]);
     await lab.cluster().member(second).start();
-    for (const left of [2, 1]) {
-      const { finding, verdict } = await lab.until("cluster-id-mismatch");
-      expect(finding).toMatchObject({ severity: "critical" });
-      expect(finding.remedy).toMatchObject({ kind: "stop", isDestructive: true });
-      expect(finding.members.length).toBeLessThanOrEqual(left);
-      expect(verdict).toMatchObject({ clusterId: cid, health: "critical", quorum: { state: "yes", configured: 5 } });
-      const plan = await lab.recovery();
-      expect(plan).toMatchObject({ decision: "stop", blockers: [] });
-      expect(await lab.execute(plan)).toMatchObject({ outcome: "done" });
-    }
+    const { finding, verdict } = await lab.until("cluster-id-mismatch");
+    expect(finding).toMatchObject({ severity: "critical" });
+    expect(finding.remedy).toMatchObject({ kind: "stop", isDestructive: true });
+    expect(finding.members.length).toBeLessThanOrEqual(2);
+    expect(verdict).toMatchObject({ clusterId: cid, health: "critical", quorum: { state: "yes", configured: 5 } });
+    const plan = await lab.recovery([`[sb] replace ${lab.names(first, second)}`], { countsRows: true });
+    await lab.recover(plan);
     expect(await Promise.all([first, second].map((index) => lab.cluster().cid(index)))).toEqual([cid, cid]);
   }, 120_000);
 });

@@ -1,6 +1,7 @@
 import { renameSync } from "node:fs";
 import { realOvs, runCommand } from "@ovnha/testkit";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import { actsOf, kickedBy, takenBy } from "../../recovery/sample.ts";
 import { planElectionTimer } from "../../support/planned.ts";
 import { type Lab, NB, SB, startLab } from "./lab.ts";
 
@@ -27,10 +28,9 @@ describe.skipIf(realOvs() === "skip").sequential("incidents of a cluster of thre
       health: "warning",
       quorum: { state: "yes", live: 2, needed: 2, toleranceLeft: 0 },
     });
-    const plan = await lab.recovery();
-    expect(plan).toMatchObject({ decision: "start", blockers: [] });
+    const plan = await lab.recovery([`[sb] start ${lab.name(follower)}`]);
     expect(plan.steps.some(({ isDestructive }) => isDestructive)).toBe(false);
-    expect(await lab.execute(plan)).toMatchObject({ outcome: "done" });
+    await lab.recover(plan);
   });
 
   it("A1, A4: two of three die; the leader is believed no more, and one start is enough", async () => {
@@ -42,18 +42,19 @@ describe.skipIf(realOvs() === "skip").sequential("incidents of a cluster of thre
     expect(stale.finding.members).toEqual([lab.name(leader)]);
     const { verdict } = await lab.until("no-leader");
     expect(verdict.findings.map(({ code }) => code)).toContain("no-quorum");
-    const plan = await lab.recovery();
-    expect(plan).toMatchObject({ decision: "start", blockers: [] });
-    expect(await lab.execute(plan)).toMatchObject({ outcome: "done" });
+    const plan = await lab.plan();
+    expect(actsOf(plan).toSorted()).toEqual(followers.map((index) => `start.sb.${lab.name(index)}`));
+    await lab.recover(plan);
   });
 
-  it("A6: a member hangs; it is not dead, and nothing is taken away", async () => {
+  it("A6: a member hangs; it is restarted, and nothing is taken away", async () => {
     const [follower = 0] = await lab.cluster().followers();
     lab.cluster().member(follower).pause();
     const { finding } = await lab.until("peer-hung");
     expect(finding).toMatchObject({ members: [lab.name(follower)], remedy: { kind: "repair", isDestructive: false } });
-    expect(await lab.recovery()).toMatchObject({ decision: "look" });
-    lab.cluster().member(follower).resume();
+    const plan = await lab.recovery([`[sb] restart ${lab.name(follower)}`]);
+    expect(takenBy(plan)).toEqual([]);
+    await lab.recover(plan);
   });
 
   it("A1, A6: both followers hang with a write under way; no quorum, and the write waits", async () => {
@@ -84,13 +85,12 @@ describe.skipIf(realOvs() === "skip").sequential("incidents of a cluster of thre
     const { finding, verdict } = await lab.until("duplicate-address");
     expect(finding.remedy).toMatchObject({ kind: "kick", isDestructive: true });
     expect(verdict.quorum).toMatchObject({ configured: 4, needed: 3, ghosts: 1, live: 3 });
-    const plan = await lab.recovery();
-    expect(plan).toMatchObject({ decision: "kick", blockers: [] });
-    expect(plan.steps.find(({ kind }) => kind === "act")?.command?.args).toContain(ghost);
-    expect(await lab.execute(plan)).toMatchObject({ outcome: "done" });
+    const plan = await lab.recovery([`[sb] remove ${ghost.slice(0, 4)}`]);
+    expect(kickedBy(plan)).toEqual([ghost]);
+    await lab.recover(plan);
     // The same plan again finds nothing left to do, once the links have settled.
     await lab.untilWell();
-    expect(await lab.recovery()).toMatchObject({ decision: "none", isDone: true });
+    expect(await lab.recovery([])).toMatchObject({ isDone: true });
   });
 
   it("B2: a member loses its file and makes a cluster of its own; it is stopped and joins again", async () => {
@@ -112,9 +112,8 @@ describe.skipIf(realOvs() === "skip").sequential("incidents of a cluster of thre
       remedy: { kind: "stop", isDestructive: true },
     });
     expect(verdict.health).toBe("critical");
-    const plan = await lab.recovery();
-    expect(plan).toMatchObject({ decision: "stop", blockers: [] });
-    expect(await lab.execute(plan)).toMatchObject({ outcome: "done" });
+    const plan = await lab.recovery([`[sb] replace ${lab.name(index)}`], { countsRows: true });
+    await lab.recover(plan);
   });
 
   it("B7: a member that was removed while it was down comes back; it gets a new file and a new id", async () => {
@@ -126,9 +125,8 @@ describe.skipIf(realOvs() === "skip").sequential("incidents of a cluster of thre
     await lab.cluster().member(index).start();
     const { finding } = await lab.until("removed-while-down");
     expect(finding).toMatchObject({ members: [lab.name(index)], remedy: { kind: "rejoin", isDestructive: true } });
-    const plan = await lab.recovery();
-    expect(plan).toMatchObject({ decision: "rejoin", blockers: [] });
-    expect(await lab.execute(plan)).toMatchObject({ outcome: "done" });
+    const plan = await lab.recovery([`[sb] replace ${lab.name(index)}`]);
+    await lab.recover(plan);
     expect(await lab.cluster().sid(index)).not.toBe(sid);
   });
 
@@ -141,9 +139,8 @@ describe.skipIf(realOvs() === "skip").sequential("incidents of a cluster of thre
       .appctl("cluster/kick", SB, await lab.cluster().sid(index));
     const { finding } = await lab.until("not-a-member");
     expect(finding.remedy).toMatchObject({ kind: "rejoin", isDestructive: true });
-    const plan = await lab.recovery();
-    expect(plan).toMatchObject({ decision: "rejoin", blockers: [] });
-    expect(await lab.execute(plan)).toMatchObject({ outcome: "done" });
+    const plan = await lab.recovery([`[sb] replace ${lab.name(index)}`]);
+    await lab.recover(plan);
   });
 
   it("A8: the timer is too small; elections are counted, and it is raised in steps of two", async () => {
@@ -160,8 +157,7 @@ describe.skipIf(realOvs() === "skip").sequential("incidents of a cluster of thre
     }
     const { finding } = await lab.until("frequent-elections");
     expect(finding.remedy.kind).toBe("timer");
-    const plan = await lab.recovery({ expected: { members: 3, electionTimerMs: 1_000 } });
-    expect(plan).toMatchObject({ decision: "timer", blockers: [] });
+    const plan = planElectionTimer(await lab.look(), 1_000, { database: SB, site: lab.site });
     expect(plan.steps).toHaveLength(2);
     expect(await lab.execute(plan)).toMatchObject({ outcome: "done" });
     expect((await lab.cluster().status(0)).match(/Election timer: (\d+)/)?.[1]).toBe("1000");

@@ -1,0 +1,174 @@
+/** Situations in which the obvious recovery loses data or a quorum. */
+import fc from "fast-check";
+import { describe, expect, it } from "vitest";
+import { assess, emptyHistory, type FileFacts, type Observation, track } from "@ovnha/cluster/core";
+import { addressOf, AT_MS, changeRow, idOf, noAnswer, rowsOnly, SampleCluster } from "@ovnha/testkit/sample-cluster";
+import { renderRunbook, runbook } from "../../src/recovery/runbook.ts";
+import { NB, SB } from "../rehearse/states.ts";
+import { checkCondition, type Condition, siteWith } from "../support/planned.ts";
+import {
+  askedBy,
+  guardsOf,
+  kickedBy,
+  leaderless,
+  recoveryOf,
+  surveyed,
+  takenBy,
+  wipe,
+  withDisks,
+  withFile,
+} from "./sample.ts";
+
+const allHold = (conditions: readonly Condition[], one: SampleCluster): boolean =>
+  conditions.every((condition) => checkCondition(condition, withDisks(one.observation())).isHeld);
+const TIMEOUT = { ...noAnswer, error: { code: "TIMEOUT", message: "no answer within 1000 ms" } } as const;
+
+describe("a rebuild", () => {
+  const alone = (): SampleCluster => leaderless(wipe(new SampleCluster(3), 2, 3), 1);
+
+  it("is not planned while the members that run or can be started are a majority", () => {
+    const electing = leaderless(wipe(new SampleCluster(3), 3), 1, 2);
+    expect(recoveryOf(electing.observation()).actions).toEqual(["[sb] wait for a leader; replace node3"]);
+    const stalled = wipe(new SampleCluster(3), 3).line(2, () => ({ lastMessageMs: 400, matchIndex: 100 }));
+    stalled.at(1).change(() => ({ uncommitted: 3, log: { start: 2, end: 104 } }));
+    for (const one of [stalled, new SampleCluster(3).kill(2).kill(3), wipe(new SampleCluster(3).kill(2), 3)])
+      expect(recoveryOf(one.observation()).rebuilt).toEqual([]);
+  });
+
+  it("stops no server once there is a leader again", () => {
+    const plan = recoveryOf(alone().observation());
+    expect(plan).toMatchObject({ actions: ["[sb] rebuild from the file of node1"], blockers: [] });
+    const guards = guardsOf(plan, "stop");
+    expect(allHold(guards, alone())).toBe(true);
+    expect(allHold(guards, new SampleCluster(3).kill(1).kill(2).kill(3))).toBe(true);
+    expect(allHold(guards, new SampleCluster(3))).toBe(false);
+  });
+
+  it("moves no file if a lost one has come back", () => {
+    const guards = guardsOf(recoveryOf(alone().observation()), "compare");
+    expect(allHold(guards, alone().kill(1))).toBe(true);
+    expect(allHold(guards, withFile(alone().kill(1), 2, { lastIndex: 101 }))).toBe(false);
+  });
+
+  it("is refused while an unknown id is listed, because the majority may work there", () => {
+    const running = leaderless(new SampleCluster(5, 5), 1, 2);
+    // No member answers, and only the files have the list of members.
+    const dead = withFile(withFile(new SampleCluster(5).kill(1).kill(2), 1, { damage: "x" }), 2, {});
+    for (const one of [running, dead]) {
+      one.members.length = 2;
+      const stopped = [3, 4, 5].map(addressOf);
+      const blockers = stopped.map((address) => ({ code: "ADDRESS", text: expect.stringContaining(address) }));
+      expect(recoveryOf(one.observation())).toMatchObject({ steps: [], blockers });
+      expect(recoveryOf(one.observation(), { stopped })).toMatchObject({ rebuilt: [SB], blockers: [] });
+    }
+  });
+
+  it("is refused while members only time out", () => {
+    const blind = alone();
+    for (const index of [2, 3]) Object.assign(blind.at(index), { server: TIMEOUT, status: TIMEOUT, disk: TIMEOUT });
+    const plan = recoveryOf(blind.observation());
+    expect([plan.steps, askedBy(plan)]).toEqual([[], ["MEMBER_UNREACHABLE"]]);
+  });
+
+  it.each<[string, Partial<FileFacts>]>([
+    ["a lonely candidate with a high term", { term: 900 }],
+    ["a shorter log", { term: 8, lastTerm: 8, lastIndex: 4_999, commitIndex: 4_000 }],
+    ["a longer log of an older term", { term: 8, lastTerm: 6, lastIndex: 9_000, commitIndex: 99 }],
+    ["a file with a gap", { term: 9, lastTerm: 9, lastIndex: 90, commitIndex: 120 }],
+    ["a damaged file", { term: 9, lastTerm: 9, damage: "SHA-1" }],
+  ])("does not begin from %s", (_name, worse) => {
+    const one = withFile(wipe(new SampleCluster(5), 1, 2, 3, 4, 5), 1, worse);
+    withFile(one, 2, { term: 8, lastTerm: 8, lastIndex: 5_000, commitIndex: 5_000 });
+    expect(recoveryOf(one.observation()).actions).toEqual(["[sb] rebuild from the file of node2"]);
+  });
+
+  it("copies the best file after all servers have stopped, and before any file is moved", () => {
+    const { steps } = recoveryOf(alone().observation());
+    const copy = steps.findIndex((step) => step.do.some(({ kind }) => kind === "fetch"));
+    expect(copy).toBeGreaterThan(steps.findLastIndex(({ phase }) => phase === "stop"));
+    expect(copy).toBeLessThan(steps.findIndex(({ phase }) => phase === "move away"));
+  });
+
+  it("never stops a cluster that works for what is left of the old one", () => {
+    const cid = "99999999-aaaa-4bbb-8ccc-000000000000";
+    const { history } = track(emptyHistory(), new SampleCluster(5).observation(AT_MS - 60_000));
+    const half = leaderless(new SampleCluster(5), 4, 5);
+    for (const index of [1, 2, 3])
+      changeRow(half, index, { cid })
+        .at(index)
+        .change(() => ({ clusterId: { short: "9999", uuid: cid } }));
+    const plan = recoveryOf(half.observation(), { history });
+    expect([plan.steps, askedBy(plan)]).toEqual([[], ["SECOND_CLUSTER"]]);
+    const { findings = [] } = assess(half.observation(), { history }).databases[0] ?? {};
+    expect(findings.find(({ code }) => code === "cluster-id-mismatch")?.remedy.isDestructive).toBe(false);
+  });
+});
+
+describe("a fault in one database", () => {
+  const stuck = new SampleCluster(3);
+  stuck.at(3).change(() => ({ role: "candidate", leader: "unknown", vote: "self" }));
+  const north = (one: SampleCluster, south?: SampleCluster): Observation => ({
+    ...one.observation(),
+    databases: [{ ...one.observation().databases[0]!, database: NB }, ...(south?.observation().databases ?? [])],
+  });
+  const site = siteWith((pod) => ({ restart: [["delete", pod]], stop: [["stop", pod]], start: [["start", pod]] }));
+  const spare = { type: "spare", database: SB, member: "node3" } as const;
+
+  it("takes down only its own server", () => {
+    const [first] = recoveryOf(north(stuck, new SampleCluster(3).kill(2))).steps;
+    expect(first?.do).toMatchObject([
+      { at: "node3", command: ["systemctl", "restart", "ovn-ovsdb-server-nb.service"] },
+    ]);
+  });
+
+  it.each([
+    ["is recovered too", new SampleCluster(3).kill(2)],
+    ["was left out", undefined],
+  ])("keeps the quorum of one that shares its commands and %s", (_name, south) => {
+    expect(guardsOf(recoveryOf(north(stuck, south), { site }), "restart.nb")).toContainEqual(spare);
+    const wiped = wipe(new SampleCluster(3), 3);
+    expect(guardsOf(recoveryOf(north(wiped, south), { site }), "stop.node3")).toContainEqual(spare);
+    expect(allHold([spare], new SampleCluster(3).kill(2))).toBe(false);
+  });
+});
+
+describe("a recovery", () => {
+  it("removes the leader's id through the others, because it does not run by then", () => {
+    const plan = recoveryOf(withFile(new SampleCluster(3), 1, { damage: "SHA-1" }).observation());
+    expect(plan.steps.find(({ phase }) => phase === "remove")?.do).toMatchObject([{ at: "node2" }, { at: "node3" }]);
+    expect(kickedBy(plan)).toEqual([idOf(1)]);
+    expect(allHold(guardsOf(plan, "remove"), new SampleCluster(3))).toBe(false);
+    expect(allHold(guardsOf(plan, "remove"), new SampleCluster(3, 2).kill(1))).toBe(true);
+  });
+
+  it("takes nothing from members that are only down, and is the same each time", () => {
+    fc.assert(
+      fc.property(fc.array(fc.boolean(), { minLength: 1, maxLength: 9 }), (up) => {
+        const one = new SampleCluster(up.length, up.indexOf(true) + 1);
+        for (const [at, isUp] of up.entries()) if (!isUp) one.kill(at + 1);
+        const plan = recoveryOf(one.observation());
+        expect(takenBy(plan)).toEqual([]);
+        expect(plan.isDone).toBe(!up.includes(false));
+        expect(plan).toEqual(recoveryOf(one.observation()));
+      }),
+    );
+  });
+
+  it("plans nothing on rows of _Server alone", () => {
+    const rows = rowsOnly(new SampleCluster(3));
+    rows.at(3).server = noAnswer;
+    for (const member of rows.members) member.disk = noAnswer;
+    expect(recoveryOf(rows.observation())).toMatchObject({ steps: [], isDone: false });
+  });
+
+  it("as a runbook: reads first, is numbered through, and has three formats", () => {
+    const book = runbook(...surveyed(wipe(new SampleCluster(3).kill(2), 3).observation()));
+    const steps = book.sections.flatMap((section) => section.steps);
+    expect(steps.map(({ number }) => number)).toEqual(steps.map((_, index) => index + 1));
+    expect(book.sections[0]?.steps.every(({ phase, acts }) => phase === "look" && !acts)).toBe(true);
+    expect(renderRunbook(book)).toContain("ovs-appctl -t /run/node1.ctl cluster/status OVN_Southbound");
+    expect(renderRunbook(book)).toContain(`cluster/kick OVN_Southbound ${idOf(3)}`);
+    expect(renderRunbook(book, "markdown")).toMatch(/^# Runbook for OVN_Southbound: critical/);
+    expect(JSON.parse(renderRunbook(book, "json"))).toMatchObject({ health: "critical" });
+  });
+});
