@@ -1,5 +1,5 @@
 /** `ovnha doctor`: takes several samples, reads the logs, and says what is wrong, why, and what to do. */
-import { weightOf } from "@ovnha/cluster/core";
+import { type Verdict, weightOf } from "@ovnha/cluster/core";
 import { type ContentResult, operationsUnderWay, type ProbeResult, type UnderWay } from "@ovnha/operations";
 import { outlineRecovery, type RecoverySummary } from "@ovnha/operations/core";
 import type { Command } from "commander";
@@ -48,7 +48,7 @@ async function examine(flags: Flags, terminal: Terminal): Promise<number> {
     for (const failure of await acceptClusters(await resolveSite(flags, terminal), terminal, flags.db))
       print({ ...terminal, out: terminal.err }, `ovnha: not accepted: ${failure}\n`);
   const extras = ["version", "log"] as const;
-  const seen = await survey(flags, terminal, { ...SAMPLES, samples: flags.samples, extras });
+  const seen = await survey(flags, terminal, { ...SAMPLES, samples: flags.samples, extras, isUndecided });
   const { site, observation, verdict, history } = seen;
   const recovery = outlineRecovery(site, observation, { history });
   const probes = flags.probe === true ? await probeWrites(site, flags.db) : [];
@@ -60,6 +60,13 @@ async function examine(flags: Flags, terminal: Terminal): Promise<number> {
   return seen.remember(Math.max(isBroken ? EXIT.critical : EXIT.good, exitOfHealth(verdict.health)));
 }
 
+/** Whether a finding needs more time to end or to be confirmed. */
+function isUndecided({ databases }: Verdict): boolean {
+  const findings = databases.flatMap((database) => database.findings);
+  if (findings.some((finding) => weightOf(finding) !== "info")) return false;
+  return findings.some(({ code, severity }) => severity !== "info" || code === "one-way-link");
+}
+
 function printDiagnosis(terminal: Terminal, diagnosis: Diagnosis, flags: Flags, operations: readonly UnderWay[]): void {
   const { observation, verdict, recovery, probes, contents } = diagnosis;
   const { bold } = colours(terminal);
@@ -69,6 +76,7 @@ function printDiagnosis(terminal: Terminal, diagnosis: Diagnosis, flags: Flags, 
   for (const { database, type } of contents) print(terminal, `${database}: the content of the members is ${type}\n`);
   if (operations.length > 0) return printUnderWay(terminal, operations);
   const wrong = verdict.databases.flatMap(({ findings }) => findings.filter((finding) => weightOf(finding) !== "info"));
+  if (wrong.length === 0 && verdict.health === "unknown") return;
   if (wrong.length === 0) print(terminal, `\n${bold("Nothing is wrong")} in ${flags.samples} samples.\n`);
   else if (recovery.problems.length > 0) {
     const lines =

@@ -39,7 +39,11 @@ export type SurveyOptions = {
   readonly intervalMs: number;
   /** In addition to those of {@link GLANCE}. */
   readonly extras?: ObserveOptions["extras"];
+  /** While this is true, the survey takes some more samples. */
+  readonly isUndecided?: (verdict: Verdict) => boolean;
 };
+
+const MORE_SAMPLES_MAX = 10;
 
 /** What every command asks. Those that only report leave the content of large files to a survey, which reads all of it. */
 export const GLANCE = { extras: ["storage", "memory", "disk"], fileBytesMax: 33_554_432 } as const;
@@ -63,18 +67,20 @@ export async function surveySite(
   site: Site,
   flags: SurveyFlags,
   terminal: Terminal,
-  { samples, intervalMs, extras: more = [] }: SurveyOptions,
+  { samples, intervalMs, extras: more = [], isUndecided }: SurveyOptions,
 ): Promise<Survey> {
   const { signal } = terminal;
   const extras = [...GLANCE.extras, ...more];
   let history = (await readHistory(flags.history)) ?? emptyHistory();
   let first: Observation | undefined;
+  let previous: Observation | undefined;
   for (let number = 1; ; number++) {
-    terminal.progress.show(`asking the members … ${number} of ${samples}`);
-    const observation = await observe(site, { databases: flags.db, extras, signal });
+    terminal.progress.show(`asking the members … ${number} of ${Math.max(number, samples)}`);
+    const observation = await observe(site, { databases: flags.db, extras, previous, signal });
     const tracked = await trackSite(site, terminal.environment, history, observation);
     first ??= observation;
-    if (number >= samples) {
+    previous = observation;
+    if (number >= samples && (number >= samples + MORE_SAMPLES_MAX || isUndecided?.(tracked.verdict) !== true)) {
       terminal.progress.clear();
       const remember = (code: number): Promise<number> => keepHistory(flags.history, tracked.history, terminal, code);
       return { site, observation, first, verdict: tracked.verdict, history: tracked.before, remember };

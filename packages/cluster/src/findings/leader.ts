@@ -1,7 +1,7 @@
 /** Whether there is one leader, and whether the members follow it. */
 import { followsLeader, isReplicationStalled } from "../quorum/quorum.ts";
 import { type DatabaseView, type MemberView, nameOf } from "../quorum/view.ts";
-import type { FindingDefinition, Subject } from "./definition.ts";
+import { advice, type FindingDefinition, type Subject } from "./definition.ts";
 import { inServerRow, inStatus, printLinks, printQuorum, rolesOf } from "./evidence.ts";
 import type { Evidence } from "./types.ts";
 import { judgeRows } from "../quorum/rows.ts";
@@ -23,7 +23,7 @@ export const noLeader: FindingDefinition<"no-leader"> = {
   sightings: 2,
   check(context) {
     const { view, quorum, expected } = context;
-    const { voices, members, authority } = view;
+    const { voices, members } = view;
     const isKnown = view.leader !== undefined || voices.some((voice) => followsLeader(view, voice));
     const isPartial = voices.every(({ status }) => status?.role === undefined);
     const rows = members.filter(({ row }) => row?.model === "clustered");
@@ -36,8 +36,11 @@ export const noLeader: FindingDefinition<"no-leader"> = {
     );
     return [
       {
-        members: authority === undefined ? [] : [authority.member],
+        members: [],
         evidence: voices.length > 0 ? rolesOf(view, quorum) : fromRows,
+        ...(quorum.state === "no" && quorum.configured > 0
+          ? { remedy: advice("inspect", "No election can succeed without a quorum; see no-quorum.") }
+          : {}),
         ...remedyOfCause(context),
       },
     ];

@@ -6,6 +6,7 @@ import { filesOf, inFile } from "./files-of.ts";
 import { lasting } from "./lasting.ts";
 import { isWorkingMember, leaderMissesSince, mayBeListed } from "./log-evidence.ts";
 import type { Evidence } from "./types.ts";
+import { followsLeader } from "../quorum/quorum.ts";
 
 export const leaving: FindingDefinition<"leaving"> = {
   code: "leaving",
@@ -208,7 +209,7 @@ function membersLeaving({ view }: Context, isStuck: boolean): Subject[] {
   return view.voices.flatMap((voice) => {
     const { member, status } = voice;
     if (status?.state !== "leaving cluster") return [];
-    if ((status.leader === "unknown" && view.leader === undefined) !== isStuck) return [];
+    if ((!followsLeader(view, voice) && view.leader === undefined) !== isStuck) return [];
     const text = `leaving, leader ${status.leader}, links ${printLinks(voice)}`;
     return [{ members: [member], evidence: [inStatus(member, text)] }];
   });

@@ -142,10 +142,10 @@ export const evenMembers: FindingDefinition<"even-members"> = {
   sightings: 1,
   isAboutSize: true,
   check: (context) =>
-    checkSize(context, ({ quorum: { configured, ghosts } }, evidence, isGrowing) => {
+    checkSize(context, ({ quorum: { configured, ghosts, state } }, evidence, isGrowing) => {
       if (configured % 2 === 1) return [];
       // If only ghosts make it even, it is odd again when they are removed.
-      const isLasting = (configured - ghosts) % 2 === 0 && !isGrowing;
+      const isLasting = (configured - ghosts) % 2 === 0 && !isGrowing && state !== "no";
       return [{ members: [], evidence: [evidence], ...(isLasting ? {} : TEMPORARY) }];
     }),
 };

@@ -7,7 +7,7 @@ import { isWorkingMember, leaderMissesSince } from "./log-evidence.ts";
 import { quote } from "./logs.ts";
 import { leaderByRow } from "./server-rows.ts";
 import { silentServers } from "./silence.ts";
-import { hasSlowDisk } from "./delays.ts";
+import { lateAcknowledgements, slowDisks } from "./delays.ts";
 import { hasEnded } from "./expiry.ts";
 import { sampleBefore } from "./times.ts";
 
@@ -33,7 +33,8 @@ export const peerNotReplicating: FindingDefinition<"peer-not-replicating"> = {
     const { view, quorum } = context;
     const { leader } = view;
     const before = sampleBefore(context, leader?.seen.status);
-    const isUnexplained = ({ members }: Subject): boolean => !hasSlowDisk(context, members);
+    const slow = [...slowDisks(context), ...lateAcknowledgements(context, "link")];
+    const isUnexplained = ({ members }: Subject): boolean => !slow.some(({ member }) => members.includes(member));
     const silent = silentServers(context, "not replicating").filter(isUnexplained);
     const lastBefore = before?.leaderLastIndex;
     if (before === undefined || leader?.status === undefined || lastBefore === undefined) return silent;

@@ -22,7 +22,9 @@ export function askedMs(clock: Clock, answer: Answer<unknown> | undefined): numb
 
 /** Returns the newest sample that is so much older than an answer that a healthy member has made progress in between. */
 export function sampleBefore(context: Context, answer: Answer<unknown> | undefined): Sample | undefined {
-  const untilMs = askedMs(context, answer) - Math.min(BETWEEN_SIGHTINGS_MS, context.view.timerMs);
+  const { timerMs } = context.view;
+  // A long timer is set for servers that pause for long.
+  const untilMs = askedMs(context, answer) - Math.max(timerMs / 4, Math.min(BETWEEN_SIGHTINGS_MS, timerMs));
   return context.history?.samples.findLast(({ atMs }) => atMs <= untilMs);
 }
 

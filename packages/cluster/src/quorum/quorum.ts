@@ -118,7 +118,9 @@ function livenessOf(
     return leader !== undefined && isCutOff && isAlone ? "silent" : "live";
   }
   if (heardBy.length > 0) return "live";
-  return isCutOff ? "silent" : "unknown";
+  if (isCutOff) return "silent";
+  const isLinked = view.voices.some((voice) => linkState(voice, server) === "up");
+  return leader === undefined && isLinked && server.view?.row?.connected === true ? "live" : "unknown";
 }
 
 /** The most votes that one member could get: its own and those of the servers that it has links with. */
@@ -253,11 +255,16 @@ export function isReplicationStalled(view: DatabaseView, leader: MemberView, nee
   return prompt.length < needed;
 }
 
-/** Returns whether a member names a leader that does not deny it. A leader that leaves steps down, and is still heard. */
-export function followsLeader({ voices }: DatabaseView, { status }: MemberView): boolean {
+/** Returns whether a member names a leader that does not deny it. A member that is leaving starts no election, so it never forgets one. */
+export function followsLeader({ voices, timerMs }: DatabaseView, { status }: MemberView): boolean {
   if (status?.leader === undefined || status.leader === "unknown") return false;
   const named = voices.find((voice) => (voice.status?.nickname ?? voice.short) === status.leader)?.status;
-  return named?.role !== "follower" || (named.term ?? 0) < (status.term ?? 0);
+  const ageMs = status.servers?.find(({ nickname }) => nickname === status.leader)?.lastMessageMs ?? 0;
+  if (status.state === "leaving cluster" && ageMs > timerMs) return false;
+  if (named?.role === undefined || named.role === "leader") return true;
+  // Its answer may be from just before its election.
+  const ahead = (named.term ?? 0) - (status.term ?? 0);
+  return ahead < 0 || (ahead === 0 && named.role === "candidate");
 }
 
 /** The quorum if no leader answered, but followers report one. */

@@ -198,8 +198,17 @@ describe("slow members", () => {
   });
 
   it("a member that timed out gets a short limit, but the whole one every fifth time", () => {
-    const limits = [0, 1, 4, 5, 6].map((timeouts) => limitAfter({ member: "a", asked: {}, timeouts }, 5_000));
-    expect(limits).toEqual([5_000, 1_000, 1_000, 5_000, 1_000]);
+    const limit = (timeouts: number, ...othersMs: number[]): number => {
+      const own = { member: "a", asked: {}, timeouts };
+      const other = new SampleCluster().at(1);
+      return limitAfter(
+        own,
+        [own, ...othersMs.map((tookMs) => ({ ...other, status: { ...other.status!, tookMs } }))],
+        5_000,
+      );
+    };
+    expect([0, 1, 4, 5, 6].map((timeouts) => limit(timeouts, 5))).toEqual([5_000, 1_010, 1_010, 5_000, 1_010]);
+    expect([limit(1, 3_000), limit(1)]).toEqual([5_000, 5_000]);
   });
 });
 
@@ -268,6 +277,14 @@ it("a leader that has stepped down to leave is no quorum, even if a follower sti
   const [verdict] = assess(built.observation()).databases;
   expect(verdict).toMatchObject({ health: "critical", leader: undefined });
   expect(verdict?.quorum.state).not.toBe("yes");
+});
+
+it("a missing leader is confirmed while the candidates take turns", () => {
+  const found = alarms(3, (built, second) => {
+    leaderless(built);
+    built.at(second + 1).change(() => ({ role: "candidate", term: 8 + second }));
+  });
+  expect(codes(found)).toContain("no-leader");
 });
 
 it.each(["9c20 <- the old one", "9c20   # m1", "9c20 (m1)"])(

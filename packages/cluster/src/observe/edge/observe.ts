@@ -112,10 +112,9 @@ export async function observeMember(
     tls: options.tls,
     signal: options.signal,
   };
-  const before = options.previous?.databases
-    .find(({ database }) => database === target.database)
-    ?.members.find(({ member }) => member === target.member);
-  const ofServer = { ...ask, timeoutMs: limitAfter(before, ask.timeoutMs) };
+  const all = options.previous?.databases.find(({ database }) => database === target.database)?.members ?? [];
+  const before = all.find(({ member }) => member === target.member);
+  const ofServer = { ...ask, timeoutMs: limitAfter(before, all, ask.timeoutMs) };
   const control = controlOf(target, ofServer);
   const through = async <T>(isAsked: boolean, question: () => Promise<T>): Promise<Answer<T> | undefined> =>
     control === undefined || !isAsked ? undefined : timed(control.name, question);

@@ -1,0 +1,119 @@
+/** Keeps healthy clusters busy, and collects every alarm of status, doctor, watch, metrics and gate. */
+import { setTimeout as pause } from "node:timers/promises";
+import { freePort, rawCall, waitFor } from "@ovnha/testkit";
+import { type Lab, startLab } from "@ovnha/testkit/lab";
+import { textOf } from "@ovnha/testkit/lab/server";
+import { runOvnha } from "../../../src/program.ts";
+import { fakeTerminal, runWith } from "../../support/terminal.ts";
+
+export type BusyOptions = {
+  /** Every command runs at least once. */
+  readonly ms: number;
+  readonly timerMs: number;
+  readonly gateArguments?: readonly string[];
+  /** Called before the commands start. */
+  readonly fault?: (lab: Lab) => Promise<void>;
+  readonly onAlarm?: (alarm: Alarm) => void;
+};
+export type Alarm = { readonly command: string; readonly text: string };
+export type BusyResult = { readonly alarms: readonly Alarm[]; readonly counts: Readonly<Record<string, number>> };
+
+const WRITE_GAP_MS = 30;
+const COMMAND_GAP_MS = 2_000;
+/** Of each Northbound server; a fourth one within the hour is a finding. Southbound is left to compact automatically. */
+const COMPACTIONS = 3;
+
+export async function runBusy({ ms, timerMs, gateArguments = [], fault, onAlarm }: BusyOptions): Promise<BusyResult> {
+  await using lab = await startLab({ switches: 100 });
+  for (const key of lab.keys) await raiseTimer(lab, key, timerMs);
+  await fault?.(lab);
+  const alarms: Alarm[] = [];
+  const counts: Record<string, number> = {};
+  const count = (what: string, alarm?: string): void => {
+    counts[what] = (counts[what] ?? 0) + 1;
+    if (alarm === undefined) return;
+    alarms.push({ command: what, text: alarm });
+    onAlarm?.({ command: what, text: alarm });
+  };
+  const options = { environment: { ...lab.environment } };
+  const site = ["--site", lab.path];
+  const [watch, exporter] = [fakeTerminal(options), fakeTerminal(options)];
+  const address = `127.0.0.1:${await freePort()}`;
+  const background = Promise.all([
+    runOvnha(["watch", "--lines", ...site], watch),
+    runOvnha(["metrics", "--listen", address, ...site], exporter),
+    ...lab.keys.map((key) => keepWriting(lab, key, watch.signal, () => count("writes"))),
+  ]);
+  const endMs = performance.now() + ms;
+  const repeat = async (name: string, ask: () => Promise<string | undefined>): Promise<void> => {
+    do count(name, await ask());
+    while (performance.now() < endMs && (await pause(COMMAND_GAP_MS, true)));
+  };
+  const command = (name: string, ...more: string[]): Promise<void> =>
+    repeat(name, async () => {
+      const { code, out, err } = await runWith(options, name, ...more, ...site);
+      return code === 0 ? undefined : out + err;
+    });
+  const compact = async (): Promise<void> => {
+    const servers = Array.from({ length: COMPACTIONS }, () => lab.servers("nb")).flat();
+    for (const server of servers.filter((one) => one.isAwake())) {
+      await pause(ms / (servers.length + 1));
+      await rawCall(`unix:${server.run}.ctl`, "ovsdb-server/compact", [], 60_000);
+      count("requested compactions");
+    }
+  };
+  try {
+    await Promise.all([
+      command("status"),
+      command("doctor"),
+      command("gate", ...gateArguments),
+      repeat("metrics", () => scrape(address)),
+      compact(),
+    ]);
+    await waitFor(() => watch.text() !== "" && counts["writes"] !== undefined, {
+      what: "a line of watch, and a write",
+    });
+  } finally {
+    watch.abort();
+    exporter.abort();
+    await background;
+  }
+  for (const line of watch.text().trimEnd().split("\n"))
+    count("watch", / (warning|critical|unknown)\b/.test(line) ? line : undefined);
+  const logs = lab.servers("sb").map(({ log }) => textOf(log));
+  counts["handovers for a compaction"] = logs.join("").split("Transferring leadership").length - 1;
+  return { alarms, counts };
+}
+
+async function scrape(address: string): Promise<string | undefined> {
+  const text = await waitFor(async () => (await fetch(`http://${address}/metrics`)).text(), { what: "the exporter" });
+  const lines = text.split("\n").filter((line) => /^ovn_cluster_(health|finding)\b/.test(line));
+  const raised = lines.filter((line) => !line.endsWith(" 0") && !line.includes('severity="info"'));
+  return lines.length === 0 ? text : raised.join("\n") || undefined;
+}
+
+/** A server accepts at most twice its present timer. */
+async function raiseTimer(lab: Lab, key: "nb" | "sb", timerMs: number): Promise<void> {
+  const step = async (): Promise<boolean> => {
+    const leader = await lab.leader(key);
+    const nowMs = Number(/Election timer: (\d+)\n/.exec(await leader.status())?.[1]);
+    if (nowMs < timerMs)
+      await rawCall(`unix:${leader.run}.ctl`, "cluster/change-election-timer", [
+        leader.database,
+        String(Math.min(timerMs, 2 * nowMs)),
+      ]);
+    return nowMs === timerMs;
+  };
+  await waitFor(step, { what: `an election timer of ${timerMs} ms` });
+  await lab.writeToAll(key);
+}
+
+async function keepWriting(lab: Lab, key: "nb" | "sb", signal: AbortSignal, onWrite: () => void): Promise<void> {
+  const write = { op: "mutate", table: `${key.toUpperCase()}_Global`, where: [], mutations: [["nb_cfg", "+=", 1]] };
+  while (!signal.aborted)
+    for (const server of lab.servers(key)) {
+      // A write fails if the leader hands over meanwhile.
+      await server.transact([write]).then(onWrite, () => {});
+      await pause(WRITE_GAP_MS);
+    }
+}

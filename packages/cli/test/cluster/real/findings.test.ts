@@ -1,0 +1,93 @@
+/** Faults of real servers, and what the operator reads about them. */
+import { execFileSync, spawnSync } from "node:child_process";
+import { connect } from "node:net";
+import { accessesOf, assess, type DatabaseVerdict, observe, type Verdict } from "@ovnha/cluster";
+import { localRunner } from "@ovnha/runner";
+import { rawCall, realOvs, waitFor } from "@ovnha/testkit";
+import { canMake, fault, type Lab, type LabServer, startLab } from "@ovnha/testkit/lab";
+import { describe, expect, it } from "vitest";
+import { parsed, run } from "../../support/terminal.ts";
+
+async function status(...args: string[]): Promise<DatabaseVerdict> {
+  const { out, err } = await run("status", "--json", ...args);
+  expect(err).toBe("");
+  return (parsed(out)["verdict"] as Verdict).databases[0]!;
+}
+
+const codes = ({ findings }: DatabaseVerdict): string[] => findings.map(({ code }) => code);
+
+function shows(code: string, ask: () => Promise<DatabaseVerdict>): Promise<DatabaseVerdict> {
+  const found = (verdict: DatabaseVerdict): DatabaseVerdict | undefined =>
+    codes(verdict).includes(code) ? verdict : undefined;
+  return waitFor(() => ask().then(found), { what: code });
+}
+
+async function follower(lab: Lab): Promise<LabServer> {
+  const leader = await lab.leader();
+  return lab.servers("nb").find((server) => server !== leader)!;
+}
+
+describe.skipIf(realOvs() === "skip")("findings about real servers", () => {
+  it("one client address leaves the health unknown, and one control socket finds all members", async () => {
+    await using lab = await startLab({ databases: ["nb"] });
+    for (const { remote } of lab.servers("nb")) expect((await status("--nb", remote)).health).toBe("unknown");
+    const { remote, run: path } = lab.server("m2");
+    expect(codes(await status("--sb", remote))).toEqual(["wrong-database"]);
+    const swapped = await observe({ members: [{ name: "m2", sb: { control: `${path}.ctl` } }] });
+    expect(assess(swapped).databases.flatMap(codes)).toEqual(["wrong-database"]);
+    expect(await status("--control", `${path}.ctl`)).toMatchObject({ asked: 3, quorum: { configured: 3 } });
+    expect((await run("status", "--control", `${path}.ctl`, "--nb", remote)).code).toBe(64);
+  });
+
+  it("a leader that leaves while a member is dead ends the quorum", async () => {
+    await using lab = await startLab({ databases: ["nb"] });
+    await (await follower(lab)).kill();
+    const leader = await lab.leader();
+    await rawCall(`unix:${leader.run}.ctl`, "cluster/leave", [leader.database]);
+    const verdict = await shows("no-leader", () => status("--site", lab.path));
+    expect(verdict.health).toBe("critical");
+    expect(verdict.quorum.state).not.toBe("yes");
+  });
+
+  it("a frozen member stays hung when the queue of its control socket is full", async () => {
+    await using lab = await startLab({ databases: ["nb"] });
+    const frozen = await follower(lab);
+    await fault(lab, "hung", frozen.host.name);
+    const isRefused = (): Promise<boolean> =>
+      new Promise((resolve) => {
+        const socket = connect(`${frozen.run}.ctl`, () => socket.destroy());
+        socket.on("error", () => {}).on("close", resolve);
+      });
+    for (let calls = 0; !(await isRefused()); calls++) expect(calls).toBeLessThan(5_000);
+    for (const runner of [undefined, localRunner()]) {
+      const members = accessesOf(lab.site).map(({ name, nb }) => ({ name, runner, nb: { control: nb?.control } }));
+      const own = members.filter(({ name }) => name === frozen.host.name);
+      const seen = await observe({ members: own, previous: await observe({ members: own }) });
+      expect(seen.databases[0]?.members).toMatchObject([{ timeouts: 2, status: { error: { code: "TIMEOUT" } } }]);
+      await shows("peer-hung", async () => assess(await observe({ members })).databases[0]!);
+    }
+  });
+
+  it("a slow disk is named", async ({ skip }) => {
+    if (!canMake("slow-disk")) return skip("no C compiler");
+    await using lab = await startLab({ databases: ["nb"] });
+    const { name } = (await follower(lab)).host;
+    await fault(lab, "slow-disk", name);
+    const isNamed = async (): Promise<boolean> => {
+      await lab.write();
+      const { findings } = assess(await observe(lab.site, { extras: ["log"] })).databases[0]!;
+      return findings.some(({ code, members }) => code === "slow-disk" && members.includes(name));
+    };
+    await waitFor(isNamed, { what: `slow-disk of ${name}` });
+  });
+
+  it("a server without file descriptors is named", async ({ skip }) => {
+    if (spawnSync("prlimit", ["--version"]).status !== 0) return skip("no prlimit");
+    await using lab = await startLab({ databases: ["nb"] });
+    execFileSync("prlimit", [`--pid=${(await follower(lab)).pid()}`, "--nofile=16:"]);
+    await shows(
+      "descriptors-exhausted",
+      async () => assess(await observe(lab.site, { extras: ["log"], timeoutMs: 500 })).databases[0]!,
+    );
+  });
+});
