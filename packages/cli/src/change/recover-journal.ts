@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { BackupError } from "@ovnha/backup";
 import type { Site } from "@ovnha/cluster";
 import { DATABASE_NAMES } from "@ovnha/cluster/core";
-import { type Operation, type RecoveryPlan, readOperation } from "@ovnha/operations";
+import { type Operation, operationsUnderWay, type RecoveryPlan, readOperation } from "@ovnha/operations";
 import { isHalfDone } from "@ovnha/operations/core";
 import { recordClusterId, stateFolder } from "../cluster/memory.ts";
 import type { Terminal } from "../terminal/terminal.ts";
@@ -47,10 +47,12 @@ export async function lastRecovery(site: Site, { environment }: Terminal): Promi
  * A rebuild that has moved files must be finished. One that has not is planned again, because its copy of the best file may be
  * out of date. Any other recovery is resumed only on request: a new plan knows what has happened since.
  */
-export function mustResume({ plan, state }: LastRecovery, isAsked: boolean): boolean {
+export async function mustResume({ plan, site, state }: LastRecovery, isAsked: boolean): Promise<boolean> {
   if (state.closed !== undefined) return false;
-  if (isHalfDone(plan, state) || (state.undoing && plan.rebuilt.length > 0 && state.lastFailure === undefined))
-    return true;
+  // An operator who has released the claims of a failed rebuild has taken another way.
+  if (isHalfDone(plan, state))
+    return isAsked || state.lastFailure === undefined || (await operationsUnderWay(site)).length > 0;
+  if (state.undoing && plan.rebuilt.length > 0 && state.lastFailure === undefined) return true;
   if (plan.rebuilt.length === 0) return isAsked;
   return state.steps.get("move") === "done" && (isAsked || state.lastFailure === undefined);
 }

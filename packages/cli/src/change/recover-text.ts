@@ -1,7 +1,7 @@
 /** What `ovnha recover` prints before its question and at its end. */
 import type { Site } from "@ovnha/cluster";
 import type { PlanFinding, RecoveryPlan, Result } from "@ovnha/operations";
-import { rehearsalText } from "@ovnha/operations/core";
+import { isHalfDone, rehearsalText } from "@ovnha/operations/core";
 import { colours, type Terminal } from "../terminal/terminal.ts";
 import { count, duration, print } from "../terminal/text.ts";
 
@@ -13,7 +13,11 @@ export function printSummary(terminal: Terminal, plan: RecoveryPlan): void {
     for (const [index, line] of lines.entries())
       print(terminal, `${bold((index === 0 ? label : "").padEnd(7))}${line}\n`);
   };
-  if (plan.isDone) return print(terminal, `Nothing to recover in ${plan.databases.join(" and ")}.\n`);
+  if (plan.isDone) {
+    print(terminal, `Nothing to recover in ${plan.databases.join(" and ")}.\n`);
+    const notes = plan.warnings.slice(0, 8).map(({ text }) => text);
+    return say("Note", notes.length === 0 ? [] : [...notes, '"ovnha doctor" has the remedies']);
+  }
   say("Wrong", problems);
   if (blockers.length > 0) return print(terminal, "Nothing was changed.\n");
   const more = steps.filter(({ id }) => id === "reset" || (id === "thaw" && actions.length === 0));
@@ -40,6 +44,10 @@ export function printEnd(terminal: Terminal, plan: RecoveryPlan, site: Site, res
   if (result.outcome === "stopped") {
     const step = plan.steps.find(({ id }) => id === result.step);
     say(`Stopped at "${step?.title}": ${result.reason.replace(`${step?.title}: `, "")}`);
+    if (isHalfDone(plan, result.state))
+      say(
+        `The rebuild is half done. If a host is lost for good, take it out of the site file, run "ovnha gate --release", and give ${plan.workFolder}/*.standalone.db to "ovnha restore".`,
+      );
     // An undo is not offered: it cannot bring the service back.
     const own = result.remedy.replace(/, then (resume|continue).*$/, "");
     const remedy = own === "solve the problem" ? "ovnha doctor shows the cause" : own;

@@ -39,7 +39,7 @@ async function recover(flags: Flags, terminal: Terminal): Promise<number> {
   const last = await lastRecovery(site, terminal);
   if (flags.undo === true && last === undefined)
     throw new UsageError("this user has begun no recovery of this site on this machine, so there is nothing to undo");
-  if (last !== undefined && (flags.undo === true || mustResume(last, flags.resume === true)))
+  if (last !== undefined && (flags.undo === true || (await mustResume(last, flags.resume === true))))
     return goOn(last, flags, terminal);
   const [plan, [other]] = await Promise.all([makePlan(site, last, flags, terminal), operationsUnderWay(site)]);
   // What looks broken may be the work of that operation.

@@ -16,9 +16,7 @@ describe.skipIf(realOvs() === "skip").sequential("Kube-OVN", { timeout: 600_000 
     Promise.all([ctl(node, "nb", "ls-list"), ctl(node, "sb", "--columns=_uuid,name", "list", "Chassis")]);
 
   async function ovnha(wanted: number, ...args: string[]): Promise<string> {
-    const t0 = Date.now(); // DEBUG
     const { code, out, err } = await run(...args, "--yes", "--site", kube.path);
-    console.log(args, code, Date.now() - t0, "\n", out, err, kube.changes().join("; ")); // DEBUG
     expect(code, `${out}${err}`).toBe(wanted);
     return out;
   }

@@ -1,4 +1,5 @@
 /** Disks, replication, memory and releases. */
+import { WRITE_ERROR } from "../quorum/quorum.ts";
 import { lineOf, nameOf } from "../quorum/view.ts";
 import type { FindingDefinition, Subject } from "./definition.ts";
 import { inServerRow, inStatus } from "./evidence.ts";
@@ -71,8 +72,7 @@ export const writeErrors: FindingDefinition<"write-errors"> = {
   sightings: 1,
   log: {
     lasts: "until restarted",
-    // A leader also logs that another member "reported I/O error".
-    pattern: /write failed|(?<!reported )I\/O error|past last synced index [1-9]|No space left on device/,
+    pattern: WRITE_ERROR,
     // A server whose writes fail still answers. One that does not answer may only hang.
     isConfirmed: (context, member, voter, matching) =>
       context.view.voices.some((voice) => voice.member === member) &&

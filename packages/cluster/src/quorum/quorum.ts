@@ -284,7 +284,9 @@ function followedLeader(view: DatabaseView): QuorumState | undefined {
   return best;
 }
 
-const WRITE_ERROR = /write failed|(?<!reported )I\/O error|past last synced index [1-9]/;
+/** A leader also logs that another member "reported I/O error", and a torn last record is an I/O error while reading. */
+export const WRITE_ERROR: RegExp =
+  /write failed|(?<!reported )I\/O error(?!.{0,500}error reading)|past last synced index [1-9]|No space left on device/;
 
 /** Whether the log of the last hour has failed writes. Such a member acknowledges nothing, whatever it reports. */
 function hasWriteErrors({ seen }: MemberView): boolean {

@@ -98,6 +98,7 @@ export type PlanCode =
   | "NO_FILE"
   | "SECOND_CLUSTER"
   | "NEWER_FILE"
+  | "CUT_OFF"
   // What to know before it is done.
   | "ID_FROM_LOG"
   | "NO_TOLERANCE"

@@ -34,14 +34,12 @@ export function chooseRebuild(situation: Situation, given: readonly Need[]): Par
   if (open.length > 0 || (isMisled && foreign.length > 0)) return { questions: [...open, ...aboutForeign] };
   if (source === undefined || needs.length === 0) return { questions: [NO_CONTENT, ...aboutForeign] };
   const members = needs.map(({ server }) => server);
-  const away = [
-    ...given.filter(isAway).map(({ server }) => server),
-    ...strangers.map(({ address }) => ({ name: address })),
-  ];
+  const away = given.filter(isAway).map(({ server }) => server);
+  const unread = [...away, ...strangers.map(({ address }) => ({ name: address }))];
   return {
     rebuild: { source, members },
     proved: members.map(({ name }) => name),
-    losses: [...lossesOf(source, away), ...needs.flatMap(({ loss }) => loss ?? [])],
+    losses: [...lossesOf(source, unread), ...needs.flatMap(({ loss }) => loss ?? [])],
     questions: [...(away.length === 0 ? [] : [keepStopped(away)]), ...aboutForeign],
   };
 }
@@ -68,7 +66,7 @@ function mustBeKnown(situation: Situation, need: Need): Need {
   if (question !== undefined) return need;
   if (server.disk === undefined)
     return ask(server, "its file cannot be read", "NO_FILE", "give ssh access to its host in the site file");
-  if (server.process === "hung" && server.disk.isOpenFile === false) {
+  if (server.state === "hung" && server.disk.isOpenFile === false) {
     const remedy = "copy the deleted file from /proc/PID/fd/ of that server back to its place, then kill the server";
     return ask(server, "only its hung server still has its file open", "NO_FILE", remedy);
   }

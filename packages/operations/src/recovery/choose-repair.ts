@@ -1,7 +1,7 @@
 /** The way out while a majority of the listed servers runs or can be started: the cluster keeps its id. */
 import { majorityOf } from "@ovnha/cluster/core";
 import type { PlanFinding } from "../plan/plan.ts";
-import { ask, type Need } from "./need.ts";
+import { ask, hasFailed, type Need } from "./need.ts";
 import { guardNewerFile } from "./newer-file.ts";
 import { isListedAs, type Listed, namesOf, newestFirst, type Server } from "./server.ts";
 import { idsAt, isHeard, isListed, type Situation, strangersOf, voterOf } from "./situation.ts";
@@ -9,7 +9,12 @@ import type { Renewal, Way } from "./way.ts";
 
 /** Whether the server runs and counts for the majority, even if it could not start again. */
 export function isVoting(situation: Situation, { server, need }: Need): boolean {
-  return need !== "person" && server.view.status !== undefined && isListed(situation, server);
+  return (
+    need !== "person" &&
+    server.view.status !== undefined &&
+    isListed(situation, server) &&
+    !hasFailed(situation, server)
+  );
 }
 
 export function chooseRepair(situation: Situation, given: readonly Need[]): Partial<Way> {
@@ -22,7 +27,7 @@ export function chooseRepair(situation: Situation, given: readonly Need[]): Part
   if (best === undefined) throw new Error("unreachable: a repair without a member");
   const lastIndex = Math.max(best.log.index, (best.view.status?.log?.end ?? 0) - 1);
   const needs = given.map((need) =>
-    need.server.process === "answers" ? need : guardNewerFile(situation, need, lastIndex),
+    need.server.state === "answers" ? need : guardNewerFile(situation, need, lastIndex),
   );
   const questions = needs.flatMap(({ question }) => question ?? []);
   const starts = serversOf(needs, "start").sort(newestFirst);
@@ -33,7 +38,12 @@ export function chooseRepair(situation: Situation, given: readonly Need[]): Part
       return { questions: [...questions, brokenLinks(running)] };
     if (starts.length === 0 && running.length < needed) return { questions };
   }
-  const first = leader === undefined ? electorsOf(best, running, starts, needed) : [];
+  // A leader that is cut off goes on appending entries. They were never acknowledged, and the others cannot wait for them.
+  const isOlder = (server: Server): boolean =>
+    running.includes(best) && isMissed(situation, best)
+      ? server.log.index < best.committed
+      : newestFirst(best, server) < 0;
+  const first = leader === undefined ? electorsOf(isOlder, running, starts, needed) : [];
   const voters = [...new Set([...running, ...starts])];
   const { ghosts, unconfirmed } = ghostsOf(situation, needs);
   const { renewals, refused } = renewalsOf(situation, needs, voters.length, listed.length - ghosts.length);
@@ -55,7 +65,7 @@ function serversOf(needs: readonly Need[], kind: Need["need"]): Server[] {
 }
 
 function hasNewerLog({ clusterId }: Situation, server: Server, lastIndex: number): boolean {
-  return server.clusterId === clusterId && (server.file?.commitIndex ?? 0) > lastIndex;
+  return server.clusterId === clusterId && server.committed > lastIndex;
 }
 
 /** Without a leader, it is not known on which side of a broken link the majority will be. */
@@ -68,8 +78,12 @@ function isMissed(situation: Situation, server: Server): boolean {
  * The members to start before the election. Those with older logs stay fewer than a majority: if a disk went back in time,
  * they could otherwise elect each other and overwrite acknowledged entries.
  */
-function electorsOf(best: Server, running: readonly Server[], starts: readonly Server[], needed: number): Server[] {
-  const isOlder = (server: Server): boolean => newestFirst(best, server) < 0;
+function electorsOf(
+  isOlder: (server: Server) => boolean,
+  running: readonly Server[],
+  starts: readonly Server[],
+  needed: number,
+): Server[] {
   const room = Math.max(0, needed - 1 - running.filter(isOlder).length);
   const held = starts.filter((server) => isOlder(server) && !running.includes(server)).slice(room);
   return starts.filter((server) => !held.includes(server));
@@ -77,7 +91,7 @@ function electorsOf(best: Server, running: readonly Server[], starts: readonly S
 
 function brokenLinks(servers: readonly Server[]): PlanFinding {
   return {
-    code: "NOT_HEALTHY",
+    code: "CUT_OFF",
     text: `${namesOf(servers)}: the servers run, but not all of them reach each other`,
     remedy: "check the network and the certificates between the members",
   };
@@ -119,10 +133,10 @@ function renewalsOf(
     .filter(({ need }) => need === "renew")
     .map((need): Renewal => {
       const { server } = need;
-      const { id, address, isJoining, process } = server;
+      const { id, address, isJoining, state } = server;
       const ids = idsAt(situation, server);
       // It may be added in the moment before it is stopped.
-      const mayArrive = isJoining && process !== "stopped" && !isListed(situation, server);
+      const mayArrive = isJoining && state !== "stopped" && !isListed(situation, server);
       const own = mayArrive && id !== undefined && address !== undefined ? [{ id, address }] : [];
       return { server, ids: [...ids, ...own], isVoting: isVoting(situation, need) };
     });

@@ -1,5 +1,5 @@
 /** Chooses the way out for one database: the smallest change that brings all members back. */
-import { DATABASE_KEYS, majorityOf, type Observation, type Site, weightOf } from "@ovnha/cluster/core";
+import { DATABASE_KEYS, majorityOf, type Observation, type Severity, type Site, weightOf } from "@ovnha/cluster/core";
 import type { PlanFinding } from "../plan/plan.ts";
 import { chooseRebuild } from "./choose-rebuild.ts";
 import { chooseRepair, isVoting } from "./choose-repair.ts";
@@ -40,16 +40,14 @@ function chooseWay(situation: Situation): Way {
   const hasMajority = works || (able.length > 0 && able.length + onlyHeard.length >= majorityOf(listed.length));
   const chosen = hasMajority ? chooseRepair(situation, needs) : chooseRebuild(situation, needs);
   const found = { ...way, ...chosen, problems: [...problems, ...(chosen.problems ?? [])] };
-  return found.problems.length + found.questions.length > 0 ? found : { ...found, questions: otherFindings(situation) };
+  if (found.problems.length + found.questions.length > 0) return found;
+  return { ...found, questions: findingsOf(situation, "critical"), warnings: findingsOf(situation, "warning") };
 }
 
-/** All members are in, but something else needs a person, such as a slow disk or deleted rows. */
-function otherFindings({ judged }: Situation): PlanFinding[] {
+/** What is wrong although all members are in, such as deleted rows or a slow disk. */
+function findingsOf({ judged }: Situation, severity: Severity): PlanFinding[] {
   return judged.verdict.findings
-    .filter(
-      (finding) =>
-        weightOf(finding) === "critical" || (weightOf(finding) === "warning" && finding.remedy.kind === "repair"),
-    )
+    .filter((finding) => weightOf(finding) === severity)
     .map(({ members, title, remedy }) => ({
       code: "NOT_HEALTHY",
       text: members.length === 0 ? title : `${members.join(", ")}: ${title}`,
@@ -58,7 +56,7 @@ function otherFindings({ judged }: Situation): PlanFinding[] {
 }
 
 function outageOf({ servers, clusterId }: Situation): string {
-  if (servers.some(({ process }) => process === "unknown")) return "no leader found";
+  if (servers.some(({ state }) => state === "unknown")) return "no leader found";
   return clusterId !== undefined && clustersOf(servers).has(clusterId) ? "no quorum" : "content lost";
 }
 

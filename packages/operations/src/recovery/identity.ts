@@ -25,8 +25,7 @@ export function likeliestCluster(servers: readonly Server[], rows: Rows): string
     .map(([id, own]) => {
       const listed = own.flatMap((server) => server.listed);
       const covered = servers.filter((server) => lists(listed, server.address)).length;
-      const isServing = own.filter(({ view }) => view.row?.connected === true).length >= majorityOf(servers.length);
-      return { id, score: [Number(rows[id] !== 0), Number(isServing), covered, own.length] };
+      return { id, score: [Number(rows[id] !== 0), covered, own.length] };
     })
     .sort((a, b) => compareScores(b.score, a.score));
   const [best, second] = ranked;

@@ -18,8 +18,9 @@ export interface Need {
 
 export function needOf(situation: Situation, server: Server): Need {
   const need = doubtOf(situation, server) ?? needByIdentity(situation, server);
+  const isDoubtful = need.question !== undefined && need.question.code !== "CUT_OFF";
   const isFull = (server.disk?.freeBytes ?? ROOM_BYTES) < ROOM_BYTES;
-  if (need.need === "person" || !isFull) return need;
+  if (isDoubtful || !isFull) return need;
   const folder = folderOf(server.member.databases[situation.key].file);
   return ask(server, "disk full", "SPACE", `free space in ${folder}, and do not restart its server before that`);
 }
@@ -31,7 +32,7 @@ export function ask(server: Server, problem: string, code: PlanCode, remedy: str
 /** Nothing is done to a member about which the observations are incomplete or contradict each other. */
 function doubtOf(situation: Situation, server: Server): Need | undefined {
   const { key, database, servers } = situation;
-  const { name, process, disk, file, view, member } = server;
+  const { name, state, disk, file, view, member } = server;
   if (file?.database !== undefined && file.database !== database)
     return ask(server, `file of ${file.database}`, "FILE_MISMATCH", "correct the paths of nb and sb in the site file");
   const twin = servers.find((other) => other !== server && other.id !== undefined && other.id === server.id);
@@ -42,13 +43,13 @@ function doubtOf(situation: Situation, server: Server): Need | undefined {
       "AMBIGUOUS",
       `check that the site file leads to two hosts; if the file is a copy, run: ovnha replace ${name}`,
     );
-  if (process === "unknown") {
+  if (state === "unknown") {
     const reason = [view.seen.disk, view.seen.status].flatMap((answer) => (answer?.ok === false ? [answer.error] : []));
     const detail = `it is not known whether its server runs (${reason[0]?.message ?? "no access to its host"})`;
     const remedy = "bring the host back, or correct its ssh or pod entry and its paths in the site file";
     return ask(server, "cannot be reached", "MEMBER_UNREACHABLE", remedy, detail);
   }
-  if (process !== "answers" && idsAt(situation, server).some((line) => isHeard(situation, line)))
+  if (state !== "answers" && idsAt(situation, server).some((line) => isHeard(situation, line)))
     return ask(
       server,
       "no answer, but other members hear it",
@@ -64,11 +65,13 @@ function doubtOf(situation: Situation, server: Server): Need | undefined {
 }
 
 function needByIdentity(situation: Situation, server: Server): Need {
-  const { clusterId, isJoining, flaw, process } = server;
+  const { clusterId, isJoining, flaw, state } = server;
   const isMember = isListed(situation, server);
-  if (isJoining && !(isMember && process === "answers")) return needOfJoiner(situation, server);
+  if (isJoining && !(isMember && state === "answers")) return needOfJoiner(situation, server);
   if (clusterId === undefined) return renewBare(situation, server, flaw ?? "not in the cluster");
   if (clusterId !== situation.clusterId) return needOfOther(situation, server, clusterId);
+  if (isMember && hasFailed(situation, server))
+    return { server, need: flaw === undefined ? "start" : "renew", problem: "failed to write" };
   // A new server could not join through a broken link.
   if (flaw !== undefined) return cutOff(situation, server) ?? { server, need: "renew", problem: flaw };
   if (isMember) return needOfMember(situation, server);
@@ -80,12 +83,12 @@ function needByIdentity(situation: Situation, server: Server): Need {
 
 function needOfMember(situation: Situation, server: Server): Need {
   const { leader } = situation;
-  const { process, view, file } = server;
+  const { state, view, file } = server;
   const has = (...codes: readonly string[]): boolean => hasFinding(situation, server, ...codes);
   // Without a leader its vote is needed, and the order of the starts keeps it from winning.
-  if (process === "stopped" && leader !== undefined && file?.isTorn !== true && has("state-went-backwards"))
+  if (state === "stopped" && leader !== undefined && file?.isTorn !== true && has("state-went-backwards"))
     return { server, need: "renew", problem: "old file" };
-  if (process !== "answers") return { server, need: "start", problem: process === "hung" ? "hung" : "down" };
+  if (state !== "answers") return { server, need: "start", problem: state === "hung" ? "hung" : "down" };
   // Before 3.6 it starts no election, and it leaves as soon as there is a leader. A restart cancels the request.
   if (view.status?.state === "leaving cluster" && leader === undefined)
     return { server, need: "start", problem: "cannot leave" };
@@ -96,6 +99,14 @@ function needOfMember(situation: Situation, server: Server): Need {
   return cutOff(situation, server) ?? { server, need: "nothing" };
 }
 
+/** After a failed write, a server may acknowledge nothing more, even when its disk has room again. */
+export function hasFailed(situation: Situation, server: Server): boolean {
+  const { status } = server.view;
+  if (status === undefined || status.state === "failed") return status !== undefined;
+  const isMissed = situation.leader === undefined || cutOff(situation, server) !== undefined;
+  return isMissed && hasFinding(situation, server, "write-errors");
+}
+
 function cutOff(situation: Situation, server: Server): Need | undefined {
   const { leader, listed, servers } = situation;
   const line = listed.find((other) => isListedAs(server, other));
@@ -103,14 +114,14 @@ function cutOff(situation: Situation, server: Server): Need | undefined {
   if (voterOf(situation, line)?.liveness !== "silent") return undefined;
   const others = namesOf(servers.filter((other) => other !== server));
   const remedy = `check its disk, and the network and certificates between it and ${others}`;
-  return ask(server, "cut off", "NOT_HEALTHY", remedy, "its server runs, but the leader does not hear it");
+  return ask(server, "cut off", "CUT_OFF", remedy, "its server runs, but the leader does not hear it");
 }
 
 /** A server that joins is never restarted: on 3.1.0 it may then refuse its own file. It has no data, so it can get a new one. */
 function needOfJoiner(situation: Situation, server: Server): Need {
   const { servers, judged, clusterId } = situation;
   const has = (...codes: readonly string[]): boolean => hasFinding(situation, server, ...codes);
-  if (server.process !== "answers") return renewBare(situation, server, "never joined");
+  if (server.state !== "answers") return renewBare(situation, server, "never joined");
   const isAdded = [...arrivalsOf(judged.view.voices).values()].some(({ short }) => server.id?.startsWith(short));
   const members = servers.filter((other) => isListed(situation, other));
   const asksMember = (server.view.status?.remotesForJoining ?? []).some(
@@ -120,7 +131,7 @@ function needOfJoiner(situation: Situation, server: Server): Need {
   const isMisled = !isAdded && (!asksMember || (server.clusterId ?? clusterId) !== clusterId);
   if (isMisled || (has("catchup-stuck") && !has("slow-disk"))) return renewBare(situation, server, "cannot join");
   if (situation.leader !== undefined && has("remotes-unreachable"))
-    return ask(server, "cannot join", "NOT_HEALTHY", "check the network and certificates between it and the members");
+    return ask(server, "cannot join", "CUT_OFF", "check the network and certificates between it and the members");
   return { server, need: "wait", problem: "joining" };
 }
 
@@ -145,7 +156,9 @@ function needOfOther(situation: Situation, server: Server, clusterId: string): N
     return ask(server, "another cluster", "NOT_THE_MEMBER", remedy, `it belongs to ${what}, not to this one`);
   }
   if (kind === "empty") return { server, need: "renew", problem: "empty new database" };
-  if (kind === "ended" && leader !== undefined) return { server, need: "renew", problem: "file of a former cluster" };
+  // Unless the cluster is known to be the right one, wiped members may have created it, and this file is the last real one.
+  if (kind === "ended" && leader !== undefined && situation.isKnown)
+    return { server, need: "renew", problem: "file of a former cluster" };
   const content = `${rows[clusterId] ?? "the"} rows`;
   if (options.accept?.includes("SECOND_CLUSTER") === true)
     return { server, need: "renew", problem: "second cluster", loss: `${content} of ${what}` };

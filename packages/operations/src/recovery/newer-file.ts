@@ -12,15 +12,14 @@ export function guardNewerFile(situation: Situation, need: Need, lastIndex: numb
   const loss = `${missing} committed entries that only ${server.name} has`;
   if (situation.options.accept?.includes("NEWER_FILE") === true) return { ...need, need: "renew", loss };
   const keep =
-    server.process === "answers"
+    server.state === "answers"
       ? "do not stop its server; save its rows with ovsdb-client backup, then run: ovnha restore FILE"
       : `do not start its server; copy ${server.file?.path} to this machine, then run: ovnha restore FILE`;
   const remedy = `${keep}. To give the entries up, add --accept newer-file`;
   return ask(server, "newer log", "NEWER_FILE", remedy, `it has ${missing} committed entries that no usable file has`);
 }
 
-function missingEntries({ leader }: Situation, { file, log, process }: Server, lastIndex: number): number {
-  const committed = process === "answers" ? log.index : (file?.commitIndex ?? 0);
+function missingEntries({ leader }: Situation, { committed, log }: Server, lastIndex: number): number {
   const status = leader?.view.status;
   // A leader never advances its own next_index, so that is where its term began. No older term can have committed that entry.
   const termBegan = status?.servers?.find(({ isSelf }) => isSelf)?.nextIndex;

@@ -20,13 +20,13 @@ export const electionMs = ({ timerMs }: Way): number => 30_000 + 10 * timerMs;
  */
 export function wakeStep({ site }: PlanContext, ways: readonly Way[], way: Way, server: Server): Step {
   const { key, database } = way;
-  const { name: member, process, id = "" } = server;
+  const { name: member, state, id = "" } = server;
   const isPod = isInPod(site, way, server);
-  const verb = process === "stopped" && !isPod ? "start" : "restart";
+  const verb = state === "stopped" && !isPod ? "start" : "restart";
   const beside = verb === "start" ? [] : alsoDown(site, verb, member, database);
   const actions = isPod ? podActions(site, way, server) : serviceActions(site, verb, member, [database]);
   const mayBeDone =
-    process === "hung" || (process === "stopped" && (isPod || actions.some(({ kind }) => kind === "by hand")));
+    state === "hung" || (state === "stopped" && (isPod || actions.some(({ kind }) => kind === "by hand")));
   return step({
     id: isPod ? `pod.${member}` : `${verb}.${key}.${member}`,
     phase: verb,

@@ -20,7 +20,7 @@ export interface Server {
   readonly member: SiteMember;
   readonly view: MemberView;
   /** `hung`: a process exists and does not answer. `unknown`: the server may run; one that only times out is not dead. */
-  readonly process: "answers" | "hung" | "stopped" | "unknown";
+  readonly state: "answers" | "hung" | "stopped" | "unknown";
   /** Undefined if its host cannot be read. */
   readonly disk: DiskFacts | undefined;
   readonly file: FileFacts | undefined;
@@ -33,6 +33,8 @@ export interface Server {
   readonly listed: readonly Listed[];
   /** Term and index of its last entry. The term is unknown if the log is only in memory. */
   readonly log: { readonly term: number | undefined; readonly index: number };
+  /** The last index that it knows to be committed. */
+  readonly committed: number;
   /** Why the server cannot start with its file, such as `no file`. Undefined: it can, or that is not known. */
   readonly flaw: string | undefined;
 }
@@ -55,7 +57,7 @@ export function serverOf(member: SiteMember, key: DatabaseKey, view: MemberView)
     name: member.name,
     member,
     view,
-    process: processOf(view, disk),
+    state: stateOf(view, disk),
     disk,
     file,
     id: view.serverId ?? file?.serverId,
@@ -67,11 +69,12 @@ export function serverOf(member: SiteMember, key: DatabaseKey, view: MemberView)
       status?.log !== undefined && (file === undefined || flaw !== undefined)
         ? { term: undefined, index: status.log.end - 1 }
         : { term: file?.lastTerm, index: file?.lastIndex ?? 0 },
+    committed: status?.log === undefined ? (file?.commitIndex ?? 0) : status.log.end - 1 - (status.uncommitted ?? 0),
     flaw,
   };
 }
 
-function processOf(view: MemberView, disk: DiskFacts | undefined): Server["process"] {
+function stateOf(view: MemberView, disk: DiskFacts | undefined): Server["state"] {
   if (view.seen.status?.ok === true) return "answers";
   if (view.hasAnswered || disk === undefined) return "unknown";
   if (disk.process === "stopped") return "stopped";

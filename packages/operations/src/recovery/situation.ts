@@ -13,6 +13,8 @@ export interface Situation {
   readonly judged: Judged;
   readonly servers: readonly Server[];
   readonly clusterId: string | undefined;
+  /** The site file or an earlier observation names the cluster. Otherwise it is the likeliest one. */
+  readonly isKnown: boolean;
   /** The leader, if it has a quorum. */
   readonly leader: Server | undefined;
   /** The valid list of members: that of the leader, or else that of the newest log. */
@@ -36,10 +38,8 @@ export function situationOf(
     const member = memberOf(site, view.member);
     return member === undefined ? [] : [serverOf(member, key, view)];
   });
-  const clusterId =
-    expected?.clusterIds?.[database] ??
-    history?.databases[database]?.clusterId ??
-    likeliestCluster(found, options.rows?.[key] ?? {});
+  const known = expected?.clusterIds?.[database] ?? history?.databases[database]?.clusterId;
+  const clusterId = known ?? likeliestCluster(found, options.rows?.[key] ?? {});
   const pinned = clusterId === undefined ? expected : { ...expected, clusterIds: { [database]: clusterId } };
   const judged = judge(observation, { ...options, expected: pinned }).get(database) ?? unpinned;
   const ours = found.filter((server) => clusterId !== undefined && server.clusterId === clusterId);
@@ -48,7 +48,18 @@ export function situationOf(
   const authority = leader ?? ours.filter(({ listed }) => listed.length > 0).sort(newestFirst)[0];
   const listed = authority?.listed ?? [];
   const timerMs = authority?.view.status?.electionTimer?.ms ?? authority?.file?.electionTimerMs ?? judged.view.timerMs;
-  return { key, database, options, judged, servers: withAddresses(found, listed), clusterId, leader, listed, timerMs };
+  return {
+    key,
+    database,
+    options,
+    judged,
+    servers: withAddresses(found, listed),
+    clusterId,
+    isKnown: known !== undefined,
+    leader,
+    listed,
+    timerMs,
+  };
 }
 
 /** If one member has no known Raft address, and one listed address has no member, they belong together. */

@@ -14,6 +14,7 @@ export interface RecoverySummary {
   readonly estimatedMs: number;
   /** What is left for a person to repair or to decide. */
   readonly questions: readonly PlanFinding[];
+  readonly warnings: readonly PlanFinding[];
 }
 
 export function summarize(ways: readonly Way[]): RecoverySummary {
@@ -25,6 +26,7 @@ export function summarize(ways: readonly Way[]): RecoverySummary {
     losses: lines(({ losses }) => losses),
     estimatedMs: ways.reduce((sum, way) => sum + estimateMs(way), 0),
     questions: merged(ways, ({ questions }) => questions),
+    warnings: merged(ways, ({ warnings = [] }) => warnings),
   };
 }
 
@@ -50,11 +52,11 @@ export function actionsOf({ repair, rebuild, works, servers, proved }: Way): str
   const wake = (of: readonly Server[]): string[] => [
     ...say(
       "restart",
-      of.filter(({ process }) => process !== "stopped"),
+      of.filter(({ state }) => state !== "stopped"),
     ),
     ...say(
       "start",
-      of.filter(({ process }) => process === "stopped"),
+      of.filter(({ state }) => state === "stopped"),
     ),
   ];
   const renewed = renewals.map(({ server }) => server);

@@ -59,6 +59,8 @@ export interface Way {
   /** The members that must be connected at the end. Undefined: the database cannot be made to work. */
   readonly proved?: readonly string[];
   readonly losses: readonly string[];
+  /** Problems of a cluster that needs no recovery. */
+  readonly warnings?: readonly PlanFinding[];
   /** What only a person can repair or decide. */
   readonly questions: readonly PlanFinding[];
 }

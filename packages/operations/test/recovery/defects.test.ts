@@ -56,6 +56,11 @@ describe("another cluster", () => {
     });
   });
 
+  it("does not displace the last old file because clients have written to it", () => {
+    const wiped = new State().cluster(OTHER, [1, 2]).with("dead", 3);
+    expect(codes(plan(wiped, {}, { rows: { nb: { [CLUSTER]: 500, [OTHER]: 3 } } }))).toEqual(["SECOND_CLUSTER"]);
+  });
+
   it("gives way to the one old file if it is empty, although it has more members", () => {
     const wiped = new State().cluster(OTHER, [1, 2]);
     const { actions } = plan(wiped, {}, { rows: { nb: { [CLUSTER]: 500, [OTHER]: 0 } } });
@@ -106,11 +111,18 @@ describe("a member that is cut off", () => {
     expect(blockers).toEqual([{ code: "NOT_SILENT", text: expect.stringContaining("m3 runs and answers") }]);
   });
 
-  it("keeps its file although its log reports a torn record", () => {
-    const logText = `${new Date(seen.endedMs).toISOString()}|00002|raft|WARN|db.db: parse error at offset 9 in header line "OVSDB CLU"\n`;
+  it.each([
+    'db.db: parse error at offset 9 in header line "OVSDB CLU"',
+    "I/O error: db.db: error reading 212 bytes starting at offset 9 (End of file)",
+  ])("keeps its file although its log reports a torn record: %s", (line) => {
+    const logText = `${new Date(seen.endedMs).toISOString()}|00002|raft|WARN|${line}\n`;
     const members = seen.databases[0]!.members.map((one) => (one.member === "m3" ? { ...one, logText } : one));
     const logged = { ...seen, databases: [{ database: NB, members }] };
-    expect(assess(logged).databases[0]?.findings.map(({ code }) => code)).not.toContain("file-damaged");
+    expect(
+      assess(logged)
+        .databases[0]?.findings.map(({ code }) => code)
+        .join(),
+    ).not.toMatch(/file-damaged|write-errors/);
     expect(plan(logged).steps).toEqual([]);
   });
 });

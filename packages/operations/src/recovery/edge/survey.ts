@@ -19,13 +19,15 @@ type Options = Pick<SurveyOptions, "databases" | "workFolder" | "signal"> & {
   readonly history?: History | undefined;
 };
 
-/** Findings need three samples, a second apart. A join counts as stuck after 10 s. */
-const SAMPLES = { least: 3, most: 20, intervalMs: 1_000 };
+/** Findings need three samples, a second apart. A repaired link is used again within 8 s, and a join is stuck after 10 s. */
+const SAMPLES = { least: 3, links: 12, most: 20, intervalMs: 1_000 };
 /** How many backups of a database are verified before the search is given up. */
 const BACKUPS_MAX = 3;
-/** Tables that ovn-northd and start scripts fill in an empty database. */
-const OWN_TABLES = /^([NS]B_Global|Connection|SSL|RBAC_Role|RBAC_Permission)$/;
-const OWN_SOUTHBOUND = /^DHCP(v6)?_Options$/;
+/** The tables that clients fill. The others are filled by start scripts, or by ovn-northd, which computes them again. */
+const CLIENT_TABLES = {
+  nb: /^(?!(NB_Global|Connection|SSL)$)/,
+  sb: /^(Chassis|Chassis_Private|Encap|MAC_Binding|FDB|IGMP_Group|Controller_Event|Learned_Route)$/,
+};
 
 /**
  * Observes all members several times, reads their files, and looks for backups if a database has no quorum. A host that cannot
@@ -56,19 +58,25 @@ async function sample(site: Site, options: Options): Promise<{ observation: Obse
       previous,
       signal,
     });
-    const isEnough = number >= SAMPLES.least && !chooseWays(site, observation, { history }).some(isChanging);
-    if (isEnough || number === SAMPLES.most) return { observation, history };
+    if (number >= samplesFor(chooseWays(site, observation, { history }))) return { observation, history };
     history = track(history, observation, { expected: site.expected }).history;
     previous = observation;
     await pause(SAMPLES.intervalMs, undefined, { signal });
   }
 }
 
+function samplesFor(ways: readonly Way[]): number {
+  if (ways.some(isChanging)) return SAMPLES.most;
+  const isUrgent = ways.some(({ repair, rebuild }) => rebuild !== undefined || (repair?.first.length ?? 0) > 0);
+  const hasCut = ways.some(({ questions }) => questions.some(({ code }) => code === "CUT_OFF"));
+  return hasCut && !isUrgent ? SAMPLES.links : SAMPLES.least;
+}
+
 /** A server is joining, or one has only just gone silent. */
 function isChanging({ works, servers, repair, questions }: Way): boolean {
   const isJoining = servers.some(
     (server) =>
-      server.isJoining && server.process === "answers" && !repair?.renewals.some((one) => one.server === server),
+      server.isJoining && server.state === "answers" && !repair?.renewals.some((one) => one.server === server),
   );
   return (works && isJoining) || questions.some(({ code }) => code === "NOT_SILENT");
 }
@@ -87,7 +95,7 @@ async function rowsOf(site: Site, way: Way, signal: AbortSignal | undefined): Pr
     );
     if (counted === undefined) continue;
     rows[id] = Object.entries(counted.rows)
-      .filter(([table]) => !OWN_TABLES.test(table) && !(way.key === "sb" && OWN_SOUTHBOUND.test(table)))
+      .filter(([table]) => CLIENT_TABLES[way.key].test(table))
       .reduce((sum, [, count]) => sum + count, 0);
   }
   signal?.throwIfAborted();
