@@ -7,7 +7,7 @@ const SHORT = { ms: 2_000, timerMs: 60_000, gateArguments: ["--settle", "2s"] };
 
 describe.skipIf(realOvs() === "skip")("busy clusters", () => {
   it("cause no alarm while they are healthy", async () => {
-    expect((await runBusy(SHORT)).alarms).toEqual([]);
+    expect((await runBusy({ ...SHORT, gateArguments: [...SHORT.gateArguments, "--wait"] })).alarms).toEqual([]);
   });
 
   it("cause an alarm of every command if a member is dead", async () => {

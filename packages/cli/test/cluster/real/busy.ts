@@ -66,7 +66,7 @@ export async function runBusy({ ms, timerMs, gateArguments = [], fault, onAlarm 
     await Promise.all([
       command("status"),
       command("doctor"),
-      command("gate", ...gateArguments),
+      command("gate", "--no-reboot", ...gateArguments),
       repeat("metrics", () => scrape(address)),
       compact(),
     ]);
