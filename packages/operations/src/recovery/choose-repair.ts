@@ -71,7 +71,9 @@ function hasNewerLog({ clusterId }: Situation, server: Server, lastIndex: number
 /** Without a leader, it is not known on which side of a broken link the majority will be. */
 function isMissed(situation: Situation, server: Server): boolean {
   const line = situation.listed.find((other) => isListedAs(server, other));
-  return situation.leader === undefined && line !== undefined && (voterOf(situation, line)?.silentTo.length ?? 0) > 0;
+  if (situation.leader !== undefined || line === undefined) return false;
+  const silentTo = voterOf(situation, line)?.silentTo ?? [];
+  return situation.servers.some((other) => silentTo.includes(other.name) && !hasFailed(situation, other));
 }
 
 /**

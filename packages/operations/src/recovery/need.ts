@@ -103,7 +103,8 @@ function needOfMember(situation: Situation, server: Server): Need {
 export function hasFailed(situation: Situation, server: Server): boolean {
   const { status } = server.view;
   if (status === undefined || status.state === "failed") return status !== undefined;
-  const isMissed = situation.leader === undefined || cutOff(situation, server) !== undefined;
+  // A gap in its file shows that it has written again, so an election may need its vote.
+  const isMissed = situation.leader === undefined ? server.flaw === undefined : cutOff(situation, server) !== undefined;
   return isMissed && hasFinding(situation, server, "write-errors");
 }
 

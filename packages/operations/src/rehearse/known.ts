@@ -23,6 +23,8 @@ export interface KnownMember extends LoadedMember {
   readonly isLogGuessed?: boolean;
   /** The operator has confirmed that it is stopped, and does without it. */
   readonly isGivenUp?: boolean;
+  /** It answers and may be heard, but it stores nothing. */
+  readonly hasFailed?: boolean;
   /** A configured server that is not a member of the site. */
   readonly isOutside?: boolean;
 }
@@ -107,6 +109,10 @@ function withStatus(view: MemberView, status: ClusterStatus, views: readonly Mem
       other !== view && states.includes("down") && states.every((state) => state === "down" || state === "unknown")
     );
   };
+  // After a failed write, it acknowledges nothing until it is restarted.
+  const isUnwritten = (facts?.lastIndex ?? Number.POSITIVE_INFINITY) < (status.log?.end ?? 0) - 1;
+  if (status.state === "failed" || (isUnwritten && view.seen.logText?.includes("write failed") === true))
+    return { process: "frozen", file: stored ?? fileOfStatus(view, status, facts, views), hasFailed: true };
   return {
     process: "running",
     file: fileOfStatus(view, status, facts, views),
@@ -179,7 +185,8 @@ function linkOf(from: MemberView, serverId: string, address: string | undefined)
 /** A server that does not answer the operator runs if another server hears it. */
 function asOthersSee(member: KnownMember, views: readonly MemberView[]): KnownMember {
   const { file, address } = member;
-  if (file === undefined || (member.mayRun !== true && member.process !== "frozen")) return member;
+  if (file === undefined || member.hasFailed === true || (member.mayRun !== true && member.process !== "frozen"))
+    return member;
   const hearing = views.filter((view) => {
     const { role, leader = "unknown", electionTimer } = view.status ?? {};
     const line = lineAt(view, file.serverId, address);

@@ -159,7 +159,8 @@ export class Host {
 
   /** Used if this user may not see the open files of the process. */
   async #isServer(pid: string): Promise<boolean> {
-    return /^ovsdb-/.test((await this.run(["cat", `/proc/${pid}/comm`])).stdout);
+    // A process that is ending has no open files either. It keeps its name, but not its command line.
+    return /^[^\0]*ovsdb-/.test((await this.run(["cat", `/proc/${pid}/cmdline`])).stdout);
   }
 }
 
