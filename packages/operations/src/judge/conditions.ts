@@ -127,9 +127,11 @@ export function holds(condition: Condition, judged: Judged): Held {
             `${view.leader === undefined ? "no member leads" : `${view.leader.member} leads`}, not ${condition.member}; plan again`,
           );
     case "no-leader": {
+      const back = view.members.find(({ member, hasAnswered }) => hasAnswered && condition.away.includes(member));
+      if (back !== undefined) return no(`${back.member} is not stopped: it answers`);
       const leader = view.members.find(
-        ({ member, status, row }) =>
-          !condition.except.includes(member) && (status?.role === "leader" || row?.leader === true),
+        ({ clusterId, status, row }) =>
+          clusterId === condition.clusterId && (status?.role === "leader" || row?.leader === true),
       );
       return leader === undefined ? yes("no member leads") : no(`${leader.member} leads`);
     }

@@ -1,5 +1,5 @@
 /** Conditions on the files of members. They keep a plan from acting on what was true when it was made. */
-import { type DatabaseView, type DiskFacts, diskOf } from "@ovnha/cluster/core";
+import { type ClusterStatus, type DatabaseView, type DiskFacts, diskOf } from "@ovnha/cluster/core";
 import type { Condition } from "../plan/condition.ts";
 
 export type FileCondition = Extract<Condition, { readonly type: "has-file" | "no-newer-file" }>;
@@ -15,7 +15,7 @@ export function flawOf({ file, isOpenFile }: DiskFacts): string | undefined {
 }
 
 /** Returns why the condition does not hold. Undefined: it holds. */
-export function fileFailure(condition: FileCondition, { members }: DatabaseView): string | undefined {
+export function fileFailure(condition: FileCondition, { members, leader }: DatabaseView): string | undefined {
   const diskAt = (name: string | undefined): DiskFacts | undefined => {
     const found = members.find(({ member }) => member === name);
     return found === undefined ? undefined : diskOf(found.seen);
@@ -26,11 +26,27 @@ export function fileFailure(condition: FileCondition, { members }: DatabaseView)
   const { file } = disk;
   if (condition.type === "has-file") {
     const flaw = flawOf(disk) ?? (file?.serverId === condition.serverId ? undefined : "another file than planned");
-    return flaw === undefined ? undefined : `${member}: ${flaw}`;
+    if (flaw !== undefined) return `${member}: ${flaw}`;
+    const isRunning = members.some((one) => one.member === member && one.hasAnswered);
+    if (isRunning || leader?.status?.log === undefined || leader.clusterId !== file?.clusterId) return undefined;
+    const isAhead = (file?.commitIndex ?? 0) > sharedUntil(leader.status, file?.lastTerm, leader.status.log.end - 1);
+    return isAhead ? `${member} has committed entries that the leader, ${leader.member}, would overwrite` : undefined;
   }
   const { lastTerm = 0, lastIndex = 0 } = file ?? {};
   if (file?.clusterId !== condition.clusterId || lastIndex <= condition.index) return undefined;
   const other = diskAt(condition.than)?.file;
   const isOlder = other !== undefined && (lastTerm - (other.lastTerm ?? 0) || lastIndex - (other.lastIndex ?? 0)) <= 0;
   return isOlder ? undefined : `the file of ${member} now has entries up to ${lastIndex}, which the plan did not know`;
+}
+
+/** Returns the last index that a log which ends in `lastTerm` can share with the leader's, which ends at `lastIndex`. */
+export function sharedUntil(
+  leader: ClusterStatus | undefined,
+  lastTerm: number | undefined,
+  lastIndex: number,
+): number {
+  // A leader never advances its own next_index, so that is where its term began.
+  const termBegan = leader?.servers?.find(({ isSelf }) => isSelf)?.nextIndex;
+  const isOfAnotherTerm = lastTerm !== undefined && lastTerm !== leader?.term;
+  return termBegan !== undefined && isOfAnotherTerm ? Math.min(lastIndex, termBegan - 1) : lastIndex;
 }

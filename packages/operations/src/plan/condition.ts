@@ -4,15 +4,20 @@ export type Condition =
   | { readonly type: "one-leader"; readonly database: string }
   /** The named member is the leader, so that its control socket accepts the command. */
   | { readonly type: "leads"; readonly database: string; readonly member: string }
-  /** No member leads, except these, which belong to other clusters. */
-  | { readonly type: "no-leader"; readonly database: string; readonly except: readonly string[] }
+  /** No member leads this cluster, and the members that are `away` still do not answer. */
+  | {
+      readonly type: "no-leader";
+      readonly database: string;
+      readonly clusterId: string;
+      readonly away: readonly string[];
+    }
   /** A majority without the named member has acknowledged everything that is committed. */
   | { readonly type: "spare"; readonly database: string; readonly member: string }
   /** The control socket of the named member answers. */
   | { readonly type: "answers"; readonly database: string; readonly member: string }
   /** No member hears the server (`short@address`) or answers as it. Enough only if a disk has shown that its file is gone. */
   | { readonly type: "unheard"; readonly database: string; readonly server: string }
-  /** The named member has a usable file with this server id. */
+  /** The named member has a usable file with this server id, and no leader would overwrite its committed entries. */
   | { readonly type: "has-file"; readonly database: string; readonly member: string; readonly serverId: string }
   /** The named member has no log of this cluster that ends after `index` and is newer than that of the member `than`. */
   | {

@@ -162,6 +162,8 @@ export type Check =
   /** The file system of the folder has that many bytes free. */
   | { readonly kind: "space"; readonly at: string; readonly path: string; readonly bytes: number }
   | { readonly kind: "writable"; readonly at: string; readonly path: string }
+  /** The database file does not exist, or clients have stored nothing in it. */
+  | { readonly kind: "no rows"; readonly at: string; readonly database: DatabaseKey; readonly path: string }
   /** No process holds the lock of the database file. */
   | { readonly kind: "unlocked"; readonly at: string; readonly path: string }
   /**

@@ -122,6 +122,8 @@ export function checkText(check: Check): string {
       return `${check.path} has ${check.bytes} bytes free, ${placeText(check.at)}`;
     case "writable":
       return `${check.path} can be written, ${placeText(check.at)}`;
+    case "no rows":
+      return `clients have stored nothing in ${check.path}, ${placeText(check.at)}`;
     case "unlocked":
       return `no server has ${check.path} open, ${placeText(check.at)}`;
     case "lost":

@@ -11,16 +11,19 @@ import type { Way } from "./way.ts";
 export function chooseRebuild(situation: Situation, given: readonly Need[]): Partial<Way> {
   const { options, key, clusterId } = situation;
   const stopped = options.stopped ?? [];
-  const isAway = ({ server }: Need): boolean => stopped.includes(server.name) && mayBeStopped(situation, server);
-  const isForeign = ({ question }: Need): boolean => question?.code === "NOT_THE_MEMBER";
-  const present = given.filter((need) => !isAway(need) && !isForeign(need));
-  const [best] = present
+  const [best] = given
     .map(({ server }) => server)
     .filter(({ file, flaw }) => flaw === undefined && file?.format === "clustered" && file.clusterId === clusterId)
     .sort(newestFirst);
   const backup = options.backups?.find(({ database, cid }) => database === key && cid === (clusterId ?? cid));
   const source = best === undefined || (backup?.index ?? 0) > best.log.index ? backup : best;
   const lastIndex = Math.max(best?.log.index ?? 0, backup?.index ?? 0);
+  const isSpare = (server: Server): boolean =>
+    server.state === "stopped" && server !== source && server.committed <= lastIndex;
+  const isAway = ({ server }: Need): boolean =>
+    stopped.includes(server.name) && (isSpare(server) || mayBeStopped(situation, server));
+  const isForeign = ({ question }: Need): boolean => question?.code === "NOT_THE_MEMBER";
+  const present = given.filter((need) => !isAway(need) && !isForeign(need));
   const needs = present.map((need) => guardNewerFile(situation, mustBeKnown(situation, need), lastIndex));
   const strangers = strangersOf(situation);
   const open = [
@@ -35,11 +38,14 @@ export function chooseRebuild(situation: Situation, given: readonly Need[]): Par
   if (source === undefined || needs.length === 0) return { questions: [NO_CONTENT, ...aboutForeign] };
   const members = needs.map(({ server }) => server);
   const away = given.filter(isAway).map(({ server }) => server);
-  const unread = [...away, ...strangers.map(({ address }) => ({ name: address }))];
+  const unread = [
+    ...away.filter(({ disk }) => disk === undefined),
+    ...strangers.map(({ address }) => ({ name: address })),
+  ];
   return {
-    rebuild: { source, members },
+    rebuild: { source, members, away: away.map(({ name }) => name) },
     proved: members.map(({ name }) => name),
-    losses: [...lossesOf(source, unread), ...needs.flatMap(({ loss }) => loss ?? [])],
+    losses: [...lossesOf(source, unread), ...behindDamage(members), ...needs.flatMap(({ loss }) => loss ?? [])],
     questions: [...(away.length === 0 ? [] : [keepStopped(away)]), ...aboutForeign],
   };
 }
@@ -66,10 +72,6 @@ function mustBeKnown(situation: Situation, need: Need): Need {
   if (question !== undefined) return need;
   if (server.disk === undefined)
     return ask(server, "its file cannot be read", "NO_FILE", "give ssh access to its host in the site file");
-  if (server.state === "hung" && server.disk.isOpenFile === false) {
-    const remedy = "copy the deleted file from /proc/PID/fd/ of that server back to its place, then kill the server";
-    return ask(server, "only its hung server still has its file open", "NO_FILE", remedy);
-  }
   return need;
 }
 
@@ -82,6 +84,14 @@ function lossesOf(source: Server | SourceFacts, away: readonly { readonly name: 
   return away.length === 0
     ? []
     : [`writes since ${timeOf(source.file?.modifiedMs ?? 0)}, if ${namesOf(away)} took any`];
+}
+
+/** No server can read past damage, so the end of such a log is not known. */
+function behindDamage(members: readonly Server[]): string[] {
+  const damaged = members.filter(
+    ({ file, state }) => state !== "answers" && file?.damage !== undefined && file.isTorn !== true,
+  );
+  return damaged.length === 0 ? [] : [`any newer entries behind the damage in the file of ${namesOf(damaged)}`];
 }
 
 function keepStopped(away: readonly { readonly name: string }[]): PlanFinding {

@@ -39,7 +39,11 @@ function chooseWay(situation: Situation): Way {
   );
   const hasMajority = works || (able.length > 0 && able.length + onlyHeard.length >= majorityOf(listed.length));
   const chosen = hasMajority ? chooseRepair(situation, needs) : chooseRebuild(situation, needs);
-  const found = { ...way, ...chosen, problems: [...problems, ...(chosen.problems ?? [])] };
+  const rows = situation.options.rows?.[key] ?? {};
+  const empty = servers.filter(({ clusterId: id, file, isJoining }) =>
+    id === undefined ? file === undefined || isJoining : id !== clusterId && rows[id] === 0,
+  );
+  const found = { ...way, ...chosen, empty, problems: [...problems, ...(chosen.problems ?? [])] };
   if (found.problems.length + found.questions.length > 0) return found;
   return { ...found, questions: findingsOf(situation, "critical"), warnings: findingsOf(situation, "warning") };
 }

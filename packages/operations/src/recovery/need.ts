@@ -3,7 +3,7 @@ import { arrivalsOf, folderOf } from "@ovnha/cluster/core";
 import type { PlanCode, PlanFinding } from "../plan/plan.ts";
 import { ROOM_BYTES } from "../restore/steps.ts";
 import { judgeOther, lists } from "./identity.ts";
-import { isListedAs, isSameAddress, namesOf, type Server, STANDALONE } from "./server.ts";
+import { isListedAs, isSameAddress, namesOf, ownerOf, type Server, STANDALONE } from "./server.ts";
 import { hasFinding, idsAt, isHeard, isListed, type Situation, strangersOf, voterOf } from "./situation.ts";
 
 export interface Need {
@@ -35,14 +35,14 @@ function doubtOf(situation: Situation, server: Server): Need | undefined {
   const { name, state, disk, file, view, member } = server;
   if (file?.database !== undefined && file.database !== database)
     return ask(server, `file of ${file.database}`, "FILE_MISMATCH", "correct the paths of nb and sb in the site file");
-  const twin = servers.find((other) => other !== server && other.id !== undefined && other.id === server.id);
-  if (twin !== undefined && !isSameAddress(member.addresses[key], server.address))
-    return ask(
-      server,
-      `same server id as ${twin.name}`,
-      "AMBIGUOUS",
-      `check that the site file leads to two hosts; if the file is a copy, run: ovnha replace ${name}`,
-    );
+  const twin = isSameAddress(member.addresses[key], view.address ?? file?.address)
+    ? undefined
+    : (ownerOf(server, servers, key) ??
+      servers.find((other) => other !== server && other.id !== undefined && other.id === server.id));
+  if (twin !== undefined) {
+    const remedy = `check both hosts and addresses in the site file; only if they are right, ${member.databases[key].file} on ${name} is a copy: move it away`;
+    return ask(server, `has the identity of ${twin.name}`, "AMBIGUOUS", remedy);
+  }
   if (state === "unknown") {
     const reason = [view.seen.disk, view.seen.status].flatMap((answer) => (answer?.ok === false ? [answer.error] : []));
     const detail = `it is not known whether its server runs (${reason[0]?.message ?? "no access to its host"})`;
@@ -56,6 +56,10 @@ function doubtOf(situation: Situation, server: Server): Need | undefined {
       "NOT_SILENT",
       "wait for one election timer; if that does not help, correct its paths in the site file",
     );
+  if (situation.leader === undefined && state === "hung" && disk?.isOpenFile === false) {
+    const remedy = "copy the deleted file from /proc/PID/fd/ of that server back to its place, then kill the server";
+    return ask(server, "only its hung server still has its file open", "NO_FILE", remedy);
+  }
   if (disk !== undefined && file === undefined && disk.freeBytes === undefined) {
     const folder = folderOf(member.databases[key].file);
     const remedy = `mount the disk of ${folder}; if the data is lost, create the folder with its old owner`;

@@ -1,13 +1,13 @@
 /** Finds a file with committed entries that the rest of the cluster lacks. A start would overwrite them, and a new file hide them. */
+import { sharedUntil } from "../judge/files.ts";
 import { ask, type Need } from "./need.ts";
-import type { Server } from "./server.ts";
 import type { Situation } from "./situation.ts";
 
 /** `lastIndex`: the end of the log with which the cluster goes on. */
 export function guardNewerFile(situation: Situation, need: Need, lastIndex: number): Need {
   const { server } = need;
   if ((need.need !== "start" && need.need !== "renew") || server.clusterId !== situation.clusterId) return need;
-  const missing = missingEntries(situation, server, lastIndex);
+  const missing = server.committed - sharedUntil(situation.leader?.view.status, server.log.term, lastIndex);
   if (missing <= 0) return need;
   const loss = `${missing} committed entries that only ${server.name} has`;
   if (situation.options.accept?.includes("NEWER_FILE") === true) return { ...need, need: "renew", loss };
@@ -17,12 +17,4 @@ export function guardNewerFile(situation: Situation, need: Need, lastIndex: numb
       : `do not start its server; copy ${server.file?.path} to this machine, then run: ovnha restore FILE`;
   const remedy = `${keep}. To give the entries up, add --accept newer-file`;
   return ask(server, "newer log", "NEWER_FILE", remedy, `it has ${missing} committed entries that no usable file has`);
-}
-
-function missingEntries({ leader }: Situation, { committed, log }: Server, lastIndex: number): number {
-  const status = leader?.view.status;
-  // A leader never advances its own next_index, so that is where its term began. No older term can have committed that entry.
-  const termBegan = status?.servers?.find(({ isSelf }) => isSelf)?.nextIndex;
-  const isOfAnotherTerm = log.term !== undefined && log.term !== status?.term;
-  return committed - (termBegan !== undefined && isOfAnotherTerm ? Math.min(lastIndex, termBegan - 1) : lastIndex);
 }

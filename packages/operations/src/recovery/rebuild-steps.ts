@@ -4,7 +4,7 @@ import { type Check, observed, type Step, step } from "../plan/step.ts";
 import type { RestoreFacts, SourceFacts } from "../restore/facts.ts";
 import type { PlanContext } from "../restore/step-parts.ts";
 import { wholeSteps } from "../restore/whole-steps.ts";
-import { electionMs } from "./repair-steps.ts";
+import { electionMs, stillEmpty } from "./repair-steps.ts";
 import type { Rebuild, Way } from "./way.ts";
 
 export type Rebuilt = Way & { readonly rebuild: Rebuild };
@@ -54,9 +54,12 @@ function siteOf(site: Site, ways: readonly Rebuilt[]): Site {
   return { ...site, members, profile: { ...site.profile, control, form: "cluster" } };
 }
 
-function noLeader({ database, servers, clusterId }: Rebuilt): Check[] {
-  const except = servers.filter((server) => server.clusterId !== clusterId).map(({ name }) => name);
-  return observed({ type: "no-leader", database, except });
+function noLeader(way: Rebuilt): Check[] {
+  const { database, clusterId = "", rebuild } = way;
+  return [
+    ...observed({ type: "no-leader", database, clusterId, away: rebuild.away }),
+    ...rebuild.members.flatMap((server) => stillEmpty(way, server)),
+  ];
 }
 
 function noNewerFile({ database, clusterId: known, rebuild: { source, members } }: Rebuilt): Check[] {

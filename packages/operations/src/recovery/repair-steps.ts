@@ -45,6 +45,10 @@ export function wakeStep({ site }: PlanContext, ways: readonly Way[], way: Way, 
     ),
     do: actions.map((action) => (action.kind === "run" ? { ...action, mayFail: true } : action)),
     effects: serviceEffects(site, verb, member, [database]),
+    // It may have recovered, and the cluster may need it by now.
+    ...(state === "answers" && way.works
+      ? { after: observed({ type: "caught-up", database, member }), ifDone: "skip" }
+      : {}),
     ...(mayBeDone ? { after: observed({ type: "answers", database, member }), ifDone: "skip" } : {}),
   });
 }
@@ -109,7 +113,11 @@ export function retireStep(context: PlanContext, ways: readonly Way[], name: str
     ({ database, repair }) =>
       [...own, ...beside].includes(database) && repair?.voters.some((voter) => voter.name === name) === true,
   );
-  const before = [...voting.flatMap((way) => observed(spare(way, name))), ...parts.flatMap(unchanged)];
+  const before = [
+    ...voting.flatMap((way) => observed(spare(way, name))),
+    ...parts.flatMap(unchanged),
+    ...parts.flatMap(({ way, server }) => stillEmpty(way, server)),
+  ];
   const stop = { ...stopStep(context, `stop.${name}`, parts, before), patienceMs: Math.max(...ways.map(electionMs)) };
   const isLast = parts.some(({ server }) => server.disk?.isOpenFile === false);
   return isLast ? { ...stop, undo: { kind: "impossible", reason: "the file of its server is gone" } } : stop;
@@ -119,6 +127,13 @@ export function retireStep(context: PlanContext, ways: readonly Way[], name: str
 function unchanged({ way: { database, clusterId = "" }, server, isVoting }: MemberRenewal[number]): Check[] {
   const index = server.clusterId === clusterId ? server.log.index : 0;
   return isVoting ? [] : observed({ type: "no-newer-file", database, member: server.name, clusterId, index });
+}
+
+/** Clients may have written to a new database since the plan was made. */
+export function stillEmpty({ key, empty = [] }: Way, server: Server): Check[] {
+  return empty.includes(server)
+    ? [{ kind: "no rows", at: server.name, database: key, path: server.member.databases[key].file }]
+    : [];
 }
 
 /** Keeps the old files, removes the old ids, and lets the member join. Until an id is removed, all of it can be undone. */
@@ -143,7 +158,12 @@ export function renewSteps(context: PlanContext, ways: readonly Way[], name: str
     stageStep(context, `send.${name}`, files),
     retireStep(context, ways, name, parts),
     ...parts.flatMap((part) => part.ids.map((line) => removeStep(context, part.way, line, part))),
-    moveStep(context, `move.${name}`, parts),
+    moveStep(
+      context,
+      `move.${name}`,
+      parts,
+      parts.flatMap(({ way, server }) => stillEmpty(way, server)),
+    ),
     ...forgetSteps(
       context,
       context.site.members.filter((member) => member.name === name),

@@ -92,6 +92,16 @@ export function isSameAddress(a: string | undefined, b: string | undefined): boo
   return a !== undefined && b !== undefined && comparable(a) === comparable(b);
 }
 
+/** Returns the other member whose Raft address is in the file of a server that does not answer. */
+export function ownerOf(
+  { name, state, file }: Server,
+  servers: readonly Server[],
+  key: DatabaseKey,
+): Server | undefined {
+  if (state === "answers") return undefined;
+  return servers.find((other) => other.name !== name && isSameAddress(other.member.addresses[key], file?.address));
+}
+
 /** Whether a line of a list of members means this server. */
 export function isListedAs(server: Server, { id, address }: Listed): boolean {
   return server.id?.startsWith(id) === true && isSameAddress(server.address, address);

@@ -3,7 +3,7 @@ import { DATABASE_NAMES, type DatabaseKey, type Observation, type Site, type Vot
 import { expectedBy, judge, type Judged } from "../judge/conditions.ts";
 import { memberOf } from "../plan/site.ts";
 import { likeliestCluster } from "./identity.ts";
-import { isListedAs, isSameAddress, type Listed, newestFirst, type Server, serverOf } from "./server.ts";
+import { isListedAs, isSameAddress, type Listed, newestFirst, ownerOf, type Server, serverOf } from "./server.ts";
 import type { WayOptions } from "./way.ts";
 
 export interface Situation {
@@ -53,7 +53,7 @@ export function situationOf(
     database,
     options,
     judged,
-    servers: withAddresses(found, listed),
+    servers: withOwnAddresses(found, key),
     clusterId,
     isKnown: known !== undefined,
     leader,
@@ -62,12 +62,11 @@ export function situationOf(
   };
 }
 
-/** If one member has no known Raft address, and one listed address has no member, they belong together. */
-function withAddresses(servers: readonly Server[], listed: readonly Listed[]): readonly Server[] {
-  const free = new Set(strangersOf({ servers, listed }).map(({ address }) => address));
-  const [address] = free;
-  if (free.size !== 1 || servers.filter((server) => server.address === undefined).length !== 1) return servers;
-  return servers.map((server) => (server.address === undefined ? { ...server, address } : server));
+/** A copy of another member's file says nothing about the address of this one. */
+function withOwnAddresses(servers: readonly Server[], key: DatabaseKey): Server[] {
+  return servers.map((server) =>
+    ownerOf(server, servers, key) === undefined ? server : { ...server, address: server.member.addresses[key] },
+  );
 }
 
 /** The listed servers at addresses that no member of the site has. */

@@ -42,6 +42,8 @@ export interface Repair {
 export interface Rebuild {
   readonly source: Server | SourceFacts;
   readonly members: readonly Server[];
+  /** The members that are left out, because the operator has confirmed that they stay stopped. */
+  readonly away: readonly string[];
 }
 
 export interface Way {
@@ -54,6 +56,8 @@ export interface Way {
   readonly timerMs: number;
   /** What is wrong, a few words each. */
   readonly problems: readonly string[];
+  /** The members on which clients have stored nothing. */
+  readonly empty?: readonly Server[];
   readonly repair?: Repair;
   readonly rebuild?: Rebuild;
   /** The members that must be connected at the end. Undefined: the database cannot be made to work. */

@@ -78,6 +78,8 @@ describe("a start", () => {
     const state = new State().with("old", 1, 2).with("dead", 3);
     for (const n of [1, 2]) state.set(n, { process: "running", leads: false }).log(n, { term: 7 });
     expect(codes(plan(state))).toEqual(["NEWER_FILE"]);
+    const earlier = plan(new State().with("old", 1, 2).with("dead", 3));
+    expect(objections(earlier, "start.nb.m3", state)).toEqual([expect.stringContaining("would overwrite")]);
     expect(plan(state, { accept: ["NEWER_FILE"] }).losses).toEqual([
       expect.stringContaining("entries that only m3 has"),
     ]);
@@ -89,6 +91,17 @@ describe("a start", () => {
     const { steps, actions } = plan(new State().with("isolated", 3).with("dead", 2));
     expect(actions).toEqual(["[nb] start m2"]);
     expect(steps.filter(({ undo }) => undo.kind !== "nothing")).toEqual([]);
+  });
+
+  it("never happens with the copy of another member's file", () => {
+    const seen = observed(new State().with("dead", 1, 3));
+    const [m1, m2, m3] = seen.databases[0]!.members;
+    const [unread] = observed(new State().with("unreachable", 1)).databases[0]!.members;
+    const members = [unread!, m2!, { ...m3!, disk: m1!.disk! }];
+    expect(codes(plan({ ...seen, databases: [{ database: NB, members }] }))).toEqual([
+      "MEMBER_UNREACHABLE",
+      "AMBIGUOUS",
+    ]);
   });
 
   it("is all that a torn last record needs", () => {
@@ -149,6 +162,25 @@ describe("a rebuild", () => {
     expect(objections(planned, "compare", new State().with("old", 1).with("wiped", 2, 3))).toEqual([]);
     expect(objections(planned, "compare", new State().with("old", 1).with("dead", 2).with("wiped", 3))).toHaveLength(1);
     expect(objections(planned, "stop", new State())).toEqual(["m1 leads"]);
+  });
+
+  it("stops if a member that was confirmed as stopped answers again", () => {
+    const planned = plan(away, { stopped: ["m2", "m3"] });
+    const back = new State().with("isolated", 2).with("unreachable", 3);
+    for (const id of ["stop", "move"]) expect(objections(planned, id, back)).toEqual(["m2 is not stopped: it answers"]);
+  });
+
+  it("does without a stopped member whose disk cannot be repaired, but never without the best file", () => {
+    const state = new State().with("wiped", 2).with("dead", 1).with("old", 3).with("full", 3);
+    expect(codes(plan(state))).toEqual(["SPACE"]);
+    expect(plan(state, { stopped: ["m3", "m1"] })).toMatchObject({
+      actions: ["[nb] rebuild from the file of m1"],
+      losses: [],
+    });
+  });
+
+  it("does not promise that a damaged file has nothing newer", () => {
+    expect(plan(new State().with("damaged", 1).with("wiped", 2)).losses).toEqual([expect.stringContaining("damage")]);
   });
 
   it("never stops the server that has the last copy in its memory", () => {

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { realOvs, runCommand } from "@ovnha/testkit";
 import { fault, type Lab, ovnha, startLab } from "@ovnha/testkit/lab";
 import { describe, expect, it } from "vitest";
+import { runWith } from "../../support/terminal.ts";
 
 async function expectRun(lab: Lab, args: string, code: number): Promise<string> {
   const ran = await ovnha(lab, args.split(" "));
@@ -71,7 +72,13 @@ describe.skipIf(realOvs() === "skip")("ovnha recover", () => {
   it("asks before it gives up rows that a client wrote to a second cluster", async () => {
     await using lab = await startLab({ databases: ["nb"] });
     await fault(lab, "second-bootstrap", "m3");
-    await lab.server("m3").transact([{ op: "insert", table: "Logical_Switch", row: { name: "late" } }]);
+    // The database is still empty when the plan is made.
+    const answer = async (): Promise<boolean> => {
+      await lab.server("m3").transact([{ op: "insert", table: "Logical_Switch", row: { name: "late" } }]);
+      return true;
+    };
+    const { out } = await runWith({ answer, environment: { ...lab.environment } }, "recover", "--site", lab.path);
+    expect(out).toContain("rows that the plan did not know");
     expect(await expectRun(lab, "recover --yes", 1)).toContain("--accept second-cluster");
     await expectRun(lab, "recover --yes --accept second-cluster", 0);
     await expectAllWrites(lab);

@@ -1,6 +1,8 @@
 /** Whether the conditions of a plan hold that are asked at hosts and servers. The watcher judges the others. */
 import { hasQuorum, isWorking, type ServerFacts } from "../../plan/server.ts";
 import type { Check, ServerRef } from "../../plan/step.ts";
+import { clientRows } from "../../recovery/client-rows.ts";
+import { countRows } from "../../restore/edge/rows.ts";
 import type { Context } from "./context.ts";
 import { askServer, configuredServers } from "./servers.ts";
 
@@ -46,6 +48,15 @@ async function look(check: HostCheck, context: Context): Promise<Verdict> {
       return (await context.host(check.at).isWritable(check.path))
         ? undefined
         : `${check.at}: ${check.path} cannot be written`;
+    case "no rows": {
+      const host = context.host(check.at);
+      const file = await host.find(check.path);
+      if (file === undefined) return undefined;
+      const counted = await countRows(host, check.path, file.sizeBytes, context.signal);
+      if (counted === undefined) return `this machine has no room for a copy of ${check.path} of ${check.at}`;
+      const rows = clientRows(check.database, counted.rows);
+      return rows === 0 ? undefined : `${check.at}: ${check.path} now has ${rows} rows that the plan did not know`;
+    }
     case "unlocked": {
       const lock = await context.host(check.at).lock(check.path);
       if (lock === "free") return undefined;

@@ -63,8 +63,8 @@ export async function execute(plan: Plan, options: ExecuteOptions): Promise<Resu
   const notes: string[] = [];
   const hasGate = plan.steps.some(({ before }) => before.some(({ kind }) => kind === "gate"));
   let previous: Observation | undefined;
-  const look = async (): Promise<Observation> => {
-    const extras = hasGate ? GATE_EXTRAS : (["storage", "disk"] as const);
+  const look = async (withDisks = false): Promise<Observation> => {
+    const extras = hasGate ? GATE_EXTRAS : withDisks ? (["storage", "disk"] as const) : undefined;
     previous = await observe(site, { databases: databasesIn(plan), extras, previous, signal });
     return previous;
   };

@@ -15,7 +15,7 @@ import { type Check, isObserved, type Step } from "../../plan/step.ts";
 import { nextMember } from "../../recipes/restart.ts";
 
 export interface WatcherOptions {
-  readonly observe: () => Promise<Observation>;
+  readonly observe: (withDisks?: boolean) => Promise<Observation>;
   /** Asked when the observations open a gate. */
   readonly atHosts?: ((observation: Observation, member: string) => Promise<GateReason[]>) | undefined;
   readonly keepsMemory?: boolean | undefined;
@@ -59,7 +59,7 @@ export class Watcher {
 
   /** Returns the reason why one of the checks does not hold in a new observation. Undefined: all hold. */
   async missing(checks: readonly Check[]): Promise<string | undefined> {
-    const observation = await this.#options.observe();
+    const observation = await this.#options.observe(checks.some(needsDisks));
     const { why } = await this.#judge(checks, observation);
     if (why !== undefined) this.#remember(observation, 0);
     return why;
@@ -78,7 +78,7 @@ export class Watcher {
     const startedMs = performance.now();
     this.#previous = [];
     for (;;) {
-      const observation = await this.#options.observe();
+      const observation = await this.#options.observe(steps[0].before.some(needsDisks));
       const step = this.#next(steps, observation);
       const { why, settleMs = 0, hasSettled, isUnhealthy = false } = await this.#judge(step.before, observation);
       if (why === undefined) return { step };
@@ -127,6 +127,11 @@ export class Watcher {
     this.#history = remember(history, observation, assess(observation, { expected, history }));
     this.#previous = thinned([...this.#previous, observation], settleMs);
   }
+}
+
+/** Reading the disks costs far more than asking the servers. */
+function needsDisks(check: Check): boolean {
+  return check.kind === "observed" && ["has-file", "no-newer-file"].includes(check.condition.type);
 }
 
 const OBSERVATIONS_MAX = 100;

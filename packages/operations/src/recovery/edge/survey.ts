@@ -9,6 +9,7 @@ import { readSource } from "../../restore/edge/source.ts";
 import { type SurveyOptions, surveyRestore } from "../../restore/edge/survey.ts";
 import type { SourceFacts } from "../../restore/facts.ts";
 import { chooseWays } from "../choose.ts";
+import { clientRows } from "../client-rows.ts";
 import { clustersOf } from "../identity.ts";
 import type { RecoveryFacts } from "../recovery.ts";
 import { newestFirst } from "../server.ts";
@@ -20,14 +21,9 @@ type Options = Pick<SurveyOptions, "databases" | "workFolder" | "signal"> & {
 };
 
 /** Findings need three samples, a second apart. A repaired link is used again within 8 s, and a join is stuck after 10 s. */
-const SAMPLES = { least: 3, links: 12, most: 20, intervalMs: 1_000 };
+const SAMPLES = { least: 3, links: 12, most: 21, intervalMs: 1_000 };
 /** How many backups of a database are verified before the search is given up. */
 const BACKUPS_MAX = 3;
-/** The tables that clients fill. The others are filled by start scripts, or by ovn-northd, which computes them again. */
-const CLIENT_TABLES = {
-  nb: /^(?!(NB_Global|Connection|SSL)$)/,
-  sb: /^(Chassis|Chassis_Private|Encap|MAC_Binding|FDB|IGMP_Group|Controller_Event|Learned_Route)$/,
-};
 
 /**
  * Observes all members several times, reads their files, and looks for backups if a database has no quorum. A host that cannot
@@ -52,13 +48,15 @@ async function sample(site: Site, options: Options): Promise<{ observation: Obse
   let history = options.history ?? emptyHistory();
   let previous: Observation | undefined;
   for (let number = 1; ; number++) {
+    // Reading a disk costs far more than asking a server, so only every third sample can be the last.
+    const isWhole = number % SAMPLES.least === 0;
     const observation = await observe(site, {
       databases,
-      extras: ["storage", "memory", "version", "log", "disk"],
+      extras: isWhole ? ["storage", "memory", "version", "log", "disk"] : ["storage", "memory", "log"],
       previous,
       signal,
     });
-    if (number >= samplesFor(chooseWays(site, observation, { history }))) return { observation, history };
+    if (isWhole && number >= samplesFor(chooseWays(site, observation, { history }))) return { observation, history };
     history = track(history, observation, { expected: site.expected }).history;
     previous = observation;
     await pause(SAMPLES.intervalMs, undefined, { signal });
@@ -94,9 +92,7 @@ async function rowsOf(site: Site, way: Way, signal: AbortSignal | undefined): Pr
       () => undefined,
     );
     if (counted === undefined) continue;
-    rows[id] = Object.entries(counted.rows)
-      .filter(([table]) => CLIENT_TABLES[way.key].test(table))
-      .reduce((sum, [, count]) => sum + count, 0);
+    rows[id] = clientRows(way.key, counted.rows);
   }
   signal?.throwIfAborted();
   return rows;

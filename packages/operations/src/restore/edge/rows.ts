@@ -3,7 +3,7 @@ import { open, mkdtemp, rm, statfs } from "node:fs/promises";
 import { writeSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
-import { replay } from "@ovnha/dbfile";
+import { inspect, replay } from "@ovnha/dbfile";
 import { DATABASE_NAMES, folderOf, HERE, type Site } from "@ovnha/cluster/core";
 import type { MemberFacts, RowReference, SourceFacts } from "../facts.ts";
 import { listBackups } from "@ovnha/backup";
@@ -62,6 +62,7 @@ export async function countRows(
   signal: AbortSignal | undefined,
 ): Promise<Pick<RowReference, "rows" | "index"> | undefined> {
   const count = async (file: string): Promise<Pick<RowReference, "rows" | "index">> => {
+    if ((await inspect(file, { signal })).format === "joining") return { rows: {} };
     const { content, index } = await replay(file, { signal, includeUncommitted: true, untilBad: true });
     return { rows: content.counts(), index };
   };

@@ -1,0 +1,13 @@
+/** Which rows are lost when a database is set aside. */
+import type { DatabaseKey } from "@ovnha/cluster/core";
+
+/** The tables that clients fill. The others are filled by start scripts, or by ovn-northd, which computes them again. */
+const CLIENT_TABLES = {
+  nb: /^(?!(NB_Global|Connection|SSL)$)/,
+  sb: /^(Chassis|Chassis_Private|Encap|MAC_Binding|FDB|IGMP_Group|Controller_Event|Learned_Route)$/,
+};
+
+/** Returns how many rows clients have stored, from the rows of each table. */
+export function clientRows(key: DatabaseKey, rows: Readonly<Record<string, number>>): number {
+  return Object.entries(rows).reduce((sum, [table, count]) => sum + (CLIENT_TABLES[key].test(table) ? count : 0), 0);
+}
