@@ -36,7 +36,7 @@ const STORIES: Record<string, RegExp> = {
   exporter:
     /ovn-cluster\.rules\.yaml[\s\S]*fault_tolerance\{database="OVN_Northbound"\} 1[\s\S]*is killed[\s\S]*fault_tolerance\{database="OVN_Northbound"\} 0[\s\S]*my_tool_up 1/,
   "emergency-runbook":
-    /# Runbook for OVN_Northbound and OVN_Southbound: critical[\s\S]*ping -c3 100\.64\.0\.1[\s\S]*master2[\s\S]*master3/,
+    /# Runbook for OVN_Northbound and OVN_Southbound: critical[\s\S]*start master2; replace master3[\s\S]*cluster\/kick/,
   backup:
     /OVN_Northbound: 1\d\d\d rows\n {2}verified: complete\n {2}rehearsed: every row is back[\s\S]*to keep: 1, to remove: 0/,
   "restore-cluster": /two files are lost[\s\S]*\[\d+\/\d+\] [\s\S]*restore: done\n100 of 100 switches are back/,

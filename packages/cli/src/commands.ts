@@ -42,7 +42,7 @@ export const COMMANDS: readonly CommandEntry[] = [
   { name: "leave", summary: "make a running member leave its cluster", load: () => import("./change/leave.ts") },
   { name: "timer", summary: "change the election timer", load: () => import("./change/timer.ts") },
   { name: "replace", summary: "rebuild a member with a new host or disk", load: () => import("./change/replace.ts") },
-  { name: "recover", summary: "repair a cluster that lost members", load: () => import("./change/recover.ts") },
+  { name: "recover", summary: "make a broken cluster work again", load: () => import("./change/recover.ts") },
   { name: "backup", summary: "take, check and rotate backups", commands: BACKUP },
   { name: "restore", summary: "rebuild the cluster from a backup", load: () => import("./change/restore.ts") },
   { name: "file", summary: "read database files", commands: FILE },

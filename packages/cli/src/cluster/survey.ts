@@ -4,7 +4,7 @@ import { observe, type ObserveOptions, type Site } from "@ovnha/cluster";
 import { emptyHistory, type History, type Observation, type Verdict } from "@ovnha/cluster/core";
 import type { Command } from "commander";
 import type { SiteFlags } from "../site/options.ts";
-import { quoted, resolveSite } from "../site/site.ts";
+import { resolveSite } from "../site/site.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { keepHistory, readHistory } from "./history.ts";
 import { trackSite } from "./memory.ts";
@@ -14,11 +14,6 @@ export type SurveyFlags = SiteFlags & { readonly history?: string };
 /** Adds the options that make a verdict more certain. */
 export function addEvidenceOptions(command: Command): Command {
   return command.option("--history <file>", "what earlier runs observed; read and replaced");
-}
-
-/** The same options in a command that is suggested to the user, with a leading space. */
-export function evidenceArguments({ history }: SurveyFlags): string {
-  return history === undefined ? "" : ` --history ${quoted(history)}`;
 }
 
 export type Survey = {

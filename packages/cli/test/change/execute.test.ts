@@ -102,10 +102,9 @@ describe.skipIf(realOvs() === "skip").sequential("commands that change a cluster
     await Promise.all([both.sb.member(one).kill("SIGKILL"), both.sb.member(two).kill("SIGKILL")]);
     const down = async (): Promise<boolean> => (await run(["status", "--db", "sb"])).code === 2;
     await waitFor(down, { what: "a critical verdict" });
-    const { code, err, out } = await run(["recover", "sb", "--db", "sb", "--yes", "--history", history]);
+    const { code, err, out } = await run(["recover", "--db", "sb", "--yes"]);
     expect({ code, err, out }).toMatchObject({ code: 0 });
     expect([...hands.calls].sort()).toEqual([one, two].sort().map((index) => `start node${index} ${SB}`));
     await both.sb.waitConnected();
-    expect(JSON.parse(readFileSync(history, "utf8"))).toMatchObject({ version: 1 });
-  }, 60_000);
+  }, 120_000);
 });

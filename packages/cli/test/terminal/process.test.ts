@@ -39,7 +39,7 @@ it("gate -- COMMAND does not start the command while no member answers", () => {
   const line = `${OVNHA} gate ${TARGET} --settle 1s -- sh -c 'echo started'`;
   const { status, stdout, stderr } = spawnSync(line, { encoding: "utf8", shell: true });
   expect({ status, stdout }).toEqual({ status: 125, stdout: "" });
-  expect(stderr).toContain("sh was not started: too few members");
+  expect(stderr).toContain("shut: one member must not go down");
 });
 
 it.skipIf(spawnSync("script", ["--version"]).status !== 0)("watch ends with the key q", async () => {

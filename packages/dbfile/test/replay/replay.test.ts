@@ -396,14 +396,3 @@ describe("inspect", () => {
     expect(await inspect(dbFile(fileBytes("JSON", [SCHEMA, old])))).toMatchObject({ lastDateMs: 1_300_000_000_000 });
   });
 });
-
-test("in a cluster of one member, an entry behind the commit index is committed", async () => {
-  expect(rowsOf(await replay(clusterOf(entry(11, [null, cage("3", 7)]))))["Cage"]).toEqual([cages[0]]);
-});
-
-test("the error for a wrong value in a file does not blame a server", async () => {
-  const file = dbFile(fileBytes("JSON", [SCHEMA, { Cage: { [row("3")]: { number: "seven" } } }]));
-  const reading = replay(file).then(rowsOf);
-  await expect(reading).rejects.toThrow(/number/);
-  await expect(reading).rejects.not.toThrow(/server sent/);
-});

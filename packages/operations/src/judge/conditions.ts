@@ -204,7 +204,7 @@ export function holds(condition: Condition, judged: Judged): Held {
     }
     case "staying": {
       const status = view.voices.find((one) => one.member === condition.member)?.status;
-      return status?.state === "cluster member"
+      return status?.state === "cluster member" || status?.state?.startsWith("disconnected") === true
         ? yes("is a member")
         : no(`${condition.member} is "${status?.state ?? "without a status"}"`);
     }

@@ -3,7 +3,7 @@ import { majorityOf } from "@ovnha/cluster/core";
 import type { PlanFinding } from "../plan/plan.ts";
 import { ask, hasFailed, type Need } from "./need.ts";
 import { guardNewerFile } from "./newer-file.ts";
-import { isListedAs, type Listed, namesOf, newestFirst, type Server } from "./server.ts";
+import { isLeaving, isListedAs, isWhole, type Listed, namesOf, newestFirst, type Server } from "./server.ts";
 import { idsAt, isHeard, isListed, type Situation, strangersOf, voterOf } from "./situation.ts";
 import type { Renewal, Way } from "./way.ts";
 
@@ -30,7 +30,10 @@ export function chooseRepair(situation: Situation, given: readonly Need[]): Part
     need.server.state === "answers" ? need : guardNewerFile(situation, need, lastIndex),
   );
   const questions = needs.flatMap(({ question }) => question ?? []);
-  const starts = serversOf(needs, "start").sort(newestFirst);
+  // A member that is leaving must be restarted before any start brings a leader.
+  const starts = serversOf(needs, "start").sort(
+    (a, b) => Number(isLeaving(b)) - Number(isLeaving(a)) || newestFirst(a, b),
+  );
   if (leader === undefined) {
     const hidden = needs.some(({ need, server }) => need === "person" && hasNewerLog(situation, server, lastIndex));
     if (hidden) return { questions };
@@ -108,7 +111,7 @@ function ghostsOf(situation: Situation, needs: readonly Need[]): { ghosts: Liste
   const strangers = strangersOf(situation).filter(isSilent);
   const isConfirmed = ({ address }: Listed): boolean => situation.options.stopped?.includes(address) === true;
   return {
-    ghosts: [...new Set([...replaced.filter(isSilent), ...strangers.filter(isConfirmed)])],
+    ghosts: [...new Set([...replaced.filter(isSilent), ...strangers.filter(isConfirmed)])].filter(isWhole),
     unconfirmed: strangers.filter((line) => !isConfirmed(line)).map(askAboutStranger),
   };
 }

@@ -1,9 +1,9 @@
 /** What each member needs, judged alone. `choose.ts` decides what the cluster can afford. */
-import { arrivalsOf, folderOf } from "@ovnha/cluster/core";
+import { arrivalsOf, type Finding, folderOf, majorityOf } from "@ovnha/cluster/core";
 import type { PlanCode, PlanFinding } from "../plan/plan.ts";
 import { ROOM_BYTES } from "../restore/steps.ts";
 import { judgeOther, lists } from "./identity.ts";
-import { isListedAs, isSameAddress, namesOf, ownerOf, type Server, STANDALONE } from "./server.ts";
+import { isListedAs, isSameAddress, isWhole, namesOf, ownerOf, type Server, STANDALONE } from "./server.ts";
 import { hasFinding, idsAt, isHeard, isListed, type Situation, strangersOf, voterOf } from "./situation.ts";
 
 export interface Need {
@@ -18,6 +18,13 @@ export interface Need {
 
 export function needOf(situation: Situation, server: Server): Need {
   const need = doubtOf(situation, server) ?? needByIdentity(situation, server);
+  if (need.need === "renew" && !idsAt(situation, server).every(isWhole))
+    return ask(
+      server,
+      "old id not known",
+      "FULL_ID_UNKNOWN",
+      "give ssh access to the hosts of the other members in the site file",
+    );
   const isDoubtful = need.question !== undefined && need.question.code !== "CUT_OFF";
   const isFull = (server.disk?.freeBytes ?? ROOM_BYTES) < ROOM_BYTES;
   if (isDoubtful || !isFull) return need;
@@ -75,7 +82,11 @@ function needByIdentity(situation: Situation, server: Server): Need {
   if (clusterId === undefined) return renewBare(situation, server, flaw ?? "not in the cluster");
   if (clusterId !== situation.clusterId) return needOfOther(situation, server, clusterId);
   if (isMember && hasFailed(situation, server))
-    return { server, need: flaw === undefined ? "start" : "renew", problem: "failed to write" };
+    return {
+      server,
+      need: flaw === undefined && !missesWrites(situation, server) ? "start" : "renew",
+      problem: "failed to write",
+    };
   // A new server could not join through a broken link.
   if (flaw !== undefined) return cutOff(situation, server) ?? { server, need: "renew", problem: flaw };
   if (isMember) return needOfMember(situation, server);
@@ -89,8 +100,16 @@ function needOfMember(situation: Situation, server: Server): Need {
   const { leader } = situation;
   const { state, view, file } = server;
   const has = (...codes: readonly string[]): boolean => hasFinding(situation, server, ...codes);
-  // Without a leader its vote is needed, and the order of the starts keeps it from winning.
-  if (state === "stopped" && leader !== undefined && file?.isTorn !== true && has("state-went-backwards"))
+  const sound = situation.servers.filter(
+    (other) =>
+      other.state !== "unknown" &&
+      other.flaw === undefined &&
+      isListed(situation, other) &&
+      !hasFinding(situation, other, "state-went-backwards"),
+  );
+  const isSpare = leader !== undefined || sound.length >= majorityOf(situation.listed.length);
+  // Otherwise its vote is needed, and the order of the starts keeps it from winning.
+  if (state === "stopped" && isSpare && file?.isTorn !== true && has("state-went-backwards"))
     return { server, need: "renew", problem: "old file" };
   if (state !== "answers") return { server, need: "start", problem: state === "hung" ? "hung" : "down" };
   // Before 3.6 it starts no election, and it leaves as soon as there is a leader. A restart cancels the request.
@@ -109,7 +128,14 @@ export function hasFailed(situation: Situation, server: Server): boolean {
   if (status === undefined || status.state === "failed") return status !== undefined;
   // A gap in its file shows that it has written again, so an election may need its vote.
   const isMissed = situation.leader === undefined ? server.flaw === undefined : cutOff(situation, server) !== undefined;
-  return isMissed && hasFinding(situation, server, "write-errors");
+  return missesWrites(situation, server) || (isMissed && hasFinding(situation, server, "write-errors"));
+}
+
+/** Its log and the leader agree that it has lost entries. Its next write leaves a gap in its file. */
+function missesWrites({ judged, leader }: Situation, { name }: Server): boolean {
+  const isAgreed = ({ code, members, remedy }: Finding): boolean =>
+    code === "write-errors" && members.includes(name) && remedy.isDestructive;
+  return leader !== undefined && judged.verdict.findings.some(isAgreed);
 }
 
 function cutOff(situation: Situation, server: Server): Need | undefined {

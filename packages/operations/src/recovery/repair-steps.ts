@@ -8,7 +8,7 @@ import { forgetSteps, moveStep, placeStep, stageStep } from "../restore/file-ste
 import { fileWord, type PlanContext, type Target, unlocked, workFile } from "../restore/step-parts.ts";
 import { startStep, stopStep } from "../restore/steps.ts";
 import { isInPod, podActions } from "./pods.ts";
-import type { Listed, Server } from "./server.ts";
+import { isLeaving, type Listed, type Server } from "./server.ts";
 import type { Renewal, Way } from "./way.ts";
 
 /** How long several rounds of an election may take, in ms. A server connects again after at most 8 s. */
@@ -49,6 +49,7 @@ export function wakeStep({ site }: PlanContext, ways: readonly Way[], way: Way, 
     ...(state === "answers" && way.works
       ? { after: observed({ type: "caught-up", database, member }), ifDone: "skip" }
       : {}),
+    ...(isLeaving(server) ? { after: observed({ type: "staying", database, member }) } : {}),
     ...(mayBeDone ? { after: observed({ type: "answers", database, member }), ifDone: "skip" } : {}),
   });
 }
@@ -113,7 +114,9 @@ export function retireStep(context: PlanContext, ways: readonly Way[], name: str
     ({ database, repair }) =>
       [...own, ...beside].includes(database) && repair?.voters.some((voter) => voter.name === name) === true,
   );
+  const unseen = beside.filter((of) => !ways.some(({ database }) => database === of));
   const before = [
+    ...unseen.flatMap((database) => observed(spare({ database }, name))),
     ...voting.flatMap((way) => observed(spare(way, name))),
     ...parts.flatMap(unchanged),
     ...parts.flatMap(({ way, server }) => stillEmpty(way, server)),

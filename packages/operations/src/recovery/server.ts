@@ -102,9 +102,18 @@ export function ownerOf(
   return servers.find((other) => other.name !== name && isSameAddress(other.member.addresses[key], file?.address));
 }
 
+/** Two ids can begin with the same four digits, so only a whole id is ever removed. */
+export function isWhole({ id }: Listed): boolean {
+  return id.length === 36;
+}
+
 /** Whether a line of a list of members means this server. */
 export function isListedAs(server: Server, { id, address }: Listed): boolean {
   return server.id?.startsWith(id) === true && isSameAddress(server.address, address);
+}
+
+export function isLeaving({ view }: Server): boolean {
+  return view.status?.state === "leaving cluster";
 }
 
 export function namesOf(servers: readonly { readonly name: string }[]): string {

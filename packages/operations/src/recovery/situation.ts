@@ -3,7 +3,16 @@ import { DATABASE_NAMES, type DatabaseKey, type Observation, type Site, type Vot
 import { expectedBy, judge, type Judged } from "../judge/conditions.ts";
 import { memberOf } from "../plan/site.ts";
 import { likeliestCluster } from "./identity.ts";
-import { isListedAs, isSameAddress, type Listed, newestFirst, ownerOf, type Server, serverOf } from "./server.ts";
+import {
+  isListedAs,
+  isSameAddress,
+  isWhole,
+  type Listed,
+  newestFirst,
+  ownerOf,
+  type Server,
+  serverOf,
+} from "./server.ts";
 import type { WayOptions } from "./way.ts";
 
 export interface Situation {
@@ -46,7 +55,14 @@ export function situationOf(
   const hasQuorum = ["yes", "presumed", "at-risk", "own"].includes(judged.verdict.quorum.state);
   const leader = hasQuorum ? ours.find(({ name }) => name === judged.view.leader?.member) : undefined;
   const authority = leader ?? ours.filter(({ listed }) => listed.length > 0).sort(newestFirst)[0];
-  const listed = authority?.listed ?? [];
+  const whole = ours.flatMap((server) => server.listed).filter(isWhole);
+  const listed = (authority?.listed ?? []).map(
+    ({ id, address }) =>
+      whole.find((line) => line.id.startsWith(id) && line.address === address) ?? {
+        id: history?.databases[database]?.serverIds[`${id}@${address}`] ?? id,
+        address,
+      },
+  );
   const timerMs = authority?.view.status?.electionTimer?.ms ?? authority?.file?.electionTimerMs ?? judged.view.timerMs;
   return {
     key,

@@ -29,8 +29,7 @@ export function judgeIdentity(
   const { servers, listed, leader } = situation;
   const { clusterId = cid, isJoining } = server;
   if (clusterId === cid) {
-    // The log of a running server may end with entries that were never committed.
-    const need = { server: { ...server, process: "stopped" }, need: "renew" } as const;
+    const need = { server, need: "renew" } as const;
     const lastIndex = Math.max(leader.log.index, (leader.view.status?.log?.end ?? 0) - 1);
     const { question } = guardNewerFile(situation, need, lastIndex);
     if (question !== undefined && server.view.row?.connected !== true)

@@ -12,7 +12,7 @@ import {
 } from "@ovnha/cluster/core";
 import type { StepEffect } from "../plan/effect.ts";
 import { ASIDE } from "../plan/places.ts";
-import { serviceEffects } from "../plan/site.ts";
+import { serviceActions, serviceEffects } from "../plan/site.ts";
 import type { Action, Check } from "../plan/step.ts";
 import type { MemberFacts, RestoreFacts } from "./facts.ts";
 
@@ -79,6 +79,8 @@ export function control(
   return [...new Map(targets.map((target) => [textOf(target), target])).values()].flatMap((target) => {
     const at = commandsAt(context.site.profile, target.member);
     const commands = target.member.databases[target.key][verb].map((command) => run(at, command, mayFail));
+    if (commands.length === 0)
+      return serviceActions(context.site, verb, target.member.name, [DATABASE_NAMES[target.key]]);
     // A server with a large database reads it before the command that starts it ends.
     const timeoutMs = verb === "start" ? Math.max(SERVICE_MS, context.connectMs) : SERVICE_MS;
     return inLane(

@@ -189,8 +189,8 @@ describe("a condition", () => {
   it.each<[Condition, readonly ((one: SampleCluster) => unknown)[], readonly ((one: SampleCluster) => unknown)[]]>([
     [
       { type: "one-leader", database },
-      [() => {}, (one) => one.kill(3)],
-      [(one) => one.kill(1), disagrees, (one) => one.kill(2).kill(3)],
+      [() => {}, (one) => one.kill(3), disagrees],
+      [(one) => one.kill(1), (one) => disagrees(one.kill(2)), (one) => one.kill(2).kill(3)],
     ],
     [{ type: "leads", database, member: nameOf(1) }, [() => {}], [(one) => one.kill(1)]],
     [{ type: "tolerance", database, least: 1 }, [() => {}], [(one) => one.kill(3), (one) => one.kill(1)]],

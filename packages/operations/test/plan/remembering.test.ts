@@ -72,7 +72,7 @@ describe("remembering", () => {
     expect(gateAt(AT_MS - hour, 3_000)).toEqual([]);
   });
 
-  it("a rebuilt cluster takes the place of the old one once it works; what comes back of the old one is the stranger", () => {
+  it("a rebuilt cluster takes the place of the old one once it is confirmed; what comes back of the old one is the stranger", () => {
     let { history } = track(emptyHistory(), new SampleCluster(5).observation(AT_MS));
     expect(history.databases[DATABASE]?.clusterId).toBe(CLUSTER_ID);
     // Some have new databases. A silent member may have the old data.
@@ -81,7 +81,10 @@ describe("remembering", () => {
       const looked = track(history, renamed(begun, OTHER, ...members).observation(AT_MS + 1_000));
       expect(looked.history.databases[DATABASE]?.clusterId).toBe(CLUSTER_ID);
     }
-    history = track(history, renamed(new SampleCluster(5), OTHER, 1, 2, 3, 4, 5).observation(AT_MS + 2_000)).history;
+    const all = renamed(new SampleCluster(5), OTHER, 1, 2, 3, 4, 5).observation(AT_MS + 2_000);
+    // Wiped members agree with each other too.
+    expect(track(history, all).history.databases[DATABASE]?.clusterId).toBe(CLUSTER_ID);
+    history = track(emptyHistory(), all).history;
     expect(history.databases[DATABASE]?.clusterId).toBe(OTHER);
     const back = renamed(new SampleCluster(5), OTHER, 1, 2, 3);
     const { verdict } = track(history, back.observation(AT_MS + 4_000));
@@ -179,7 +182,7 @@ describe("nothing is taken from anybody", () => {
     const logText = `${new Date(AT_MS - 60_000).toISOString()}|1|ovsdb|ERR|812 bytes starting at offset 9 have SHA-1 hash aa\n`;
     Object.assign(one.at(3), { logText });
     const plan = recoveryOf(one.observation());
-    expect(assess(one.observation()).databases[0]?.findings.map(({ code }) => code)).toContain("file-damaged");
+    expect(assess(one.observation()).databases[0]?.findings.map(({ code }) => code)).not.toContain("file-damaged");
     expect(plan.steps.filter(({ isDestructive }) => isDestructive)).toEqual([]);
   });
 

@@ -1,6 +1,14 @@
 /** Recoveries of sample clusters, whose statuses a test writes line by line. */
 import { type DiskFacts, type FileFacts, type Observation, type Site, statusOf } from "@ovnha/cluster/core";
-import { addressOf, AT_MS, CLUSTER_ID, idOf, type SampleCluster, shortOf } from "@ovnha/testkit/sample-cluster";
+import {
+  addressOf,
+  AT_MS,
+  CLUSTER_ID,
+  changeRow,
+  idOf,
+  type SampleCluster,
+  shortOf,
+} from "@ovnha/testkit/sample-cluster";
 import type { Condition } from "../../src/plan/condition.ts";
 import type { Plan } from "../../src/plan/plan.ts";
 import { planRecovery, type RecoveryFacts, type RecoveryPlan } from "../../src/recovery/recovery.ts";
@@ -34,15 +42,17 @@ export function wipe(one: SampleCluster, ...members: readonly number[]): SampleC
 export function leaderless(one: SampleCluster, ...members: readonly number[]): SampleCluster {
   const alive = members.map(shortOf);
   for (const index of members)
-    one.at(index).change(({ connections = [], servers = [] }) => ({
-      role: "candidate",
-      leader: "unknown",
-      term: 8,
-      connections: connections.map((link) => ({ ...link, isConnected: alive.includes(link.nickname) })),
-      servers: servers.map((line) =>
-        line.isSelf ? line : { ...line, lastMessageMs: alive.includes(line.short) ? 500 : 60_000 },
-      ),
-    }));
+    changeRow(one, index, { leader: false })
+      .at(index)
+      .change(({ connections = [], servers = [] }) => ({
+        role: "candidate",
+        leader: "unknown",
+        term: 8,
+        connections: connections.map((link) => ({ ...link, isConnected: alive.includes(link.nickname) })),
+        servers: servers.map((line) =>
+          line.isSelf ? line : { ...line, lastMessageMs: alive.includes(line.short) ? 500 : 60_000 },
+        ),
+      }));
   return one;
 }
 

@@ -308,7 +308,7 @@ describe("a server that is stuck", () => {
     const unknown = recovery(adding);
     expect(unknown).toMatchObject({
       steps: [],
-      questions: [{ text: expect.stringContaining("4444 (tcp:10.0.0.4:6643)") }],
+      warnings: [{ text: expect.stringContaining("4444 (tcp:10.0.0.4:6643)") }],
     });
     const asked = recovery((one) => {
       adding(one);

@@ -50,7 +50,14 @@ it("passes the replacement of a broken member", () =>
       fc.constantFrom("dead", "hung", "wiped", "old", "damaged", "bootstrap"),
       async ({ size, version, n }, fault) => {
         const [site, seen] = [siteOf(size), observed(new State(size, NB, version).with(fault, n))];
-        expect(await outcomeOf(planReplace(site, seen, hostsOf(site, seen), `m${n}`), site, seen, FEW)).toBe("passed");
+        expect(
+          await outcomeOf(
+            planReplace(site, seen, hostsOf(site, seen), `m${n}`, { accept: ["SECOND_CLUSTER"] }),
+            site,
+            seen,
+            FEW,
+          ),
+        ).toBe("passed");
       },
     ),
     { numRuns: 8, seed: 1 },
@@ -58,5 +65,5 @@ it("passes the replacement of a broken member", () =>
 
 it("passes the joining of a new member", async () => {
   const [site, seen] = [siteOf(4), observed(new State(4).cluster(CLUSTER, [1, 2, 3]).with("wiped", 4))];
-  expect(await outcomeOf(planReplace(site, hostsOf(site, seen), "m4"), site, seen)).toBe("passed");
+  expect(await outcomeOf(planReplace(site, seen, hostsOf(site, seen), "m4"), site, seen)).toBe("passed");
 });

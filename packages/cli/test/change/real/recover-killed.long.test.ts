@@ -25,7 +25,9 @@ async function brokenLab(): Promise<Lab> {
 function journalLines({ environment }: Lab): number {
   const folder = environment["XDG_STATE_HOME"] ?? "";
   mkdirSync(folder, { recursive: true });
-  const path = readdirSync(folder, { recursive: true, encoding: "utf8" }).find((name) => name.endsWith("journal.jsonl"));
+  const path = readdirSync(folder, { recursive: true, encoding: "utf8" }).find((name) =>
+    name.endsWith("journal.jsonl"),
+  );
   return path === undefined ? 0 : readFileSync(join(folder, path), "utf8").split("\n").length - 1;
 }
 

@@ -144,8 +144,8 @@ describe.skipIf(realOvs() === "skip").sequential("commands over time", () => {
     for (const one of [text, markdown, json]) expect(one).toMatchObject({ code: 1, err: "" });
     expect(text.out).toMatch(/ 1\. [\s\S]*\[node2\] \$ systemctl start ovn-ovsdb-server-nb/);
     expect(markdown.out).toMatch(/^# Runbook for OVN_Northbound[\s\S]*`\[node2\] \$ systemctl start/m);
-    const book = parsed(json.out)["runbook"] as { plans: { databases: string[] }[]; sections: unknown[] };
-    expect(book.plans.flatMap(({ databases }) => databases)).toContain(NB);
+    const book = parsed(json.out)["runbook"] as { title: string; sections: unknown[] };
+    expect(book.title).toContain(NB);
     expect(book.sections.length).toBeGreaterThan(0);
   }, 60_000);
 

@@ -146,17 +146,17 @@ describe.skipIf(realOvs() === "skip").sequential("real clusters", () => {
       run("doctor", ...site),
       run("gate", ...site),
       run("metrics", ...site),
-      run("recover", "nb", "--json", "--dry-run", ...site),
+      run("recover", "--json", "--dry-run", ...site),
       run("restart", "--dry-run", ...site),
     ]);
     expect(doctor.code).toBe(1);
-    expect(doctor.out).toMatch(/\n {2}ovnha recover OVN_Northbound --site \S+\n$/);
+    expect(doctor.out).toMatch(/\n {2}ovnha recover --site \S+\n$/);
     expect(gate).toMatchObject({ code: 1, out: expect.stringContaining("must not go down") });
     expect(metrics).toMatchObject({
       code: 0,
       out: expect.stringContaining('ovn_cluster_health{database="OVN_Northbound"} 1'),
     });
-    expect(parsed(recover.out)).toMatchObject({ plan: { decision: "start" } });
+    expect(parsed(recover.out)).toMatchObject({ plan: { actions: [expect.stringContaining("[nb] start")] } });
     expect(restart.code).toBe(1);
     await both.nb.member(1).kill();
     await waitFor(async () => (await status()).code === 2, { what: "a critical verdict" });

@@ -101,7 +101,7 @@ export class Lab implements AsyncDisposable {
         control: databases[database]?.control,
         log: databases[database]?.logFile,
         file: this.cluster(database).file(index),
-        raft: this.#addresses.get(this.cluster(database).file(index)),
+        address: this.#addresses.get(this.cluster(database).file(index)),
         start: commands("start", database),
         stop: commands("stop", database),
         restart: commands("restart", database),
