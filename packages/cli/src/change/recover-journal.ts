@@ -4,7 +4,13 @@ import { join } from "node:path";
 import { BackupError } from "@ovnha/backup";
 import type { Site } from "@ovnha/cluster";
 import { DATABASE_NAMES } from "@ovnha/cluster/core";
-import { type Operation, operationsUnderWay, type RecoveryPlan, readOperation } from "@ovnha/operations";
+import {
+  type Operation,
+  operationsUnderWay,
+  type PlanFinding,
+  type RecoveryPlan,
+  readOperation,
+} from "@ovnha/operations";
 import { isHalfDone } from "@ovnha/operations/core";
 import { recordClusterId, stateFolder } from "../cluster/memory.ts";
 import type { Terminal } from "../terminal/terminal.ts";
@@ -47,14 +53,27 @@ export async function lastRecovery(site: Site, { environment }: Terminal): Promi
  * A rebuild that has moved files must be finished. One that has not is planned again, because its copy of the best file may be
  * out of date. Any other recovery is resumed only on request: a new plan knows what has happened since.
  */
-export async function mustResume({ plan, site, state }: LastRecovery, isAsked: boolean): Promise<boolean> {
-  if (state.closed !== undefined) return false;
-  // An operator who has released the claims of a failed rebuild has taken another way.
+export async function mustResume({ plan, state }: LastRecovery, site: Site, isAsked: boolean): Promise<boolean> {
+  if (state.closed !== undefined || state.undoing) return false;
+  // An operator who has released the claims has taken another way, and the cluster may be another one by now.
   if (isHalfDone(plan, state))
-    return isAsked || state.lastFailure === undefined || (await operationsUnderWay(site)).length > 0;
-  if (state.undoing && plan.rebuilt.length > 0 && state.lastFailure === undefined) return true;
+    return isAsked || (await operationsUnderWay(site, 30_000)).some((other) => other.plan === plan.id);
   if (plan.rebuilt.length === 0) return isAsked;
   return state.steps.get("move") === "done" && (isAsked || state.lastFailure === undefined);
+}
+
+/** A new rebuild would not see the files that a half-done one has moved, and they may be the newest. */
+export function movedFiles({ plan, state }: LastRecovery): PlanFinding[] {
+  if (!isHalfDone(plan, state)) return [];
+  const text = `an unfinished rebuild has moved files to ovnha-restore-${plan.id}/old beside the databases`;
+  const remedy = `add --resume or --undo; if the cluster has worked since, move ${plan.workFolder} away`;
+  return [{ code: "NEWER_FILE", text, remedy }];
+}
+
+/** Whether a new cluster was put in place, and its clients were not reset. */
+export function hasStaleClients({ plan, state: { steps, undoing } }: LastRecovery): boolean {
+  const isPlaced = plan.rebuilt.length === 0 || steps.get("place") === "done";
+  return isPlaced && !undoing && ["reset", "clients"].some((id) => steps.get(id) === "waiting");
 }
 
 /** Whether the controllers were stopped for a rebuild and not started again. */

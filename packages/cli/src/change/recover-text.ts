@@ -46,9 +46,9 @@ export function printEnd(terminal: Terminal, plan: RecoveryPlan, site: Site, res
     say(`Stopped at "${step?.title}": ${result.reason.replace(`${step?.title}: `, "")}`);
     if (isHalfDone(plan, result.state))
       say(
-        `The rebuild is half done. If a host is lost for good, take it out of the site file, run "ovnha gate --release", and give ${plan.workFolder}/*.standalone.db to "ovnha restore".`,
+        `The rebuild is half done. If a server has changed or made a file meanwhile, stop it, and run "${command} --undo" first. If a host is lost for good, take it out of the site file, run "ovnha gate --release", and give ${plan.workFolder}/*.standalone.db to "ovnha restore".`,
       );
-    // An undo is not offered: it cannot bring the service back.
+    // Otherwise an undo is not offered: it cannot bring the service back.
     const own = result.remedy.replace(/, then (resume|continue).*$/, "");
     const remedy = own === "solve the problem" ? "ovnha doctor shows the cause" : own;
     return printQuestions(terminal, [...plan.questions, { code: "NOT_HEALTHY", text: remedy }], command);

@@ -12,7 +12,15 @@ import { addRiskOption, type RiskFlags, riskName } from "../terminal/risk.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { type ChangeFlags, carryOut } from "./operate.ts";
 import { addRecoveryOptions, type RecoveryFlags, recoveryFacts } from "./recover-facts.ts";
-import { isFrozen, type LastRecovery, lastRecovery, mustResume, recordIds } from "./recover-journal.ts";
+import {
+  hasStaleClients,
+  isFrozen,
+  movedFiles,
+  type LastRecovery,
+  lastRecovery,
+  mustResume,
+  recordIds,
+} from "./recover-journal.ts";
 import { printEnd, printQuestions, printSummary } from "./recover-text.ts";
 import { rehearsed } from "./rehearsed.ts";
 
@@ -39,8 +47,8 @@ async function recover(flags: Flags, terminal: Terminal): Promise<number> {
   const last = await lastRecovery(site, terminal);
   if (flags.undo === true && last === undefined)
     throw new UsageError("this user has begun no recovery of this site on this machine, so there is nothing to undo");
-  if (last !== undefined && (flags.undo === true || (await mustResume(last, flags.resume === true))))
-    return goOn(last, flags, terminal);
+  if (last !== undefined && (flags.undo === true || (await mustResume(last, site, flags.resume === true))))
+    return goOn(last, site, flags, terminal);
   const [plan, [other]] = await Promise.all([makePlan(site, last, flags, terminal), operationsUnderWay(site)]);
   // What looks broken may be the work of that operation.
   if (other !== undefined && !plan.isDone) throw new ClusterError("LOCKED", `${other.text}; ${other.remedy}`);
@@ -67,12 +75,22 @@ async function makePlan(
     ...answers,
     resetClients: true,
     thaw: last !== undefined && isFrozen(last),
+    hasStaleClients: last !== undefined && hasStaleClients(last),
   });
-  return rehearsed(plan, site, terminal, { observation, history, ...answers });
+  const isLost = plan.rebuilt.length > 0 || plan.blockers.length > 0;
+  const blockers = [...(isLost && last !== undefined ? movedFiles(last) : []), ...plan.blockers];
+  return rehearsed({ ...plan, blockers }, site, terminal, { observation, history, ...answers });
 }
 
-async function goOn({ plan, site, state }: LastRecovery, flags: Flags, terminal: Terminal): Promise<number> {
-  const isUndo = flags.undo === true || state.undoing;
+async function goOn(
+  { plan, site: stored, state }: LastRecovery,
+  now: Site,
+  flags: Flags,
+  terminal: Terminal,
+): Promise<number> {
+  const isUndo = flags.undo === true;
+  // The operator may have corrected the access to a host.
+  const site = stored.members.every(({ name }) => now.members.some((member) => member.name === name)) ? now : stored;
   const show = (to: Terminal): void => {
     to.out(`Begun on ${new Date(plan.createdMs).toISOString()}: ${renderPlan(plan, { brief: true, state })}`);
   };

@@ -1,6 +1,3 @@
-/** The commands that change a cluster, on real clusters of both databases: what was asked for is done, and nothing else. */
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { rawCall, realOvs, waitFor } from "@ovnha/testkit";
 import { type OvnClusters, startOvnClusters } from "@ovnha/testkit/ovn-clusters";
 import { type ServiceCommands, startServiceCommands } from "@ovnha/testkit/service-commands";
@@ -15,13 +12,11 @@ describe.skipIf(realOvs() === "skip").sequential("commands that change a cluster
   let both: OvnClusters;
   let hands: ServiceCommands;
   let file: string;
-  let history: string;
 
   beforeAll(async () => {
     both = await startOvnClusters();
     hands = await startServiceCommands(both.nb.dir, { [NB]: both.nb, [SB]: both.sb });
     file = writeSite(both, hands);
-    history = join(both.nb.dir, "history.json");
   });
   afterAll(async () => {
     await hands?.[Symbol.asyncDispose]();

@@ -1,7 +1,7 @@
 /** Real clusters of both databases grow, shrink and change a host, while a client writes. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as pause } from "node:timers/promises";
+import { pace } from "@ovnha/testkit/lab/pace";
 import { realOvs, waitFor } from "@ovnha/testkit";
 import { fault, LabServer, startLab, writesOn } from "@ovnha/testkit/lab";
 import { writeOf } from "@ovnha/testkit/lab/content";
@@ -60,7 +60,7 @@ test.skipIf(realOvs() === "skip")(
           () => lab.acknowledged[server.key].push(name),
           () => {},
         );
-        await pause(50);
+        await pace(50);
       }
     });
     try {

@@ -137,6 +137,8 @@ export function hasActed(plan: Plan, state: PlanState): boolean {
 
 /** Whether clients may have written to a new cluster, so that an undo would lose their writes. */
 export function hasServed({ kind, steps }: Plan, state: PlanState): boolean {
+  // A supervisor may start the new files as soon as they are in place, also after an interrupted undo.
+  if (kind === "recovery") return !["waiting", "undone"].includes(state.steps.get("place") ?? "waiting");
   const isStarted = steps.some(
     // One of several servers may serve clients before the step is done.
     ({ id, phase, undo }) =>

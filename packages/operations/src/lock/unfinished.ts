@@ -8,7 +8,7 @@ import { commandText } from "../plan/text.ts";
  * for wiped ones, or start an old file beside the new cluster.
  */
 export function isHalfDone({ steps }: Plan, state: PlanState): boolean {
-  if (!steps.some((step) => step.do.some(({ kind }) => kind === "convert" || kind === "create-cluster"))) return false;
+  if (!makesCluster(steps)) return false;
   let isMoved = false;
   for (const { id, phase } of steps) {
     const now = state.steps.get(id);
@@ -17,6 +17,16 @@ export function isHalfDone({ steps }: Plan, state: PlanState): boolean {
     if (now !== "done") break;
   }
   return isMoved && state.closed === undefined;
+}
+
+function makesCluster(steps: Plan["steps"]): boolean {
+  return steps.some((step) => step.do.some(({ kind }) => kind === "convert" || kind === "create-cluster"));
+}
+
+/** Whether files are about to be moved. The claims say so in advance, while the servers still run and time does not count. */
+export function isAboutToMove({ steps }: Plan, state: PlanState): boolean {
+  const isStopping = ["begun", "done"].includes(state.steps.get("stop") ?? "") && state.steps.get("move") === "waiting";
+  return makesCluster(steps) && isStopping && state.lastFailure === undefined;
 }
 
 /** Returns the command that resumes a plan, or takes it back. */

@@ -133,6 +133,7 @@ const check = z.discriminatedUnion("kind", [
   z.strictObject({ kind: z.literal("space"), at: text, path, bytes: count }),
   z.strictObject({ kind: z.literal("writable"), at: text, path }),
   z.strictObject({ kind: z.literal("no rows"), at: text, database: key, path }),
+  z.strictObject({ kind: z.literal("copied"), at: text, path, copy: path }),
   z.strictObject({ kind: z.literal("unlocked"), at: text, path }),
   z.strictObject({ kind: z.literal("lost"), servers: z.array(server), cid, acceptedUntilMs: count.optional() }),
   z.strictObject({ kind: z.literal("silent"), server }),

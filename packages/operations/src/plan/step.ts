@@ -164,6 +164,8 @@ export type Check =
   | { readonly kind: "writable"; readonly at: string; readonly path: string }
   /** The database file does not exist, or clients have stored nothing in it. */
   | { readonly kind: "no rows"; readonly at: string; readonly database: DatabaseKey; readonly path: string }
+  /** The file has been moved away, or it equals its copy on this machine. */
+  | { readonly kind: "copied"; readonly at: string; readonly path: string; readonly copy: string }
   /** No process holds the lock of the database file. */
   | { readonly kind: "unlocked"; readonly at: string; readonly path: string }
   /**

@@ -124,6 +124,8 @@ export function checkText(check: Check): string {
       return `${check.path} can be written, ${placeText(check.at)}`;
     case "no rows":
       return `clients have stored nothing in ${check.path}, ${placeText(check.at)}`;
+    case "copied":
+      return `${check.path} has not changed since it was fetched, ${placeText(check.at)}`;
     case "unlocked":
       return `no server has ${check.path} open, ${placeText(check.at)}`;
     case "lost":

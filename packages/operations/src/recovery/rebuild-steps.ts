@@ -9,7 +9,12 @@ import type { Rebuild, Way } from "./way.ts";
 
 export type Rebuilt = Way & { readonly rebuild: Rebuild };
 
-export function rebuildSteps(context: PlanContext, hosts: RestoreFacts, ways: readonly Rebuilt[]): Step[] {
+export function rebuildSteps(
+  context: PlanContext,
+  hosts: RestoreFacts,
+  ways: readonly Rebuilt[],
+  beforeStop: readonly Check[],
+): Step[] {
   if (ways.length === 0) return [];
   const facts = { ...hosts, sources: ways.map(sourceOf) };
   const compare = step({
@@ -30,11 +35,18 @@ export function rebuildSteps(context: PlanContext, hosts: RestoreFacts, ways: re
   );
   // A leader without a majority needs two election timers to give up.
   const patienceMs = Math.max(...ways.map(electionMs));
+  // After an interruption, the old servers may have run again.
+  const copied = steps
+    .flatMap((each) => each.do)
+    .flatMap((action): Check[] =>
+      action.kind === "fetch" ? [{ kind: "copied", at: action.at, path: action.from, copy: action.to }] : [],
+    );
   return steps.flatMap((each) => {
     // The proof takes their place.
     if (each.id === "backup" || each.id === "clients") return [];
     if (each.phase === "freeze") return [{ ...each, patienceMs }];
-    return each.phase === "stop" ? [{ ...each, patienceMs }, compare] : [each];
+    if (each.id === "move") return [{ ...each, before: [...each.before, ...copied] }];
+    return each.phase === "stop" ? [{ ...each, before: [...each.before, ...beforeStop], patienceMs }, compare] : [each];
   });
 }
 

@@ -11,6 +11,7 @@ import { chooseWays } from "./choose.ts";
 import { oncePerPod, scaleSteps } from "./pods.ts";
 import { type Rebuilt, rebuildSteps } from "./rebuild-steps.ts";
 import { electionStep, type MemberRenewal, removeStep, renewSteps, retireStep, wakeStep } from "./repair-steps.ts";
+import { sharedStop } from "./shared-stop.ts";
 import { actionsOf, type RecoverySummary, summarize } from "./summary.ts";
 import type { Way, WayOptions } from "./way.ts";
 
@@ -25,6 +26,8 @@ export type RecoveryOptions = Pick<WayOptions, "stopped" | "accept"> & {
   readonly resetClients?: boolean | undefined;
   /** An earlier rebuild has stopped the controllers and was given up, so this plan starts them again. */
   readonly thaw?: boolean | undefined;
+  /** An earlier rebuild stopped before it reset the clients, so this plan does that. */
+  readonly hasStaleClients?: boolean | undefined;
 };
 
 export interface RecoveryPlan extends Plan, RecoverySummary {
@@ -52,10 +55,14 @@ export function planRecovery(site: Site, facts: RecoveryFacts, options: Recovery
   const context: PlanContext = { id, site, members: hosts.members, workFolder, connectMs, ids: newIds(hosts) };
   const rebuilt = ways.filter((way): way is Rebuilt => way.rebuild !== undefined);
   const thaw = options.thaw === true && rebuilt.length === 0 ? [thawStep(context)] : [];
-  const isIdle = thaw.length === 0 && ways.every((way) => actionsOf(way).length === 0);
+  const isIdle =
+    thaw.length === 0 &&
+    !(options.hasStaleClients === true && ways.every(({ works }) => works)) &&
+    ways.every((way) => actionsOf(way).length === 0);
+  const shared = sharedStop(site, ways);
   const proof = proofSteps(site, {
     members: Object.fromEntries(ways.flatMap(({ key, proved }) => (proved === undefined ? [] : [[key, proved]]))),
-    isNewCluster: rebuilt.length > 0,
+    isNewCluster: rebuilt.length > 0 || options.hasStaleClients === true,
     resetClients: options.resetClients === true,
   });
   const plan = makePlan(observation, {
@@ -67,12 +74,19 @@ export function planRecovery(site: Site, facts: RecoveryFacts, options: Recovery
       ways.flatMap(({ database, clusterId }) => (clusterId ? [[database, clusterId]] : [])),
     ),
     isDone: isIdle && summary.questions.length === 0,
-    blockers: isIdle ? summary.questions : missingCommands(site, ways),
+    blockers: isIdle ? summary.questions : [...missingCommands(site, ways), ...shared.blockers],
     steps: isIdle
       ? []
       : [...scaleSteps(context, ways), ...oncePerPod(stepsOf(context, hosts, ways, rebuilt)), ...thaw, ...proof],
   });
-  return { ...plan, ...summary, kind: "recovery", workFolder, rebuilt: rebuilt.map(({ database }) => database) };
+  return {
+    ...plan,
+    ...summary,
+    actions: [...summary.actions, ...shared.actions],
+    kind: "recovery",
+    workFolder,
+    rebuilt: rebuilt.map(({ database }) => database),
+  };
 }
 
 /** Service comes first, in both databases; tolerance of the next fault comes after it. */
@@ -104,11 +118,10 @@ function stepsOf(context: PlanContext, hosts: RestoreFacts, ways: readonly Way[]
     ...ways.flatMap((way) => (way.repair?.ghosts ?? []).map((ghost) => removeStep(context, way, ghost))),
     ...renewals.flatMap(([name, parts]) => renewSteps(context, ways, name, parts)),
   ];
-  const rebuild = rebuildSteps(context, hosts, rebuilt);
+  const shared = sharedStop(site, ways);
+  const rebuild = rebuildSteps(context, hosts, rebuilt, shared.checks);
   // Such a platform restarts both databases for a rebuild, so every file of the other one must be usable before.
-  return site.profile.control === "together"
-    ? [...starts, ...repairs, ...rebuild]
-    : [...starts, ...rebuild, ...repairs];
+  return shared.actions.length > 0 ? [...starts, ...repairs, ...rebuild] : [...starts, ...rebuild, ...repairs];
 }
 
 /** Members that vote nowhere come first: each of them adds a vote. */

@@ -208,6 +208,22 @@ describe("a rebuild", () => {
     ]);
   });
 
+  it("does not restart the other database with it unless that one can come back", () => {
+    const site = siteOf(3, true);
+    const planned = (...others: State[]): RecoveryPlan => {
+      const observation = observed(new State().with("wiped", 1, 2), ...others);
+      return planRecovery(site, { observation, hosts: hostsOf(site, observation) });
+    };
+    expect(codes(planned(new State(3, SB)))).toEqual([]);
+    expect(codes(planned())).toEqual(["ALSO_DOWN"]);
+    expect(codes(planned(new State(3, SB).with("deleted", 3).with("wiped", 1, 2)))).toEqual(["ALSO_DOWN"]);
+  });
+
+  it("that stopped late leaves the reset of clients to the next plan", () => {
+    const { steps } = plan(new State(), { hasStaleClients: true, resetClients: true });
+    expect(steps.map(({ id }) => id)).toContain("reset");
+  });
+
   it("of one database goes together with the repair of the other", () => {
     const { actions } = plan(observed(new State().with("wiped", 1, 2), new State(3, SB).with("hung", 3)));
     expect(actions).toEqual(["[nb] rebuild from the file of m3", "[sb] restart m3"]);

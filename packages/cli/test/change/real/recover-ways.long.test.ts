@@ -1,9 +1,11 @@
 /** Ways out that pairs of faults do not reach: backups, losses that the operator accepts, and an undo. */
-import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { appendFileSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { realOvs, runCommand } from "@ovnha/testkit";
 import { fault, type Lab, ovnha, startLab } from "@ovnha/testkit/lab";
 import { describe, expect, it } from "vitest";
+import { execute, planRecovery, surveyRecovery } from "@ovnha/operations";
+import { stateFolder } from "../../../src/cluster/memory.ts";
 import { runWith } from "../../support/terminal.ts";
 
 async function expectRun(lab: Lab, args: string, code: number): Promise<string> {
@@ -60,6 +62,25 @@ describe.skipIf(realOvs() === "skip")("ovnha recover", () => {
     await expectRun(lab, "recover --yes", 0);
     await expectAllWrites(lab);
     expect(await lab.server("m1").status()).toContain("Election timer: 2000");
+  });
+
+  it("never installs a copy that is out of date, and resumes no rebuild whose claims were released", async () => {
+    await using lab = await startLab({ databases: ["nb"] });
+    for (const member of ["m1", "m2"]) await fault(lab, "wiped", member);
+    const { site } = lab;
+    const workFolder = join(stateFolder(site, lab.environment), "recovery-1");
+    const plan = planRecovery(site, await surveyRecovery(site, { workFolder }));
+    await execute(plan, { site, confirm: ({ id }) => id !== "move" });
+    const { file } = lab.server("m3");
+    const fetched = readFileSync(file);
+    appendFileSync(file, "OVSDB");
+    expect(await execute(plan, { site })).toMatchObject({ reason: expect.stringContaining("since it was fetched") });
+    writeFileSync(file, fetched);
+    await execute(plan, { site, confirm: ({ id }) => id !== "place" });
+    await expectRun(lab, "gate --release --yes", 0);
+    expect(await expectRun(lab, "recover --yes", 1)).toContain("an unfinished rebuild has moved files");
+    await expectRun(lab, "recover --resume --yes", 0);
+    await expectAllWrites(lab);
   });
 
   it("replaces all members in turn when their files were deleted under the running servers", async () => {

@@ -1,5 +1,5 @@
 /** Keeps healthy clusters busy, and collects every alarm of status, doctor, watch, metrics and gate. */
-import { setTimeout as pause } from "node:timers/promises";
+import { pace } from "@ovnha/testkit/lab/pace";
 import { freePort, rawCall, waitFor } from "@ovnha/testkit";
 import { type Lab, startLab } from "@ovnha/testkit/lab";
 import { textOf } from "@ovnha/testkit/lab/server";
@@ -47,7 +47,7 @@ export async function runBusy({ ms, timerMs, gateArguments = [], fault, onAlarm 
   const endMs = performance.now() + ms;
   const repeat = async (name: string, ask: () => Promise<string | undefined>): Promise<void> => {
     do count(name, await ask());
-    while (performance.now() < endMs && (await pause(COMMAND_GAP_MS, true)));
+    while (performance.now() < endMs && (await pace(COMMAND_GAP_MS)));
   };
   const command = (name: string, ...more: string[]): Promise<void> =>
     repeat(name, async () => {
@@ -57,7 +57,7 @@ export async function runBusy({ ms, timerMs, gateArguments = [], fault, onAlarm 
   const compact = async (): Promise<void> => {
     const servers = Array.from({ length: COMPACTIONS }, () => lab.servers("nb")).flat();
     for (const server of servers.filter((one) => one.isAwake())) {
-      await pause(ms / (servers.length + 1));
+      await pace(ms / (servers.length + 1));
       await rawCall(`unix:${server.run}.ctl`, "ovsdb-server/compact", [], 60_000);
       count("requested compactions");
     }
@@ -114,6 +114,6 @@ async function keepWriting(lab: Lab, key: "nb" | "sb", signal: AbortSignal, onWr
     for (const server of lab.servers(key)) {
       // A write fails if the leader hands over meanwhile.
       await server.transact([write]).then(onWrite, () => {});
-      await pause(WRITE_GAP_MS);
+      await pace(WRITE_GAP_MS);
     }
 }

@@ -1,4 +1,5 @@
 /** Whether the conditions of a plan hold that are asked at hosts and servers. The watcher judges the others. */
+import { digestFile } from "@ovnha/backup";
 import { hasQuorum, isWorking, type ServerFacts } from "../../plan/server.ts";
 import type { Check, ServerRef } from "../../plan/step.ts";
 import { clientRows } from "../../recovery/client-rows.ts";
@@ -56,6 +57,11 @@ async function look(check: HostCheck, context: Context): Promise<Verdict> {
       if (counted === undefined) return `this machine has no room for a copy of ${check.path} of ${check.at}`;
       const rows = clientRows(check.database, counted.rows);
       return rows === 0 ? undefined : `${check.at}: ${check.path} now has ${rows} rows that the plan did not know`;
+    }
+    case "copied": {
+      const now = await context.host(check.at).hash(check.path);
+      const isSame = now === undefined || now === (await digestFile(check.copy, context.signal)).sha256;
+      return isSame ? undefined : `${check.at}: a server has written to ${check.path} since it was fetched`;
     }
     case "unlocked": {
       const lock = await context.host(check.at).lock(check.path);

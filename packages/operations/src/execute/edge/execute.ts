@@ -4,7 +4,7 @@ import { BackupError } from "@ovnha/backup/core";
 import { observe } from "@ovnha/cluster";
 import { ClusterError, HERE, type Observation } from "@ovnha/cluster/core";
 import { GATE_EXTRAS, reasonsAtHosts } from "../../judge/edge/hosts.ts";
-import { isHalfDone, resumeCommand } from "../../lock/unfinished.ts";
+import { isAboutToMove, isHalfDone, resumeCommand } from "../../lock/unfinished.ts";
 import { protect } from "../../lock/edge/protect.ts";
 import type { Plan } from "../../plan/plan.ts";
 import type { Step } from "../../plan/step.ts";
@@ -100,7 +100,8 @@ export async function execute(plan: Plan, options: ExecuteOptions): Promise<Resu
   const record = async (event: JournalEvent): Promise<void> => {
     await journal.append(event, Date.now());
     state = applyEvent(plan, sha256, state, event);
-    if (workFolder !== undefined) await own?.change({ isHalfDone: isHalfDone(plan, state) });
+    if (workFolder !== undefined)
+      await own?.change({ isHalfDone: isHalfDone(plan, state) || isAboutToMove(plan, state) });
   };
   await record({ type: "opened", planId: plan.id, planSha256: sha256, by: `process ${process.pid}` });
   const context: Context = {

@@ -17,6 +17,8 @@ export type UnderWay = {
   readonly remedy: string;
   /** The member for which the gate is held, by the name that the holder gave. */
   readonly member?: string | undefined;
+  /** The id of its plan. */
+  readonly plan?: string | undefined;
 };
 
 type Counting = Copy & { readonly state: ClaimState };
@@ -61,7 +63,7 @@ export function refuseRivals([first]: readonly UnderWay[]): void {
 }
 
 function shown({ state, text, remedy, claim }: Rival): UnderWay {
-  return { state, text, remedy, member: claim?.hold?.member };
+  return { state, text, remedy, member: claim?.hold?.member, plan: claim?.plan };
 }
 
 /** Returns the claims that count by their files alone. A claim counts as long as its copy on any host does. */
@@ -98,7 +100,10 @@ export async function rivalsIn(
       if (isBack(claim.hold, starts, observation)) continue;
     }
     const own = state === "unfinished" ? await ownOperation(claim) : undefined;
-    if (own === undefined || isHalfDone(own.plan, own.state)) rivals.push({ ...found, ...describe(found, own) });
+    const at = folders.filter(({ copies }) => copies.some(({ token }) => token === found.token));
+    const members = [...new Set(at.map(({ member }) => member))];
+    if (own === undefined || isHalfDone(own.plan, own.state))
+      rivals.push({ ...found, ...describe(found, own, members) });
   }
   return rivals;
 }
@@ -110,13 +115,17 @@ async function ownOperation(claim: Claim | undefined): Promise<Operation | undef
   return found?.plan.id === claim.plan ? found : undefined;
 }
 
-function describe({ state, claim, ageMs }: Counting, own: Operation | undefined): Omit<UnderWay, "state"> {
+function describe(
+  { state, claim, ageMs, token }: Counting,
+  own: Operation | undefined,
+  members: readonly string[],
+): Omit<UnderWay, "state"> {
   const quote = (text = "unknown"): string => JSON.stringify(visible(text));
   const what = `${claim?.kind ?? "operation"} by ${quote(claim?.by)}`;
   if (state === "running")
     return {
       text: `another operation is under way: ${what}`,
-      remedy: `wait until it ends; if its process is killed, its claim expires within ${LIFE_MS / 1_000} s`,
+      remedy: `wait until it ends; if its process is killed, its claim expires within ${LIFE_MS / 1_000} s. If it stays, stop what writes ovnha-claim.${token} beside the database on ${members.join(", ")}`,
     };
   if (state === "holding") {
     const { member, forMs = 0 } = claim?.hold ?? {};
