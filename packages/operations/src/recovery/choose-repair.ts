@@ -27,7 +27,7 @@ export function chooseRepair(situation: Situation, given: readonly Need[]): Part
   if (best === undefined) throw new Error("unreachable: a repair without a member");
   const lastIndex = Math.max(best.log.index, (best.view.status?.log?.end ?? 0) - 1);
   const needs = given.map((need) =>
-    need.server.state === "answers" ? need : guardNewerFile(situation, need, lastIndex),
+    guardIds(situation, need.server.state === "answers" ? need : guardNewerFile(situation, need, lastIndex)),
   );
   const questions = needs.flatMap(({ question }) => question ?? []);
   // A member that is leaving must be restarted before any start brings a leader.
@@ -61,6 +61,12 @@ export function chooseRepair(situation: Situation, given: readonly Need[]): Part
     losses: needs.flatMap(({ loss }) => loss ?? []),
     questions: [...questions, ...unconfirmed, ...refused],
   };
+}
+
+function guardIds(situation: Situation, need: Need): Need {
+  if (need.need !== "renew" || idsAt(situation, need.server).every(isWhole)) return need;
+  const remedy = "give access to a member's file in the site file; if no member has one, take a backup and restore it";
+  return ask(need.server, "only four digits of its old id are known", "FULL_ID_UNKNOWN", remedy);
 }
 
 function serversOf(needs: readonly Need[], kind: Need["need"]): Server[] {

@@ -3,7 +3,7 @@ import { arrivalsOf, type Finding, folderOf, majorityOf } from "@ovnha/cluster/c
 import type { PlanCode, PlanFinding } from "../plan/plan.ts";
 import { ROOM_BYTES } from "../restore/steps.ts";
 import { judgeOther, lists } from "./identity.ts";
-import { isListedAs, isSameAddress, isWhole, namesOf, ownerOf, type Server, STANDALONE } from "./server.ts";
+import { isListedAs, isSameAddress, namesOf, ownerOf, type Server, STANDALONE } from "./server.ts";
 import { hasFinding, idsAt, isHeard, isListed, type Situation, strangersOf, voterOf } from "./situation.ts";
 
 export interface Need {
@@ -18,13 +18,6 @@ export interface Need {
 
 export function needOf(situation: Situation, server: Server): Need {
   const need = doubtOf(situation, server) ?? needByIdentity(situation, server);
-  if (need.need === "renew" && !idsAt(situation, server).every(isWhole))
-    return ask(
-      server,
-      "old id not known",
-      "FULL_ID_UNKNOWN",
-      "give ssh access to the hosts of the other members in the site file",
-    );
   const isDoubtful = need.question !== undefined && need.question.code !== "CUT_OFF";
   const isFull = (server.disk?.freeBytes ?? ROOM_BYTES) < ROOM_BYTES;
   if (isDoubtful || !isFull) return need;

@@ -55,7 +55,7 @@ export function situationOf(
   const hasQuorum = ["yes", "presumed", "at-risk", "own"].includes(judged.verdict.quorum.state);
   const leader = hasQuorum ? ours.find(({ name }) => name === judged.view.leader?.member) : undefined;
   const authority = leader ?? ours.filter(({ listed }) => listed.length > 0).sort(newestFirst)[0];
-  const whole = ours.flatMap((server) => server.listed).filter(isWhole);
+  const whole = ours.flatMap(({ id = "", address = "", listed }) => [{ id, address }, ...listed]).filter(isWhole);
   const listed = (authority?.listed ?? []).map(
     ({ id, address }) =>
       whole.find((line) => line.id.startsWith(id) && line.address === address) ?? {

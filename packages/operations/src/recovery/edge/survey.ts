@@ -85,15 +85,13 @@ async function rowsOf(site: Site, way: Way, signal: AbortSignal | undefined): Pr
   if (clusters.every(([id]) => id === way.clusterId)) return {};
   const { host } = placesOf(site, undefined, signal);
   const rows: Record<string, number> = {};
-  for (const [id, own] of clusters) {
-    const [best] = own.sort(newestFirst);
-    if (best?.file === undefined || best.flaw !== undefined) continue;
-    const counted = await countRows(host(best.name), best.file.path, best.file.sizeBytes ?? 0, signal).catch(
-      () => undefined,
-    );
-    if (counted === undefined) continue;
-    rows[id] = clientRows(way.key, counted.rows);
-  }
+  // Any file will do, because the plan counts each one again before it moves it.
+  for (const [id, own] of clusters)
+    for (const { name, file, flaw } of own.sort(newestFirst)) {
+      if (id in rows || file === undefined || flaw !== undefined) continue;
+      const counted = await countRows(host(name), file.path, file.sizeBytes ?? 0, signal).catch(() => undefined);
+      if (counted !== undefined) rows[id] = clientRows(way.key, counted.rows);
+    }
   signal?.throwIfAborted();
   return rows;
 }
