@@ -44,7 +44,7 @@ function recovery(make: (one: SampleCluster) => unknown, options: SampleOptions 
     if (atMs > AT_MS) make(one);
     return one;
   };
-  for (const after of [0, 1, 30])
+  for (const after of [-1, 1, 30])
     history = track(history, look(AT_MS + after * 1_000).observation(AT_MS + after * 1_000)).history;
   const atMs = AT_MS + 60_000;
   return recoveryOf(look(atMs).observation(atMs), { history, ...options });

@@ -131,9 +131,9 @@ describe.skipIf(realOvs() === "skip").sequential("commands over time", () => {
     await waitFor(async () => (await confirmed()) && (sightings()[0] ?? 0) >= 2, { what: "it to be believed" });
     const [gate, text, markdown, json] = await Promise.all([
       run("gate", "node1", "--settle", "1s"),
-      run("runbook", "--history", history),
-      run("runbook", "--history", history, "--markdown"),
-      run("runbook", "--history", history, "--json"),
+      run("runbook"),
+      run("runbook", "--markdown"),
+      run("runbook", "--json"),
     ]);
     expect(gate.code).toBe(1);
     expect(gate.out).toMatch(

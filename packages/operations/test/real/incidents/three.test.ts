@@ -156,7 +156,8 @@ describe.skipIf(realOvs() === "skip").sequential("incidents of a cluster of thre
       await lab.judge();
     }
     const { finding } = await lab.until("frequent-elections");
-    expect(finding.remedy.kind).toBe("timer");
+    // Elections alone do not show that a longer timer helps.
+    expect(finding.remedy.kind).toBe("inspect");
     const plan = planElectionTimer(await lab.look(), 1_000, { database: SB, site: lab.site });
     expect(plan.steps).toHaveLength(2);
     expect(await lab.execute(plan)).toMatchObject({ outcome: "done" });
