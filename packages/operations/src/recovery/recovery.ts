@@ -11,7 +11,7 @@ import { chooseWays } from "./choose.ts";
 import { oncePerPod, scaleSteps } from "./pods.ts";
 import { type Rebuilt, rebuildSteps } from "./rebuild-steps.ts";
 import { electionStep, type MemberRenewal, removeStep, renewSteps, retireStep, wakeStep } from "./repair-steps.ts";
-import { sharedStop } from "./shared-stop.ts";
+import { sharedStop, withSharedEffects } from "./shared-stop.ts";
 import { actionsOf, type RecoverySummary, summarize } from "./summary.ts";
 import type { Way, WayOptions } from "./way.ts";
 
@@ -119,7 +119,9 @@ function stepsOf(context: PlanContext, hosts: RestoreFacts, ways: readonly Way[]
     ...renewals.flatMap(([name, parts]) => renewSteps(context, ways, name, parts)),
   ];
   const shared = sharedStop(site, ways);
-  const rebuild = rebuildSteps(context, hosts, rebuilt, shared.checks);
+  const rebuild = rebuildSteps(context, hosts, rebuilt, shared.checks).map((step) =>
+    withSharedEffects(site, shared, step),
+  );
   // Such a platform restarts both databases for a rebuild, so every file of the other one must be usable before.
   return shared.actions.length > 0 ? [...starts, ...repairs, ...rebuild] : [...starts, ...rebuild, ...repairs];
 }

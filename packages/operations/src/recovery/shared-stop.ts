@@ -1,11 +1,14 @@
 /** Where one command stops both databases, the rebuild of one restarts the other. That one must survive it. */
-import { DATABASE_NAMES, databasesOf, type Site } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, type DatabaseKey, databasesOf, type Site } from "@ovnha/cluster/core";
 import type { PlanFinding } from "../plan/plan.ts";
-import { type Check, observed } from "../plan/step.ts";
+import { type Check, observed, type Step } from "../plan/step.ts";
 import { stoppedWith } from "../restore/facts.ts";
+import { serving } from "../restore/step-parts.ts";
 import type { Way } from "./way.ts";
 
 export interface SharedStop {
+  /** The database that restarts without being rebuilt. */
+  readonly key?: DatabaseKey;
   readonly actions: readonly string[];
   readonly blockers: readonly PlanFinding[];
   /** What must hold before the servers are stopped. */
@@ -32,8 +35,23 @@ export function sharedStop(site: Site, ways: readonly Way[]): SharedStop {
   const text = `the rebuild would restart all servers of ${database} too, and that is not known to be safe`;
   const remedy = way === undefined ? "leave out --db" : `solve the problems of ${database} first`;
   return {
+    key,
     actions: [`[${key}] all servers restart with the rebuild`],
     blockers: isSafe ? [] : [{ code: "ALSO_DOWN", text, remedy }],
     checks,
   };
+}
+
+/** Adds what a step of the rebuild does to the other database, so that the rehearsal sees it. */
+export function withSharedEffects(site: Site, { key }: SharedStop, step: Step): Step {
+  if (key === undefined) return step;
+  const names = serving(site, key).map(({ name }) => name);
+  const widen = <T extends Pick<Step, "effects">>(part: T): T => {
+    const { effects = [] } = part;
+    const more = effects
+      .filter(({ type, member }) => (type === "start" || type === "stop") && names.includes(member))
+      .map((effect) => ({ ...effect, database: DATABASE_NAMES[key] }));
+    return more.length === 0 ? part : { ...part, effects: [...effects, ...more] };
+  };
+  return { ...widen(step), undo: step.undo.kind === "actions" ? widen(step.undo) : step.undo };
 }

@@ -38,3 +38,32 @@ test("a rebuild leaves no file to the start script, and does not wait for the po
   expect(text.match(/ (create|join)-cluster /g)).toHaveLength(4);
   expect(text).not.toContain("kubectl wait");
 });
+
+const lostSouth = (): State => new State(3, SB).with("wiped", 2, 3);
+
+test("a rebuild of one database checks, declares and announces the restart of the other", async () => {
+  const { plan } = await planned(new State(3, NB), lostSouth());
+  const [stop, start] = ["stop", "start"].map((name) => plan.steps.find(({ id }) => id === name));
+  for (const { name: member } of members) {
+    const condition = expect.objectContaining({ type: "has-file", database: NB, member });
+    expect(stop?.before).toContainEqual(expect.objectContaining({ condition }));
+    expect(stop?.effects).toContainEqual({ type: "stop", database: NB, member });
+    expect(start?.effects).toContainEqual({ type: "start", database: NB, member });
+  }
+  expect(plan.actions.join()).toContain("[nb] all servers restart");
+});
+
+test("a rebuild follows the renewal of a member of the other database", async () => {
+  const { plan } = await planned(off(NB).with("wiped", 1), off(SB).with("wiped", 1, 2));
+  expect(plan.rebuilt).toEqual([SB]);
+});
+
+test.each([
+  ["is not observed", []],
+  ["has a full disk", [new State(3, NB).with("full", 2)]],
+  ["has a second cluster", [new State(3, NB).with("bootstrap", 3)]],
+])("no rebuild while the other database %s", (_, others) => {
+  const observation = observed(...others, lostSouth());
+  const plan = planRecovery(site, { observation, hosts: hostsOf(site, observation) });
+  expect(plan.blockers.map(({ code }) => code)).toEqual(["ALSO_DOWN"]);
+});
