@@ -66,7 +66,7 @@ export async function mustResume({ plan, state }: LastRecovery, site: Site, isAs
 export function movedFiles({ plan, state }: LastRecovery): PlanFinding[] {
   if (!isHalfDone(plan, state)) return [];
   const text = `an unfinished rebuild has moved files to ovnha-restore-${plan.id}/old beside the databases`;
-  const remedy = `add --resume or --undo; if the cluster has worked since, move ${plan.workFolder} away`;
+  const remedy = `add ${state.undoing ? "" : "--resume or "}--undo; if the cluster has worked since, move ${plan.workFolder} away`;
   return [{ code: "NEWER_FILE", text, remedy }];
 }
 

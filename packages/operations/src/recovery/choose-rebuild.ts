@@ -70,9 +70,10 @@ function mustBeKnown(situation: Situation, need: Need): Need {
     return { ...need, question: { ...question, remedy } };
   }
   if (question !== undefined) return need;
-  if (server.disk === undefined)
-    return ask(server, "its file cannot be read", "NO_FILE", "give ssh access to its host in the site file");
-  return need;
+  const { disk } = server.view.seen;
+  if (disk?.ok === true) return need;
+  const problem = `its file cannot be read (${disk?.error.message ?? "no access to its host"})`;
+  return ask(server, problem, "NO_FILE", "check its host, and the ssh entry for it in the site file");
 }
 
 function lossesOf(source: Server | SourceFacts, away: readonly { readonly name: string }[]): string[] {

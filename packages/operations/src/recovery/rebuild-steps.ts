@@ -1,5 +1,6 @@
 /** The steps of a rebuild: those of a restore, from a member's file or a backup, with checks that nothing newer is left behind. */
-import type { Site } from "@ovnha/cluster/core";
+import { baseName, folderOf, type Site } from "@ovnha/cluster/core";
+import { ASIDE } from "../plan/places.ts";
 import { type Check, observed, type Step, step } from "../plan/step.ts";
 import type { RestoreFacts, SourceFacts } from "../restore/facts.ts";
 import type { PlanContext } from "../restore/step-parts.ts";
@@ -41,10 +42,15 @@ export function rebuildSteps(
     .flatMap((action): Check[] =>
       action.kind === "fetch" ? [{ kind: "copied", at: action.at, path: action.from, copy: action.to }] : [],
     );
+  const inOldFolder = (check: Check): Check =>
+    check.kind === "copied"
+      ? { ...check, path: `${folderOf(check.path)}/${ASIDE}${context.id}/old/${baseName(check.path)}` }
+      : check;
   return steps.flatMap((each) => {
     // The proof takes their place.
     if (each.id === "backup" || each.id === "clients") return [];
     if (each.phase === "freeze") return [{ ...each, patienceMs }];
+    if (each.id === "place") return [{ ...each, before: [...each.before, ...copied.map(inOldFolder)] }];
     if (each.id === "move") return [{ ...each, before: [...each.before, ...copied] }];
     return each.phase === "stop" ? [{ ...each, before: [...each.before, ...beforeStop], patienceMs }, compare] : [each];
   });

@@ -67,7 +67,12 @@ function samplesFor(ways: readonly Way[]): number {
   if (ways.some(isChanging)) return SAMPLES.most;
   const isUrgent = ways.some(({ repair, rebuild }) => rebuild !== undefined || (repair?.first.length ?? 0) > 0);
   const hasCut = ways.some(({ questions }) => questions.some(({ code }) => code === "CUT_OFF"));
-  return hasCut && !isUrgent ? SAMPLES.links : SAMPLES.least;
+  if (hasCut && !isUrgent) return SAMPLES.links;
+  // The host of a server that answers is up. It may only have been too busy to show its disk.
+  const isUnread = ways.some(({ servers }) =>
+    servers.some(({ state, view }) => state === "answers" && view.seen.disk?.ok === false),
+  );
+  return isUnread ? 2 * SAMPLES.least : SAMPLES.least;
 }
 
 /** A server is joining, or one has only just gone silent. */

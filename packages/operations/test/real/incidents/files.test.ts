@@ -56,7 +56,7 @@ describe.skipIf(realOvs() === "skip").sequential("incidents of files, seen befor
     await lab.until("peer-down");
     const { finding } = await lab.until("state-went-backwards");
     expect(finding).toMatchObject({ members: [lab.name(index)], severity: "critical" });
-    expect(finding.remedy).toMatchObject({ isDestructive: false });
+    expect(finding.remedy).toMatchObject({ kind: "rejoin", isDestructive: true });
     expect(finding.evidence[0]?.text).toMatch(/last entry \d+, had acknowledged \d+/);
     await healed(index, former);
   }, 120_000);
@@ -77,7 +77,7 @@ describe.skipIf(realOvs() === "skip").sequential("incidents of files, seen befor
     lab.history = { version: 1, databases: {} };
     lab.withDisks = true;
     const { finding } = await lab.until("state-went-backwards");
-    expect(finding.remedy).toMatchObject({ isDestructive: false });
+    expect(finding.remedy).toMatchObject({ kind: "rejoin", isDestructive: true });
     await lab.until("peer-down");
     await healed(index, former);
   }, 120_000);
