@@ -116,9 +116,19 @@ function ghostsOf(situation: Situation, needs: readonly Need[]): { ghosts: Liste
   const isSilent = (line: Listed): boolean => !isHeard(situation, line);
   const strangers = strangersOf(situation).filter(isSilent);
   const isConfirmed = ({ address }: Listed): boolean => situation.options.stopped?.includes(address) === true;
+  const all = [...new Set([...replaced.filter(isSilent), ...strangers.filter(isConfirmed)])];
+  const partial = all
+    .filter((line) => !isWhole(line))
+    .map(
+      ({ id }): PlanFinding => ({
+        code: "FULL_ID_UNKNOWN",
+        text: `only four digits of the ghost id ${id} are known`,
+        remedy: "give access to a member's file in the site file",
+      }),
+    );
   return {
-    ghosts: [...new Set([...replaced.filter(isSilent), ...strangers.filter(isConfirmed)])].filter(isWhole),
-    unconfirmed: strangers.filter((line) => !isConfirmed(line)).map(askAboutStranger),
+    ghosts: all.filter(isWhole),
+    unconfirmed: [...strangers.filter((line) => !isConfirmed(line)).map(askAboutStranger), ...partial],
   };
 }
 

@@ -97,7 +97,10 @@ export class Lab implements AsyncDisposable {
   siteWith(commands: (verb: "start" | "stop" | "restart", database: string) => string[][]): Site {
     const members = this.access.map(({ name, databases = {} }, index) => {
       const server = (database: string): object => ({
-        remote: databases[database]?.remote,
+        // With the address of a network namespace, the member would count as another machine.
+        remote: String(databases[database]?.remote).includes(":127.")
+          ? databases[database]?.remote
+          : this.cluster(database).member(index).unix,
         control: databases[database]?.control,
         log: databases[database]?.logFile,
         file: this.cluster(database).file(index),
@@ -262,7 +265,7 @@ export class Lab implements AsyncDisposable {
   /** Carries out a recovery. No ovn-northd runs here. */
   async recover(recovery: RecoveryPlan): Promise<void> {
     const plan = { ...recovery, steps: recovery.steps.filter(({ id }) => id !== "prove.northd") };
-    const end = await this.execute({ plan }, { observe: () => this.look(true) });
+    const end = await this.execute({ plan }, { observe: (withDisks?: boolean) => this.look(withDisks === true) });
     if (end.outcome !== "done") throw new Error(`not recovered: ${JSON.stringify(end)}`);
   }
 

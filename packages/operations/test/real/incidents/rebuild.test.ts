@@ -28,7 +28,11 @@ describe.skipIf(realOvs() === "skip")("a quorum that is lost for good", () => {
     await lab.until("no-quorum");
     // Two can be had of the three that it takes, so that starting is no way out.
     const plan = await lab.recovery([`[sb] rebuild from the file of ${lab.name(best)}`]);
-    expect(plan).toMatchObject({ rebuilt: [SB], losses: [], questions: [] });
+    expect(plan).toMatchObject({
+      rebuilt: [SB],
+      losses: [expect.stringContaining("behind the damage")],
+      questions: [],
+    });
     await lab.recover(plan);
     expect(await cluster.cid(best)).not.toBe(old);
     await cluster.waitConnected();

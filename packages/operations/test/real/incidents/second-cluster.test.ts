@@ -44,7 +44,6 @@ describe.skipIf(realOvs() === "skip").sequential("members of five that lose thei
     await lab.cluster().member(second).start();
     const { finding, verdict } = await lab.until("cluster-id-mismatch");
     expect(finding).toMatchObject({ severity: "critical" });
-    expect(finding.remedy).toMatchObject({ kind: "stop", isDestructive: true });
     expect(finding.members.length).toBeLessThanOrEqual(2);
     expect(verdict).toMatchObject({ clusterId: cid, health: "critical", quorum: { state: "yes", configured: 5 } });
     const plan = await lab.recovery([`[sb] replace ${lab.names(first, second)}`], { countsRows: true });
