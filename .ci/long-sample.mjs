@@ -12,7 +12,8 @@ const FILE_S = 240;
  * These are not in the sample. They draw faults and lose elections on real servers for many minutes, so a slow machine
  * could fail them. `npm test` has a short version of each.
  */
-const LEFT_OUT = /\/(recover-killed|kube-ovn|resize|live|cluster-once|mixed-faults|outage-tcp|outage-tls|twin)\.long\.test\.ts$/;
+const LEFT_OUT =
+  /\/(recover-killed|kube-ovn|resize|live|cluster-once|mixed-faults|outage-tcp|outage-tls|twin)\.long\.test\.ts$/;
 
 const [reports] = process.argv.slice(2);
 const git = (...args) => execFileSync("git", args, { encoding: "utf8" }).trim();

@@ -25,7 +25,7 @@ export function needOf(situation: Situation, server: Server): Need {
   return ask(server, "disk full", "SPACE", `free space in ${folder}, and do not restart its server before that`);
 }
 
-export function ask(server: Server, problem: string, code: PlanCode, remedy: string, detail = problem): Need {
+export function ask(server: Server, problem: string, code: PlanCode, remedy: string, detail: string = problem): Need {
   return { server, need: "person", problem, question: { code, text: `${server.name}: ${detail}`, remedy } };
 }
 
