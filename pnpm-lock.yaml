@@ -216,6 +216,9 @@ importers:
       '@ovnha/runner':
         specifier: workspace:*
         version: link:../runner
+      '@ovnha/server':
+        specifier: workspace:*
+        version: link:../server
       '@ovnha/simulator':
         specifier: workspace:*
         version: link:../simulator
@@ -366,6 +369,9 @@ importers:
         specifier: 'catalog:'
         version: 2.9.1
     devDependencies:
+      '@ovnha/server':
+        specifier: workspace:*
+        version: link:../server
       '@ovnha/testkit':
         specifier: workspace:*
         version: link:../testkit
@@ -381,6 +387,9 @@ importers:
       '@ovnha/ovsdb':
         specifier: workspace:*
         version: link:../ovsdb
+      '@ovnha/server':
+        specifier: workspace:*
+        version: link:../server
 
 packages:
 

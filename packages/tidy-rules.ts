@@ -41,8 +41,11 @@ export const LINES_MAX = 400;
 /** Packages that are an edge from end to end: one starts processes, the other reads arguments and prints. */
 const ALL_EDGE = new Set(["testkit", "cli"]);
 const TESTKIT = "@ovnha/testkit";
-/** Tests of a server need a client. */
-const FOR_TESTS: Readonly<Record<string, readonly string[]>> = { server: ["@ovnha/ovsdb"] };
+/** Tests of a server need a client, and tests of the twin need the launcher of servers. */
+const FOR_TESTS: Readonly<Record<string, readonly string[]>> = {
+  server: ["@ovnha/ovsdb"],
+  simulator: ["@ovnha/server"],
+};
 
 const IMPURE_GLOBALS = new Set(["performance", "process", "Buffer", "setTimeout", "setInterval", "setImmediate"]);
 const IMPURE_MEMBERS = new Set([

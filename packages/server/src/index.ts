@@ -10,3 +10,5 @@ export {
   type StartMemberOptions,
 } from "./cluster/edge/start-cluster.ts";
 export type { ClusterMember } from "./cluster/edge/member.ts";
+export { startChild } from "./process/edge/child.ts";
+export { LaunchError, ServerProcess, type ServerProcessOptions } from "./process/edge/server-process.ts";

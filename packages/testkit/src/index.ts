@@ -1,5 +1,5 @@
 /**
- * `@ovnha/testkit`: real servers and clusters for tests. This entry has what most tests need, and imports nothing but Node.js.
+ * `@ovnha/testkit`: real servers and clusters for tests. This entry has what most tests need.
  * Everything else has an entry of its own, such as `@ovnha/testkit/netns`.
  */
 export { canNetns, ovsHas, ovsVersion, realOvs, SCHEMAS } from "./environment.ts";
@@ -8,7 +8,6 @@ export { Hopeless, waitFor, type WaitOptions } from "./wait-for.ts";
 export { dialRemote, dumpRows, rawCall, type RawJson, serverRow, type ServerDatabaseRow } from "./raw-client.ts";
 export {
   OvsdbServer,
-  PortTaken,
   type ServerSpec,
   type StandaloneOptions,
   startStandalone,

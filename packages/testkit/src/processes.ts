@@ -1,16 +1,15 @@
 /** Child processes and folders that end with their test. */
-import { type ChildProcess, execFile, spawn, spawnSync } from "node:child_process";
+import { type ChildProcess, execFile } from "node:child_process";
 import { randomInt } from "node:crypto";
-import { closeSync, mkdtempSync, openSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { startChild } from "@ovnha/server";
 
-const children = new Set<ChildProcess>();
 const folders = new Set<string>();
 
 process.on("exit", () => {
-  for (const child of children) child.kill("SIGKILL");
   if (process.env["OVNHA_KEEP"] !== "1") for (const folder of folders) rmSync(folder, { recursive: true, force: true });
 });
 for (const signal of ["SIGINT", "SIGTERM"] as const)
@@ -35,25 +34,9 @@ export function atExit(clean: () => void): void {
   process.on("exit", clean);
 }
 
-let wrapper: readonly string[] | undefined;
-
-/** Returns a command prefix that makes the kernel kill a child when this process ends (prctl(2), PR_SET_PDEATHSIG). */
-function withParent(): readonly string[] {
-  const command = ["setpriv", "--pdeathsig", "KILL"];
-  wrapper ??= spawnSync("setpriv", [...command.slice(1), "true"]).status === 0 ? command : [];
-  return wrapper;
-}
-
 /** Starts a process that writes to a file, and that ends with this process. */
 export function startProcess(command: string, args: readonly string[], outputFile: string): ChildProcess {
-  const output = openSync(outputFile, "a");
-  const [first = command, ...rest] = [...withParent(), command, ...args];
-  const child = spawn(first, rest, { stdio: ["ignore", output, output] });
-  closeSync(output);
-  children.add(child);
-  child.once("exit", () => children.delete(child));
-  child.once("error", () => children.delete(child));
-  return child;
+  return startChild([command, ...args], outputFile);
 }
 
 /** Runs a command, and returns its output. Rejects with its error output if it fails or takes longer than `timeoutMs`. */

@@ -1,10 +1,8 @@
-/** Runs real ovsdb-server processes. */
-import type { ChildProcess } from "node:child_process";
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+/** Servers of tests, with folders and ports that end with the test. */
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { freePort, removeFolder, runCommand, startProcess, temporaryFolder } from "./processes.ts";
-import { rawCall } from "./raw-client.ts";
-import { Hopeless, waitFor } from "./wait-for.ts";
+import { LaunchError, ServerProcess } from "@ovnha/server";
+import { freePort, removeFolder, runCommand, temporaryFolder } from "./processes.ts";
 
 export type TlsFiles = { readonly ca: string; readonly cert: string; readonly key: string };
 
@@ -20,16 +18,13 @@ export type ServerSpec = {
   readonly prefix?: readonly string[];
 };
 
-/** Another process uses the port. ovsdb-server starts nevertheless, so clients would talk to the other process. */
-export class PortTaken extends Hopeless {}
-
 /** Calls `attempt` up to three times while ports are in use. */
 export async function retryTaken<T>(attempt: () => Promise<T>): Promise<T> {
   for (let triesLeft = 2; ; triesLeft--) {
     try {
       return await attempt();
     } catch (error) {
-      if (!(error instanceof PortTaken) || triesLeft === 0) throw error;
+      if (!(error instanceof LaunchError && error.code === "PORT_TAKEN") || triesLeft === 0) throw error;
     }
   }
 }
@@ -42,14 +37,14 @@ export class OvsdbServer implements AsyncDisposable {
   readonly unix: string;
   readonly tcp: string | undefined;
   readonly ssl: string | undefined;
-  #child: ChildProcess | undefined;
+  readonly #process: ServerProcess;
   #owned = false;
-  #paused = false;
 
   constructor(spec: ServerSpec) {
     this.spec = spec;
     this.dir = spec.dir;
-    this.unix = `unix:${join(spec.dir, "db.sock")}`;
+    this.#process = new ServerProcess({ ...spec, args: argumentsOf(spec) });
+    this.unix = `unix:${this.#process.socket}`;
     const find = (kind: string): string | undefined => {
       const [, port, ip] =
         spec.listen
@@ -68,12 +63,12 @@ export class OvsdbServer implements AsyncDisposable {
 
   /** Undefined: the process does not run. */
   get pid(): number | undefined {
-    return this.#child?.exitCode === null && this.#child.signalCode === null ? this.#child.pid : undefined;
+    return this.#process.pid;
   }
 
   /** True between {@link pause} and {@link resume}. */
   get paused(): boolean {
-    return this.#paused && this.pid !== undefined;
+    return this.#process.isPaused;
   }
 
   /** Makes disposal delete the folder too. */
@@ -84,89 +79,38 @@ export class OvsdbServer implements AsyncDisposable {
 
   /** Starts the process, and waits until it answers. */
   async start(): Promise<this> {
-    const { dir, databases, listen, extraArgs, tls, prefix = [] } = this.spec;
-    // Without a file, ovsdb-server would open the database of this machine.
-    if (databases.length === 0) throw new Error("an ovsdb-server needs a database");
-    const args = [
-      ...databases,
-      `--remote=p${this.unix}`,
-      ...listen.map((remote) => `--remote=${remote}`),
-      `--unixctl=${join(dir, "ctl")}`,
-      `--log-file=${join(dir, "log")}`,
-      "--no-chdir",
-      "-vconsole:off",
-      "-vfile:info",
-      ...(tls === undefined ? [] : [`--ca-cert=${tls.ca}`, `--certificate=${tls.cert}`, `--private-key=${tls.key}`]),
-      ...extraArgs,
-    ];
-    const [command = "ovsdb-server", ...before] = [...prefix, "ovsdb-server"];
-    const logged = this.log().length;
-    const child = startProcess(command, [...before, ...args], join(dir, "output"));
-    this.#child = child;
-    this.#paused = false;
-    try {
-      await waitFor(() => this.#answers(child, logged), { what: `ovsdb-server in ${dir}` });
-    } catch (error) {
-      await this.kill();
-      throw error;
-    }
+    await this.#process.start();
     return this;
-  }
-
-  /** Checks that it answers on its own ports. `logged`: the length of the log before this start, in characters. */
-  async #answers(child: ChildProcess, logged: number): Promise<true> {
-    const log = (): string => this.log().slice(logged);
-    if (child.pid === undefined || child.exitCode !== null || child.signalCode !== null) {
-      const output = readFileSync(join(this.dir, "output"), "utf8");
-      const end = child.pid === undefined ? "did not start" : `ended with ${child.exitCode ?? child.signalCode}`;
-      throw new Hopeless(`ovsdb-server in ${this.dir} ${end}: ${`${log()}${output}`.slice(-4_000)}`);
-    }
-    await rawCall(this.unix, "list_dbs", [], 1_000);
-    const failed = /^.*listen failed.*$/m.exec(log())?.[0];
-    if (failed !== undefined) throw new PortTaken(`ovsdb-server in ${this.dir}: ${failed}`);
-    return true;
   }
 
   /** Returns the whole log. */
   log(): string {
-    const file = join(this.dir, "log");
-    return existsSync(file) ? readFileSync(file, "utf8") : "";
+    return this.#process.log();
   }
 
-  /** Runs `ovs-appctl` with these arguments. */
+  /** Returns what `ovs-appctl` prints for these arguments. */
   appctl(...args: readonly string[]): Promise<string> {
-    return runCommand("ovs-appctl", ["-t", join(this.dir, "ctl"), ...args]);
+    return this.#process.command(args);
   }
 
-  /** Sends SIGSTOP: the kernel still accepts connections, and the server answers nothing. */
+  /** As SIGSTOP: the kernel still accepts connections, and the server answers nothing. */
   pause(): void {
-    this.#paused = true;
-    this.#child?.kill("SIGSTOP");
+    this.#process.pause();
   }
 
   /** Undoes {@link pause}. */
   resume(): void {
-    this.#paused = false;
-    this.#child?.kill("SIGCONT");
+    this.#process.resume();
   }
 
   /** Sends a signal, and waits until the process has exited. */
-  async kill(signal: "SIGKILL" | "SIGTERM" = "SIGKILL"): Promise<void> {
-    const child = this.#child;
-    if (child === undefined || this.pid === undefined) return;
-    const gone = new Promise<void>((resolve) => child.once("exit", () => resolve()));
-    child.kill(signal);
-    if (signal === "SIGTERM") child.kill("SIGCONT");
-    await gone;
+  kill(signal: "SIGKILL" | "SIGTERM" = "SIGKILL"): Promise<void> {
+    return this.#process.kill(signal);
   }
 
-  /** Runs `ovs-appctl exit`: a leader transfers its leadership first. */
-  async exitGracefully(): Promise<void> {
-    const child = this.#child;
-    if (child === undefined || this.pid === undefined) return;
-    const gone = new Promise<void>((resolve) => child.once("exit", () => resolve()));
-    await this.appctl("exit");
-    await gone;
+  /** As `ovs-appctl exit`: a leader transfers its leadership first. */
+  exitGracefully(): Promise<void> {
+    return this.#process.stop();
   }
 
   /** Restarts the process with SIGTERM. */
@@ -179,6 +123,12 @@ export class OvsdbServer implements AsyncDisposable {
     await this.kill("SIGKILL");
     if (this.#owned) removeFolder(this.dir);
   }
+}
+
+function argumentsOf({ listen, tls, extraArgs }: ServerSpec): string[] {
+  const files =
+    tls === undefined ? [] : [`--ca-cert=${tls.ca}`, `--certificate=${tls.cert}`, `--private-key=${tls.key}`];
+  return [...listen.map((remote) => `--remote=${remote}`), ...files, ...extraArgs];
 }
 
 export type StandaloneOptions = {

@@ -17,7 +17,7 @@ async function program(
   end: "exit" | "throw" | "wait",
   kind: "loopback" | "netns",
 ): Promise<{ child: ChildProcess; left: Left }> {
-  const child = spawn(process.execPath, ["--import", "tsx", PROGRAM, end, kind], {
+  const child = spawn(process.execPath, ["--conditions=ovnha-source", "--import", "tsx", PROGRAM, end, kind], {
     stdio: ["ignore", "pipe", "ignore"],
   });
   let text = "";

@@ -9,7 +9,6 @@ import {
   type OvsdbServer as Server,
   ovsdbClient,
   ovsdbTransact,
-  PortTaken,
   rawCall,
   realOvs,
   removeFolder,
@@ -107,7 +106,7 @@ describe.skipIf(realOvs() === "skip")("a standalone server", () => {
     await runCommand("ovsdb-tool", ["create", ...databases, SCHEMAS.vswitch]);
     const spec = { dir, databases, listen: [`ptcp:${port}:127.0.0.1`], extraArgs: [], tls: undefined };
     const late = new OvsdbServer(spec);
-    await expect(late.start()).rejects.toThrow(PortTaken);
+    await expect(late.start()).rejects.toMatchObject({ code: "PORT_TAKEN" });
     expect(late.pid).toBeUndefined();
     other.close();
     removeFolder(dir);

@@ -1,5 +1,6 @@
 /** `ovnha sim twin`: runs scenarios on real servers and in the simulator, and compares. */
 import { profileOf } from "@ovnha/raft";
+import { ServerProcess } from "@ovnha/server";
 import { shippedScenarios } from "@ovnha/simulator";
 import {
   type Comparison,
@@ -139,7 +140,7 @@ async function runOne(
 ): Promise<Result> {
   const { name } = scenario;
   try {
-    const real = await runReal(scenario, { keep, signal: terminal.signal, onStep });
+    const real = await runReal(scenario, { launcher: ServerProcess, keep, signal: terminal.signal, onStep });
     const { interrupted, checkpoints, acked, unknown, longestOutageMs, refusals } = real;
     const isEmpty = interrupted !== undefined && checkpoints.length === 0;
     onStep("simulating");

@@ -1,4 +1,5 @@
 /** The shipped schedules on real ovsdb-servers: what must be equal is equal. `ovnha sim twin` compares times too. */
+import { ServerProcess } from "@ovnha/server";
 import { realOvs } from "@ovnha/testkit";
 import { describe, expect, test } from "vitest";
 import { canNetns } from "../../src/twin/edge/networks.ts";
@@ -29,7 +30,7 @@ describe.skipIf(realOvs() === "skip")("real servers do as the simulator says", (
   scenarios.push(["two databases on the same hosts", TWO_DATABASES]);
 
   test.concurrent.each(scenarios)("%s", { timeout: 400_000 }, async (_name, scenario) => {
-    const real = await runReal(scenario, { keep: false });
+    const real = await runReal(scenario, { launcher: ServerProcess, keep: false });
     const rows = compare(real, await simulated(scenario, ovsVersion() ?? "", 100));
     expect(rows.filter(({ agrees, isTime }) => !agrees && !isTime)).toEqual([]);
     expect(rows.length).toBeGreaterThan(3);

@@ -1,4 +1,5 @@
 /** A short schedule on real ovsdb-servers and in the simulator; the long tests have the shipped ones. */
+import { ServerProcess } from "@ovnha/server";
 import { realOvs } from "@ovnha/testkit";
 import { expect, test } from "vitest";
 import { ovsVersion } from "../../src/twin/edge/commands.ts";
@@ -20,7 +21,10 @@ schedule:
   - { at: 5s, join: m4, via: [m2] }
 run: { for: 8s }
 `);
-  const rows = compare(await runReal(scenario, { keep: false }), await simulated(scenario, ovsVersion() ?? "", 50));
+  const rows = compare(
+    await runReal(scenario, { launcher: ServerProcess, keep: false }),
+    await simulated(scenario, ovsVersion() ?? "", 50),
+  );
   expect(rows.filter(({ agrees, isTime }) => !agrees && !isTime)).toEqual([]);
   expect(rows.length).toBeGreaterThan(3);
 });
@@ -41,7 +45,7 @@ schedule:
   - { at: 9500ms, write: m3 }
 run: { for: 12s }
 `);
-  const real = await runReal(scenario, { keep: false });
+  const real = await runReal(scenario, { launcher: ServerProcess, keep: false });
   expect(real.writes).toMatchObject([
     { member: "m2", outcome: "committed" },
     { member: "m3", outcome: "not running" },

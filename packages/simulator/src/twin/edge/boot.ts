@@ -10,7 +10,7 @@ export async function boot(
   policy: BootPolicy,
   via: readonly Target[] = ["all"],
 ): Promise<void> {
-  if (member.process !== undefined) return;
+  if (member.server.isRunning) return;
   if (!member.hasFile) {
     const how = policy === "kube-ovn" ? await kubeOvnPolicy(cluster, member) : policy;
     if (how === "same-disk") {

@@ -8,6 +8,7 @@ import type { Scenario } from "../../scenario/scenario.ts";
 import type { Condition, Target } from "../../scenario/types.ts";
 import { needsNetworks } from "../needs.ts";
 import { atExit } from "./at-exit.ts";
+import type { Launching } from "./launcher.ts";
 import { Networks } from "./networks.ts";
 import { type MemberStatus, RealMember } from "./member.ts";
 
@@ -28,22 +29,19 @@ export class RealCluster implements AsyncDisposable {
   readonly named: Map<string, { readonly members: readonly RealMember[]; readonly end: () => Promise<void> }> =
     new Map();
   readonly scenario: Scenario;
-  readonly #keep: boolean;
-  readonly #signal: AbortSignal | undefined;
+  readonly #launching: Launching;
   readonly #forget: () => void;
   /** Where the schedule cuts links or moves addresses. */
   readonly networks: Networks | undefined;
 
   /** With an aborted `signal` nothing is waited for any more and no server is started. */
-  constructor(scenario: Scenario, keep: boolean, signal?: AbortSignal) {
+  constructor(scenario: Scenario, launching: Launching) {
     this.networks = needsNetworks(scenario) ? new Networks() : undefined;
     this.dir = mkdtempSync(join(tmpdir(), "quorum-twin-"));
     this.scenario = scenario;
-    this.#keep = keep;
-    this.#signal = signal;
+    this.#launching = launching;
     this.#forget = atExit(() => {
-      for (const { process } of this.members) process?.kill("SIGKILL");
-      if (!keep) rmSync(this.dir, { recursive: true, force: true });
+      if (!launching.keep) rmSync(this.dir, { recursive: true, force: true });
     });
   }
 
@@ -66,8 +64,8 @@ export class RealCluster implements AsyncDisposable {
     const place = await this.networks?.add();
     const member =
       place === undefined
-        ? new RealMember(this.dir, name, `tcp:127.0.0.1:${await freePort()}`, [], this.#signal)
-        : new RealMember(this.dir, name, `tcp:${place.address}:${RAFT_PORT}`, place.prefix, this.#signal);
+        ? new RealMember(this.dir, name, `tcp:127.0.0.1:${await freePort()}`, [], this.#launching)
+        : new RealMember(this.dir, name, `tcp:${place.address}:${RAFT_PORT}`, place.prefix, this.#launching);
     this.members.push(member);
     return member;
   }
@@ -81,7 +79,7 @@ export class RealCluster implements AsyncDisposable {
   async wait(holds: () => Promise<boolean>, limitMs: number, what: string): Promise<void> {
     const deadlineMs = performance.now() + limitMs;
     while (!(await holds())) {
-      this.#signal?.throwIfAborted();
+      this.#launching.signal?.throwIfAborted();
       if (performance.now() > deadlineMs)
         throw new Error(`waited ${limitMs / 1000} s for ${what}, which did not happen`);
       await new Promise((resolve) => setTimeout(resolve, 50));
@@ -126,7 +124,7 @@ export class RealCluster implements AsyncDisposable {
     if (target === "leader" || target === "followers" || target === "others") {
       const lead = (await this.leader())?.member;
       if (target === "leader") return lead === undefined ? [] : [lead];
-      return members.filter((member) => member !== lead && member.process !== undefined);
+      return members.filter((member) => member !== lead && member.server.isRunning);
     }
     if (target === "random") return members.slice(0, 1);
     return [...(this.named.get(target)?.members ?? [this.member(target)])];
@@ -170,10 +168,9 @@ export class RealCluster implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    for (const member of this.members) if (member.isPaused) member.signal(false);
     await Promise.all(this.members.map((member) => member.stop("kill")));
     await this.networks?.remove();
-    if (!this.#keep) rmSync(this.dir, { recursive: true, force: true });
+    if (!this.#launching.keep) rmSync(this.dir, { recursive: true, force: true });
     this.#forget();
   }
 }

@@ -4,14 +4,9 @@ import { execFile, spawnSync } from "node:child_process";
 const LIMIT_MS = 15_000;
 
 /** Gives what it printed; rejects with what it complained about. */
-export function command(
-  name: string,
-  args: readonly string[],
-  limitMs: number = LIMIT_MS,
-  signal?: AbortSignal,
-): Promise<string> {
+export function command(name: string, args: readonly string[]): Promise<string> {
   return new Promise((resolve, reject) => {
-    const options = { encoding: "utf8", timeout: limitMs, maxBuffer: 1 << 24, ...(signal && { signal }) } as const;
+    const options = { encoding: "utf8", timeout: LIMIT_MS, maxBuffer: 1 << 24 } as const;
     execFile(name, args, options, (error, stdout, stderr) => {
       if (error === null) resolve(stdout);
       else

@@ -7,6 +7,7 @@ import type { Scenario, UntimedStep } from "../../scenario/scenario.ts";
 import type { Condition } from "../../scenario/types.ts";
 import type { Checkpoint, SingleWrite } from "../../run/trace.ts";
 import { RealCluster } from "./cluster.ts";
+import type { Launching } from "./launcher.ts";
 import { look, lost } from "./look.ts";
 import { type Later, perform } from "./perform.ts";
 import { Writer } from "./writer.ts";
@@ -28,14 +29,14 @@ export type Written = {
 export class RealHosts implements AsyncDisposable {
   readonly #groups: readonly Group[];
 
-  constructor(scenario: Scenario, keep: boolean, signal: AbortSignal) {
+  constructor(scenario: Scenario, launching: Launching) {
     const parts =
       scenario.groups.length === 0
         ? [{ name: "", scenario }]
         : scenario.groups.map((group) => ({ name: group.name, scenario: scenarioOf(scenario, group) }));
     this.#groups = parts.map(({ name, scenario: own }) => ({
       name,
-      cluster: new RealCluster(own, keep, signal),
+      cluster: new RealCluster(own, launching),
       perSecond: own.clients[0]?.perSecond ?? 10,
     }));
   }

@@ -10,7 +10,7 @@ export async function look(
   const lead = await cluster.leader();
   const running = new Set(
     statuses.flatMap((status, i) =>
-      status === undefined || cluster.members[i]?.isPaused === true ? [] : [status.sid.slice(0, 4)],
+      status === undefined || cluster.members[i]?.server.isPaused === true ? [] : [status.sid.slice(0, 4)],
     ),
   );
   const votes = lead?.status.servers.filter((sid) => running.has(sid)).length ?? 0;
@@ -23,13 +23,13 @@ export async function look(
     leader: isUsable ? lead.member.name : undefined,
     configured: known?.servers.length ?? 0,
     clusters: cids.size,
-    alive: cluster.members.filter(({ process }) => process !== undefined).length,
+    alive: cluster.members.filter(({ server }) => server.isRunning).length,
   };
 }
 
 /** Acknowledged writes that the leader does not hold; undefined where there is none, or it could not be asked. */
 export async function lost(cluster: RealCluster, acked: readonly number[]): Promise<number | undefined> {
   const { leader } = await look(cluster);
-  const held = leader === undefined ? undefined : await numbersOf(cluster.member(leader).socket);
+  const held = leader === undefined ? undefined : await numbersOf(cluster.member(leader).server.socket);
   return held === undefined ? undefined : acked.filter((number) => !held.has(number)).length;
 }

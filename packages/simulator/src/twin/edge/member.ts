@@ -1,12 +1,11 @@
 /** One real ovsdb-server of a twin: its folder, its process and its status. */
-import { type ChildProcess, spawn } from "node:child_process";
 import { createHash } from "node:crypto";
 import { copyFileSync, existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type ClusterStatus, parseClusterStatus } from "@ovnha/cluster/core";
 import type { StopHow } from "../../scenario/types.ts";
-import { withParent } from "./at-exit.ts";
 import { command } from "./commands.ts";
+import type { Launched, Launching } from "./launcher.ts";
 import { askOnce } from "./rpc.ts";
 
 export const DATABASE = "Twin";
@@ -15,7 +14,7 @@ const SCHEMA = {
   version: "1.0.0",
   tables: { Write: { columns: { number: { type: "integer" } }, isRoot: true } },
 };
-const READY_MS = 15_000;
+const COMMAND_MS = 3000;
 
 export type MemberStatus = {
   readonly cid: string;
@@ -37,29 +36,24 @@ function summaryOf(status: ClusterStatus, sid: string): MemberStatus {
 export class RealMember {
   readonly name: string;
   readonly address: string;
-  readonly socket: string;
   readonly dir: string;
-  process: ChildProcess | undefined;
-  isPaused = false;
+  readonly server: Launched;
   isMember = true;
   /** Every server id that it has had. */
   readonly sids: string[] = [];
   /** Why it did not start. */
   refusal: string | undefined;
   #identity: { readonly sid: string; readonly cid: string | undefined } | undefined;
-  #starts = 0;
-
-  /** What runs a command in the network of this member; nothing on loopback. */
-  readonly #prefix: readonly string[];
+  #wipes = 0;
   readonly #signal: AbortSignal | undefined;
 
-  constructor(dir: string, name: string, address: string, prefix: readonly string[] = [], signal?: AbortSignal) {
+  /** `prefix`: what runs a command in the network of this member; nothing on loopback. */
+  constructor(dir: string, name: string, address: string, prefix: readonly string[], { launcher, signal }: Launching) {
     this.dir = join(dir, name);
     this.name = name;
-    this.#prefix = prefix;
     this.#signal = signal;
     this.address = address;
-    this.socket = join(this.dir, "db.sock");
+    this.server = new launcher({ dir: this.dir, databases: [this.file], prefix });
     mkdirSync(this.dir, { recursive: true });
   }
 
@@ -102,76 +96,24 @@ export class RealMember {
 
   /** Resolves once it listens, or has refused. */
   async start(): Promise<void> {
-    this.#signal?.throwIfAborted();
-    if (this.process !== undefined) return;
-    const run = ++this.#starts;
-    const log = join(this.dir, `log-${run}`);
-    const [program = "", ...args] = [...withParent(), ...this.#prefix, "ovsdb-server"];
-    const child = spawn(
-      program,
-      [
-        ...args,
-        "-vfile:info",
-        "-vconsole:off",
-        "-vsyslog:off",
-        `--log-file=${log}`,
-        `--unixctl=${join(this.dir, "ctl")}`,
-        `--remote=punix:${this.socket}`,
-        this.file,
-      ],
-      // A group of its own: a terminal sends Ctrl-C to all of ours, and this one is stopped by us.
-      { stdio: ["ignore", "ignore", "pipe"], detached: true },
-    );
-    let complaint = "";
-    child.stderr.setEncoding("utf8").on("data", (text: string) => {
-      if (complaint.length < 4000) complaint += text;
-    });
-    this.process = child;
     this.refusal = undefined;
-    let isGone = false;
-    child.once("exit", () => {
-      isGone = true;
-      if (this.process === child) this.process = undefined;
-    });
-    child.once("error", (error) => {
-      isGone = true;
-      complaint ||= error.message;
-      if (child.pid === undefined) this.process = undefined;
-    });
-    const deadlineMs = performance.now() + READY_MS;
-    while (!isGone && performance.now() < deadlineMs) {
+    try {
+      await this.server.start(this.#signal);
+    } catch (error) {
       this.#signal?.throwIfAborted();
-      const isUp = await this.ctl("version").then(
-        () => true,
-        () => false,
-      );
-      if (isUp) break;
-      await new Promise((resolve) => setTimeout(resolve, 20));
+      if (!(error instanceof Error && "reason" in error)) throw error;
+      this.refusal = String(error.reason);
     }
-    if (!isGone) return;
-    this.refusal = complaint.trim().split("\n").at(-1) ?? "it ended at once";
   }
 
-  async stop(how: Exclude<StopHow, "powerloss">): Promise<void> {
-    const child = this.process;
-    if (child === undefined) return;
-    const ended = new Promise((resolve) => child.once("exit", resolve));
-    if (how === "exit") await this.ctl("exit").catch(() => child.kill("SIGKILL"));
-    else child.kill(how === "terminate" ? "SIGTERM" : "SIGKILL");
-    await ended;
-    this.isPaused = false;
-    this.process = undefined;
-  }
-
-  signal(isPaused: boolean): void {
-    this.isPaused = isPaused;
-    this.process?.kill(isPaused ? "SIGSTOP" : "SIGCONT");
+  stop(how: Exclude<StopHow, "powerloss">): Promise<void> {
+    return how === "exit" ? this.server.stop() : this.server.kill(how === "terminate" ? "SIGTERM" : "SIGKILL");
   }
 
   /** Puts the file aside: nothing is deleted before the end. */
   wipe(what: "all" | "db-only"): void {
     if (!this.hasFile) return;
-    renameSync(this.file, `${this.file}.wiped-${this.#starts}-${Date.now()}`);
+    renameSync(this.file, `${this.file}.wiped-${++this.#wipes}`);
     if (what === "all") this.#identity = undefined;
   }
 
@@ -186,12 +128,12 @@ export class RealMember {
   }
 
   ctl(...args: readonly string[]): Promise<string> {
-    return command("ovs-appctl", ["--timeout=3", "-t", join(this.dir, "ctl"), ...args], 5000, this.#signal);
+    return this.server.command(args, COMMAND_MS);
   }
 
   /** Undefined if it is down, frozen, or does not answer. */
   async status(): Promise<MemberStatus | undefined> {
-    if (this.process === undefined || this.isPaused) return undefined;
+    if (!this.server.isRunning || this.server.isPaused) return undefined;
     const found = await this.ctl("cluster/status", DATABASE).then(parseClusterStatus, () => undefined);
     if (found?.serverId === undefined) return undefined;
     const status = summaryOf(found, found.serverId.uuid);
@@ -206,14 +148,14 @@ export class RealMember {
 
   /** `_Server.Database.connected`; undefined if it does not answer. */
   async connection(): Promise<boolean | undefined> {
-    if (this.process === undefined || this.isPaused) return undefined;
+    if (!this.server.isRunning || this.server.isPaused) return undefined;
     const query = {
       op: "select",
       table: "Database",
       where: [["name", "==", DATABASE]],
       columns: ["connected", "leader"],
     };
-    const answer = (await askOnce(this.socket, "transact", ["_Server", query], 2000).catch(() => undefined)) as
+    const answer = (await askOnce(this.server.socket, "transact", ["_Server", query], 2000).catch(() => undefined)) as
       | [{ readonly rows?: readonly { readonly connected: boolean }[] }]
       | undefined;
     return answer?.[0].rows?.[0]?.connected;

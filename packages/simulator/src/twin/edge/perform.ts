@@ -86,9 +86,9 @@ async function doOne({ cluster, writer }: Place, member: RealMember, effect: Mem
     case "restore-disk":
       return member.restore(`mark-${effect.toMs}`);
     case "freeze":
-      return member.signal(true);
+      return member.server.pause();
     case "thaw":
-      return member.signal(false);
+      return member.server.resume();
     case "appctl":
       return control(member, effect.command);
     case "leave":

@@ -6,6 +6,7 @@ import type { Checkpoint, SingleWrite } from "../../run/trace.ts";
 import { verbOf } from "../../verbs/table.ts";
 import { Diary, type Interruption } from "./diary.ts";
 import { RealHosts } from "./hosts.ts";
+import type { Launching } from "./launcher.ts";
 import { whyNot } from "./possible.ts";
 
 export type RealRun = {
@@ -32,10 +33,7 @@ export type RealRun = {
   readonly interrupted: Interruption | undefined;
 };
 
-export type RealRunOptions = {
-  readonly keep: boolean;
-  /** After an abort, the servers are stopped at once, and the results so far are returned. */
-  readonly signal?: AbortSignal | undefined;
+export type RealRunOptions = Launching & {
   /** Called as a step begins, and now and then while it waits. */
   readonly onStep?: (text: string) => void;
 };
@@ -53,7 +51,7 @@ export async function runReal(scenario: Scenario, options: RealRunOptions): Prom
   setMaxListeners(0, signal);
   const isInterrupted = (): boolean => options.signal?.aborted === true;
   const sleep = (ms: number): Promise<void> => delay(Math.max(0, ms), undefined, { signal });
-  await using hosts = new RealHosts(scenario, options.keep, signal);
+  await using hosts = new RealHosts(scenario, { ...options, signal });
   const diary = new Diary(scenario, options.onStep);
   try {
     await hosts.form(() => over.abort());

@@ -60,12 +60,12 @@ export class Writer {
   writeOnce(member: RealMember): void {
     const sinceMs = performance.now() - this.#startMs;
     const at = this.singles.length;
-    const isRunning = member.process !== undefined;
+    const isRunning = member.server.isRunning;
     const write = { atUs: sinceMs * 1000, member: member.name, tookUs: undefined } as const;
     this.singles.push({ ...write, outcome: isRunning ? "no answer" : "not running" });
     if (!isRunning) return;
     const number = ++this.#next;
-    const asker = new Asker(member.socket);
+    const asker = new Asker(member.server.socket);
     this.#waiting.add(asker);
     const end = (outcome: SingleWrite["outcome"]): void => {
       this.#waiting.delete(asker);
@@ -82,7 +82,7 @@ export class Writer {
 
   /** Many writes through one member, as fast as it answers. */
   async burst(member: RealMember, count: number): Promise<void> {
-    const asker = new Asker(member.socket);
+    const asker = new Asker(member.server.socket);
     try {
       for (let i = 0; i < count && !this.#isOver; i++) {
         const number = ++this.#next;
@@ -105,7 +105,7 @@ export class Writer {
       if (isOver.yes || member === undefined) break;
       if ((await member.connection()) === false) throw new Error("the server is not connected any more");
       const number = ++this.#next;
-      const further = askOnce(member.socket, "transact", [DATABASE, insertOf(number)], FURTHER_MS);
+      const further = askOnce(member.server.socket, "transact", [DATABASE, insertOf(number)], FURTHER_MS);
       further.then(
         () => this.#acknowledged(number, true),
         () => {},
@@ -137,7 +137,7 @@ export class Writer {
       if (asker === undefined) {
         const member = members[turn++ % members.length];
         if (member !== undefined && (await member.isConnected())) {
-          asker = new Asker(member.socket);
+          asker = new Asker(member.server.socket);
           this.#asker = asker;
           at = member;
         } else if (turn % members.length === 0) await new Promise((resolve) => setTimeout(resolve, 50));
