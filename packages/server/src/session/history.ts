@@ -1,6 +1,7 @@
 /** The last transactions of a database, from which a client that comes back continues (`monitor_cond_since`). */
 import { ZERO_UUID } from "@ovnha/ovsdb/core";
 import type { Database } from "../table/database.ts";
+import { atomsOf } from "../table/row.ts";
 import type { Change } from "../table/table.ts";
 
 export const NO_TRANSACTION: string = ZERO_UUID;
@@ -16,14 +17,16 @@ export class History {
     return this.#transactions.at(-1)?.id;
   }
 
-  /** The history never gets larger than the database, because then its content would be the shorter answer. */
+  /** The rows before and after the transactions never have more atoms than the database, whose content is then the shorter answer. */
   add(id: string, changes: readonly Change[], database: Database): void {
     const rows = changes.filter(({ changed }) => changed === "all" || changed.size > 0);
-    this.#transactions.push({ id, changes: rows, size: rows.length });
-    this.#size += rows.length;
-    let stored = 0;
-    for (const table of database.tables.values()) stored += table.rows.size;
-    while (this.#transactions.length > 1 && (this.#transactions.length > TRANSACTIONS_MAX || this.#size > 2 * stored))
+    const size = rows.reduce((atoms, { before, after }) => atoms + atomsOf(before) + atomsOf(after), 0);
+    this.#transactions.push({ id, changes: rows, size });
+    this.#size += size;
+    while (
+      this.#transactions.length > 1 &&
+      (this.#transactions.length > TRANSACTIONS_MAX || this.#size > database.atoms)
+    )
       this.#size -= this.#transactions.shift()?.size ?? 0;
   }
 

@@ -6,6 +6,8 @@ export class Database {
   readonly schema: DatabaseSchema;
   readonly schemaJson: JsonObject;
   readonly tables: ReadonlyMap<string, Table>;
+  /** The size of all committed rows, see `atomsOf`. */
+  atoms = 0;
 
   constructor(schema: DatabaseSchema) {
     this.schema = schema;

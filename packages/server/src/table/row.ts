@@ -18,3 +18,10 @@ export class Row {
     this.references = references;
   }
 }
+
+/** The size of a row as ovsdb-server counts it: keys and values of all columns. 0 without a row. */
+export function atomsOf(row: Row | undefined): number {
+  let atoms = 0;
+  if (row !== undefined) for (const { keys, values } of row.fields) atoms += keys.length + (values?.length ?? 0);
+  return atoms;
+}

@@ -1,6 +1,6 @@
 /** A transaction under way. It works on the tables themselves and can take everything back. */
 import type { Database } from "../table/database.ts";
-import { Row, UUID, VERSION } from "../table/row.ts";
+import { atomsOf, Row, UUID, VERSION } from "../table/row.ts";
 import type { Table } from "../table/table.ts";
 import { Datum } from "../value/datum.ts";
 import type { Change } from "../table/table.ts";
@@ -13,6 +13,8 @@ export class Transaction {
   readonly changes: Change[] = [];
   readonly comments: string[] = [];
   readonly newUuid: () => string;
+  /** Whether the client has asked that it is on the disk before the reply (RFC 7047 §5.2.7). */
+  isDurable = false;
 
   constructor(database: Database, newUuid: () => string) {
     this.database = database;
@@ -104,6 +106,7 @@ export class Transaction {
       const { table, before, after, references } = change;
       if (before !== undefined) for (const index of table.indexes) removeFrom(index, before);
       if (after !== undefined) after.references = references;
+      this.database.atoms += atomsOf(after) - atomsOf(before);
     }
     // After all removals: two rows may have exchanged their values.
     for (const { table, after } of this.changes)
