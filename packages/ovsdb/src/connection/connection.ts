@@ -46,5 +46,16 @@ export interface Connection {
   close(cause?: OvsdbError): void;
 }
 
+/** A connection that a listener has accepted. A server needs more control over it than a client does. */
+export interface AcceptedConnection extends Connection {
+  /**
+   * Queues a part of an encoded message. `done` is called when the system has taken it, or the connection has ended. The caller
+   * limits how much waits.
+   */
+  write(part: string | Uint8Array, done: () => void): void;
+  /** Stops reading, or continues. Meanwhile no message is delivered, and the end of the connection waits behind them. */
+  hold(isHeld: boolean): void;
+}
+
 /** Starts a connection. The sink, if given, is offered the rows of large messages (see `FrameReader`). */
 export type Dialer = (endpoint: Endpoint, events: ConnectionEvents, sink?: RowSink) => Connection;

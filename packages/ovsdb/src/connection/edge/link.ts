@@ -16,7 +16,7 @@ import {
   SuccessObject,
 } from "../../wire/message.ts";
 import { type Endpoint, formatEndpoint } from "../remote.ts";
-import type { Connection, ConnectionEvents, OpenedInfo } from "../connection.ts";
+import type { AcceptedConnection, ConnectionEvents, OpenedInfo } from "../connection.ts";
 import { frameChannel, publishFrame } from "../../runtime/edge/diagnostics.ts";
 import { socketError } from "./socket-error.ts";
 
@@ -48,7 +48,7 @@ export const bufferDecoding: TextDecoding = {
   utf8: (bytes, start, end) => utf8.decode(bytes.subarray(start, end)),
 };
 
-export class SocketLink implements Connection {
+export class SocketLink implements AcceptedConnection {
   readonly endpoint: Endpoint;
   readonly #events: ConnectionEvents;
   readonly #reader: FrameReader;
@@ -67,6 +67,8 @@ export class SocketLink implements Connection {
   #arrived: Uint8Array[] = [];
   #sliceStartMs: number | undefined;
   #isPaused = false;
+  /** Paused by {@link hold}. */
+  #isHeld = false;
   /** Set by `close()` and by errors on this side; no message is delivered afterwards. */
   #isShut = false;
   /** The socket is closed; messages that arrived before may still wait to be read. */
@@ -106,6 +108,7 @@ export class SocketLink implements Connection {
       socket.destroy();
       return;
     }
+    if (this.#isPaused) socket.pause();
     socket.on("data", (chunk: Uint8Array) => this.#take(chunk));
     for (const bytes of this.#early) socket.write(bytes);
     this.#early = [];
@@ -128,6 +131,23 @@ export class SocketLink implements Connection {
     if (frameChannel.hasSubscribers && bytes > 0) publishFrame("out", this.endpoint, bytes, message);
   }
 
+  write(part: string | Uint8Array, done: () => void): void {
+    if (this.#isShut || this.#socket === undefined) setImmediate(done);
+    else this.#socket.write(part, done);
+  }
+
+  hold(isHeld: boolean): void {
+    if (isHeld === this.#isHeld) return;
+    this.#isHeld = isHeld;
+    if (isHeld) this.#pause();
+    else if (this.#sliceStartMs === undefined) setImmediate(() => this.#nextTurn());
+  }
+
+  #pause(): void {
+    this.#isPaused = true;
+    this.#socket?.pause();
+  }
+
   close(cause?: OvsdbError): void {
     if (this.#isShut) return;
     this.#isShut = true;
@@ -135,7 +155,7 @@ export class SocketLink implements Connection {
     this.#arrived = [];
     const socket = this.#socket;
     if (socket !== undefined) {
-      if (this.#unanswered === 0 && socket.writableLength === 0) socket.end();
+      if (this.#unanswered <= 0 && socket.writableLength === 0) socket.end();
       // After an ordinary close, the kernel goes on delivering what was written, for minutes if the network is away.
       // The server would then execute a request that the caller believes lost. A reset discards it.
       else this.#tcp?.resetAndDestroy();
@@ -184,9 +204,8 @@ export class SocketLink implements Connection {
       setImmediate(() => this.#nextTurn());
     }
     while (!this.#isShut) {
-      if (performance.now() - this.#sliceStartMs > this.#sliceMs) {
-        this.#isPaused = true;
-        this.#socket?.pause();
+      if (this.#isHeld || performance.now() - this.#sliceStartMs > this.#sliceMs) {
+        this.#pause();
         return;
       }
       if (!this.#readOne()) return;
@@ -195,7 +214,7 @@ export class SocketLink implements Connection {
 
   #nextTurn(): void {
     this.#sliceStartMs = undefined;
-    if (!this.#isPaused) return;
+    if (!this.#isPaused || this.#isHeld) return;
     this.#isPaused = false;
     this.#work();
     if (this.#isPaused) return;

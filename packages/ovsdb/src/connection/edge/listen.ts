@@ -12,7 +12,7 @@ import { createServer as createTlsServer, type TLSSocket } from "node:tls";
 import { ClosedError, type OvsdbError, TlsError, TransportError } from "../../error/index.ts";
 import type { RowSink } from "../../wire/message-spine.ts";
 import { formatEndpoint, type PassiveEndpoint } from "../remote.ts";
-import type { Connection, ConnectionEvents } from "../connection.ts";
+import type { AcceptedConnection, ConnectionEvents } from "../connection.ts";
 import { publishWarning } from "../../runtime/edge/diagnostics.ts";
 import { type LinkLimits, SocketLink } from "./link.ts";
 import { connectError } from "./socket-error.ts";
@@ -38,7 +38,7 @@ type Arrived = { readonly socket: Socket; readonly tcp: Socket | undefined };
 export interface Incoming {
   readonly remoteAddress: string | undefined;
   /** Makes it a connection; `opened` follows. */
-  take(events: ConnectionEvents, sink?: RowSink): Connection;
+  take(events: ConnectionEvents, sink?: RowSink): AcceptedConnection;
   /** @internal The same for a connection that was promised before. */
   attachTo(link: SocketLink): void;
   refuse(): void;

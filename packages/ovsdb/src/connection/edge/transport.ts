@@ -2,7 +2,7 @@
  * `@ovnha/ovsdb/transport`: sockets that carry JSON-RPC messages, for both sides of a connection. `openDatabase` and
  * `openSession` accept another {@link Dialer} and {@link Clock}, for example in tests.
  */
-export type { Connection, ConnectionEvents, Dialer, OpenedInfo } from "../connection.ts";
+export type { AcceptedConnection, Connection, ConnectionEvents, Dialer, OpenedInfo } from "../connection.ts";
 export type { LinkLimits } from "./link.ts";
 export type { Incoming, Listener, ListenOptions } from "./listen.ts";
 export { listen } from "./listen.ts";
@@ -10,6 +10,6 @@ export type { SocketOptions } from "./socket.ts";
 export { socketDialer } from "./socket.ts";
 export type { TlsFiles, TlsMaterial, TlsOptions, TlsSource } from "./tls.ts";
 export { filesTls, memoryTls } from "./tls.ts";
-export type { Clock } from "../../runtime/edge/clock.ts";
+export { type Clock, systemClock } from "../../runtime/edge/clock.ts";
 export type { JsonRpcMessage } from "../../wire/message.ts";
 export { decodeMessage, encodeMessage, failure, notification, request, success } from "../../wire/message.ts";
