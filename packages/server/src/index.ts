@@ -1,5 +1,12 @@
 /** `@ovnha/server`: an OVSDB server in your process. */
-export { type RunningServer, startServer, type StartServerOptions } from "./edge/start-server.ts";
+export {
+  type ListenAddress,
+  type RunningServer,
+  type ServedDatabase,
+  startServer,
+  type StartServerOptions,
+} from "./edge/start-server.ts";
+export type { InitialContent } from "./file/edge/load.ts";
 export type { Fault } from "./session/edge/clients.ts";
 export { OperationError } from "./error.ts";
 export {

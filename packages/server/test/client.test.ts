@@ -1,23 +1,8 @@
 /** The client of this project with a server in the same process. */
-import { defineSchema, openDatabase, type OpenOptions } from "@ovnha/ovsdb";
+import { openDatabase, type OpenOptions } from "@ovnha/ovsdb";
 import { describe, expect, test } from "vitest";
 import { startServer } from "../src/index.ts";
-
-const LAB = defineSchema({
-  name: "Lab",
-  tables: {
-    Switch: {
-      isRoot: true,
-      indexes: [["name"]],
-      columns: {
-        name: { type: "string" },
-        ports: { type: { key: { type: "uuid", refTable: "Port" }, min: 0, max: "unlimited" } },
-        ids: { type: { key: "string", value: "string", min: 0, max: "unlimited" } },
-      },
-    },
-    Port: { columns: { name: { type: "string" }, tag: { type: { key: "integer", min: 0, max: 1 } } } },
-  },
-} as const);
+import { LAB } from "./support/lab.ts";
 
 describe.each(["a socket", "memory"])("through %s", (way) => {
   const start = async () => {

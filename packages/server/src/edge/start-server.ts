@@ -1,42 +1,50 @@
 /** A standalone database server in this process. */
 import { randomUUID } from "node:crypto";
 import type { Dialer, TlsSource } from "@ovnha/ovsdb/transport";
-import {
-  type AnySchema,
-  type Json,
-  type JsonObject,
-  OperationEncoder,
-  parseSchema,
-  type SchemaLiteral,
-} from "@ovnha/ovsdb/core";
-import { OperationError } from "../error.ts";
-import { execute } from "../operation/execute.ts";
+import { type InitialContent, loadDatabase, readSchema } from "../file/edge/load.ts";
+import { openStandalone } from "../file/edge/standalone-file.ts";
 import { Clients, type Fault } from "../session/edge/clients.ts";
 import { type ClientListener, listenFor } from "../session/edge/listener.ts";
 import { memoryTransport } from "../session/edge/memory.ts";
 import { DatabaseServer } from "../session/server.ts";
 import type { Served } from "../session/served.ts";
 import { ServerDatabase } from "../session/server-database.ts";
-import { Database } from "../table/database.ts";
-import { checkTransaction } from "../transaction/check.ts";
+import { convert } from "../transaction/convert.ts";
 
-export interface StartServerOptions {
-  /** The schema as JSON, such as the content of an `.ovsschema` file, or what `defineSchema` returns. */
-  readonly schema: SchemaLiteral | AnySchema | JsonObject;
-  /** Rows to begin with, by table, with plain JavaScript values as in `tx.insert`. */
-  readonly rows?: Readonly<Record<string, readonly object[]>> | undefined;
-  /** Where clients connect, such as `ptcp:6641:0.0.0.0` or `punix:/run/nb.sock`. Default: a free port of 127.0.0.1. */
-  readonly listen?: string | readonly string[] | undefined;
+/** One database of a standalone server. */
+export interface ServedDatabase extends InitialContent {
+  /**
+   * The path of a standalone file that gets every transaction, and that `ovsdb-server` can open afterwards. If it exists, the
+   * database starts with its content, and `schema`, `from` and `rows` are not used. Default: the rows are in memory only.
+   */
+  readonly file?: string | undefined;
+  /** Refuses every write of a client to this database. Default: false. */
+  readonly isReadOnly?: boolean | undefined;
+}
+
+/** An address such as `ptcp:6641:0.0.0.0` or `punix:/run/nb.sock`. Clients of a read-only one can neither write nor lock. */
+export type ListenAddress = string | { readonly address: string; readonly isReadOnly: boolean };
+
+export interface StartServerOptions extends ServedDatabase {
+  /** More databases in the same server. */
+  readonly databases?: readonly ServedDatabase[] | undefined;
+  /** Where clients connect. With `[]`, they need `transport`. Default: a free port of 127.0.0.1. */
+  readonly listen?: ListenAddress | readonly ListenAddress[] | undefined;
   /** Certificate, key and authority for `pssl:`. */
   readonly tls?: TlsSource | undefined;
-  /** Refuses every write. Default: false. */
-  readonly isReadOnly?: boolean | undefined;
+  /**
+   * A client that is silent for so many ms gets an `echo`, and is dropped after the same time again. 0: never. Default: 5,000,
+   * and never on Unix sockets.
+   */
+  readonly probeMs?: number | undefined;
 }
 
 /** A database server in this process. Dispose it to stop it. */
 export interface RunningServer extends AsyncDisposable {
   /** For `openDatabase`, `ovsdb-client` and all others, such as `tcp:127.0.0.1:40123`. */
   readonly remote: string;
+  /** The remote of each address in `listen`. */
+  readonly remotes: readonly string[];
   /** For `openDatabase`: reaches the server without a socket. */
   readonly transport: Dialer;
   /** Connected clients. */
@@ -48,74 +56,98 @@ export interface RunningServer extends AsyncDisposable {
   disconnect(): void;
   /** Loses the next transaction, or the reply to it, with the connection that it came on. */
   breakNext(fault: Fault): void;
-}
-
-/** The schema as a database needs it. */
-export function readSchema(schema: StartServerOptions["schema"]): ReturnType<typeof parseSchema> {
-  return "parsed" in schema ? (schema as AnySchema).parsed : parseSchema(schema as unknown as Json);
-}
-
-/** Inserts rows in one transaction, so that they can refer to each other. @throws OperationError */
-export function insertRows(database: Database, rows: NonNullable<StartServerOptions["rows"]>): void {
-  const encoder = new OperationEncoder(database.schema);
-  const operations = Object.entries(rows).flatMap(([table, all]) => all.map((row): Json => encoder.insert(table, row)));
-  const outcome = execute(database, operations, {
-    ...{ isReadOnly: false, hasLock: () => false, elapsedMs: 0, newUuid: randomUUID },
-  });
-  if (outcome.type !== "ready") {
-    const failed =
-      outcome.type === "failed" ? outcome.results.find((result) => (result as JsonObject)["error"]) : undefined;
-    const { error = "failed", details = "" } = (failed ?? {}) as { readonly error?: string; readonly details?: string };
-    throw new OperationError(error, `the rows to begin with: ${details}`);
-  }
-  try {
-    checkTransaction(outcome.transaction);
-  } catch (error) {
-    outcome.transaction.abort();
-    throw error;
-  }
-  outcome.transaction.complete();
+  /** Sends everything in chunks of so many bytes, one in each turn of the event loop. Undefined ends that. */
+  sendInChunks(bytes: number | undefined): void;
+  /**
+   * Gives the database of this name another schema, such as an older one, as `ovsdb-client convert` does. Tables and columns
+   * that the schema lacks are lost.
+   *
+   * @throws SchemaError, OperationError if the rows do not fit.
+   */
+  convert(schema: NonNullable<InitialContent["schema"]>): void;
 }
 
 /**
- * Starts a standalone server with one database, and `_Server` beside it.
+ * Starts a standalone server with its databases, and `_Server` beside them.
  *
- * @throws SchemaError, OperationError if the rows do not fit the schema, TransportError if an address is taken.
+ * @throws SchemaError, OperationError if the rows do not fit the schema, DbFileError if a file cannot be used, TransportError
+ * if an address is taken.
  */
 export async function startServer(options: StartServerOptions): Promise<RunningServer> {
-  const database = new Database(readSchema(options.schema));
-  if (options.rows !== undefined) insertRows(database, options.rows);
-  let own: ServerDatabase | undefined;
-  const publish = ({ database: served }: Served, nowMs: number): void =>
-    own?.update(served.name, { model: "standalone", connected: true, leader: true, database: served }, nowMs);
-  const server = new DatabaseServer({ newUuid: randomUUID, onConverted: publish });
-  own = new ServerDatabase(server, randomUUID);
-  publish(server.serve(database), 0);
-  const clients = new Clients(server);
+  const { databases = [], listen = "ptcp:0:127.0.0.1", tls, probeMs } = options;
+  if (probeMs !== undefined && !(probeMs >= 0)) throw new RangeError(`probeMs must be 0 or more, not ${probeMs}`);
+  const publish = ({ database }: Served, nowMs: number): void =>
+    status.update(database.name, { model: "standalone", connected: true, leader: true, database }, nowMs);
+  const server = new DatabaseServer({ newUuid: randomUUID, epochMs: performance.timeOrigin, onConverted: publish });
+  const status = new ServerDatabase(server, randomUUID);
+  const clients = new Clients(server, { probeMs });
+  const files: Disposable[] = [];
   const listeners: ClientListener[] = [];
-  const close = async (): Promise<void> => {
-    clients[Symbol.dispose]();
+  let isStopped = false;
+  const stop = async (): Promise<void> => {
+    isStopped = true;
     await Promise.all(listeners.map((listener) => listener[Symbol.asyncDispose]()));
+    clients[Symbol.dispose]();
+    for (const file of files) file[Symbol.dispose]();
   };
-  const addresses = typeof options.listen === "string" ? [options.listen] : (options.listen ?? ["ptcp:0:127.0.0.1"]);
   try {
-    for (const address of addresses) listeners.push(await listenFor(clients, address, options));
+    const hasOwn = databases.length === 0 || (options.schema ?? options.from ?? options.file) !== undefined;
+    for (const each of hasOwn ? [options, ...databases] : databases)
+      publish(await serve(server, each, files), performance.now());
+    for (const each of [listen].flat()) {
+      const { address, isReadOnly } = typeof each === "string" ? { address: each, isReadOnly: false } : each;
+      listeners.push(await listenFor(clients, address, { tls, isReadOnly }));
+    }
   } catch (error) {
-    await close();
+    await stop();
     throw error;
   }
   return {
     remote: listeners[0]?.remote ?? "unix:memory",
-    transport: memoryTransport(() => clients),
+    remotes: listeners.map(({ remote }) => remote),
+    transport: memoryTransport(() => (isStopped ? undefined : clients)),
     get clients() {
       return clients.count;
     },
     pause: () => clients.pause(),
     resume: () => clients.resume(),
     disconnect: () => clients.drop(),
-    breakNext: (fault) => {
+    breakNext(fault) {
       clients.fault = fault;
     },
-    [Symbol.asyncDispose]: close,
+    sendInChunks(bytes) {
+      if (bytes !== undefined && !(bytes >= 1)) throw new RangeError(`a chunk must have 1 byte or more, not ${bytes}`);
+      clients.chunkBytes = bytes;
+    },
+    convert(schema) {
+      if (isStopped) throw new Error("the server is stopped; convert its database while it runs");
+      convertServed(server, schema);
+      clients.pump();
+    },
+    [Symbol.asyncDispose]: stop,
   };
+}
+
+/** Adds the file of the database to `files`. */
+async function serve(server: DatabaseServer, options: ServedDatabase, files: Disposable[]): Promise<Served> {
+  const { database, file } =
+    options.file === undefined
+      ? { database: await loadDatabase(options), file: undefined }
+      : await openStandalone(options.file, options);
+  if (file !== undefined) files.push(file);
+  if (server.databases.has(database.name))
+    throw new TypeError(`two databases have the name ${database.name}; start another server for one of them`);
+  return Object.assign(server.serve(database), { store: file, isReadOnly: options.isReadOnly });
+}
+
+function convertServed(server: DatabaseServer, json: NonNullable<InitialContent["schema"]>): void {
+  const schema = readSchema(json);
+  const served = server.databases.get(schema.name);
+  if (served === undefined) {
+    const names = [...server.databases.keys()].join(", ");
+    throw new TypeError(`the server has no database ${schema.name}; give a schema for one of ${names}`);
+  }
+  const converted = convert(served.database, schema, randomUUID);
+  served.store?.replace(converted, Date.now());
+  server.transactions.replace(served, converted, performance.now());
 }

@@ -267,8 +267,8 @@ function wait(execution: Execution, members: Members): JsonObject {
   );
 }
 
-function commit(_execution: Execution, members: Members): JsonObject {
-  members.required("durable", "boolean");
+function commit({ transaction }: Execution, members: Members): JsonObject {
+  if (members.required("durable", "boolean") === true) transaction.isDurable = true;
   return {};
 }
 

@@ -12,17 +12,26 @@ export interface ClusterLog {
   propose(schema: Json, record: Json, done: (isCommitted: boolean) => void): void;
 }
 
+/** The file of a standalone database. Each method throws an OperationError if it cannot write; the file is then as before. */
+export interface Store {
+  /** Writes a checked transaction before it is acknowledged. */
+  append(transaction: Transaction, dateMs: number): void;
+  /** Writes a database with another schema. */
+  replace(database: Database, dateMs: number): void;
+}
+
 export interface Served {
   database: Database;
   readonly log?: ClusterLog | undefined;
+  store?: Store | undefined;
+  /** Clients cannot write it. */
+  isReadOnly?: boolean | undefined;
   /** Kept for databases with transaction ids: those of clusters. */
   readonly history: History | undefined;
 }
 
 export interface ServerOptions {
   readonly newUuid: () => string;
-  /** Writes a transaction to a log before it is acknowledged. @throws if it cannot be written. */
-  readonly store?: ((served: Served, transaction: Transaction, nowMs: number) => void) | undefined;
   /** What the clock of the wall shows at time 0, in ms since 1970. */
   readonly epochMs?: number | undefined;
   /** Called after the schema of a database has changed. */

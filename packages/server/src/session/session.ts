@@ -6,7 +6,9 @@ import type { Database } from "../table/database.ts";
 export type Reply =
   | { readonly type: "result"; readonly id: Json; readonly result: Json }
   | { readonly type: "error"; readonly id: Json; readonly error: Json }
-  | { readonly type: "notification"; readonly method: string; readonly params: readonly Json[] };
+  | { readonly type: "notification"; readonly method: string; readonly params: readonly Json[] }
+  /** The `echo` request with which the server asks a silent client for a sign of life. */
+  | { readonly type: "probe" };
 
 /** A `transact` or `convert` without an answer yet. */
 export interface PendingRequest {

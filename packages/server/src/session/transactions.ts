@@ -108,7 +108,7 @@ export class Transactions {
     const { session, id, params, arrivedMs } = request;
     if (served.log?.mayPropose() === false) return;
     const outcome = execute(served.database, params.slice(1), {
-      isReadOnly: session.isReadOnly,
+      isReadOnly: session.isReadOnly || served.isReadOnly === true,
       hasLock: (name) => this.#host.hasLock(name, session),
       elapsedMs: nowMs - arrivedMs,
       newUuid: this.#options.newUuid,
@@ -130,7 +130,7 @@ export class Transactions {
     let changes: readonly Change[] = [];
     try {
       checkTransaction(transaction);
-      this.#options.store?.(served, transaction, nowMs);
+      served.store?.append(transaction, this.#dateMs(nowMs));
       changes = [...transaction.changes];
       transaction.complete();
     } catch (error) {
@@ -192,7 +192,13 @@ export class Transactions {
     let converted: Database;
     try {
       if (params.length !== 2) throw syntaxError(params as Json, "array expected");
+      if (session.isReadOnly || served.isReadOnly === true || served.database.name.startsWith("_"))
+        throw new OperationError(
+          "not allowed",
+          `database ${served.database.name} is read-only and cannot be converted`,
+        );
       converted = convert(served.database, readSchema(params[1] as Json), this.#options.newUuid);
+      served.store?.replace(converted, this.#dateMs(nowMs));
     } catch (error) {
       this.#finish(request);
       if (!(error instanceof OperationError)) throw error;

@@ -37,7 +37,7 @@ export class OwnPeer implements Peer {
     let answer: Answer | undefined;
     for (const message of this.session.outbox.splice(0)) {
       if (message.type === "notification") this.#notices.push({ method: message.method, params: message.params });
-      else if (message.id === id)
+      else if (message.type !== "probe" && message.id === id)
         answer = message.type === "result" ? { result: message.result } : { error: message.error };
     }
     if (answer === undefined) throw new Error(`${method} has no answer yet`);

@@ -4,15 +4,15 @@ import type { Dialer, TlsSource } from "@ovnha/ovsdb/transport";
 import { formatEndpoint } from "@ovnha/ovsdb/core";
 import { withoutEphemeral } from "@ovnha/dbfile/core";
 import { createClusterImage, type DiskImage, profileOf } from "@ovnha/raft";
-import { insertRows, readSchema, type StartServerOptions } from "../../edge/start-server.ts";
+import { type InitialContent, loadDatabase } from "../../file/edge/load.ts";
 import { memoryTransport } from "../../session/edge/memory.ts";
-import { Database } from "../../table/database.ts";
+import type { Database } from "../../table/database.ts";
 import { contentOf } from "../../transaction/log-record.ts";
 import { ClusterMember } from "./member.ts";
 import { Network } from "./network.ts";
 import { SocketNetwork } from "./socket-network.ts";
 
-export interface StartClusterOptions extends Pick<StartServerOptions, "schema" | "rows"> {
+export interface StartClusterOptions extends InitialContent {
   /** Default: 3. */
   readonly members?: number | undefined;
   /** Whether members listen on ports of 127.0.0.1. False: clients connect through `transport` only. Default: true. */
@@ -115,8 +115,7 @@ export class RunningCluster implements AsyncDisposable {
 export async function startCluster(options: StartClusterOptions): Promise<RunningCluster> {
   const { members: count = 3, listen = true, electionTimerMs, version } = options;
   // As ovsdb-tool does: the log of a cluster is all that its members have in common.
-  const database = new Database(withoutEphemeral(readSchema(options.schema)));
-  if (options.rows !== undefined) insertRows(database, options.rows);
+  const database = await loadDatabase(options, withoutEphemeral);
   const network = new Network();
   const members = imagesOf(database, count, electionTimerMs).map(
     (image, at) =>

@@ -1,15 +1,23 @@
 /** Carries the sessions of a server: connections in, replies out, and the time. */
-import { type Connection, type ConnectionEvents, type JsonRpcMessage, request } from "@ovnha/ovsdb/transport";
+import {
+  type AcceptedConnection,
+  type Clock,
+  type ConnectionEvents,
+  type JsonRpcMessage,
+  systemClock,
+} from "@ovnha/ovsdb/transport";
 import type { Json } from "@ovnha/ovsdb/core";
 import type { DatabaseServer } from "../server.ts";
 import { createSession, type Session } from "../session.ts";
 import { sortedJson } from "../../value/json-text.ts";
-import { messageOf } from "./message.ts";
+import { Output } from "./output.ts";
 
-/** A client that is silent for this long is asked for a sign of life, and left after the same time again. In ms. */
+/** A client that is silent for this long is asked for a sign of life, and dropped after the same time again. In ms. */
 export const PROBE_MS = 5_000;
-/** How often a client with unsent bytes is looked at again, in ms. Meanwhile its updates are merged. */
-const BACKLOG_MS = 5;
+/** Connections of one server; more are closed at once. */
+export const CLIENTS_MAX = 10_000;
+/** Messages that may wait for a client that does not read; then its connection is closed. */
+export const OUTBOX_MAX = 100_000;
 
 /** What happens to the next `transact` request, for tests of clients. */
 export type Fault =
@@ -18,161 +26,188 @@ export type Fault =
   /** The server commits the transaction, and the connection ends before the reply. */
   | "lose reply";
 
+export interface ClientsOptions {
+  /** 0: no probes. Default: {@link PROBE_MS}, and no probes on Unix sockets, as in ovsdb-server. */
+  readonly probeMs?: number | undefined;
+  readonly clock?: Pick<Clock, "nowMs" | "after"> | undefined;
+}
+
 interface Client {
   readonly session: Session;
-  readonly connection: Connection;
-  heardMs: number;
+  readonly connection: AcceptedConnection;
+  readonly output: Output;
+  /** When the client is probed, or dropped if it has been probed. Infinity without probes. */
+  dueMs: number;
   isProbed: boolean;
+  readonly probeMs: number;
   /** The request whose reply is lost: once it is answered, the connection ends instead. */
   lostRequest: string | undefined;
 }
 
 export class Clients implements Disposable {
-  readonly #server: DatabaseServer;
-  readonly #clients = new Set<Client>();
-  readonly #probes: NodeJS.Timeout;
-  #deadline: NodeJS.Timeout | undefined;
-  #backlog: NodeJS.Timeout | undefined;
   fault: Fault | undefined;
-  /** What arrived while the server is paused. */
-  #held: (() => void)[] | undefined;
+  /** Sends at most so many bytes at a time. */
+  chunkBytes: number | undefined;
+  readonly #server: DatabaseServer;
+  readonly #clock: Pick<Clock, "nowMs" | "after">;
+  readonly #probeMs: number | undefined;
+  readonly #clients = new Set<Client>();
+  #timer: { readonly atMs: number; readonly cancel: () => void } | undefined;
+  #isPumpDue = false;
+  #isPaused = false;
 
-  constructor(server: DatabaseServer) {
+  constructor(server: DatabaseServer, { probeMs, clock = systemClock }: ClientsOptions = {}) {
     this.#server = server;
-    this.#probes = setInterval(() => this.#probe(), PROBE_MS / 2).unref();
+    this.#clock = clock;
+    this.#probeMs = probeMs;
   }
 
   get count(): number {
     return this.#clients.size;
   }
 
-  /** Takes a client. `connect` makes its connection from the events that it is given. */
-  accept(name: string, isReadOnly: boolean, connect: (events: ConnectionEvents) => Connection): void {
-    let client: Client | undefined;
-    const whenRunning = (work: (client: Client) => void): void => {
-      const run = (): void => {
-        if (client !== undefined && this.#clients.has(client)) work(client);
-      };
-      if (this.#held === undefined) run();
-      else this.#held.push(run);
-    };
+  /** Takes a client. `connect` makes its connection from the events that it is given. `name` is `unix` on a Unix socket. */
+  accept(name: string, isReadOnly: boolean, connect: (events: ConnectionEvents) => AcceptedConnection): void {
     const connection = connect({
       opened: () => {},
-      bytes: () => {
-        if (client !== undefined) client.heardMs = performance.now();
-      },
-      message: (message) => whenRunning((known) => this.#take(known, message)),
-      closed: () =>
-        whenRunning((known) => {
-          this.#clients.delete(known);
-          this.#server.close(known.session);
-          this.pump();
-        }),
+      bytes: () => this.#heard(client),
+      message: (message) => this.#take(client, message),
+      closed: () => this.#end(client),
     });
-    client = {
-      session: createSession(name, isReadOnly),
-      connection,
-      heardMs: performance.now(),
-      isProbed: false,
-      lostRequest: undefined,
-    };
+    const session = createSession(name, isReadOnly);
+    const output = new Output(connection, session.outbox, () => {
+      // A client that reads a long reply is alive.
+      this.#heard(client);
+      this.#pumpSoon();
+    });
+    const probeMs = (this.#probeMs ?? (name === "unix" ? 0 : PROBE_MS)) || Number.POSITIVE_INFINITY;
+    const client: Client = { session, connection, output, probeMs, dueMs: 0, isProbed: false, lostRequest: undefined };
+    if (this.#clients.size >= CLIENTS_MAX) {
+      connection.close();
+      return;
+    }
+    this.#heard(client);
     this.#clients.add(client);
-    this.#server.open(client.session);
+    this.#server.open(session);
+    connection.hold(this.#isPaused);
+    this.#wakeAt(client.dueMs);
+  }
+
+  #heard(client: Client): void {
+    client.isProbed = false;
+    client.dueMs = this.#clock.nowMs() + client.probeMs;
   }
 
   #take(client: Client, message: JsonRpcMessage): void {
-    client.isProbed = false;
     // A reply can only be the one to an echo.
-    if (!("method" in message)) return;
+    if (!("method" in message) || client.session.isEnding) return;
     const { method } = message;
     const params = (message.params ?? []) as readonly Json[];
     const id = "id" in message ? (message.id as Json) : undefined;
     const fault = method === "transact" ? this.fault : undefined;
-    if (fault !== undefined) this.fault = undefined;
-    if (fault === "lose request") this.#end(client);
-    else {
-      if (fault === "lose reply" && id !== undefined) client.lostRequest = sortedJson(id);
-      this.#server.receive(client.session, id, method, params, performance.now());
+    if (fault !== undefined) {
+      this.fault = undefined;
+      // Earlier replies are not lost.
+      this.pump();
+      if (fault === "lose request") this.#end(client);
+      else if (id !== undefined) client.lostRequest = sortedJson(id);
     }
-    this.pump();
+    if (this.#clients.has(client)) this.#server.receive(client.session, id, method, params, this.#clock.nowMs());
+    if (fault === undefined) this.#pumpSoon();
+    else this.pump();
   }
 
   #end(client: Client): void {
-    this.#clients.delete(client);
+    if (!this.#clients.delete(client)) return;
     this.#server.close(client.session);
     client.connection.close();
+    this.#pumpSoon();
   }
 
-  /** Sends what is ready, and sees to the next time limit of a transaction. To be called after every change from elsewhere. */
+  /** Requests that arrive together are answered in one write, and cause one update for each monitor. */
+  #pumpSoon(): void {
+    if (this.#isPumpDue) return;
+    this.#isPumpDue = true;
+    queueMicrotask(() => {
+      this.#isPumpDue = false;
+      this.pump();
+    });
+  }
+
+  /** Sends what is ready, and sets the timer for the next time limit. To be called after every change from elsewhere. */
   pump(): void {
-    if (this.#held !== undefined) return;
-    let hasBacklog = false;
+    if (this.#isPaused) return;
     for (const client of this.#clients) {
-      const { session, connection, lostRequest } = client;
-      if (lostRequest !== undefined && !session.pending.has(lostRequest)) {
+      const { session, connection, output, lostRequest } = client;
+      if ((lostRequest !== undefined && !session.pending.has(lostRequest)) || session.outbox.length > OUTBOX_MAX) {
         this.#end(client);
         continue;
       }
-      if (connection.backlogBytes === 0) this.#server.flush(session);
-      else hasBacklog = true;
-      for (const message of session.outbox.splice(0)) connection.send(messageOf(message));
-      if (session.isEnding) this.#end(client);
+      output.send(this.chunkBytes);
+      if (!output.isBehind) {
+        this.#server.flush(session);
+        output.send(this.chunkBytes);
+      }
+      // As ovsdb-server does: a client that does not read its replies cannot ask for more.
+      connection.hold(output.isBehind);
+      if (session.isEnding && output.hasEnded()) this.#end(client);
     }
-    if (hasBacklog)
-      this.#backlog ??= setTimeout(() => {
-        this.#backlog = undefined;
-        this.pump();
-      }, BACKLOG_MS);
-    clearTimeout(this.#deadline);
-    const waitMs = this.#server.transactions.deadlineMs - performance.now();
-    // A timer holds 31 bits.
-    if (waitMs < 2 ** 31)
-      this.#deadline = setTimeout(
-        () => {
-          this.#server.transactions.wake(performance.now());
-          this.pump();
-        },
-        Math.max(0, Math.ceil(waitMs)),
-      );
+    if (this.#clients.size === 0) this.#stopTimer();
+    else this.#wakeAt(this.#server.transactions.deadlineMs);
   }
 
-  #probe(): void {
-    if (this.#held !== undefined) return;
-    const nowMs = performance.now();
-    for (const client of [...this.#clients]) {
-      const silentMs = nowMs - client.heardMs;
-      // After a pause of this process, a client must have the chance to answer first.
-      if (client.isProbed && silentMs > 2 * PROBE_MS) this.#end(client);
-      else if (silentMs > PROBE_MS && !client.isProbed) {
+  #wakeAt(atMs: number): void {
+    if (atMs >= (this.#timer?.atMs ?? Number.POSITIVE_INFINITY)) return;
+    this.#stopTimer();
+    this.#timer = { atMs, cancel: this.#clock.after(atMs - this.#clock.nowMs(), () => this.#wake()) };
+  }
+
+  #stopTimer(): void {
+    this.#timer?.cancel();
+    this.#timer = undefined;
+  }
+
+  #wake(): void {
+    this.#stopTimer();
+    if (this.#isPaused) return;
+    const nowMs = this.#clock.nowMs();
+    let nextMs = Number.POSITIVE_INFINITY;
+    for (const client of this.#clients) {
+      if (nowMs >= client.dueMs && client.isProbed) this.#end(client);
+      else if (nowMs >= client.dueMs) {
+        // From now, so that a client has time to answer after this process stood still.
+        client.dueMs = nowMs + client.probeMs;
         client.isProbed = true;
-        client.connection.send(request("echo", "echo", []));
+        client.session.outbox.push({ type: "probe" });
       }
+      if (this.#clients.has(client)) nextMs = Math.min(nextMs, client.dueMs);
     }
+    this.#wakeAt(nextMs);
+    this.#server.transactions.wake(nowMs);
     this.pump();
   }
 
   /** Answers nothing until {@link resume}, as a process that is stopped with SIGSTOP. Connections stay open. */
   pause(): void {
-    this.#held ??= [];
+    this.#isPaused = true;
+    for (const { connection } of this.#clients) connection.hold(true);
   }
 
   resume(): void {
-    const held = this.#held ?? [];
-    this.#held = undefined;
-    for (const work of held) work();
-    this.pump();
+    if (!this.#isPaused) return;
+    this.#isPaused = false;
+    // What they have sent meanwhile has not been read yet.
+    for (const client of this.#clients) this.#heard(client);
+    this.#wake();
   }
 
   /** Closes all connections. */
   drop(): void {
-    if (this.#held !== undefined) this.#held = [];
-    for (const client of [...this.#clients]) this.#end(client);
+    for (const client of this.#clients) this.#end(client);
   }
 
   [Symbol.dispose](): void {
     this.drop();
-    clearInterval(this.#probes);
-    clearTimeout(this.#backlog);
-    clearTimeout(this.#deadline);
+    this.#stopTimer();
   }
 }

@@ -1,7 +1,7 @@
-/** Connections without sockets: a client and a server in one process hand texts to each other. */
-import { type Endpoint, OvsdbError, parseJsonExact } from "@ovnha/ovsdb/core";
+/** Connections without sockets: a client and a server in one process hand bytes to each other. */
+import { type Endpoint, FrameReader, OvsdbError, type RowSink } from "@ovnha/ovsdb/core";
 import {
-  type Connection,
+  type AcceptedConnection,
   type ConnectionEvents,
   decodeMessage,
   type Dialer,
@@ -10,30 +10,79 @@ import {
 } from "@ovnha/ovsdb/transport";
 import type { Clients } from "./clients.ts";
 
+/** Bytes of a client that may wait for a server that does not read; as on a socket, the connection then ends. */
+const SEND_QUEUE_BYTES_MAX = 256 * 1024 * 1024;
+
 /** One side of a pair. What it sends arrives at the other side in a later turn of the event loop, in order. */
-class Side implements Connection {
+class Side implements AcceptedConnection {
   readonly endpoint: Endpoint;
-  readonly backlogBytes = 0;
-  readonly #events: ConnectionEvents;
+  backlogBytes = 0;
   peer: Side | undefined;
+  readonly #events: ConnectionEvents;
+  readonly #reader: FrameReader;
+  /** What has arrived and is not read yet, in order: bytes, and at last the end of the connection. */
+  #inbox: (() => void)[] = [];
+  #isHeld = false;
   #isClosed = false;
 
-  constructor(endpoint: Endpoint, events: ConnectionEvents) {
+  constructor(endpoint: Endpoint, events: ConnectionEvents, sink?: RowSink) {
     this.endpoint = endpoint;
     this.#events = events;
+    this.#reader = new FrameReader({}, sink);
   }
 
-  /** As text, so that neither side sees a change of the other's objects. */
   send(message: JsonRpcMessage): void {
-    const text = encodeMessage(message);
-    const { peer } = this;
-    if (!this.#isClosed && peer !== undefined) setImmediate(() => peer.#arrive(text));
+    this.write(encodeMessage(message), () => {});
+    if (this.backlogBytes > SEND_QUEUE_BYTES_MAX) this.close(closedError("the server does not read the requests"));
   }
 
-  #arrive(text: string): void {
+  write(part: string | Uint8Array, done: () => void): void {
+    const { peer } = this;
+    if (this.#isClosed || peer === undefined || peer.#isClosed) {
+      setImmediate(done);
+      return;
+    }
+    const bytes = typeof part === "string" ? Buffer.from(part) : part;
+    this.backlogBytes += bytes.length;
+    peer.#arrive(() => {
+      this.backlogBytes -= bytes.length;
+      peer.#read(bytes);
+      done();
+    });
+  }
+
+  #arrive(work: () => void): void {
+    if (!this.#isClosed && this.#inbox.push(work) === 1) setImmediate(() => this.#work());
+  }
+
+  #work(): void {
+    if (this.#isHeld || this.#inbox.length === 0) return;
+    if (this.#inbox.length > 1) setImmediate(() => this.#work());
+    this.#inbox.shift()?.();
+  }
+
+  /** All messages in the bytes are delivered: a client writes one at a time, and is never held. */
+  #read(bytes: Uint8Array): void {
     if (this.#isClosed) return;
-    this.#events.bytes(text.length);
-    this.#events.message(decodeMessage(parseJsonExact(text)), text.length);
+    this.#events.bytes(bytes.length);
+    this.#reader.push(bytes);
+    for (let message = this.#next(); message !== undefined; message = this.#next())
+      this.#events.message(message, this.#reader.frameBytes);
+  }
+
+  #next(): JsonRpcMessage | undefined {
+    try {
+      const json = this.#isClosed ? undefined : this.#reader.next();
+      return json === undefined ? undefined : decodeMessage(json);
+    } catch (error) {
+      this.close(error instanceof OvsdbError ? error : closedError(`a message could not be handled: ${String(error)}`));
+      return undefined;
+    }
+  }
+
+  hold(isHeld: boolean): void {
+    if (this.#isHeld && !isHeld) setImmediate(() => this.#work());
+    this.#isHeld = isHeld;
   }
 
   opened(): void {
@@ -43,9 +92,15 @@ class Side implements Connection {
   close(cause?: OvsdbError): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    setImmediate(() => this.#events.closed(cause));
+    const unread = this.#inbox;
+    this.#inbox = [];
+    setImmediate(() => {
+      // The other side waits for its writes to end.
+      for (const work of unread) work();
+      this.#events.closed(cause);
+    });
     const { peer } = this;
-    if (peer !== undefined) setImmediate(() => peer.close(closedError("the other side closed the connection")));
+    if (peer !== undefined) peer.#arrive(() => peer.close(closedError("the other side closed the connection")));
   }
 }
 
@@ -55,8 +110,8 @@ function closedError(message: string): OvsdbError {
 
 /** A `transport` for `openDatabase` that reaches a server in this process. `find` returns undefined while it is stopped. */
 export function memoryTransport(find: (endpoint: Endpoint) => Clients | undefined): Dialer {
-  return (endpoint, events) => {
-    const client = new Side(endpoint, events);
+  return (endpoint, events, sink) => {
+    const client = new Side(endpoint, events, sink);
     const clients = find(endpoint);
     if (clients === undefined) {
       client.close(closedError("the server is stopped"));

@@ -1,0 +1,156 @@
+/** The content with which a database starts: a schema with rows, a backup, or a database file. */
+import { randomUUID } from "node:crypto";
+import { createReadStream } from "node:fs";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { getHeapStatistics } from "node:v8";
+import { createGunzip } from "node:zlib";
+import { pipeline } from "node:stream/promises";
+import { type DbFile, DbFileError, openDbFile, replay } from "@ovnha/dbfile";
+import {
+  type AnySchema,
+  type DatabaseSchema,
+  type Json,
+  type JsonObject,
+  OperationEncoder,
+  parseSchema,
+  type SchemaLiteral,
+} from "@ovnha/ovsdb/core";
+import { OperationError } from "../../error.ts";
+import { execute } from "../../operation/execute.ts";
+import { readInto } from "../../operation/row.ts";
+import { Database } from "../../table/database.ts";
+import { checkTransaction } from "../../transaction/check.ts";
+import { convert } from "../../transaction/convert.ts";
+import { Transaction } from "../../transaction/transaction.ts";
+
+/** Give `schema`, `from`, or both. */
+export interface InitialContent {
+  /** The schema as JSON, such as the content of an `.ovsschema` file, or what `defineSchema` returns. */
+  readonly schema?: SchemaLiteral | AnySchema | JsonObject | undefined;
+  /**
+   * The path of a backup (also `.gz`), or of a standalone or clustered database file. Its rows are copied, and the file is not
+   * changed. With a `schema`, the rows are converted to that schema.
+   */
+  readonly from?: string | undefined;
+  /** Rows to add, by table, with plain JavaScript values as in `tx.insert`. */
+  readonly rows?: Readonly<Record<string, readonly object[]>> | undefined;
+}
+
+/** A compressed backup that is larger than the heap when unpacked could not be loaded. */
+const UNPACKED_BYTES_MAX = getHeapStatistics().heap_size_limit;
+
+/** @throws SchemaError */
+export function readSchema(schema: NonNullable<InitialContent["schema"]>): DatabaseSchema {
+  return "parsed" in schema ? (schema as AnySchema).parsed : parseSchema(schema as unknown as Json);
+}
+
+/**
+ * Makes the database that the options describe. `adapt` changes its schema first.
+ *
+ * @throws SchemaError, DbFileError, OperationError if the rows do not fit the schema.
+ */
+export async function loadDatabase(
+  { schema, from, rows }: InitialContent,
+  adapt: (schema: DatabaseSchema) => DatabaseSchema = (same) => same,
+): Promise<Database> {
+  const wanted = schema === undefined ? undefined : adapt(readSchema(schema));
+  let database: Database;
+  if (from !== undefined) {
+    database = await withUnpacked(from, (file) => readDatabase(file, adapt));
+    if (wanted !== undefined) database = convert(database, wanted, randomUUID);
+  } else if (wanted !== undefined) database = new Database(wanted);
+  else
+    throw new TypeError("a database has no schema; give `schema`, or the path of a backup or database file as `from`");
+  if (rows !== undefined) insertRows(database, rows);
+  return database;
+}
+
+/** Reads the committed rows of a file. @throws DbFileError, also if complete records are lost. */
+export async function readDatabase(
+  file: DbFile,
+  adapt = (same: DatabaseSchema): DatabaseSchema => same,
+): Promise<Database> {
+  const { path } = file;
+  const { damage } = await file.survey();
+  if (damage?.isTorn === false)
+    throw new DbFileError(
+      "DAMAGED",
+      `${path} has lost records: ${damage.message}; use a backup or the file of another member`,
+      {
+        path,
+        offset: damage.offset,
+      },
+    );
+  const { content } = await replay(file);
+  const database = new Database(adapt(content.schema));
+  const transaction = new Transaction(database, randomUUID);
+  try {
+    for (const [name, table] of database.tables) {
+      const stored = content.tables.get(name);
+      for (const uuid of stored?.uuids() ?? []) {
+        const row = table.newRow(uuid);
+        readInto(row, stored?.json(uuid) ?? {}, table);
+        transaction.insert(table, row);
+      }
+    }
+    checkTransaction(transaction);
+  } catch (cause) {
+    if (!(cause instanceof OperationError)) throw cause;
+    throw new DbFileError("BAD_TRANSACTION", `the rows of ${path} do not fit its schema: ${cause.message}`, {
+      path,
+      cause,
+    });
+  }
+  transaction.complete();
+  return database;
+}
+
+async function withUnpacked<T>(path: string, work: (file: DbFile) => Promise<T>): Promise<T> {
+  if (!path.endsWith(".gz")) {
+    using file = await openDbFile(path);
+    return await work(file);
+  }
+  const folder = await mkdtemp(join(tmpdir(), "ovnha-"));
+  try {
+    const unpacked = join(folder, "unpacked.db");
+    await pipeline(createReadStream(path), createGunzip(), (chunks) => writeFile(unpacked, limited(chunks))).catch(
+      (cause: Error) => {
+        throw new DbFileError("IO", `cannot unpack ${path}: ${cause.message}`, { path, cause });
+      },
+    );
+    return await withUnpacked(unpacked, work);
+  } finally {
+    await rm(folder, { recursive: true, force: true });
+  }
+}
+
+async function* limited(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  let bytes = 0;
+  for await (const chunk of chunks) {
+    bytes += chunk.length;
+    if (bytes > UNPACKED_BYTES_MAX) throw new Error("it is larger than the heap; raise --max-old-space-size");
+    yield chunk;
+  }
+}
+
+/** Inserts rows in one transaction, so that they can refer to each other. @throws OperationError */
+function insertRows(database: Database, rows: NonNullable<InitialContent["rows"]>): void {
+  const encoder = new OperationEncoder(database.schema);
+  const operations = Object.entries(rows).flatMap(([table, all]) => all.map((row): Json => encoder.insert(table, row)));
+  const outcome = execute(database, operations, {
+    isReadOnly: false,
+    hasLock: () => false,
+    elapsedMs: 0,
+    newUuid: randomUUID,
+  });
+  if (outcome.type !== "ready") {
+    const failed =
+      outcome.type === "failed" ? outcome.results.find((result) => (result as JsonObject)["error"]) : undefined;
+    const { error = "failed", details = "" } = (failed ?? {}) as { readonly error?: string; readonly details?: string };
+    throw new OperationError(error, `the rows to begin with: ${details}`);
+  }
+  checkTransaction(outcome.transaction);
+  outcome.transaction.complete();
+}

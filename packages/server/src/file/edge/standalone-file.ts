@@ -1,0 +1,177 @@
+/** The file of a standalone database: a schema, and one record for each transaction (ovsdb(5)). ovsdb-server can open it. */
+import { createHash } from "node:crypto";
+import {
+  closeSync,
+  existsSync,
+  fdatasyncSync,
+  fsyncSync,
+  ftruncateSync,
+  openSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  writeSync,
+} from "node:fs";
+import { dirname } from "node:path";
+import { createStandalone, DbFileError, type FileRow, lockState, openDbFile } from "@ovnha/dbfile";
+import { formatRecord } from "@ovnha/dbfile/core";
+import { type Json, type JsonObject, stringifyJson } from "@ovnha/ovsdb/core";
+import { OperationError } from "../../error.ts";
+import type { Store } from "../../session/served.ts";
+import type { Database } from "../../table/database.ts";
+import { contentOf, recordOf } from "../../transaction/log-record.ts";
+import type { Transaction } from "../../transaction/transaction.ts";
+import { type InitialContent, loadDatabase, readDatabase } from "./load.ts";
+
+/** A file is compacted when it has this size, and has doubled since it was opened or compacted. */
+export const COMPACT_BYTES: number = 10 * 1024 * 1024;
+const MODE = 0o640;
+
+/** Node.js cannot take the lock of ovsdb-server, so only this process knows that these files are in use. */
+const inUse = new Set<string>();
+
+const sha1Hex = (bytes: Uint8Array): string => createHash("sha1").update(bytes).digest("hex");
+
+/**
+ * Opens the file, or creates it from `source`. A last record that is incomplete is removed, as ovsdb-server does.
+ *
+ * @throws DbFileError
+ */
+export async function openStandalone(
+  path: string,
+  source: InitialContent,
+): Promise<{ readonly database: Database; readonly file: StandaloneFile }> {
+  if (!existsSync(path)) {
+    const database = await loadDatabase(source);
+    const { sizeBytes } = await createStandalone({
+      path,
+      schema: database.schema,
+      rows: rowsOf(database),
+      check: "none",
+    });
+    return { database, file: new StandaloneFile(path, sizeBytes) };
+  }
+  const lock = await lockState(path);
+  if (lock.state === "held") throw locked(path, `process ${lock.pid}`);
+  using stored = await openDbFile(path);
+  const { format, endOffset } = await stored.survey();
+  if (format !== "standalone")
+    throw new DbFileError(
+      "WRONG_FORMAT",
+      `${path} is the file of a cluster member; pass it as \`from\` to copy its rows`,
+      { path },
+    );
+  return { database: await readDatabase(stored), file: new StandaloneFile(path, endOffset) };
+}
+
+function locked(path: string, user: string): DbFileError {
+  return new DbFileError(
+    "LOCKED",
+    `${path} is used by ${user}; stop it, or pass the file as \`from\` to copy its rows`,
+    { path },
+  );
+}
+
+function* rowsOf(database: Database): Generator<FileRow> {
+  for (const [table, rows] of Object.entries(contentOf(database, 0)))
+    if (database.tables.has(table))
+      for (const [uuid, columns] of Object.entries(rows as Record<string, JsonObject>)) yield { table, uuid, columns };
+}
+
+export class StandaloneFile implements Store, Disposable {
+  readonly #path: string;
+  #file: number | undefined;
+  #end: number;
+  #compactAt: number;
+
+  /** `end`: the bytes of the file that count. */
+  constructor(path: string, end: number) {
+    this.#path = realpathSync(path);
+    if (inUse.has(this.#path)) throw locked(path, "another server in this process");
+    this.#file = openSync(this.#path, "r+");
+    inUse.add(this.#path);
+    ftruncateSync(this.#file, end);
+    this.#end = end;
+    this.#compactAt = Math.max(COMPACT_BYTES, 2 * end);
+  }
+
+  append(transaction: Transaction, dateMs: number): void {
+    const record = recordOf(transaction, dateMs);
+    if (this.#end >= this.#compactAt && record !== undefined) {
+      this.#compactAt = 2 * this.#end;
+      // The tables already have the changes of the transaction.
+      if (this.#rewrite(transaction.database, dateMs) === undefined) return;
+    }
+    const file = this.#file as number;
+    try {
+      const end = record === undefined ? this.#end : write(file, record, this.#end);
+      if (transaction.isDurable) fdatasyncSync(file);
+      this.#end = end;
+    } catch (error) {
+      // If this fails too, the next record overwrites the incomplete one.
+      attempt(() => ftruncateSync(file, this.#end));
+      throw this.#ioError(error);
+    }
+  }
+
+  replace(database: Database, dateMs: number): void {
+    const error = this.#rewrite(database, dateMs);
+    if (error !== undefined) throw this.#ioError(error);
+  }
+
+  /** Writes a new file, which takes the name of the old one. Returns the error if that fails. */
+  #rewrite(database: Database, dateMs: number): unknown {
+    const temporary = `${this.#path}.tmp`;
+    let file: number | undefined;
+    const error = attempt(() => {
+      rmSync(temporary, { force: true });
+      file = openSync(temporary, "wx", MODE);
+      const end = write(file, contentOf(database, dateMs), write(file, database.schemaJson, 0));
+      fsyncSync(file);
+      renameSync(temporary, this.#path);
+      [file, this.#file, this.#end] = [this.#file, file, end];
+      this.#compactAt = Math.max(COMPACT_BYTES, 2 * end);
+    });
+    if (file !== undefined) closeSync(file);
+    // The new file is in place also if its folder cannot be synced.
+    attempt(() => (error === undefined ? syncFolder(dirname(this.#path)) : rmSync(temporary, { force: true })));
+    return error;
+  }
+
+  #ioError(error: unknown): OperationError {
+    return new OperationError("I/O error", `${this.#path}: write failed (${(error as Error).message})`);
+  }
+
+  [Symbol.dispose](): void {
+    if (this.#file === undefined) return;
+    closeSync(this.#file);
+    this.#file = undefined;
+    inUse.delete(this.#path);
+  }
+}
+
+/** Returns the offset behind the record. */
+function write(file: number, json: Json, offset: number): number {
+  const bytes = formatRecord("JSON", stringifyJson(json), sha1Hex);
+  for (let done = 0; done < bytes.length; ) done += writeSync(file, bytes, done, bytes.length - done, offset + done);
+  return offset + bytes.length;
+}
+
+function syncFolder(path: string): void {
+  const folder = openSync(path, "r");
+  try {
+    fsyncSync(folder);
+  } finally {
+    closeSync(folder);
+  }
+}
+
+/** Returns what `work` throws. */
+function attempt(work: () => void): unknown {
+  try {
+    work();
+    return undefined;
+  } catch (error) {
+    return error;
+  }
+}
