@@ -58,6 +58,9 @@ export async function runBusy({ ms, timerMs, gateArguments = [], fault, onAlarm 
     const servers = Array.from({ length: COMPACTIONS }, () => lab.servers("nb")).flat();
     for (const server of servers.filter((one) => one.isAwake())) {
       await pace(ms / (servers.length + 1));
+      // A server refuses a compaction if it has applied no entry since the last one.
+      const before = (await server.row())?.index ?? 0;
+      await waitFor(async () => ((await server.row())?.index ?? 0) > before, { what: "a new entry" });
       await rawCall(`unix:${server.run}.ctl`, "ovsdb-server/compact", [], 60_000);
       count("requested compactions");
     }

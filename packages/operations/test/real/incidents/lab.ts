@@ -39,6 +39,9 @@ const result = (exitCode: number, stderr = ""): RunResult => ({
   durationMs: 0,
 });
 
+/** With the address of a network namespace, a member would count as another machine. */
+const ifLoopback = (address = ""): string | undefined => (address.includes(":127.") ? address : undefined);
+
 type RecoveryOptions = {
   readonly databases?: readonly DatabaseKey[];
   readonly site?: Site;
@@ -97,14 +100,11 @@ export class Lab implements AsyncDisposable {
   siteWith(commands: (verb: "start" | "stop" | "restart", database: string) => string[][]): Site {
     const members = this.access.map(({ name, databases = {} }, index) => {
       const server = (database: string): object => ({
-        // With the address of a network namespace, the member would count as another machine.
-        remote: String(databases[database]?.remote).includes(":127.")
-          ? databases[database]?.remote
-          : this.cluster(database).member(index).unix,
+        remote: ifLoopback(String(databases[database]?.remote)) ?? this.cluster(database).member(index).unix,
         control: databases[database]?.control,
         log: databases[database]?.logFile,
         file: this.cluster(database).file(index),
-        address: this.#addresses.get(this.cluster(database).file(index)),
+        address: ifLoopback(this.#addresses.get(this.cluster(database).file(index))),
         start: commands("start", database),
         stop: commands("stop", database),
         restart: commands("restart", database),
