@@ -137,9 +137,9 @@ export function filtered(datum: Datum, keep: (at: number) => boolean): Datum {
   );
 }
 
-/** Whether differences are sent element by element: sets and maps, but no optional atoms. */
+/** Whether differences are sent element by element: for sets and maps that can have more than one element. */
 export function isComposite(type: ColumnType): boolean {
-  return type.value !== undefined || type.max > 1;
+  return type.max > 1;
 }
 
 /** What turns `before` into `after` and back (ovsdb-server(7), `<row-update2>`): elements that only one of them has. */
