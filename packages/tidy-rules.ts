@@ -41,9 +41,9 @@ export const LINES_MAX = 400;
 /** Packages that are an edge from end to end: one starts processes, the other reads arguments and prints. */
 const ALL_EDGE = new Set(["testkit", "cli"]);
 const TESTKIT = "@ovnha/testkit";
-/** Tests of a server need a client, and tests of the twin need the launcher of servers. */
+/** Tests of a server need a client and an observer, and tests of the twin need the launcher of servers. */
 const FOR_TESTS: Readonly<Record<string, readonly string[]>> = {
-  server: ["@ovnha/ovsdb"],
+  server: ["@ovnha/ovsdb", "@ovnha/cluster"],
   simulator: ["@ovnha/server"],
 };
 

@@ -10,6 +10,7 @@ import {
   handleVoteRequest,
   isDisruptive,
   onElectionTimeout,
+  startElection,
 } from "./election/election.ts";
 import { handleAppendRequest, replyToAppend } from "./replication/follow.ts";
 import { requestLeave, transferLeadership, yieldLeadership } from "./election/leave.ts";
@@ -59,6 +60,8 @@ export type Input =
   | { readonly type: "snapshot"; readonly data: Json }
   /** The server will compact. A leader hands over first. */
   | { readonly type: "yield" }
+  /** For tests: an election starts now. As after a transfer of leadership, it has no pre-vote, and no member ignores it. */
+  | { readonly type: "elect" }
   /** The process exits gracefully (`ovs-appctl exit`). No input may follow. */
   | { readonly type: "close" };
 
@@ -104,6 +107,9 @@ export function stepInto(node: RaftNode, nowMs: number, input: Input, fx: Effect
       break;
     case "yield":
       yieldLeadership(node, fx);
+      break;
+    case "elect":
+      if (node.role !== "leader" && mayTimeOut(node)) startElection(node, fx, false, true);
       break;
     case "close":
       transferLeadership(node, fx, "this server is shutting down");

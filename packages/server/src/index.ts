@@ -10,12 +10,13 @@ export type { InitialContent } from "./file/edge/load.ts";
 export type { Fault } from "./session/edge/clients.ts";
 export { OperationError } from "./error.ts";
 export {
-  type RunningCluster,
   startCluster,
   type StartClusterOptions,
   startMember,
   type StartMemberOptions,
 } from "./cluster/edge/start-cluster.ts";
-export type { ClusterMember } from "./cluster/edge/member.ts";
+export type { RunningCluster } from "./cluster/edge/running-cluster.ts";
+export type { ClusterMember, MemberPaths } from "./cluster/types.ts";
+export { ManualClock } from "./cluster/edge/manual-clock.ts";
 export { startChild } from "./process/edge/child.ts";
 export { LaunchError, ServerProcess, type ServerProcessOptions } from "./process/edge/server-process.ts";

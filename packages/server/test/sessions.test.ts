@@ -3,7 +3,6 @@ import { randomUUID } from "node:crypto";
 import { type JsonRpcMessage, request } from "@ovnha/ovsdb/transport";
 import { parseEndpoint } from "@ovnha/ovsdb/core";
 import { afterEach, expect, test, vi } from "vitest";
-import { SocketNetwork } from "../src/cluster/edge/socket-network.ts";
 import { Clients } from "../src/session/edge/clients.ts";
 import { memoryTransport } from "../src/session/edge/memory.ts";
 import { Locks } from "../src/session/locks.ts";
@@ -53,18 +52,6 @@ test("after the process stood still, a client is probed before it is dropped", a
   expect([clients.count, received]).toMatchObject([1, [{ method: "echo" }]]);
   standStill();
   expect(clients.count).toBe(0);
-});
-
-test("after the process stood still, another member is probed before it is dropped", () => {
-  vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
-  const network = new SocketNetwork();
-  const hangUp = vi.spyOn(network, "hangUp");
-  network.dial({ address: "", isListening: true, sessionUp() {}, sessionDown() {}, receive() {} }, "tcp:127.0.0.1:1");
-  standStill();
-  expect(hangUp).not.toHaveBeenCalled();
-  standStill();
-  expect(hangUp).toHaveBeenCalled();
-  network.leave();
 });
 
 test("a paused server stays paused when its connections are dropped", async () => {

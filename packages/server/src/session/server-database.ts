@@ -55,6 +55,17 @@ export class ServerDatabase {
     this.update("_Server", { model: "standalone", connected: true, leader: true, database }, 0);
   }
 
+  /** Deletes the row of a database that is not served any more. */
+  remove(name: string, nowMs: number): void {
+    const { database } = this.#served;
+    const table = database.tables.get("Database");
+    if (table === undefined) return;
+    const transaction = new Transaction(database, this.#newUuid);
+    for (const row of [...table.rows.values()])
+      if (row.fields[table.byName.get("name")?.position ?? 0]?.keys[0] === name) transaction.delete(table, row);
+    this.#server.transactions.apply(this.#served, transaction, nowMs);
+  }
+
   /** Writes the row of a database; clients that follow it learn of each change. */
   update(name: string, status: DatabaseStatus, nowMs: number): void {
     const { database } = this.#served;

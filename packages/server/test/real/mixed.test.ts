@@ -57,7 +57,7 @@ test.skipIf(ovsVersion() === undefined)(
       await waitFor(async () => (await real.rows()).every((row) => row?.connected && row.index === own.index), {
         what: "all to be equal",
       });
-      own.transferLeadership();
+      await appctl("cluster/failure-test", "transfer-leadership");
       await waitFor(async () => !own.isLeader && own.isConnected, { what: "a real leader" });
       await add("through a real leader again");
       await replica.until(() => [...replica.Item].length === 4);

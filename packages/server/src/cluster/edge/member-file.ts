@@ -1,99 +1,142 @@
-/** The file of a cluster member: read when it starts, appended to while it runs (ovsdb(5)). */
+/** The file of a cluster member in the format of ovsdb-server: read when it starts, appended to while it runs (ovsdb(5)). */
 import { createHash } from "node:crypto";
-import { closeSync, fdatasync, fsyncSync, ftruncateSync, openSync, readFileSync, renameSync, writeSync } from "node:fs";
-import { dirname } from "node:path";
-import { type Json, parseJsonExact, stringifyJson } from "@ovnha/ovsdb/core";
-import { formatRecord, parseRecordHeader } from "@ovnha/dbfile/core";
 import {
-  decodeHeader,
-  decodeRecord,
-  type DiskImage,
-  encodeHeader,
-  encodeRecord,
-  type Header,
-  type LogRecord,
-} from "@ovnha/raft";
+  closeSync,
+  fdatasync,
+  fsyncSync,
+  ftruncateSync,
+  openSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  writeFileSync,
+} from "node:fs";
+import { dirname } from "node:path";
+import { formatRecord, parseRecordHeader } from "@ovnha/dbfile/core";
+import { type Json, parseJsonExact, stringifyJson } from "@ovnha/ovsdb/core";
+import { decodeHeader, decodeRecord, type DiskImage, encodeHeader, encodeRecord, type LogRecord } from "@ovnha/raft";
+import type { Disk, OpenFile } from "./disk.ts";
+import { lockFile } from "./file-lock.ts";
 
 const MODE = 0o640;
 
 const sha1Hex = (bytes: Uint8Array): string => createHash("sha1").update(bytes).digest("hex");
+const bytesOf = (json: Json): Uint8Array => formatRecord("CLUSTER", stringifyJson(json), sha1Hex);
 
-export class MemberFile implements Disposable {
-  readonly path: string;
-  readonly image: DiskImage;
-  #file: number;
-
-  /**
-   * Reads the whole file. A last record that was not written to its end is cut off, as ovsdb-server does.
-   * @throws Error if it is not the file of a member, or is damaged before its end.
-   */
-  constructor(path: string) {
-    this.path = path;
-    const bytes = readFileSync(path);
-    const records: Json[] = [];
-    let end = 0;
-    while (end < bytes.length) {
-      const header = parseRecordHeader(bytes.subarray(end));
-      const start = end + (header?.headerBytes ?? 0);
-      const body = header === undefined ? undefined : bytes.subarray(start, start + header.bodyBytes);
-      if (
-        header === undefined ||
-        body === undefined ||
-        body.length < header.bodyBytes ||
-        sha1Hex(body) !== header.sha1
-      ) {
-        const isLast = header === undefined || start + header.bodyBytes >= bytes.length;
-        if (isLast && records.length > 0) break;
-        throw new Error(`${path} is damaged at byte ${end}; check it with: ovnha file inspect ${path}`);
+/** The file at `path`, which ovsdb-server and ovsdb-tool can use while the member is stopped. */
+export function fileDisk(path: string): Disk {
+  return {
+    read: () => readImage(path).image,
+    async store(image) {
+      using _lock = await lockFile(path);
+      writeImage(path, image);
+    },
+    async open() {
+      // A compaction must replace the file, not a symbolic link to it.
+      const real = realpathSync(path);
+      const lock = await lockFile(real);
+      try {
+        return new MemberFile(real, lock);
+      } catch (error) {
+        lock[Symbol.dispose]();
+        throw error;
       }
-      if (header.magic !== "CLUSTER") throw new Error(`${path} is not the file of a cluster member`);
-      records.push(parseJsonExact(body.toString("utf8")));
-      end = start + header.bodyBytes;
-    }
-    const [first, ...log] = records;
-    if (first === undefined) throw new Error(`${path} is empty`);
-    this.image = { header: decodeHeader(first), records: log.map((record) => decodeRecord(record)) };
-    this.#file = openSync(path, "r+");
-    ftruncateSync(this.#file, end);
-    this.#end = end;
-  }
+    },
+  };
+}
 
-  #end: number;
+/** Ignores a last record that was not written to its end, as ovsdb-server does. `end` is the size without that record. */
+function readImage(path: string): { readonly image: DiskImage; readonly end: number } {
+  const bytes = readFileSync(path);
+  const records: Json[] = [];
+  let end = 0;
+  while (end < bytes.length) {
+    const header = parseRecordHeader(bytes.subarray(end));
+    const start = end + (header?.headerBytes ?? 0);
+    const body = bytes.subarray(start, start + (header?.bodyBytes ?? 0));
+    if (header === undefined || body.length < header.bodyBytes || sha1Hex(body) !== header.sha1) {
+      // No JSON text of a record has a line feed before its end, so this finds every later record.
+      if (records.length > 0 && !bytes.includes("\nOVSDB CLUSTER ", end)) break;
+      throw new Error(`${path} is damaged at byte ${end}; check it with: ovnha file inspect ${path}`);
+    }
+    if (header.magic !== "CLUSTER")
+      throw new Error(`${path} is a standalone database; create a member's file with: ovsdb-tool create-cluster`);
+    records.push(parseJsonExact(body.toString("utf8")));
+    end = start + header.bodyBytes;
+  }
+  const [first, ...log] = records;
+  if (first === undefined) throw new Error(`${path} is empty; create a member's file with: ovsdb-tool join-cluster`);
+  return { image: { header: decodeHeader(first), records: log.map((record) => decodeRecord(record)) }, end };
+}
+
+/** A new file takes the name of the old one, durably. */
+function writeImage(path: string, { header, records }: DiskImage): void {
+  const content = Buffer.concat([encodeHeader(header), ...records.map(encodeRecord)].map(bytesOf));
+  writeFileSync(`${path}.tmp`, content, { mode: MODE, flush: true });
+  renameSync(`${path}.tmp`, path);
+  const folder = openSync(dirname(path), "r");
+  try {
+    fsyncSync(folder);
+  } finally {
+    closeSync(folder);
+  }
+}
+
+class MemberFile implements OpenFile {
+  readonly image: DiskImage;
+  readonly #path: string;
+  readonly #lock: Disposable;
+  #descriptor: number;
+  /** The descriptor that a sync uses now. It is closed only afterwards, since its number could be given to another file. */
+  #syncing: number | undefined;
+  #waiting: ((error?: Error) => void)[] = [];
+  #isClosed = false;
+
+  constructor(path: string, lock: Disposable) {
+    const { image, end } = readImage(path);
+    this.image = image;
+    this.#path = path;
+    this.#lock = lock;
+    this.#descriptor = openSync(path, "a");
+    ftruncateSync(this.#descriptor, end);
+  }
 
   write(record: LogRecord): void {
-    const bytes = formatRecord("CLUSTER", stringifyJson(encodeRecord(record)), sha1Hex);
-    writeSync(this.#file, bytes, 0, bytes.length, this.#end);
-    this.#end += bytes.length;
+    writeFileSync(this.#descriptor, bytesOf(encodeRecord(record)));
   }
 
-  /** Calls back once everything written so far is on the disk. */
-  sync(done: () => void): void {
-    fdatasync(this.#file, (error) => {
-      // A record that may not be on the disk must never be acknowledged.
-      if (error === null) done();
+  /** One sync runs at a time, and serves all callers that waited for it. */
+  sync(done: (error?: Error) => void): void {
+    this.#waiting.push(done);
+    if (this.#syncing === undefined) this.#syncWaiting();
+  }
+
+  #syncWaiting(): void {
+    const [descriptor, waiting] = [this.#descriptor, this.#waiting.splice(0)];
+    this.#syncing = descriptor;
+    fdatasync(descriptor, (error) => {
+      this.#syncing = undefined;
+      if (this.#isClosed || descriptor !== this.#descriptor) closeSync(descriptor);
+      if (this.#isClosed) return;
+      if (this.#waiting.length > 0) this.#syncWaiting();
+      for (const done of waiting) done(error ?? undefined);
     });
   }
 
-  /** Replaces the content, durably: a new file takes the name of the old one. */
-  replace(header: Header, records: readonly LogRecord[]): void {
-    const path = `${this.path}.tmp`;
-    const file = openSync(path, "w+", MODE);
-    this.#end = 0;
-    for (const json of [encodeHeader(header), ...records.map(encodeRecord)]) {
-      const bytes = formatRecord("CLUSTER", stringifyJson(json), sha1Hex);
-      writeSync(file, bytes, 0, bytes.length, this.#end);
-      this.#end += bytes.length;
-    }
-    fsyncSync(file);
-    renameSync(path, this.path);
-    closeSync(this.#file);
-    this.#file = file;
-    const folder = openSync(dirname(this.path), "r");
-    fsyncSync(folder);
-    closeSync(folder);
+  replace(image: DiskImage): void {
+    writeImage(this.#path, image);
+    const next = openSync(this.#path, "a");
+    this.#close();
+    this.#descriptor = next;
+  }
+
+  #close(): void {
+    if (this.#syncing !== this.#descriptor) closeSync(this.#descriptor);
   }
 
   [Symbol.dispose](): void {
-    closeSync(this.#file);
+    this.#isClosed = true;
+    this.#close();
+    this.#lock[Symbol.dispose]();
   }
 }

@@ -1,256 +1,199 @@
-/** One member of an embedded cluster: a Raft node, the database that follows its log, and the clients. */
-import { randomUUID } from "node:crypto";
-import {
-  clusterLeave,
-  currentEid,
-  type DiskImage,
-  failureTest,
-  isConnected,
-  type LogEntry,
-  maySnapshot,
-  type Profile,
-  snapshotGain,
-  ZERO_UUID,
-} from "@ovnha/raft";
-import { type Json, parseSchema } from "@ovnha/ovsdb/core";
-import { Clients, type Fault } from "../../session/edge/clients.ts";
-import { listenFor } from "../../session/edge/listener.ts";
-import { DatabaseServer } from "../../session/server.ts";
-import type { Served } from "../../session/served.ts";
-import { ServerDatabase } from "../../session/server-database.ts";
-import { Database } from "../../table/database.ts";
-import { contentOf, readRecord } from "../../transaction/log-record.ts";
-import { openControlSocket } from "./control-socket.ts";
-import { MemberFile } from "./member-file.ts";
-import type { MemberNetwork } from "./network.ts";
-import { RaftHost } from "./raft-host.ts";
+/** A member in this process. It outlives its runs: the addresses and the disk stay while it is stopped. */
+import { type DiskImage, isConnected, joinClusterImage } from "@ovnha/raft";
+import { runCommand } from "../commands.ts";
+import type { ClusterMember, MemberPaths } from "../types.ts";
+import type { Disk } from "./disk.ts";
+import { LogFile } from "./log-file.ts";
+import { MemberProcess, type ProcessOptions } from "./member-process.ts";
 
-/** Log entries after which a member compacts its log. */
-const SNAPSHOT_ENTRIES = 1_000;
-const EPOCH_MS = Date.now() - performance.now();
-
-interface Running {
-  readonly raft: RaftHost;
-  readonly server: DatabaseServer;
-  readonly clients: Clients;
-  /** Undefined until a member that joins has the database. */
-  served: Served | undefined;
-  readonly listeners: AsyncDisposable[];
-  readonly file: MemberFile | undefined;
+export interface MemberOptions extends ProcessOptions {
+  readonly name: string;
+  readonly disk: Disk;
+  /** Where clients connect, such as `ptcp:0:127.0.0.1`. Empty for a member without sockets. */
+  readonly listen: readonly string[];
 }
 
-export interface MemberOptions {
+export class EmbeddedMember implements ClusterMember {
   readonly name: string;
-  /** What it starts with: a file in memory, or the path of one that exists. */
-  readonly image: DiskImage | string;
-  /** A new one for each start, since sockets end with the process. */
-  readonly network: () => MemberNetwork;
-  /** Path of the control socket for `ovs-appctl`. */
-  readonly control?: string | undefined;
-  readonly profile: Profile;
-  /** `ptcp:0:127.0.0.1`, or undefined for a member without sockets. */
-  readonly listen: string | undefined;
-}
-
-export class ClusterMember {
-  readonly name: string;
+  readonly paths: MemberPaths | undefined;
   readonly #options: MemberOptions;
-  #image: DiskImage | string;
-  #running: Running | undefined;
-  #listen: string | undefined;
+  #listen: readonly string[];
   #remote: string;
+  /** The last run, which may have ended. */
+  #last: MemberProcess | undefined;
+  /** Starts, ends and changes of the file happen one after the other. */
+  #changing: Promise<unknown> | undefined;
+  #saved: DiskImage | undefined;
+  #isDiskFull = false;
+  #chunkBytes: number | undefined;
 
   constructor(options: MemberOptions) {
     this.#options = options;
     this.name = options.name;
-    this.#image = options.image;
+    this.paths = options.paths;
     this.#listen = options.listen;
     this.#remote = `unix:/memory/${options.name}`;
   }
 
-  /** Where clients reach this member; the same after a restart. */
+  /** Undefined while the member is stopped. */
+  get running(): MemberProcess | undefined {
+    return this.#last?.life.isOver ? undefined : this.#last;
+  }
+
   get remote(): string {
     return this.#remote;
   }
 
+  get address(): string {
+    return this.#last?.node.address ?? this.#options.disk.read().header.local_address;
+  }
+
   get isRunning(): boolean {
-    return this.#running !== undefined;
+    return this.running !== undefined;
+  }
+
+  get isPaused(): boolean {
+    return this.running?.life.isPaused ?? false;
   }
 
   get isLeader(): boolean {
-    return this.#running?.raft.node.role === "leader";
+    return this.running?.hasDatabase === true && this.running.node.role === "leader";
   }
 
-  /** Whether it is in the cluster and knows a leader (ovsdb-server(5), `connected`). */
   get isConnected(): boolean {
-    return this.#running !== undefined && isConnected(this.#running.raft.node);
+    return this.running !== undefined && isConnected(this.running.node);
   }
 
-  get term(): number {
-    return this.#running?.raft.node.term ?? 0;
-  }
-
-  /** Index of the last transaction that it has. */
   get index(): number {
-    return this.#running?.raft.node.lastApplied ?? 0;
+    return this.running?.index ?? 0;
   }
 
-  /** Its Raft address. */
-  get address(): string {
-    const { raft } = this.#running ?? {};
-    if (raft !== undefined) return raft.address;
-    return typeof this.#image === "string" ? "" : this.#image.header.local_address;
+  /** Runs `change` at once if no other is in progress, so that `kill()` works without `await`. */
+  #inTurn(change: () => Promise<void> | undefined): Promise<void> {
+    const changing = this.#changing === undefined ? change() : this.#changing.then(change);
+    if (changing === undefined) return Promise.resolve();
+    const ended = changing
+      .catch(() => {})
+      .then(() => {
+        if (this.#changing === ended) this.#changing = undefined;
+      });
+    this.#changing = ended;
+    return ended.then(() => changing);
   }
 
-  /** @internal For the transport without sockets. */
-  get clients(): Clients | undefined {
-    return this.#running?.clients;
-  }
-
-  /** Starts the member with the file that it has. Does nothing if it runs. */
-  async start(): Promise<void> {
-    if (this.#running !== undefined) return;
-    const file = typeof this.#image === "string" ? new MemberFile(this.#image) : undefined;
-    const server = new DatabaseServer({ newUuid: randomUUID, epochMs: EPOCH_MS });
-    const clients = new Clients(server);
-    const listener = this.#listen === undefined ? undefined : await listenFor(clients, this.#listen, {});
-    if (listener !== undefined) {
-      this.#remote = listener.remote;
-      // The same port after a restart.
-      this.#listen = `ptcp:${/:(\d+)$/.exec(listener.remote)?.[1] ?? "0"}:127.0.0.1`;
-    }
-    const network = this.#options.network();
-    const status = new ServerDatabase(server, randomUUID);
-    let published = "";
-    const raft = new RaftHost({
-      image: file?.image ?? (this.#image as DiskImage),
-      file,
-      profile: this.#options.profile,
-      network,
-      apply: (entry, isSnapshot) => this.#apply(running, entry, isSnapshot),
-      settled: () => {
-        const now = this.#status(running);
-        const text = `${now.connected} ${now.leader} ${now.cid} ${now.index} ${now.database?.schema.version}`;
-        if (text !== published) status.update(running.raft.node.name, now, performance.now());
-        published = text;
-        if (maySnapshot(raft.node) && snapshotGain(raft.node) > SNAPSHOT_ENTRIES) this.compact();
-        server.transactions.retry(performance.now());
-        clients.pump();
-      },
-      crash: () => void this.kill(),
+  /** `isPaused`: the member listens, but does nothing before {@link resume}. */
+  start(isPaused = false): Promise<void> {
+    return this.#inTurn(async () => {
+      if (this.isRunning) return;
+      const log = new LogFile(this.paths?.log, this.#options.clock);
+      try {
+        await this.#start(log, isPaused);
+      } catch (error) {
+        this.running?.kill();
+        log.write("ovsdb_server", "EMER", (error as Error).message);
+        throw new Error(`${this.name} cannot start: ${(error as Error).message}`, { cause: error });
+      }
     });
-    const running: Running = {
-      ...{ raft, server, clients, served: undefined, file },
-      listeners: listener === undefined ? [] : [listener],
-    };
-    await network.attach(raft);
-    this.#running = running;
-    raft.start();
-    const { control } = this.#options;
-    if (control === undefined) return;
-    const target = {
-      ...{ node: raft.node, compact: () => this.compact(), exit: () => void this.stop() },
-      control: raft.control.bind(raft),
-    };
-    running.listeners.push(await openControlSocket(control, target));
   }
 
-  #status({ raft: { node }, served }: Running) {
-    return {
-      model: "clustered",
-      connected: isConnected(node),
-      leader: node.role === "leader",
-      database: served?.database,
-      cid: node.cid === ZERO_UUID ? undefined : node.cid,
-      sid: node.sid,
-      index: node.lastApplied,
-    } as const;
+  async #start(log: LogFile, isPaused: boolean): Promise<void> {
+    const file = await this.#options.disk.open();
+    try {
+      this.#last = new MemberProcess(file, log, this.#options);
+    } catch (error) {
+      file[Symbol.dispose]();
+      throw error;
+    }
+    this.#last.sendInChunks(this.#chunkBytes);
+    if (isPaused) this.#last.pause();
+    if (this.#isDiskFull) this.#last.setDiskFull(true);
+    this.#remote = (await this.#last.start(this.#listen)) ?? this.#remote;
+    // Clients find the member at the same port after a restart.
+    const port = /:\d+$/.exec(this.#remote)?.[0] ?? ":0";
+    this.#listen = this.#listen.map((each, at) => (at === 0 ? each.replace(/(?<=^p(tcp|ssl)):0(?=:|$)/, port) : each));
+    this.#options.changed();
   }
 
-  #apply(running: Running, { data, eid }: LogEntry, isSnapshot: boolean): void {
-    if (!Array.isArray(data)) return;
-    const [schema = null, record = null] = data as readonly Json[];
-    const { server, raft } = running;
-    const nowMs = performance.now();
-    if (schema !== null || isSnapshot) {
-      const database = new Database(parseSchema(schema));
-      const log = {
-        mayPropose: () => raft.mayPropose(),
-        propose: (newSchema: Json, change: Json, done: (isCommitted: boolean) => void) =>
-          raft.propose(randomUUID(), [newSchema, change], done),
-      };
-      const transaction = readRecord(database, record, randomUUID, true);
-      if (running.served === undefined) running.served = server.serve(database, log);
-      else server.transactions.replace(running.served, database, nowMs);
-      server.transactions.apply(running.served, transaction, nowMs, eid);
-    } else if (running.served !== undefined && record !== null)
-      server.transactions.apply(running.served, readRecord(running.served.database, record, randomUUID), nowMs, eid);
+  kill(): Promise<void> {
+    return this.#inTurn(() => void this.running?.kill());
   }
 
-  /** Replaces the log by the content of the database. */
-  compact(): void {
-    const { raft, served } = this.#running ?? {};
-    if (raft === undefined || served === undefined || !maySnapshot(raft.node)) return;
-    const content = contentOf(served.database, Math.round(EPOCH_MS + performance.now()));
-    raft.step({ type: "snapshot", data: [served.database.schemaJson, content] });
+  stop(): Promise<void> {
+    // A paused process cannot hand over.
+    return this.#inTurn(() => void (this.isPaused ? this.running?.kill() : this.running?.stop()));
   }
 
-  /** Ends at once, as after SIGKILL. Its file stays. */
-  async kill(): Promise<void> {
-    const running = this.#running;
-    if (running === undefined) return;
-    this.#running = undefined;
-    running.raft.kill();
-    if (running.file === undefined) this.#image = running.raft.image;
-    running.file?.[Symbol.dispose]();
-    running.clients[Symbol.dispose]();
-    await Promise.all(running.listeners.map((listener) => listener[Symbol.asyncDispose]()));
-  }
-
-  /** Ends gracefully: a leader hands the leadership over first (`ovs-appctl exit`). */
-  async stop(): Promise<void> {
-    this.#running?.raft.step({ type: "close" });
-    await this.kill();
-  }
-
-  /** Stands still as after SIGSTOP, until {@link resume}. */
   pause(): void {
-    this.#running?.raft.pause();
-    this.#running?.clients.pause();
+    this.running?.pause();
   }
 
   resume(): void {
-    this.#running?.raft.resume();
-    this.#running?.clients.resume();
+    this.running?.resume();
   }
 
-  /** Hands the leadership to another member. Does nothing if this member does not lead. */
-  transferLeadership(): void {
-    this.#running?.raft.control((node, nowMs, effects) => failureTest(node, nowMs, "transfer-leadership", effects));
+  #active(action: string): MemberProcess {
+    const { running } = this;
+    if (running === undefined) throw new Error(`${this.name} is stopped and cannot ${action}; call start() first`);
+    if (this.isPaused) throw new Error(`${this.name} is paused and cannot ${action}; call resume() first`);
+    return running;
   }
 
-  /** Starts an election now, instead of after the election timer. */
-  elect(): void {
-    this.#running?.raft.control((node, nowMs, effects) => failureTest(node, nowMs, "force-election", effects));
+  async appctl(command: string, ...args: readonly string[]): Promise<string> {
+    const { ok, text } = await runCommand(this.#active(`run ${command}`), command, args);
+    if (!ok) throw new Error(`${this.name} refuses ${command}: ${text.trimEnd()}`);
+    return text;
   }
 
-  /** Leaves the cluster for good (`cluster/leave`). */
-  leave(): void {
-    this.#running?.raft.control((node, nowMs, effects) => clusterLeave(node, nowMs, effects));
+  async elect(): Promise<void> {
+    this.#active("start an election").elect();
   }
 
-  /** Loses the next transaction of a client, or the reply to it, with its connection. */
-  breakNext(fault: Fault): void {
-    if (this.#running !== undefined) this.#running.clients.fault = fault;
+  wipe(): Promise<void> {
+    return this.#replaceFile(() => {
+      const { name, address, servers, remotes } = (this.#last as MemberProcess).node;
+      const known = new Set([...servers.map((server) => server.address), ...remotes, address]);
+      if (known.size < 2) throw new Error(`${this.name} has no other member to join after a wipe; use members: 3`);
+      return joinClusterImage({ sid: this.#options.clock.randomUuid(), name, address, remotes: [...known] });
+    });
   }
 
-  /** Forgets the last transactions, so that clients that come back must load everything. */
-  forgetHistory(): void {
-    this.#running?.served?.history?.clear();
+  saveFile(): Promise<void> {
+    return this.#inTurn(async () => {
+      this.#saved = this.#options.disk.read();
+    });
   }
 
-  /** The id of the last transaction in its log. */
-  get lastTransaction(): string | undefined {
-    return this.#running === undefined ? undefined : currentEid(this.#running.raft.node);
+  rollBack(): Promise<void> {
+    return this.#replaceFile(() => {
+      if (this.#saved === undefined) throw new Error(`${this.name} has no file to roll back to; call saveFile() first`);
+      return this.#saved;
+    });
+  }
+
+  #replaceFile(content: () => DiskImage): Promise<void> {
+    return this.#inTurn(async () => {
+      const image = content();
+      this.running?.kill();
+      await this.#options.disk.store(image);
+    });
+  }
+
+  async fillDisk(): Promise<void> {
+    this.#isDiskFull = true;
+    this.running?.setDiskFull(true);
+  }
+
+  async freeDisk(): Promise<void> {
+    this.#isDiskFull = false;
+    this.running?.setDiskFull(false);
+  }
+
+  sendInChunks(bytes: number | undefined): void {
+    this.#chunkBytes = bytes;
+    this.running?.sendInChunks(bytes);
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.kill();
   }
 }

@@ -1,120 +1,122 @@
-/** The network between the members of an embedded cluster. It can be cut, one way too, and made slow. */
-import type { Message } from "@ovnha/raft";
+/** Cuts and delays between members. They act at the member that dials, which knows both ends of a connection. */
+import { formatEndpoint } from "@ovnha/ovsdb/core";
+import type { Clock, Connection, Dialer } from "@ovnha/ovsdb/transport";
 
-/** What a member hears from the network. Sessions are numbers that differ at the two ends. */
-export interface Station {
-  readonly address: string;
-  /** Whether other members can connect to it. */
-  readonly isListening: boolean;
-  sessionUp(session: number, address: string | undefined): void;
-  sessionDown(session: number): void;
-  receive(session: number, message: Message): void;
+/** Events that wait in one direction of a connection. One more closes the connection, as TCP gives up. */
+const WAITING_MAX = 20_000;
+
+/** One direction of a connection. Events keep their order. */
+interface Way {
+  readonly key: string;
+  readonly waiting: { readonly dueMs: number; readonly deliver: () => void }[];
+  cancelTimer?: (() => void) | undefined;
 }
 
-/** How a member reaches the others. */
-export interface MemberNetwork {
-  /** Makes a member known, so that others can connect to it. */
-  attach(station: Station): void | Promise<void>;
-  /** Returns the session at the dialler's end, or undefined if there is no connection to be had now. */
-  dial(from: Station, address: string): number | undefined;
-  send(session: number, message: Message): void;
-  hangUp(session: number): void;
-  /** Closes all connections of a member whose process ends. */
-  leave(station: Station): void;
-}
-
-interface End {
-  readonly station: Station;
-  readonly session: number;
-  /** What is under way to this end, while the way is cut. */
-  readonly stalled: Message[];
-}
-
-type Link = readonly [dialler: End, listener: End];
-
-/** Messages that a cut way keeps; then the connection breaks, as TCP gives up. */
-const STALLED_MAX = 10_000;
-
-export class Network implements MemberNetwork {
-  readonly #stations = new Map<string, Station>();
-  readonly #links = new Map<number, readonly [link: Link, end: 0 | 1]>();
+export class Network implements Disposable {
+  readonly #clock: Clock;
   readonly #cuts = new Set<string>();
-  #sessions = 0;
-  /** One way, in ms. */
+  /** Ways with waiting events. */
+  readonly #busy = new Set<Way>();
+  /** For one direction. */
   delayMs = 0;
 
-  attach(station: Station): void {
-    this.#stations.set(station.address, station);
+  constructor(clock: Clock) {
+    this.#clock = clock;
   }
 
-  #isCut(from: Station, to: Station): boolean {
-    return this.#cuts.has(`${from.address} ${to.address}`);
-  }
-
-  /** Stops what goes from one address to the other. Connections stay open, and what is sent waits. */
+  /** Holds back what is sent from one address to the other. Connections stay open until a probe fails. */
   cut(from: string, to: string): void {
     this.#cuts.add(`${from} ${to}`);
   }
 
-  /** Lets everything through again. */
+  /** Delivers what was held back on connections that are still open. */
   heal(): void {
     this.#cuts.clear();
-    for (const [, [link, end]] of [...this.#links]) {
-      const { station, session, stalled } = link[end];
-      for (const message of stalled.splice(0))
-        this.#later(() => this.#links.has(session) && station.receive(session, message));
-    }
+    for (const way of this.#busy) this.#schedule(way);
   }
 
-  #later(work: () => unknown): void {
-    if (this.delayMs === 0) setImmediate(work);
-    else setTimeout(work, this.delayMs);
+  /** Returns `dial` as the member with the address `from` experiences it. */
+  dialer(from: () => string, dial: Dialer): Dialer {
+    return (endpoint, events) => {
+      const out: Way = { key: `${from()} ${formatEndpoint(endpoint)}`, waiting: [] };
+      const back: Way = { key: `${formatEndpoint(endpoint)} ${from()}`, waiting: [] };
+      let isClosed = false;
+      const report = (error?: Parameters<Connection["close"]>[0]): void => {
+        if (isClosed) return;
+        isClosed = true;
+        this.#clear(back);
+        setImmediate(() => events.closed(error));
+      };
+      const pass = (way: Way, deliver: () => void): void => {
+        if (isClosed) return;
+        if (way.waiting.length < WAITING_MAX) this.#pass(way, deliver);
+        else close();
+      };
+      const close = (): void => {
+        if (isClosed) return;
+        report();
+        // What was sent before still arrives, such as the leadership that a member hands over when it stops.
+        if (this.#cuts.has(out.key)) {
+          this.#clear(out);
+          inner?.close();
+        } else this.#pass(out, () => inner?.close());
+      };
+      // A handshake needs both directions.
+      const inner =
+        this.#cuts.has(out.key) || this.#cuts.has(back.key)
+          ? undefined
+          : dial(endpoint, {
+              opened: (info) => pass(back, () => events.opened(info)),
+              bytes: (count) => pass(back, () => events.bytes(count)),
+              message: (message, bytes) => pass(back, () => events.message(message, bytes)),
+              closed: (error) => {
+                this.#clear(out);
+                pass(back, () => report(error));
+              },
+            });
+      if (inner === undefined) report();
+      return {
+        endpoint,
+        get backlogBytes() {
+          return inner?.backlogBytes ?? 0;
+        },
+        send: (message) => pass(out, () => inner?.send(message)),
+        close,
+      };
+    };
   }
 
-  /** Returns the session at the dialler's end, or undefined if there is no connection to be had now. */
-  dial(from: Station, address: string): number | undefined {
-    const to = this.#stations.get(address);
-    if (to === undefined || !to.isListening || this.#isCut(from, to) || this.#isCut(to, from)) return undefined;
-    const link: Link = [
-      { station: from, session: ++this.#sessions, stalled: [] },
-      { station: to, session: ++this.#sessions, stalled: [] },
-    ];
-    for (const end of [0, 1] as const) this.#links.set(link[end].session, [link, end]);
-    const [dialler, listener] = link;
-    this.#later(() => {
-      if (!this.#links.has(listener.session)) return;
-      to.sessionUp(listener.session, undefined);
-      from.sessionUp(dialler.session, address);
-    });
-    return dialler.session;
+  #pass(way: Way, deliver: () => void): void {
+    if (this.delayMs === 0 && way.waiting.length === 0 && !this.#cuts.has(way.key)) return deliver();
+    way.waiting.push({ dueMs: this.#clock.nowMs() + this.delayMs, deliver });
+    this.#busy.add(way);
+    this.#schedule(way);
   }
 
-  send(session: number, message: Message): void {
-    const found = this.#links.get(session);
-    if (found === undefined) return;
-    const [link, end] = found;
-    const to = link[end === 0 ? 1 : 0];
-    if (this.#isCut(link[end].station, to.station)) {
-      to.stalled.push(message);
-      if (to.stalled.length > STALLED_MAX) this.hangUp(session);
-      return;
-    }
-    this.#later(() => this.#links.has(to.session) && to.station.receive(to.session, message));
+  #schedule(way: Way): void {
+    const [next] = way.waiting;
+    if (next === undefined) this.#busy.delete(way);
+    if (next === undefined || way.cancelTimer !== undefined || this.#cuts.has(way.key)) return;
+    const deliverDue = (): void => {
+      way.cancelTimer = undefined;
+      const nowMs = this.#clock.nowMs();
+      while (!this.#cuts.has(way.key) && (way.waiting[0]?.dueMs ?? Number.NaN) <= nowMs) way.waiting.shift()?.deliver();
+      this.#schedule(way);
+    };
+    const waitMs = next.dueMs - this.#clock.nowMs();
+    // What is due must not wait for a clock that a test controls.
+    if (waitMs > 0) way.cancelTimer = this.#clock.after(waitMs, deliverDue);
+    else setImmediate(deliverDue);
   }
 
-  /** Closes a connection; both ends learn of it. */
-  hangUp(session: number): void {
-    const found = this.#links.get(session);
-    if (found === undefined) return;
-    // What was sent before still arrives, such as the leadership that a member hands over when it stops.
-    for (const end of found[0])
-      this.#later(() => {
-        if (this.#links.delete(end.session)) end.station.sessionDown(end.session);
-      });
+  #clear(way: Way): void {
+    way.cancelTimer?.();
+    way.cancelTimer = undefined;
+    way.waiting.length = 0;
+    this.#busy.delete(way);
   }
 
-  /** Closes all connections of a member whose process ends. */
-  leave(station: Station): void {
-    for (const [session, [link, end]] of [...this.#links]) if (link[end].station === station) this.hangUp(session);
+  [Symbol.dispose](): void {
+    for (const way of this.#busy) this.#clear(way);
   }
 }

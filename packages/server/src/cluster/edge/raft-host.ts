@@ -1,278 +1,194 @@
-/** Runs one Raft node in real time: its sessions, its file and its timers. */
+/** Runs one Raft node: passes it what arrives, and carries out its effects on sessions, file and timers. */
+import type { Dialer } from "@ovnha/ovsdb/transport";
 import {
   type Arrival,
   appliedEid,
   type CommandStatus,
   deadlineMs,
-  type DiskImage,
+  type Effect,
+  EffectList,
   type Effects,
-  entryRecord,
-  type Header,
   type Input,
+  type Json,
   type LogEntry,
-  type LogRecord,
-  type Message,
   type Note,
   openNode,
   precheck,
+  probeIntervalMs,
   type Profile,
   type RaftNode,
   stepInto,
 } from "@ovnha/raft";
-import type { MemberFile } from "./member-file.ts";
-import type { MemberNetwork, Station } from "./network.ts";
+import type { OpenFile } from "./disk.ts";
+import type { Life } from "./life.ts";
+import { Peers } from "./peers.ts";
 
-/** How long after a failure an address is dialled again, in ms. */
-const REDIAL_MS = 100;
+/** Wait before a failed proposal is made again, in ms. The reason, such as a lost leader, lasts a while. */
+const RETRY_MS = 10;
 
 export interface RaftHostOptions {
-  readonly image: DiskImage;
-  /** Where the log is kept. Default: in memory, for restarts in this process. */
-  readonly file?: MemberFile | undefined;
+  readonly life: Life;
+  readonly file: OpenFile;
   readonly profile: Profile;
-  readonly network: MemberNetwork;
+  readonly dial: Dialer;
   /** A committed entry, or the content of a snapshot. */
-  readonly apply: (entry: LogEntry, isSnapshot: boolean) => void;
+  readonly apply: (index: number, entry: LogEntry) => void;
   /** Something may have changed: the role, the leader, what may be proposed. */
   readonly settled: () => void;
-  readonly note?: ((note: Note) => void) | undefined;
-  /** The process would die here, as ovsdb-server does. */
+  readonly note: (note: Note) => void;
+  readonly warn: (text: string) => void;
+  /** ovsdb-server would end here. The callee ends `life`. */
   readonly crash: (reason: string) => void;
 }
 
-/** Before a proposal that failed is made again, in ms: the reason, such as a lost leader, lasts a while. */
-const RETRY_MS = 10;
-
-const nowMs = (): number => Math.floor(performance.now());
-
-export class RaftHost implements Effects, Station {
-  readonly address: string;
+export class RaftHost {
+  readonly node: RaftNode;
+  readonly peers: Peers;
   readonly #options: RaftHostOptions;
-  readonly #dialled = new Map<string, number | undefined>();
+  readonly #effects = new EffectList();
   readonly #proposals = new Map<string, (isCommitted: boolean) => void>();
-  /** Committed, and not yet applied here. */
-  readonly #committed: { readonly index: number; readonly done: (isCommitted: boolean) => void }[] = [];
-  readonly #inputs: Input[] = [];
-  #header: Header;
-  #records: LogRecord[];
-  #node: RaftNode | undefined;
-  #isStepping = true;
-  #isSettling = false;
-  #isUnsettled = false;
-  #timer: NodeJS.Timeout | undefined;
-  #held: Arrival[] | undefined;
-  #isDead = false;
+  /** Own proposals that are committed, and not yet applied here. */
+  #committed: { readonly index: number; readonly done: (isCommitted: boolean) => void }[] = [];
+  #arrivals: Arrival[] = [];
+  #isPerforming = false;
+  #hasStepped = false;
+  #isSettled = false;
+  #timer: { readonly atMs: number; readonly cancel: () => void } | undefined;
 
+  /** Reads the log. Nothing happens before {@link tick}. @throws RaftError if ovsdb-server would refuse the file. */
   constructor(options: RaftHostOptions) {
+    const { life, file, profile, dial, warn } = options;
     this.#options = options;
-    const { header, records } = options.image;
-    this.#header = header;
-    this.#records = [...records];
-    this.address = header.local_address;
+    this.node = openNode(file.image, { profile, seed: life.clock.seed(), nowMs: this.#nowMs }, this.#effects);
+    this.peers = new Peers({
+      ...{ life, dial, warn },
+      arrive: (input) => this.#arrive(input),
+      probeMs: () => probeIntervalMs(this.node),
+      isMuted: () => this.node.failureTest === "stop-raft-rpc",
+    });
   }
 
-  /** Opens the file. Effects of the start are performed, so the station must be attached to the network before. */
-  start(): void {
-    const { image, profile } = this.#options;
-    this.#node = openNode(image, { profile, seed: Math.floor(Math.random() * 2 ** 32), nowMs: nowMs() }, this);
-    this.#isStepping = false;
-    this.#after();
+  get #nowMs(): number {
+    return Math.floor(this.#options.life.clock.nowMs());
   }
 
-  get node(): RaftNode {
-    if (this.#node === undefined) throw new Error("the member is not started");
-    return this.#node;
-  }
-
-  get isListening(): boolean {
-    return !this.#isDead && this.#held === undefined;
-  }
-
-  /** What a restart finds. */
-  get image(): DiskImage {
-    return { header: this.#header, records: this.#records };
+  /** Runs a function of `@ovnha/raft` on the node, and carries out its effects. */
+  act<T>(action: (node: RaftNode, nowMs: number, effects: Effects) => T): T {
+    const result = action(this.node, this.#nowMs, this.#effects);
+    this.#hasStepped = true;
+    if (!this.#isPerforming) this.#performAll();
+    return result;
   }
 
   step(input: Input): void {
-    if (this.#isDead) return;
-    this.#inputs.push(input);
-    if (this.#isStepping) return;
-    this.#isStepping = true;
-    for (let next = this.#inputs.shift(); next !== undefined; next = this.#inputs.shift())
-      stepInto(this.node, nowMs(), next, this);
-    this.#isStepping = false;
-    this.#after();
+    this.act((node, nowMs, effects) => stepInto(node, nowMs, input, effects));
   }
 
-  /** For commands that answer, such as `clusterKick`. */
-  control<T>(command: (node: RaftNode, nowMs: number, effects: Effects) => T): T {
-    this.#isStepping = true;
-    const answer = command(this.node, nowMs(), this);
-    this.#isStepping = false;
-    this.step({ type: "tick" });
-    return answer;
+  /** Handles all that has arrived, and then the timers, as one round of ovsdb-server's main loop does. */
+  tick(): void {
+    const inputs = this.#arrivals;
+    this.#arrivals = [];
+    this.step({ type: "turn", inputs });
   }
-
-  #after(): void {
-    if (this.#isDead) return;
-    const { lastApplied } = this.node;
-    while (this.#committed[0] !== undefined && this.#committed[0].index <= lastApplied)
-      this.#committed.shift()?.done(true);
-    // A proposal that follows from this ends here again.
-    this.#isUnsettled = true;
-    if (this.#isSettling) return;
-    this.#isSettling = true;
-    while (this.#isUnsettled && !this.#isDead) {
-      this.#isUnsettled = false;
-      this.#options.settled();
-    }
-    this.#isSettling = false;
-    clearTimeout(this.#timer);
-    if (this.#held !== undefined || this.#isDead) return;
-    const waitMs = deadlineMs(this.node) - nowMs();
-    if (waitMs < 2 ** 31) this.#timer = setTimeout(() => this.step({ type: "tick" }), Math.max(0, waitMs));
-  }
-
-  mayPropose(): boolean {
-    return !this.#isStepping && !this.#isDead && precheck(this.node, appliedEid(this.node));
-  }
-
-  propose(eid: string, data: LogEntry["data"], done: (isCommitted: boolean) => void): void {
-    this.#proposals.set(eid, done);
-    this.step({ type: "execute", eid, prereq: appliedEid(this.node), data: data ?? null });
-  }
-
-  // What the network brings.
 
   #arrive(input: Arrival): void {
-    if (this.#isDead) return;
-    if (this.#held === undefined) this.step(input);
-    else this.#held.push(input);
+    if (this.#arrivals.push(input) === 1) queueMicrotask(() => this.#options.life.run(() => this.tick()));
   }
 
-  sessionUp(session: number, address: string | undefined): void {
-    this.#arrive({ type: "session_up", session, address });
+  /** False while effects are outstanding, because the database may then be behind the node. */
+  mayPropose(): boolean {
+    return this.#isSettled && !this.#hasStepped && precheck(this.node, appliedEid(this.node));
   }
 
-  sessionDown(session: number): void {
-    for (const [address, dialled] of this.#dialled)
-      if (dialled === session) {
-        this.#dialled.set(address, undefined);
-        this.#redial(address);
+  propose(data: Json, done: (isCommitted: boolean) => void): void {
+    const eid = this.#options.life.clock.randomUuid();
+    this.#proposals.set(eid, done);
+    this.step({ type: "execute", eid, prereq: appliedEid(this.node), data });
+  }
+
+  /** `settled` may step again, by a proposal or a snapshot; the loop ends when it has not. */
+  #performAll(): void {
+    const { life, settled } = this.#options;
+    this.#isPerforming = true;
+    try {
+      while (this.#hasStepped && !life.isOver) {
+        this.#hasStepped = this.#isSettled = false;
+        for (const effect of this.#effects.list.splice(0)) if (!life.isOver) this.#perform(effect);
+        if (life.isOver) return;
+        const applied = this.#committed.filter(({ index }) => index <= this.node.lastApplied);
+        this.#committed = this.#committed.filter(({ index }) => index > this.node.lastApplied);
+        for (const { done } of applied) done(true);
+        this.#isSettled = true;
+        settled();
       }
-    this.#arrive({ type: "session_down", session });
+    } finally {
+      this.#isPerforming = false;
+    }
+    this.#setTimer();
   }
 
-  receive(session: number, message: Message): void {
-    this.#arrive({ type: "receive", session, message });
+  /** A timer that is too early stays: most steps move the deadline, and few timers expire. */
+  #setTimer(): void {
+    const atMs = deadlineMs(this.node);
+    if (atMs >= (this.#timer?.atMs ?? Number.POSITIVE_INFINITY)) return;
+    this.#timer?.cancel();
+    const cancel = this.#options.life.after(atMs - this.#nowMs, () => {
+      this.#timer = undefined;
+      this.tick();
+    });
+    this.#timer = { atMs, cancel };
   }
 
-  // What the node asks for.
-
-  send(session: number, message: Message): void {
-    if (this.#isDead) return;
-    this.#options.network.send(session, message);
+  #perform(effect: Effect): void {
+    const { life, file, apply, note, crash } = this.#options;
+    switch (effect.type) {
+      case "send":
+        return this.peers.send(effect.session, effect.message);
+      case "dial":
+        return this.peers.dial(effect.address);
+      case "undial":
+        return this.peers.undial(effect.address);
+      case "reset":
+        return this.peers.reset(effect.session);
+      case "write":
+        return this.#store(() => file.write(effect.record));
+      case "replace":
+        return this.#store(() => file.replace(effect));
+      case "sync":
+        return file.sync((error) =>
+          life.run(() => (error ? crash(error.message) : this.#arrive({ type: "synced", ticket: effect.ticket }))),
+        );
+      case "apply":
+        return apply(effect.index, effect.entry);
+      case "complete":
+        return this.#complete(effect.eid, effect.status, effect.index);
+      case "crash":
+        return crash(effect.point);
+      case "note":
+        return note(effect.note);
+      default:
+        return effect satisfies never;
+    }
   }
 
-  dial(address: string): void {
-    if (this.#dialled.has(address)) return;
-    this.#dialled.set(address, undefined);
-    this.#connect(address);
+  /** The node counts on the write, so it must not go on without it. */
+  #store(write: () => void): void {
+    try {
+      write();
+    } catch (error) {
+      this.#options.crash(`write failed (${(error as Error).message})`);
+    }
   }
 
-  #connect(address: string): void {
-    if (this.#isDead || !this.#dialled.has(address) || this.#dialled.get(address) !== undefined) return;
-    const session = this.#options.network.dial(this, address);
-    this.#dialled.set(address, session);
-    if (session === undefined) this.#redial(address);
-  }
-
-  #redial(address: string): void {
-    setTimeout(() => this.#connect(address), REDIAL_MS).unref();
-  }
-
-  undial(address: string): void {
-    const session = this.#dialled.get(address);
-    this.#dialled.delete(address);
-    if (session !== undefined) this.#options.network.hangUp(session);
-  }
-
-  reset(session: number): void {
-    this.#options.network.hangUp(session);
-  }
-
-  append(index: number, entry: LogEntry): void {
-    this.write(entryRecord(index, entry));
-  }
-
-  write(record: LogRecord): void {
-    if (this.#isDead) return;
-    const { file } = this.#options;
-    if (file === undefined) this.#records.push(record);
-    else file.write(record);
-  }
-
-  sync(ticket: number): void {
-    if (this.#isDead) return;
-    const done = (): void => this.#arrive({ type: "synced", ticket });
-    const { file } = this.#options;
-    if (file === undefined) setImmediate(done);
-    else file.sync(done);
-  }
-
-  replace(header: Header, records: readonly LogRecord[]): void {
-    if (this.#isDead) return;
-    const { file } = this.#options;
-    if (file !== undefined) return file.replace(header, records);
-    this.#header = header;
-    this.#records = [...records];
-  }
-
-  apply(_index: number, entry: LogEntry, isSnapshot: boolean): void {
-    if (this.#isDead) return;
-    this.#options.apply(entry, isSnapshot);
-  }
-
-  complete(eid: string, status: CommandStatus, index: number): void {
-    if (this.#isDead) return;
+  #complete(eid: string, status: CommandStatus, index: number): void {
     const done = this.#proposals.get(eid);
     this.#proposals.delete(eid);
     if (done === undefined) return;
     if (status === "success") this.#committed.push({ index, done });
     else
-      setTimeout(() => {
-        if (this.#isDead) return;
+      this.#options.life.after(RETRY_MS, () => {
         done(false);
-        this.#after();
-      }, RETRY_MS).unref();
-  }
-
-  crash(point: string): void {
-    this.#options.crash(point);
-  }
-
-  note(note: Note): void {
-    this.#options.note?.(note);
-  }
-
-  // What tests do to it.
-
-  /** Stands still as a process after SIGSTOP: what arrives waits, and timers do not run. */
-  pause(): void {
-    this.#held ??= [];
-    clearTimeout(this.#timer);
-  }
-
-  resume(): void {
-    const inputs = this.#held;
-    this.#held = undefined;
-    if (inputs !== undefined) this.step({ type: "turn", inputs });
-  }
-
-  /** Ends as after SIGKILL. */
-  kill(): void {
-    this.#isDead = true;
-    clearTimeout(this.#timer);
-    this.#options.network.leave(this);
+        this.tick();
+      });
   }
 }

@@ -1,136 +1,68 @@
-/** A whole cluster in this process, with OVSDB's own Raft between its members. */
-import { randomUUID } from "node:crypto";
-import type { Dialer, TlsSource } from "@ovnha/ovsdb/transport";
-import { formatEndpoint } from "@ovnha/ovsdb/core";
+/** Starts a cluster for a test, or one member of another cluster. */
 import { withoutEphemeral } from "@ovnha/dbfile/core";
-import { createClusterImage, type DiskImage, profileOf } from "@ovnha/raft";
+import { type Clock, systemClock, type TlsSource } from "@ovnha/ovsdb/transport";
+import { ELECTION_TIMER_MAX_MS, ELECTION_TIMER_MIN_MS, profileOf } from "@ovnha/raft";
 import { type InitialContent, loadDatabase } from "../../file/edge/load.ts";
-import { memoryTransport } from "../../session/edge/memory.ts";
-import type { Database } from "../../table/database.ts";
-import { contentOf } from "../../transaction/log-record.ts";
-import { ClusterMember } from "./member.ts";
-import { Network } from "./network.ts";
-import { SocketNetwork } from "./socket-network.ts";
+import type { ClusterMember, MemberPaths } from "../types.ts";
+import { EmbeddedEngine } from "./embedded-engine.ts";
+import { freePort } from "./free-port.ts";
+import { EmbeddedMember } from "./member.ts";
+import { fileDisk } from "./member-file.ts";
+import { RunningCluster } from "./running-cluster.ts";
+import { socketWire } from "./wire.ts";
 
 export interface StartClusterOptions extends InitialContent {
-  /** Default: 3. */
+  /** 1 to 15. Default: 3. */
   readonly members?: number | undefined;
-  /** Whether members listen on ports of 127.0.0.1. False: clients connect through `transport` only. Default: true. */
-  readonly listen?: boolean | undefined;
+  /**
+   * Where clients connect: one address for each member, such as `ptcp:6641:127.0.0.1`. False: through `transport` only.
+   * Default: free ports of 127.0.0.1.
+   */
+  readonly listen?: boolean | readonly string[] | undefined;
+  /**
+   * Each member keeps a database file, a control socket and a log below this folder, see `member.paths`. The members then
+   * reach each other through sockets, so other servers can join. The files stay. Default: everything is in memory.
+   */
+  readonly folder?: string | undefined;
   /** 100 to 600,000 ms. Default: 1,000, as in ovsdb-server. */
   readonly electionTimerMs?: number | undefined;
   /** The release of Open vSwitch whose Raft is used, such as `3.1.0`. Default: the newest that is known. */
   readonly version?: string | undefined;
+  /** The time of all members, such as a `ManualClock`; not together with `folder`. Default: real time. */
+  readonly clock?: Clock | undefined;
 }
 
-/** Limit for a wait for a leader, in ms. */
-const LEADER_MS = 30_000;
-
-export class RunningCluster implements AsyncDisposable {
-  readonly members: readonly ClusterMember[];
-  readonly #network: Network;
-  /** For `openDatabase`: reaches all members without sockets. */
-  readonly transport: Dialer;
-
-  constructor(members: readonly ClusterMember[], network: Network) {
-    this.members = members;
-    this.#network = network;
-    this.transport = memoryTransport((endpoint) => {
-      const remote = formatEndpoint(endpoint);
-      return members.find((member) => member.remote === remote)?.clients;
-    });
-  }
-
-  /** All members, for `openDatabase` and other clients. */
-  get remote(): string {
-    return this.members.map(({ remote }) => remote).join(",");
-  }
-
-  member(at: number): ClusterMember {
-    const member = this.members[at];
-    if (member === undefined) throw new RangeError(`there is no member ${at}; there are ${this.members.length}`);
-    return member;
-  }
-
-  /** The member that leads now. After a cut, the old leader may believe so too; the newest one is returned. */
-  get leader(): ClusterMember | undefined {
-    return this.members.filter(({ isLeader }) => isLeader).sort((a, b) => b.term - a.term)[0];
-  }
-
-  /** Resolves when a member leads. @throws Error after 30 s. */
-  async untilLed(): Promise<ClusterMember> {
-    const endMs = performance.now() + LEADER_MS;
-    while (performance.now() < endMs) {
-      const { leader } = this;
-      if (leader?.isConnected) return leader;
-      await new Promise((resolve) => setTimeout(resolve, 5));
-    }
-    throw new Error(
-      `no member leads after ${LEADER_MS / 1000} s; do more than half of the members run and reach each other?`,
-    );
-  }
-
-  /** The leader hands over to another member. Resolves when that one leads. @throws Error after 30 s. */
-  async transferLeadership(): Promise<ClusterMember> {
-    const old = await this.untilLed();
-    old.transferLeadership();
-    const endMs = performance.now() + LEADER_MS;
-    while (performance.now() < endMs) {
-      const leader = await this.untilLed();
-      if (leader !== old) return leader;
-      await new Promise((resolve) => setTimeout(resolve, 5));
-    }
-    throw new Error(`${old.name} still leads after ${LEADER_MS / 1000} s; does another member run and reach it?`);
-  }
-
-  /** Separates a member from others. `isOneWay`: it hears them, and they do not hear it. */
-  cut(member: number, from: readonly number[], isOneWay = false): void {
-    const { address } = this.member(member);
-    for (const other of from) {
-      this.#network.cut(address, this.member(other).address);
-      if (!isOneWay) this.#network.cut(this.member(other).address, address);
-    }
-  }
-
-  /** Ends all cuts. */
-  heal(): void {
-    this.#network.heal();
-  }
-
-  /** Makes the network between the members slow, in ms for one way. */
-  set delayMs(ms: number) {
-    this.#network.delayMs = ms;
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    await Promise.all(this.members.map((member) => member.kill()));
-  }
-}
+const MEMBERS_MAX = 15;
 
 /**
- * Starts a cluster and waits until one member leads.
+ * Starts a cluster, and waits until one member leads and all others follow.
  *
- * @throws SchemaError, OperationError if the rows do not fit the schema.
+ * @throws SchemaError, OperationError if the rows do not fit the schema, RangeError if an option is out of range.
  */
 export async function startCluster(options: StartClusterOptions): Promise<RunningCluster> {
-  const { members: count = 3, listen = true, electionTimerMs, version } = options;
+  const { members = 3, listen = true, folder, electionTimerMs, version, clock = systemClock } = options;
+  checkRange("members", members, 1, MEMBERS_MAX);
+  if (electionTimerMs !== undefined)
+    checkRange("electionTimerMs", electionTimerMs, ELECTION_TIMER_MIN_MS, ELECTION_TIMER_MAX_MS);
+  if (clock !== systemClock && folder !== undefined)
+    throw new TypeError("a clock cannot wait for the sockets and files of a folder; pass either clock or folder");
+  if (typeof listen !== "boolean" && listen.length !== members)
+    throw new RangeError(`listen has ${listen.length} addresses for ${members} members; give one for each member`);
   // As ovsdb-tool does: the log of a cluster is all that its members have in common.
   const database = await loadDatabase(options, withoutEphemeral);
-  const network = new Network();
-  const members = imagesOf(database, count, electionTimerMs).map(
-    (image, at) =>
-      new ClusterMember({
-        ...{ name: `member${at}`, image, network: () => network, profile: profileOf(version) },
-        listen: listen ? "ptcp:0:127.0.0.1" : undefined,
-      }),
-  );
-  const cluster = new RunningCluster(members, network);
+  const remotes: string[][] = [];
+  for (let at = 0; at < members; at++)
+    remotes.push(listen === true ? [await freeRemote()] : listen === false ? [] : listen.slice(at, at + 1));
+  const profile = profileOf(version);
+  const engine = new EmbeddedEngine({ database, listen: remotes, folder, electionTimerMs, profile, clock });
+  const cluster = new RunningCluster(engine);
   try {
-    for (const member of members) await member.start();
-    // Members connect to each other within a few turns of the event loop; waiting for the election timer would take a second.
-    await new Promise((resolve) => setTimeout(resolve, 5));
-    members[0]?.elect();
-    await cluster.untilLed();
+    await engine.start();
+    await cluster.until(() => engine.isLinked, "the members to connect");
+    // The election timer would take a second.
+    if (cluster.leader === undefined) await cluster.member(0).elect();
+    await cluster.until(() => cluster.members.every(({ index }) => index > 1), "the first election");
+    await cluster.untilSettled();
   } catch (error) {
     await cluster[Symbol.asyncDispose]();
     throw error;
@@ -138,40 +70,37 @@ export async function startCluster(options: StartClusterOptions): Promise<Runnin
   return cluster;
 }
 
-/** Files of members that know each other from the start, as after the last of them has joined. */
-function imagesOf(database: Database, count: number, electionTimerMs: number | undefined): DiskImage[] {
-  const [cid, eid] = [randomUUID(), randomUUID()];
-  const sids = Array.from({ length: count }, () => randomUUID());
-  const address = (at: number): string => `tcp:127.0.0.1:${at + 1}`;
-  const servers = Object.fromEntries(sids.map((sid, at) => [sid, address(at)]));
-  return sids.map((sid, at) => {
-    const { header, records } = createClusterImage({
-      ...{ cid, sid, eid, name: database.name, address: address(at) },
-      data: [database.schemaJson, contentOf(database, Date.now())],
-      ...(electionTimerMs === undefined ? {} : { electionTimerMs }),
-    });
-    return { header: { ...header, prev_servers: servers } as DiskImage["header"], records };
-  });
+function checkRange(name: string, value: number, min: number, max: number): void {
+  if (!Number.isInteger(value) || value < min || value > max)
+    throw new RangeError(`${name} is ${value}; use a whole number from ${min} to ${max}`);
 }
 
-export interface StartMemberOptions {
-  /** The member's database file, as `ovsdb-tool create-cluster` or `join-cluster` makes it. */
-  readonly file: string;
+async function freeRemote(): Promise<string> {
+  return `ptcp:${await freePort()}:127.0.0.1`;
+}
+
+/** `file` is what `ovsdb-tool create-cluster` or `join-cluster` has made. */
+export interface StartMemberOptions extends MemberPaths {
   /** Where clients connect. Default: a free port of 127.0.0.1. */
-  readonly listen?: string | undefined;
-  /** Path of the control socket for `ovs-appctl`. */
-  readonly control?: string | undefined;
-  /** For `ssl:` Raft addresses. */
+  readonly listen?: string | readonly string[] | undefined;
+  /** For `ssl:` Raft addresses and for `pssl:`. */
   readonly tls?: TlsSource | undefined;
-  /** The release whose Raft it speaks; the same as the other members. Default: the newest that is known. */
+  /** The release whose Raft it speaks; use that of the other members. Default: the newest that is known. */
   readonly version?: string | undefined;
 }
 
-/** Starts one member of a cluster whose other members are elsewhere, such as ovsdb-server processes. For tests only. */
+/**
+ * Starts one member of a cluster whose other members are elsewhere, such as ovsdb-server processes. For tests only.
+ *
+ * @throws Error if the file is locked or ovsdb-server would refuse it, or if an address is taken.
+ */
 export async function startMember(options: StartMemberOptions): Promise<ClusterMember> {
-  const { file, listen = "ptcp:0:127.0.0.1", control, tls, version } = options;
-  const network = (): SocketNetwork => new SocketNetwork(tls);
-  const member = new ClusterMember({ name: file, image: file, network, profile: profileOf(version), listen, control });
+  const { file, control, log, tls, version } = options;
+  const member = new EmbeddedMember({
+    ...{ name: file, paths: { file, control, log }, disk: fileDisk(file), wire: socketWire(tls), tls },
+    ...{ listen: [options.listen ?? (await freeRemote())].flat(), profile: profileOf(version), clock: systemClock },
+    changed: () => {},
+  });
   await member.start();
   return member;
 }

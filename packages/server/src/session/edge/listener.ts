@@ -17,7 +17,11 @@ export interface ClientListener extends AsyncDisposable {
 }
 
 /** @throws TransportError if the address is taken, TlsError if the files cannot be used. */
-export async function listenFor(clients: Clients, address: string, options: ListenOptions): Promise<ClientListener> {
+export async function listenFor(
+  clients: Pick<Clients, "accept">,
+  address: string,
+  options: ListenOptions,
+): Promise<ClientListener> {
   const endpoint = parseEndpoint(address);
   if (endpoint.kind !== "ptcp" && endpoint.kind !== "pssl" && endpoint.kind !== "punix")
     throw new TypeError(

@@ -109,7 +109,7 @@ function closedError(message: string): OvsdbError {
 }
 
 /** A `transport` for `openDatabase` that reaches a server in this process. `find` returns undefined while it is stopped. */
-export function memoryTransport(find: (endpoint: Endpoint) => Clients | undefined): Dialer {
+export function memoryTransport(find: (endpoint: Endpoint) => Pick<Clients, "accept"> | undefined): Dialer {
   return (endpoint, events, sink) => {
     const client = new Side(endpoint, events, sink);
     const clients = find(endpoint);

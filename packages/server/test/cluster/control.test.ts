@@ -1,0 +1,95 @@
+/** Members with files and control sockets, as `@ovnha/cluster` and `@ovnha/dbfile` see them. */
+import { readFileSync } from "node:fs";
+import { assess, type Control, observe, parseSite, unixctl } from "@ovnha/cluster";
+import { checkCluster, lockState } from "@ovnha/dbfile";
+import { openDatabase } from "@ovnha/ovsdb";
+import { removeFolder, temporaryFolder } from "@ovnha/testkit/processes";
+import { waitFor } from "@ovnha/testkit/wait-for";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { type ClusterMember, type RunningCluster, startCluster, startMember } from "../../src/index.ts";
+
+const NAME = "OVN_Northbound";
+const schema = { name: NAME, version: "1.0.0", tables: { Item: { columns: { name: { type: "string" } } } } };
+
+let folder: string;
+let cluster: RunningCluster;
+
+beforeEach(async () => {
+  folder = temporaryFolder();
+  // No election starts unless a test asks for it.
+  cluster = await startCluster({ schema, folder, electionTimerMs: 100_000, version: "3.1.0" });
+});
+
+afterEach(async () => {
+  await cluster[Symbol.asyncDispose]();
+  removeFolder(folder);
+});
+
+const fileOf = ({ paths }: ClusterMember): string => paths?.file ?? "";
+const controlOf = ({ paths }: ClusterMember): Control => unixctl(paths?.control ?? "");
+
+async function verdict() {
+  const members = cluster.members.map(({ name, remote, address, paths }) => ({
+    ...{ name, sb: false },
+    nb: { remote, address, ...paths },
+  }));
+  const site = parseSite(JSON.stringify({ members }), "site.json");
+  const observation = await observe(site, { extras: ["storage", "memory", "version", "log", "disk"] });
+  const [database] = assess(observation, { expected: { members: 3 } }).databases;
+  const codes = database?.findings.filter(({ severity }) => severity !== "info").map(({ code }) => code);
+  return { health: database?.health, leader: database?.leader?.member, codes };
+}
+
+test("observe and assess report a healthy cluster, a stopped member and a wiped one", async () => {
+  expect(await verdict()).toEqual({ health: "ok", leader: "member0", codes: [] });
+  await cluster.member(2).wipe();
+  expect((await verdict()).codes).toContain("peer-down");
+  await cluster.member(2).start();
+  await cluster.untilSettled();
+  expect((await verdict()).codes).toContain("duplicate-address");
+  expect(readFileSync(cluster.member(2).paths?.log ?? "", "utf8")).toMatch(/\|00001\|vlog\|INFO\|opened log file/);
+});
+
+test("the election timer changes, logs are compacted, and a leader that exits hands over", async () => {
+  const [leader, follower] = [controlOf(cluster.member(0)), controlOf(cluster.member(1))];
+  await expect(follower.changeElectionTimer(NAME, 150_000)).rejects.toThrow("must be changed through leader");
+  await leader.changeElectionTimer(NAME, 150_000);
+  await cluster.until(() => cluster.members.every(({ index }) => index === 3));
+  expect(await follower.call("cluster/status", [NAME])).toContain("Election timer: 150000\n");
+  expect([await leader.compact(NAME), await leader.compact(NAME)]).toEqual([true, false]);
+  expect(await leader.call("cluster/status", [NAME])).toContain("Log: [4, 4]\n");
+  await leader.exit();
+  await cluster.untilLed({ not: cluster.member(0) });
+  expect(cluster.member(0).isRunning).toBe(false);
+  await cluster.member(0).start();
+  expect(
+    (await checkCluster(cluster.members.map(fileOf))).findings.filter(({ severity }) => severity === "error"),
+  ).toEqual([]);
+});
+
+test.each([
+  ["is kicked", (member: ClusterMember) => controlOf(cluster.member(0)).kick(NAME, member.address)],
+  ["leaves", (member: ClusterMember) => controlOf(member).leave(NAME)],
+])("a member that %s stops serving the database, and cannot start from its file", async (_how, remove) => {
+  const member = cluster.member(2);
+  const control = controlOf(member);
+  await using server = await openDatabase("_Server", { remote: member.remote });
+  await remove(member);
+  await waitFor(async () => !(await control.listDatabases()).includes(NAME), { what: "the member to have left" });
+  expect(await control.status(NAME)).toEqual({ type: "unknown-cluster" });
+  expect(await server.select("Database", { columns: ["name"] })).toMatchObject([{ name: "_Server" }]);
+  expect(await cluster.member(0).appctl("cluster/status", NAME)).not.toContain(member.address);
+  await member.stop();
+  await expect(member.start()).rejects.toThrow("has left the cluster");
+});
+
+test("a file is locked while its member runs", async () => {
+  const file = fileOf(cluster.member(1));
+  if (process.platform === "linux") expect((await lockState(file)).state).toBe("held");
+  await expect(startMember({ file })).rejects.toThrow("is locked by another server");
+  await cluster.member(1).kill();
+  expect((await lockState(file)).state).not.toBe("held");
+  await using again = await startMember({ file });
+  expect(again.address).toBe(cluster.member(1).address);
+  await expect(startCluster({ schema, folder })).rejects.toThrow("exists already");
+});
