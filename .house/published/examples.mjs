@@ -10,6 +10,7 @@ const NORTHBOUND = "tcp:10.0.0.1:6641,tcp:10.0.0.2:6641,tcp:10.0.0.3:6641";
 const EXAMPLES = {
   "server-1": { prints: /'sw0', 'sw1'/ },
   "server-2": { prints: /sw0/ },
+  "server-3": { prints: /p0 is up after \d{4} ms/ },
   "raft-1": { prints: /leader until \d+ ms/ },
   "runner-1": { prints: /0 it's \$HOME, unchanged/ },
   "simulator-1": { prints: /smallest wait \d+ ms/ },
