@@ -46,7 +46,7 @@ export type Input =
   | { readonly type: "tick" }
   | { readonly type: "receive"; readonly session: number; readonly message: Message }
   /** Everything that arrived while the process was stopped. It is handled in order, before any timer. */
-  | { readonly type: "turn"; readonly inputs: readonly Arrival[] }
+  | { readonly type: "turn"; readonly inputs: Iterable<Arrival> }
   /** A session is open: a dialled one with the `address` of `dial`, or an accepted one without an address. */
   | { readonly type: "session_up"; readonly session: number; readonly address: string | undefined }
   | { readonly type: "session_down"; readonly session: number }

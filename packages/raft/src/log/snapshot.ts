@@ -27,8 +27,14 @@ export function snapshotGain(node: RaftNode): number {
  * `ovsdb-server/compact` does. Throws `REFUSED` if there is nothing to remove, or the server is not a working member.
  */
 export function storeSnapshot(node: RaftNode, fx: Effects, data: Json): void {
-  const state = node.joining ? "joining" : node.leaving ? "leaving" : node.left ? "out of" : undefined;
-  if (state !== undefined) throw new RaftError("REFUSED", `cannot store a snapshot while ${state} the cluster`);
+  const state = node.joining
+    ? "while joining"
+    : node.leaving
+      ? "while leaving"
+      : node.left
+        ? "after leaving"
+        : undefined;
+  if (state !== undefined) throw new RaftError("REFUSED", `cannot store a snapshot ${state} cluster`);
   if (node.failed) throw new RaftError("REFUSED", "cannot store a snapshot following failure");
   const newStart = node.lastApplied + 1;
   if (newStart <= node.logStart) throw new RaftError("REFUSED", "not storing a duplicate snapshot");

@@ -38,7 +38,7 @@ interface Command {
 }
 
 const refused = (text: string): ControlAnswer => ({ ok: false, text });
-const lines = (all: readonly string[]): string => all.map((line) => `${line}\n`).join("");
+const lines = (all: readonly string[]): string => all.join("\n");
 const databasesOf = ({ hasDatabase, node }: Controlled): string[] => [...(hasDatabase ? [node.name] : []), "_Server"];
 
 /** A command whose first argument names the cluster. */
@@ -113,14 +113,19 @@ const COMMANDS: Readonly<Record<string, Command>> = {
     run: (target, [remote = ""]) =>
       target.remotes.includes(remote) ? target.removeRemote(remote) : refused("no such remote"),
   },
-  "ovsdb-server/sync-status": { usage: "", run: () => "state: active\n" },
-  version: { usage: "", run: ({ node }) => `ovsdb-server (Open vSwitch) ${node.profile.version}\n` },
+  "ovsdb-server/sync-status": { usage: "", run: () => "state: active" },
+  version: { usage: "", run: ({ node }) => `ovsdb-server (Open vSwitch) ${node.profile.version}` },
   // The log is opened for each line.
   "vlog/reopen": { usage: "", run: () => "" },
 };
 
-/** Runs a command. Whatever goes wrong becomes a refusal. */
+/** Runs a command. Whatever goes wrong becomes a refusal. A text that is not empty ends with a line feed. */
 export async function runCommand(target: Controlled, name: string, args: readonly unknown[]): Promise<ControlAnswer> {
+  const { ok, text } = await answer(target, name, args);
+  return { ok, text: text === "" || text.endsWith("\n") ? text : `${text}\n` };
+}
+
+async function answer(target: Controlled, name: string, args: readonly unknown[]): Promise<ControlAnswer> {
   const command = Object.hasOwn(COMMANDS, name) ? COMMANDS[name] : undefined;
   if (command === undefined)
     return refused(`"${name}" is not a valid command (use "list-commands" to see a list of valid commands)`);

@@ -9,6 +9,7 @@ import { convert } from "../transaction/convert.ts";
 import { contentOf, readRecord } from "../transaction/log-record.ts";
 
 export class Replicated {
+  readonly #name: string;
   readonly #server: DatabaseServer;
   readonly #log: ClusterLog;
   readonly #newUuid: () => string;
@@ -17,8 +18,10 @@ export class Replicated {
   #published: readonly unknown[] = [];
   #stuck: { readonly index: number; readonly reason: string } | undefined;
 
-  constructor(server: DatabaseServer, log: ClusterLog, newUuid: () => string) {
+  constructor(name: string, server: DatabaseServer, log: ClusterLog, newUuid: () => string) {
+    this.#name = name;
     this.#server = server;
+    server.joining.add(name);
     this.#log = { ...log, mayPropose: () => this.#stuck === undefined && log.mayPropose() };
     this.#newUuid = newUuid;
     this.#status = new ServerDatabase(server, newUuid);
@@ -43,12 +46,12 @@ export class Replicated {
   }
 
   /** Applies an entry or a snapshot. Entries come from peers and files, so they may be wrong. */
-  apply(index: number, { data, eid }: LogEntry, name: string, nowMs: number): void {
+  apply(index: number, { data, eid }: LogEntry, nowMs: number): void {
     if (this.#stuck !== undefined) return;
     try {
       if (!Array.isArray(data) || data.length !== 2) throw new Error("invalid commit format");
       const [schema, record] = data as unknown as readonly [Json, Json];
-      if (schema !== null) this.#replace(schema, record, name, nowMs, eid);
+      if (schema !== null) this.#replace(schema, record, nowMs, eid);
       else if (this.#served === undefined) throw new Error("data without schema");
       else if (record !== null) {
         const transaction = readRecord(this.#served.database, record, this.#newUuid);
@@ -59,9 +62,9 @@ export class Replicated {
     }
   }
 
-  #replace(schemaJson: Json, record: Json, name: string, nowMs: number, eid: string): void {
+  #replace(schemaJson: Json, record: Json, nowMs: number, eid: string): void {
     const schema = parseSchema(schemaJson);
-    if (schema.name !== name) throw new Error(`its schema is named ${schema.name}, not ${name}`);
+    if (schema.name !== this.#name) throw new Error(`its schema is named ${schema.name}, not ${this.#name}`);
     const old = this.database;
     // Since release 3.2 a conversion has no rows in the log: each member converts its own.
     const database = record === null && old !== undefined ? convert(old, schema, this.#newUuid) : new Database(schema);
@@ -71,12 +74,10 @@ export class Replicated {
     this.#server.transactions.apply(this.#served, transaction, nowMs, eid);
   }
 
-  /** The data of a snapshot. */
-  snapshot(dateMs: number): Json | undefined {
+  /** The data of a snapshot; null without a database. */
+  snapshot(dateMs: number): Json {
     const { database } = this;
-    return database === undefined || this.#stuck !== undefined
-      ? undefined
-      : [database.schemaJson, contentOf(database, dateMs)];
+    return database === undefined ? null : [database.schemaJson, contentOf(database, dateMs)];
   }
 
   forgetHistory(): void {
@@ -97,14 +98,15 @@ export class Replicated {
     const values = Object.values(status);
     if (values.every((value, at) => value === this.#published[at])) return;
     this.#published = values;
-    this.#status.update(node.name, status, nowMs);
+    this.#status.update(this.#name, status, nowMs);
   }
 
   /** Stops serving the database, as ovsdb-server does when it has left its cluster. */
-  remove(name: string, nowMs: number): void {
+  remove(nowMs: number): void {
     if (this.#served !== undefined) this.#server.transactions.replace(this.#served, this.#served.database, nowMs);
     this.#served = undefined;
-    this.#server.databases.delete(name);
-    this.#status.remove(name, nowMs);
+    this.#server.databases.delete(this.#name);
+    this.#server.joining.delete(this.#name);
+    this.#status.remove(this.#name, nowMs);
   }
 }

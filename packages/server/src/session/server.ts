@@ -18,6 +18,8 @@ import { type TransactionHost, Transactions } from "./transactions.ts";
 export class DatabaseServer implements TransactionHost {
   readonly id: string;
   readonly databases: Map<string, Served> = new Map();
+  /** Names of databases that have no schema yet, because their member is joining its cluster. */
+  readonly joining: Set<string> = new Set();
   readonly sessions: Set<Session> = new Set();
   readonly #locks = new Locks();
   readonly transactions: Transactions;
@@ -31,6 +33,7 @@ export class DatabaseServer implements TransactionHost {
   serve(database: Database, log?: ClusterLog): Served {
     const served = { database, log, history: log === undefined ? undefined : new History() };
     this.databases.set(database.name, served);
+    this.joining.delete(database.name);
     return served;
   }
 
@@ -96,6 +99,11 @@ export class DatabaseServer implements TransactionHost {
       throw syntaxError(params as Json, `${method} request params must begin with <db-name>`);
     const served = this.databases.get(name);
     if (served !== undefined) return served;
+    if (this.joining.has(name))
+      throw new OperationError(
+        "database not available",
+        `${method} request specifies database ${name} which is not yet available because it has not completed joining its cluster`,
+      );
     throw syntaxError(params as Json, `${method} request specifies unknown database ${name}`, "unknown database");
   }
 
@@ -119,7 +127,7 @@ export class DatabaseServer implements TransactionHost {
       case "get_schema":
         return this.#served(method, params).database.schemaJson;
       case "list_dbs":
-        return [...this.databases.keys()];
+        return [...this.databases.keys(), ...this.joining];
       case "get_server_id":
         return this.id;
       case "lock":

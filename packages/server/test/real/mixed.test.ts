@@ -1,73 +1,200 @@
-/** One of our members in a cluster of real ovsdb-server processes. */
+/** Members of ours and ovsdb-server processes in one cluster. */
+import { randomUUID } from "node:crypto";
+import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { defineSchema, openDatabase, type OutcomeUnknownError } from "@ovnha/ovsdb";
-import { startCluster } from "@ovnha/testkit/cluster";
-import { ovsVersion } from "@ovnha/testkit/environment";
-import { freePort, removeFolder, runCommand, temporaryFolder } from "@ovnha/testkit/processes";
-import { waitFor } from "@ovnha/testkit/wait-for";
-import { expect, test } from "vitest";
-import { startMember } from "../../src/index.ts";
+import { parseClusterStatus } from "@ovnha/cluster/core";
+import {
+  freePort,
+  OvsdbServer,
+  ovsVersion,
+  rawCall,
+  type RawJson,
+  removeFolder,
+  runCommand,
+  serverRow,
+  startCluster as startRealCluster,
+  temporaryFolder,
+  waitFor,
+} from "@ovnha/testkit";
+import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { startCluster, startMember } from "../../src/index.ts";
+import { LAB_JSON as schema } from "../support/lab.ts";
 
-const LAB = defineSchema({
-  name: "Lab",
-  version: "1.0.0",
-  tables: {
-    Item: { isRoot: true, indexes: [["name"]], columns: { name: { type: "string" }, n: { type: "integer" } } },
-  },
-} as const);
+const version = ovsVersion();
+/** No timer expires by chance on a busy machine, so each election is one that the test has caused. */
+const electionTimerMs = 12_000;
 
-test.skipIf(ovsVersion() === undefined)(
-  "a member of ours joins, follows, votes, leads, compacts and leaves",
-  async () => {
-    await using real = await startCluster({ members: 2, schema: LAB.literal });
-    const folder = temporaryFolder();
-    const [file, control] = [join(folder, "lab.db"), join(folder, "lab.ctl")];
-    const address = `tcp:127.0.0.1:${await freePort()}`;
-    const first = (await runCommand("ovsdb-tool", ["db-local-address", real.file(0)])).trim();
-    await runCommand("ovsdb-tool", ["join-cluster", file, "Lab", address, first]);
-    const own = await startMember({ file, control, version: "3.1.0" });
-    const appctl = (...args: string[]): Promise<string> =>
-      runCommand("ovs-appctl", ["--timeout=10", "-t", control, ...args]);
-    try {
-      await waitFor(async () => own.isConnected, { what: "our member to join" });
-      await using db = await openDatabase(LAB, { remote: `${real.remote},${own.remote}` });
-      const replica = await db.replicate({ Item: true });
-      const add = async (name: string): Promise<void> => {
-        try {
-          await db.transact((tx) => tx.insert("Item", { name }));
-        } catch (error) {
-          // The leader may change while a transaction is under way.
-          const { committed } = (await (error as OutcomeUnknownError).resolve?.()) ?? {};
-          if (committed !== true) await add(name);
-        }
-      };
-      await add("through a real leader");
-      expect(await appctl("cluster/status", "Lab")).toMatch(/Status: cluster member\nRole: follower[\s\S]*\(self\)/u);
+let folder: string;
+beforeEach(() => {
+  folder = temporaryFolder();
+});
+afterEach(() => removeFolder(folder));
 
-      // The other real member would call an election too; it is told to wait.
-      const leader = await real.waitForLeader();
-      await real.member(1 - leader).appctl("cluster/failure-test", "delay-election");
-      await real.member(leader).kill("SIGKILL");
-      await waitFor(async () => own.isLeader && own.isConnected, { what: "our member to lead" });
-      await add("through our leader");
-      await appctl("ovsdb-server/compact", "Lab");
-      await add("after a snapshot");
-      // The other way round: a real member comes back and learns from ours what it has missed.
-      await real.member(leader).start();
-      await waitFor(async () => (await real.rows()).every((row) => row?.connected && row.index === own.index), {
-        what: "all to be equal",
-      });
-      await appctl("cluster/failure-test", "transfer-leadership");
-      await waitFor(async () => !own.isLeader && own.isConnected, { what: "a real leader" });
-      await add("through a real leader again");
-      await replica.until(() => [...replica.Item].length === 4);
+const transact = (remote: string, operation: RawJson) => rawCall(remote, "transact", ["Lab", operation], 60_000);
 
-      expect(await runCommand("ovsdb-tool", ["check-cluster", file, real.file(0), real.file(1)])).toBe("");
-      await appctl("cluster/leave", "Lab");
-      await waitFor(async () => !(await real.status(0)).includes(address), { what: "our member to have left" });
-    } finally {
-      await own.kill();
-      removeFolder(folder);
+/** Reads through a monitor, because a follower delays even a `select` while it has an entry that it has not applied. */
+async function namesAt(remote: string): Promise<string> {
+  const reply = await rawCall(remote, "monitor", ["Lab", 1, { Switch: { columns: ["name"] } }]);
+  const rows = Object.values((reply as { Switch?: Record<string, { new: { name: string } }> }).Switch ?? {});
+  return JSON.stringify(rows.map((row) => row.new.name).sort());
+}
+
+/** Inserts a row through one member, and waits until the others have it. */
+async function add(name: string, through: string, others: readonly string[]): Promise<void> {
+  const insert = { op: "insert", table: "Switch", row: { name } };
+  expect(await transact(through, insert)).toMatchObject([{ uuid: expect.anything() }]);
+  await waitFor(async () => (await namesAt(through)).includes(name), { what: `the row "${name}"` });
+  await untilEqual(through, others);
+}
+
+/** A member that returns is noticed with the next heartbeat or commit. Heartbeats are rare here, so this commits. */
+async function untilEqual(source: string, others: readonly string[]): Promise<void> {
+  const indexAt = async (remote: string): Promise<number> => (await serverRow(remote, "Lab"))?.index ?? 0;
+  const index = await indexAt(source);
+  const hasArrived = async (): Promise<boolean> => {
+    if (Math.min(...(await Promise.all(others.map(indexAt)))) >= index) return true;
+    await transact(source, { op: "update", table: "Switch", where: [], row: { ids: ["map", [["n", randomUUID()]]] } });
+    return false;
+  };
+  await waitFor(hasArrived, { what: `entry ${index} at ${others.join(", ")}` });
+  for (const remote of others) expect(await namesAt(remote)).toBe(await namesAt(source));
+}
+
+const until = (remote: string, column: "leader" | "connected") =>
+  waitFor(async () => (await serverRow(remote, "Lab"))?.[column], { what: `${column} at ${remote}` });
+
+/** Members have the same start of the log only if one has sent its snapshot to the other. */
+const logStartOf = (status: string) => parseClusterStatus(status).log?.start;
+
+/** Creates the file of a server that joins through `through`. */
+async function joinFile(name: string, through: string): Promise<string> {
+  mkdirSync(join(folder, name));
+  const file = join(folder, name, "db.db");
+  await runCommand("ovsdb-tool", ["join-cluster", file, "Lab", `tcp:127.0.0.1:${await freePort()}`, through]);
+  return file;
+}
+
+const realServer = (file: string) =>
+  new OvsdbServer({ dir: join(file, ".."), databases: [file], listen: [], extraArgs: [], tls: undefined });
+
+describe.skipIf(version === undefined)("with real servers", () => {
+  test("a member of ours joins, follows, votes, takes and sends snapshots, leads, hands over and leaves", async () => {
+    await using real = await startRealCluster({ members: 2, schema, electionTimerMs });
+    const [first, second] = [real.member(0), real.member(1)];
+    const file = await joinFile("own", (await runCommand("ovsdb-tool", ["db-local-address", real.file(0)])).trim());
+    await using own = await startMember({ file, version });
+    const all = [first.remote, second.remote, own.remote];
+    await until(own.remote, "connected");
+    await add("through the real leader", first.remote, all);
+    await add("through our follower", own.remote, all);
+
+    // Ours misses an entry that the leader then compacts.
+    await own.kill();
+    await add("while ours is away", first.remote, [second.remote]);
+    await first.appctl("ovsdb-server/compact", "Lab");
+    await own.start();
+    await untilEqual(first.remote, all);
+    expect(logStartOf(await own.appctl("cluster/status", "Lab"))).toEqual(logStartOf(await real.status(0)));
+
+    // Without the first server, each election and each commit needs both others.
+    await first.kill("SIGKILL");
+    await own.elect();
+    await until(own.remote, "leader");
+    await add("through our leader", own.remote, [second.remote]);
+    await add("through a real follower", second.remote, [own.remote]);
+    await own.appctl("ovsdb-server/compact", "Lab");
+    await first.start();
+    await untilEqual(own.remote, all);
+    expect(logStartOf(await real.status(0))).toEqual(logStartOf(await own.appctl("cluster/status", "Lab")));
+
+    await first.kill("SIGKILL");
+    await waitFor(async () => (await own.appctl("cluster/status", "Lab")).includes("(->"), { what: "a lost link" });
+    await own.appctl("cluster/failure-test", "transfer-leadership");
+    await until(second.remote, "leader");
+    await add("with our vote", second.remote, [own.remote]);
+    await first.start();
+    await untilEqual(own.remote, all);
+
+    expect(await runCommand("ovsdb-tool", ["check-cluster", file, real.file(0), real.file(1)])).toBe("");
+    await own.appctl("cluster/leave", "Lab");
+    await waitFor(async () => (await serverRow(own.remote, "Lab")) === undefined, { what: "our member to have left" });
+    expect(await real.status(1)).not.toContain(own.address);
+    await own.stop();
+    await expect(realServer(file).start()).rejects.toThrow("has left the cluster");
+  });
+
+  test("a real server joins ours, leads them, and takes over the file of one", async () => {
+    await using cluster = await startCluster({ schema, members: 2, folder, version, electionTimerMs });
+    const [leader, follower] = [cluster.member(0), cluster.member(1)];
+    await add("before the join", leader.remote, [follower.remote]);
+    const file = await joinFile("real", follower.address);
+    await using joiner = realServer(file);
+    await joiner.start();
+    await until(joiner.unix, "connected");
+    await add("through the new server", joiner.unix, [leader.remote, follower.remote]);
+
+    await using successor = realServer(follower.paths?.file ?? "");
+    await expect(successor.start()).rejects.toThrow(/lock/);
+    await expect(startMember({ file })).rejects.toThrow("is locked");
+    await follower.kill();
+    await waitFor(async () => (await leader.appctl("cluster/status", "Lab")).includes("(->"), { what: "a lost link" });
+    await leader.appctl("cluster/failure-test", "transfer-leadership");
+    await until(joiner.unix, "leader");
+    await successor.start();
+    await add("under a real leader", leader.remote, [joiner.unix, successor.unix]);
+    const files = [file, ...cluster.members.map(({ paths }) => paths?.file ?? "")];
+    expect(await runCommand("ovsdb-tool", ["check-cluster", ...files])).toBe("");
+  });
+
+  test("ovs-appctl and clients get the same answers from both, while they join and when they lead", async () => {
+    const commands = [
+      ...["version", "nothing", "cluster/status", "cluster/status Lab x", "cluster/status Other", "cluster/status Lab"],
+      ...["cluster/cid Lab", "cluster/sid Lab", "cluster/failure-test x", "cluster/failure-test clear"],
+      ...["x", "50", "1000", "3000"].map((ms) => `cluster/change-election-timer Lab ${ms}`),
+      ...["x 1", "1 1", "500 1000000"].map((limits) => `cluster/set-backlog-threshold Lab ${limits}`),
+      ...["Other", "_Server"].map((name) => `ovsdb-server/compact ${name}`),
+      ...["Lab", "Other"].map((name) => `ovsdb-server/get-db-storage-status ${name}`),
+      ...["list-dbs", "sync-status", "reconnect", "remove-remote x"].map((name) => `ovsdb-server/${name}`),
+    ];
+    const answers = async (control: string, remote: string, more: readonly string[]): Promise<string[]> => {
+      const texts = [
+        JSON.stringify(await rawCall(remote, "list_dbs", []).then((names) => [...(names as string[])].sort())),
+      ];
+      texts.push(
+        await rawCall(remote, "transact", ["Lab"]).then(JSON.stringify, ({ message }: Error) =>
+          String(message.match(/"(details|error)":"[^"]*"/g)?.sort()),
+        ),
+      );
+      for (const command of [...commands, ...more]) {
+        const script = `ovs-appctl -T 30 -t "$0" ${command} 2>&1; echo "${command}: $?"`;
+        texts.push(await runCommand("sh", ["-c", script, control]));
+      }
+      return texts.map((text) =>
+        text
+          .replaceAll(control, "CONTROL")
+          .replace(/\d+ ms ago|:\d{5}|\b[0-9a-f]{8}-[-0-9a-f]{27}|\b[0-9a-f]{4}\b/g, (found) =>
+            found === "1000" ? found : "*",
+          ),
+      );
+    };
+    const created = async (name: string): Promise<string> => {
+      await using cluster = await startCluster({ schema, members: 1, folder: join(folder, name), version });
+      return cluster.member(0).paths?.file ?? "";
+    };
+    const states = [
+      [(name: string) => joinFile(`joining-${name}`, "tcp:127.0.0.1:1"), ["cluster/leave Lab", "cluster/kick Lab x"]],
+      [created, ["ovsdb-server/compact", "ovsdb-server/compact Lab", "cluster/status Lab"]],
+    ] as const;
+    for (const [fileOf, more] of states) {
+      await using real = realServer(await fileOf("real"));
+      await real.start();
+      const control = join(folder, "own.ctl");
+      await using own = await startMember({ file: await fileOf("own"), control, version });
+      // The entry of the new term is written first.
+      if (fileOf === created)
+        for (const remote of [real.unix, own.remote])
+          await waitFor(async () => (await serverRow(remote, "Lab"))?.index === 3, { what: "the first entry" });
+      expect(await answers(control, own.remote, more)).toEqual(await answers(join(real.dir, "ctl"), real.unix, more));
     }
-  },
-);
+  });
+});

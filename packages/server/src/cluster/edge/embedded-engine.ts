@@ -44,7 +44,7 @@ export class EmbeddedEngine implements ClusterEngine {
   /** Creates the files and starts all members. */
   async start(): Promise<void> {
     const { listen, folder, profile, clock } = this.#options;
-    const wire = folder === undefined ? memoryWire() : socketWire();
+    const wire = folder === undefined ? memoryWire() : socketWire(folder);
     const addresses: string[] = [];
     for (const at of listen.keys()) addresses.push(`tcp:127.0.0.1:${folder === undefined ? at + 1 : await freePort()}`);
     for (const [at, image] of imagesOf(addresses, this.#options).entries()) {

@@ -55,7 +55,7 @@ export class MemberProcess implements Controlled {
     this.life = new Life(clock);
     const raft = new RaftHost({
       ...{ life: this.life, file, profile, dial: wire.dial },
-      apply: (index, entry) => this.#replicated.apply(index, entry, this.node.name, clock.nowMs()),
+      apply: (index, entry) => this.#replicated.apply(index, entry, clock.nowMs()),
       settled: () => this.#settled(),
       note: (note) => {
         const line = noteText(note, this.node);
@@ -71,6 +71,7 @@ export class MemberProcess implements Controlled {
     this.#server = new DatabaseServer({ newUuid, epochMs: clock.wallMs() - clock.nowMs() });
     this.#clients = new Clients(this.#server, { clock });
     this.#replicated = new Replicated(
+      raft.node.name,
       this.#server,
       { mayPropose: () => raft.mayPropose(), propose: (schema, record, done) => raft.propose([schema, record], done) },
       newUuid,
@@ -105,19 +106,20 @@ export class MemberProcess implements Controlled {
         "INFO",
         `${node.name}: removing database because storage disconnected permanently`,
       );
-      this.#replicated.remove(node.name, clock.nowMs());
+      this.#replicated.remove(clock.nowMs());
     }
     if (this.#hasDatabase) this.#replicated.publish(node, clock.nowMs());
     const gain = snapshotGain(node);
-    if (gain > SNAPSHOT_ENTRIES && gain > this.#replicated.rows && isConnected(node) && node.writable) this.#snapshot();
+    const isWorking = isConnected(node) && node.writable && this.storageError === undefined;
+    if (gain > SNAPSHOT_ENTRIES && gain > this.#replicated.rows && isWorking) this.#snapshot();
     this.#server.transactions.retry(clock.nowMs());
     this.#clients.pump();
     changed();
   }
 
   #snapshot(): void {
-    const data = this.#replicated.snapshot(this.#options.clock.wallMs());
-    if (data !== undefined) this.#raft.step({ type: "snapshot", data });
+    if (this.storageError !== undefined) throw new Error(this.storageError);
+    this.#raft.step({ type: "snapshot", data: this.#replicated.snapshot(this.#options.clock.wallMs()) });
   }
 
   /** Takes a client. */
@@ -179,7 +181,7 @@ export class MemberProcess implements Controlled {
     try {
       this.#snapshot();
     } catch (error) {
-      throw new Error(`ovsdb error: ${(error as Error).message}\n`, { cause: error });
+      throw new Error(`ovsdb error: ${(error as Error).message}`, { cause: error });
     }
   }
 

@@ -19,6 +19,7 @@ import {
   type RaftNode,
   stepInto,
 } from "@ovnha/raft";
+import { flawOf } from "../screen.ts";
 import type { OpenFile } from "./disk.ts";
 import type { Life } from "./life.ts";
 import { Peers } from "./peers.ts";
@@ -49,7 +50,7 @@ export class RaftHost {
   readonly #proposals = new Map<string, (isCommitted: boolean) => void>();
   /** Own proposals that are committed, and not yet applied here. */
   #committed: { readonly index: number; readonly done: (isCommitted: boolean) => void }[] = [];
-  #arrivals: Arrival[] = [];
+  readonly #arrivals: Arrival[] = [];
   #isPerforming = false;
   #hasStepped = false;
   #isSettled = false;
@@ -86,9 +87,24 @@ export class RaftHost {
 
   /** Handles all that has arrived, and then the timers, as one round of ovsdb-server's main loop does. */
   tick(): void {
-    const inputs = this.#arrivals;
-    this.#arrivals = [];
-    this.step({ type: "turn", inputs });
+    try {
+      this.step({ type: "turn", inputs: this.#screened(this.#arrivals.splice(0)) });
+    } catch (error) {
+      // What ends a real server must not end the process of a test.
+      this.#options.crash(`internal error: ${(error as Error).stack}`);
+    }
+  }
+
+  /** Lazy, so that each message is compared with the state that the one before has left. */
+  *#screened(inputs: readonly Arrival[]): Generator<Arrival> {
+    for (const input of inputs) {
+      const flaw = input.type === "receive" ? flawOf(this.node, input.message) : undefined;
+      if (flaw === undefined) yield input;
+      else if (input.type === "receive") {
+        this.#options.warn(`ignoring ${input.message.type} from ${input.message.from.slice(0, 4)} because ${flaw}`);
+        this.peers.reset(input.session);
+      }
+    }
   }
 
   #arrive(input: Arrival): void {

@@ -1,4 +1,5 @@
 /** Starts a cluster for a test, or one member of another cluster. */
+import { dirname } from "node:path";
 import { withoutEphemeral } from "@ovnha/dbfile/core";
 import { type Clock, systemClock, type TlsSource } from "@ovnha/ovsdb/transport";
 import { ELECTION_TIMER_MAX_MS, ELECTION_TIMER_MIN_MS, profileOf } from "@ovnha/raft";
@@ -79,7 +80,7 @@ async function freeRemote(): Promise<string> {
   return `ptcp:${await freePort()}:127.0.0.1`;
 }
 
-/** `file` is what `ovsdb-tool create-cluster` or `join-cluster` has made. */
+/** `file` is what `ovsdb-tool create-cluster` or `join-cluster` has made. Relative `unix:` Raft addresses begin in its folder. */
 export interface StartMemberOptions extends MemberPaths {
   /** Where clients connect. Default: a free port of 127.0.0.1. */
   readonly listen?: string | readonly string[] | undefined;
@@ -97,7 +98,7 @@ export interface StartMemberOptions extends MemberPaths {
 export async function startMember(options: StartMemberOptions): Promise<ClusterMember> {
   const { file, control, log, tls, version } = options;
   const member = new EmbeddedMember({
-    ...{ name: file, paths: { file, control, log }, disk: fileDisk(file), wire: socketWire(tls), tls },
+    ...{ name: file, paths: { file, control, log }, disk: fileDisk(file), wire: socketWire(dirname(file), tls), tls },
     ...{ listen: [options.listen ?? (await freeRemote())].flat(), profile: profileOf(version), clock: systemClock },
     changed: () => {},
   });

@@ -1,4 +1,5 @@
 /** How members reach each other: through sockets, or inside this process. */
+import { resolve } from "node:path";
 import { type Endpoint, formatEndpoint, parseEndpoint } from "@ovnha/ovsdb/core";
 import { type Dialer, listen, socketDialer, type TlsSource } from "@ovnha/ovsdb/transport";
 import { memoryTransport } from "../../session/edge/memory.ts";
@@ -10,12 +11,15 @@ export interface Wire {
   readonly dial: Dialer;
 }
 
-/** Sockets, as ovsdb-server uses them. `tls` is needed for `ssl:` addresses. */
-export function socketWire(tls?: TlsSource): Wire {
+/** Sockets, as ovsdb-server uses them. Relative `unix:` addresses begin in `folder`. `tls` is needed for `ssl:` addresses. */
+export function socketWire(folder: string, tls?: TlsSource): Wire {
+  const dial = socketDialer({ tls });
+  const placed = (endpoint: Endpoint): Endpoint =>
+    endpoint.kind === "unix" ? { ...endpoint, path: resolve(folder, endpoint.path) } : endpoint;
   return {
-    dial: socketDialer({ tls }),
+    dial: (endpoint, events) => dial(placed(endpoint), events),
     async listen(address, accept) {
-      const listener = await listen(passive(parseEndpoint(address)), { tls });
+      const listener = await listen(passive(placed(parseEndpoint(address))), { tls });
       void (async () => {
         for await (const incoming of listener) accept((events) => incoming.take(events));
       })();
