@@ -64,6 +64,8 @@ export interface ClusterEngine extends AsyncDisposable {
   readonly transport: Dialer;
   /** Calls `listener` whenever `isRunning`, `isPaused`, `isLeader`, `isConnected` or `index` of a member may have changed. */
   onChange(listener: () => void): Disposable;
+  /** Resolves when the state of the members is current. An engine needs it if it learns of changes later than clients do. */
+  refresh?(): Promise<void>;
   /** Stops what one member sends to another, in this direction only. */
   cut(from: ClusterMember, to: ClusterMember): void;
   heal(): void;

@@ -1,39 +1,25 @@
 /** Members in this process, with OVSDB's own Raft between them. */
-import { existsSync, mkdirSync } from "node:fs";
-import { join, resolve } from "node:path";
 import { formatEndpoint } from "@ovnha/ovsdb/core";
-import type { Clock, Dialer } from "@ovnha/ovsdb/transport";
-import { createClusterImage, type DiskImage, type Profile, ZERO_UUID } from "@ovnha/raft";
+import type { Dialer } from "@ovnha/ovsdb/transport";
+import { ZERO_UUID } from "@ovnha/raft";
 import { memoryTransport } from "../../session/edge/memory.ts";
-import type { Database } from "../../table/database.ts";
-import { contentOf } from "../../transaction/log-record.ts";
-import type { ClusterEngine, ClusterMember, Loss, MemberPaths } from "../types.ts";
-import { type Disk, memoryDisk } from "./disk.ts";
+import type { ClusterEngine, ClusterMember, Loss } from "../types.ts";
+import { memoryDisk } from "./disk.ts";
+import { type EngineOptions, imagesOf, place } from "./first-files.ts";
 import { freePort } from "./free-port.ts";
 import { EmbeddedMember } from "./member.ts";
-import { fileDisk } from "./member-file.ts";
 import { Network } from "./network.ts";
 import { memoryWire, socketWire } from "./wire.ts";
-
-export interface EmbeddedOptions {
-  readonly database: Database;
-  /** For each member: where its clients connect. */
-  readonly listen: readonly (readonly string[])[];
-  readonly folder: string | undefined;
-  readonly electionTimerMs: number | undefined;
-  readonly profile: Profile;
-  readonly clock: Clock;
-}
 
 export class EmbeddedEngine implements ClusterEngine {
   readonly members: EmbeddedMember[] = [];
   readonly transport: Dialer;
-  readonly #options: EmbeddedOptions;
+  readonly #options: EngineOptions;
   readonly #network: Network;
   readonly #listeners = new Set<() => void>();
   #loss: Loss | undefined;
 
-  constructor(options: EmbeddedOptions) {
+  constructor(options: EngineOptions) {
     this.#options = options;
     this.#network = new Network(options.clock);
     this.transport = memoryTransport(
@@ -109,27 +95,4 @@ export class EmbeddedEngine implements ClusterEngine {
     await Promise.all(this.members.map((member) => member.kill()));
     this.#network[Symbol.dispose]();
   }
-}
-
-async function place(folder: string, name: string, image: DiskImage): Promise<{ disk: Disk; paths: MemberPaths }> {
-  const home = resolve(folder, name);
-  const paths = { file: join(home, "db.db"), control: join(home, "db.ctl"), log: join(home, "db.log") };
-  if (existsSync(paths.file))
-    throw new Error(`${paths.file} exists already; use an empty folder, or start that member with startMember()`);
-  mkdirSync(home, { recursive: true, mode: 0o750 });
-  const disk = fileDisk(paths.file);
-  await disk.store(image);
-  return { disk, paths };
-}
-
-/** Files of members that know each other from the start, as after the last of them has joined. */
-function imagesOf(addresses: readonly string[], { database, electionTimerMs, clock }: EmbeddedOptions): DiskImage[] {
-  const [cid, eid] = [clock.randomUuid(), clock.randomUuid()];
-  const servers = Object.fromEntries(addresses.map((address) => [clock.randomUuid(), address]));
-  const data = [database.schemaJson, contentOf(database, clock.wallMs())];
-  return Object.entries(servers).map(([sid, address]) => {
-    const { header } = createClusterImage({ cid, sid, eid, name: database.name, address, data });
-    const more = { prev_servers: servers, prev_election_timer: electionTimerMs ?? 0 };
-    return { header: { ...header, ...more } as DiskImage["header"], records: [] };
-  });
 }

@@ -56,6 +56,10 @@ export class RunningCluster implements AsyncDisposable {
    * @throws Error after 30 s. `what` completes its message, such as "member 2 to catch up".
    */
   until<T>(check: () => T | undefined | false, what = "the condition"): Promise<T> {
+    return this.#engine.refresh?.().then(() => this.#until(check, what)) ?? this.#until(check, what);
+  }
+
+  #until<T>(check: () => T | undefined | false, what: string): Promise<T> {
     return new Promise((resolve, reject) => {
       const end = (settle: () => void): void => {
         clearTimeout(timer);

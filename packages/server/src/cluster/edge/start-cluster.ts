@@ -4,6 +4,7 @@ import { withoutEphemeral } from "@ovnha/dbfile/core";
 import { type Clock, systemClock, type TlsSource } from "@ovnha/ovsdb/transport";
 import { ELECTION_TIMER_MAX_MS, ELECTION_TIMER_MIN_MS, profileOf } from "@ovnha/raft";
 import { type InitialContent, loadDatabase } from "../../file/edge/load.ts";
+import { RealEngine } from "../../process/edge/real-engine.ts";
 import type { ClusterMember, MemberPaths } from "../types.ts";
 import { EmbeddedEngine } from "./embedded-engine.ts";
 import { freePort } from "./free-port.ts";
@@ -13,6 +14,11 @@ import { RunningCluster } from "./running-cluster.ts";
 import { socketWire } from "./wire.ts";
 
 export interface StartClusterOptions extends InitialContent {
+  /**
+   * `ovsdb-server` starts processes of the installed server, which takes neither `clock` nor `version`, and which other servers
+   * cannot join. Default: `embedded`.
+   */
+  readonly engine?: "embedded" | "ovsdb-server" | undefined;
   /** 1 to 15. Default: 3. */
   readonly members?: number | undefined;
   /**
@@ -38,10 +44,12 @@ const MEMBERS_MAX = 15;
 /**
  * Starts a cluster, and waits until one member leads and all others follow.
  *
- * @throws SchemaError, OperationError if the rows do not fit the schema, RangeError if an option is out of range.
+ * @throws SchemaError, OperationError if the rows do not fit the schema, RangeError if an option is out of range, LaunchError if
+ * an ovsdb-server does not start.
  */
 export async function startCluster(options: StartClusterOptions): Promise<RunningCluster> {
   const { members = 3, listen = true, folder, electionTimerMs, version, clock = systemClock } = options;
+  const Engine = engineOf(options);
   checkRange("members", members, 1, MEMBERS_MAX);
   if (electionTimerMs !== undefined)
     checkRange("electionTimerMs", electionTimerMs, ELECTION_TIMER_MIN_MS, ELECTION_TIMER_MAX_MS);
@@ -55,7 +63,7 @@ export async function startCluster(options: StartClusterOptions): Promise<Runnin
   for (let at = 0; at < members; at++)
     remotes.push(listen === true ? [await freeRemote()] : listen === false ? [] : listen.slice(at, at + 1));
   const profile = profileOf(version);
-  const engine = new EmbeddedEngine({ database, listen: remotes, folder, electionTimerMs, profile, clock });
+  const engine = new Engine({ database, listen: remotes, folder, electionTimerMs, profile, clock });
   const cluster = new RunningCluster(engine);
   try {
     await engine.start();
@@ -69,6 +77,15 @@ export async function startCluster(options: StartClusterOptions): Promise<Runnin
     throw error;
   }
   return cluster;
+}
+
+function engineOf(options: StartClusterOptions): typeof EmbeddedEngine | typeof RealEngine {
+  const { engine = "embedded", clock, version } = options;
+  if (engine === "embedded") return EmbeddedEngine;
+  if (engine !== "ovsdb-server")
+    throw new TypeError(`there is no engine "${engine}"; use "embedded" or "ovsdb-server"`);
+  if (clock === undefined && version === undefined) return RealEngine;
+  throw new TypeError("ovsdb-server has its own clock and version; leave both options out, or use the embedded engine");
 }
 
 function checkRange(name: string, value: number, min: number, max: number): void {
