@@ -15,6 +15,7 @@ import {
   temporaryFolder,
   waitFor,
 } from "@ovnha/testkit";
+import { startLab } from "@ovnha/testkit/lab";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { proofSteps } from "../../src/proof/steps.ts";
 import { hasty, runSteps } from "../support/proof.ts";
@@ -79,6 +80,13 @@ describe.skipIf(realOvs() === "skip").sequential("the proof", { timeout: 120_000
   it("fails if a member is not in", async () => {
     const steps = proofSteps(site, { ...usual, members: { nb: ["a", "down"] } });
     expect(await runSteps(site, hasty(steps, "prove.nb"))).toMatchObject({ outcome: "stopped" });
+  });
+
+  it("needs no leader among the members that the plan counts on", async () => {
+    await using lab = await startLab({ databases: ["nb"] });
+    const leader = (await lab.leader()).host.name;
+    const steps = proofSteps(lab.site, { ...usual, members: { nb: lab.members.filter((name) => name !== leader) } });
+    expect(await runSteps(lab.site, steps)).toMatchObject({ outcome: "done" });
   });
 
   it("writes past RBAC at the Unix socket, and claims no write without it", async () => {

@@ -79,7 +79,7 @@ async function look(check: HostCheck, context: Context): Promise<Verdict> {
     case "connected":
       return judgeConnected(check.server, await ask(check.server, context), check.cid);
     case "together":
-      return lookTogether(check.servers, check.cid, context);
+      return lookTogether(check.servers, check.cid, context, true);
     case "forgotten": {
       const listed = await configuredServers(context.tools(check.server.member), check.server);
       if (listed.length === 0) return `${check.server.member} lists no servers`;
@@ -127,10 +127,12 @@ function judgeConnected(server: ServerRef, facts: ServerFacts | undefined, cid: 
   return undefined;
 }
 
-async function lookTogether(
+/** Whether the servers are connected to one cluster, and have caught up. `hasLeader`: its leader must be among them. */
+export async function lookTogether(
   servers: readonly ServerRef[],
   cid: string | undefined,
   context: Context,
+  hasLeader: boolean,
 ): Promise<Verdict> {
   const first = await Promise.all(servers.map((server) => ask(server, context)));
   for (const [index, server] of servers.entries()) {
@@ -141,10 +143,8 @@ async function lookTogether(
   if (cids.size > 1) return `the members are of ${cids.size} clusters: ${[...cids].join(", ")}`;
   if (new Set(first.map((facts) => facts?.sid)).size < servers.length) return "two members have the same server id";
   const leaders = servers.filter((_server, index) => first[index]?.leader === true);
-  if (leaders.length !== 1)
-    return leaders.length === 0
-      ? "no member leads"
-      : `${leaders.map(({ member }) => member).join(" and ")} both say that they lead`;
+  if (leaders.length === 0 && hasLeader) return "no member leads";
+  if (leaders.length > 1) return `${leaders.map(({ member }) => member).join(" and ")} both say that they lead`;
   // What the leader had applied before the others are asked again, they have to reach; clients may go on writing.
   const index = Math.max(...first.map((facts) => facts?.index ?? 0));
   for (const server of servers) {

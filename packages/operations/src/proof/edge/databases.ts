@@ -2,7 +2,7 @@
 import { randomUUID } from "node:crypto";
 import type { Json } from "@ovnha/ovsdb";
 import { z } from "zod";
-import { verify } from "../../execute/edge/checks.ts";
+import { lookTogether } from "../../execute/edge/checks.ts";
 import type { Context } from "../../execute/edge/context.ts";
 import { callServer } from "../../execute/edge/servers.ts";
 import type { ServerRef } from "../../plan/step.ts";
@@ -29,7 +29,8 @@ async function transact(server: ServerRef, context: Context, ...operations: read
 /** Shows that the servers are one cluster with one leader, and that it commits. */
 export async function proveWrite(servers: readonly ServerRef[], context: Context): Promise<string> {
   const [server] = servers;
-  const apart = await verify({ kind: "together", servers, cid: undefined }, context);
+  // The leader may be a member that the plan could not count on. The write shows that there is one.
+  const apart = await lookTogether(servers, undefined, context, false);
   if (apart !== undefined || server === undefined) throw new Error(apart);
   const members = `${server.databaseName}: one leader, ${servers.length} ${servers.length === 1 ? "member" : "members"} in`;
   try {
