@@ -26,7 +26,15 @@ export async function runGuarded(
   const passage = await pass().catch(explain);
   if (passage?.hold === undefined) return EXIT.notStarted;
   await using hold = passage.hold;
-  const code = terminal.signal.aborted ? undefined : await runCommand(command, terminal).catch(explain);
+  // A command that hangs must not keep a recovery out for ever. It is not killed, because it may be an upgrade.
+  let expired: Promise<void> | undefined;
+  const limit = setTimeout(() => {
+    terminal.err(`ovnha: ${command[0]} still runs after the time of --limit; the gate is no longer held\n`);
+    expired = Promise.resolve(hold.release().finally(() => hold[Symbol.asyncDispose]())).catch(() => {});
+  }, flags.limit);
+  const running = terminal.signal.aborted ? Promise.resolve(undefined) : runCommand(command, terminal);
+  const code = await running.finally(() => clearTimeout(limit)).catch(explain);
+  if (expired !== undefined) return expired.then(() => code ?? EXIT.notStarted);
   if (code === undefined) {
     await hold.release();
     return EXIT.notStarted;

@@ -20,6 +20,9 @@ export type HostReport = {
   readonly facts: Omit<DiskFacts, "file">;
 };
 
+/** An overlay is the writable layer of a container or of an immutable host, which begins empty at each start. */
+const VOLATILE = ["tmpfs", "ramfs", "overlayfs"];
+
 /** Returns the rest of each line that begins with a word. */
 type Lines = (word: string) => string[];
 
@@ -38,7 +41,7 @@ export function readHostReport(text: string, path: string, isPod: boolean): Host
   const server =
     pid === undefined ? withoutFile(lines, path, isPod) : ({ process: "running", isOpenFile: true } as const);
   const [, blocks, blockBytes, type] = /^(\d+) (\d+) (.*)$/.exec(lines("space")[0] ?? "") ?? [];
-  const space = { freeBytes: Number(blocks) * Number(blockBytes), isVolatile: type === "tmpfs" || type === "ramfs" };
+  const space = { freeBytes: Number(blocks) * Number(blockBytes), isVolatile: VOLATILE.includes(type ?? "") };
   return { stat, pid, facts: { ...server, ...(type === undefined ? {} : space) } };
 }
 

@@ -10,7 +10,7 @@ export function whyNotBack({ member, disk }: MemberObservation, keepsMemory: boo
   if (isOpenFile === false) return `${file.path} is not the file that the server of ${member} has open`;
   if (file.damage !== undefined && file.isTorn !== true) return `the file of ${member} is damaged: ${file.damage}`;
   if (isVolatile === true && !keepsMemory)
-    return `${file.path} of ${member} is in memory, and a reboot deletes it; move its folder to a disk`;
+    return `${file.path} of ${member} is in memory or on an overlay, and a reboot deletes it; move its folder to a disk`;
   return undefined;
 }
 

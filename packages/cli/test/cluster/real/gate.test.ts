@@ -79,6 +79,22 @@ describe.skipIf(realOvs() === "skip").sequential("the gate", { timeout: 180_000 
     expect(claims(lab)).toEqual([]);
   });
 
+  test("judges both databases before a reboot, whatever --db says", async () => {
+    await using lab = await startLab();
+    const ran = await run("gate", "m2", "--db", "nb", "--site", lab.path, "--", "true");
+    expect([ran.code, flat(ran)]).toEqual([125, expect.stringContaining("a reboot takes OVN_Southbound down too")]);
+  });
+
+  test("is no longer held when a command outlasts the limit", async () => {
+    await using lab = await startLab({ databases: ["nb"] });
+    const folder = dirname(lab.server("m2").file);
+    const untilReleased = `while ls "${folder}"/ovnha-claim* >/dev/null 2>&1; do sleep 0.1; done`;
+    const pass = async (): Promise<string> =>
+      flat(await gate(lab, "m2", "--limit", "1s", "--", "sh", "-c", untilReleased));
+    await expect.poll(pass, { timeout: 60_000 }).toContain("the gate is no longer held");
+    expect(claims(lab)).toEqual([]);
+  });
+
   test("is shut, also for a restart, if the folder of a running server was deleted", async () => {
     await using lab = await startLab({ databases: ["nb"] });
     rmSync(dirname(lab.server("m2").file), { recursive: true });

@@ -3,6 +3,9 @@ import { setTimeout as pause } from "node:timers/promises";
 import { observe } from "@ovnha/cluster";
 import {
   ClusterError,
+  DATABASE_NAMES,
+  databaseName,
+  databasesOf,
   emptyHistory,
   type Health,
   type History,
@@ -17,6 +20,7 @@ import { COMMAND_MS } from "../../lock/edge/folder.ts";
 import { type GateHold, holdOf } from "../../lock/edge/hold.ts";
 import { protect } from "../../lock/edge/protect.ts";
 import { operationsUnderWay } from "../../lock/edge/under-way.ts";
+import { alsoDown } from "../../plan/site.ts";
 import {
   gate,
   type GateOptions,
@@ -31,7 +35,7 @@ import { GATE_EXTRAS, reasonsAtHosts } from "./hosts.ts";
 type Tracked = ReturnType<typeof track> & { readonly before?: History };
 
 export interface PassOptions extends Pick<GateOptions, "member" | "settleMs" | "keepsMemory"> {
-  /** The databases whose servers go down. Default: all. */
+  /** The databases whose servers go down; some of them only with `keepsMemory`. Default: all. */
   readonly databases?: readonly string[] | undefined;
   /** Reserves the right to go down for at most this long, in ms; up to a day. Default: nothing is reserved. */
   readonly holdMs?: number | undefined;
@@ -60,6 +64,7 @@ export async function passGate(site: Site, options: PassOptions = {}): Promise<P
   const { holdMs, waitMs = 0, signal } = options;
   if (holdMs !== undefined && !(holdMs >= 1_000 && holdMs <= HOLD_MS_MAX))
     throw new ClusterError("INVALID_CONFIG", `the gate cannot be held for ${holdMs} ms; choose between 1 s and 24 h`);
+  refuseNarrowing(site, options);
   const look = looker(site, options);
   const endMs = performance.now() + waitMs;
   for (let tries = 1; ; tries++) {
@@ -69,6 +74,22 @@ export async function passGate(site: Site, options: PassOptions = {}): Promise<P
     if (!isPassing) options.onWaiting?.(passage.reasons);
     await pause(POLL_MS, undefined, { signal }).catch(() => {});
   }
+}
+
+/** A database that is left out is not judged, so its server must stay up. */
+function refuseNarrowing(site: Site, { databases, member, keepsMemory }: PassOptions): void {
+  const asked = databases?.map(databaseName);
+  const other = databasesOf(site)
+    .map((key) => DATABASE_NAMES[key])
+    .find((database) => asked?.includes(database) === false);
+  if (other === undefined) return;
+  const going = site.members.filter(({ name }) => member === undefined || name === member);
+  const isShared = going.some(({ name }) => alsoDown(site, "restart", name, other).length > 0);
+  if (keepsMemory === true && !isShared) return;
+  const reason = isShared
+    ? `one command restarts both servers, so ${other} goes down too; leave out --db`
+    : `a reboot takes ${other} down too; leave out --db, or add --no-reboot if only this server restarts`;
+  throw new ClusterError("INVALID_CONFIG", reason);
 }
 
 type Sample = { readonly observation: Observation; readonly verdict: Verdict; readonly reasons: readonly GateReason[] };
@@ -127,7 +148,7 @@ async function attempt(site: Site, options: PassOptions, look: Look): Promise<Pa
     // The sample that opens the gate is taken under the lock.
     const last = await look(first.observation);
     if (last.reasons.length > 0) return answer(last);
-    hold = await holdOf(lock, site, last.observation, { member, forMs: holdMs });
+    hold = await holdOf(lock, site, last.observation, { member, forMs: holdMs }, options.keepsMemory !== true);
     return { ...answer(last), hold };
   } finally {
     if (hold === undefined) await lock[Symbol.asyncDispose]();

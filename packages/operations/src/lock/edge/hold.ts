@@ -4,7 +4,7 @@ import { ClusterError, type Observation, type Site } from "@ovnha/cluster/core";
 import { placesOf } from "../../execute/edge/places.ts";
 import type { Hold } from "../claim.ts";
 import type { Protection } from "./protect.ts";
-import { isBack, readStarts } from "./starts.ts";
+import { isBack, readStarts, type Started } from "./starts.ts";
 
 /** A command such as `reboot` returns before the servers stop. They get this long to do so, in ms. */
 const GRACE_MS = 90_000;
@@ -14,8 +14,8 @@ export interface GateHold extends AsyncDisposable {
   /** Gives the right back: the member will not go down. */
   release(): Promise<void>;
   /**
-   * Call it when the work on the member is over. Releases the hold if the member is back, and shortens it to 90 s if all
-   * servers answer. Returns how long it lasts at most, in ms.
+   * Call it when the work on the member is over. Shortens the hold to 90 s if all servers answer, and releases it if the
+   * member is back and its host does not reboot. Returns how long it lasts at most, in ms.
    */
   finish(): Promise<number>;
 }
@@ -26,16 +26,18 @@ export async function holdOf(
   site: Site,
   seen: Observation,
   { member, forMs }: Omit<Hold, "candidates">,
+  mayReboot: boolean,
 ): Promise<GateHold> {
   const places = placesOf(site, undefined, undefined);
   const starts = await readStarts(site, places, seen);
   const servers = seen.databases.flatMap(({ members }) => members);
-  const candidates = (member === undefined ? site.members.map(({ name }) => name) : [member]).flatMap((name) => {
-    const own = starts.filter((found) => found.member === name);
-    const isWhole = own.length > 0 && own.length === servers.filter((server) => server.member === name).length;
-    return isWhole ? [own.map(({ database, address, start }) => ({ database, address, start }))] : [];
-  });
-  const hold = { member, forMs, candidates };
+  const candidatesIn = (runs: readonly Started[]): Hold["candidates"] =>
+    (member === undefined ? site.members.map(({ name }) => name) : [member]).flatMap((name) => {
+      const own = runs.filter((found) => found.member === name);
+      const isWhole = own.length > 0 && own.length === servers.filter((server) => server.member === name).length;
+      return isWhole ? [own.map(({ database, address, start }) => ({ database, address, start }))] : [];
+    });
+  const hold = { member, forMs, candidates: candidatesIn(starts) };
   const release = async (): Promise<void> => void (await lock.change({ hold: undefined }));
   if (!(await lock.change({ hold })) || !(await lock.isHeld())) {
     await release();
@@ -47,9 +49,12 @@ export async function holdOf(
   const finish = async (): Promise<number> => {
     const now = await observe(site, { databases: seen.databases.map(({ database }) => database), extras: [] });
     const started = await readStarts(site, places, now);
-    if (isBack(hold, started, now)) return release().then(() => 0);
-    const leftMs = started.length === starts.length ? Math.min(forMs, GRACE_MS) : forMs;
-    await lock.change({ hold: { ...hold, forMs: leftMs } });
+    if (!mayReboot && isBack(hold, started, now)) return release().then(() => 0);
+    if (started.length !== starts.length) return forMs;
+    // An upgrade may have restarted the servers before the reboot, which has not stopped them yet.
+    const candidates = mayReboot ? candidatesIn(started) : hold.candidates;
+    const leftMs = Math.min(forMs, GRACE_MS);
+    await lock.change({ hold: { member, forMs: leftMs, candidates } });
     return leftMs;
   };
   return { release, finish, [Symbol.asyncDispose]: async () => lock[Symbol.asyncDispose]() };
