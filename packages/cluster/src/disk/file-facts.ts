@@ -15,7 +15,9 @@ export function contentFacts(found: Inspection): ContentFacts {
   if (found.format === "joining") return { ...identity, hasJoined: false };
   const { electionTimerMs, term, lastTerm, commitIndex, members: servers, left: hasLeft } = found;
   const lastIndex = found.logEnd - 1;
-  return { ...identity, electionTimerMs, term, lastTerm, lastIndex, commitIndex, servers, hasLeft, hasJoined: true };
+  const log = { term, lastTerm, lastIndex, commitIndex };
+  const written = found.lastDateMs === undefined ? {} : { lastWriteMs: found.lastDateMs };
+  return { ...identity, ...log, ...written, electionTimerMs, servers, hasLeft, hasJoined: true };
 }
 
 function damageOf(found: Inspection): Pick<FileFacts, "damage" | "isTorn"> {

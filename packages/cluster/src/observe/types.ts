@@ -64,6 +64,8 @@ export type FileFacts = {
   readonly lastTerm?: number;
   readonly lastIndex?: number;
   readonly commitIndex?: number;
+  /** The time of the last transaction, in ms since 1970. */
+  readonly lastWriteMs?: number;
   /** The newest list of members in the file: whole server ids and their addresses. */
   readonly servers?: Readonly<Record<string, string>>;
   readonly hasLeft?: boolean;
@@ -84,7 +86,7 @@ export type DiskFacts = {
   readonly isOpenFile?: boolean;
   /** Of the file system with the database. Absent if the folder does not exist. */
   readonly freeBytes?: number;
-  /** The file system is in memory, so a reboot empties it. */
+  /** The file system is in memory or is an overlay, so a reboot empties it. */
   readonly isVolatile?: boolean;
 };
 

@@ -12,7 +12,8 @@ export function isHalfDone({ steps }: Plan, state: PlanState): boolean {
   let isMoved = false;
   for (const { id, phase } of steps) {
     const now = state.steps.get(id);
-    if (phase === "move away" && now !== "waiting" && now !== "undone") isMoved = true;
+    // The files of a single member that joins the other database are moved in steps with other ids.
+    if (id === "move" && now !== "waiting" && now !== "undone") isMoved = true;
     if (["verify", "after", "prove"].includes(phase) && !state.undoing) isMoved = false;
     if (now !== "done") break;
   }

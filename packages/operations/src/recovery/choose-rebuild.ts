@@ -38,7 +38,10 @@ export function chooseRebuild(situation: Situation, given: readonly Need[]): Par
   if (source === undefined || needs.length === 0) return { questions: [NO_CONTENT, ...aboutForeign] };
   const members = needs.map(({ server }) => server);
   const away = given.filter(isAway).map(({ server }) => server);
+  const isLost = (server: Server): boolean =>
+    (server.clusterId !== clusterId || server.isJoining) && server.file?.damage === undefined;
   const unread = [
+    ...members.filter(isLost),
     ...away.filter(({ disk }) => disk === undefined),
     ...strangers.map(({ address }) => ({ name: address })),
   ];
@@ -77,14 +80,14 @@ function mustBeKnown(situation: Situation, need: Need): Need {
 }
 
 function lossesOf(source: Server | SourceFacts, away: readonly { readonly name: string }[]): string[] {
-  const timeOf = (ms: number): string => `${new Date(ms).toISOString().slice(0, 16).replace("T", " ")} UTC`;
+  const timeOf = (ms: number): string => new Date(ms).toJSON()?.replace(/T(.{8}).*/, " $1 UTC") ?? "an unknown time";
   if ("takenMs" in source) {
     const rows = Object.values(source.rows ?? {}).reduce((sum, count) => sum + count, 0);
     return [`writes since ${timeOf(source.takenMs)} (the backup has ${rows} rows)`];
   }
-  return away.length === 0
-    ? []
-    : [`writes since ${timeOf(source.file?.modifiedMs ?? 0)}, if ${namesOf(away)} took any`];
+  // A server without a leader goes on writing votes, so the time of its file can be much later than that of its rows.
+  const { modifiedMs = 0, lastWriteMs = modifiedMs } = source.file ?? {};
+  return away.length === 0 ? [] : [`writes after ${timeOf(lastWriteMs)}, if ${namesOf(away)} took any`];
 }
 
 /** No server can read past damage, so the end of such a log is not known. */

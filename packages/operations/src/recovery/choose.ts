@@ -5,6 +5,7 @@ import { chooseRebuild } from "./choose-rebuild.ts";
 import { chooseRepair, isVoting } from "./choose-repair.ts";
 import { clustersOf } from "./identity.ts";
 import { type Need, needOf } from "./need.ts";
+import { guardOldRows, lostContent } from "./lost-content.ts";
 import { fitPods } from "./pods.ts";
 import { namesOf, STANDALONE } from "./server.ts";
 import { isHeard, type Situation, situationOf } from "./situation.ts";
@@ -23,10 +24,11 @@ function chooseWay(situation: Situation): Way {
   const { key, database, clusterId, servers, leader, listed, timerMs } = situation;
   const works = leader !== undefined;
   const way = { key, database, clusterId, servers, works, timerMs, problems: [], losses: [], questions: [] };
-  if (servers.every(({ view }) => view.isStandalone)) return way;
+  if (!situation.isKnown && servers.every(({ view }) => view.isStandalone)) return way;
   if (clusterId === undefined && clustersOf(servers).size > 0)
     return { ...way, problems: ["it is not known which cluster is yours"], questions: [whichCluster(situation)] };
-  const needs = servers.map((server) => needOf(situation, server));
+  const lost = works ? lostContent(situation) : [];
+  const needs = servers.map((server) => needOf(situation, server)).map((need) => guardOldRows(lost, need));
   const problems = [...(works ? [] : [outageOf(situation)]), ...problemsOf(needs)];
   // A start of this cluster would give clients two databases to write to.
   if (!works && needs.some(({ question }) => question?.code === "SECOND_CLUSTER"))
@@ -44,7 +46,8 @@ function chooseWay(situation: Situation): Way {
     id === undefined ? file === undefined || isJoining : id !== clusterId && rows[id] === 0,
   );
   const found = { ...way, ...chosen, empty, problems: [...problems, ...(chosen.problems ?? [])] };
-  if (found.problems.length + found.questions.length > 0) return found;
+  if (found.problems.length + found.questions.length + lost.length > 0)
+    return { ...found, questions: [...found.questions, ...lost] };
   return { ...found, questions: findingsOf(situation, "critical"), warnings: findingsOf(situation, "warning") };
 }
 

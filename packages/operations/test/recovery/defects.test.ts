@@ -175,7 +175,7 @@ describe("a rebuild", () => {
     expect(codes(plan(state))).toEqual(["SPACE"]);
     expect(plan(state, { stopped: ["m3", "m1"] })).toMatchObject({
       actions: ["[nb] rebuild from the file of m1"],
-      losses: [],
+      losses: [expect.stringContaining("if m2 took any")],
     });
   });
 
@@ -200,7 +200,7 @@ describe("a rebuild", () => {
     const none = new State().with("wiped", 1, 2, 3);
     expect(plan(none, {}, { history, backups })).toMatchObject({
       actions: ["[nb] restore nb.db"],
-      losses: ["[nb] writes since 2026-11-25 19:59 UTC (the backup has 2 rows)"],
+      losses: ["[nb] writes since 2026-11-25 19:59:00 UTC (the backup has 2 rows)"],
     });
     expect(codes(plan(none, {}, { history, backups: [SOURCE] }))).toEqual(["NO_FILE"]);
     expect(plan(new State().with("wiped", 1, 2), {}, { backups }).actions).toEqual([

@@ -3,6 +3,8 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { assess, emptyHistory, type FileFacts, type Observation, track } from "@ovnha/cluster/core";
 import { addressOf, AT_MS, changeRow, idOf, noAnswer, rowsOnly, SampleCluster } from "@ovnha/testkit/sample-cluster";
+import { initialState } from "../../src/execute/machine.ts";
+import { isHalfDone } from "../../src/lock/unfinished.ts";
 import { renderRunbook, runbook } from "../../src/recovery/runbook.ts";
 import { NB, SB } from "../rehearse/states.ts";
 import { checkCondition, type Condition, siteWith } from "../support/planned.ts";
@@ -80,6 +82,28 @@ describe("a rebuild", () => {
     const one = withFile(wipe(new SampleCluster(5), 1, 2, 3, 4, 5), 1, worse);
     withFile(one, 2, { term: 8, lastTerm: 8, lastIndex: 5_000, commitIndex: 5_000 });
     expect(recoveryOf(one.observation()).actions).toEqual(["[sb] rebuild from the file of node2"]);
+  });
+
+  it("names the time of the last write that it keeps, because that file may be old", () => {
+    const lossesAt = (lastWriteMs: number): readonly string[] =>
+      recoveryOf(withFile(alone(), 1, { modifiedMs: AT_MS, lastWriteMs }).observation()).losses;
+    expect(lossesAt(86_400_000)).toEqual(["[sb] writes after 1970-01-02 00:00:00 UTC, if node2, node3 took any"]);
+    expect(lossesAt(1e99)[0]).toContain("an unknown time");
+  });
+
+  it("is not half done while a member of the other database gets its new file", () => {
+    const north = { ...alone().observation().databases[0]!, database: NB };
+    const seen = wipe(new SampleCluster(3), 3).observation();
+    const plan = recoveryOf({ ...seen, databases: [north, ...seen.databases] });
+    const isHalfDoneAt = (id: string): boolean => {
+      const begun = plan.steps.findIndex((step) => step.id === id);
+      expect(begun).toBeGreaterThan(0);
+      const steps = plan.steps.map(
+        ({ id }, at) => [id, at < begun ? "done" : at > begun ? "waiting" : "begun"] as const,
+      );
+      return isHalfDone(plan, { ...initialState(plan), steps: new Map(steps) });
+    };
+    expect(["place", "start.node3"].map(isHalfDoneAt)).toEqual([true, false]);
   });
 
   it("copies the best file after all servers have stopped, and before any file is moved", () => {

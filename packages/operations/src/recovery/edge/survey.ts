@@ -31,22 +31,24 @@ const BACKUPS_MAX = 3;
  */
 export async function surveyRecovery(site: Site, options: Options = {}): Promise<RecoveryFacts> {
   const { databases = databasesOf(site), workFolder, signal } = options;
-  const [hosts, { observation, history }] = await Promise.all([
+  const [hosts, { observation, history, rows }] = await Promise.all([
     surveyRestore(site, { databases, workFolder, signal, hostsOnly: true }),
     sample(site, { ...options, databases }),
   ]);
-  const rows: Record<string, Record<string, number>> = {};
-  for (const way of chooseWays(site, observation, { history })) rows[way.key] = await rowsOf(site, way, signal);
   const backups: SourceFacts[] = [];
   for (const way of chooseWays(site, observation, { history, rows }))
-    backups.push(...(await backupOf(site, way, signal)));
+    backups.push(...(await (way.works ? formerBackup(site, way, rows, signal) : backupOf(site, way, signal))));
   return { observation, history, hosts, rows, backups };
 }
 
-async function sample(site: Site, options: Options): Promise<{ observation: Observation; history: History }> {
+type Rows = Record<string, Record<string, number>>;
+type Sampled = { readonly observation: Observation; readonly history: History; readonly rows: Rows };
+
+async function sample(site: Site, options: Options): Promise<Sampled> {
   const { databases, signal } = options;
   let history = options.history ?? emptyHistory();
   let previous: Observation | undefined;
+  const rows: Rows = {};
   for (let number = 1; ; number++) {
     // Reading a disk costs far more than asking a server, so only every third sample can be the last.
     const isWhole = number % SAMPLES.least === 0;
@@ -56,7 +58,11 @@ async function sample(site: Site, options: Options): Promise<{ observation: Obse
       previous,
       signal,
     });
-    if (isWhole && number >= samplesFor(chooseWays(site, observation, { history }))) return { observation, history };
+    if (isWhole) {
+      for (const way of chooseWays(site, observation, { history }))
+        rows[way.key] = await rowsOf(site, way, rows[way.key], signal);
+      if (number >= samplesFor(chooseWays(site, observation, { history, rows }))) return { observation, history, rows };
+    }
     history = track(history, observation, { expected: site.expected }).history;
     previous = observation;
     await pause(SAMPLES.intervalMs, undefined, { signal });
@@ -84,12 +90,17 @@ function isChanging({ works, servers, repair, questions }: Way): boolean {
   return (works && isJoining) || questions.some(({ code }) => code === "NOT_SILENT");
 }
 
-/** Counts what clients have stored in each cluster, if there is another one than the operator's. */
-async function rowsOf(site: Site, way: Way, signal: AbortSignal | undefined): Promise<Record<string, number>> {
+/** Counts what clients have stored in each cluster, if a member or the newest backup has another one than the operator's. */
+async function rowsOf(
+  site: Site,
+  way: Way,
+  known: Rows[string] | undefined,
+  signal: AbortSignal | undefined,
+): Promise<Rows[string]> {
   const clusters = [...clustersOf(way.servers)];
-  if (clusters.every(([id]) => id === way.clusterId)) return {};
+  if (clusters.every(([id]) => id === way.clusterId) && (await formerPath(site, way)) === undefined) return {};
   const { host } = placesOf(site, undefined, signal);
-  const rows: Record<string, number> = {};
+  const rows = { ...known };
   // Any file will do, because the plan counts each one again before it moves it.
   for (const [id, own] of clusters)
     for (const { name, file, flaw } of own.sort(newestFirst)) {
@@ -99,6 +110,22 @@ async function rowsOf(site: Site, way: Way, signal: AbortSignal | undefined): Pr
     }
   signal?.throwIfAborted();
   return rows;
+}
+
+/** The path of the newest backup, if it is of another cluster than the one that works. */
+async function formerPath({ backups: folder }: Site, { database, clusterId, works }: Way): Promise<string | undefined> {
+  if (folder === undefined || !works) return undefined;
+  const { backups } = await listBackups(folder).catch(() => ({ backups: [] }));
+  const newest = backups.find(({ manifest }) => manifest.database === database);
+  return newest?.manifest.cluster?.cid === clusterId ? undefined : newest?.path;
+}
+
+/** A machine that has never seen the cluster with its rows learns from this backup that they are lost. */
+async function formerBackup(site: Site, way: Way, rows: Rows, signal: AbortSignal | undefined): Promise<SourceFacts[]> {
+  const path = rows[way.key]?.[way.clusterId ?? ""] === 0 ? await formerPath(site, way) : undefined;
+  const source = path === undefined ? undefined : await readSource(path, { signal }).catch(() => undefined);
+  signal?.throwIfAborted();
+  return source === undefined ? [] : [source];
 }
 
 /** The newest sound backup of this cluster, if it has more than the members' files. */
