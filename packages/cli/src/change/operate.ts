@@ -24,7 +24,7 @@ export async function operate(
   planned: Plan,
   flags: ChangeFlags,
   terminal: Terminal,
-  { observation, ...options }: Omit<ExecuteOptions, "signal" | "onProgress"> & { readonly observation?: Observation },
+  { observation, ...options }: ShownOptions & { readonly observation?: Observation },
 ): Promise<number> {
   const plan = await rehearsed(planned, options.site, terminal, { observation, history: options.history });
   const isJson = flags.json === true;
@@ -46,20 +46,26 @@ export async function operate(
   return carryOut(plan, isJson, terminal, options);
 }
 
+type ShownOptions = Omit<ExecuteOptions, "signal" | "onProgress">;
+
 export async function carryOut(
   plan: Plan,
   isJson: boolean,
   terminal: Terminal,
-  {
-    report,
-    ...options
-  }: Omit<ExecuteOptions, "signal" | "onProgress"> & { readonly report?: (result: Result) => void },
+  options: ShownOptions,
 ): Promise<number> {
+  const result = await executeShown(plan, terminal, options);
+  if (isJson) printJson(terminal, { plan, result: resultJson(plan, result) });
+  else printResult(terminal, plan, result);
+  return exitOf(result, terminal);
+}
+
+/** Executes a plan, and prints its progress. */
+export async function executeShown(plan: Plan, terminal: Terminal, options: ShownOptions): Promise<Result> {
   const { signal } = terminal;
   const onAbort = (): void =>
     terminal.err("ovnha: the command that runs is finished first; press Ctrl-C again to stop it too\n");
   signal.addEventListener("abort", onAbort, { once: true });
-  let result: Result;
   try {
     const onProgress = (progress: Progress): void => {
       // The journal of a recovery has the details, and its end repeats the proof.
@@ -68,13 +74,13 @@ export async function carryOut(
       const text = isDetail ? undefined : progressText(progress);
       if (text !== undefined) print({ ...terminal, out: terminal.err }, `${text}\n`);
     };
-    result = await execute(plan, { ...options, signal, onProgress });
+    return await execute(plan, { ...options, signal, onProgress });
   } finally {
     signal.removeEventListener("abort", onAbort);
   }
-  if (isJson) printJson(terminal, { plan, result: resultJson(plan, result) });
-  else if (report !== undefined) report(result);
-  else printResult(terminal, plan, result);
+}
+
+export function exitOf(result: Result, { signal }: Terminal): number {
   if (result.outcome === "declined") return EXIT.warning;
   if (result.outcome !== "stopped") return EXIT.good;
   return signal.aborted ? EXIT.interrupted : EXIT.unknown;
@@ -110,7 +116,7 @@ function progressText(progress: Progress): string | undefined {
   }
 }
 
-function resultJson(plan: Plan, { state, ...result }: Result): object {
+export function resultJson(plan: Plan, { state, ...result }: Result): object {
   const steps = plan.steps.map(({ id }) => ({ id, state: state.steps.get(id), attempts: state.attempts.get(id) ?? 0 }));
   return { ...result, steps };
 }

@@ -12,7 +12,7 @@ import {
   readOperation,
 } from "@ovnha/operations";
 import { isHalfDone } from "@ovnha/operations/core";
-import { recordClusterId, stateFolder } from "../cluster/memory.ts";
+import { recall, recordClusterId, stateFolder } from "../cluster/memory.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
 export type LastRecovery = Operation & { readonly plan: RecoveryPlan };
@@ -76,6 +76,13 @@ export function hasStaleClients({ plan, state: { steps, undoing } }: LastRecover
   return isPlaced && !undoing && ["reset", "clients"].some((id) => steps.get(id) === "waiting");
 }
 
+/** Returns the databases that a rebuild of another one has stopped, if it has not moved a file yet. */
+export function stoppedInVain({ steps, rebuilt }: RecoveryPlan, state: Operation["state"]): string[] {
+  if (!["begun", "done"].includes(state.steps.get("stop") ?? "") || state.steps.get("move") !== "waiting") return [];
+  const stopped = steps.find(({ id }) => id === "stop")?.effects?.map(({ database }) => database);
+  return [...new Set(stopped)].filter((database) => !rebuilt.includes(database));
+}
+
 /** Whether the controllers were stopped for a rebuild and not started again. */
 export function isFrozen({ state: { steps } }: LastRecovery): boolean {
   return (
@@ -90,13 +97,14 @@ export async function recordIds(
   { environment }: Terminal,
   which: "new" | "old",
 ): Promise<void> {
-  for (const database of plan.rebuilt)
-    await recordClusterId(
-      site,
-      environment,
-      database,
-      which === "new" ? newIdOf(plan, database) : plan.clusterIds?.[database],
-    );
+  const { databases } = await recall(site, environment, plan.rebuilt);
+  for (const database of plan.rebuilt) {
+    const newId = newIdOf(plan, database);
+    if (which === "new") await recordClusterId(site, environment, database, newId);
+    // After a repeated undo, a later operation may have recorded another cluster.
+    else if (databases[database]?.clusterId === newId)
+      await recordClusterId(site, environment, database, plan.clusterIds?.[database]);
+  }
 }
 
 function newIdOf({ steps }: RecoveryPlan, database: string): string | undefined {

@@ -3,6 +3,7 @@ import type { Site } from "@ovnha/cluster";
 import type { PlanFinding, RecoveryPlan, Result } from "@ovnha/operations";
 import { isHalfDone, rehearsalText } from "@ovnha/operations/core";
 import { colours, type Terminal } from "../terminal/terminal.ts";
+import { stoppedInVain } from "./recover-journal.ts";
 import { count, duration, print } from "../terminal/text.ts";
 
 /** At most ten lines: two each for problems, actions and losses, and one each for clients, questions and the time. */
@@ -37,13 +38,26 @@ export function printQuestions(terminal: Terminal, questions: readonly PlanFindi
   terminal.out(`Then run:\n  ${command}\n`);
 }
 
-export function printEnd(terminal: Terminal, plan: RecoveryPlan, site: Site, result: Result, command: string): void {
+/** `isTakenBack`: the plan has failed, and was undone automatically. */
+export function printEnd(
+  terminal: Terminal,
+  plan: RecoveryPlan,
+  site: Site,
+  result: Result,
+  { command, isTakenBack }: { readonly command: string; readonly isTakenBack: boolean },
+): void {
   const say = (text: string): void => print(terminal, `${text}\n`);
   if (result.outcome === "undone") return say("Undone. Servers that were started with their own files keep running.");
   for (const note of result.notes) say(note);
   if (result.outcome === "stopped") {
     const step = plan.steps.find(({ id }) => id === result.step);
     say(`Stopped at "${step?.title}": ${result.reason.replace(`${step?.title}: `, "")}`);
+    for (const database of stoppedInVain(plan, result.state))
+      say(
+        isTakenBack
+          ? `The plan was undone, so that the servers of ${database} run again.`
+          : `The servers of ${database} were stopped for the rebuild. To start them, run "${command} --db ${database}".`,
+      );
     if (isHalfDone(plan, result.state))
       say(
         `The rebuild is half done. If a server has changed or made a file meanwhile, stop it, and run "${command} --undo" first. If a host is lost for good, take it out of the site file, run "ovnha gate --release", and give ${plan.workFolder}/*.standalone.db to "ovnha restore".`,

@@ -1,6 +1,6 @@
 /** `ovnha recover`: one command from a broken cluster to one that works, for both databases. */
 import { ClusterError, type Site } from "@ovnha/cluster";
-import { operationsUnderWay, planRecovery, type RecoveryPlan, renderPlan } from "@ovnha/operations";
+import { operationsUnderWay, type PlanFinding, planRecovery, type RecoveryPlan, renderPlan } from "@ovnha/operations";
 import { type Command, Option } from "commander";
 import type { CommandContext } from "../command.ts";
 import { resolveSite, siteArguments } from "../site/site.ts";
@@ -10,7 +10,7 @@ import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
 import { addRiskOption, type RiskFlags, riskName } from "../terminal/risk.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { type ChangeFlags, carryOut } from "./operate.ts";
+import { type ChangeFlags, executeShown, exitOf, resultJson } from "./operate.ts";
 import { addRecoveryOptions, type RecoveryFlags, recoveryFacts } from "./recover-facts.ts";
 import {
   hasStaleClients,
@@ -20,6 +20,7 @@ import {
   lastRecovery,
   mustResume,
   recordIds,
+  stoppedInVain,
 } from "./recover-journal.ts";
 import { printEnd, printQuestions, printSummary } from "./recover-text.ts";
 import { rehearsed } from "./rehearsed.ts";
@@ -102,7 +103,7 @@ async function goOn(
 }
 
 async function run(plan: RecoveryPlan, site: Site, isUndo: boolean, flags: Flags, terminal: Terminal): Promise<number> {
-  const code = await carryOut(plan, flags.json === true, terminal, {
+  const result = await executeShown(plan, terminal, {
     site,
     undo: isUndo && (flags.accept?.includes("lose-writes") === true ? "lose writes" : true),
     // Before the new cluster runs, so that no interruption leaves this machine with the old id.
@@ -110,11 +111,31 @@ async function run(plan: RecoveryPlan, site: Site, isUndo: boolean, flags: Flags
       if (id === "place") await recordIds(plan, site, terminal, "new");
       return true;
     },
-    report: (result) => printEnd(terminal, plan, site, result, commandOf(flags)),
   });
-  if (code !== EXIT.good) return code;
-  if (isUndo) await recordIds(plan, site, terminal, "old");
-  return isUndo || plan.questions.length === 0 ? EXIT.good : EXIT.warning;
+  if (result.outcome === "undone") await recordIds(plan, site, terminal, "old");
+  const isTakenBack =
+    result.outcome === "stopped" &&
+    !isUndo &&
+    result.canUndo === true &&
+    stoppedInVain(plan, result.state).length > 0 &&
+    (await executeShown(plan, terminal, { site, undo: true })).outcome === "undone";
+  const questions = result.outcome === "done" ? await stillOpen(plan, site, flags, terminal) : plan.questions;
+  const ended = { ...plan, questions };
+  if (flags.json === true) printJson(terminal, { plan: ended, result: resultJson(plan, result) });
+  else printEnd(terminal, ended, site, result, { command: commandOf(flags), isTakenBack });
+  return exitOf(result, terminal) || (isUndo || questions.length === 0 ? EXIT.good : EXIT.warning);
+}
+
+/** Servers use a repaired link again after up to 8 s, so a link that was down before the plan may work by its end. */
+async function stillOpen(
+  plan: RecoveryPlan,
+  site: Site,
+  flags: Flags,
+  terminal: Terminal,
+): Promise<readonly PlanFinding[]> {
+  const { questions } = plan;
+  if (questions.length === 0 || questions.some(({ code }) => code !== "CUT_OFF")) return questions;
+  return planRecovery(site, await recoveryFacts(site, flags, terminal)).isDone ? [] : questions;
 }
 
 function commandOf(flags: Flags): string {

@@ -1,10 +1,13 @@
 /** `ovnha recover` with the commands of the profile kube-ovn, over real ssh, on real servers. */
-import { appendFileSync, readFileSync } from "node:fs";
+import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { readSite } from "@ovnha/cluster";
 import { DATABASE_KEYS } from "@ovnha/cluster/core";
 import { realOvs, runCommand, waitFor } from "@ovnha/testkit";
 import { type KubeOvn, NODES, startKubeOvn } from "@ovnha/testkit/kube-ovn";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { run } from "../support/terminal.ts";
+import { stateFolder } from "../../src/cluster/memory.ts";
+import { run, runWith } from "../support/terminal.ts";
 
 describe.skipIf(realOvs() === "skip").sequential("Kube-OVN", { timeout: 600_000 }, () => {
   let kube: KubeOvn;
@@ -74,6 +77,23 @@ describe.skipIf(realOvs() === "skip").sequential("Kube-OVN", { timeout: 600_000 
     await kube.boot("master2", "master3");
     await expectWhole(await ovnha(0, "recover"));
     expect(await cid()).toBe(before);
+  });
+
+  test("a rebuild that fails after the stop starts the other database again", async () => {
+    await kube.crash("master2", "master3");
+    for (const node of ["master2", "master3"]) kube.wipe(node, "sb");
+    await kube.boot("master2", "master3");
+    const environment = { XDG_STATE_HOME: join(kube.folder, "operator") };
+    // The place for the copy of the best file is taken.
+    const answer = async (): Promise<boolean> => {
+      const work = join(stateFolder(await readSite(kube.path), environment), "recovery-1");
+      mkdirSync(work, { recursive: true, mode: 0o700 });
+      writeFileSync(join(work, "sb.source.db"), "");
+      return true;
+    };
+    const { code, out, err } = await runWith({ answer, environment }, "recover", "--site", kube.path);
+    expect([code, out], err).toEqual([3, expect.stringContaining("the servers of OVN_Northbound run again")]);
+    await waitFor(() => ctl("master1", "nb", "ls-add", "later").then(() => true), { what: "a write to Northbound" });
   });
 
   test("mixed: one database is lost, and the first member has no file of the other", async () => {

@@ -42,6 +42,40 @@ describe.skipIf(realOvs() === "skip")("ovnha recover", () => {
     expect((await ovnha(lab, ["status"])).output).not.toContain("content-lost");
   });
 
+  it("learns from the backups that an empty cluster is a loss, on a machine that has never seen the rows", async () => {
+    await using lab = await startLab({ databases: ["nb"] });
+    const backups = join(lab.folder, "m1", "log");
+    writeFileSync(lab.path, JSON.stringify({ ...JSON.parse(readFileSync(lab.path, "utf8")), backups }));
+    await expectRun(lab, "backup take", 0);
+    for (const member of lab.members) await fault(lab, "wiped", member);
+    for (const server of lab.servers("nb")) await server.join();
+    rmSync(stateFolder(lab.site, lab.environment), { recursive: true, force: true });
+    expect(await expectRun(lab, "recover --yes", 1)).toContain(`ovnha restore ${backups}/`);
+  });
+
+  it("does not take empty standalone databases for the cluster that it knows", async () => {
+    await using lab = await startLab({ databases: ["nb"] });
+    await ovnha(lab, ["status"]);
+    for (const server of lab.servers("nb")) {
+      await fault(lab, "wiped", server.host.name);
+      await runCommand("ovsdb-tool", ["create", server.file, server.schema]);
+      await server.join();
+    }
+    expect(await expectRun(lab, "recover --yes", 1)).toContain("no member has a usable file");
+  });
+
+  it("starts no member that has the last copy of rows that were deleted", async () => {
+    await using lab = await startLab({ databases: ["nb"], switches: 100 });
+    await ovnha(lab, ["status"]);
+    await fault(lab, "dead", "m3");
+    await (await lab.leader()).transact([{ op: "delete", table: "Logical_Switch", where: [] }]);
+    await lab.write();
+    const output = await expectRun(lab, "recover --yes", 1);
+    expect(output).toContain("the database lost its content");
+    expect(output).toContain("m3: its file may still have the rows");
+    expect(lab.server("m3").pid()).toBeUndefined();
+  });
+
   it("keeps all sets and the timer in a rebuild after a conversion, and can take the rebuild back", async () => {
     await using lab = await startLab({ databases: ["nb"] });
     const { remote, schema } = await lab.leader();
