@@ -1,6 +1,8 @@
 /** `@ovnha/ovsdb/core`: schemas, values, remotes and JSON messages of OVSDB. It needs no Node.js and runs in a browser. */
 export type { Endpoint } from "./connection/remote.ts";
 export { formatEndpoint, parseEndpoint, parseRemotes } from "./connection/remote.ts";
+export { Datum } from "./datum/datum.ts";
+export { applyMutation, type ClauseFunction, type MutatorName, meetsClause } from "./datum/evaluate.ts";
 export { OvsdbError, SchemaError } from "./error/index.ts";
 export { OperationEncoder } from "./operation/encoder.ts";
 export type { AnySchema, SchemaLiteral } from "./schema/define.ts";

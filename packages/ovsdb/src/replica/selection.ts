@@ -1,4 +1,5 @@
 /** Works out what a replica asks of a server: the selected tables and columns, as far as the server's schema has them. */
+import { matcherOf } from "../datum/local.ts";
 import { columnOf, encodeClause } from "../operation/condition.ts";
 import type { AnySchema } from "../schema/define.ts";
 import { ValueError } from "../error/index.ts";
@@ -8,7 +9,6 @@ import { findColumn, type TableSchema } from "../schema/schema.ts";
 import type { MonitoredTables } from "../session/index.ts";
 import { columnCodec } from "../value/column-codec.ts";
 import { RowCodec } from "../value/row-codec.ts";
-import type { Value } from "../value/value.ts";
 import type { IndexDefinition } from "./index-definition.ts";
 import type { TableSpec } from "./table-store.ts";
 
@@ -134,35 +134,7 @@ function monitorCondition(
 
 /** Whether a row whose column has its default value meets the clause. */
 function holdsForDefault(table: TableSchema, clause: unknown): boolean {
-  const [name, relation, json] = encodeClause(table, clause) as [string, string, Json];
-  const column = columnOf(table, name);
-  const relaxed = { ...column, type: { ...column.type, min: 0 as const, max: Number.POSITIVE_INFINITY } };
-  const given = partsOf(columnCodec(table.name, relaxed, "auto").decode(json));
-  const own = partsOf(columnCodec(table.name, column, "auto").defaultValue);
-  const isSame = given.length === own.length && given.every((part) => own.includes(part));
-  const [mine, other] = [own[0] ?? Number.NaN, given[0] ?? Number.NaN];
-  switch (relation) {
-    case "==":
-      return isSame;
-    case "!=":
-      return !isSame;
-    case "includes":
-      return given.every((part) => own.includes(part));
-    case "excludes":
-      return !given.some((part) => own.includes(part));
-    case "<":
-      return mine < other;
-    case "<=":
-      return mine <= other;
-    case ">":
-      return mine > other;
-    default:
-      return mine >= other;
-  }
-}
-
-function partsOf(value: Value): unknown[] {
-  if (value === undefined) return [];
-  if (value instanceof Map) return Array.from(value, ([key, item]) => `${String(key)}=${String(item)}`);
-  return value instanceof Set ? [...value] : [value];
+  const encoded = encodeClause(table, clause);
+  const column = columnOf(table, (encoded as readonly Json[])[0]);
+  return matcherOf(table, [encoded])({ [column.name]: columnCodec(table.name, column, "auto").defaultValue });
 }

@@ -1,5 +1,7 @@
 /** One table of a replica. */
+import { matcherOf } from "../datum/local.ts";
 import { ValueError } from "../error/index.ts";
+import { encodeCondition } from "../operation/condition.ts";
 import { isUuid, type Uuid } from "../value/uuid.ts";
 import type { Row } from "../value/row-codec.ts";
 import type { Value } from "../value/value.ts";
@@ -51,9 +53,9 @@ export type IndexOf<R, D> = D extends { readonly unique: true }
  * rows are immutable and a changed row is a new object.
  *
  * `R` is the type of a row. `I` maps the names of the indexes to the values of their columns; without it, `byIndex` has
- * no members.
+ * no members. `W` is the type of a condition.
  */
-export class TableReplica<R = Row, I = unknown> implements Iterable<R> {
+export class TableReplica<R = Row, I = unknown, W = never> implements Iterable<R> {
   readonly #store: TableStore;
   readonly #hub: Hub;
   #byIndex: { [name: string]: Lookup } | undefined;
@@ -113,19 +115,38 @@ export class TableReplica<R = Row, I = unknown> implements Iterable<R> {
   }
 
   /**
-   * Returns the first row for which the predicate returns true. It reads every row; for frequent lookups, use {@link
-   * index}.
+   * Returns the first row that meets a predicate or a condition, as {@link filter} takes them. It reads every row; for frequent
+   * lookups, use {@link index}.
    */
-  find(predicate: (row: R) => boolean): R | undefined {
+  find(test: ((row: R) => boolean) | W): R | undefined {
+    const predicate = this.#predicateOf(test);
     for (const row of this) if (predicate(row)) return row;
     return undefined;
   }
 
-  /** Returns all rows for which the predicate returns true. It reads every row. */
-  filter(predicate: (row: R) => boolean): R[] {
+  /**
+   * Returns all rows that meet a predicate, or a condition as in `tx.where`, such as `[["tag", ">", 5]]`. A condition selects the
+   * rows that it selects on the server. It reads every row.
+   *
+   * @throws ValueError if the condition does not fit the table, or names a column that is not replicated.
+   */
+  filter(test: ((row: R) => boolean) | W): R[] {
+    const predicate = this.#predicateOf(test);
     const found: R[] = [];
     for (const row of this) if (predicate(row)) found.push(row);
     return found;
+  }
+
+  #predicateOf(test: unknown): (row: unknown) => boolean {
+    if (typeof test === "function") return test as (row: unknown) => boolean;
+    const { schema, columns } = this.#store.spec;
+    const clauses = encodeCondition(schema, test);
+    for (const clause of clauses) {
+      const column = Array.isArray(clause) ? (clause[0] as string) : "_uuid";
+      if (column !== "_uuid" && !columns.includes(column))
+        throw new ValueError(this.name, column, "is not replicated; add it to the columns of the replica");
+    }
+    return matcherOf(schema, clauses) as (row: unknown) => boolean;
   }
 
   /**

@@ -64,7 +64,8 @@ export type SelectedRow<S extends AnySchema, T extends TableName<S>, Sel> = RowO
 /** The type of a table under a selection. */
 export type SelectedTable<S extends AnySchema, T extends TableName<S>, Sel> = TableReplica<
   SelectedRow<S, T, Sel>,
-  NamedIndexes<S, T, SelectedRow<S, T, Sel>, Chosen<S, T, Sel>>
+  NamedIndexes<S, T, SelectedRow<S, T, Sel>, Chosen<S, T, Sel>>,
+  WhereOf<S, T>
 >;
 
 type SelectedNames<S extends AnySchema, Sel> = keyof Sel & TableName<S>;

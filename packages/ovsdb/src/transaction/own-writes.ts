@@ -1,14 +1,40 @@
+import { afterMutations } from "../datum/local.ts";
 import { ValueError } from "../error/index.ts";
 import { type Json, type JsonObject, stringifyJson } from "../wire/json.ts";
+import { columnOf } from "../operation/condition.ts";
+import type { TableSchema } from "../schema/schema.ts";
 import type { OperationEncoder } from "../operation/encoder.ts";
 import { isNamedUuid } from "../value/uuid.ts";
 import type { Row } from "../value/row-codec.ts";
 import type { Value } from "../value/value.ts";
 import type { InsertedRow } from "./symbols.ts";
 
-/** Stands for a value that only the server knows: the result of a mutation, or of a condition on unknown rows. */
+/** Stands for a value that only the server knows: the result of a condition on unknown rows. */
 const UNCLEAR = Symbol("unclear");
-type Written = Json | typeof UNCLEAR;
+type Written = Json | Mutated | typeof UNCLEAR;
+
+/** A value after a mutation. It is calculated when the edit reads it. */
+class Mutated {
+  /** Undefined: the value that the row had before the transaction wrote to the column. */
+  readonly before: Json | Mutated | undefined;
+  readonly mutation: Json;
+  /** What the first mutation changes. */
+  readonly first: Json | undefined;
+
+  constructor(before: Json | Mutated | undefined, mutation: Json) {
+    this.before = before;
+    this.mutation = mutation;
+    this.first = before instanceof Mutated ? before.first : before;
+  }
+
+  /** All mutations of the column, in order. */
+  get mutations(): Json[] {
+    const all: Json[] = [];
+    for (let each: Written | undefined = this; each instanceof Mutated; each = each.before) all.push(each.mutation);
+    return all.reverse();
+  }
+}
+
 /** A column that the transaction has written, and when. */
 type Cell = { readonly at: number; readonly value: Written };
 type OwnRow = {
@@ -62,10 +88,9 @@ export class OwnWrites {
   change(operation: JsonObject): void {
     const table = this.#table(operation["table"] as string);
     const at = ++this.#now;
-    const written = writtenColumns(operation);
     const id = onlyRow(operation["where"] as readonly Json[]);
     if (id === undefined) {
-      for (const column of written.keys()) table.unclear.set(column, at);
+      for (const column of writtenColumns(operation)) table.unclear.set(column, at);
       return;
     }
     let row = table.rows.get(id);
@@ -74,7 +99,14 @@ export class OwnWrites {
       table.rows.set(id, row);
     }
     if (operation["op"] === "delete") row.isDeleted = true;
-    else for (const [column, value] of written) row.cells.set(column, { at, value });
+    else if (operation["op"] === "update")
+      for (const [column, value] of Object.entries(operation["row"] as JsonObject))
+        row.cells.set(column, { at, value });
+    else
+      for (const mutation of operation["mutations"] as readonly (readonly [string, Json, Json])[]) {
+        const before = writtenValue(table, row, mutation[0]);
+        row.cells.set(mutation[0], { at, value: before === UNCLEAR ? UNCLEAR : new Mutated(before, mutation) });
+      }
     table.log.push(id);
   }
 
@@ -93,9 +125,15 @@ export class OwnWrites {
     for (const column of columns) {
       const value = writtenValue(writes, own, column);
       if (value === undefined) continue;
+      // The result depends on the value in the replica, so reading it counts as a read of that value.
+      if (value instanceof Mutated && value.first === undefined) columns.delete(column);
       const get = (): unknown => {
         if (value === UNCLEAR) throw unclear(table, column);
-        return this.#valueOf(table, column, value);
+        return this.#valueOf(
+          table,
+          column,
+          value instanceof Mutated ? this.#calculate(table, column, value, source) : value,
+        );
       };
       Object.defineProperty(row, column, { get, enumerable: true, configurable: true });
     }
@@ -110,7 +148,7 @@ export class OwnWrites {
     const writes = this.#tables.get(table);
     const own = writes?.rows.get(id);
     const written = writes === undefined ? undefined : writtenValue(writes, own, column);
-    if (written !== undefined) return written !== UNCLEAR && canonicalText(written) === canonicalText(json);
+    if (written !== undefined) return isPlain(written) && canonicalText(written) === canonicalText(json);
     const source = own?.inserted === undefined ? base : this.#encoder.defaultRow(table);
     if (source === undefined || !(column in source)) return false;
     if (canonicalText(this.#encode(table, column, source[column])) !== canonicalText(json)) return false;
@@ -157,10 +195,21 @@ export class OwnWrites {
     const texts = columns.map((column) => {
       if (column === "_uuid") return canonicalText([own.inserted === undefined ? "uuid" : "named-uuid", id]);
       const written = own.cells.get(column)?.value;
-      if (written === UNCLEAR) throw unclear(table, column);
+      if (written !== undefined && !isPlain(written)) throw unclear(table, column);
       return canonicalText(written ?? this.#encode(table, column, source[column]));
     });
     return texts.join("\0");
+  }
+
+  #calculate(table: string, column: string, { first, mutations }: Mutated, source: Row): Json {
+    const { type } = columnOf(this.#encoder.schema.tables.get(table) as TableSchema, column);
+    const json = afterMutations(first ?? this.#encode(table, column, source[column]), mutations, type);
+    if (json !== undefined) return json;
+    throw new ValueError(
+      table,
+      column,
+      "has no value after a mutation earlier in this edit, because the result does not fit the column; check the value before you mutate it",
+    );
   }
 
   #encode(table: string, column: string, value: Value): Json {
@@ -204,13 +253,15 @@ function writtenValue(writes: OwnTable, own: OwnRow | undefined, column: string)
   return isOverwritten ? UNCLEAR : cell?.value;
 }
 
-/** The columns that an operation writes, with their new values as far as they are known here. */
-function writtenColumns(operation: JsonObject): Map<string, Written> {
-  if (operation["op"] === "delete") return new Map([["_uuid", UNCLEAR]]);
-  if (operation["op"] === "update") return new Map(Object.entries(operation["row"] as JsonObject));
-  return new Map(
-    (operation["mutations"] as readonly (readonly [string, Json, Json])[]).map(([name]) => [name, UNCLEAR]),
-  );
+function isPlain(written: Written): written is Json {
+  return written !== UNCLEAR && !(written instanceof Mutated);
+}
+
+/** The columns that an operation writes; `_uuid` stands for a delete. */
+function writtenColumns(operation: JsonObject): string[] {
+  if (operation["op"] === "delete") return ["_uuid"];
+  if (operation["op"] === "update") return Object.keys(operation["row"] as JsonObject);
+  return (operation["mutations"] as readonly (readonly [string, Json, Json])[]).map(([name]) => name);
 }
 
 /** The row of the condition `_uuid == …`; undefined for any other condition. */

@@ -86,13 +86,24 @@ describe("is committed only if", () => {
   });
 });
 
+test("the result of a mutation is read, and the value that it began with is verified", () => {
+  const tx = new EditBuilder(encoder);
+  const table = portsOf({ [A]: { name: "p", peers: ["set", ["a", "b"]], tag: 7 } });
+  tx.row("Port", A).mutate((m) => m["peers"]?.insert("x")["tag"]?.add(1));
+  tx.row("Port", A).mutate((m) => m["peers"]?.delete("a"));
+  expect((tx.read(table, A) as Row)["peers"]).toEqual(new Set(["b", "x"]));
+  const where = [["_uuid", "==", ["uuid", A]]];
+  expect(verified(tx)).toEqual([wait(where, ["_uuid", "peers"], [{ _uuid: ["uuid", A], peers: ["set", ["a", "b"]] }])]);
+  tx.row("Port", A).mutate((m) => m["tag"]?.insert(9));
+  expect(() => (tx.read(table, A) as Row)["tag"]).toThrow(/Port.tag: has no value after a mutation/);
+});
+
 test("a value that only the server can tell is refused, and others are read", () => {
   const tx = new EditBuilder(encoder);
   const table = portsOf({ [A]: { name: "p" }, [B]: { name: "q" } });
   tx.row("Port", A).mutate((m) => m["peers"]?.insert("x"));
-  const row = tx.read(table, A) as Row;
-  expect(row["name"]).toBe("p");
-  expect(() => row["peers"]).toThrow(/Port.peers: was changed by a mutation/);
+  expect((tx.read(table, A) as Row)["name"]).toBe("p");
+  expect(() => tx.readWhere(table, { peers: ["x"] })).toThrow(/Port.peers: was changed by a mutation/);
   expect((tx.read(table, B) as Row)["peers"]).toEqual(new Set());
   tx.where("Port", { name: "q" }).update({ network: "n" });
   expect(() => (tx.read(table, B) as Row)["network"]).toThrow(/Port.network: was changed/);
