@@ -35,3 +35,8 @@ export function syntaxError(at: Json | undefined, details: string, tag = "syntax
 export function constraintViolation(details: string): OperationError {
   return new OperationError("constraint violation", details);
 }
+
+/** A request would exceed a limit of the server. */
+export function exhausted(details: string): OperationError {
+  return new OperationError("resources exhausted", details);
+}

@@ -52,11 +52,16 @@ function pathsIn(json: RawJson): number[][] {
   return [[], ...Object.values(json).flatMap((child, index) => pathsIn(child).map((path) => [index, ...path]))];
 }
 
-/** Every value of every message, replaced by a value of each wrong type. */
+/** Every value of a message, replaced by a value of each wrong type, and by these. */
+export function wrongValuesIn(about: string, message: RawJson, ...more: readonly RawJson[]): Fault[] {
+  return pathsIn(message).flatMap((path) =>
+    [...VALUES, ...more].map((value): Fault => ({ about, effect: { kind: "value", path, value } })),
+  );
+}
+
+/** The wrong values of every message of the server. */
 export const wrongValues: readonly Fault[] = FAULTY_METHODS.flatMap((about) =>
-  pathsIn(correctMessage(about)).flatMap((path) =>
-    VALUES.map((value): Fault => ({ about, effect: { kind: "value", path, value } })),
-  ),
+  wrongValuesIn(about, correctMessage(about)),
 );
 
 const effect: fc.Arbitrary<FaultEffect> = fc.oneof(

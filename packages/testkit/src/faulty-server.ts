@@ -91,13 +91,10 @@ function updateMessage(monitor: RawJson, row: number): { readonly [member: strin
   };
 }
 
-/** Serves one connection with these faults. */
-export function serveFaults(stream: Duplex, faults: readonly Fault[]): void {
-  let text = "";
+/** Returns a function that sends messages with these faults, as a server or as a client. */
+export function faultySender(stream: Duplex, faults: readonly Fault[]): (about: string, message: RawJson) => void {
   let isMute = false;
-  let monitor: RawJson;
-  let rows = 1;
-  const send = (about: string, message: { readonly [member: string]: RawJson }): void => {
+  return (about, message) => {
     if (isMute || stream.destroyed) return;
     let altered: RawJson = message;
     let isClosing = false;
@@ -118,6 +115,14 @@ export function serveFaults(stream: Duplex, faults: readonly Fault[]): void {
     stream.write(JSON.stringify(altered));
     if (isClosing) stream.end();
   };
+}
+
+/** Serves one connection with these faults. */
+export function serveFaults(stream: Duplex, faults: readonly Fault[]): void {
+  let text = "";
+  let monitor: RawJson;
+  let rows = 1;
+  const send = faultySender(stream, faults);
   const answer = ({ id, method, params }: Request): void => {
     const isAboutServer = params[0] === "_Server";
     if (method === "monitor_cond_since") monitor = params[1] ?? null;

@@ -1,171 +1,175 @@
-/** One monitor of a client: what it asked for, and what it has not been sent yet. */
-import type { Json, JsonObject } from "@ovnha/ovsdb/core";
+/** One monitor of a client: what it asked for, and what it has not been sent yet. Updates are pieces of JSON text. */
+import { type Json, stringifyJson } from "@ovnha/ovsdb/core";
 import { type Clause, matchesAny } from "../operation/condition.ts";
-import type { Database } from "../table/database.ts";
 import type { Row } from "../table/row.ts";
-import type { Column, Table } from "../table/table.ts";
 import type { Change } from "../table/table.ts";
-import { areEqual, type Datum, datumToJson, difference, isDefault } from "../value/datum.ts";
+import { Backlog, type Backlogs } from "./backlog.ts";
+import {
+  isSame,
+  type Kind,
+  type MonitoredTable,
+  type MonitorVersion,
+  type RowUpdate,
+  type Updates,
+  updateText,
+} from "./update.ts";
 
-/** `monitor` (RFC 7047 §4.1.5), `monitor_cond` and `monitor_cond_since` (ovsdb-server(7)). */
-export type MonitorVersion = 1 | 2 | 3;
+const NONE: ReadonlySet<Kind> = new Set();
 
-export type Kind = "initial" | "insert" | "delete" | "modify";
-
-export interface MonitoredColumn {
-  readonly column: Column;
-  /** Empty for a column that only the condition reads. */
-  readonly kinds: ReadonlySet<Kind>;
-}
-
-export interface MonitoredTable {
-  readonly table: Table;
-  readonly columns: MonitoredColumn[];
-  readonly kinds: Set<Kind>;
-  /** Undefined for `monitor`. */
-  condition: readonly Clause[] | undefined;
-  /** By uuid: the row that the client knows, and the row of now. */
-  readonly pending: Map<string, { readonly before: Row | undefined; after: Row | undefined }>;
-}
-
-export interface Monitor {
+export class Monitor implements Disposable {
   id: Json;
   readonly version: MonitorVersion;
-  readonly database: Database;
-  readonly tables: Map<string, MonitoredTable>;
-}
+  /** The name of its database. */
+  readonly database: string;
+  readonly tables: ReadonlyMap<string, MonitoredTable>;
+  readonly #backlogs: Backlogs;
+  #backlog: Backlog;
+  /** Equal for monitors that get the same updates. */
+  #key = "";
 
-/** Remembers the changes of a transaction until the client is sent its next update. */
-export function remember(monitor: Monitor, changes: readonly Change[]): void {
-  for (const { table, uuid, before, after, changed } of changes) {
-    const monitored = monitor.tables.get(table.schema.name);
-    if (monitored === undefined || (before === undefined && after === undefined)) continue;
-    if (changed !== "all" && !monitored.columns.some(({ column }) => changed.has(column.position))) continue;
-    const known = monitored.pending.get(uuid);
-    if (known === undefined) monitored.pending.set(uuid, { before, after });
-    else if (known.before === undefined && after === undefined) monitored.pending.delete(uuid);
-    else known.after = after;
+  /** Follows the changes until it is disposed. */
+  constructor(
+    id: Json,
+    version: MonitorVersion,
+    tables: ReadonlyMap<string, MonitoredTable>,
+    of: { readonly database: { readonly name: string }; readonly backlogs: Backlogs },
+  ) {
+    this.id = id;
+    this.version = version;
+    this.database = of.database.name;
+    this.tables = tables;
+    this.#backlogs = of.backlogs;
+    this.#backlog = of.backlogs.join();
+    this.#followConditions();
   }
-}
 
-/** The rows that exist when the monitor begins. */
-export function initialUpdate(monitor: Monitor): JsonObject {
-  const update: Record<string, JsonObject> = {};
-  for (const [name, monitored] of monitor.tables) {
-    if (!monitored.kinds.has("initial")) continue;
-    const rows: Record<string, Json> = {};
-    let isEmpty = true;
-    for (const row of monitored.table.rows.values()) {
-      if (monitored.condition !== undefined && !matchesAny(monitored.condition, row)) continue;
-      rows[row.uuid] = compose(monitor.version, monitored, "initial", undefined, row);
-      isEmpty = false;
+  /** About the characters of what it has asked for. */
+  get size(): number {
+    return this.#key.length;
+  }
+
+  /** The rows that exist now. */
+  initial(): Iterable<string> {
+    const updates = [...this.tables.values()].flatMap((monitored): Updates => {
+      const { table, kinds, condition } = monitored;
+      const rows = kinds.has("initial") ? [...table.rows.values()].filter((row) => matchesAny(condition, row)) : [];
+      return rows.length === 0 ? [] : [[monitored, initialRows(rows)]];
+    });
+    return updateText(this.version, updates);
+  }
+
+  /** What these earlier transactions have changed. */
+  since(transactions: readonly (readonly Change[])[]): Iterable<string> {
+    const backlog = new Backlog();
+    for (const changes of transactions) backlog.add(changes);
+    return updateText(this.version, this.#updatesOf(backlog));
+  }
+
+  /** What the client has not been sent yet; undefined if that is nothing. The monitor is then up to date. */
+  take(): Iterable<string> | undefined {
+    const backlog = this.#backlog;
+    if (backlog.tables.size === 0) return undefined;
+    this.#backlogs.leave(backlog);
+    this.#backlog = this.#backlogs.join();
+    if (!backlog.texts.has(this.#key)) {
+      const updates = this.#updatesOf(backlog);
+      backlog.texts.set(this.#key, updates.length === 0 ? undefined : shared(() => updateText(this.version, updates)));
     }
-    if (!isEmpty) update[name] = rows;
+    return backlog.texts.get(this.#key);
   }
-  return update;
-}
 
-/** What the client has not been sent yet; undefined if that is nothing. The monitor is then up to date. */
-export function takeUpdate(monitor: Monitor): JsonObject | undefined {
-  let update: Record<string, JsonObject> | undefined;
-  for (const [name, monitored] of monitor.tables) {
-    if (monitored.pending.size === 0) continue;
-    let rows: Record<string, Json> | undefined;
-    for (const [uuid, { before, after }] of monitored.pending) {
-      const row = rowUpdate(monitor.version, monitored, before, after, monitored.condition);
-      if (row === undefined) continue;
-      rows ??= {};
-      rows[uuid] = row;
+  #updatesOf(backlog: Backlog): Updates {
+    const updates: [MonitoredTable, RowUpdate[]][] = [];
+    for (const [table, unsent] of backlog.tables) {
+      const monitored = this.tables.get(table.schema.name);
+      if (monitored === undefined) continue;
+      const rows: RowUpdate[] = [];
+      for (const { before, after } of unsent.values()) {
+        const update = rowUpdate(
+          monitored,
+          matching(monitored.condition, before),
+          matching(monitored.condition, after),
+        );
+        if (update !== undefined) rows.push(update);
+      }
+      if (rows.length > 0) updates.push([monitored, rows]);
     }
-    monitored.pending.clear();
-    if (rows === undefined) continue;
-    update ??= {};
-    update[name] = rows;
+    return updates;
   }
-  return update;
-}
 
-/** Puts new conditions in force. Returns the rows that come and go with them; undefined if none does. */
-export function changeConditions(
-  monitor: Monitor,
-  conditions: ReadonlyMap<MonitoredTable, readonly Clause[]>,
-): JsonObject | undefined {
-  let update: Record<string, JsonObject> | undefined;
-  for (const [monitored, condition] of conditions) {
-    const before = monitored.condition ?? [];
-    monitored.condition = condition;
-    const rows: Record<string, Json> = {};
-    let isEmpty = true;
-    for (const row of monitored.table.rows.values()) {
-      const [was, is] = [matchesAny(before, row), matchesAny(condition, row)];
-      const kind = is ? "insert" : "delete";
-      if (was === is || !monitored.kinds.has(kind)) continue;
-      rows[row.uuid] = compose(monitor.version, monitored, kind, row, row);
-      isEmpty = false;
+  /** Puts new conditions in force, after {@link take}. Returns the rows that come and go with them; undefined if none does. */
+  change(conditions: ReadonlyMap<MonitoredTable, readonly Clause[]>): Iterable<string> | undefined {
+    const updates: [MonitoredTable, RowUpdate[]][] = [];
+    for (const [monitored, condition] of conditions) {
+      const rows: RowUpdate[] = [];
+      for (const row of monitored.table.rows.values()) {
+        const update = rowUpdate(monitored, matching(monitored.condition, row), matching(condition, row));
+        if (update !== undefined) rows.push(update);
+      }
+      monitored.condition = condition;
+      if (rows.length > 0) updates.push([monitored, rows]);
     }
-    if (isEmpty) continue;
-    update ??= {};
-    update[monitored.table.schema.name] = rows;
+    this.#followConditions();
+    return updates.length === 0 ? undefined : updateText(this.version, updates);
   }
-  return update;
+
+  /** As in ovsdb-server, a change of a column that only a condition reads, or once read, counts as a change of the row. */
+  #followConditions(): void {
+    const parts: Json[] = [this.version === 1];
+    for (const [name, { columns, kinds, condition }] of this.tables) {
+      for (const clause of condition)
+        if (typeof clause !== "boolean" && !columns.some(({ column }) => column === clause.column))
+          columns.push({ column: clause.column, kinds: NONE });
+      parts.push(
+        name,
+        [...kinds],
+        columns.map((each) => [each.column.position, ...each.kinds].join()),
+        condition.map(clauseKey),
+      );
+    }
+    this.#key = stringifyJson(parts);
+  }
+
+  [Symbol.dispose](): void {
+    this.#backlogs.leave(this.#backlog);
+  }
 }
 
+/** The first reader makes the pieces for all. */
+function shared(pieces: () => Iterable<string>): Iterable<string> {
+  let all: readonly string[] | undefined;
+  return {
+    [Symbol.iterator]() {
+      all ??= [...pieces()];
+      return all.values();
+    },
+  };
+}
+
+function clauseKey(clause: Clause): Json {
+  if (typeof clause === "boolean") return clause;
+  return [clause.column.position, clause.function, clause.argument.keys, clause.argument.values ?? null];
+}
+
+function* initialRows(rows: readonly Row[]): Generator<RowUpdate> {
+  for (const row of rows) yield { kind: "initial", row, before: row };
+}
+
+function matching(condition: readonly Clause[], row: Row | undefined): Row | undefined {
+  return row !== undefined && matchesAny(condition, row) ? row : undefined;
+}
+
+/** `before` and `after` are undefined where the client does not see the row. */
 function rowUpdate(
-  version: MonitorVersion,
-  monitored: MonitoredTable,
+  { kinds, columns }: MonitoredTable,
   before: Row | undefined,
   after: Row | undefined,
-  condition: readonly Clause[] | undefined,
-): Json | undefined {
-  const was = before !== undefined && (condition === undefined || matchesAny(condition, before));
-  const is = after !== undefined && (condition === undefined || matchesAny(condition, after));
-  if (!was && !is) return undefined;
-  const kind = was ? (is ? "modify" : "delete") : "insert";
-  if (!monitored.kinds.has(kind)) return undefined;
-  if (kind === "modify" && monitored.columns.every(({ column }) => isSame(column, before, after))) return undefined;
-  return compose(version, monitored, kind, before, after);
-}
-
-function isSame({ position }: Column, before: Row | undefined, after: Row | undefined): boolean {
-  return areEqual(before?.fields[position] as Datum, after?.fields[position] as Datum);
-}
-
-function compose(
-  version: MonitorVersion,
-  { columns }: MonitoredTable,
-  kind: Kind,
-  before: Row | undefined,
-  after: Row | undefined,
-): Json {
-  const wanted = columns.filter(({ kinds }) => kinds.has(kind)).map(({ column }) => column);
-  if (version > 1) return kind === "delete" ? { delete: null } : { [kind]: columnsOf(kind, wanted, before, after) };
-  const old: Record<string, Json> = {};
-  const now: Record<string, Json> = {};
-  for (const column of wanted) {
-    const { name, position, type } = column;
-    if (kind === "delete" || (kind === "modify" && !isSame(column, before, after)))
-      old[name] = datumToJson(before?.fields[position] as Datum, type);
-    if (kind !== "delete") now[name] = datumToJson(after?.fields[position] as Datum, type);
-  }
-  if (kind === "delete") return { old };
-  return kind === "modify" ? { old, new: now } : { new: now };
-}
-
-/** Defaults are left out of new rows, and of a change only the difference is sent. */
-function columnsOf(
-  kind: Kind,
-  columns: readonly Column[],
-  before: Row | undefined,
-  after: Row | undefined,
-): JsonObject {
-  const found: Record<string, Json> = {};
-  for (const column of columns) {
-    const { name, position, type } = column;
-    const datum = after?.fields[position] as Datum;
-    if (kind !== "modify") {
-      if (!isDefault(datum, type)) found[name] = datumToJson(datum, type);
-    } else if (!isSame(column, before, after))
-      found[name] = datumToJson(difference(before?.fields[position] as Datum, datum, type), type);
-  }
-  return found;
+): RowUpdate | undefined {
+  const row = after ?? before;
+  if (row === undefined || before === after) return undefined;
+  const kind = before === undefined ? "insert" : after === undefined ? "delete" : "modify";
+  const old = before ?? row;
+  if (!kinds.has(kind) || (kind === "modify" && columns.every(({ column }) => isSame(column, old, row))))
+    return undefined;
+  return { kind, row, before: old };
 }

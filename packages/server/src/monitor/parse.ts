@@ -6,31 +6,23 @@ import { isObject, Members } from "../operation/members.ts";
 import type { Database } from "../table/database.ts";
 import { UUID } from "../table/row.ts";
 import type { Column, Table } from "../table/table.ts";
-import type { Kind, Monitor, MonitoredColumn, MonitoredTable, MonitorVersion } from "./monitor.ts";
+import type { Kind, MonitoredTable, MonitorVersion } from "./update.ts";
 
 const KINDS: readonly Kind[] = ["initial", "insert", "delete", "modify"];
-const NONE: ReadonlySet<Kind> = new Set();
 
 /** @throws OperationError */
-export function parseMonitor(id: Json, requests: Json, database: Database, version: MonitorVersion): Monitor {
+export function parseMonitor(requests: Json, database: Database, version: MonitorVersion): Map<string, MonitoredTable> {
   if (!isObject(requests)) throw syntaxError(requests, "monitor-requests must be object");
   const tables = new Map<string, MonitoredTable>();
   for (const [name, json] of Object.entries(requests)) {
     const table = database.tables.get(name);
     if (table === undefined) throw syntaxError(undefined, `no table named ${name}`);
-    const monitored: MonitoredTable = {
-      table,
-      columns: [],
-      kinds: new Set(),
-      condition: version === 1 ? undefined : [],
-      pending: new Map(),
-    };
+    const monitored: MonitoredTable = { table, columns: [], kinds: new Set(), condition: [] };
     tables.set(name, monitored);
     for (const request of Array.isArray(json) ? (json as readonly Json[]) : [json])
       addRequest(monitored, request, version);
-    addConditionColumns(monitored);
   }
-  return { id, version, database, tables };
+  return tables;
 }
 
 function addRequest(monitored: MonitoredTable, json: Json, version: MonitorVersion): void {
@@ -50,7 +42,7 @@ function addRequest(monitored: MonitoredTable, json: Json, version: MonitorVersi
       throw syntaxError(columns, `column ${column.name} mentioned more than once`);
     monitored.columns.push({ column, kinds });
   }
-  if (version > 1) monitored.condition = where === undefined ? [] : parseCondition(where, table);
+  monitored.condition = where === undefined ? [] : parseCondition(where, table);
 }
 
 function parseSelect(json: Json, table: Table): Kind[] {
@@ -70,24 +62,21 @@ function parseNames(json: readonly Json[], table: Table): Column[] {
   });
 }
 
-/** A change of a column that only the condition reads can make a row appear or vanish. */
-function addConditionColumns({ columns, condition = [] }: MonitoredTable): void {
-  for (const clause of condition)
-    if (typeof clause !== "boolean" && !columns.some(({ column }) => column === clause.column))
-      columns.push({ column: clause.column, kinds: NONE } satisfies MonitoredColumn);
-}
-
 /**
  * The new conditions of a `monitor_cond_change`, by table.
  * @throws OperationError; then no condition changes. ovsdb-server keeps those that it has read by then, and sends no update
  * for them, which no client can want.
  */
-export function parseConditions(monitor: Monitor, requests: Json): Map<MonitoredTable, readonly Clause[]> {
+export function parseConditions(
+  requests: Json,
+  database: Database,
+  tables: ReadonlyMap<string, MonitoredTable>,
+): Map<MonitoredTable, readonly Clause[]> {
   if (!isObject(requests)) throw syntaxError(undefined, "monitor-cond-change-requests must be object");
   const found = new Map<MonitoredTable, readonly Clause[]>();
   for (const [name, json] of Object.entries(requests)) {
-    if (!monitor.database.tables.has(name)) throw syntaxError(undefined, `no table named ${name}`);
-    const monitored = monitor.tables.get(name);
+    if (!database.tables.has(name)) throw syntaxError(undefined, `no table named ${name}`);
+    const monitored = tables.get(name);
     if (monitored === undefined) throw syntaxError(undefined, `no table named ${name} in monitor session`);
     if (!Array.isArray(json)) throw syntaxError(undefined, `table ${name} no monitor-cond-change JSON array`);
     for (const request of json as readonly Json[]) {
@@ -101,9 +90,4 @@ export function parseConditions(monitor: Monitor, requests: Json): Map<Monitored
     }
   }
   return found;
-}
-
-/** After new conditions are in force, changes of their columns count too. */
-export function followConditions(conditions: ReadonlyMap<MonitoredTable, readonly Clause[]>): void {
-  for (const monitored of conditions.keys()) addConditionColumns(monitored);
 }

@@ -1,16 +1,14 @@
 /** Conditions on rows (RFC 7047 §5.1, `<condition>`; ovsdb-server(7) adds `true` and `false`). */
-import { type ColumnType, compareAtoms, type Atom, type Json } from "@ovnha/ovsdb/core";
+import { type ClauseFunction, type ColumnType, type Datum, type Json, meetsClause } from "@ovnha/ovsdb/core";
 import { syntaxError } from "../error.ts";
 import { type Row, UUID } from "../table/row.ts";
-import type { Column, Table } from "../table/table.ts";
+import { type Column, indexKey, type Table } from "../table/table.ts";
 import { typeInEnglish } from "../value/constraints.ts";
-import { areEqual, type Datum, excludesAll, includesAll } from "../value/datum.ts";
 import { parseDatum, type Symbols } from "../value/parse.ts";
 
-const FUNCTIONS = ["<", "<=", "==", "!=", ">=", ">", "includes", "excludes"] as const;
-type Function = (typeof FUNCTIONS)[number];
+const FUNCTIONS: readonly ClauseFunction[] = ["==", "!=", "<", "<=", ">=", ">", "includes", "excludes"];
 
-export type Clause = boolean | { readonly column: Column; readonly function: Function; readonly argument: Datum };
+export type Clause = boolean | { readonly column: Column; readonly function: ClauseFunction; readonly argument: Datum };
 
 const isScalar = ({ value, min, max }: ColumnType): boolean => value === undefined && min === 1 && max === 1;
 const isAtMostOne = ({ value, max }: ColumnType): boolean => value === undefined && max === 1;
@@ -29,7 +27,7 @@ function parseClause(json: Json, table: Table, symbols: Symbols | undefined): Cl
 }
 
 /** An argument may have fewer elements than the column needs, and for `excludes` more. */
-function argumentType(json: Json, { name, type }: Column, operator: Function): ColumnType {
+function argumentType(json: Json, { name, type }: Column, operator: ClauseFunction): ColumnType {
   if (operator === "==" || operator === "!=") return type;
   if (operator === "includes") return isScalar(type) ? type : { ...type, min: 0 };
   if (operator === "excludes") return isScalar(type) ? type : { ...type, min: 0, max: Number.POSITIVE_INFINITY };
@@ -47,32 +45,7 @@ export function parseCondition(json: readonly Json[], table: Table, symbols?: Sy
 
 function holds(clause: Clause, { fields }: Row): boolean {
   if (typeof clause === "boolean") return clause;
-  const { column, function: operator, argument } = clause;
-  const field = fields[column.position] as Datum;
-  if (isAtMostOne(column.type)) {
-    if (field.keys.length === 1 && argument.keys.length === 1) {
-      const order = compareAtoms(field.keys[0] as Atom, argument.keys[0] as Atom);
-      switch (operator) {
-        case "<":
-          return order < 0;
-        case "<=":
-          return order <= 0;
-        case ">=":
-          return order >= 0;
-        case ">":
-          return order > 0;
-        case "==":
-        case "includes":
-          return order === 0;
-        default:
-          return order !== 0;
-      }
-    }
-    if (operator === "<" || operator === "<=" || operator === ">=" || operator === ">") return false;
-  }
-  if (operator === "==") return areEqual(field, argument);
-  if (operator === "!=") return !areEqual(field, argument);
-  return operator === "includes" ? includesAll(field, argument) : excludesAll(field, argument);
+  return meetsClause(fields[clause.column.position] as Datum, clause.function, clause.argument);
 }
 
 /** Whether all clauses hold, as in operations. */
@@ -93,6 +66,19 @@ export function findRows(table: Table, clauses: readonly Clause[]): Row[] {
     return row !== undefined && matchesAll(clauses, row) ? [row] : [];
   }
   const found: Row[] = [];
-  for (const row of table.rows.values()) if (matchesAll(clauses, row)) found.push(row);
+  for (const row of indexedRows(table, clauses) ?? table.rows.values()) if (matchesAll(clauses, row)) found.push(row);
   return found;
+}
+
+/** The rows that can match, if the clauses name all columns of an index. An index does not know the transaction under way. */
+function indexedRows(table: Table, clauses: readonly Clause[]): Row[] | undefined {
+  const fields: Datum[] = [];
+  for (const clause of clauses)
+    if (typeof clause !== "boolean" && clause.function === "==") fields[clause.column.position] = clause.argument;
+  const index = table.indexes.find(({ columns }) => columns.every(({ position }) => fields[position] !== undefined));
+  if (index === undefined) return undefined;
+  const committed = index.rows.get(indexKey(index, { fields }));
+  const rows = committed === undefined || table.changes?.has(committed.uuid) === true ? [] : [committed];
+  for (const { after } of table.changes?.values() ?? []) if (after !== undefined) rows.push(after);
+  return rows;
 }

@@ -1,17 +1,18 @@
 /** The operations of one `transact` request (RFC 7047 §5.2), carried out one after the other. */
-import { isUuid, type Json, type JsonObject } from "@ovnha/ovsdb/core";
-import { OperationError, syntaxError } from "../error.ts";
+import { type Datum, isUuid, type Json, type JsonObject } from "@ovnha/ovsdb/core";
+import { exhausted, OperationError, syntaxError } from "../error.ts";
+import { SELECTED_BYTES_MAX } from "../limits.ts";
 import type { Database } from "../table/database.ts";
 import { type Row, UUID } from "../table/row.ts";
 import { type Column, indexKey, type Table } from "../table/table.ts";
 import { Transaction } from "../transaction/transaction.ts";
 import { checkDatum } from "../value/constraints.ts";
-import { areEqual, compareDatums, type Datum } from "../value/datum.ts";
+import { compareDatums } from "../value/datum.ts";
 import { type Symbols, symbolOf } from "../value/parse.ts";
 import { findRows, parseCondition } from "./condition.ts";
 import { Members } from "./members.ts";
 import { mutate, parseMutations } from "./mutation.ts";
-import { parseColumns, readInto, rowToJson } from "./row.ts";
+import { parseColumns, readInto, rowToJson, sizeOf } from "./row.ts";
 
 export interface ExecuteOptions {
   readonly isReadOnly: boolean;
@@ -31,12 +32,14 @@ export type Outcome =
 
 class Unsatisfied extends Error {}
 
-interface Execution extends ExecuteOptions {
+interface Execution {
+  readonly options: ExecuteOptions;
   readonly database: Database;
   readonly transaction: Transaction;
   readonly symbols: Symbols;
   /** The shortest time of all `wait`s so far, in ms. */
   timeoutMs: number;
+  selectedBytes: number;
 }
 
 type Executor = (execution: Execution, members: Members) => JsonObject;
@@ -64,7 +67,14 @@ const EXECUTORS: Readonly<Record<string, { readonly run: Executor; readonly isRe
 export function execute(database: Database, operations: readonly Json[], options: ExecuteOptions): Outcome {
   const transaction = new Transaction(database, options.newUuid);
   const symbols: Symbols = { uuids: new Map(), newUuid: options.newUuid };
-  const execution: Execution = { ...options, database, transaction, symbols, timeoutMs: Number.POSITIVE_INFINITY };
+  const execution: Execution = {
+    options,
+    database,
+    transaction,
+    symbols,
+    timeoutMs: Number.POSITIVE_INFINITY,
+    selectedBytes: 0,
+  };
   const results: Json[] = [];
   for (const [at, operation] of operations.entries()) {
     const result = executeOne(execution, new Members(operation, `ovsdb operation ${at + 1} of ${operations.length}`));
@@ -96,7 +106,7 @@ function executeOne(execution: Execution, members: Members): JsonObject | Error 
   const wrong = members.finish();
   if (wrong !== undefined) return wrong;
   if (result instanceof Error || executor?.isReadOnly !== false) return result;
-  if (execution.isReadOnly)
+  if (execution.options.isReadOnly)
     return new OperationError("not allowed", `${name} operation not allowed when database server is in read only mode`);
   return execution.database.name.startsWith("_")
     ? new OperationError(
@@ -145,7 +155,7 @@ function insert(execution: Execution, members: Members): JsonObject {
     uuid = symbol.uuid;
     symbol.isCreated = true;
   }
-  const row = table.newRow(uuid ?? execution.newUuid());
+  const row = table.newRow(uuid ?? execution.options.newUuid());
   readInto(row, given(json), table, symbols);
   // A default value may break a constraint; a value with several elements cannot be a default and was checked.
   for (const { position, type } of table.columns) {
@@ -168,15 +178,16 @@ function select(execution: Execution, members: Members): JsonObject {
   const order = sort === undefined ? [] : parseColumns(sort, table);
   const found = findRows(table, clauses);
   const rows = columns.some(({ position }) => position === UUID) ? found : distinct(found, columns);
+  for (const row of rows) execution.selectedBytes += sizeOf(row, columns);
+  if (execution.selectedBytes > SELECTED_BYTES_MAX)
+    throw exhausted(`the transaction selects more than ${SELECTED_BYTES_MAX} bytes; select less, or use a monitor`);
   if (order.length > 0) rows.sort((a, b) => compareRows(a, b, order));
   return { rows: rows.map((row) => rowToJson(row, columns)) };
 }
 
 function distinct(rows: readonly Row[], columns: readonly Column[]): Row[] {
-  return [...new Map(rows.map((row) => [indexKey({ columns, rows: NO_ROWS }, row), row])).values()];
+  return [...new Map(rows.map((row) => [indexKey({ columns }, row), row])).values()];
 }
-
-const NO_ROWS: Map<string, Row> = new Map();
 
 function compareRows(a: Row, b: Row, columns: readonly Column[]): number {
   for (const { position } of columns) {
@@ -203,7 +214,7 @@ function update(execution: Execution, members: Members): JsonObject {
   const rows = findRows(table, parseCondition(given(where), table, execution.symbols));
   for (const row of rows) {
     const isSame = columns.every(({ position }) =>
-      areEqual(row.fields[position] as Datum, changes.fields[position] as Datum),
+      (row.fields[position] as Datum).equals(changes.fields[position] as Datum),
     );
     if (isSame) continue;
     const copy = execution.transaction.modify(table, row);
@@ -248,7 +259,7 @@ function wait(execution: Execution, members: Members): JsonObject {
   if (timeout !== undefined && timeout < 0) throw syntaxError(timeout, "timeout must be nonnegative");
   if (timeout !== undefined) execution.timeoutMs = Math.min(execution.timeoutMs, Number(timeout));
   if (until !== "==" && until !== "!=") throw syntaxError(given(until), '"until" must be "==" or "!="');
-  const key = (row: Row): string => indexKey({ columns, rows: NO_ROWS }, row);
+  const key = (row: Row): string => indexKey({ columns }, row);
   const expected = new Set(
     given(rows).map((json) => {
       const row = table.newRow("");
@@ -259,7 +270,7 @@ function wait(execution: Execution, members: Members): JsonObject {
   const actual = new Set(findRows(table, clauses).map(key));
   const isEqual = actual.size === expected.size && [...actual].every((each) => expected.has(each));
   if (isEqual === (until === "==")) return {};
-  const { elapsedMs } = execution;
+  const { elapsedMs } = execution.options;
   if (timeout === undefined || elapsedMs < timeout) throw new Unsatisfied();
   throw new OperationError(
     "timed out",
@@ -278,7 +289,7 @@ function comment({ transaction }: Execution, members: Members): JsonObject {
   return {};
 }
 
-function assert({ hasLock }: Execution, members: Members): JsonObject {
+function assert({ options: { hasLock } }: Execution, members: Members): JsonObject {
   const lock = members.required("lock", "id");
   if (lock === undefined || hasLock(lock)) return {};
   throw new OperationError("not owner", `Asserted lock ${lock} not held.`);

@@ -1,7 +1,7 @@
 /** The members of a JSON object, taken one after the other; what is left over is an error, as on the server. */
 import { isId, type Json, type JsonObject } from "@ovnha/ovsdb/core";
 import { type OperationError, syntaxError } from "../error.ts";
-import { isInteger } from "../value/parse.ts";
+import { isInteger, isString } from "../value/parse.ts";
 
 type Kinds = {
   readonly id: string;
@@ -14,7 +14,7 @@ type Kinds = {
 
 const IS: { readonly [K in keyof Kinds]: (json: Json) => boolean } = {
   id: isId,
-  string: (json) => typeof json === "string",
+  string: isString,
   array: Array.isArray,
   object: isObject,
   integer: isInteger,
@@ -29,7 +29,7 @@ export function isObject(json: Json | undefined): json is JsonObject {
 export class Members {
   readonly #json: JsonObject | undefined;
   readonly #what: string;
-  readonly #used = new Set<string>();
+  readonly #used: string[] = [];
   #error: OperationError | undefined;
 
   /** `what` names the object in errors, such as "ovsdb operation 1 of 2". */
@@ -47,7 +47,7 @@ export class Members {
     const value = this.#json !== undefined && Object.hasOwn(this.#json, name) ? this.#json[name] : undefined;
     if (value === undefined) return undefined;
     if (IS[kind](value)) {
-      this.#used.add(name);
+      this.#used.push(name);
       return value as Kinds[K];
     }
     this.fail(`Type mismatch for member '${name}'.`);
@@ -73,7 +73,7 @@ export class Members {
   /** The first error, members that were not taken included. */
   finish(): OperationError | undefined {
     if (this.#error !== undefined || this.#json === undefined) return this.#error;
-    const [name, ...more] = Object.keys(this.#json).filter((each) => !this.#used.has(each));
+    const [name, ...more] = Object.keys(this.#json).filter((each) => !this.#used.includes(each));
     if (name === undefined) return undefined;
     this.fail(
       more.length === 0

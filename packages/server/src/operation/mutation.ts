@@ -1,19 +1,16 @@
 /** Mutations of columns (RFC 7047 §5.1, `<mutation>`). */
-import { type Atom, canonicalInteger, type ColumnType, type Json } from "@ovnha/ovsdb/core";
+import { applyMutation, type ColumnType, type Datum, type Json, type MutatorName } from "@ovnha/ovsdb/core";
 import { constraintViolation, OperationError, syntaxError } from "../error.ts";
 import type { Row } from "../table/row.ts";
 import type { Column, Table } from "../table/table.ts";
 import { checkAtom, typeInEnglish } from "../value/constraints.ts";
-import { type Datum, sorted, subtract, union } from "../value/datum.ts";
 import { parseDatum, type Symbols } from "../value/parse.ts";
 
 const ARITHMETIC = ["+=", "-=", "*=", "/=", "%="] as const;
-type Arithmetic = (typeof ARITHMETIC)[number];
-type Mutator = Arithmetic | "insert" | "delete";
 
 export interface Mutation {
   readonly column: Column;
-  readonly mutator: Mutator;
+  readonly mutator: MutatorName;
   readonly argument: Datum;
 }
 
@@ -76,49 +73,13 @@ export function mutate(row: Row, mutations: readonly Mutation[]): void {
   for (const { column, mutator, argument } of mutations) {
     const { position, type } = column;
     const datum = row.fields[position] as Datum;
-    if (mutator === "insert" || mutator === "delete") {
-      const changed = mutator === "insert" ? union(datum, argument) : subtract(datum, argument);
-      if (changed.keys.length < type.min || changed.keys.length > type.max)
-        throw constraintViolation(`Attempted to store ${changed.keys.length} elements in ${typeInEnglish(type)}.`);
-      row.fields[position] = changed;
-    } else row.fields[position] = calculate(datum, mutator, argument.keys[0] as number | bigint, type);
+    const changed = applyMutation(datum, mutator, argument, type, (result) => checkAtom(result, type.key));
+    if (changed === "division by zero") throw new OperationError("domain error", "Division by zero.");
+    if (changed === "out of range")
+      throw new OperationError("range error", `Result of "${mutator}" operation is out of range.`);
+    if (changed === "duplicates") throw constraintViolation(`Result of "${mutator}" operation contains duplicates.`);
+    if (changed.keys.length < type.min || changed.keys.length > type.max)
+      throw constraintViolation(`Attempted to store ${changed.keys.length} elements in ${typeInEnglish(type)}.`);
+    row.fields[position] = changed;
   }
-}
-
-function calculate({ keys }: Datum, mutator: Arithmetic, by: number | bigint, type: ColumnType): Datum {
-  const operate = type.key.type === "integer" ? integerResult : realResult;
-  const results = keys.map((key): Atom => operate(key as number | bigint, mutator, by));
-  for (const result of results) checkAtom(result, type.key);
-  const datum = sorted(results, undefined);
-  if (datum === undefined) throw constraintViolation(`Result of "${mutator}" operation contains duplicates.`);
-  return datum;
-}
-
-function outOfRange(mutator: Arithmetic): OperationError {
-  return new OperationError("range error", `Result of "${mutator}" operation is out of range.`);
-}
-
-const divisionByZero = (): OperationError => new OperationError("domain error", "Division by zero.");
-
-const INT64_MIN = -(2n ** 63n);
-const INT64_MAX = 2n ** 63n - 1n;
-
-function integerResult(a: number | bigint, mutator: Arithmetic, b: number | bigint): number | bigint {
-  const [x, y] = [BigInt(a), BigInt(b)];
-  if ((mutator === "/=" || mutator === "%=") && y === 0n) throw divisionByZero();
-  // The remainder of the smallest integer and -1 is 0, but the server refuses it as it refuses the quotient.
-  if (mutator === "%=" && x === INT64_MIN && y === -1n) throw outOfRange(mutator);
-  const result = { "+=": () => x + y, "-=": () => x - y, "*=": () => x * y, "/=": () => x / y, "%=": () => x % y }[
-    mutator
-  ]();
-  if (result < INT64_MIN || result > INT64_MAX) throw outOfRange(mutator);
-  return canonicalInteger(result);
-}
-
-function realResult(a: number | bigint, mutator: Arithmetic, b: number | bigint): number {
-  const [x, y] = [Number(a), Number(b)];
-  if (mutator === "/=" && y === 0) throw divisionByZero();
-  const result = mutator === "+=" ? x + y : mutator === "-=" ? x - y : mutator === "*=" ? x * y : x / y;
-  if (!Number.isFinite(result)) throw outOfRange(mutator);
-  return result + 0;
 }

@@ -1,9 +1,9 @@
 /** Rows and lists of columns in requests. */
-import type { Json, JsonObject } from "@ovnha/ovsdb/core";
+import type { Datum, Json, JsonObject } from "@ovnha/ovsdb/core";
 import { syntaxError } from "../error.ts";
 import type { Row } from "../table/row.ts";
 import type { Column, Table } from "../table/table.ts";
-import { type Datum, datumToJson } from "../value/datum.ts";
+import { datumToJson } from "../value/datum.ts";
 import { parseDatum, type Symbols } from "../value/parse.ts";
 import { isObject } from "./members.ts";
 
@@ -37,4 +37,16 @@ export function rowToJson(row: Row, columns: readonly Column[]): JsonObject {
   return Object.fromEntries(
     columns.map(({ name, position, type }) => [name, datumToJson(row.fields[position] as Datum, type)]),
   );
+}
+
+/** About the length of the text of {@link rowToJson}. */
+export function sizeOf(row: Row, columns: readonly Column[]): number {
+  let size = 64;
+  for (const { name, position } of columns) {
+    const { keys, values = [] } = row.fields[position] as Datum;
+    size += name.length + 16;
+    for (const atoms of [keys, values])
+      for (const atom of atoms) size += 16 + (typeof atom === "string" ? atom.length : 0);
+  }
+  return size;
 }

@@ -2,36 +2,25 @@
 import type { Session } from "./session.ts";
 
 export class Locks {
-  /** By name: the owner first, then those that wait, in their order. A robbed session stays known until it unlocks. */
-  readonly #queues = new Map<
-    string,
-    { owner: Session | undefined; isStolen: boolean; readonly waiting: Session[]; readonly robbed: Set<Session> }
-  >();
+  /** By name: the owner, and the sessions that wait, in their order. */
+  readonly #queues = new Map<string, { owner: Session | undefined; isStolen: boolean; readonly waiting: Session[] }>();
 
   isOwner(name: string, session: Session): boolean {
     return this.#queues.get(name)?.owner === session;
   }
 
-  /** Whether the session has asked for the lock and has not unlocked it since. */
-  isKnown(name: string, session: Session): boolean {
-    const queue = this.#queues.get(name);
-    return (
-      queue !== undefined && (queue.owner === session || queue.waiting.includes(session) || queue.robbed.has(session))
-    );
-  }
-
   /** Returns the session that loses the lock, if one does. */
   request(name: string, session: Session, isStealing: boolean): Session | undefined {
-    const queue = this.#queues.get(name) ?? { owner: undefined, isStolen: false, waiting: [], robbed: new Set() };
+    const queue = this.#queues.get(name) ?? { owner: undefined, isStolen: false, waiting: [] };
     this.#queues.set(name, queue);
+    session.locks.add(name);
     const { owner } = queue;
     if (owner !== undefined && !isStealing) {
       queue.waiting.push(session);
       return undefined;
     }
     // An owner that had asked for the lock gets it back when the thief has gone; one that had stolen it does not.
-    if (owner !== undefined && queue.isStolen) queue.robbed.add(owner);
-    else if (owner !== undefined) queue.waiting.unshift(owner);
+    if (owner !== undefined && !queue.isStolen) queue.waiting.unshift(owner);
     queue.owner = session;
     queue.isStolen = isStealing;
     return owner;
@@ -39,9 +28,9 @@ export class Locks {
 
   /** Returns the session that gets the lock, if one waited. */
   release(name: string, session: Session): Session | undefined {
+    session.locks.delete(name);
     const queue = this.#queues.get(name);
     if (queue === undefined) return undefined;
-    queue.robbed.delete(session);
     const at = queue.waiting.indexOf(session);
     if (at >= 0) queue.waiting.splice(at, 1);
     const isOwner = queue.owner === session;
@@ -50,12 +39,7 @@ export class Locks {
       queue.isStolen = false;
     }
     const next = isOwner ? queue.owner : undefined;
-    if (queue.owner === undefined && queue.robbed.size === 0) this.#queues.delete(name);
+    if (queue.owner === undefined) this.#queues.delete(name);
     return next;
-  }
-
-  /** Names of the locks that a session has asked for. */
-  namesOf(session: Session): string[] {
-    return [...this.#queues.keys()].filter((name) => this.isKnown(name, session));
   }
 }

@@ -1,5 +1,6 @@
 /** The databases of a server, and what it needs from outside. */
 import type { Json } from "@ovnha/ovsdb/core";
+import type { Backlogs } from "../monitor/backlog.ts";
 import type { Database } from "../table/database.ts";
 import type { Transaction } from "../transaction/transaction.ts";
 import type { History } from "./history.ts";
@@ -22,6 +23,8 @@ export interface Store {
 
 export interface Served {
   database: Database;
+  /** What its monitors have not sent yet. */
+  readonly backlogs: Backlogs;
   readonly log?: ClusterLog | undefined;
   store?: Store | undefined;
   /** Clients cannot write it. */

@@ -2,17 +2,19 @@
  * A database server without sockets and clocks: requests in, replies and updates in the outboxes of the sessions. The time
  * is passed in, in milliseconds.
  */
-import { isId, type Json } from "@ovnha/ovsdb/core";
-import { OperationError, syntaxError } from "../error.ts";
-import { changeConditions, initialUpdate, type Monitor, remember, takeUpdate } from "../monitor/monitor.ts";
-import { followConditions, parseConditions, parseMonitor } from "../monitor/parse.ts";
+import { isId, type Json, stringifyJson } from "@ovnha/ovsdb/core";
+import { exhausted, OperationError, syntaxError } from "../error.ts";
+import { Backlogs } from "../monitor/backlog.ts";
+import { Monitor } from "../monitor/monitor.ts";
+import { parseConditions, parseMonitor } from "../monitor/parse.ts";
 import type { Database } from "../table/database.ts";
 import type { Change } from "../table/table.ts";
 import { sortedJson } from "../value/json-text.ts";
 import { History, NO_TRANSACTION } from "./history.ts";
+import { KEPT_BYTES_MAX, LOCK_NAME_MAX, LOCKS_MAX, MONITORS_MAX } from "../limits.ts";
 import { Locks } from "./locks.ts";
 import type { ClusterLog, Served, ServerOptions } from "./served.ts";
-import type { Session } from "./session.ts";
+import type { Call, Reply, Session } from "./session.ts";
 import { type TransactionHost, Transactions } from "./transactions.ts";
 
 export class DatabaseServer implements TransactionHost {
@@ -31,7 +33,7 @@ export class DatabaseServer implements TransactionHost {
 
   /** Only databases of clusters have transaction ids, and with them a history. */
   serve(database: Database, log?: ClusterLog): Served {
-    const served = { database, log, history: log === undefined ? undefined : new History() };
+    const served = { database, log, backlogs: new Backlogs(), history: log === undefined ? undefined : new History() };
     this.databases.set(database.name, served);
     this.joining.delete(database.name);
     return served;
@@ -44,19 +46,20 @@ export class DatabaseServer implements TransactionHost {
   /** Ends a session: its locks pass on, and its requests are forgotten. */
   close(session: Session): void {
     this.sessions.delete(session);
-    for (const name of this.#locks.namesOf(session)) this.#unlock(name, session);
+    for (const name of session.locks) this.#unlock(name, session);
     this.transactions.forget(session);
+    for (const monitor of session.monitors.values()) monitor[Symbol.dispose]();
     session.monitors.clear();
   }
 
-  /** A request with an id, or a notification with `undefined`. */
-  receive(session: Session, id: Json | undefined, method: string, params: readonly Json[], nowMs: number): void {
+  receive(session: Session, call: Call<Json | undefined>, nowMs: number): void {
+    const { id, method, params } = call;
     if (id === undefined) {
       if (method === "cancel" && params.length === 1) this.transactions.cancel(session, params[0] as Json);
       return;
     }
     try {
-      const result = this.#call(session, id, method, params, nowMs);
+      const result = this.#call(session, call as Call, nowMs);
       if (result !== undefined) this.reply(session, id, result);
     } catch (error) {
       if (!(error instanceof OperationError || error instanceof PlainError)) throw error;
@@ -77,20 +80,18 @@ export class DatabaseServer implements TransactionHost {
 
   /** Sends what the monitors of a session have gathered. */
   flush(session: Session): void {
-    for (const monitor of session.monitors.values()) {
-      const update = takeUpdate(monitor);
-      if (update !== undefined) this.#notify(session, monitor, update);
-    }
+    for (const monitor of session.monitors.values()) this.#notify(session, monitor, monitor.take());
   }
 
-  #notify(session: Session, monitor: Monitor, update: Json): void {
-    const params = monitor.version === 3 ? [monitor.id, this.#lastTransaction(monitor), update] : [monitor.id, update];
-    const method = monitor.version === 1 ? "update" : monitor.version === 2 ? "update2" : "update3";
-    session.outbox.push({ type: "notification", method, params });
+  #notify(session: Session, monitor: Monitor, update: Iterable<string> | undefined): void {
+    if (update === undefined) return;
+    const { version, id } = monitor;
+    const head = `{"id":null,"method":"update${version === 1 ? "" : version}","params":[${stringifyJson(id)},`;
+    session.outbox.push(textReply(version === 3 ? `${head}"${this.#lastTransaction(monitor)}",` : head, update, "]}"));
   }
 
   #lastTransaction({ database }: Monitor): string {
-    return this.databases.get(database.name)?.history?.last ?? NO_TRANSACTION;
+    return this.databases.get(database)?.history?.last ?? NO_TRANSACTION;
   }
 
   #served(method: string, params: readonly Json[]): Served {
@@ -107,19 +108,20 @@ export class DatabaseServer implements TransactionHost {
     throw syntaxError(params as Json, `${method} request specifies unknown database ${name}`, "unknown database");
   }
 
-  /** Undefined: the answer comes later. */
-  #call(session: Session, id: Json, method: string, params: readonly Json[], nowMs: number): Json | undefined {
+  /** Undefined: the answer is sent elsewhere. */
+  #call(session: Session, call: Call, nowMs: number): Json | undefined {
+    const { method, params } = call;
     switch (method) {
       case "transact":
       case "convert":
-        this.transactions.begin(this.#served(method, params), session, id, method, params, nowMs);
+        this.transactions.begin(this.#served(method, params), session, call, method, nowMs);
         return undefined;
       case "monitor":
-        return this.#monitor(session, method, params, 1);
+        return this.#monitor(session, call, 1);
       case "monitor_cond":
-        return this.#monitor(session, method, params, 2);
+        return this.#monitor(session, call, 2);
       case "monitor_cond_since":
-        return this.#monitor(session, method, params, 3);
+        return this.#monitor(session, call, 3);
       case "monitor_cond_change":
         return this.#changeMonitor(session, params);
       case "monitor_cancel":
@@ -135,8 +137,7 @@ export class DatabaseServer implements TransactionHost {
         return this.#lock(session, method, params);
       case "unlock": {
         const name = lockName(session, method, params);
-        if (!this.#locks.isKnown(name, session))
-          throw syntaxError(params as Json, 'unlock: "unlock" without "lock" or "steal"');
+        if (!session.locks.has(name)) throw syntaxError(params as Json, 'unlock: "unlock" without "lock" or "steal"');
         this.#unlock(name, session);
         return {};
       }
@@ -154,19 +155,25 @@ export class DatabaseServer implements TransactionHost {
     }
   }
 
-  #monitor(session: Session, method: string, params: readonly Json[], version: 1 | 2 | 3): Json {
-    const { database, history } = this.#served(method, params);
+  #monitor(session: Session, call: Call, version: 1 | 2 | 3): undefined {
+    const { method, params } = call;
+    const served = this.#served(method, params);
     if (params.length < 3 || (version > 1 && params.length !== version + 1))
       throw syntaxError(params as Json, "invalid parameters");
     const [, id = null, requests = null, since] = params;
     const key = sortedJson(id);
     if (session.monitors.has(key)) throw syntaxError(id, "duplicate monitor ID");
-    const monitor = parseMonitor(id, requests, database, version);
-    const known = version === 3 ? changesSince(history, since as Json) : undefined;
-    if (known !== undefined) for (const changes of known) remember(monitor, changes);
-    const update = known === undefined ? initialUpdate(monitor) : (takeUpdate(monitor) ?? {});
+    if (session.monitors.size >= MONITORS_MAX) throw exhausted(`this session has ${MONITORS_MAX} monitors; cancel one`);
+    checkMonitorBytes(session, undefined);
+    const tables = parseMonitor(requests, served.database, version);
+    const known = version === 3 ? changesSince(served.history, since as Json) : undefined;
+    this.flush(session);
+    const monitor = new Monitor(id, version, tables, served);
     session.monitors.set(key, monitor);
-    return version === 3 ? [known !== undefined, this.#lastTransaction(monitor), update] : update;
+    const [open, close] =
+      version === 3 ? [`[${known !== undefined},"${this.#lastTransaction(monitor)}",`, "]"] : ["", ""];
+    const rows = known === undefined ? monitor.initial() : monitor.since(known);
+    session.outbox.push(textReply(`{"id":${stringifyJson(call.id)},"result":${open}`, rows, `${close},"error":null}`));
   }
 
   #changeMonitor(session: Session, params: readonly Json[]): Json {
@@ -176,21 +183,22 @@ export class DatabaseServer implements TransactionHost {
     const monitor = session.monitors.get(key);
     if (monitor === undefined) throw syntaxError(id, "unknown monitor session");
     if (newKey !== key && session.monitors.has(newKey)) throw syntaxError(newId, "duplicate monitor ID");
-    const conditions = parseConditions(monitor, requests);
+    checkMonitorBytes(session, monitor);
+    const conditions = parseConditions(requests, this.#served("monitor", [monitor.database]).database, monitor.tables);
     this.flush(session);
     session.monitors.delete(key);
     monitor.id = newId;
     session.monitors.set(newKey, monitor);
-    const update = changeConditions(monitor, conditions);
-    followConditions(conditions);
-    if (update !== undefined) this.#notify(session, monitor, update);
+    this.#notify(session, monitor, monitor.change(conditions));
     return {};
   }
 
   #lock(session: Session, method: "lock" | "steal", params: readonly Json[]): Json {
     const name = lockName(session, method, params);
-    if (this.#locks.isKnown(name, session))
-      throw syntaxError(params as Json, `must issue "unlock" before new "${method}"`);
+    if (session.locks.has(name)) throw syntaxError(params as Json, `must issue "unlock" before new "${method}"`);
+    if (session.locks.size >= LOCKS_MAX) throw exhausted(`this session has asked for ${LOCKS_MAX} locks; unlock one`);
+    if (name.length > LOCK_NAME_MAX)
+      throw exhausted(`the name of a lock has more than ${LOCK_NAME_MAX} characters; choose a shorter one`);
     const robbed = this.#locks.request(name, session, method === "steal");
     if (robbed !== undefined) this.#tell(robbed, "stolen", name);
     return { locked: this.#locks.isOwner(name, session) };
@@ -217,10 +225,30 @@ function lockName(session: Session, method: string, params: readonly Json[]): st
   return name;
 }
 
+/** @throws OperationError if the monitors of a session, without the one that changes, are too large. */
+function checkMonitorBytes(session: Session, changing: Monitor | undefined): void {
+  let bytes = 0;
+  for (const [key, monitor] of session.monitors) if (monitor !== changing) bytes += key.length + monitor.size;
+  if (bytes >= KEPT_BYTES_MAX) throw exhausted(`the monitors of this session have ${bytes} bytes; cancel one`);
+}
+
+function textReply(head: string, body: Iterable<string>, tail: string): Reply {
+  return { type: "text", pieces: around(head, body, tail) };
+}
+
+function* around(head: string, body: Iterable<string>, tail: string): Generator<string> {
+  yield head;
+  yield* body;
+  yield tail;
+}
+
 function cancelMonitor(session: Session, params: readonly Json[]): Json {
   const [id, ...more] = params;
   if (id === undefined || more.length > 0) throw new PlainError("invalid parameters");
-  if (!session.monitors.delete(sortedJson(id))) throw new PlainError("unknown monitor");
+  const monitor = session.monitors.get(sortedJson(id));
+  if (monitor === undefined) throw new PlainError("unknown monitor");
+  monitor[Symbol.dispose]();
+  session.monitors.delete(sortedJson(id));
   return {};
 }
 

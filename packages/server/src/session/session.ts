@@ -7,13 +7,29 @@ export type Reply =
   | { readonly type: "result"; readonly id: Json; readonly result: Json }
   | { readonly type: "error"; readonly id: Json; readonly error: Json }
   | { readonly type: "notification"; readonly method: string; readonly params: readonly Json[] }
+  /** A whole message with the rows of a monitor, as pieces of text. They can be read once. */
+  | { readonly type: "text"; readonly pieces: Iterator<string> }
   /** The `echo` request with which the server asks a silent client for a sign of life. */
   | { readonly type: "probe" };
+
+/** A request or a notification of a client. */
+export interface Call<Id = Json> {
+  /** Undefined in a notification. */
+  readonly id: Id;
+  readonly method: string;
+  readonly params: readonly Json[];
+  /** Its size on the wire. */
+  readonly bytes?: number;
+}
 
 /** A `transact` or `convert` without an answer yet. */
 export interface PendingRequest {
   readonly session: Session;
   readonly id: Json;
+  /** The id as text. */
+  readonly key: string;
+  /** Its size on the wire. */
+  readonly bytes: number;
   readonly method: "transact" | "convert";
   readonly params: readonly Json[];
   readonly database: Database;
@@ -31,6 +47,10 @@ export interface Session {
   readonly outbox: Reply[];
   readonly monitors: Map<string, Monitor>;
   readonly pending: Map<string, PendingRequest>;
+  /** The size of all pending requests. */
+  pendingBytes: number;
+  /** The names of the locks that it has asked for and has not unlocked. */
+  readonly locks: Set<string>;
   /** Whether the client follows `_Server`, so that it can stay connected when a database changes its schema. */
   isChangeAware: boolean;
   /** The connection is to be closed once the outbox is empty. */
@@ -44,6 +64,8 @@ export function createSession(name: string, isReadOnly = false): Session {
     outbox: [],
     monitors: new Map(),
     pending: new Map(),
+    pendingBytes: 0,
+    locks: new Set(),
     isChangeAware: false,
     isEnding: false,
   };

@@ -1,7 +1,6 @@
 /** Requests that change databases: executed, committed or proposed to the cluster, and tried again while they wait. */
 import { type Json, parseSchema, SchemaError } from "@ovnha/ovsdb/core";
-import { OperationError, syntaxError } from "../error.ts";
-import { remember } from "../monitor/monitor.ts";
+import { exhausted, OperationError, syntaxError } from "../error.ts";
 import { execute } from "../operation/execute.ts";
 import type { Database } from "../table/database.ts";
 import type { Change } from "../table/table.ts";
@@ -10,11 +9,9 @@ import { convert } from "../transaction/convert.ts";
 import { contentOf, recordOf } from "../transaction/log-record.ts";
 import type { Transaction } from "../transaction/transaction.ts";
 import { sortedJson } from "../value/json-text.ts";
+import { KEPT_BYTES_MAX, PENDING_MAX } from "../limits.ts";
 import type { ClusterLog, Served, ServerOptions } from "./served.ts";
-import type { PendingRequest, Session } from "./session.ts";
-
-/** Requests of one session that wait for an answer; more are refused. */
-export const PENDING_MAX = 10_000;
+import type { Call, PendingRequest, Session } from "./session.ts";
 
 /** The server, as far as transactions need it. */
 export interface TransactionHost {
@@ -29,7 +26,9 @@ export interface TransactionHost {
 export class Transactions {
   readonly #host: TransactionHost;
   readonly #options: ServerOptions;
-  #waiting: PendingRequest[] = [];
+  readonly #waiting = new Set<PendingRequest>();
+  #isRunning = false;
+  #isRunDue = false;
 
   constructor(host: TransactionHost, options: ServerOptions) {
     this.#host = host;
@@ -38,50 +37,57 @@ export class Transactions {
 
   /** Forgets the requests of a session that ends. */
   forget(session: Session): void {
-    this.#waiting = this.#waiting.filter((request) => request.session !== session);
-    session.pending.clear();
+    for (const request of session.pending.values()) this.#finish(request);
   }
 
   /** When a `wait` of a transaction gives up; infinity if none waits. */
   get deadlineMs(): number {
-    return this.#waiting.reduce((earliest, { deadlineMs }) => Math.min(earliest, deadlineMs), Number.POSITIVE_INFINITY);
+    let earliest = Number.POSITIVE_INFINITY;
+    for (const { deadlineMs } of this.#waiting) earliest = Math.min(earliest, deadlineMs);
+    return earliest;
   }
 
   wake(nowMs: number): void {
-    for (const request of this.#waiting.filter(({ deadlineMs }) => nowMs >= deadlineMs)) this.#try(request, nowMs);
+    for (const request of this.#waiting) if (nowMs >= request.deadlineMs) this.#try(request, nowMs);
   }
 
   /** Takes a request of a client; its answer may come later. @throws OperationError if it is refused at once. */
-  begin(
-    { database }: Served,
-    session: Session,
-    id: Json,
-    method: "transact" | "convert",
-    params: readonly Json[],
-    nowMs: number,
-  ): void {
+  begin({ database }: Served, session: Session, call: Call, method: "transact" | "convert", nowMs: number): void {
+    const { id, params, bytes = 0 } = call;
     const key = sortedJson(id);
     if (session.pending.has(key)) throw syntaxError(params as Json, `${method}: duplicate request ID`);
-    if (session.pending.size >= PENDING_MAX)
-      throw new OperationError("resources exhausted", `${PENDING_MAX} requests of this session wait for an answer`);
+    if (session.pending.size >= PENDING_MAX || session.pendingBytes >= KEPT_BYTES_MAX)
+      throw exhausted(
+        `${session.pending.size} requests with ${session.pendingBytes} bytes wait for an answer; wait for them, or cancel them`,
+      );
     const request: PendingRequest = {
-      ...{ session, id, method, params, database, arrivedMs: nowMs },
+      session,
+      id,
+      key,
+      bytes,
+      method,
+      params,
+      database,
+      arrivedMs: nowMs,
       deadlineMs: Number.POSITIVE_INFINITY,
       isProposed: false,
     };
     session.pending.set(key, request);
-    this.#waiting.push(request);
+    session.pendingBytes += bytes;
+    this.#waiting.add(request);
     this.#try(request, nowMs);
   }
 
   #finish(request: PendingRequest): void {
-    request.session.pending.delete(sortedJson(request.id));
-    const at = this.#waiting.indexOf(request);
-    if (at >= 0) this.#waiting.splice(at, 1);
+    if (!this.#waiting.delete(request)) return;
+    request.session.pending.delete(request.key);
+    request.session.pendingBytes -= request.bytes;
   }
 
   #try(request: PendingRequest, nowMs: number): void {
     if (request.isProposed) return;
+    // While the cluster cannot take it, its time limit must not wake the server again and again.
+    request.deadlineMs = Number.POSITIVE_INFINITY;
     const served = this.#host.databases.get(request.database.name);
     if (served === undefined) return;
     if (request.method === "convert") this.#convert(request, served, nowMs);
@@ -98,7 +104,7 @@ export class Transactions {
     log.propose(schema, record, (isCommitted) => {
       request.isProposed = false;
       // The session may have ended meanwhile.
-      if (!isCommitted || !this.#waiting.includes(request)) return;
+      if (!isCommitted || !this.#waiting.has(request)) return;
       this.#finish(request);
       this.#host.reply(request.session, request.id, result);
     });
@@ -110,7 +116,7 @@ export class Transactions {
     const outcome = execute(served.database, params.slice(1), {
       isReadOnly: session.isReadOnly || served.isReadOnly === true,
       hasLock: (name) => this.#host.hasLock(name, session),
-      elapsedMs: nowMs - arrivedMs,
+      elapsedMs: Math.floor(nowMs - arrivedMs),
       newUuid: this.#options.newUuid,
     });
     if (outcome.type === "waiting") {
@@ -131,7 +137,7 @@ export class Transactions {
     try {
       checkTransaction(transaction);
       served.store?.append(transaction, this.#dateMs(nowMs));
-      changes = [...transaction.changes];
+      changes = transaction.changes;
       transaction.complete();
     } catch (error) {
       transaction.abort();
@@ -160,11 +166,9 @@ export class Transactions {
   }
 
   /** Tells the monitors of all sessions, and remembers the transaction where there is a history. */
-  #committed({ database, history }: Served, changes: readonly Change[], transactionId?: string): void {
+  #committed({ database, history, backlogs }: Served, changes: readonly Change[], transactionId?: string): void {
     if (transactionId !== undefined) history?.add(transactionId, changes, database);
-    if (changes.length === 0) return;
-    for (const session of this.#host.sessions)
-      for (const monitor of session.monitors.values()) if (monitor.database === database) remember(monitor, changes);
+    if (changes.length > 0) backlogs.add(changes);
   }
 
   /** Commits a transaction that does not come from a client, such as one of the cluster's log or of `_Server`. */
@@ -175,15 +179,26 @@ export class Transactions {
       transaction.abort();
       throw error;
     }
-    const changes = [...transaction.changes];
+    const { changes } = transaction;
     transaction.complete();
     this.#committed(served, changes, transactionId);
     if (changes.length > 0) this.#runWaiting(nowMs);
   }
 
-  /** A `wait` may be satisfied by any change. */
+  /** A `wait` may be satisfied by any change, also by that of a transaction which has waited itself. */
   #runWaiting(nowMs: number): void {
-    for (const request of [...this.#waiting]) if (this.#waiting.includes(request)) this.#try(request, nowMs);
+    if (this.#waiting.size === 0) return;
+    this.#isRunDue = true;
+    if (this.#isRunning) return;
+    this.#isRunning = true;
+    try {
+      while (this.#isRunDue) {
+        this.#isRunDue = false;
+        for (const request of this.#waiting) this.#try(request, nowMs);
+      }
+    } finally {
+      this.#isRunning = false;
+    }
   }
 
   #convert(request: PendingRequest, served: Served, nowMs: number): void {
@@ -222,7 +237,8 @@ export class Transactions {
     served.history?.clear();
     for (const session of this.#host.sessions) {
       for (const [key, monitor] of session.monitors) {
-        if (monitor.database !== old) continue;
+        if (monitor.database !== old.name) continue;
+        monitor[Symbol.dispose]();
         session.monitors.delete(key);
         if (session.isChangeAware)
           session.outbox.push({ type: "notification", method: "monitor_canceled", params: [monitor.id] });

@@ -1,5 +1,5 @@
 /** A row in memory. Committed rows never change: a transaction replaces them. */
-import type { Datum } from "../value/datum.ts";
+import type { Datum } from "@ovnha/ovsdb/core";
 
 /** Positions of the columns that every table has. */
 export const UUID = 0;

@@ -1,6 +1,6 @@
 /** One table: its columns by position, its rows, its indexes, and the rows that refer to it weakly. */
-import { type BaseType, type ColumnType, findColumn, type TableSchema } from "@ovnha/ovsdb/core";
-import { defaultDatum, type Datum } from "../value/datum.ts";
+import { type BaseType, type ColumnType, type Datum, findColumn, type TableSchema } from "@ovnha/ovsdb/core";
+import { defaultDatum } from "../value/datum.ts";
 import { Row } from "./row.ts";
 
 export interface Column {
@@ -51,6 +51,7 @@ export class Table {
   readonly weakReferrers: Map<string, Map<Table, Set<string>>> = new Map();
   /** What the transaction under way does to this table, by uuid. */
   changes: Map<string, Change> | undefined;
+  readonly #defaults: readonly Datum[];
 
   constructor(schema: TableSchema) {
     this.schema = schema;
@@ -59,6 +60,7 @@ export class Table {
       const { type, mutable, ephemeral } = findColumn(schema, name) as NonNullable<ReturnType<typeof findColumn>>;
       return { name, position, type, isMutable: mutable, isPersistent: !ephemeral };
     });
+    this.#defaults = this.columns.map(({ type }) => defaultDatum(type));
     this.byName = new Map(this.columns.map((column) => [column.name, column]));
     this.indexes = schema.indexes.map((columns) => ({
       columns: columns.map((name) => this.byName.get(name) as Column),
@@ -68,11 +70,7 @@ export class Table {
 
   /** A row in which each column has its default value. */
   newRow(uuid: string): Row {
-    return new Row(
-      uuid,
-      this.columns.map(({ type }): Datum => defaultDatum(type)),
-      0,
-    );
+    return new Row(uuid, this.#defaults.slice(), 0);
   }
 }
 
@@ -87,7 +85,7 @@ export function partsOf({ key, value }: ColumnType): readonly (readonly ["keys" 
 }
 
 /** Indexed values as one text: equal exactly if all columns are equal. */
-export function indexKey({ columns }: TableIndex, row: Row): string {
+export function indexKey({ columns }: Pick<TableIndex, "columns">, row: Pick<Row, "fields">): string {
   let text = "";
   for (const { position } of columns) {
     const { keys, values } = row.fields[position] as Datum;

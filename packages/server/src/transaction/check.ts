@@ -1,7 +1,7 @@
 /** The checks of a commit, in the order of ovsdb-server; the first failure is the answer. */
+import { Datum } from "@ovnha/ovsdb/core";
 import { constraintViolation } from "../error.ts";
 import { VERSION } from "../table/row.ts";
-import { areEqual, Datum } from "../value/datum.ts";
 import type { Change } from "../table/table.ts";
 import { checkIndexes } from "./indexes.ts";
 import { checkStrongReferences, collectGarbage } from "./strong-references.ts";
@@ -27,7 +27,7 @@ function changedColumns({ before, after }: Change): ReadonlySet<number> | "all" 
   if (before === undefined || after === undefined) return "all";
   const changed = new Set<number>();
   for (let i = 0; i < before.fields.length; i++)
-    if (!areEqual(before.fields[i] as Datum, after.fields[i] as Datum)) changed.add(i);
+    if (!(before.fields[i] as Datum).equals(after.fields[i] as Datum)) changed.add(i);
   return changed;
 }
 

@@ -1,9 +1,9 @@
 /** The content of a database under another schema (`convert`, ovsdb-server(7)). */
-import type { DatabaseSchema } from "@ovnha/ovsdb/core";
+import type { DatabaseSchema, Datum } from "@ovnha/ovsdb/core";
 import { OperationError } from "../error.ts";
 import { Database } from "../table/database.ts";
 import { UUID, VERSION } from "../table/row.ts";
-import { type Datum, datumToJson } from "../value/datum.ts";
+import { datumToJson } from "../value/datum.ts";
 import { parseDatum } from "../value/parse.ts";
 import { checkTransaction } from "./check.ts";
 import { Transaction } from "./transaction.ts";

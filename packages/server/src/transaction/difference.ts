@@ -1,5 +1,5 @@
-import type { ColumnType } from "@ovnha/ovsdb/core";
-import { Datum, findKey, isComposite, sorted } from "../value/datum.ts";
+import { type ColumnType, Datum } from "@ovnha/ovsdb/core";
+import { isComposite } from "../value/datum.ts";
 
 /** Applies what `difference()` made: elements of both are removed, and a key with another value gets the new one. */
 export function applyDifference(datum: Datum, change: Datum, type: ColumnType): Datum {
@@ -8,7 +8,7 @@ export function applyDifference(datum: Datum, change: Datum, type: ColumnType): 
   const values = datum.values === undefined ? undefined : [...datum.values];
   const removed = new Set<number>();
   for (const [at, key] of change.keys.entries()) {
-    const found = findKey(datum, key);
+    const found = datum.find(key);
     const value = change.values?.[at];
     if (found < 0) {
       keys.push(key);
@@ -17,5 +17,5 @@ export function applyDifference(datum: Datum, change: Datum, type: ColumnType): 
     else values[found] = value;
   }
   const left = (_: unknown, at: number): boolean => !removed.has(at);
-  return sorted(keys.filter(left), values?.filter(left)) ?? new Datum(keys, values);
+  return Datum.sorted(keys.filter(left), values?.filter(left)) ?? new Datum(keys, values);
 }

@@ -1,10 +1,10 @@
 /** Unique indexes of tables (RFC 7047 §3.2, `indexes`). */
-import type { Atom, ColumnType } from "@ovnha/ovsdb/core";
+import type { Atom, ColumnType, Datum } from "@ovnha/ovsdb/core";
 import { atomText } from "../value/atom-text.ts";
 import { constraintViolation } from "../error.ts";
-import type { Row } from "../table/row.ts";
+import { type Row, VERSION } from "../table/row.ts";
 import { type Column, indexKey, type Table, type TableIndex } from "../table/table.ts";
-import { areEqual, compareDatums, type Datum } from "../value/datum.ts";
+import { compareDatums } from "../value/datum.ts";
 import type { Change } from "../table/table.ts";
 
 export function addTo(index: TableIndex, row: Row): void {
@@ -41,22 +41,23 @@ export function checkIndexes(changes: readonly Change[]): void {
 }
 
 function duplicate(table: Table, { columns }: TableIndex, one: Row, other: Row): Error {
-  const order = table.columns.map(({ position }) =>
+  // The random uuids decide last, so that the same transaction gets the same message.
+  const order = [...table.columns.slice(VERSION + 1), ...table.columns].map(({ position }) =>
     compareDatums(one.fields[position] as Datum, other.fields[position] as Datum),
   );
   const [first, second] = (order.find((each) => each !== 0) ?? 0) < 0 ? [other, one] : [one, other];
-  const names = columns.map(({ name }) => `"${name}"`);
-  const list =
-    names.length === 1
-      ? `column ${names[0]}`
-      : `columns ${names.slice(0, -1).join(", ")} and ${names[names.length - 1]}`;
+  const list = `column${columns.length > 1 ? "s" : ""} ${inEnglish(columns.map(({ name }) => `"${name}"`))}`;
   return constraintViolation(
     `Transaction causes multiple rows in "${table.schema.name}" table to have identical values (${valuesOf(first, columns)}) for index on ${list}.  ${historyOf("First", table, first, columns)}  ${historyOf("Second", table, second, columns)}`,
   );
 }
 
 function valuesOf(row: Row, columns: readonly Column[]): string {
-  return columns.map(({ position, type }) => datumText(row.fields[position] as Datum, type)).join(", ");
+  return inEnglish(columns.map(({ position, type }) => datumText(row.fields[position] as Datum, type)));
+}
+
+function inEnglish(items: readonly string[]): string {
+  return items.length < 3 ? items.join(" and ") : `${items.slice(0, -1).join(", ")}, and ${items.at(-1)}`;
 }
 
 function historyOf(title: string, table: Table, row: Row, columns: readonly Column[]): string {
@@ -66,7 +67,7 @@ function historyOf(title: string, table: Table, row: Row, columns: readonly Colu
     return `${start}existed in the database before this transaction and was not modified by the transaction.`;
   const { before } = change;
   if (before === undefined) return `${start}was inserted by this transaction.`;
-  if (columns.every(({ position }) => areEqual(before.fields[position] as Datum, row.fields[position] as Datum)))
+  if (columns.every(({ position }) => (before.fields[position] as Datum).equals(row.fields[position] as Datum)))
     return `${start}existed in the database before this transaction, which modified some of the row's columns but not any columns in this index.`;
   return `${start}had the following index values before the transaction: ${valuesOf(before, columns)}.`;
 }

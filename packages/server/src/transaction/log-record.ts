@@ -1,11 +1,11 @@
 /** Transactions as they are stored in database files and sent between members of a cluster (ovsdb(5)). */
-import { isUuid, type Json, type JsonObject } from "@ovnha/ovsdb/core";
+import { type Datum, isUuid, type Json, type JsonObject } from "@ovnha/ovsdb/core";
 import { syntaxError } from "../error.ts";
 import { isObject } from "../operation/members.ts";
 import type { Database } from "../table/database.ts";
 import { type Row, UUID } from "../table/row.ts";
 import type { Table } from "../table/table.ts";
-import { type Datum, datumToJson, difference, isDefault } from "../value/datum.ts";
+import { datumToJson, difference, isDefault } from "../value/datum.ts";
 import { parseDatum } from "../value/parse.ts";
 import type { Change } from "../table/table.ts";
 import { applyDifference } from "./difference.ts";
@@ -19,7 +19,7 @@ export function recordOf(transaction: Transaction, dateMs: number): JsonObject |
     const row = storedRow(change);
     if (row === undefined) continue;
     const { name } = change.table.schema;
-    const rows = tables[name] ?? {};
+    const rows = tables[name] ?? byUuid();
     tables[name] = rows;
     rows[change.uuid] = row;
     isEmpty = false;
@@ -27,6 +27,11 @@ export function recordOf(transaction: Transaction, dateMs: number): JsonObject |
   if (isEmpty) return undefined;
   const comment = transaction.comments.join("\n");
   return { ...tables, ...(comment === "" ? {} : { _comment: comment }), _is_diff: true, _date: dateMs };
+}
+
+/** Without a prototype, V8 makes a hash table at once, and not a new hidden class for each uuid. */
+function byUuid(): Record<string, Json> {
+  return Object.create(null) as Record<string, Json>;
 }
 
 /** `null` deletes the row. Undefined: nothing of it is stored. */
@@ -52,7 +57,7 @@ export function contentOf(database: Database, dateMs: number, comment?: string):
   const tables: Record<string, JsonObject> = {};
   for (const [name, table] of database.tables) {
     if (table.rows.size === 0) continue;
-    const rows: Record<string, Json> = {};
+    const rows = byUuid();
     for (const row of table.rows.values())
       rows[row.uuid] =
         storedRow({ table, uuid: row.uuid, before: undefined, after: row, references: 0, changed: "all" }) ?? {};

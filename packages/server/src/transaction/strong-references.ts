@@ -1,10 +1,8 @@
 /** Strong references: a row that is referred to cannot go, and a row of a non-root table goes when nothing refers to it. */
-import type { Atom } from "@ovnha/ovsdb/core";
+import type { Atom, Datum } from "@ovnha/ovsdb/core";
 import { OperationError } from "../error.ts";
 import type { Row } from "../table/row.ts";
-import type { Reference, Table } from "../table/table.ts";
-import type { Datum } from "../value/datum.ts";
-import type { Change } from "../table/table.ts";
+import type { Change, Reference } from "../table/table.ts";
 import type { Transaction } from "./transaction.ts";
 
 function violation(details: string): OperationError {
@@ -12,7 +10,8 @@ function violation(details: string): OperationError {
 }
 
 /** The atoms of a reference; a row's reference to itself does not count. */
-function targets(row: Row, { column, part }: Reference): readonly Atom[] {
+function targets(row: Row | undefined, { column, part }: Reference): readonly Atom[] {
+  if (row === undefined) return [];
   const atoms = (row.fields[column.position] as Datum)[part] ?? [];
   return atoms.includes(row.uuid) ? atoms.filter((atom) => atom !== row.uuid) : atoms;
 }
@@ -28,8 +27,9 @@ export function checkStrongReferences(transaction: Transaction): void {
     const change = transaction.changes[i] as Change;
     for (const reference of change.table.references) {
       if (!reference.isStrong || !isChanged(change, reference)) continue;
-      if (change.before !== undefined) count(transaction, change.table, change.before, reference, -1);
-      if (change.after !== undefined) count(transaction, change.table, change.after, reference, 1);
+      const [gone, added] = withoutCommon(targets(change.before, reference), targets(change.after, reference));
+      for (const atom of gone) count(transaction, change, reference, atom as string, -1);
+      for (const atom of added) count(transaction, change, reference, atom as string, 1);
     }
   }
   for (const { table, uuid, after, references } of transaction.changes)
@@ -37,15 +37,23 @@ export function checkStrongReferences(transaction: Transaction): void {
       throw violation(`cannot delete ${table.schema.name} row ${uuid} because of ${references} remaining reference(s)`);
 }
 
-function count(transaction: Transaction, table: Table, row: Row, reference: Reference, by: 1 | -1): void {
-  for (const atom of targets(row, reference)) {
-    const target = transaction.changeOf(reference.table, atom as string);
-    if (target !== undefined) target.references += by;
-    else if (by > 0)
-      throw violation(
-        `Table ${table.schema.name} column ${reference.column.name} row ${row.uuid} references nonexistent row ${atom as string} in table ${reference.table.schema.name}.`,
-      );
-  }
+/** Removes the atoms with which both begin and end: adding one port to a switch must not visit all its ports. */
+function withoutCommon(a: readonly Atom[], b: readonly Atom[]): readonly [readonly Atom[], readonly Atom[]] {
+  const shorter = Math.min(a.length, b.length);
+  let start = 0;
+  while (start < shorter && a[start] === b[start]) start++;
+  let end = 0;
+  while (start + end < shorter && a[a.length - 1 - end] === b[b.length - 1 - end]) end++;
+  return [a.slice(start, a.length - end), b.slice(start, b.length - end)];
+}
+
+function count(transaction: Transaction, { table, uuid }: Change, reference: Reference, to: string, by: 1 | -1): void {
+  const target = transaction.changeOf(reference.table, to);
+  if (target !== undefined) target.references += by;
+  else if (by > 0)
+    throw violation(
+      `Table ${table.schema.name} column ${reference.column.name} row ${uuid} references nonexistent row ${to} in table ${reference.table.schema.name}.`,
+    );
 }
 
 /** Deletes rows of non-root tables that nothing refers to, and what only they referred to. */

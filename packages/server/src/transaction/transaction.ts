@@ -1,8 +1,8 @@
 /** A transaction under way. It works on the tables themselves and can take everything back. */
+import { Datum } from "@ovnha/ovsdb/core";
 import type { Database } from "../table/database.ts";
 import { atomsOf, Row, UUID, VERSION } from "../table/row.ts";
 import type { Table } from "../table/table.ts";
-import { Datum } from "../value/datum.ts";
 import type { Change } from "../table/table.ts";
 import { addTo, removeFrom } from "./indexes.ts";
 import { updateWeakReferrers } from "./weak-referrers.ts";

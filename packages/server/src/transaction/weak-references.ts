@@ -1,10 +1,9 @@
 /** Weak references: they vanish with the row that they refer to. */
-import type { ColumnType } from "@ovnha/ovsdb/core";
+import type { ColumnType, Datum } from "@ovnha/ovsdb/core";
 import { ZERO_UUID } from "@ovnha/ovsdb/core";
 import { constraintViolation } from "../error.ts";
 import type { Row } from "../table/row.ts";
-import type { Column, Reference } from "../table/table.ts";
-import { type Datum, filtered } from "../value/datum.ts";
+import type { Reference } from "../table/table.ts";
 import type { Change } from "../table/table.ts";
 import type { Transaction } from "./transaction.ts";
 
@@ -24,13 +23,11 @@ export function dropWeakReferences(transaction: Transaction): void {
 
 function dropFrom(change: Change, row: Row): void {
   const { table } = change;
-  const seen = new Set<Column>();
   for (const { column, isStrong } of table.references) {
-    if (isStrong || seen.has(column)) continue;
-    seen.add(column);
-    const references = table.references.filter((each) => each.column === column && !each.isStrong);
     const datum = row.fields[column.position] as Datum;
-    const left = filtered(datum, (at) =>
+    if (isStrong || datum.keys.length === 0) continue;
+    const references = table.references.filter((each) => each.column === column && !each.isStrong);
+    const left = datum.filter((at) =>
       references.every((each) => each.table.rows.has(datum[each.part]?.[at] as string)),
     );
     if (left === datum) continue;

@@ -1,11 +1,13 @@
 /** Which rows refer weakly to a row: kept up to date by every commit, read when a row is deleted. */
-import type { Change, Table } from "../table/table.ts";
-import type { Datum } from "../value/datum.ts";
+import type { Datum } from "@ovnha/ovsdb/core";
+import type { Change, Reference, Table } from "../table/table.ts";
 
 /** Follows one change of a committed transaction. */
 export function updateWeakReferrers({ table, uuid, before, after }: Change): void {
+  const isChanged = ({ isStrong, column: { position } }: Reference): boolean =>
+    !isStrong && before?.fields[position] !== after?.fields[position];
+  if (!table.references.some(isChanged)) return;
   const references = table.references.filter(({ isStrong }) => !isStrong);
-  if (references.length === 0) return;
   for (const reference of references) {
     const old = before?.fields[reference.column.position];
     const now = after?.fields[reference.column.position];

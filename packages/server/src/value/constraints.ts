@@ -1,8 +1,7 @@
 /** Constraints of atoms, with the messages of ovsdb-server. References are checked when a transaction commits. */
-import type { Atom, BaseType, ColumnType } from "@ovnha/ovsdb/core";
+import type { Atom, BaseType, ColumnType, Datum } from "@ovnha/ovsdb/core";
 import { atomText } from "./atom-text.ts";
 import { constraintViolation } from "../error.ts";
-import type { Datum } from "./datum.ts";
 
 /** @throws OperationError "constraint violation" */
 export function checkAtom(atom: Atom, base: BaseType): void {

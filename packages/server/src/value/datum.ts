@@ -1,27 +1,17 @@
-/** One column's value: sorted, distinct atoms, with a value beside each key if it is a map. Never changed once made. */
+/** Values of columns in tables: their defaults, their order, their differences, and their form on the wire. */
 import {
   type Atom,
   type BaseType,
   type ColumnType,
   compareAtoms,
+  Datum,
   encodeAtom,
   type Json,
   ZERO_UUID,
 } from "@ovnha/ovsdb/core";
 
-export class Datum {
-  readonly keys: readonly Atom[];
-  /** Beside the keys; undefined for a set or a scalar. */
-  readonly values: readonly Atom[] | undefined;
-
-  constructor(keys: readonly Atom[], values: readonly Atom[] | undefined) {
-    this.keys = keys;
-    this.values = values;
-  }
-}
-
-export const EMPTY: Datum = new Datum([], undefined);
-export const EMPTY_PAIRS: Datum = new Datum([], []);
+const EMPTY: Datum = new Datum([], undefined);
+const EMPTY_PAIRS: Datum = new Datum([], []);
 
 function defaultAtom({ type }: BaseType): Atom {
   if (type === "string") return "";
@@ -43,18 +33,7 @@ export function defaultDatum(type: ColumnType): Datum {
 }
 
 export function isDefault(datum: Datum, type: ColumnType): boolean {
-  return datum.keys.length === type.min && areEqual(datum, defaultDatum(type));
-}
-
-function sameAtoms(a: readonly Atom[], b: readonly Atom[]): boolean {
-  if (a.length !== b.length) return false;
-  for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return false;
-  return true;
-}
-
-export function areEqual(a: Datum, b: Datum): boolean {
-  if (a === b) return true;
-  return sameAtoms(a.keys, b.keys) && (a.values === undefined || sameAtoms(a.values, b.values ?? []));
+  return datum.keys.length === type.min && (type.min === 0 || datum.equals(defaultDatum(type)));
 }
 
 /** Order of ovsdb-server: the shorter first, then by keys, then by values. */
@@ -70,71 +49,6 @@ export function compareDatums(a: Datum, b: Datum): number {
       if (order !== 0) return order;
     }
   return 0;
-}
-
-/** The position of a key, or -1 minus the position where it belongs. */
-export function findKey(datum: Datum, key: Atom): number {
-  let low = 0;
-  let high = datum.keys.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    const order = compareAtoms(key, datum.keys[middle] as Atom);
-    if (order === 0) return middle;
-    if (order < 0) high = middle;
-    else low = middle + 1;
-  }
-  return -1 - low;
-}
-
-function has(datum: Datum, of: Datum, at: number): boolean {
-  const found = findKey(datum, of.keys[at] as Atom);
-  return found >= 0 && (of.values === undefined || datum.values === undefined || datum.values[found] === of.values[at]);
-}
-
-/** Whether `datum` has every element of `part`; without values in `part`, only keys are compared. */
-export function includesAll(datum: Datum, part: Datum): boolean {
-  return part.keys.length <= datum.keys.length && part.keys.every((_, at) => has(datum, part, at));
-}
-
-export function excludesAll(datum: Datum, part: Datum): boolean {
-  return part.keys.every((_, at) => !has(datum, part, at));
-}
-
-/** Sorts the atoms. Returns undefined if a key is there twice. */
-export function sorted(keys: readonly Atom[], values: readonly Atom[] | undefined): Datum | undefined {
-  if (keys.length < 2) return new Datum(keys, values);
-  let isSorted = true;
-  for (let i = 1; i < keys.length && isSorted; i++) isSorted = compareAtoms(keys[i - 1] as Atom, keys[i] as Atom) < 0;
-  if (isSorted) return new Datum(keys, values);
-  const order = keys.map((_, at) => at).sort((a, b) => compareAtoms(keys[a] as Atom, keys[b] as Atom));
-  const found = order.map((at) => keys[at] as Atom);
-  for (let i = 1; i < found.length; i++) if (found[i - 1] === found[i]) return undefined;
-  return new Datum(found, values === undefined ? undefined : order.map((at) => values[at] as Atom));
-}
-
-/** Adds the elements whose keys are new: the mutator `insert` never replaces the value of a key. */
-export function union(datum: Datum, more: Datum): Datum {
-  const added = more.keys.flatMap((key, at) => (findKey(datum, key) < 0 ? [at] : []));
-  if (added.length === 0) return datum;
-  const keys = [...datum.keys, ...added.map((at) => more.keys[at] as Atom)];
-  const values =
-    datum.values === undefined ? undefined : [...datum.values, ...added.map((at) => more.values?.[at] as Atom)];
-  return sorted(keys, values) ?? datum;
-}
-
-/** Removes the elements of `part`; without values in `part`, by their keys alone. */
-export function subtract(datum: Datum, part: Datum): Datum {
-  return filtered(datum, (at) => !has(part, datum, at));
-}
-
-/** The elements that `keep` accepts; the same object if it accepts all. */
-export function filtered(datum: Datum, keep: (at: number) => boolean): Datum {
-  const kept = datum.keys.flatMap((_, at) => (keep(at) ? [at] : []));
-  if (kept.length === datum.keys.length) return datum;
-  return new Datum(
-    kept.map((at) => datum.keys[at] as Atom),
-    datum.values === undefined ? undefined : kept.map((at) => datum.values?.[at] as Atom),
-  );
 }
 
 /** Whether differences are sent element by element: for sets and maps that can have more than one element. */
@@ -158,7 +72,9 @@ export function difference(before: Datum, after: Datum, type: ColumnType): Datum
         ? 1
         : j >= after.keys.length
           ? -1
-          : compareAtoms(before.keys[i] as Atom, after.keys[j] as Atom);
+          : before.keys[i] === after.keys[j]
+            ? 0
+            : compareAtoms(before.keys[i] as Atom, after.keys[j] as Atom);
     if (order < 0) take(before, i++);
     else if (order > 0) take(after, j++);
     else {
@@ -181,4 +97,21 @@ export function datumToJson({ keys, values }: Datum, { key, value }: ColumnType)
     return ["map", keys.map((atom, at): Json => [atomToJson(key, atom), atomToJson(value, values?.[at] as Atom)])];
   if (keys.length === 1) return atomToJson(key, keys[0] as Atom);
   return ["set", keys.map((atom) => atomToJson(key, atom))];
+}
+
+function atomToText(base: BaseType, atom: Atom): string {
+  if (base.type === "uuid") return `["uuid","${atom}"]`;
+  return base.type === "string" ? JSON.stringify(atom) : String(atomToJson(base, atom));
+}
+
+/** The text of {@link datumToJson}. Monitors send many rows, and this way needs no arrays for them. */
+export function datumToText({ keys, values }: Datum, { key, value }: ColumnType): string {
+  if (value === undefined && keys.length === 1) return atomToText(key, keys[0] as Atom);
+  let text = value === undefined ? '["set",[' : '["map",[';
+  for (let at = 0; at < keys.length; at++) {
+    const element = atomToText(key, keys[at] as Atom);
+    if (at > 0) text += ",";
+    text += value === undefined ? element : `[${element},${atomToText(value, values?.[at] as Atom)}]`;
+  }
+  return `${text}]]`;
 }

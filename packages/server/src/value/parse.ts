@@ -4,13 +4,13 @@ import {
   type BaseType,
   canonicalInteger,
   type ColumnType,
+  Datum,
   isId,
   isUuid,
   type Json,
 } from "@ovnha/ovsdb/core";
 import { syntaxError } from "../error.ts";
 import { checkAtom } from "./constraints.ts";
-import { Datum, sorted } from "./datum.ts";
 
 /** The uuids behind the `named-uuid`s of one transaction. */
 export interface Symbols {
@@ -54,20 +54,25 @@ export function isInteger(json: Json | undefined): json is number | bigint {
   return typeof json === "number" && Number.isInteger(json) && json >= -(2 ** 63) && json < 2 ** 63;
 }
 
+/** A string that ovsdb-server can read. One with a NUL or half a surrogate pair would end every client that monitors its row. */
+export function isString(json: Json): json is string {
+  return typeof json === "string" && !json.includes("\0") && !/\p{Surrogate}/u.test(json);
+}
+
 function parseAtomUnchecked(json: Json, { type }: BaseType, symbols: Symbols | undefined): Atom {
   switch (type) {
     case "integer":
       if (isInteger(json)) return canonicalInteger(json);
       break;
     case "real":
-      if (typeof json === "number") return json + 0;
+      if (Number.isFinite(json)) return (json as number) + 0;
       if (typeof json === "bigint") return Number(json);
       break;
     case "boolean":
       if (typeof json === "boolean") return json;
       break;
     case "string":
-      if (typeof json === "string") return json;
+      if (isString(json)) return json;
       break;
     case "uuid":
       return parseUuid(json, symbols);
@@ -100,18 +105,19 @@ export function parseDatum(json: Json, type: ColumnType, symbols?: Symbols): Dat
         : `${min} to ${Math.min(max, UINT32_MAX)} members but ${elements.length}`;
     throw syntaxError(json, `${kind} must have ${wanted} are present`);
   }
-  const keys: Atom[] = [];
-  const values: Atom[] = [];
-  for (const element of elements) {
+  // Arrays that grow would keep room for 16 more elements in every row.
+  const keys = new Array<Atom>(elements.length);
+  const values = new Array<Atom>(value === undefined ? 0 : elements.length);
+  for (const [at, element] of elements.entries()) {
     if (value === undefined) {
-      keys.push(parseAtom(element, key, symbols));
+      keys[at] = parseAtom(element, key, symbols);
       continue;
     }
     if (!Array.isArray(element) || element.length !== 2) throw syntaxError(element, "expected 2-element array");
-    keys.push(parseAtom(element[0] as Json, key, symbols));
-    values.push(parseAtom(element[1] as Json, value, symbols));
+    keys[at] = parseAtom(element[0] as Json, key, symbols);
+    values[at] = parseAtom(element[1] as Json, value, symbols);
   }
-  const datum = sorted(keys, value === undefined ? undefined : values);
+  const datum = Datum.sorted(keys, value === undefined ? undefined : values);
   if (datum !== undefined) return datum;
   throw syntaxErrorWithoutPlace(value === undefined ? "set contains duplicate" : "map contains duplicate key");
 }

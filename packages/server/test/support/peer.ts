@@ -2,8 +2,9 @@
 import { randomUUID } from "node:crypto";
 import type { Socket } from "node:net";
 import { FrameReader, type Json, type JsonObject, parseSchema } from "@ovnha/ovsdb/core";
-import { encodeMessage, request, success } from "@ovnha/ovsdb/transport";
+import { type AcceptedConnection, encodeMessage, request, success } from "@ovnha/ovsdb/transport";
 import { dialRemote } from "@ovnha/testkit/raw-client";
+import { Output } from "../../src/session/edge/output.ts";
 import { DatabaseServer } from "../../src/session/server.ts";
 import { createSession, type Session } from "../../src/session/session.ts";
 import { Database } from "../../src/table/database.ts";
@@ -17,6 +18,19 @@ export interface Peer {
   call(method: string, params: readonly Json[]): Promise<Answer>;
   /** Notifications since the last call of this function. */
   notices(): readonly { readonly method: string; readonly params: readonly Json[] }[];
+}
+
+/** Empties the outbox of a session, and returns the messages as a client reads them. */
+export function messagesOf({ outbox }: Session): JsonObject[] {
+  const reader = new FrameReader();
+  const write = (text: string | Uint8Array, done: () => void): void => {
+    reader.push(Buffer.from(text));
+    done();
+  };
+  new Output({ write } as AcceptedConnection, outbox, () => {}).send(undefined);
+  const messages: JsonObject[] = [];
+  for (let message = reader.next(); message !== undefined; message = reader.next()) messages.push(message);
+  return messages;
 }
 
 export class OwnPeer implements Peer {
@@ -33,12 +47,12 @@ export class OwnPeer implements Peer {
 
   async call(method: string, params: readonly Json[]): Promise<Answer> {
     const id = ++this.#id;
-    this.server.receive(this.session, id, method, params, this.nowMs);
+    this.server.receive(this.session, { id, method, params }, this.nowMs);
     let answer: Answer | undefined;
-    for (const message of this.session.outbox.splice(0)) {
-      if (message.type === "notification") this.#notices.push({ method: message.method, params: message.params });
-      else if (message.type !== "probe" && message.id === id)
-        answer = message.type === "result" ? { result: message.result } : { error: message.error };
+    for (const message of messagesOf(this.session)) {
+      const { method: kind, params: given, result = null, error = null } = message;
+      if (typeof kind === "string") this.#notices.push({ method: kind, params: given as readonly Json[] });
+      else if (message["id"] === id) answer = error === null ? { result } : { error };
     }
     if (answer === undefined) throw new Error(`${method} has no answer yet`);
     // As a client sees it.
@@ -58,9 +72,11 @@ export class RealPeer implements Peer, Disposable {
   readonly #waiting = new Map<number, (answer: Answer) => void>();
   #notices: { method: string; params: readonly Json[] }[] = [];
   #id = 0;
+  #fail: (error: Error) => void = () => {};
 
   constructor(remote: string) {
     this.#socket = dialRemote(remote);
+    this.#socket.on("error", () => {}).on("close", () => this.#fail(new Error("the server closed the connection")));
     this.#socket.on("data", (chunk) => {
       this.#reader.push(chunk);
       for (let message = this.#reader.next(); message !== undefined; message = this.#reader.next()) this.#take(message);
@@ -82,6 +98,7 @@ export class RealPeer implements Peer, Disposable {
   call(method: string, params: readonly Json[]): Promise<Answer> {
     const id = ++this.#id;
     return new Promise((resolve, reject) => {
+      this.#fail = reject;
       if (this.#socket.destroyed) reject(new Error("the server closed the connection"));
       this.#waiting.set(id, (answer) =>
         resolve(

@@ -8,16 +8,13 @@ import {
 } from "@ovnha/ovsdb/transport";
 import type { Json } from "@ovnha/ovsdb/core";
 import type { DatabaseServer } from "../server.ts";
+import { CLIENTS_MAX, OUTBOX_MAX } from "../../limits.ts";
 import { createSession, type Session } from "../session.ts";
 import { sortedJson } from "../../value/json-text.ts";
 import { Output } from "./output.ts";
 
 /** A client that is silent for this long is asked for a sign of life, and dropped after the same time again. In ms. */
-export const PROBE_MS = 5_000;
-/** Connections of one server; more are closed at once. */
-export const CLIENTS_MAX = 10_000;
-/** Messages that may wait for a client that does not read; then its connection is closed. */
-export const OUTBOX_MAX = 100_000;
+const PROBE_MS = 5_000;
 
 /** What happens to the next `transact` request, for tests of clients. */
 export type Fault =
@@ -27,7 +24,7 @@ export type Fault =
   | "lose reply";
 
 export interface ClientsOptions {
-  /** 0: no probes. Default: {@link PROBE_MS}, and no probes on Unix sockets, as in ovsdb-server. */
+  /** 0: no probes. Default: 5,000, and no probes on Unix sockets, as in ovsdb-server. */
   readonly probeMs?: number | undefined;
   readonly clock?: Pick<Clock, "nowMs" | "after"> | undefined;
 }
@@ -71,7 +68,7 @@ export class Clients implements Disposable {
     const connection = connect({
       opened: () => {},
       bytes: () => this.#heard(client),
-      message: (message) => this.#take(client, message),
+      message: (message, bytes) => this.#take(client, message, bytes),
       closed: () => this.#end(client),
     });
     const session = createSession(name, isReadOnly);
@@ -98,7 +95,7 @@ export class Clients implements Disposable {
     client.dueMs = this.#clock.nowMs() + client.probeMs;
   }
 
-  #take(client: Client, message: JsonRpcMessage): void {
+  #take(client: Client, message: JsonRpcMessage, bytes: number): void {
     // A reply can only be the one to an echo.
     if (!("method" in message) || client.session.isEnding) return;
     const { method } = message;
@@ -112,7 +109,8 @@ export class Clients implements Disposable {
       if (fault === "lose request") this.#end(client);
       else if (id !== undefined) client.lostRequest = sortedJson(id);
     }
-    if (this.#clients.has(client)) this.#server.receive(client.session, id, method, params, this.#clock.nowMs());
+    if (this.#clients.has(client))
+      this.#server.receive(client.session, { id, method, params, bytes }, this.#clock.nowMs());
     if (fault === undefined) this.#pumpSoon();
     else this.pump();
   }
@@ -138,22 +136,30 @@ export class Clients implements Disposable {
   pump(): void {
     if (this.#isPaused) return;
     for (const client of this.#clients) {
-      const { session, connection, output, lostRequest } = client;
-      if ((lostRequest !== undefined && !session.pending.has(lostRequest)) || session.outbox.length > OUTBOX_MAX) {
+      try {
+        if (!this.#serve(client)) this.#end(client);
+      } catch (error) {
+        // A reply or a row is longer than a string can be.
+        if (!(error instanceof RangeError)) throw error;
         this.#end(client);
-        continue;
       }
-      output.send(this.chunkBytes);
-      if (!output.isBehind) {
-        this.#server.flush(session);
-        output.send(this.chunkBytes);
-      }
-      // As ovsdb-server does: a client that does not read its replies cannot ask for more.
-      connection.hold(output.isBehind);
-      if (session.isEnding && output.hasEnded()) this.#end(client);
     }
     if (this.#clients.size === 0) this.#stopTimer();
     else this.#wakeAt(this.#server.transactions.deadlineMs);
+  }
+
+  /** Returns false if the connection must end. */
+  #serve({ session, connection, output, lostRequest }: Client): boolean {
+    if ((lostRequest !== undefined && !session.pending.has(lostRequest)) || session.outbox.length > OUTBOX_MAX)
+      return false;
+    output.send(this.chunkBytes);
+    if (!output.isBehind) {
+      this.#server.flush(session);
+      output.send(this.chunkBytes);
+    }
+    // As ovsdb-server does: a client that does not read its replies cannot ask for more.
+    connection.hold(output.isBehind);
+    return !(session.isEnding && output.hasEnded());
   }
 
   #wakeAt(atMs: number): void {

@@ -1,6 +1,7 @@
 /** Sockets on which clients connect. */
 import { listen, type TlsSource } from "@ovnha/ovsdb/transport";
 import { formatEndpoint, parseEndpoint } from "@ovnha/ovsdb/core";
+import { REQUEST_BYTES_MAX } from "../../limits.ts";
 import type { Clients } from "./clients.ts";
 
 export interface ListenOptions {
@@ -27,7 +28,11 @@ export async function listenFor(
     throw new TypeError(
       `${address} is not an address to listen on; write it as ptcp:6641:127.0.0.1 or punix:/run/nb.sock`,
     );
-  const listener = await listen(endpoint, { tls: options.tls, pendingMax: PENDING_MAX });
+  const listener = await listen(endpoint, {
+    tls: options.tls,
+    pendingMax: PENDING_MAX,
+    limits: { memoryMax: REQUEST_BYTES_MAX },
+  });
   const accepting = (async () => {
     for await (const incoming of listener)
       clients.accept(incoming.remoteAddress ?? "unix", options.isReadOnly ?? false, (events) => incoming.take(events));

@@ -10,7 +10,7 @@ import {
 import type { Reply } from "../session.ts";
 
 /** Characters that may wait in the connection. The rest stays in the outbox, and later updates are merged. */
-export const BACKLOG_MAX: number = 256 * 1024;
+const BACKLOG_MAX = 256 * 1024;
 /** Short messages are gathered into one write of about this many characters. */
 const WRITE_CHARACTERS = 64 * 1024;
 
@@ -60,8 +60,12 @@ export class Output {
   #takeText(): string {
     let text = "";
     let count = 0;
-    while (count < this.#outbox.length && text.length < WRITE_CHARACTERS)
-      text += textOf(this.#outbox[count++] as Reply);
+    while (count < this.#outbox.length && text.length < WRITE_CHARACTERS) {
+      const reply = this.#outbox[count] as Reply;
+      const piece = reply.type === "text" ? reply.pieces.next() : { done: true, value: textOf(reply) };
+      text += piece.value ?? "";
+      if (piece.done === true) count++;
+    }
     this.#outbox.splice(0, count);
     return text;
   }
@@ -78,7 +82,7 @@ export class Output {
   }
 }
 
-function textOf(reply: Reply): string {
+function textOf(reply: Exclude<Reply, { type: "text" }>): string {
   switch (reply.type) {
     case "result":
       return encodeMessage(success(reply.id, reply.result));
