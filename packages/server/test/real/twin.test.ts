@@ -2,10 +2,11 @@
 import { ovsVersion } from "@ovnha/testkit/environment";
 import { startStandalone } from "@ovnha/testkit/server";
 import fc from "fast-check";
-import { type Json, type JsonObject, stringifyJson } from "@ovnha/ovsdb/core";
+import { type Json, type JsonObject, parseSchema, stringifyJson } from "@ovnha/ovsdb/core";
 import { expect, test } from "vitest";
-import { histories, SCHEMA } from "../support/histories.ts";
+import { historiesOf, SCHEMA } from "../support/histories.ts";
 import { type Answer, OwnPeer, type Peer, RealPeer } from "../support/peer.ts";
+import { schemas } from "../support/schemas.ts";
 
 const RUNS = Number(process.env["RUNS"] ?? 30);
 
@@ -15,9 +16,13 @@ const text = stringifyJson;
 /** Rows in one order, since the real server sends them in that of a hash; and random uuids as one word. */
 function ordered(json: Json): Json {
   if (typeof json === "string") return UUID.test(json) && !json.includes("0000000-0000-4000-8000-") ? "random" : json;
+  // ovsdb-server prints the real -0, which it takes for 0.
+  if (json === 0) return 0;
   if (Array.isArray(json)) {
     const all = (json as readonly Json[]).map(ordered);
-    return all[0] === "set" ? ["set", [...(all[1] as Json[])].sort((a, b) => (text(a) < text(b) ? -1 : 1))] : all;
+    return all[0] === "set" || all[0] === "map"
+      ? [all[0], [...(all[1] as Json[])].sort((a, b) => (text(a) < text(b) ? -1 : 1))]
+      : all;
   }
   if (typeof json !== "object" || json === null) return json;
   const members = Object.entries(json as Record<string, Json>).sort(([a], [b]) => (a < b ? -1 : 1));
@@ -44,15 +49,24 @@ function comparable(answer: Answer, operations: readonly JsonObject[]): Json {
   });
 }
 
-async function dialogue(peer: Peer, name: string, history: readonly (readonly JsonObject[])[]): Promise<Json[]> {
+async function dialogue(peer: Peer, schema: JsonObject, history: readonly (readonly JsonObject[])[]): Promise<Json[]> {
   const told: Json[] = [];
-  const tables = Object.entries(SCHEMA.tables).map(
-    ([table, { columns }]) => [table, { columns: Object.keys(columns) }] as const,
-  );
-  const condition = { Root: { columns: ["name", "numbers", "map"], where: [["a", ">", 0]] } };
+  const { name, tables: all } = parseSchema(schema);
+  const tables = [...all].map(([table, { columns }]) => [table, { columns: [...columns.keys()] }] as const);
+  const condition = all.has("Root")
+    ? { Root: { columns: ["name", "numbers", "map"], where: [["a", ">", 0]] } }
+    : {
+        A: {
+          columns: ["a"],
+          where: history
+            .flat()
+            .flatMap(({ table, where }) => (table === "A" ? ((where ?? []) as Json[]) : []))
+            .slice(0, 2),
+        },
+      };
   await peer.call("monitor", [name, `${name} v1`, Object.fromEntries(tables)]);
   await peer.call("monitor_cond", [name, `${name} v2`, Object.fromEntries(tables)]);
-  await peer.call("monitor_cond", [name, `${name} some`, condition]);
+  told.push(ordered((await peer.call("monitor_cond", [name, `${name} some`, condition])) as Json));
   for (const operations of history) {
     const answer = comparable(await peer.call("transact", [name, ...operations]), operations);
     const notices = [...peer.notices()].sort((a, b) => (String(a.params[0]) < String(b.params[0]) ? -1 : 1));
@@ -69,22 +83,25 @@ async function dialogue(peer: Peer, name: string, history: readonly (readonly Js
 }
 
 test.skipIf(ovsVersion() === undefined)(
-  `${RUNS} random histories`,
+  `${RUNS} random histories, half of them with a random schema`,
   async () => {
-    const schemas = Array.from({ length: RUNS }, (_, at) => ({ ...SCHEMA, name: `Lab${at}` }));
-    await using server = await startStandalone({ schemas, listen: "unix" });
+    const { seed = Date.now() } = fc.readConfigureGlobal();
+    // Drawn beforehand, because the real server needs all schemas when it starts.
+    const runs = fc
+      .sample(
+        fc
+          .oneof(fc.constant<JsonObject>(SCHEMA), schemas)
+          .chain((schema) => fc.tuple(fc.constant(schema), historiesOf(schema))),
+        { numRuns: RUNS, seed },
+      )
+      .map(([schema, history], at) => ({ schema: { ...schema, name: `Lab${at}` }, history }));
+    await using server = await startStandalone({ schemas: runs.map(({ schema }) => schema), listen: "unix" });
     using real = new RealPeer(server.unix);
-    let run = 0;
-    await fc.assert(
-      fc.asyncProperty(histories, async (history) => {
-        const schema = schemas[run++] as (typeof schemas)[number];
-        const theirs = await dialogue(real, schema.name, history);
-        const own = await dialogue(new OwnPeer(schema), schema.name, history);
-        for (const [at, each] of theirs.entries()) expect(own[at]).toEqual(each);
-      }),
-      // Each run has a database of its own, so there is none left to look for a shorter history.
-      { numRuns: RUNS, endOnFailure: true },
-    );
+    for (const { schema, history } of runs) {
+      const theirs = await dialogue(real, schema, history);
+      const own = await dialogue(new OwnPeer(schema), schema, history);
+      for (const [at, each] of theirs.entries()) expect(own[at], `OVNHA_SEED=${seed} ${text(schema)}`).toEqual(each);
+    }
   },
   600_000,
 );

@@ -1,6 +1,13 @@
-/** Random transactions on a schema with every kind of column, reference and index. */
+/** Random transactions for any schema, and a schema with every kind of column, reference and index. */
 import fc from "fast-check";
-import type { Json, JsonObject } from "@ovnha/ovsdb/core";
+import {
+  type BaseType,
+  type ColumnType,
+  type Json,
+  type JsonObject,
+  parseSchema,
+  type TableSchema,
+} from "@ovnha/ovsdb/core";
 
 export const SCHEMA = {
   name: "Lab",
@@ -49,7 +56,7 @@ const rarely = (usual: fc.Arbitrary<Json>, ...odd: readonly Json[]): fc.Arbitrar
   fc.oneof({ weight: 60, arbitrary: usual }, { weight: 1, arbitrary: fc.constantFrom(...odd) });
 
 const small = fc.integer({ min: -5, max: 5 });
-const integer = rarely(small, 7, 2 ** 53, -(2 ** 60), 9223372036854775807n, 1.5, "x");
+const integer = rarely(small, 7, 2n ** 53n, -(2n ** 60n), 9223372036854775807n, 1.5, "x");
 const word = rarely(fc.constantFrom("", "a", "b", "é☂", 'q"\\'), "four", "long word", 5);
 const mode = rarely(fc.constantFrom("x", "y", "long word"), "z");
 const real = rarely(fc.oneof(fc.integer({ min: -3, max: 100 }), fc.constantFrom(0.1, 1 / 3, 99.999, 1e-7)), 100.5, "r");
@@ -84,44 +91,37 @@ function valueFor({ atom, value, min, max }: Of): fc.Arbitrary<Json> {
   );
 }
 
+const flag = rarely(fc.boolean(), 1);
+
+function atomOf({ type, enum: allowed }: BaseType): fc.Arbitrary<Json> {
+  return { integer, real, boolean: flag, string: allowed === undefined ? word : mode, uuid }[type];
+}
+
+function shapeOf({ key, value, min, max }: ColumnType): Of {
+  return { atom: atomOf(key), ...(value === undefined ? {} : { value: atomOf(value) }), min, max: Math.min(max, 4) };
+}
+
 const one = (atom: fc.Arbitrary<Json>): Of => ({ atom, min: 1, max: 1 });
-const many = (atom: fc.Arbitrary<Json>, max = 4): Of => ({ atom, min: 0, max });
-const COLUMNS: Readonly<Record<string, Readonly<Record<string, Of>>>> = {
-  Root: {
-    name: one(word),
-    a: one(integer),
-    b: many(integer, 1),
-    numbers: many(integer, 3),
-    real: one(real),
-    flag: one(rarely(fc.boolean(), 1)),
-    mode: many(mode, 1),
-    short: many(word),
-    map: { atom: word, value: integer, min: 0, max: 4 },
-    fixed: one(word),
-    leaves: many(uuid),
-    named: { atom: word, value: uuid, min: 0, max: 4 },
-    friends: many(uuid),
-    any: many(uuid, 2),
-  },
-  Leaf: { n: one(integer), next: many(uuid, 1), up: many(uuid, 1) },
-  Needy: { of: { atom: uuid, min: 1, max: 2 } },
-};
+const many = (atom: fc.Arbitrary<Json>): Of => ({ atom, min: 0, max: 4 });
+const isNumber = ({ key, value }: ColumnType): boolean =>
+  value === undefined && (key.type === "integer" || key.type === "real");
 
-const columnsOf = (table: string): (readonly [string, Of])[] => Object.entries(COLUMNS[table] ?? {});
-
-function row(table: string, most: number): fc.Arbitrary<JsonObject> {
-  const columns = columnsOf(table);
+function row(table: TableSchema, most: number): fc.Arbitrary<JsonObject> {
+  const columns = [...table.columns.values()];
   return fc
     .subarray(columns, { maxLength: Math.min(most, columns.length) })
-    .chain((some) => fc.tuple(...some.map(([name, of]) => valueFor(of).map((value): [string, Json] => [name, value]))))
+    .chain((some) =>
+      fc.tuple(...some.map(({ name, type }) => valueFor(shapeOf(type)).map((value): [string, Json] => [name, value]))),
+    )
     .map((entries) => Object.fromEntries(entries));
 }
 
-function clause(table: string): fc.Arbitrary<Json> {
-  const usual = fc.constantFrom(...columnsOf(table)).chain(([name, of]) => {
-    const isNumber = of.max === 1 && ["a", "b", "n", "real"].includes(name);
-    const operator = fc.constantFrom("==", "!=", "includes", "excludes", ...(isNumber ? ["<", "<=", ">", ">="] : []));
-    return operator.chain((each) => valueFor(isNumber ? one(of.atom) : of).map((value): Json => [name, each, value]));
+function clause(table: TableSchema): fc.Arbitrary<Json> {
+  const usual = fc.constantFrom(...table.columns.values()).chain(({ name, type }) => {
+    const of = shapeOf(type);
+    const isOrdered = type.max === 1 && isNumber(type);
+    const operator = fc.constantFrom("==", "!=", "includes", "excludes", ...(isOrdered ? ["<", "<=", ">", ">="] : []));
+    return operator.chain((each) => valueFor(isOrdered ? one(of.atom) : of).map((value): Json => [name, each, value]));
   });
   return fc.oneof(
     { weight: 30, arbitrary: usual },
@@ -132,19 +132,24 @@ function clause(table: string): fc.Arbitrary<Json> {
     },
   );
 }
-const where = (table: string): fc.Arbitrary<Json> => fc.array(clause(table), { maxLength: 1 });
+const where = (table: TableSchema): fc.Arbitrary<Json> => fc.array(clause(table), { maxLength: 1 });
 
-function mutation(table: string): fc.Arbitrary<Json> {
-  const columns = columnsOf(table).filter(([name]) => name !== "fixed");
-  return fc.constantFrom(...columns).chain(([name, of]) => {
-    const isNumber = ["a", "b", "n", "numbers", "real"].includes(name);
+/** Only what the encoder of the client accepts. */
+const operand = fc.constantFrom<Json>(-5, -2, 1, 2, 3, 7);
+
+function mutation(table: TableSchema): fc.Arbitrary<Json> {
+  return fc.constantFrom(...table.columns.values()).chain(({ name, type }) => {
+    const of = shapeOf(type);
     const isSet = of.max > 1 || of.min === 0;
-    const arithmetic = name === "real" ? ["+=", "-=", "*=", "/="] : ["+=", "-=", "*=", "/=", "%="];
-    const mutators = [...(isNumber ? arithmetic : []), ...(isSet ? ["insert", "delete", "insert", "delete"] : [])];
+    const arithmetic = ["+=", "-=", "*=", "/=", ...(type.key.type === "real" ? [] : ["%="])];
+    const mutators = [
+      ...(isNumber(type) ? arithmetic : []),
+      ...(isSet ? ["insert", "delete", "insert", "delete"] : []),
+    ];
     if (mutators.length === 0) mutators.push("insert");
     return fc.constantFrom(...mutators).chain((each) => {
       const value = each.endsWith("=")
-        ? of.atom
+        ? operand
         : each === "delete" && of.value !== undefined
           ? valueFor(many(of.atom))
           : valueFor(of);
@@ -153,7 +158,7 @@ function mutation(table: string): fc.Arbitrary<Json> {
   });
 }
 
-const insert = (table: string, most: number): fc.Arbitrary<JsonObject> =>
+const insert = (table: TableSchema, most: number): fc.Arbitrary<JsonObject> =>
   fc
     .record({
       uuid: fc.constantFrom(...UUIDS),
@@ -162,39 +167,38 @@ const insert = (table: string, most: number): fc.Arbitrary<JsonObject> =>
     })
     .map(({ uuid: own, name, row: of }) => ({
       op: "insert",
-      table,
+      table: table.name,
       uuid: own,
       row: of,
       ...(name === undefined ? {} : { "uuid-name": name }),
     }));
 
-const tables = fc.constantFrom("Root", "Root", "Root", "Leaf", "Leaf", "Needy");
-const operation: fc.Arbitrary<JsonObject> = tables.chain((table) => {
-  const names = Object.keys(COLUMNS[table] ?? {});
+function operation(schema: TableSchema): fc.Arbitrary<JsonObject> {
+  const [table, names] = [schema.name, [...schema.columns.keys()]];
   return fc.oneof(
-    { weight: 60, arbitrary: insert(table, 4) },
+    { weight: 60, arbitrary: insert(schema, 4) },
     {
       weight: 50,
       arbitrary: fc
-        .tuple(where(table), row(table, 2))
+        .tuple(where(schema), row(schema, 2))
         .map(([of, changes]): JsonObject => ({ op: "update", table, where: of, row: changes })),
     },
     {
       weight: 60,
       arbitrary: fc
-        .tuple(where(table), fc.array(mutation(table), { maxLength: 2 }))
+        .tuple(where(schema), fc.array(mutation(schema), { maxLength: 2 }))
         .map(([of, mutations]): JsonObject => ({ op: "mutate", table, where: of, mutations })),
     },
-    { weight: 20, arbitrary: where(table).map((of): JsonObject => ({ op: "delete", table, where: of })) },
+    { weight: 20, arbitrary: where(schema).map((of): JsonObject => ({ op: "delete", table, where: of })) },
     {
       weight: 20,
-      arbitrary: where(table).map(
+      arbitrary: where(schema).map(
         (of): JsonObject => ({ op: "select", table, where: of, columns: ["_uuid", ...names] }),
       ),
     },
     {
       weight: 4,
-      arbitrary: fc.tuple(where(table), row(table, 2), fc.constantFrom("==", "!=")).map(
+      arbitrary: fc.tuple(where(schema), row(schema, 2), fc.constantFrom("==", "!=")).map(
         ([of, expected, until]): JsonObject => ({
           op: "wait",
           timeout: 0,
@@ -219,12 +223,11 @@ const operation: fc.Arbitrary<JsonObject> = tables.chain((table) => {
       ),
     },
   );
-});
+}
 
 /** A root with leaves of its own: without it, most leaves would be collected at once. */
-const family: fc.Arbitrary<readonly JsonObject[]> = fc
-  .tuple(insert("Leaf", 1), insert("Leaf", 1), insert("Root", 2), word)
-  .map(([first, second, root, key]) => [
+const family = (leaf: TableSchema, top: TableSchema): fc.Arbitrary<readonly JsonObject[]> =>
+  fc.tuple(insert(leaf, 1), insert(leaf, 1), insert(top, 2), word).map(([first, second, root, key]) => [
     { ...first, "uuid-name": "p" },
     { ...second, "uuid-name": "q", row: { ...(second["row"] as JsonObject), next: ["named-uuid", "p"] } },
     {
@@ -238,10 +241,10 @@ const family: fc.Arbitrary<readonly JsonObject[]> = fc
     },
   ]);
 
-export const histories: fc.Arbitrary<readonly (readonly JsonObject[])[]> = fc.array(
-  fc.oneof(
-    { weight: 3, arbitrary: fc.array(operation, { minLength: 1, maxLength: 3 }) },
-    { weight: 1, arbitrary: family },
-  ),
-  { minLength: 10, maxLength: 40, size: "max" },
-);
+export function historiesOf(schema: Json): fc.Arbitrary<readonly (readonly JsonObject[])[]> {
+  const { tables } = parseSchema(schema);
+  const [leaf, root] = [tables.get("Leaf"), tables.get("Root")];
+  const any = fc.array(fc.oneof(...[...tables.values()].map(operation)), { minLength: 1, maxLength: 3 });
+  const transaction = leaf === undefined || root === undefined ? any : fc.oneof(any, any, any, family(leaf, root));
+  return fc.array(transaction, { minLength: 10, maxLength: 40, size: "max" });
+}
