@@ -255,13 +255,15 @@ export function isReplicationStalled(view: DatabaseView, leader: MemberView, nee
   return prompt.length < needed;
 }
 
-/** Returns whether a member names a leader that does not deny it. A member that is leaving starts no election, so it never forgets one. */
+/** Returns whether a member names a leader that does not deny it. A member that is leaving or joining starts no election, so it never forgets one. */
 export function followsLeader({ voices, timerMs }: DatabaseView, { status }: MemberView): boolean {
   if (status?.leader === undefined || status.leader === "unknown") return false;
   const named = voices.find((voice) => (voice.status?.nickname ?? voice.short) === status.leader)?.status;
   const ageMs = status.servers?.find(({ nickname }) => nickname === status.leader)?.lastMessageMs ?? 0;
   if (status.state === "leaving cluster" && ageMs > timerMs) return false;
   if (named?.role === undefined || named.role === "leader") return true;
+  // A former leader stays in its term while its pre-vote fails.
+  if (status.state === "joining cluster") return false;
   // Its answer may be from just before its election.
   const ahead = (named.term ?? 0) - (status.term ?? 0);
   return ahead < 0 || (ahead === 0 && named.role === "candidate");

@@ -279,6 +279,15 @@ it("a leader that has stepped down to leave is no quorum, even if a follower sti
   expect(verdict?.quorum.state).not.toBe("yes");
 });
 
+it("a leader that has become a candidate is no quorum, even if a joining server still names it", () => {
+  const built = changeRow(new SampleCluster().kill(3), 1, { leader: false, connected: false });
+  built.at(1).change(() => ({ role: "candidate", leader: "unknown" }));
+  built.at(2).change(() => ({ state: "joining cluster" }));
+  const [verdict] = assess(built.observation()).databases;
+  expect(verdict?.leader).toBeUndefined();
+  expect(verdict?.quorum.state).not.toBe("yes");
+});
+
 it("a missing leader is confirmed while the candidates take turns", () => {
   const found = alarms(3, (built, second) => {
     leaderless(built);
