@@ -5,6 +5,7 @@ import { HERE, runnerAt, type Site } from "@ovnha/cluster/core";
 import { Host } from "@ovnha/backup";
 import { localRunner, type Runner } from "@ovnha/runner";
 import { memberOf } from "../../plan/site.ts";
+import { withAppctl } from "./appctl.ts";
 
 /** One runner for each member, by its name, and optionally one for `here`. */
 export type Runners = Readonly<Record<string, Runner>>;
@@ -23,7 +24,7 @@ export function placesOf(site: Site, runners: Runners | undefined, signal: Abort
   const known = runners === undefined ? hostRunners(site) : { [HERE]: localRunner(), ...runners };
   const hosts = new Map<string, Host>();
   const cached = (key: string, name: string, find: () => Runner): Host => {
-    const host = hosts.get(key) ?? new Host(name, find(), signal);
+    const host = hosts.get(key) ?? new Host(name, withAppctl(find()), signal);
     hosts.set(key, host);
     return host;
   };
