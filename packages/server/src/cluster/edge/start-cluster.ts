@@ -22,10 +22,10 @@ export interface StartClusterOptions extends InitialContent {
   /** 1 to 15. Default: 3. */
   readonly members?: number | undefined;
   /**
-   * Where clients connect: one address for each member, such as `ptcp:6641:127.0.0.1`. False: through `transport` only.
+   * Where clients connect: one address or a list for each member, such as `ptcp:6641:127.0.0.1`. False: through `transport` only.
    * Default: free ports of 127.0.0.1.
    */
-  readonly listen?: boolean | readonly string[] | undefined;
+  readonly listen?: boolean | readonly (string | readonly string[])[] | undefined;
   /**
    * Each member keeps a database file, a control socket and a log below this folder, see `member.paths`. The members then
    * reach each other through sockets, so other servers can join. The files stay. Default: everything is in memory.
@@ -61,7 +61,7 @@ export async function startCluster(options: StartClusterOptions): Promise<Runnin
   const database = await loadDatabase(options, withoutEphemeral);
   const remotes: string[][] = [];
   for (let at = 0; at < members; at++)
-    remotes.push(listen === true ? [await freeRemote()] : listen === false ? [] : listen.slice(at, at + 1));
+    remotes.push(listen === true ? [await freeRemote()] : listen === false ? [] : listen.slice(at, at + 1).flat());
   const profile = profileOf(version);
   const engine = new Engine({ database, listen: remotes, folder, electionTimerMs, profile, clock });
   const cluster = new RunningCluster(engine);
