@@ -158,15 +158,9 @@ importers:
       '@ovnha/runner':
         specifier: workspace:*
         version: link:../packages/runner
-      '@ovnha/server':
-        specifier: workspace:*
-        version: link:../packages/server
       '@ovnha/simulator':
         specifier: workspace:*
         version: link:../packages/simulator
-      '@ovnha/testkit':
-        specifier: workspace:*
-        version: link:../packages/testkit
       prom-client:
         specifier: 'catalog:'
         version: 15.1.3

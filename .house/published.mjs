@@ -118,6 +118,9 @@ export function checkPublished(archives) {
         for (const { path } of nodes)
           for (const args of [["--version"], ["sim", "plan", "--seeds", "1"], ["sim", "list"]])
             output(path, ["ovnha.mjs", ...args], { cwd: alone, env: { PATH: "/usr/bin:/bin", HOME: alone } });
+        // A sandbox serves until it is ended.
+        const serve = `exec 3< <(exec "$0" ovnha.mjs sandbox --foreground); read -t 60 line <&3; kill $!; [ "$line" = ready ]`;
+        for (const { path } of nodes) output("bash", ["-c", serve, path], { cwd: alone });
       } finally {
         rmSync(alone, { recursive: true });
       }

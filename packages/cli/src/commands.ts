@@ -47,6 +47,7 @@ export const COMMANDS: readonly CommandEntry[] = [
   { name: "restore", summary: "rebuild the cluster from a backup", load: () => import("./change/restore.ts") },
   { name: "file", summary: "read database files", commands: FILE },
   { name: "sim", summary: "simulate restarts, faults and lost disks", commands: SIM },
+  { name: "sandbox", summary: "start a cluster to try things on", load: () => import("./sandbox/sandbox.ts") },
   { name: "types", summary: "print a schema as TypeScript", load: () => import("./types/types.ts") },
   {
     name: "metrics",

@@ -4,13 +4,14 @@ import { setMaxListeners } from "node:events";
 import { EXIT } from "./exit.ts";
 import { liveLine, visible, writer } from "./output.ts";
 import { askOn } from "./prompt.ts";
-import type { Screen, Terminal } from "./terminal.ts";
+import type { Keys, Screen, Terminal } from "./terminal.ts";
 
 /** The reader has gone (EPIPE), or the terminal was closed (EIO). */
 const GONE: ReadonlySet<string> = new Set(["EPIPE", "EIO"]);
 /** A terminal and a launcher such as npm can both pass on the same Ctrl-C. Signals within this time count as one. */
 const SAME_SIGNAL_MS = 300;
 const CTRL_C = "\u0003";
+const ESCAPE = 0x1b;
 
 /**
  * The first Ctrl-C aborts `signal`, so that the command ends gracefully; a second one ends the process. The command goes on
@@ -60,9 +61,9 @@ export function processTerminal(): Terminal {
         ? (question, signal) => askOn(stdin, stderr, visible(question), signal)
         : undefined,
     progress: stderr.isTTY === true ? liveLine(stderr) : { show: () => {}, clear: () => {} },
-    openScreen: async (): Promise<Screen> => {
+    openScreen: async (keys): Promise<Screen> => {
       const { default: logUpdate } = await import("log-update");
-      const release = onKeys(stdin, { q: () => abort.abort(), [CTRL_C]: onSignal });
+      const release = onKeys(stdin, { q: () => abort.abort(), ...keys, [CTRL_C]: onSignal });
       return {
         show: (text) => logUpdate(visible(text)),
         close: () => {
@@ -75,9 +76,11 @@ export function processTerminal(): Terminal {
 }
 
 /** Calls a function for each key, until the returned function is called. Meanwhile, Ctrl-C is a key and not a signal. */
-function onKeys(stdin: NodeJS.ReadStream, keys: Readonly<Record<string, () => void>>): () => void {
+function onKeys(stdin: NodeJS.ReadStream, keys: Keys): () => void {
   if (stdin.isTTY !== true) return () => {};
   const onData = (pressed: Buffer): void => {
+    // An arrow or a function key is a sequence that ends with a letter or has digits.
+    if (pressed[0] === ESCAPE) return;
     for (const key of pressed.toString()) keys[key]?.();
   };
   stdin.setRawMode(true).on("data", onData).resume();

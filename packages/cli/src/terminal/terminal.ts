@@ -22,9 +22,11 @@ export type Terminal = {
   readonly progress: LiveLine;
   /** The most variations in which a plan is rehearsed. Tests lower it. */
   readonly variationsMax?: number;
-  /** Text that replaces itself; for `watch`. */
-  readonly openScreen: () => Promise<Screen>;
+  /** Text that replaces itself; for `watch` and `sandbox`. `keys` are called by their letters; by default, `q` is like Ctrl-C. */
+  readonly openScreen: (keys?: Keys) => Promise<Screen>;
 };
+
+export type Keys = Readonly<Record<string, () => void>>;
 
 export type Screen = { readonly show: (text: string) => void; readonly close: () => void };
 

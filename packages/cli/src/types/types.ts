@@ -1,11 +1,11 @@
 /** `ovnha types`: prints the schema of a server or a file as a TypeScript module. */
-import { readFile } from "node:fs/promises";
-import { type Json, parseJsonExact, parseSchema, printSchemaModule } from "@ovnha/ovsdb/core";
+import { type Json, parseSchema, printSchemaModule } from "@ovnha/ovsdb/core";
 import type { Command } from "commander";
 import type { CommandContext } from "../command.ts";
 import { UsageError } from "../terminal/errors.ts";
 import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
+import { readSchemaFile } from "./schema-file.ts";
 
 type Options = { readonly db?: string; readonly docs?: boolean; readonly importFrom: string; readonly json?: boolean };
 
@@ -33,18 +33,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
 }
 
 async function schemaOfFile(path: string, database: string | undefined): Promise<Json> {
-  const text = await readFile(path, "utf8").catch((error: NodeJS.ErrnoException) => {
-    if (error.code !== "ENOENT") throw error;
-    throw new UsageError(`${path} does not exist; give a file, or a server that begins with tcp:, ssl: or unix:`);
-  });
-  if (text.startsWith("OVSDB "))
-    throw new UsageError(`${path} is a database, not a schema; print its schema with: ovsdb-tool db-schema ${path}`);
-  let json: Json;
-  try {
-    json = parseJsonExact(text);
-  } catch (error) {
-    throw new UsageError(`${path} is not valid JSON: ${(error as Error).message}`);
-  }
+  const json = await readSchemaFile(path, "give a file, or a server that begins with tcp:, ssl: or unix:");
   const name = typeof json === "object" && json !== null && "name" in json ? json["name"] : undefined;
   if (database !== undefined && name !== database)
     throw new UsageError(`${path} holds the schema ${String(name)}, not ${database}`);

@@ -1,12 +1,14 @@
 /** A terminal that remembers what was printed, and `ovnha` run in it. */
 import { runOvnha } from "../../src/program.ts";
-import type { Screen, Terminal } from "../../src/terminal/terminal.ts";
+import type { Keys, Screen, Terminal } from "../../src/terminal/terminal.ts";
 
 export type FakeTerminal = Terminal & {
   readonly text: () => string;
   readonly errors: () => string;
   /** What the live screen showed, one after another. */
   readonly screens: readonly string[];
+  /** Presses a key of the live screen. */
+  readonly press: (key: string) => void;
   readonly abort: () => void;
   readonly isClosed: () => boolean;
 };
@@ -30,6 +32,7 @@ export function fakeTerminal(options: FakeOptions = {}): FakeTerminal {
   const screens: string[] = [];
   const { answer } = options;
   let [text, errors, isClosed] = ["", "", false];
+  let keys: Keys = {};
   return {
     out: (more) => {
       text += more;
@@ -46,12 +49,16 @@ export function fakeTerminal(options: FakeOptions = {}): FakeTerminal {
     ask: answer === undefined ? undefined : async (question) => answer(question),
     progress: { show: () => options.onProgress?.(() => controller.abort()), clear: () => {} },
     variationsMax: 20,
-    openScreen: async (): Promise<Screen> => ({
-      show: (shown) => screens.push(shown),
-      close: () => {
-        isClosed = true;
-      },
-    }),
+    openScreen: async (given = {}): Promise<Screen> => {
+      keys = given;
+      return {
+        show: (shown) => screens.push(shown),
+        close: () => {
+          isClosed = true;
+        },
+      };
+    },
+    press: (key) => keys[key]?.(),
     text: () => text,
     errors: () => errors,
     screens,

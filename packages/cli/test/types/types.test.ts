@@ -113,7 +113,7 @@ describe("ovnha types", () => {
     ],
     ["missing file", ["nope"], 64, /nope does not exist; give a file, or a server that begins with tcp:/],
     ["broken JSON", [put("broken", "{")], 64, /broken is not valid JSON: JSON text is not valid at character 1/],
-    ["bad schema", [put("bad", "{}")], 3, /schema, name: /],
+    ["bad schema", [put("bad", "{}")], 64, /schema, name: /],
     ["server down", ["tcp:127.0.0.1:1"], 3, /^ovnha: .*127\.0\.0\.1:1/],
   ])("%s", async (_title, args, code, message) => {
     const result = await run("types", ...args);
