@@ -6,7 +6,7 @@ import { inLab } from "./lab.ts";
 /** Some findings need several observations, so that an ordinary election is not reported as a failure. */
 const OBSERVATIONS = 3;
 
-await inLab({ about: "Prints health, findings and remedies of both databases.", isSafe: true }, async (lab) => {
+await inLab({ about: "Prints health, findings and remedies.", onSite: "only observes" }, async (lab) => {
   const { site } = lab;
   let history: History | undefined;
   const examine = async (): Promise<void> => {
@@ -33,7 +33,7 @@ await inLab({ about: "Prints health, findings and remedies of both databases.", 
   for (const number of ["first", "second"]) {
     const leader = await lab.leader();
     console.log(`\nThe ${number} leader of OVN_Northbound, ${leader}, is killed`);
-    await lab.kill(leader);
+    await lab.act("kill", leader);
     if (number === "first") await lab.leader();
     await examine();
   }

@@ -6,7 +6,7 @@ import { fillRegistry } from "@ovnha/cluster/metrics";
 import { Gauge } from "prom-client";
 import { inLab } from "./lab.ts";
 
-await inLab({ about: "Serves the metrics of both databases to Prometheus.", isSafe: true }, async (lab) => {
+await inLab({ about: "Serves metrics to Prometheus.", onSite: "only observes, until Ctrl-C" }, async (lab) => {
   let history: History | undefined;
   const server = createServer(async (_request, response) => {
     try {
@@ -23,14 +23,14 @@ await inLab({ about: "Serves the metrics of both databases to Prometheus.", isSa
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/metrics`;
   console.log(`metrics: ${url}\nalert rules: node_modules/@ovnha/cluster/alerts/ovn-cluster.rules.yaml`);
-  if (!lab.isOwn) return void process.once("SIGINT", () => server.close());
+  if (!lab.isOwn) return;
   const scrape = async (): Promise<string> => {
     const lines = (await (await fetch(url)).text()).split("\n");
     return lines.filter((line) => /^(ovn_cluster_(quorum|fault_tolerance|leaders)|my_tool_up)/.test(line)).join("\n");
   };
   console.log(await scrape());
-  const follower = (await lab.leader()) === "master1" ? "master2" : "master1";
-  await lab.kill(follower);
+  const follower = (await lab.leader()) === "member1" ? "member2" : "member1";
+  await lab.act("kill", follower);
   console.log(`\nThe server of OVN_Northbound on ${follower} is killed\n${await scrape()}`);
   server.close();
   server.closeAllConnections();

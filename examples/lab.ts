@@ -1,84 +1,144 @@
-/** Where an example runs: three masters that live as long as the example, or the cluster that `--site` describes. */
-import { basename } from "node:path";
+/** Where an example runs: an `ovnha sandbox` that lives as long as the example, or the cluster that `--site` describes. */
+import { randomUUID } from "node:crypto";
+import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { basename, join } from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { readSite, type Site, tlsOf } from "@ovnha/cluster";
-import { type OpenOptions, OutcomeUnknownError, TransportError } from "@ovnha/ovsdb";
-import { realOvs } from "@ovnha/testkit";
-import { type RealSite, type SiteDatabase, startSite } from "@ovnha/testkit/site";
-
-export const INSTALL_HINT =
-  "This needs ovsdb-server: apt-get install openvswitch-switch openvswitch-common ovn-common ovn-central";
+import { hostRunners, observe, readSite, serverRowOf, type Site, tlsOf, unixctl } from "@ovnha/cluster";
+import { type OpenOptions, openDatabase, OutcomeUnknownError, TransportError } from "@ovnha/ovsdb";
+import { OVN_Northbound } from "./northbound.ts";
+import { ovnha } from "./ovnha.ts";
 
 export interface Example {
+  /** What follows `npm`. Default: `run example:NAME`. */
+  readonly name?: string;
   readonly about: string;
-  /** Default: both. */
-  readonly databases?: readonly SiteDatabase[];
-  /** The example changes nothing in a cluster that is not its own, so it accepts `--site`. */
-  readonly isSafe?: boolean;
+  /** What the example does to the cluster of `--site`. Undefined: it accepts no `--site`. */
+  readonly onSite?: string;
 }
+
+export const WRITES_ONE_SWITCH = "adds one switch named ovnha-example-…, and removes it";
+
+/** Limit for an election, for a command of the sandbox, and for the copy of a file, in ms. */
+export const WAIT_MS = 60_000;
 
 export class Lab {
   readonly site: Site;
-  readonly #own: RealSite | undefined;
+  /** For files of the example. It is removed at the end. */
+  readonly folder: string;
+  readonly #control: string | undefined;
 
-  constructor(site: Site, own?: RealSite) {
+  constructor(site: Site, folder: string, control?: string) {
     this.site = site;
-    this.#own = own;
+    this.folder = folder;
+    this.#control = control;
   }
 
   /** False for the cluster of `--site`. */
   get isOwn(): boolean {
-    return this.#own !== undefined;
+    return this.#control !== undefined;
   }
 
-  /** What `openDatabase` needs to reach all members. */
-  connection(key: SiteDatabase = "nb"): Pick<OpenOptions, "remote" | "tls"> {
-    return { remote: this.site.members.flatMap(({ remotes }) => remotes[key] ?? []), tls: tlsOf(this.site) };
+  get members(): string[] {
+    return this.site.members.filter(({ serves }) => serves.includes("nb")).map(({ name }) => name);
   }
 
-  file(member: string, key: SiteDatabase = "nb"): string {
-    return this.#servers().member(member).databases[key].file;
+  /** What `openDatabase` needs to reach all members of the Northbound database. */
+  connection(): Pick<OpenOptions, "remote" | "tls"> {
+    return { remote: this.site.members.flatMap(({ remotes }) => remotes.nb ?? []), tls: tlsOf(this.site) };
   }
 
-  /** Waits until a member leads. */
-  leader(key: SiteDatabase = "nb"): Promise<string> {
-    return this.#servers().leader(key);
+  /** Waits until a member leads the Northbound database, and returns its name. */
+  async leader(): Promise<string> {
+    for (const endMs = performance.now() + WAIT_MS; performance.now() < endMs; await pause(50)) {
+      const { databases } = await observe(this.site, { databases: ["nb"], extras: [] });
+      const leader = databases[0]?.members.find((one) => serverRowOf(one)?.leader && serverRowOf(one)?.connected);
+      if (leader !== undefined) return leader.member;
+    }
+    throw new Error(`no member leads after ${WAIT_MS / 1000} s; find the cause with: ovnha doctor`);
   }
 
-  /** Kills the server of a member, as a power cut does. */
-  kill(member: string, key: SiteDatabase = "nb"): Promise<void> {
-    return this.#servers().kill(member, key);
+  /** Copies the Northbound file of a member from its host, and returns the path of the copy. */
+  async copyFile(member: string): Promise<string> {
+    const file = this.site.members.find(({ name }) => name === member)?.databases.nb.file ?? "";
+    const copy = join(this.folder, `${encodeURIComponent(member)}.db`);
+    writeFileSync(copy, "");
+    const onStdout = (chunk: Uint8Array): void => appendFileSync(copy, chunk);
+    const result = await hostRunners(this.site)[member]?.run("cat", ["--", file], { onStdout, timeoutMs: WAIT_MS });
+    if (result?.exitCode !== 0) throw new Error(`cannot read the file of ${member}: ${result?.stderr.trim()}`);
+    return copy;
   }
 
-  #servers(): RealSite {
-    if (this.#own === undefined) throw new Error("an example must not touch the servers of another cluster");
-    return this.#own;
+  /** Does something to a member of the sandbox. `kill` is a power cut; `wipe` also loses the disk. */
+  async act(verb: "kill" | "wipe" | "start", member: string): Promise<void> {
+    await unixctl(this.#ownControl(), { timeoutMs: WAIT_MS }).call(verb, [member]);
+  }
+
+  /** Gives the sandbox something to lose. */
+  async addSwitches(count: number): Promise<void> {
+    this.#ownControl();
+    await using db = await openDatabase(OVN_Northbound, this.connection());
+    await writeSurely(() =>
+      db.transact((tx) => {
+        for (let number = 0; number < count; number++) tx.insert("Logical_Switch", { name: `sw${number}` });
+      }),
+    );
+  }
+
+  /** Returns the names of all switches, as a new client sees them. */
+  async switches(): Promise<Set<string>> {
+    await using db = await openDatabase(OVN_Northbound, this.connection());
+    return new Set((await db.select("Logical_Switch", { columns: ["name"] })).map(({ name }) => name));
+  }
+
+  #ownControl(): string {
+    if (this.#control === undefined) throw new Error("an example must not do this to the cluster of --site");
+    return this.#control;
   }
 }
 
-/** Runs an example to its end. Exit codes: 0 it worked, 1 it failed, 64 wrong arguments. */
+/** Returns a name for a row of an example, which no row of yours has. */
+export function exampleName(): string {
+  return `ovnha-example-${randomUUID().slice(0, 8)}`;
+}
+
+/** Starts a sandbox, and ends it when `run` has ended. */
+export async function inSandbox(folder: string, run: (lab: Lab) => Promise<void>): Promise<void> {
+  await using sandbox = ovnha(["sandbox", "--json"], "pipe");
+  for await (const line of sandbox.lines) {
+    const { site, control } = JSON.parse(line) as { readonly site?: string; readonly control?: string };
+    if (site !== undefined) return await run(new Lab(await readSite(site), folder, control));
+  }
+  throw new Error("the sandbox did not start");
+}
+
+/** Runs an example to its end. Exit codes: 0 it worked, 1 it failed, 64 wrong arguments, 130 interrupted. */
 export async function inLab(example: Example, run: (lab: Lab) => Promise<void>): Promise<void> {
-  const { about, databases, isSafe = false } = example;
-  const name = basename(process.argv[1] ?? "", ".ts");
-  const site = "\n\n  --site FILE  use the cluster of this site file; nothing in it is changed";
-  const usage = `Usage: npm run example:${name}${isSafe ? " -- [--site FILE]" : ""}\n\n${about}\nIt starts its own servers on this machine.${isSafe ? site : ""}`;
-  const options = { site: { type: "string" }, help: { type: "boolean" } } as const;
-  let values: { readonly site?: string | undefined; readonly help?: boolean | undefined };
+  const { name = `run example:${basename(process.argv[1] ?? "", ".ts")}`, about, onSite } = example;
+  const usage = [
+    `Usage: npm ${name}${onSite === undefined ? "" : " -- [--site FILE]"}\n`,
+    about,
+    "It starts its own cluster on this machine, and needs no Open vSwitch.",
+    ...(onSite === undefined ? [] : [`\n  --site FILE  use your cluster instead: the example ${onSite}`]),
+  ].join("\n");
+  let values: { readonly site?: string | boolean | undefined; readonly help?: boolean | undefined };
   try {
-    ({ values } = parseArgs({ options }));
-    if (values.site !== undefined && !isSafe)
-      throw new Error("This example changes its cluster, so it accepts no --site.");
+    const site = onSite === undefined ? {} : { site: { type: "string" } as const };
+    ({ values } = parseArgs({ options: { ...site, help: { type: "boolean", short: "h" } } }));
   } catch (error) {
     console.error(`${(error as Error).message}\n\n${usage}`);
     process.exitCode = 64;
     return;
   }
   if (values.help === true) return console.log(usage);
+  const folder = mkdtempSync(join(tmpdir(), "ovnha-example-"));
+  process.once("exit", () => rmSync(folder, { recursive: true, force: true }));
+  // Without these, the process would end without the event "exit".
+  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.once(signal, () => process.exit(130));
   try {
-    if (values.site !== undefined) return await run(new Lab(await readSite(values.site)));
-    if (realOvs() === "skip") throw new Error(INSTALL_HINT);
-    await using own = await startSite(databases === undefined ? {} : { databases });
-    await run(new Lab(own.site, own));
+    if (typeof values.site === "string") return await run(new Lab(await readSite(values.site), folder));
+    await inSandbox(folder, run);
   } catch (error) {
     console.error((error as Error).message);
     process.exitCode = 1;

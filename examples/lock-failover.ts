@@ -1,29 +1,27 @@
 /** How does a second instance of a program take over from the first? */
 import { openDatabase } from "@ovnha/ovsdb";
-import { inLab } from "./lab.ts";
+import { exampleName, inLab, WRITES_ONE_SWITCH } from "./lab.ts";
 import { OVN_Northbound } from "./northbound.ts";
 
-await inLab(
-  { about: "Two instances share a lock. The second takes over when the first ends.", databases: ["nb"] },
-  async (lab) => {
-    const first = await openDatabase(OVN_Northbound, lab.connection());
-    await using second = await openDatabase(OVN_Northbound, lab.connection());
+const about = "Two instances share a lock. The second takes over when the first ends.";
 
-    const lock = await first.lock("my_controller");
-    console.log(`first:  holds the lock: ${lock.held}`);
-    console.log(`second: tryLock returns ${await second.tryLock("my_controller")}`);
+await inLab({ about, onSite: WRITES_ONE_SWITCH }, async (lab) => {
+  await using first = await openDatabase(OVN_Northbound, lab.connection());
+  await using second = await openDatabase(OVN_Northbound, lab.connection());
 
-    const waiting = second.lock("my_controller");
-    await first.transact((tx) => void tx.insert("Logical_Switch", { name: "made under the lock" }), { lock });
-    console.log("first:  wrote under the lock, and closes");
-    await first.close();
+  const lock = await first.lock("ovnha_example");
+  console.log(`first:  holds the lock: ${lock.held}`);
+  console.log(`second: tryLock returns ${await second.tryLock("ovnha_example")}`);
 
-    await using taken = await waiting;
-    console.log(`second: holds the lock: ${taken.held}`);
-    // The server refuses this write if the lock has been lost.
-    await second.transact((tx) => tx.where("Logical_Switch", { name: "made under the lock" }).delete(), {
-      lock: taken,
-    });
-    console.log("second: wrote under the lock");
-  },
-);
+  const name = exampleName();
+  const waiting = second.lock("ovnha_example");
+  console.log(`first:  adds the switch ${name} under the lock, and closes`);
+  await first.transact((tx) => void tx.insert("Logical_Switch", { name }), { lock });
+  await first.close();
+
+  await using taken = await waiting;
+  console.log(`second: holds the lock: ${taken.held}`);
+  // The server refuses this write if the lock has been lost.
+  await second.transact((tx) => tx.where("Logical_Switch", { name }).delete(), { lock: taken });
+  console.log("second: removed the switch under the lock");
+});

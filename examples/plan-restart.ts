@@ -3,15 +3,14 @@ import { observe } from "@ovnha/cluster";
 import { liveCluster, planWait } from "@ovnha/simulator";
 import { inLab } from "./lab.ts";
 
-await inLab(
-  { about: "Simulates restarts of a running cluster and prints a plan that works.", databases: ["nb"], isSafe: true },
-  async ({ site }) => {
-    const cluster = liveCluster(await observe(site));
-    const advice = await planWait({ ...cluster, how: "kill", downMs: 6000, wait: 2000 });
-    console.log(`2 s between two restarts: ${advice.asked.word}; ${advice.why}`);
-    const { smallestWaitMs, steps } = advice;
-    console.log(`smallest wait that works: ${smallestWaitMs === undefined ? "none" : `${smallestWaitMs / 1000} s`}`);
-    for (const { number, gate, commands } of steps)
-      console.log(`${number}. If ${gate.join(", ")}: ${commands.join("; ")}`);
-  },
-);
+const about = "Simulates restarts of a running cluster and prints a plan that works.";
+
+await inLab({ about, onSite: "only observes" }, async ({ site }) => {
+  const cluster = liveCluster(await observe(site));
+  const advice = await planWait({ ...cluster, how: "kill", downMs: 6000, wait: 2000 });
+  console.log(`2 s between two restarts: ${advice.asked.word}; ${advice.why}`);
+  const { smallestWaitMs, steps } = advice;
+  console.log(`smallest wait that works: ${smallestWaitMs === undefined ? "none" : `${smallestWaitMs / 1000} s`}`);
+  for (const { number, gate, commands } of steps)
+    console.log(`${number}. If ${gate.join(", ")}: ${commands.join("; ")}`);
+});

@@ -2,27 +2,20 @@
 import { observe } from "@ovnha/cluster";
 import { execute, planRestart, renderPlan } from "@ovnha/operations";
 import { openDatabase } from "@ovnha/ovsdb";
-import { inLab, writeSurely } from "./lab.ts";
+import { inLab } from "./lab.ts";
+import { OVN_Northbound } from "./northbound.ts";
+import { Writer } from "./writer.ts";
 
-await inLab({ about: "Restarts all members one after another while a client writes." }, async (lab) => {
+const about = "Restarts all members one after another while a client writes.";
+
+await inLab({ about, onSite: "only prints the plan" }, async (lab) => {
   const { site } = lab;
   const plan = planRestart(site, await observe(site));
   console.log(renderPlan(plan, { brief: true }));
+  if (!lab.isOwn) return;
 
-  await using db = await openDatabase("OVN_Northbound", lab.connection());
-  const stop = new AbortController();
-  let acknowledged = 0;
-  let longestMs = 0;
-  const writing = (async () => {
-    while (!stop.signal.aborted) {
-      const startMs = performance.now();
-      const name = `sw${acknowledged}`;
-      await writeSurely(() => db.transact((tx) => void tx.insert("Logical_Switch", { name })));
-      acknowledged++;
-      longestMs = Math.max(longestMs, performance.now() - startMs);
-    }
-  })();
-
+  await using db = await openDatabase(OVN_Northbound, lab.connection());
+  await using writer = new Writer(db);
   // Before each restart it waits until all members are back, have caught up, and agree on one leader.
   const result = await execute(plan, {
     site,
@@ -30,13 +23,12 @@ await inLab({ about: "Restarts all members one after another while a client writ
       if (progress.type === "done") console.log(`done: ${progress.step.title}`);
     },
   });
-  stop.abort();
-  await writing;
+  if (result.outcome === "stopped") throw new Error(`${result.reason}; ${result.remedy}`);
 
-  const rows = await db.select("Logical_Switch", { columns: ["name"] });
-  const names = new Set(rows.map(({ name }) => name));
-  const lost = Array.from({ length: acknowledged }, (_, i) => `sw${i}`).filter((name) => !names.has(name)).length;
-  console.log(`restart: ${result.outcome === "stopped" ? result.reason : result.outcome}`);
-  console.log(`${acknowledged} writes acknowledged, ${lost} lost; the longest took ${(longestMs / 1000).toFixed(2)} s`);
-  if (result.outcome !== "done" || lost > 0 || rows.length !== acknowledged) process.exitCode = 1;
+  const seconds = ((await writer.goesOn()) / 1000).toFixed(2);
+  const acknowledged = [...writer.acknowledged];
+  const there = await lab.switches();
+  const lost = acknowledged.filter((name) => !there.has(name)).length;
+  console.log(`${acknowledged.length} writes acknowledged, ${lost} lost; the longest pause was ${seconds} s`);
+  if (lost > 0) process.exitCode = 1;
 });

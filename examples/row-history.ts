@@ -1,31 +1,36 @@
 /** Who changed this row, and when? The database file of a member has every change since its last compaction. */
 import { history, openDbFile } from "@ovnha/dbfile";
 import { openDatabase } from "@ovnha/ovsdb";
-import { inLab } from "./lab.ts";
+import { exampleName, inLab, WRITES_ONE_SWITCH } from "./lab.ts";
+import { OVN_Northbound } from "./northbound.ts";
 
-await inLab(
-  { about: "Reads the history of a logical switch from a member's file.", databases: ["nb"] },
-  async (lab) => {
-    await using db = await openDatabase("OVN_Northbound", lab.connection());
-    const { made } = await db.transact((tx) => {
-      tx.comment("ada: a switch for the green team");
-      return { made: tx.insert("Logical_Switch", { name: "green" }) };
-    });
+const about = "Reads the history of a logical switch from a member's file.";
+
+await inLab({ about, onSite: WRITES_ONE_SWITCH }, async (lab) => {
+  await using db = await openDatabase(OVN_Northbound, lab.connection());
+  const name = exampleName();
+  console.log(`the switch ${name} is added, renamed and removed`);
+  const { made } = await db.transact((tx) => {
+    tx.comment("ada: a switch for the green team");
+    return { made: tx.insert("Logical_Switch", { name: `${name}-green` }) };
+  });
+  try {
     await db.transact((tx) => {
       tx.comment("bob: the team has a new name");
-      tx.row("Logical_Switch", made).update({ name: "blue" });
+      tx.row("Logical_Switch", made).update({ name: `${name}-blue` });
     });
+  } finally {
     await db.transact((tx) => {
       tx.comment("eve: the team is gone");
       tx.row("Logical_Switch", made).delete();
     });
-    using file = await openDbFile(lab.file(await lab.leader()));
-    for await (const change of history(file, { table: "Logical_Switch", uuid: made })) {
-      const when = change.dateMs === undefined ? "at an unknown time" : new Date(change.dateMs).toISOString();
-      const what = Object.entries(change.columns)
-        .map(([column, { before, after }]) => `${column}: ${String(before)} → ${String(after)}`)
-        .join(", ");
-      console.log(`${when}  ${change.kind}  ${change.comment ?? "(no comment)"}  ${what}`);
-    }
-  },
-);
+  }
+  using file = await openDbFile(await lab.copyFile(await lab.leader()));
+  for await (const change of history(file, { table: "Logical_Switch", uuid: made })) {
+    const when = change.dateMs === undefined ? "at an unknown time" : new Date(change.dateMs).toISOString();
+    const what = Object.entries(change.columns)
+      .map(([column, { before, after }]) => `${column}: ${String(before)} → ${String(after)}`)
+      .join(", ");
+    console.log(`${when}  ${change.kind}  ${change.comment ?? "(no comment)"}\n    ${what}`);
+  }
+});

@@ -1,36 +1,40 @@
 /** How do many writers change one row and lose nothing? An edit that another writer has overtaken runs again on the new value. */
 import { openDatabase } from "@ovnha/ovsdb";
-import { inLab } from "./lab.ts";
+import { exampleName, inLab, WRITES_ONE_SWITCH } from "./lab.ts";
 import { OVN_Northbound } from "./northbound.ts";
 
 const WRITERS = 10;
+const about = "Ten writers read a counter and add one to it. No increment is lost.";
 
-await inLab(
-  { about: "Ten writers read a counter and add one to it. No increment is lost.", databases: ["nb"] },
-  async (lab) => {
-    await using db = await openDatabase(OVN_Northbound, lab.connection());
-    const { counter } = await db.transact((tx) => ({
-      counter: tx.insert("Logical_Switch", { name: "counter", other_config: { n: "0" } }),
-    }));
-    let runs = 0;
-    await Promise.all(
-      Array.from({ length: WRITERS }, async () => {
-        await using own = await openDatabase(OVN_Northbound, lab.connection());
-        await using nb = await own.replicate({ Logical_Switch: ["other_config"] });
-        await own.edit(
-          nb,
-          (tx) => {
-            runs++;
-            const row = tx.read(nb.Logical_Switch, counter);
-            if (row === undefined) throw new Error("the counter is gone");
-            const next = Number(row.other_config.get("n")) + 1;
-            tx.update(row, { other_config: new Map(row.other_config).set("n", String(next)) });
-          },
-          { attempts: 100 },
-        );
-      }),
-    );
+await inLab({ about, onSite: WRITES_ONE_SWITCH }, async (lab) => {
+  await using db = await openDatabase(OVN_Northbound, lab.connection());
+  const name = exampleName();
+  console.log(`the counter is in the switch ${name}, which is removed at the end`);
+  const { counter } = await db.transact((tx) => ({
+    counter: tx.insert("Logical_Switch", { name, other_config: { n: "0" } }),
+  }));
+  let runs = 0;
+  try {
+    await Promise.all(Array.from({ length: WRITERS }, addOne));
     const [row] = await db.select("Logical_Switch", { where: { _uuid: counter }, columns: ["other_config"] });
     console.log(`${WRITERS} writers, ${runs} runs, counter = ${row?.other_config.get("n")}`);
-  },
-);
+  } finally {
+    await db.transact((tx) => tx.row("Logical_Switch", counter).delete());
+  }
+
+  async function addOne(): Promise<void> {
+    await using own = await openDatabase(OVN_Northbound, lab.connection());
+    await using nb = await own.replicate({ Logical_Switch: ["other_config"] });
+    await own.edit(
+      nb,
+      (tx) => {
+        runs++;
+        const row = tx.read(nb.Logical_Switch, counter);
+        if (row === undefined) throw new Error("the counter is gone");
+        const next = Number(row.other_config.get("n")) + 1;
+        tx.update(row, { other_config: new Map(row.other_config).set("n", String(next)) });
+      },
+      { attempts: 100 },
+    );
+  }
+});

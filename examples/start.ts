@@ -1,132 +1,104 @@
-/**
- * `npm start`: a cluster survives the loss of its leader; how one is lost by restarts, and the plan that loses nothing. `npm start -- --real` shows
- * the same on three real ovsdb-servers.
- */
+/** `npm start`: a cluster survives the loss of its leader, is destroyed by careless restarts, and is brought back. */
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { parseArgs } from "node:util";
-import { failOver } from "./fail-over.ts";
-import { findScenario, planWait, report, type Run, type Scenario, simulate, sweep, timeline } from "@ovnha/simulator";
+import { pathToFileURL } from "node:url";
+import { assess, type DatabaseVerdict, watch } from "@ovnha/cluster";
+import { openDatabase } from "@ovnha/ovsdb";
+import { findScenario, report, simulate } from "@ovnha/simulator";
+import { inLab, type Lab, WAIT_MS } from "./lab.ts";
+import { OVN_Northbound } from "./northbound.ts";
+import { ovnha } from "./ovnha.ts";
+import { Writer } from "./writer.ts";
 
-const usage = `Usage: npm start -- [--real]
+const about = `Kills the leader of a cluster while a client writes, wipes two of its three
+disks, and repairs it with "ovnha recover". It takes about a minute.`;
 
-Kills the leader of a small cluster while a client writes to it. Then it simulates three masters that an operator restarts one after another: too fast, with wiped disks, and safely.
-It takes about ten seconds and writes a report for a browser.
+const REPORTS = [
+  { name: "s1", file: "too-fast.html", text: "Restarts 2 s apart" },
+  { name: "s5", file: "wiped.html", text: "Restarts with wiped disks" },
+  { name: "s2", file: "safe.html", text: "Restarts that wait until the cluster is healthy" },
+];
 
-  --real   use three real ovsdb-servers, and a client that writes all the time
-  --help   print this text`;
+const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
 
-const TRIES = 100;
-const tell = (text = ""): void => console.log(text);
+await inLab({ name: "start", about }, async (lab) => {
+  console.log("Three masters hold the Northbound database of OVN. Two of them must agree, or");
+  console.log("the network cannot change. Here they run on this machine, and a client adds");
+  console.log("switches all the time.");
+  await using db = await openDatabase(OVN_Northbound, lab.connection());
+  await using writer = new Writer(db);
+  await writer.goesOn();
+  await show(lab, "status");
+  await killLeader(lab, writer);
+  // Operations examine the hosts with the tools of Linux.
+  if (process.platform === "linux") await wipeAndRecover(lab, writer);
+  else console.log("\nOn Linux, two disks are now wiped, and ovnha recover repairs the cluster.");
+  writeReports();
+  console.log("\nBreak a cluster yourself:  npm run ovnha -- sandbox");
+});
 
-/** Shows what is under way, on a terminal only. The next text replaces it. */
-function progress(text: string): void {
-  if (process.stderr.isTTY) process.stderr.write(`\r\x1b[K${text}`);
+async function killLeader(lab: Lab, writer: Writer): Promise<void> {
+  const killed = await lab.leader();
+  console.log(`\n1. The leader, ${killed}, is killed.\n`);
+  await lab.act("kill", killed);
+  const pauseMs = await writer.goesOn();
+  console.log(`   ${await lab.leader()} took over. The client followed it, after ${seconds(pauseMs)} without writes.`);
+  await lab.act("start", killed);
+  await countLosses(lab, writer);
 }
 
-type Page = { readonly file: string; readonly text: string; readonly scenario: Scenario; readonly run: Run };
-
-async function chapter(number: number, text: string, what: string): Promise<{ page: Page; isExpected: boolean }> {
-  const scenario = findScenario(what);
-  tell(`\n${number}. ${text}\n`);
-  const run = simulate(scenario, { seed: 1, trace: "full" });
-  for (const line of timeline(run, 90)) tell(`   ${line}`);
-  const many = await sweep(scenario, {
-    seeds: TRIES,
-    workers: 1,
-    onProgress: (done, of) => progress(`chapter ${number} of 3: ${done} of ${of} tries`),
-  });
-  progress("");
-  const { configured, needed, alive, ghosts } = run.quorum;
-  tell(`\n   verdict   ${run.verdict.word}: ${run.verdict.text}`);
-  tell(
-    `   quorum    ${needed} of ${configured} must agree; ${alive} run${ghosts > 0 ? `; ${ghosts} of the ${configured} are ghosts: ids that no server has any more` : ""}`,
-  );
-  tell(`   recovery  ${run.verdict.recovery}`);
-  const counted = Object.entries(many.words).filter(([, count]) => count > 0);
-  const { p50, max } = many.outageMs;
-  const seconds = (ms: number): string => `${(ms / 1000).toFixed(ms < 10_000 ? 1 : 0)} s`;
-  const pause =
-    max === 0
-      ? "writes never stop"
-      : p50 < 100
-        ? `writes pause for ${seconds(max)} at worst`
-        : `no writes for ${seconds(p50)} (median), ${seconds(max)} at worst`;
-  const tries = counted.map(([word, count]) => `${word} in ${count}`).join(", ");
-  tell(`   chance    ${tries} of ${many.seeds} tries; ${many.words.permanent > 0 ? "the pause never ends" : pause}`);
-  tell(`   why       ${wrapped(scenario.reason)}`);
-  const page = { file: `${number}-${scenario.name}.html`, text: `${number}. ${text}`, scenario, run };
-  return { page, isExpected: many.failedCount === 0 && many.failures.length === 0 };
+async function wipeAndRecover(lab: Lab, writer: Writer): Promise<void> {
+  const survivor = await lab.leader();
+  const wiped = lab.members.filter((name) => name !== survivor);
+  console.log(`\n2. An operator restarts ${wiped.join(" and ")}, and does not wait between them.`);
+  console.log("   At boot, a script overwrites their database folders. They return as new");
+  console.log("   servers, and their old ids remain as ghosts that count but never vote.");
+  for (const name of wiped) await lab.act("wipe", name);
+  for (const name of wiped) await lab.act("start", name);
+  await untilLeaderless(lab);
+  console.log("\n3. This cluster never heals without help. One command repairs it.");
+  if ((await show(lab, "recover", "--yes")) !== 0) throw new Error("the recovery failed");
+  console.log(`\n   The same client writes again, after ${seconds(await writer.goesOn())} without writes.`);
+  await countLosses(lab, writer);
 }
 
-/** In lines of about a hundred characters, under the first. */
-function wrapped(text: string): string {
-  return text.replace(/(.{60,96}?) /g, "$1\n             ");
+async function untilLeaderless({ site }: Lab): Promise<void> {
+  await using updates = watch(site, { signal: AbortSignal.timeout(WAIT_MS) });
+  for await (const { observation } of updates) {
+    const [{ leader, quorum }] = assess(observation).databases as [DatabaseVerdict];
+    if (leader !== undefined) continue;
+    console.log(
+      `\n   No member leads: ${quorum.needed} of ${quorum.configured} ids must agree. The client cannot write.`,
+    );
+    return;
+  }
+  throw new Error(`a member still leads after ${seconds(WAIT_MS)}`);
 }
 
-async function plan(): Promise<void> {
-  progress("trying plans");
-  const masters = {
-    members: 3,
-    electionTimerMs: 1000,
-    order: ["m2", "m3", "m1"],
-    downMs: 6000,
-    profile: "3.7.1",
-    seeds: 20,
-  };
-  const found = await planWait({ ...masters, how: "exit", wait: "healthy" });
-  progress("");
-  const wait =
-    found.smallestWaitMs === undefined
-      ? "no fixed wait is safe"
-      : `without a gate, wait at least ${found.smallestWaitMs / 1000} s between two stops (each master is down for 6 s here)`;
-  tell(`   the plan  ${found.steps.map(({ member }) => member).join(", then ")}: followers first, the leader last`);
-  tell(`   its gate  ${found.steps[0]?.gate.join("\n             ")}`);
-  tell(`   or else   ${wait}`);
+async function countLosses(lab: Lab, writer: Writer): Promise<void> {
+  const acknowledged = [...writer.acknowledged];
+  const there = await lab.switches();
+  const lost = acknowledged.filter((name) => !there.has(name)).length;
+  console.log(`   ${acknowledged.length} writes were acknowledged, and ${lost} of them are missing.`);
+  if (lost > 0) process.exitCode = 1;
 }
 
-/** Writes a page for each chapter, with links between them. Returns the path of the first. */
-function write(pages: readonly Page[]): string {
+/** Runs a command on the sandbox, and returns its exit code. What ovnha remembers is removed with the folder of the lab. */
+async function show({ site, folder }: Lab, ...args: readonly string[]): Promise<number | null> {
+  console.log(`\n$ ovnha ${args.join(" ")}`);
+  await using command = ovnha(args, "inherit", { OVNHA_SITE: site.path, XDG_STATE_HOME: folder });
+  return await command.exitCode;
+}
+
+function writeReports(): void {
+  console.log("\n4. The simulator shows such restarts message by message, in a browser:\n");
   const folder = mkdtempSync(join(tmpdir(), "ovnha-story-"));
-  for (const { file, scenario, run } of pages) {
-    const links = pages.map((each) => ({ text: each.text, href: each.file, isHere: each.file === file }));
+  for (const { name, file, text } of REPORTS) {
+    const scenario = findScenario(name);
+    const run = simulate(scenario, { seed: 1, trace: "full" });
+    const links = REPORTS.map((each) => ({ text: each.text, href: each.file, isHere: each.file === file }));
     writeFileSync(join(folder, file), report(run, { title: scenario.title, reason: scenario.reason, links }));
+    console.log(`   ${text} (verdict: ${run.verdict.word})\n     ${pathToFileURL(join(folder, file))}`);
   }
-  return join(folder, pages[0]?.file ?? "");
 }
-
-async function main(): Promise<number> {
-  let values: { real?: boolean | undefined; help?: boolean | undefined };
-  try {
-    ({ values } = parseArgs({ options: { real: { type: "boolean" }, help: { type: "boolean", short: "h" } } }));
-  } catch (error) {
-    console.error(`${(error as Error).message}\n\n${usage}`);
-    return 64;
-  }
-  if (values.help === true) {
-    tell(usage);
-    return 0;
-  }
-  if (values.real === true) return (await import("./start-real.ts")).startReal();
-  tell("Three masters hold the databases of OVN. Two of the three must run and agree, or the network cannot change.");
-  tell("\nOne server dies. Here three run in this process, and a client writes to them all the time.\n");
-  progress("a client writes …");
-  const { killed, next, acknowledged, lost, longestMs } = await failOver();
-  progress("");
-  tell(`   ${killed} led and was killed. ${next} took over: one write waited for ${(longestMs / 1000).toFixed(1)} s.`);
-  tell(`   ${acknowledged} writes were acknowledged, and ${lost} of them are missing.`);
-  tell("\nAn operator restarts all three. This is a simulation; tests compare it with real servers.");
-  const chapters = [
-    await chapter(1, "One after another, 2 s apart, each down for 6 s", "s1"),
-    await chapter(2, "Each waits until the one before has joined again, but the disks are wiped at boot", "s5"),
-    await chapter(3, "Each waits until the cluster is healthy, and stops gracefully", "s2"),
-  ];
-  await plan();
-  tell(`\nThe report, for a browser: ${write(chapters.map(({ page }) => page))}`);
-  tell("A plan for your cluster:   npm run sim -- plan --down 40s --timer 5s");
-  tell("On real servers:           npm start -- --real");
-  return lost === 0 && chapters.every(({ isExpected }) => isExpected) ? 0 : 1;
-}
-
-process.exitCode = await main();

@@ -3,29 +3,28 @@ import { openDatabase } from "@ovnha/ovsdb";
 import { inLab, writeSurely } from "./lab.ts";
 import { OVN_Northbound } from "./northbound.ts";
 
-await inLab(
-  { about: "Prints the logical switches and every change.", databases: ["nb"], isSafe: true },
-  async (lab) => {
-    await using db = await openDatabase(OVN_Northbound, lab.connection());
-    await using nb = await db.replicate({ Logical_Switch: ["name", "external_ids"] });
-    await Promise.all(lab.isOwn ? [follow(), write()] : [follow()]);
+const about = "Prints the logical switches and every change.";
 
-    async function follow(): Promise<void> {
-      for await (const change of nb.Logical_Switch.changes()) {
-        const old = change.kind === "update" ? ` (was ${JSON.stringify(change.old)})` : "";
-        console.log(`${change.kind.padEnd(7)} ${change.row.name}${old}`);
-        if (lab.isOwn && change.kind === "delete") break;
-      }
-    }
+await inLab({ about, onSite: "only observes, until Ctrl-C" }, async (lab) => {
+  await using db = await openDatabase(OVN_Northbound, lab.connection());
+  await using nb = await db.replicate({ Logical_Switch: ["name", "external_ids"] });
+  await Promise.all(lab.isOwn ? [follow(), write()] : [follow()]);
 
-    async function write(): Promise<void> {
-      const { red } = await db.transact((tx) => ({ red: tx.insert("Logical_Switch", { name: "red" }) }));
-      console.log("        (the leader is killed)");
-      await lab.kill(await lab.leader());
-      await writeSurely(() =>
-        db.transact((tx) => tx.row("Logical_Switch", red).update({ name: "blue" }).expect(1), { once: true }),
-      );
-      await db.transact((tx) => tx.row("Logical_Switch", red).delete().expect(1));
+  async function follow(): Promise<void> {
+    for await (const change of nb.Logical_Switch.changes()) {
+      const old = change.kind === "update" ? ` (was ${JSON.stringify(change.old)})` : "";
+      console.log(`${change.kind.padEnd(7)} ${change.row.name}${old}`);
+      if (lab.isOwn && change.kind === "delete") break;
     }
-  },
-);
+  }
+
+  async function write(): Promise<void> {
+    const { red } = await db.transact((tx) => ({ red: tx.insert("Logical_Switch", { name: "red" }) }));
+    console.log("        (the leader is killed)");
+    await lab.act("kill", await lab.leader());
+    await writeSurely(() =>
+      db.transact((tx) => tx.row("Logical_Switch", red).update({ name: "blue" }).expect(1), { once: true }),
+    );
+    await db.transact((tx) => tx.row("Logical_Switch", red).delete().expect(1));
+  }
+});

@@ -1,0 +1,41 @@
+/** Runs the examples as a user does, and says what each must print. */
+import { execFile } from "node:child_process";
+import { fileURLToPath } from "node:url";
+
+export const FOLDER: string = fileURLToPath(new URL("..", import.meta.url));
+
+export type Ran = { readonly status: unknown; readonly out: string; readonly err: string };
+
+/** `until`: the example gets Ctrl-C when its output matches. */
+export function run(name: string, args: readonly string[] = [], until?: RegExp): Promise<Ran> {
+  const words = ["--import=tsx", "--conditions=ovnha-source", `${name}.ts`, ...args];
+  return new Promise((resolve) => {
+    const child = execFile(process.execPath, words, { cwd: FOLDER, timeout: 200_000 }, (error, out, err) =>
+      resolve({ status: error === null ? 0 : (error.code ?? error.signal), out, err }),
+    );
+    let printed = "";
+    child.stdout?.on("data", (text: string) => {
+      printed += text;
+      if (until?.test(printed) === true && !child.killed) child.kill("SIGINT");
+    });
+  });
+}
+
+/** On its own cluster. */
+export const STORIES: Readonly<Record<string, RegExp>> = {
+  "follow-leader": /member\d leads, \d of 3 live[\s\S]*(member\d) is killed[\s\S]*OVN_Northbound: (?!\1)member\d leads/,
+  "watch-table": /insert {2}red\n {8}\(the leader is killed\)\nupdate {2}blue \(was \{"name":"red"\}\)\ndelete {2}blue/,
+  "safe-edit": /10 writers, \d+ runs, counter = 10/,
+  "lock-failover": /tryLock returns undefined[\s\S]*second: holds the lock: true\nsecond: removed the switch under/,
+  doctor: /OVN_Northbound: ok; 3 of 3 live[\s\S]*warning peer-down[\s\S]*critical no-quorum/,
+  "rolling-restart": /(done: Restart member\d[\s\S]*){3}\d+ writes acknowledged, 0 lost/,
+  "plan-restart": /2 s between two restarts: \w+; [\s\S]*smallest wait that works: [\s\S]*\n1\. If /,
+  exporter:
+    /fault_tolerance\{database="OVN_Northbound"\} 1[\s\S]*is killed[\s\S]*fault_tolerance\{database="OVN_Northbound"\} 0[\s\S]*my_tool_up 1/,
+  "emergency-runbook": /# Runbook for OVN_Northbound: critical[\s\S]*start member1[\s\S]*cluster\/kick/,
+  backup: /OVN_Northbound: 1000 rows\n {2}verified: complete\n.*rehearsed[\s\S]*to keep: 1, to remove: 0/,
+  "restore-cluster": /lost their disks[\s\S]*\[\d+\/\d+\] [\s\S]*100 of 100 switches are back/,
+  recover: /rebuild from the file of member\d\n100 of 100 switches are back/,
+  "row-history": /insert {2}ada: .*\n.*-green\n.*modify {2}bob: .*\n.*green → .*blue\n.*delete {2}eve: /,
+  "best-file": /1\. member\d: good; [\s\S]*lacks \d+ entries of member\d[\s\S]*converted to a standalone database/,
+};
