@@ -1,6 +1,29 @@
-import { defineConfig } from "vitest/config";
+import { defineConfig, type Plugin } from "vitest/config";
+import { BaseSequencer, type TestSpecification } from "vitest/node";
+import { ovsVersion } from "./packages/testkit/src/environment.ts";
+
+/**
+ * Vitest turns every use of an import into a lookup in an object that V8 keeps as a hash table. V8 gives an object fixed
+ * properties when it enumerates a child of it, and can then inline the lookups. Simulations take a third less time.
+ */
+const inlineImports: Plugin = {
+  name: "inline-imports",
+  transform: (code, id) =>
+    /\/packages\/.*\.ts$/.test(id)
+      ? { code: `${code}\nfor (const _ in Object.create(__vite_ssr_exports__));`, map: null }
+      : undefined,
+};
+
+/** Starts the files that wait for servers first. At the end, nothing else would use the cores meanwhile. */
+class ServersFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const rank = ({ moduleId }: TestSpecification): number => (/\/real\/|\/examples\//.test(moduleId) ? 0 : 1);
+    return (await super.sort(files)).toSorted((a, b) => rank(a) - rank(b));
+  }
+}
 
 export default defineConfig({
+  plugins: [inlineImports],
   resolve: { conditions: ["ovnha-source"] },
   ssr: { resolve: { conditions: ["ovnha-source", "node", "import", "module", "default"] } },
   test: {
@@ -11,7 +34,11 @@ export default defineConfig({
     pool: "forks",
     // Test files of one worker share their modules: loading them again for every file takes longer than most tests.
     isolate: false,
-    maxWorkers: 2,
+    // Node.js has no such proxy around CommonJS packages, and it makes every call to them slow.
+    deps: { interopDefault: false },
+    // Tests of embedded clusters mostly wait for timers, and others can compute meanwhile. Real servers need the cores themselves.
+    maxWorkers: ovsVersion() === undefined ? 4 : 2,
+    sequence: { sequencer: ServersFirst },
     reporters: ["default"],
   },
 });

@@ -1,8 +1,9 @@
-/** A real cluster of ovsdb-server processes on loopback. */
+/** A cluster on loopback: ovsdb-server processes, or embedded members if Open vSwitch is not installed. */
 import { mkdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { ovsHas } from "./environment.ts";
-import { freePort, removeFolder, runCommand, temporaryFolder } from "./processes.ts";
+import { createFirstFile, createJoiningFile, fileFact, toStandalone } from "./ovsdb-tool.ts";
+import { freePort, removeFolder, temporaryFolder } from "./processes.ts";
 import { type ServerDatabaseRow, serverRow } from "./raw-client.ts";
 import { OvsdbServer, retryTaken, schemaPath, type TlsFiles } from "./server.ts";
 import { Hopeless, waitFor } from "./wait-for.ts";
@@ -67,8 +68,7 @@ export class OvsdbCluster implements AsyncDisposable {
     for (const [index, address] of this.#raftAddresses.entries()) {
       if (index === 0) {
         const asOption = this.#electionTimerMs !== DEFAULT_TIMER_MS && ovsHas(...TIMER_OPTION);
-        const timer = asOption ? [`--election-timer=${this.#electionTimerMs}`] : [];
-        await runCommand("ovsdb-tool", [...timer, "create-cluster", this.file(0), source, address], 120_000);
+        await createFirstFile(this.file(0), source, address, asOption ? this.#electionTimerMs : undefined);
       } else await this.#join(index, 0);
     }
     await this.startAll();
@@ -88,15 +88,15 @@ export class OvsdbCluster implements AsyncDisposable {
 
   /** Starts the members that do not run, and waits until all are connected. */
   async startAll(): Promise<void> {
-    for (const member of this.members) if (member.pid === undefined) await member.start();
+    for (const member of this.members) await member.start();
     await this.waitConnected();
   }
 
   /** Returns what each member reports about itself. Undefined: it is stopped, paused, or does not answer within 3 s. */
   rows(): Promise<(ServerDatabaseRow | undefined)[]> {
     return Promise.all(
-      this.members.map(async ({ unix, pid, paused }) =>
-        pid === undefined || paused ? undefined : serverRow(unix, this.database).catch(() => undefined),
+      this.members.map(async ({ unix, isRunning, paused }) =>
+        !isRunning || paused ? undefined : serverRow(unix, this.database).catch(() => undefined),
       ),
     );
   }
@@ -117,7 +117,7 @@ export class OvsdbCluster implements AsyncDisposable {
   /** Returns the members that run and do not lead. */
   async followers(): Promise<number[]> {
     const leader = await this.waitForLeader();
-    return [...this.members.keys()].filter((index) => index !== leader && this.member(index).pid !== undefined);
+    return [...this.members.keys()].filter((index) => index !== leader && this.member(index).isRunning);
   }
 
   /** Waits for a leader, and returns its index. `not`: a member that does not count. */
@@ -137,7 +137,7 @@ export class OvsdbCluster implements AsyncDisposable {
 
   /** A wait goes on without members that have exited; without any member it would be in vain. */
   #needRunning(): void {
-    if (this.members.every(({ pid }) => pid === undefined))
+    if (this.members.every(({ isRunning }) => !isRunning))
       throw new Hopeless(
         `no member of ${this.database} runs: ${this.members.map((member) => member.log().slice(-500)).join("\n")}`,
       );
@@ -148,7 +148,7 @@ export class OvsdbCluster implements AsyncDisposable {
     await waitFor(
       async () => {
         this.#needRunning();
-        const rows = (await this.rows()).filter((_row, index) => this.members[index]?.pid !== undefined);
+        const rows = (await this.rows()).filter((_row, index) => this.members[index]?.isRunning);
         const indexes = new Set(rows.map((row) => row?.index));
         return (
           rows.every((row) => row?.connected === true) && rows.some((row) => row?.leader === true) && indexes.size === 1
@@ -164,13 +164,13 @@ export class OvsdbCluster implements AsyncDisposable {
   }
 
   /** Returns the server id in a member's file. {@link wipe} changes it. */
-  async sid(index: number): Promise<string> {
-    return (await runCommand("ovsdb-tool", ["db-sid", this.file(index)])).trim();
+  sid(index: number): Promise<string> {
+    return fileFact("db-sid", this.file(index));
   }
 
   /** Returns the cluster id. {@link rebuildFromBackup} changes it. */
-  async cid(index = 0): Promise<string> {
-    return (await runCommand("ovsdb-tool", ["db-cid", this.file(index)])).trim();
+  cid(index = 0): Promise<string> {
+    return fileFact("db-cid", this.file(index));
   }
 
   /** Restarts a member with SIGTERM, which transfers no leadership, and waits until all are connected. */
@@ -198,14 +198,14 @@ export class OvsdbCluster implements AsyncDisposable {
 
   async #join(index: number, through: number): Promise<void> {
     const [own = "", other = ""] = [this.#raftAddresses[index], this.#raftAddresses[through]];
-    await runCommand("ovsdb-tool", ["join-cluster", this.file(index), this.database, own, other]);
+    await createJoiningFile(this.file(index), this.database, own, [other]);
   }
 
   /** Stops all members, and starts a new cluster from the content of one of them, at the same addresses. */
   async rebuildFromBackup(from = 0): Promise<void> {
     for (const member of this.members) await member.kill("SIGTERM");
     const backup = join(this.dir, `backup-${Date.now()}.db`);
-    await runCommand("ovsdb-tool", ["cluster-to-standalone", backup, this.file(from)], 120_000);
+    await toStandalone(backup, this.file(from));
     for (const [index] of this.members.entries()) renameSync(this.file(index), `${this.file(index)}.old-${Date.now()}`);
     await this.bootstrap(backup);
   }

@@ -1,6 +1,7 @@
 /** What Open vSwitch offers on this machine. */
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
+import { fileURLToPath } from "node:url";
 
 function firstLine(command: string, args: readonly string[]): string | undefined {
   const { status, stdout } = spawnSync(command, args, { encoding: "utf8" });
@@ -15,12 +16,15 @@ export function ovsVersion(): string | undefined {
   return version;
 }
 
+/** The release that the embedded server imitates if ovsdb-server is not installed. */
+export const EMBEDDED_VERSION = "3.1.0";
+
 /**
- * Whether the installed server has a feature. `since`: the first release of each branch that has it, in ascending order, such as
+ * Whether the server of the tests has a feature. `since`: the first release of each branch that has it, in ascending order, such as
  * `ovsHas("3.3.0")`, or `ovsHas("2.17.7", "3.0.5", "3.1.2", "3.2.0")` if older branches got it too.
  */
 export function ovsHas(...since: readonly string[]): boolean {
-  const own = partsOf(ovsVersion() ?? "0.0.0");
+  const own = partsOf(ovsVersion() ?? EMBEDDED_VERSION);
   const releases = since.map(partsOf);
   const sameBranch = releases.find(([major, minor]) => major === own[0] && minor === own[1]);
   return compareParts(own, sameBranch ?? releases.at(-1) ?? own) >= 0;
@@ -37,7 +41,10 @@ function compareParts(a: Parts, b: Parts): number {
   return a[0] - b[0] || a[1] - b[1] || a[2] - b[2];
 }
 
-/** Whether tests of real servers can run. Without Open vSwitch they are skipped; with OVNHA_REQUIRE_OVS=1 they fail. */
+/**
+ * Whether Open vSwitch is installed. Without it, the test kit starts embedded servers, and tests that need its programs are skipped.
+ * With OVNHA_REQUIRE_OVS=1 both fail.
+ */
 export function realOvs(): "present" | "skip" {
   if (ovsVersion() !== undefined) return "present";
   if (process.env["OVNHA_REQUIRE_OVS"] === "1")
@@ -63,12 +70,12 @@ export function canNetns(): boolean {
   return netns;
 }
 
-const schemaFile = (name: string, candidates: readonly string[]): string =>
-  candidates.find((path) => existsSync(path)) ?? candidates[0] ?? name;
+const installedOr = (path: string, part: string): string =>
+  existsSync(path) ? path : fileURLToPath(new URL(`../schemas/${part}.ovsschema`, import.meta.url));
 
-/** Paths of the schemas that the packages of OVS and OVN install. */
+/** Paths of the schemas that the packages of OVS and OVN install. Without OVN, its two have only the tables that tests use. */
 export const SCHEMAS: { readonly vswitch: string; readonly northbound: string; readonly southbound: string } = {
-  vswitch: schemaFile("vswitch", ["/usr/share/openvswitch/vswitch.ovsschema"]),
-  northbound: schemaFile("ovn-nb", ["/usr/share/ovn/ovn-nb.ovsschema"]),
-  southbound: schemaFile("ovn-sb", ["/usr/share/ovn/ovn-sb.ovsschema"]),
+  vswitch: "/usr/share/openvswitch/vswitch.ovsschema",
+  northbound: installedOr("/usr/share/ovn/ovn-nb.ovsschema", "northbound"),
+  southbound: installedOr("/usr/share/ovn/ovn-sb.ovsschema", "southbound"),
 };

@@ -1,5 +1,5 @@
 /**
- * `@ovnha/testkit`: real servers and clusters for tests. This entry has what most tests need.
+ * `@ovnha/testkit`: servers and clusters for tests. This entry has what most tests need.
  * Everything else has an entry of its own, such as `@ovnha/testkit/netns`.
  */
 export { canNetns, ovsHas, ovsVersion, realOvs, SCHEMAS } from "./environment.ts";
@@ -13,6 +13,7 @@ export {
   startStandalone,
   type TlsFiles,
 } from "./server.ts";
+export { createFile, createFirstFile, createJoiningFile, fileFact } from "./ovsdb-tool.ts";
 export { type ClusterOptions, OvsdbCluster, startCluster } from "./cluster.ts";
 export { CuttingProxy, startProxy } from "./proxy.ts";
 export { ovsdbClient, type OvsdbClientOptions, ovsdbTransact } from "./ovsdb-client.ts";

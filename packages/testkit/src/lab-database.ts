@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { createStandalone } from "@ovnha/dbfile";
 import { type Json, parseSchema } from "@ovnha/ovsdb/core";
-import { ovsdbClient, ovsdbTransact } from "./ovsdb-client.ts";
+import { ovsdbTransact } from "./ovsdb-client.ts";
 import { temporaryFolder } from "./processes.ts";
 import { dumpRows } from "./raw-client.ts";
 import { startStandalone } from "./server.ts";
@@ -68,9 +68,8 @@ export async function fillLab(remote: string): Promise<void> {
     { op: "insert", table: "Bare", row: {} },
   ]);
   for (const answer of answers) if ("error" in answer) throw new Error(JSON.stringify(answer));
-  // JSON.stringify cannot write integers of 64 bits exactly.
-  const long = `{"op":"update","table":"Port","where":[["name","==","plain"]],"row":{"size":9223372036854775807}}`;
-  await ovsdbClient(["transact", remote, `["Lab",${long}]`]);
+  const row = { size: 2n ** 63n - 1n };
+  await ovsdbTransact(remote, "Lab", [{ op: "update", table: "Port", where: [["name", "==", "plain"]], row }]);
 }
 
 /** Writes a standalone file with the rows of {@link fillLab}. It needs no server. */

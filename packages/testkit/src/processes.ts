@@ -49,18 +49,23 @@ export function runCommand(command: string, args: readonly string[], timeoutMs =
   });
 }
 
-/** Below the ports that Linux uses for outgoing connections, so that none takes the port of a stopped server. */
-const PORTS = { from: 10_000, to: 32_000 } as const;
+/**
+ * Below the ports that Linux uses for outgoing connections, and above those that `@ovnha/server` chooses, so that none takes the
+ * port of a stopped server.
+ */
+const PORTS = { from: 20_000, to: 32_000 } as const;
+/** At least `maxWorkers` of vitest.config.ts. */
+const WORKERS = 4;
 const given = new Set<number>();
 
 /**
- * Returns a TCP port of 127.0.0.1 that is free now. No other test gets it: the second worker uses the other half of the ports, and
+ * Returns a TCP port of 127.0.0.1 that is free now. No other test gets it: each worker has its own share of the ports, and
  * this process never returns a port twice, because the server on it may only be stopped.
  */
 export async function freePort(): Promise<number> {
-  const parity = Number(process.env["VITEST_POOL_ID"] ?? 0) % 2;
+  const worker = Number(process.env["VITEST_POOL_ID"] ?? 0) % WORKERS;
   for (let tries = 0; tries < 100; tries++) {
-    const port = randomInt(PORTS.from / 2, PORTS.to / 2) * 2 + parity;
+    const port = randomInt(PORTS.from / WORKERS, PORTS.to / WORKERS) * WORKERS + worker;
     if (given.has(port) || !(await isFree(port))) continue;
     given.add(port);
     return port;

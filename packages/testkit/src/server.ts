@@ -2,7 +2,10 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { LaunchError, ServerProcess } from "@ovnha/server";
-import { freePort, removeFolder, runCommand, temporaryFolder } from "./processes.ts";
+import { EmbeddedProcess, type Process } from "./embedded-process.ts";
+import { realOvs } from "./environment.ts";
+import { createFile } from "./ovsdb-tool.ts";
+import { freePort, removeFolder, temporaryFolder } from "./processes.ts";
 
 export type TlsFiles = { readonly ca: string; readonly cert: string; readonly key: string };
 
@@ -29,7 +32,7 @@ export async function retryTaken<T>(attempt: () => Promise<T>): Promise<T> {
   }
 }
 
-/** One ovsdb-server, which a test can pause, kill and restart. */
+/** One server, which a test can pause, kill and restart: ovsdb-server if it is installed, and else the embedded one. */
 export class OvsdbServer implements AsyncDisposable {
   readonly spec: ServerSpec;
   readonly dir: string;
@@ -37,13 +40,14 @@ export class OvsdbServer implements AsyncDisposable {
   readonly unix: string;
   readonly tcp: string | undefined;
   readonly ssl: string | undefined;
-  readonly #process: ServerProcess;
+  readonly #process: Process;
   #owned = false;
 
   constructor(spec: ServerSpec) {
     this.spec = spec;
     this.dir = spec.dir;
-    this.#process = new ServerProcess({ ...spec, args: argumentsOf(spec) });
+    this.#process =
+      realOvs() === "present" ? new ServerProcess({ ...spec, args: argumentsOf(spec) }) : new EmbeddedProcess(spec);
     this.unix = `unix:${this.#process.socket}`;
     const find = (kind: string): string | undefined => {
       const [, port, ip] =
@@ -61,7 +65,11 @@ export class OvsdbServer implements AsyncDisposable {
     return this.tcp ?? this.ssl ?? this.unix;
   }
 
-  /** Undefined: the process does not run. */
+  get isRunning(): boolean {
+    return this.#process.isRunning;
+  }
+
+  /** Undefined: the process does not run. @throws Error if the server is embedded. */
   get pid(): number | undefined {
     return this.#process.pid;
   }
@@ -155,15 +163,14 @@ export async function startStandalone(options: StandaloneOptions): Promise<Ovsdb
   try {
     for (const [index, schema] of schemas.entries()) {
       const database = join(dir, `db${index}.db`);
-      await runCommand("ovsdb-tool", ["create", database, schemaPath(dir, schema, index)]);
+      await createFile(database, schemaPath(dir, schema, index));
       databases.push(database);
     }
     databases.push(...databaseFiles);
     if (relayOf !== undefined) databases.push(`relay:${relayOf.database}:${relayOf.remotes}`);
-    const further = [...remotes.map((remote) => `--remote=${remote}`), ...extraArgs];
     const server = await retryTaken(async () => {
       const listeners = listen === "unix" ? [] : [`p${listen}:${await freePort()}:127.0.0.1`];
-      return new OvsdbServer({ dir, databases, listen: listeners, extraArgs: further, tls }).start();
+      return new OvsdbServer({ dir, databases, listen: [...listeners, ...remotes], extraArgs, tls }).start();
     });
     return options.dir === undefined ? server.ownFolder() : server;
   } catch (error) {

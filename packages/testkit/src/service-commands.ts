@@ -45,7 +45,7 @@ export class ServiceCommands implements AsyncDisposable {
       const server = cluster.member(index);
       if (action === "restart") await server.restart();
       else if (action === "stop") await server.kill("SIGTERM");
-      else if (server.pid === undefined) await server.start();
+      else await server.start();
     }
   }
 

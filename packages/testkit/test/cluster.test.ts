@@ -1,17 +1,8 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import {
-  dumpRows,
-  type OvsdbCluster,
-  ovsHas,
-  rawCall,
-  realOvs,
-  serverRow,
-  startCluster,
-  waitFor,
-} from "../src/index.ts";
+import { dumpRows, type OvsdbCluster, ovsHas, rawCall, serverRow, startCluster, waitFor } from "../src/index.ts";
 import { NOTES, put, told } from "./notes.ts";
 
-describe.skipIf(realOvs() === "skip")("a cluster of three", () => {
+describe("a cluster of three", () => {
   let cluster: OvsdbCluster;
   beforeAll(async () => {
     cluster = await startCluster({ schema: NOTES });
@@ -53,7 +44,7 @@ describe.skipIf(realOvs() === "skip")("a cluster of three", () => {
   test("hands the leadership over on a graceful exit", async () => {
     const leader = await cluster.waitForLeader();
     await cluster.member(leader).exitGracefully();
-    expect(cluster.member(leader).pid).toBeUndefined();
+    expect(cluster.member(leader).isRunning).toBe(false);
     const next = await cluster.waitForLeader();
     // Older ones don't say why.
     if (ovsHas("2.15.0")) expect(await cluster.status(next)).toContain("reason: leadership_transfer");
@@ -84,7 +75,7 @@ describe.skipIf(realOvs() === "skip")("a cluster of three", () => {
   });
 });
 
-describe.skipIf(realOvs() === "skip")("a cluster of five", () => {
+describe("a cluster of five", () => {
   test("lives through the loss of two, the leader among them", async () => {
     await using cluster = await startCluster({ members: 5, schema: NOTES, electionTimerMs: 500 });
     const leader = await cluster.waitForLeader();

@@ -1,11 +1,10 @@
 import { connect, type Socket } from "node:net";
+import { filesTls, openSession } from "@ovnha/ovsdb";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import {
   type CuttingProxy,
   type OvsdbServer,
-  ovsdbClient,
   rawCall,
-  realOvs,
   removeFolder,
   startProxy,
   startStandalone,
@@ -39,7 +38,7 @@ const ask = (id: number, method: string, params: readonly unknown[] = []): strin
   JSON.stringify({ id, method, params });
 const insert = (text: string): string => ask(9, "transact", ["Notes", { op: "insert", table: "Note", row: { text } }]);
 
-describe.skipIf(realOvs() === "skip")("a proxy before a server", () => {
+describe("a proxy before a server", () => {
   let server: OvsdbServer;
   beforeAll(async () => {
     server = await startStandalone({ schemas: [NOTES] });
@@ -140,7 +139,8 @@ describe.skipIf(realOvs() === "skip")("a proxy before a server", () => {
     await using secure = await startStandalone({ schemas: [NOTES], listen: "ssl", tls: files });
     await using proxy = await startProxy(secure.remote);
     expect(proxy.remote).toMatch(/^ssl:/);
-    expect(await ovsdbClient(["list-dbs", proxy.remote], { tls: client })).toContain("Notes");
+    await using session = openSession(proxy.remote, { tls: filesTls(client) });
+    expect(await session.call("list_dbs", [])).toContain("Notes");
     removeFolder(dir);
   });
 });

@@ -1,9 +1,9 @@
-import { ovsdbTransact, realOvs, startStandalone, temporaryFolder } from "@ovnha/testkit";
+import { ovsdbTransact, startStandalone, temporaryFolder } from "@ovnha/testkit";
 import { fillLab, LAB_SCHEMA } from "@ovnha/testkit/lab-database";
 import { expect, test } from "vitest";
 import { takeBackup, verifyBackup } from "../../src/index.ts";
 
-test.skipIf(realOvs() === "skip")("a comparison with the live database reports what has changed since", async () => {
+test("a comparison with the live database reports what has changed since", async () => {
   await using server = await startStandalone({ schemas: [LAB_SCHEMA] });
   await fillLab(server.remote);
   const live = { remote: server.remote };
@@ -24,5 +24,5 @@ test.skipIf(realOvs() === "skip")("a comparison with the live database reports w
     Bare: { added: 0, removed: 2, changed: 0 },
     Port: { added: 0, removed: 0, changed: 1 },
   });
-  expect(since?.examples.find(({ kind }) => kind === "changed")?.columns).toEqual(["up", "tag"]);
+  expect(since?.examples.find(({ kind }) => kind === "changed")?.columns?.toSorted()).toEqual(["tag", "up"]);
 });

@@ -1,12 +1,4 @@
-import {
-  type OvsdbCluster,
-  realOvs,
-  SCHEMAS,
-  startCluster,
-  startProxy,
-  temporaryFolder,
-  waitFor,
-} from "@ovnha/testkit";
+import { type OvsdbCluster, SCHEMAS, startCluster, startProxy, temporaryFolder, waitFor } from "@ovnha/testkit";
 import { fakeMember } from "@ovnha/testkit/fake-member";
 import { fillLab, LAB_SCHEMA, namesIn, persistentRows, rowsOfFile } from "@ovnha/testkit/lab-database";
 import { join } from "node:path";
@@ -15,7 +7,7 @@ import { openDatabase } from "@ovnha/ovsdb";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { listBackups, takeBackup } from "../../src/index.ts";
 
-describe.skipIf(realOvs() === "skip")("a backup of OVN's pair under writers", () => {
+describe("a backup of OVN's pair under writers", () => {
   let nb: OvsdbCluster;
   let sb: OvsdbCluster;
   beforeAll(async () => {
@@ -86,7 +78,7 @@ describe.skipIf(realOvs() === "skip")("a backup of OVN's pair under writers", ()
   });
 });
 
-describe.skipIf(realOvs() === "skip")("a backup of a cluster with faults", () => {
+describe("a backup of a cluster with faults", () => {
   let cluster: OvsdbCluster;
   beforeAll(async () => {
     cluster = await startCluster({ schema: LAB_SCHEMA });

@@ -10,7 +10,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { takeBackup } from "../../src/index.ts";
 import { parseManifest } from "../../src/store/manifest.ts";
 
-describe.skipIf(realOvs() === "skip")("a backup of a server", () => {
+describe("a backup of a server", () => {
   let server: OvsdbServer;
   beforeAll(async () => {
     server = await startStandalone({ schemas: [LAB_SCHEMA] });
@@ -44,7 +44,7 @@ describe.skipIf(realOvs() === "skip")("a backup of a server", () => {
     });
   });
 
-  test("is what every subcommand of ovsdb-tool reads without a complaint", async () => {
+  test.skipIf(realOvs() === "skip")("is what every subcommand of ovsdb-tool reads without a complaint", async () => {
     const { backups } = await take(temporaryFolder());
     for (const command of ["db-name", "db-version", "db-is-standalone", "compact", "show-log"]) {
       const { status, stderr } = spawnSync("ovsdb-tool", [command, backups[0]!.path], { encoding: "utf8" });

@@ -10,7 +10,7 @@ import {
   formatSchema,
   parseSchema,
 } from "@ovnha/ovsdb/core";
-import { realOvs, startStandalone } from "@ovnha/testkit";
+import { startStandalone } from "@ovnha/testkit";
 import { run } from "../support/terminal.ts";
 import { ExactServer } from "@ovnha/testkit/exact-server";
 
@@ -121,7 +121,7 @@ describe("ovnha types", () => {
     expect(result.err).toMatch(message);
   });
 
-  test.skipIf(realOvs() === "skip")("prints the schema of a real server", async () => {
+  test("prints the schema of a real server", async () => {
     await using server = await ExactServer.start(LAB);
     const { code, out, err } = await run("types", server.remote);
     expect({ code, err }).toEqual({ code: 0, err: "" });
@@ -130,7 +130,7 @@ describe("ovnha types", () => {
     for (const [name, table] of schema.tables) expect(printed.tables.get(name)).toEqual(table);
   });
 
-  test.skipIf(realOvs() === "skip")("asks for the database if a server has several", async () => {
+  test("asks for the database if a server has several", async () => {
     const tables = { T: { columns: { a: { type: "string" } } } };
     const schemas = ["A", "B"].map((name) => ({ name, version: "1.0.0", tables }));
     await using server = await startStandalone({ schemas, listen: "unix" });

@@ -30,7 +30,7 @@ function memberIn(observation: Observation, database: string, index: number): Me
   return found;
 }
 
-describe.skipIf(realOvs() === "skip").sequential("observing real clusters of both databases", () => {
+describe.sequential("observing real clusters of both databases", () => {
   let both: OvnClusters;
 
   beforeAll(async () => {
@@ -81,30 +81,33 @@ describe.skipIf(realOvs() === "skip").sequential("observing real clusters of bot
     }
   });
 
-  it("has control sockets alone, remotes alone, and all of it through a runner", async () => {
-    const controls = both.members.map(({ name, nb }) => ({ name, nb: { control: nb?.control } }));
-    const remotes = both.members.map(({ name, nb }) => ({ name, nb: { remote: nb?.remote } }));
-    const there = both.members.map(({ name, nb }, index) => ({
-      name,
-      nb: { control: nb?.control, remote: both.nb.member(index).unix, logFile: nb?.logFile },
-      runner: localRunner(),
-    }));
-    const [byControl, byRemote, byRunner] = await Promise.all([
-      observe({ members: controls }),
-      observe({ members: remotes, databases: ["nb"] }),
-      observe({ members: there, extras: ["log"], logBytesMax: 300 }),
-    ]);
-    for (const index of [0, 1, 2]) {
-      expect(memberIn(byControl, NB, index).server).toBeUndefined();
-      expect(statusOf(memberIn(byControl, NB, index))?.name).toBe(NB);
-      expect(memberIn(byRemote, NB, index).status).toBeUndefined();
-      expect(serverRowOf(memberIn(byRemote, NB, index))?.connected).toBe(true);
-      const far = memberIn(byRunner, NB, index);
-      expect(serverRowOf(far)).toEqual(serverRowOf(memberIn(byRemote, NB, index)));
-      expect(statusOf(far)?.serverId).toEqual(statusOf(memberIn(byControl, NB, index))?.serverId);
-      expect(far.logText).toMatch(/^20/);
-    }
-  });
+  it.skipIf(realOvs() === "skip")(
+    "has control sockets alone, remotes alone, and all of it through a runner",
+    async () => {
+      const controls = both.members.map(({ name, nb }) => ({ name, nb: { control: nb?.control } }));
+      const remotes = both.members.map(({ name, nb }) => ({ name, nb: { remote: nb?.remote } }));
+      const there = both.members.map(({ name, nb }, index) => ({
+        name,
+        nb: { control: nb?.control, remote: both.nb.member(index).unix, logFile: nb?.logFile },
+        runner: localRunner(),
+      }));
+      const [byControl, byRemote, byRunner] = await Promise.all([
+        observe({ members: controls }),
+        observe({ members: remotes, databases: ["nb"] }),
+        observe({ members: there, extras: ["log"], logBytesMax: 300 }),
+      ]);
+      for (const index of [0, 1, 2]) {
+        expect(memberIn(byControl, NB, index).server).toBeUndefined();
+        expect(statusOf(memberIn(byControl, NB, index))?.name).toBe(NB);
+        expect(memberIn(byRemote, NB, index).status).toBeUndefined();
+        expect(serverRowOf(memberIn(byRemote, NB, index))?.connected).toBe(true);
+        const far = memberIn(byRunner, NB, index);
+        expect(serverRowOf(far)).toEqual(serverRowOf(memberIn(byRemote, NB, index)));
+        expect(statusOf(far)?.serverId).toEqual(statusOf(memberIn(byControl, NB, index))?.serverId);
+        expect(far.logText).toMatch(/^20/);
+      }
+    },
+  );
 
   it("waits for a frozen member no longer than the limit, and has all the others", async () => {
     const frozen = both.nb.member(1);
@@ -155,7 +158,7 @@ describe.skipIf(realOvs() === "skip").sequential("observing real clusters of bot
   });
 });
 
-describe.skipIf(realOvs() === "skip")("observing over TLS", () => {
+describe("observing over TLS", () => {
   it("asks a server that wants a certificate, and tells why one that has none can't", async () => {
     const dir = temporaryFolder();
     const pki = await makePki(dir);

@@ -2,8 +2,9 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { localRunner } from "@ovnha/runner";
 import {
-  ovsHas,
+  createFile,
   type OvsdbCluster,
+  ovsHas,
   realOvs,
   runCommand,
   SCHEMAS,
@@ -16,7 +17,7 @@ import { type Control, parseClusterStatus, unixctl, unixctlThrough } from "../..
 
 const DB = "OVN_Northbound";
 
-describe.skipIf(realOvs() === "skip")("control sockets of real servers", () => {
+describe("control sockets of real servers", () => {
   let cluster: OvsdbCluster;
   const path = (index: number): string => join(cluster.member(index).dir, "ctl");
 
@@ -30,8 +31,10 @@ describe.skipIf(realOvs() === "skip")("control sockets of real servers", () => {
   for (const way of ["socket", "runner"] as const) {
     const open = (index: number): Control =>
       way === "socket" ? unixctl(path(index)) : unixctlThrough(localRunner(), path(index));
+    // A runner calls ovs-appctl.
+    const itHere = it.skipIf(way === "runner" && realOvs() === "skip");
 
-    it(`reads through the ${way}`, async () => {
+    itHere(`reads through the ${way}`, async () => {
       const leader = await cluster.waitForLeader();
       const control = open(leader);
       const answer = await control.status(DB);
@@ -52,7 +55,7 @@ describe.skipIf(realOvs() === "skip")("control sockets of real servers", () => {
       expect(json).toEqual({ type: "text", text: await cluster.sid(leader) });
     });
 
-    it(`has what the server refuses as codes through the ${way}`, async () => {
+    itHere(`has what the server refuses as codes through the ${way}`, async () => {
       const leader = await cluster.waitForLeader();
       const control = open(leader);
       expect(await control.status("Nowhere")).toEqual({ type: "unknown-cluster" });
@@ -71,7 +74,7 @@ describe.skipIf(realOvs() === "skip")("control sockets of real servers", () => {
       await waitFor(isDone, { what: "nothing new to compact" });
     });
 
-    it(`gives up on a frozen server through the ${way}, and says so`, async () => {
+    itHere(`gives up on a frozen server through the ${way}, and says so`, async () => {
       const follower = (await cluster.followers())[0] as number;
       const member = cluster.member(follower);
       const control = open(follower);
@@ -89,7 +92,7 @@ describe.skipIf(realOvs() === "skip")("control sockets of real servers", () => {
       await cluster.waitConnected();
     });
 
-    it(`changes the timer through the ${way}`, async () => {
+    itHere(`changes the timer through the ${way}`, async () => {
       const leader = await cluster.waitForLeader();
       const control = open(leader);
       const timer = async (): Promise<number | undefined> => {
@@ -102,7 +105,7 @@ describe.skipIf(realOvs() === "skip")("control sockets of real servers", () => {
     });
   }
 
-  it("tells why a socket can't be reached", async () => {
+  it.skipIf(realOvs() === "skip")("tells why a socket can't be reached", async () => {
     const absent = join(cluster.dir, "absent.ctl");
     await expect(unixctl(absent).version()).rejects.toMatchObject({ code: "UNREACHABLE" });
     await expect(unixctlThrough(localRunner(), absent).version()).rejects.toMatchObject({ code: "UNREACHABLE" });
@@ -115,7 +118,7 @@ describe.skipIf(realOvs() === "skip")("control sockets of real servers", () => {
     await expect(unixctl(path(0), { signal: aborted }).leave(DB)).rejects.toMatchObject({ code: "ABORTED" });
   });
 
-  it("agrees with ovs-appctl on every command that only tells", async () => {
+  it.skipIf(realOvs() === "skip")("agrees with ovs-appctl on every command that only tells", async () => {
     const control = unixctl(path(0));
     // The server adds its counters up every few seconds.
     const counted = async (): Promise<boolean> => "unixctl_received" in (await control.coverage());
@@ -130,7 +133,7 @@ describe.skipIf(realOvs() === "skip")("control sockets of real servers", () => {
     );
   });
 
-  it("has every command that is typed, as far as the release has it", async () => {
+  it.skipIf(realOvs() === "skip")("has every command that is typed, as far as the release has it", async () => {
     await using server = await startStandalone({ schemas: [SCHEMAS.northbound], listen: "unix" });
     const leader = await cluster.waitForLeader();
     const clustered = unixctl(path(leader));
@@ -145,7 +148,7 @@ describe.skipIf(realOvs() === "skip")("control sockets of real servers", () => {
       return undefined;
     };
     const second = join(server.dir, "second.db");
-    await runCommand("ovsdb-tool", ["create", second, SCHEMAS.southbound]);
+    await createFile(second, SCHEMAS.southbound);
     await control.addDatabase(second);
     expect(await control.listDatabases()).toContain("OVN_Southbound");
     await expect(control.addDatabase(second)).rejects.toMatchObject({ code: "REFUSED" });
@@ -176,12 +179,12 @@ describe.skipIf(realOvs() === "skip")("control sockets of real servers", () => {
     await cluster.waitConnected();
   });
 
-  it("knows a standalone server by its answer, and ends a server by exit", async () => {
+  it.skipIf(realOvs() === "skip")("knows a standalone server by its answer, and ends a server by exit", async () => {
     await using server = await startStandalone({ schemas: [SCHEMAS.northbound], listen: "unix" });
     const control = unixctl(join(server.dir, "ctl"));
     expect(await control.status(DB)).toEqual({ type: "unknown-command" });
     await control.exit();
-    await waitFor(() => server.pid === undefined, { what: "the server to end" });
+    await waitFor(() => !server.isRunning, { what: "the server to end" });
     expect(existsSync(join(server.dir, "ctl"))).toBe(false);
   });
 });

@@ -1,4 +1,3 @@
-import { realOvs } from "@ovnha/testkit";
 import { type OvnClusters, startOvnClusters } from "@ovnha/testkit/ovn-clusters";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type ObservedChange, serverRowOf, statusOf, watch, type WatchUpdate } from "../../src/index.ts";
@@ -31,7 +30,7 @@ function termOf({ observation }: WatchUpdate, name?: string): number {
   return Math.max(0, ...asked.map((member) => Number(statusOf(member)?.term ?? 0)));
 }
 
-describe.skipIf(realOvs() === "skip").sequential("watching real clusters", () => {
+describe.sequential("watching real clusters", () => {
   let both: OvnClusters;
 
   beforeAll(async () => {

@@ -1,11 +1,11 @@
 /** The operation lock of a site whose hosts no command reaches. */
 import { siteOfRemotes } from "@ovnha/cluster";
-import { realOvs, SCHEMAS, startStandalone } from "@ovnha/testkit";
+import { SCHEMAS, startStandalone } from "@ovnha/testkit";
 import { expect, test } from "vitest";
 import { acquireOperationLock } from "../../src/lock/edge/lock.ts";
 import { protect } from "../../src/lock/edge/protect.ts";
 
-test.skipIf(realOvs() === "skip")("is advisory, and a chassis on Southbound cannot take it", async () => {
+test("is advisory, and a chassis on Southbound cannot take it", async () => {
   await using nb = await startStandalone({ schemas: [SCHEMAS.northbound] });
   await using sb = await startStandalone({ schemas: [SCHEMAS.southbound] });
   await using _chassis = await acquireOperationLock({ remotes: { OVN_Southbound: [sb.remote] } });

@@ -1,10 +1,10 @@
 /** The operation lock on real servers: its holder knows that it is gone before the server gives it away. */
 import { join } from "node:path";
 import {
+  createFirstFile,
   freePort,
   ovsdbTransact,
   realOvs,
-  runCommand,
   SCHEMAS,
   startCluster,
   startProxy,
@@ -51,7 +51,8 @@ async function loseAndGive(remote: string): Promise<{ events: readonly string[];
   return { events, wasAway: awayMs > AHEAD_MS };
 }
 
-describe.skipIf(realOvs() === "skip")("the operation lock", () => {
+// Most of these tests wait for probes of 5 s.
+describe.concurrent("the operation lock", () => {
   it("is lost to its holder before the server, which hears nothing of it, gives it to another one", async ({
     skip,
   }) => {
@@ -67,32 +68,36 @@ describe.skipIf(realOvs() === "skip")("the operation lock", () => {
     }
   }, 120_000);
 
-  it("is lost when the link is cut off in silence, however slow the probes of the server are", async () => {
-    const remotes = "--remote=db:OVN_Northbound,NB_Global,connections";
-    await using server = await startStandalone({ schemas: [SCHEMAS.northbound], extraArgs: [remotes] });
-    const port = await freePort();
-    // The server gives nothing away while the test looks, be the machine ever so slow.
-    await ovsdbTransact(server.unix, "OVN_Northbound", [
-      { op: "insert", table: "NB_Global", row: { connections: ["named-uuid", "row"] } },
-      {
-        op: "insert",
-        table: "Connection",
-        row: { target: `ptcp:${port}:127.0.0.1`, inactivity_probe: 30_000 },
-        "uuid-name": "row",
-      },
-    ]);
-    await using proxy = await startProxy(`tcp:127.0.0.1:${port}`);
-    // The reply to the change comes before the server listens at the new address.
-    await using first = await waitFor(() => acquireOperationLock({ remotes: { OVN_Northbound: [proxy.remote] } }), {
-      what: "the lock",
-    });
-    const taken = (): Promise<unknown> =>
-      acquireOperationLock({ remotes: { OVN_Northbound: [server.remote] } }).catch(() => undefined);
-    expect(await taken()).toBeUndefined();
-    proxy.stall();
-    await waitFor(() => first.signal.aborted, { what: "the loss of the lock", ...LONG });
-    expect(first.isHeld).toBe(false);
-  }, 40_000);
+  it.skipIf(realOvs() === "skip")(
+    "is lost when the link is cut off in silence, however slow the probes of the server are",
+    async () => {
+      const remotes = "--remote=db:OVN_Northbound,NB_Global,connections";
+      await using server = await startStandalone({ schemas: [SCHEMAS.northbound], extraArgs: [remotes] });
+      const port = await freePort();
+      // The server gives nothing away while the test looks, be the machine ever so slow.
+      await ovsdbTransact(server.unix, "OVN_Northbound", [
+        { op: "insert", table: "NB_Global", row: { connections: ["named-uuid", "row"] } },
+        {
+          op: "insert",
+          table: "Connection",
+          row: { target: `ptcp:${port}:127.0.0.1`, inactivity_probe: 30_000 },
+          "uuid-name": "row",
+        },
+      ]);
+      await using proxy = await startProxy(`tcp:127.0.0.1:${port}`);
+      // The reply to the change comes before the server listens at the new address.
+      await using first = await waitFor(() => acquireOperationLock({ remotes: { OVN_Northbound: [proxy.remote] } }), {
+        what: "the lock",
+      });
+      const taken = (): Promise<unknown> =>
+        acquireOperationLock({ remotes: { OVN_Northbound: [server.remote] } }).catch(() => undefined);
+      expect(await taken()).toBeUndefined();
+      proxy.stall();
+      await waitFor(() => first.signal.aborted, { what: "the loss of the lock", ...LONG });
+      expect(first.isHeld).toBe(false);
+    },
+    40_000,
+  );
 
   it("is kept while a server is busy for some seconds, and no other client gets it meanwhile", async () => {
     await using server = await startStandalone({ schemas: [SCHEMAS.northbound] });
@@ -158,33 +163,37 @@ describe.skipIf(realOvs() === "skip")("the operation lock", () => {
     }
   }, 30_000);
 
-  it("is granted for both databases of one process, though each is named by an address of its own", async () => {
-    const dir = temporaryFolder();
-    const databaseFiles = ["northbound", "southbound"].map((name) => join(dir, `${name}.db`));
-    for (const [index, schema] of [SCHEMAS.northbound, SCHEMAS.southbound].entries()) {
-      const file = databaseFiles[index] ?? "";
-      await runCommand("ovsdb-tool", ["create-cluster", file, schema, `unix:${file}.raft`]);
-    }
-    await using server = (await startStandalone({ dir, databaseFiles })).ownFolder();
-    const acquire = (northbound: string, southbound: string): ReturnType<typeof acquireOperationLock> =>
-      acquireOperationLock({
-        remotes: { OVN_Northbound: [northbound], OVN_Southbound: [southbound] },
-        voters: { OVN_Northbound: 1, OVN_Southbound: 1 },
-      });
-    await using lock = await acquire(server.remote, server.unix);
-    expect([lock.isHeld, lock.granted.length]).toEqual([true, 1]);
-    await expect(acquire(server.unix, server.remote)).rejects.toMatchObject({ code: "LOCKED" });
-    for (const [database, remote] of [
-      ["OVN_Northbound", server.unix],
-      ["OVN_Southbound", server.remote],
-    ] as const)
-      await expect(acquireOperationLock({ remotes: { [database]: [remote] } })).rejects.toMatchObject({
-        code: "LOCKED",
-      });
-    await lock.release();
-    await using next = await acquire(server.unix, server.remote);
-    expect(next.isHeld).toBe(true);
-  }, 60_000);
+  it.skipIf(realOvs() === "skip")(
+    "is granted for both databases of one process, though each is named by an address of its own",
+    async () => {
+      const dir = temporaryFolder();
+      const databaseFiles = ["northbound", "southbound"].map((name) => join(dir, `${name}.db`));
+      for (const [index, schema] of [SCHEMAS.northbound, SCHEMAS.southbound].entries()) {
+        const file = databaseFiles[index] ?? "";
+        await createFirstFile(file, schema, `unix:${file}.raft`);
+      }
+      await using server = (await startStandalone({ dir, databaseFiles })).ownFolder();
+      const acquire = (northbound: string, southbound: string): ReturnType<typeof acquireOperationLock> =>
+        acquireOperationLock({
+          remotes: { OVN_Northbound: [northbound], OVN_Southbound: [southbound] },
+          voters: { OVN_Northbound: 1, OVN_Southbound: 1 },
+        });
+      await using lock = await acquire(server.remote, server.unix);
+      expect([lock.isHeld, lock.granted.length]).toEqual([true, 1]);
+      await expect(acquire(server.unix, server.remote)).rejects.toMatchObject({ code: "LOCKED" });
+      for (const [database, remote] of [
+        ["OVN_Northbound", server.unix],
+        ["OVN_Southbound", server.remote],
+      ] as const)
+        await expect(acquireOperationLock({ remotes: { [database]: [remote] } })).rejects.toMatchObject({
+          code: "LOCKED",
+        });
+      await lock.release();
+      await using next = await acquire(server.unix, server.remote);
+      expect(next.isHeld).toBe(true);
+    },
+    60_000,
+  );
 
   it("is refused where those who are named can be no majority of the voters", async () => {
     await expect(acquireOperationLock({ remotes: { A: ["tcp:127.0.0.1:1"] }, voters: { A: 3 } })).rejects.toMatchObject(

@@ -1,12 +1,12 @@
 /** On the real server: what raises the log's index and changes nothing, and what does not. */
-import { realOvs, SCHEMAS, startCluster, type OvsdbCluster } from "@ovnha/testkit";
+import { type OvsdbCluster, SCHEMAS, startCluster } from "@ovnha/testkit";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { openSession, type RawSession } from "@ovnha/ovsdb";
 import { compareContent, probeWrite } from "../../src/index.ts";
 
 const NB = "OVN_Northbound";
 
-describe.skipIf(realOvs() === "skip").sequential("a write that changes nothing", () => {
+describe.sequential("a write that changes nothing", () => {
   let cluster: OvsdbCluster;
   let session: RawSession;
 

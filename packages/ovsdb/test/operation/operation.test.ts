@@ -5,7 +5,6 @@ import type { Json, JsonObject } from "../../src/wire/json.ts";
 import { OperationEncoder } from "../../src/operation/encoder.ts";
 import { formatSchema, parseSchema } from "../../src/schema/parse.ts";
 import { columnType, fittingValue, nearValue, wire } from "../support/arbitrary.ts";
-import { realOvs } from "@ovnha/testkit";
 import { ExactServer } from "@ovnha/testkit/exact-server";
 
 const U1 = "00000000-0000-4000-8000-000000000001";
@@ -234,7 +233,7 @@ describe("mutations", () => {
 const RELATIONS = ["==", "!=", "<", "<=", ">", ">=", "includes", "excludes"];
 const MUTATORS = ["+=", "-=", "*=", "/=", "%=", "insert", "delete"];
 
-describe.skipIf(realOvs() === "skip")("the same verdict as ovsdb-server", () => {
+describe("the same verdict as ovsdb-server", () => {
   const types = fc.sample(columnType, { numRuns: 40, seed: 5 });
   const columns = Object.fromEntries(
     types.map((type, index) => [`c${index}`, { name: `c${index}`, type, ephemeral: false, mutable: index % 9 !== 8 }]),

@@ -4,7 +4,7 @@ import { freePort, ovsHas, rawCall, realOvs, startProxy, startStandalone, waitFo
 import { openDatabase, OutcomeUnknownError, UnavailableError, type Where } from "../../src/index.ts";
 import { LAB, Lab, wireRows } from "../support/lab-schema.ts";
 
-describe.skipIf(realOvs() === "skip")("a real server that changes", () => {
+describe("a real server that changes", () => {
   it("converts its schema under a live replica, on the same connection", async () => {
     await using server = await startStandalone({ schemas: [LAB] });
     await using proxy = await startProxy(server.remote);
@@ -105,22 +105,25 @@ describe.skipIf(realOvs() === "skip")("a real server that changes", () => {
     expect(db.status.state).toBe("ready");
   });
 
-  it.skipIf(!ovsHas("2.16.0"))("is a relay: used when asked for, refused by who wants the leader", async () => {
-    await using source = await startStandalone({ schemas: [LAB] });
-    await using relay = await startStandalone({ relayOf: { database: "Lab", remotes: source.remote } });
-    await using db = await openDatabase(Lab, { remote: relay.remote, server: "relay-ok" });
-    await using lab = await db.replicate({ Host: ["name"] });
-    await db.transact((tx) => {
-      tx.insert("Host", { name: "through the relay" });
-    });
-    await lab.Host.until(({ name }) => name === "through the relay");
-    expect(await wireRows(source, "Host")).toHaveLength(1);
-    await expect(openDatabase(Lab, { remote: relay.remote, limits: { openMs: 700 } })).rejects.toMatchObject({
-      reasons: [{ reason: "relay" }],
-    });
-  });
+  it.skipIf(realOvs() === "skip" || !ovsHas("2.16.0"))(
+    "is a relay: used when asked for, refused by who wants the leader",
+    async () => {
+      await using source = await startStandalone({ schemas: [LAB] });
+      await using relay = await startStandalone({ relayOf: { database: "Lab", remotes: source.remote } });
+      await using db = await openDatabase(Lab, { remote: relay.remote, server: "relay-ok" });
+      await using lab = await db.replicate({ Host: ["name"] });
+      await db.transact((tx) => {
+        tx.insert("Host", { name: "through the relay" });
+      });
+      await lab.Host.until(({ name }) => name === "through the relay");
+      expect(await wireRows(source, "Host")).toHaveLength(1);
+      await expect(openDatabase(Lab, { remote: relay.remote, limits: { openMs: 700 } })).rejects.toMatchObject({
+        reasons: [{ reason: "relay" }],
+      });
+    },
+  );
 
-  it("dials in to a passive remote", async () => {
+  it.skipIf(realOvs() === "skip")("dials in to a passive remote", async () => {
     const port = await freePort();
     const opening = openDatabase(Lab, { remote: `ptcp:${port}:127.0.0.1` });
     await using server = await startStandalone({ schemas: [LAB], extraArgs: [`--remote=tcp:127.0.0.1:${port}`] });

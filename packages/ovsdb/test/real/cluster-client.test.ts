@@ -1,9 +1,9 @@
-import { dumpRows, type OvsdbCluster, realOvs, startCluster, startProxy, waitFor } from "@ovnha/testkit";
+import { dumpRows, type OvsdbCluster, startCluster, startProxy, waitFor } from "@ovnha/testkit";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { type Database, NotOwnerError, openDatabase, OutcomeUnknownError, UnavailableError } from "../../src/index.ts";
 import { countHandles, expectNoNewHandles, expectNoStrayRejections, QUICK, Work } from "./cluster-work.ts";
 
-describe.skipIf(realOvs() === "skip")("a client of a cluster of three", () => {
+describe("a client of a cluster of three", () => {
   let cluster: OvsdbCluster;
   beforeAll(async () => {
     cluster = await startCluster({ schema: Work.literal });

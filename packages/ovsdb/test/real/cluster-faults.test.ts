@@ -1,8 +1,8 @@
-import { type OvsdbCluster, realOvs, startCluster } from "@ovnha/testkit";
+import { type OvsdbCluster, startCluster } from "@ovnha/testkit";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { expectNoStrayRejections, startWork, Work } from "./cluster-work.ts";
 
-describe.skipIf(realOvs() === "skip")("a cluster of three under three writers and a follower", () => {
+describe("a cluster of three under three writers and a follower", () => {
   let cluster: OvsdbCluster;
   beforeAll(async () => {
     cluster = await startCluster({ schema: Work.literal });
@@ -72,7 +72,7 @@ describe.skipIf(realOvs() === "skip")("a cluster of three under three writers an
     ));
 });
 
-describe.skipIf(realOvs() === "skip")("a cluster of five under four writers and a follower", () => {
+describe("a cluster of five under four writers and a follower", () => {
   let cluster: OvsdbCluster;
   beforeAll(async () => {
     cluster = await startCluster({ schema: Work.literal, members: 5 });

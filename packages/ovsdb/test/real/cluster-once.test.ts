@@ -1,12 +1,10 @@
-import { type OvsdbCluster, realOvs, startCluster, startProxy } from "@ovnha/testkit";
+import { type OvsdbCluster, startCluster, startProxy } from "@ovnha/testkit";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { ConflictError, type Database, openDatabase, OutcomeUnknownError } from "../../src/index.ts";
 import { DuplicateUuidError } from "../../src/error/index.ts";
 import { expectNoStrayRejections, QUICK, Work } from "./cluster-work.ts";
 
-const skip = realOvs() === "skip";
-
-describe.skipIf(skip)("a reply that never comes", () => {
+describe("a reply that never comes", () => {
   let cluster: OvsdbCluster;
   beforeAll(async () => {
     cluster = await startCluster({ schema: Work.literal });

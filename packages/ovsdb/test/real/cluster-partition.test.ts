@@ -12,9 +12,9 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { type LifecycleEvent, openDatabase, UnavailableError } from "../../src/index.ts";
 import { expectNoStrayRejections, QUICK, startWork, Work } from "./cluster-work.ts";
 
-const skip = realOvs() === "skip";
+const cannotIsolate = realOvs() === "skip" || !canNetns();
 
-describe.skipIf(skip || !canNetns())("members in network namespaces, under three writers and a follower", () => {
+describe.skipIf(cannotIsolate)("members in network namespaces, under three writers and a follower", () => {
   let cluster: NetnsCluster;
   beforeAll(async () => {
     cluster = await startNetnsCluster({ schema: Work.literal, database: "Work" });
@@ -61,7 +61,7 @@ describe.skipIf(skip || !canNetns())("members in network namespaces, under three
   });
 });
 
-describe.skipIf(skip)("client links through proxies, under three writers and a follower", () => {
+describe("client links through proxies, under three writers and a follower", () => {
   let cluster: OvsdbCluster;
   let proxies: CuttingProxy[];
   beforeAll(async () => {
@@ -114,7 +114,7 @@ describe.skipIf(skip)("client links through proxies, under three writers and a f
   });
 });
 
-describe.skipIf(skip)("a cluster rebuilt from a backup", () => {
+describe("a cluster rebuilt from a backup", () => {
   afterEach(expectNoStrayRejections);
 
   test("is another cluster with the same rows: clients follow it, unless they are pinned to the old one", async () => {

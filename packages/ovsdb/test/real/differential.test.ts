@@ -1,7 +1,7 @@
 /** Random schemas and random writes by two clients: the replica is what the server holds, whatever they do. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { dumpRows, realOvs, startStandalone } from "@ovnha/testkit";
+import { dumpRows, startStandalone } from "@ovnha/testkit";
 import { openDatabase } from "../../src/index.ts";
 
 const KINDS = {
@@ -48,7 +48,7 @@ const story = kinds.chain((columns) =>
   }),
 );
 
-describe.skipIf(realOvs() === "skip")("a replica beside a real server", () => {
+describe("a replica beside a real server", () => {
   it("holds, row by row, what the server holds after any writes of any clients", async () => {
     await fc.assert(
       fc.asyncProperty(story, async ({ columns, acts, rows }) => {

@@ -1,5 +1,5 @@
 /** Edits of several clients at once on a real cluster, and random edits on a real server against their dumb twin. */
-import { realOvs, startCluster, startStandalone } from "@ovnha/testkit";
+import { startCluster, startStandalone } from "@ovnha/testkit";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { defineSchema, openDatabase } from "../../src/index.ts";
@@ -49,7 +49,7 @@ const WRITERS = 5;
 const ROUNDS = 4;
 const PATIENT = { attempts: 1_000, timeoutMs: 60_000 };
 
-describe.skipIf(realOvs() === "skip")("edits on real servers", { timeout: 120_000 }, () => {
+describe("edits on real servers", { timeout: 120_000 }, () => {
   test("several writers create no row twice, lose no update, and stop writing when all is as they want it", async () => {
     await using cluster = await startCluster({ schema: Lab.literal });
     const writer = async (id: number): Promise<void> => {

@@ -1,8 +1,7 @@
-import { realOvs } from "@ovnha/testkit";
 import { describe, expect, test } from "vitest";
 import { runSchedule } from "./mixed-faults.ts";
 
-describe.skipIf(realOvs() === "skip")("a cluster in which several things go wrong at once", () => {
+describe("a cluster in which several things go wrong at once", () => {
   test("loses, doubles and invents nothing", async () => {
     const { committed } = await runSchedule([
       { faults: [{ kind: "kill", member: 0 }, { kind: "cut", member: 1 }, { kind: "convert" }], length: 0 },

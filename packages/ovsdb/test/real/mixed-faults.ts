@@ -1,5 +1,13 @@
 /** Several faults at once on a real cluster, drawn from a seed, while clients write and follow. */
-import { type CuttingProxy, type OvsdbCluster, ovsdbClient, startCluster, startProxy } from "@ovnha/testkit";
+import {
+  type CuttingProxy,
+  ovsdbClient,
+  type OvsdbCluster,
+  rawCall,
+  realOvs,
+  startCluster,
+  startProxy,
+} from "@ovnha/testkit";
 import fc from "fast-check";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -130,6 +138,10 @@ function convert(cluster: OvsdbCluster, count: number): () => Promise<void> {
   const file = join(cluster.dir, `work-${count}.ovsschema`);
   writeFileSync(file, JSON.stringify(schema));
   // It may well fail, as there may be no leader now.
-  const converted = ovsdbClient(["convert", cluster.remote, file]).catch(() => "");
+  const atLeader = async (): Promise<unknown> =>
+    rawCall(cluster.member(await cluster.waitForLeader({ deadlineMs: 10_000 })).remote, "convert", ["Work", schema]);
+  const converted = (realOvs() === "present" ? ovsdbClient(["convert", cluster.remote, file]) : atLeader()).catch(
+    () => "",
+  );
   return async () => void (await converted);
 }

@@ -1,6 +1,6 @@
 /** The client's public face against one real ovsdb-server: values, errors, monitors of every version, locks, raw calls. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type OvsdbServer, realOvs, startProxy, startStandalone, waitFor } from "@ovnha/testkit";
+import { type OvsdbServer, startProxy, startStandalone, waitFor } from "@ovnha/testkit";
 import {
   AbortedError,
   DuplicateUuidError,
@@ -25,7 +25,7 @@ import { socketDialer } from "../../src/connection/edge/socket.ts";
 import { failure, RequestObject } from "../../src/wire/message.ts";
 import { LAB, Lab, wireRows } from "../support/lab-schema.ts";
 
-describe.skipIf(realOvs() === "skip")("one real ovsdb-server", () => {
+describe("one real ovsdb-server", () => {
   let server: OvsdbServer;
   let db: Database<typeof Lab>;
   beforeAll(async () => {

@@ -3,7 +3,7 @@ import { copyFileSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { freePort, type OvsdbServer, type RawJson, rawCall, realOvs, startStandalone } from "@ovnha/testkit";
+import { freePort, type OvsdbServer, rawCall, type RawJson, realOvs, startStandalone } from "@ovnha/testkit";
 import { filesTls, openDatabase } from "../../src/index.ts";
 import { PermissionError } from "../../src/error/index.ts";
 import { Authority } from "../support/pki.ts";
@@ -41,7 +41,7 @@ const RBAC = {
   },
 };
 
-describe.skipIf(realOvs() === "skip")("a server behind TLS", () => {
+describe("a server behind TLS", () => {
   const dir = mkdtempSync(join(tmpdir(), "ovnha-tls-"));
   const authority = new Authority(dir, "ours");
   const other = new Authority(dir, "theirs");
@@ -129,45 +129,48 @@ describe.skipIf(realOvs() === "skip")("a server behind TLS", () => {
     expect(db.status.state).toBe("ready");
   });
 
-  it("denies what the role does not allow, and the client calls it by its name", async () => {
-    const port = await freePort();
-    await rawCall(server.unix, "transact", [
-      "Lab",
-      {
-        op: "insert",
-        table: "RBAC_Permission",
-        row: { table: "Host", authorization: "name", insert_delete: true, update: ["set", ["note"]] },
-        "uuid-name": "hosts",
-      },
-      {
-        op: "insert",
-        table: "RBAC_Role",
-        row: { name: "worker", permissions: ["map", [["Host", ["named-uuid", "hosts"]]]] },
-      },
-      {
-        op: "insert",
-        table: "Remote",
-        row: { target: `pssl:${port}:127.0.0.1`, role: "worker" },
-        "uuid-name": "remote",
-      },
-      { op: "insert", table: "Root", row: { remotes: ["named-uuid", "remote"] } },
-    ] as unknown as RawJson[]);
-    await server.appctl("ovsdb-server/add-remote", "db:Lab,Root,remotes");
-    await using worker = await openDatabase("Lab", {
-      remote: `ssl:127.0.0.1:${port}`,
-      tls: filesTls({ ca: authority.ca, ...client }),
-    });
-    await worker.transact((tx) => {
-      tx.insert("Host", { name: "client-1", note: "mine" });
-    });
-    await worker.transact((tx) => tx.where("Host", { name: "client-1" }).update({ note: "changed" }).expect(1));
-    await expect(
-      worker.transact((tx) => tx.where("Host", { name: "over TLS" }).update({ note: "not mine" })),
-    ).rejects.toThrow(PermissionError);
-    await expect(
-      worker.transact((tx) => {
-        tx.insert("Secret", { name: "x" });
-      }),
-    ).rejects.toThrow(PermissionError);
-  });
+  it.skipIf(realOvs() === "skip")(
+    "denies what the role does not allow, and the client calls it by its name",
+    async () => {
+      const port = await freePort();
+      await rawCall(server.unix, "transact", [
+        "Lab",
+        {
+          op: "insert",
+          table: "RBAC_Permission",
+          row: { table: "Host", authorization: "name", insert_delete: true, update: ["set", ["note"]] },
+          "uuid-name": "hosts",
+        },
+        {
+          op: "insert",
+          table: "RBAC_Role",
+          row: { name: "worker", permissions: ["map", [["Host", ["named-uuid", "hosts"]]]] },
+        },
+        {
+          op: "insert",
+          table: "Remote",
+          row: { target: `pssl:${port}:127.0.0.1`, role: "worker" },
+          "uuid-name": "remote",
+        },
+        { op: "insert", table: "Root", row: { remotes: ["named-uuid", "remote"] } },
+      ] as unknown as RawJson[]);
+      await server.appctl("ovsdb-server/add-remote", "db:Lab,Root,remotes");
+      await using worker = await openDatabase("Lab", {
+        remote: `ssl:127.0.0.1:${port}`,
+        tls: filesTls({ ca: authority.ca, ...client }),
+      });
+      await worker.transact((tx) => {
+        tx.insert("Host", { name: "client-1", note: "mine" });
+      });
+      await worker.transact((tx) => tx.where("Host", { name: "client-1" }).update({ note: "changed" }).expect(1));
+      await expect(
+        worker.transact((tx) => tx.where("Host", { name: "over TLS" }).update({ note: "not mine" })),
+      ).rejects.toThrow(PermissionError);
+      await expect(
+        worker.transact((tx) => {
+          tx.insert("Secret", { name: "x" });
+        }),
+      ).rejects.toThrow(PermissionError);
+    },
+  );
 });

@@ -1,7 +1,7 @@
 /** Peers that mean harm, next to a real server that is to be reached all the same. */
 import type { Socket } from "node:net";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { dialRemote, type OvsdbServer, realOvs, startStandalone, waitFor } from "@ovnha/testkit";
+import { dialRemote, type OvsdbServer, startStandalone, waitFor } from "@ovnha/testkit";
 import { type Limits, openDatabase, type OvsdbError, TimeoutError } from "../../src/index.ts";
 import { ProtocolError } from "../../src/error/index.ts";
 import { type Hostile, hostile, pour } from "../support/hostile.ts";
@@ -59,7 +59,7 @@ const STORIES: readonly Story[] = [
   ],
 ];
 
-describe.skipIf(realOvs() === "skip")("a hostile peer", () => {
+describe("a hostile peer", () => {
   let server: OvsdbServer;
   beforeAll(async () => {
     server = await startStandalone({ schemas: [LAB] });

@@ -1,6 +1,6 @@
 /** Conditions of replicas on a real server, through every version of the monitor, and through conversions of the schema. */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { dumpRows, type OvsdbServer, rawCall, realOvs, startProxy, startStandalone, waitFor } from "@ovnha/testkit";
+import { dumpRows, type OvsdbServer, rawCall, startProxy, startStandalone, waitFor } from "@ovnha/testkit";
 import { type Database, defineSchema, openDatabase, ValueError } from "../../src/index.ts";
 import { refusing } from "../support/refusing-dialer.ts";
 
@@ -20,13 +20,12 @@ const LAB = {
   },
 } as const;
 const Lab = defineSchema(LAB);
-const SKIP = realOvs() === "skip";
 
 type Level = { readonly level: number };
 const rowsOf = async (server: OvsdbServer, table: string): Promise<never[]> =>
   [...((await dumpRows(server.unix, "Lab")).get(table)?.values() ?? [])] as never[];
 
-describe.skipIf(SKIP)("conditions", () => {
+describe("conditions", () => {
   let server: OvsdbServer;
   let db: Database<typeof Lab>;
   beforeAll(async () => {
@@ -133,7 +132,7 @@ describe.skipIf(SKIP)("conditions", () => {
   });
 });
 
-describe.skipIf(SKIP)("a conversion of the schema", () => {
+describe("a conversion of the schema", () => {
   test("brings a table whose condition was waiting for it, and takes tables and columns away", async () => {
     await using server = await startStandalone({ schemas: [LAB] });
     await using proxy = await startProxy(server.remote);

@@ -1,6 +1,6 @@
 /** What the builder's operations do on a real server, and the words of the server as errors. */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { dumpRows, type OvsdbServer, realOvs, startStandalone } from "@ovnha/testkit";
+import { dumpRows, type OvsdbServer, startStandalone } from "@ovnha/testkit";
 import {
   ArithmeticError,
   DuplicateUuidNameError,
@@ -46,7 +46,7 @@ const LAB = {
 } as const;
 const Lab = defineSchema(LAB, { integers: { T: { n: "auto" } } });
 
-describe.skipIf(realOvs() === "skip")("operations", () => {
+describe("operations", () => {
   let server: OvsdbServer;
   let db: Database<typeof Lab>;
   beforeAll(async () => {

@@ -25,7 +25,6 @@ import {
 import { PermissionError } from "../../src/error/index.ts";
 import { Authority, type KeyPair } from "../support/pki.ts";
 
-const SKIP = realOvs() === "skip";
 const STRINGS = { type: { key: "string", min: 0, max: "unlimited" } };
 /** Roles as ovsdb-server(7) "Role-Based Access Control" wants them: names of tables and columns are fixed. */
 const GUARDED = {
@@ -76,7 +75,6 @@ let ann: KeyPair;
 let bob: KeyPair;
 
 beforeAll(() => {
-  if (SKIP) return;
   folder = temporaryFolder();
   own = new Authority(folder, "own");
   other = new Authority(folder, "other");
@@ -85,13 +83,13 @@ beforeAll(() => {
   bob = own.issue({ name: "bob" });
 });
 afterAll(() => {
-  if (!SKIP) removeFolder(folder);
+  removeFolder(folder);
 });
 
 const serve = (pair: KeyPair, authority = own): Promise<OvsdbServer> =>
   startStandalone({ schemas: [LAB], listen: "ssl", tls: { ca: authority.ca, ...pair } });
 
-describe.skipIf(SKIP)("TLS", () => {
+describe("TLS", () => {
   test("with certificates on both sides it serves, by address and by name", async () => {
     await using running = await serve(server);
     const port = running.remote.split(":").at(-1);
@@ -211,9 +209,9 @@ describe.skipIf(SKIP)("TLS", () => {
     };
     renew(own, ann);
     const port = await freePort();
-    const listen = [`--remote=pssl:${port}:127.0.0.1`];
+    const listen = [`pssl:${port}:127.0.0.1`];
     const start = (authority: Authority, pair: KeyPair): Promise<OvsdbServer> =>
-      startStandalone({ schemas: [LAB], listen: "unix", tls: { ca: authority.ca, ...pair }, extraArgs: listen });
+      startStandalone({ schemas: [LAB], listen: "unix", tls: { ca: authority.ca, ...pair }, remotes: listen });
     const before = await start(own, server);
     await using db = await openDatabase("Lab", {
       remote: `ssl:127.0.0.1:${port}`,
@@ -230,25 +228,28 @@ describe.skipIf(SKIP)("TLS", () => {
     expect(await db.listDatabases()).toContain("Lab");
   });
 
-  test("text from memory does as well as files, and a server may dial in over TLS", async () => {
-    const { readFile } = await import("node:fs/promises");
-    const read = (path: string): Promise<string> => readFile(path, "utf8");
-    const tls = memoryTls({ ca: await read(own.ca), cert: await read(server.cert), key: await read(server.key) });
-    const port = await freePort();
-    const opening = openDatabase("Lab", { remote: `pssl:${port}:127.0.0.1`, tls });
-    opening.catch(() => {});
-    await using _running = await startStandalone({
-      schemas: [LAB],
-      listen: "unix",
-      tls: { ca: own.ca, ...ann },
-      extraArgs: [`--remote=ssl:127.0.0.1:${port}`],
-    });
-    await using db = await opening;
-    expect(await db.listDatabases()).toContain("Lab");
-  });
+  test.skipIf(realOvs() === "skip")(
+    "text from memory does as well as files, and a server may dial in over TLS",
+    async () => {
+      const { readFile } = await import("node:fs/promises");
+      const read = (path: string): Promise<string> => readFile(path, "utf8");
+      const tls = memoryTls({ ca: await read(own.ca), cert: await read(server.cert), key: await read(server.key) });
+      const port = await freePort();
+      const opening = openDatabase("Lab", { remote: `pssl:${port}:127.0.0.1`, tls });
+      opening.catch(() => {});
+      await using _running = await startStandalone({
+        schemas: [LAB],
+        listen: "unix",
+        tls: { ca: own.ca, ...ann },
+        extraArgs: [`--remote=ssl:127.0.0.1:${port}`],
+      });
+      await using db = await opening;
+      expect(await db.listDatabases()).toContain("Lab");
+    },
+  );
 });
 
-describe.skipIf(SKIP)("role-based access control", () => {
+describe.skipIf(realOvs() === "skip")("role-based access control", () => {
   let running: OvsdbServer;
   let remote: string;
   beforeAll(async () => {

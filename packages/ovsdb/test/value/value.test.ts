@@ -9,7 +9,6 @@ import type { AtomValue, Value } from "../../src/value/value.ts";
 import { columnCodec } from "../../src/value/column-codec.ts";
 import { EMPTY_MAP, EMPTY_SET } from "../../src/value/collections.ts";
 import { column, columnType, fittingValue, nearValue, wire } from "../support/arbitrary.ts";
-import { realOvs } from "@ovnha/testkit";
 import { ExactServer } from "@ovnha/testkit/exact-server";
 
 const U1 = "00000000-0000-4000-8000-000000000001";
@@ -326,7 +325,7 @@ describe("applyDiff", () => {
 
 // ---- against the real server ---------------------------------------------------------------------------------------
 
-describe.skipIf(realOvs() === "skip")("against ovsdb-server", () => {
+describe("against ovsdb-server", () => {
   test("what is encoded, stored and selected comes back equal; and both refuse the same values", async () => {
     const types = fc.sample(columnType, { numRuns: 60, seed: 11 });
     const schema = parseSchema(

@@ -18,7 +18,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parsed, run } from "../../support/terminal.ts";
 import { writeSiteOf } from "./commands.ts";
 
-describe.skipIf(realOvs() === "skip")("ovnha backup", () => {
+describe("ovnha backup", () => {
   let cluster: OvsdbCluster;
   let folder: string;
   let site: string[];
@@ -34,7 +34,7 @@ describe.skipIf(realOvs() === "skip")("ovnha backup", () => {
   });
   afterAll(() => cluster?.[Symbol.asyncDispose]());
 
-  test("takes, lists, verifies, rehearses, rotates", async () => {
+  test.skipIf(realOvs() === "skip")("takes, lists, verifies, rehearses, rotates", async () => {
     const taken = await run("backup", "take", "--into", folder, ...site, "--gzip", "--json");
     expect({ ...taken, out: "" }).toEqual({ code: 0, out: "", err: "" });
     const { version, backups, warnings, problems } = parsed(taken.out);

@@ -1,6 +1,6 @@
 import { appendFileSync, existsSync, readFileSync, renameSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type OvsdbServer, realOvs, startStandalone, temporaryFolder } from "@ovnha/testkit";
+import { type OvsdbServer, startStandalone, temporaryFolder } from "@ovnha/testkit";
 import { LAB_SCHEMA, namesIn } from "@ovnha/testkit/lab-database";
 
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -9,7 +9,7 @@ import { run } from "../../support/terminal.ts";
 
 const DAY_MS = 86_400_000;
 
-describe.skipIf(realOvs() === "skip")("a folder of backups", () => {
+describe("a folder of backups", () => {
   let server: OvsdbServer;
   beforeAll(async () => {
     server = await startStandalone({ schemas: [LAB_SCHEMA], listen: "unix" });

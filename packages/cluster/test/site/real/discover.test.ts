@@ -18,7 +18,7 @@ import { runnerOf } from "../../../src/site/edge/runners.ts";
 import type { LayoutProfile } from "../../../src/site/profile.ts";
 import { findProfile } from "../../../src/site/profiles.ts";
 
-describe.skipIf(realOvs() === "skip").sequential("finding the members of real clusters", () => {
+describe.sequential("finding the members of real clusters", () => {
   let both: OvnClusters;
   let folder: string;
   beforeAll(async () => {
@@ -66,7 +66,7 @@ describe.skipIf(realOvs() === "skip").sequential("finding the members of real cl
     expect(databases[0]?.members.map((member) => member.status)).toEqual([undefined, undefined, undefined]);
   });
 
-  it("finds all members from the control socket of one", async () => {
+  it.skipIf(realOvs() === "skip")("finds all members from the control socket of one", async () => {
     const control = join(both.nb.member(1).dir, "ctl");
     const { text, missing } = await discoverSite({ control });
     expect(missing).toEqual([]);
@@ -80,7 +80,7 @@ describe.skipIf(realOvs() === "skip").sequential("finding the members of real cl
     expect(site.expected).toEqual({ members: 3 });
   });
 
-  it("finds them over ssh", async ({ skip }) => {
+  it.skipIf(realOvs() === "skip")("finds them over ssh", async ({ skip }) => {
     await using sshd = await startSshd();
     if (sshd === undefined) return skip("no sshd");
     const { text } = await discoverSite({ ssh: sshd.target, control: join(both.sb.member(0).dir, "ctl") });
@@ -91,7 +91,7 @@ describe.skipIf(realOvs() === "skip").sequential("finding the members of real cl
     expect(databases[0]?.members.map((member) => statusOf(member)?.servers?.length)).toEqual([3]);
   });
 
-  it("finds them from a pod, and keeps to the pod of each node", async () => {
+  it.skipIf(realOvs() === "skip")("finds them from a pod, and keeps to the pod of each node", async () => {
     // It answers as kubectl does, and runs the commands for the pod here.
     const kubectl = join(folder, "kubectl");
     const pod = (name: string, node: string, address: string): object => ({

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { createCluster, createStandalone, replay } from "@ovnha/dbfile";
 import { formatRecord } from "@ovnha/dbfile/core";
-import { ovsdbTransact, realOvs, removeFolder, startStandalone, temporaryFolder } from "@ovnha/testkit";
+import { ovsdbTransact, removeFolder, startStandalone, temporaryFolder } from "@ovnha/testkit";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { convertSource } from "../../../src/execute/edge/content.ts";
 import { performAll } from "../../../src/execute/edge/actions.ts";
@@ -42,19 +42,16 @@ function convert({ databaseName, sha256, sizeBytes, schemaVersion }: SourceFacts
   return convertSource({ ...action, expect: { ...expected, ...more } }, undefined);
 }
 
-test.skipIf(realOvs() === "skip")(
-  "the file of a running server is a source, with what is appended after the plan",
-  async () => {
-    await using server = await startStandalone({ databaseFiles: [path], listen: "unix" });
-    const insert = (n: number) => ovsdbTransact(server.remote, SCHEMA.name, [{ op: "insert", table: "T", row: { n } }]);
-    await insert(2);
-    const source = await readSource(path, { nowMs: 0 });
-    expect(source).toMatchObject({ rows: { T: 2 }, problems: [] });
-    await insert(3);
-    await convert(source);
-    expect((await replay(to)).content.size).toBe(3);
-  },
-);
+test("the file of a running server is a source, with what is appended after the plan", async () => {
+  await using server = await startStandalone({ databaseFiles: [path], listen: "unix" });
+  const insert = (n: number) => ovsdbTransact(server.remote, SCHEMA.name, [{ op: "insert", table: "T", row: { n } }]);
+  await insert(2);
+  const source = await readSource(path, { nowMs: 0 });
+  expect(source).toMatchObject({ rows: { T: 2 }, problems: [] });
+  await insert(3);
+  await convert(source);
+  expect((await replay(to)).content.size).toBe(3);
+});
 
 test("a long log needs only the room of the rows that are left, and its size is not the size of the content", async () => {
   const uuid = "a0000000-0000-4000-8000-000000000000";

@@ -1,4 +1,4 @@
-import { realOvs, startStandalone } from "@ovnha/testkit";
+import { startStandalone } from "@ovnha/testkit";
 import { describe, expect, test } from "vitest";
 import {
   type CallOptions,
@@ -142,18 +142,15 @@ describe("a request that ends each server that gets it", () => {
   });
 });
 
-test.skipIf(realOvs() === "skip")(
-  "a process that stood still reads the replies that have arrived before it gives a call up",
-  async () => {
-    await using server = await startStandalone({ schemas: [LAB] });
-    await using db = await openDatabase(Lab, { remote: server.remote });
-    const write = db.transact((tx) => tx.insert("Host", { name: "web" }), { timeoutMs: 50 });
-    // The request is in the kernel; the reply comes while nothing here runs.
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 500);
-    await write;
-    expect(await db.select("Host")).toHaveLength(1);
-  },
-);
+test("a process that stood still reads the replies that have arrived before it gives a call up", async () => {
+  await using server = await startStandalone({ schemas: [LAB] });
+  await using db = await openDatabase(Lab, { remote: server.remote });
+  const write = db.transact((tx) => tx.insert("Host", { name: "web" }), { timeoutMs: 50 });
+  // The request is in the kernel; the reply comes while nothing here runs.
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 500);
+  await write;
+  expect(await db.select("Host")).toHaveLength(1);
+});
 
 test.each([
   [true, "call error.resolve() to find out"],
