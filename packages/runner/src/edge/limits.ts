@@ -29,6 +29,8 @@ export class Limits implements Disposable {
     signal?.addEventListener("abort", onAbort, { once: true });
     this.#stop = () => signal?.removeEventListener("abort", onAbort);
     endWithUs(target);
+    // The abort may have come while the program was being started.
+    if (signal?.aborted === true) onAbort();
   }
 
   #end(why: "timed out" | "canceled"): void {

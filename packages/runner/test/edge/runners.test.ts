@@ -89,6 +89,13 @@ describe("the local runner", () => {
     await expect(run()).rejects.toMatchObject({ name: "RunnerError", code });
   });
 
+  it("is canceled by an abort that comes while the program is being started", async () => {
+    const abort = new AbortController();
+    const run = here.run("sleep", ["60"], { signal: abort.signal });
+    abort.abort();
+    await expect(run).rejects.toMatchObject({ code: "CANCELED" });
+  });
+
   it("does not wait for what the program leaves behind with its outputs", async () => {
     const daemon = "sleep 30 & echo started";
     expect(await here.run("sh", ["-c", daemon], { timeoutMs: 20_000 })).toMatchObject({
