@@ -22,7 +22,8 @@ export function sendAppend(
   log: readonly LogEntry[],
   comment: string | undefined,
 ): void {
-  const previous = peer.nextIndex - 1;
+  // Refusals can take the next index down to 0 while a snapshot is on its way.
+  const previous = Math.max(0, peer.nextIndex - 1);
   const request: AppendRequest = {
     type: "append_request",
     from: node.sid,

@@ -1,8 +1,16 @@
 /** Peers that know the ids of the cluster and send anything, and clients of the control socket that do the same. */
 import { once } from "node:events";
-import { parseEndpoint } from "@ovnha/ovsdb/core";
-import { notification } from "@ovnha/ovsdb/transport";
-import { createClusterImage, decodeHeader, decodeRecord, encodeHeader, encodeRecord, profileOf } from "@ovnha/raft";
+import { type Json, parseEndpoint } from "@ovnha/ovsdb/core";
+import { type JsonRpcMessage, notification } from "@ovnha/ovsdb/transport";
+import {
+  createClusterImage,
+  decodeHeader,
+  decodeRaftMessage,
+  decodeRecord,
+  encodeHeader,
+  encodeRecord,
+  profileOf,
+} from "@ovnha/raft";
 import { dialRemote, rawCall, removeFolder, temporaryFolder } from "@ovnha/testkit";
 import fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
@@ -25,12 +33,16 @@ async function victim(version: string) {
   const options = { name: "victim", paths: undefined, listen: [], changed() {} };
   const member = new EmbeddedMember({ ...options, disk, wire, clock, profile: profileOf(version) });
   await member.start();
+  const received: Json[] = [];
+  const message = (each: JsonRpcMessage): void => {
+    if ("method" in each && each.method !== "echo") received.push({ method: each.method, params: each.params as Json });
+  };
   const send = async (method: string, from: string, body: object): Promise<void> => {
-    const connection = wire.dial(parseEndpoint(address), { opened() {}, bytes() {}, message() {}, closed() {} });
+    const connection = wire.dial(parseEndpoint(address), { opened() {}, bytes() {}, message, closed() {} });
     connection.send(notification(method, [{ cluster: CLUSTER, to: SELF, from, ...body }]));
     await clock.advance(0);
   };
-  return { member, clock, disk, send };
+  return { member, clock, disk, send, received };
 }
 
 /** Mostly close to the state of the member, so that messages get past the first checks. */
@@ -78,14 +90,14 @@ const message = fc.oneof(
   })),
 );
 
-test("no Raft message ends a member, or leaves a file that it cannot read", async () => {
+test("no Raft message ends a member, or makes it write a message or a file that it cannot read", async () => {
   const steps = fc.array(fc.oneof({ weight: 8, arbitrary: message }, fc.constantFrom(400, 2_000)), {
     maxLength: 25,
     size: "max",
   });
   const version = fc.constantFrom("2.13.11", "3.1.0", "3.7.1");
   const property = fc.asyncProperty(version, fc.boolean(), steps, async (release, isLeader, all) => {
-    const { member, clock, disk, send } = await victim(release);
+    const { member, clock, disk, send, received } = await victim(release);
     await using _member = member;
     if (isLeader) {
       await member.elect();
@@ -110,6 +122,7 @@ test("no Raft message ends a member, or leaves a file that it cannot read", asyn
     for (const step of all) await (typeof step === "number" ? clock.advance(step) : send(...step));
     await clock.advance(400);
     expect(member.isRunning).toBe(true);
+    for (const each of received) decodeRaftMessage(each);
     await member.kill();
     const { header, records } = disk.read();
     await disk.store({
@@ -119,7 +132,9 @@ test("no Raft message ends a member, or leaves a file that it cannot read", asyn
     // A peer may remove the member, as in ovsdb-server.
     await member.start().catch((error: Error) => expect(error.cause).toMatchObject({ code: "NOT_A_MEMBER" }));
   });
-  await fc.assert(property, { numRuns: 50 });
+  const refusal = { term: 1, log_end: 1, prev_log_index: 1, prev_log_term: 1, n_entries: 0, result: "inconsistency" };
+  const refusals = [0, 1].map((): [string, string, typeof refusal] => ["append_reply", PEER, refusal]);
+  await fc.assert(property, { numRuns: 50, examples: [["3.1.0", true, refusals]] });
 });
 
 test("an entry that does not fit the database is reported, and the rows before it stay", async () => {

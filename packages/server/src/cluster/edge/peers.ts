@@ -132,8 +132,8 @@ export class Peers {
     try {
       arrive({ type: "receive", session, message: decodeRaftMessage({ method, params }) });
     } catch (error) {
+      // As in ovsdb-server, the session stays.
       warn((error as Error).message);
-      this.reset(session);
     }
   }
 
