@@ -15,8 +15,8 @@ import { dirname } from "node:path";
 import { formatRecord, parseRecordHeader } from "@ovnha/dbfile/core";
 import { type Json, parseJsonExact, stringifyJson } from "@ovnha/ovsdb/core";
 import { decodeHeader, decodeRecord, type DiskImage, encodeHeader, encodeRecord, type LogRecord } from "@ovnha/raft";
+import { lockFile } from "../../file/edge/lock.ts";
 import type { Disk, OpenFile } from "./disk.ts";
-import { lockFile } from "./file-lock.ts";
 
 const MODE = 0o640;
 
@@ -60,7 +60,7 @@ function readImage(path: string): { readonly image: DiskImage; readonly end: num
       throw new Error(`${path} is damaged at byte ${end}; check it with: ovnha file inspect ${path}`);
     }
     if (header.magic !== "CLUSTER")
-      throw new Error(`${path} is a standalone database; create a member's file with: ovsdb-tool create-cluster`);
+      throw new Error(`${path} is not the file of a cluster member; create one with: ovsdb-tool create-cluster`);
     records.push(parseJsonExact(body.toString("utf8")));
     end = start + header.bodyBytes;
   }

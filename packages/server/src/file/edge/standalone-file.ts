@@ -13,7 +13,7 @@ import {
   writeSync,
 } from "node:fs";
 import { dirname } from "node:path";
-import { createStandalone, DbFileError, type FileRow, lockState, openDbFile } from "@ovnha/dbfile";
+import { createStandalone, DbFileError, type FileRow, openDbFile } from "@ovnha/dbfile";
 import { formatRecord } from "@ovnha/dbfile/core";
 import { type Json, type JsonObject, stringifyJson } from "@ovnha/ovsdb/core";
 import { OperationError } from "../../error.ts";
@@ -22,13 +22,11 @@ import type { Database } from "../../table/database.ts";
 import { contentOf, recordOf } from "../../transaction/log-record.ts";
 import type { Transaction } from "../../transaction/transaction.ts";
 import { type InitialContent, loadDatabase, readDatabase } from "./load.ts";
+import { lockFile } from "./lock.ts";
 
 /** A file is compacted when it has this size, and has doubled since it was opened or compacted. */
 export const COMPACT_BYTES: number = 10 * 1024 * 1024;
 const MODE = 0o640;
-
-/** Node.js cannot take the lock of ovsdb-server, so only this process knows that these files are in use. */
-const inUse = new Set<string>();
 
 const sha1Hex = (bytes: Uint8Array): string => createHash("sha1").update(bytes).digest("hex");
 
@@ -49,10 +47,18 @@ export async function openStandalone(
       rows: rowsOf(database),
       check: "none",
     });
-    return { database, file: new StandaloneFile(path, sizeBytes) };
+    return { database, file: new StandaloneFile(path, sizeBytes, await lockFile(path)) };
   }
-  const lock = await lockState(path);
-  if (lock.state === "held") throw locked(path, `process ${lock.pid}`);
+  const lock = await lockFile(path);
+  try {
+    return await openLocked(path, lock);
+  } catch (error) {
+    lock[Symbol.dispose]();
+    throw error;
+  }
+}
+
+async function openLocked(path: string, lock: Disposable): ReturnType<typeof openStandalone> {
   using stored = await openDbFile(path);
   const { format, endOffset } = await stored.survey();
   if (format !== "standalone")
@@ -61,15 +67,7 @@ export async function openStandalone(
       `${path} is the file of a cluster member; pass it as \`from\` to copy its rows`,
       { path },
     );
-  return { database: await readDatabase(stored), file: new StandaloneFile(path, endOffset) };
-}
-
-function locked(path: string, user: string): DbFileError {
-  return new DbFileError(
-    "LOCKED",
-    `${path} is used by ${user}; stop it, or pass the file as \`from\` to copy its rows`,
-    { path },
-  );
+  return { database: await readDatabase(stored), file: new StandaloneFile(path, endOffset, lock) };
 }
 
 function* rowsOf(database: Database): Generator<FileRow> {
@@ -80,16 +78,16 @@ function* rowsOf(database: Database): Generator<FileRow> {
 
 export class StandaloneFile implements Store, Disposable {
   readonly #path: string;
+  readonly #lock: Disposable;
   #file: number | undefined;
   #end: number;
   #compactAt: number;
 
   /** `end`: the bytes of the file that count. */
-  constructor(path: string, end: number) {
+  constructor(path: string, end: number, lock: Disposable) {
     this.#path = realpathSync(path);
-    if (inUse.has(this.#path)) throw locked(path, "another server in this process");
+    this.#lock = lock;
     this.#file = openSync(this.#path, "r+");
-    inUse.add(this.#path);
     ftruncateSync(this.#file, end);
     this.#end = end;
     this.#compactAt = Math.max(COMPACT_BYTES, 2 * end);
@@ -146,7 +144,7 @@ export class StandaloneFile implements Store, Disposable {
     if (this.#file === undefined) return;
     closeSync(this.#file);
     this.#file = undefined;
-    inUse.delete(this.#path);
+    this.#lock[Symbol.dispose]();
   }
 }
 

@@ -3,12 +3,12 @@
  *
  * Node.js has no `fcntl`. On Linux a lock can belong to an open file instead of a process (F_OFD_SETLK, fcntl(2)). So Perl,
  * which most distributions install, takes it on our descriptor and exits. The lock lasts until we close the descriptor or die.
- * Without Linux or Perl, only the members of this process see the lock.
+ * Without Linux or Perl, only the servers in this process see the lock.
  */
 import { spawn } from "node:child_process";
 import { closeSync, existsSync, openSync, realpathSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
-import { lockState } from "@ovnha/dbfile";
+import { DbFileError, lockState } from "@ovnha/dbfile";
 
 const TAKEN = 75;
 /** 37 is F_OFD_SETLK. A `struct flock` that starts with F_WRLCK and is zero otherwise covers the whole file. */
@@ -17,11 +17,15 @@ const PERL_MS = 30_000;
 
 const held = new Set<string>();
 
-/** Locks a database file until the result is disposed. @throws Error if a server or a tool has locked it. */
+/** Locks a database file until the result is disposed. @throws DbFileError `LOCKED` if a server or a tool has locked it. */
 export async function lockFile(path: string): Promise<Disposable> {
   const real = existsSync(path) ? realpathSync(path) : resolve(path);
   const lock = join(dirname(real), `.${basename(real)}.~lock~`);
-  const inUse = new Error(`${path} is locked by another server or tool; stop that one first, or use another file`);
+  const inUse = new DbFileError(
+    "LOCKED",
+    `${path} is locked by another server or tool; stop it first, or use another file`,
+    { path },
+  );
   if (held.has(lock)) throw inUse;
   const descriptor = openSync(lock, "a", 0o600);
   held.add(lock);
