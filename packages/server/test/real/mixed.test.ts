@@ -3,6 +3,8 @@ import { randomUUID } from "node:crypto";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { parseClusterStatus } from "@ovnha/cluster/core";
+import { createCluster, joinCluster } from "@ovnha/dbfile";
+import { filesTls } from "@ovnha/ovsdb/transport";
 import {
   freePort,
   OvsdbServer,
@@ -16,8 +18,9 @@ import {
   temporaryFolder,
   waitFor,
 } from "@ovnha/testkit";
+import { makePki } from "@ovnha/testkit/pki";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { startCluster, startMember } from "../../src/index.ts";
+import { type ClusterMember, startCluster, startMember } from "../../src/index.ts";
 import { LAB_JSON as schema } from "../support/lab.ts";
 
 const version = ovsVersion();
@@ -57,11 +60,23 @@ async function untilEqual(source: string, others: readonly string[]): Promise<vo
     return false;
   };
   await waitFor(hasArrived, { what: `entry ${index} at ${others.join(", ")}` });
+  // An election that follows must not depend on the last of these commits.
+  const isLevel = async (): Promise<boolean> => new Set(await Promise.all([source, ...others].map(indexAt))).size === 1;
+  await waitFor(isLevel, { what: "equal indexes" });
   for (const remote of others) expect(await namesAt(remote)).toBe(await namesAt(source));
 }
 
 const until = (remote: string, column: "leader" | "connected") =>
   waitFor(async () => (await serverRow(remote, "Lab"))?.[column], { what: `${column} at ${remote}` });
+
+/** Waits until a member has open connections with exactly so many other members. */
+function untilPeers(member: ClusterMember, count: number): Promise<unknown> {
+  const peers = async (): Promise<number> => {
+    const { connections = [] } = parseClusterStatus(await member.appctl("cluster/status", "Lab"));
+    return new Set(connections.filter(({ isConnected }) => isConnected).map(({ nickname }) => nickname)).size;
+  };
+  return waitFor(async () => (await peers()) === count, { what: `connections with ${count} members` });
+}
 
 /** Members have the same start of the log only if one has sent its snapshot to the other. */
 const logStartOf = (status: string) => parseClusterStatus(status).log?.start;
@@ -97,6 +112,7 @@ describe.skipIf(version === undefined)("with real servers", () => {
     expect(logStartOf(await own.appctl("cluster/status", "Lab"))).toEqual(logStartOf(await real.status(0)));
 
     // Without the first server, each election and each commit needs both others.
+    await untilPeers(own, 2);
     await first.kill("SIGKILL");
     await own.elect();
     await until(own.remote, "leader");
@@ -108,7 +124,7 @@ describe.skipIf(version === undefined)("with real servers", () => {
     expect(logStartOf(await real.status(0))).toEqual(logStartOf(await own.appctl("cluster/status", "Lab")));
 
     await first.kill("SIGKILL");
-    await waitFor(async () => (await own.appctl("cluster/status", "Lab")).includes("(->"), { what: "a lost link" });
+    await untilPeers(own, 1);
     await own.appctl("cluster/failure-test", "transfer-leadership");
     await until(second.remote, "leader");
     await add("with our vote", second.remote, [own.remote]);
@@ -137,13 +153,30 @@ describe.skipIf(version === undefined)("with real servers", () => {
     await expect(successor.start()).rejects.toThrow(/lock/);
     await expect(startMember({ file })).rejects.toThrow("is locked");
     await follower.kill();
-    await waitFor(async () => (await leader.appctl("cluster/status", "Lab")).includes("(->"), { what: "a lost link" });
+    await untilPeers(leader, 1);
     await leader.appctl("cluster/failure-test", "transfer-leadership");
     await until(joiner.unix, "leader");
     await successor.start();
     await add("under a real leader", leader.remote, [joiner.unix, successor.unix]);
     const files = [file, ...cluster.members.map(({ paths }) => paths?.file ?? "")];
     expect(await runCommand("ovsdb-tool", ["check-cluster", ...files])).toBe("");
+  });
+
+  test("a member of ours joins over TLS", async () => {
+    const { server: tls } = await makePki(folder);
+    const [realFile, file] = [join(folder, "real.db"), join(folder, "own.db")];
+    const [realAddress, address] = [`ssl:127.0.0.1:${await freePort()}`, `ssl:127.0.0.1:${await freePort()}`];
+    await createCluster({ path: realFile, schema, localAddress: realAddress, electionTimerMs });
+    await joinCluster({ path: file, name: "Lab", localAddress: address, remotes: [realAddress] });
+    await using real = new OvsdbServer({ dir: folder, databases: [realFile], listen: [], extraArgs: [], tls });
+    await real.start();
+    await using own = await startMember({ file, version, tls: filesTls(tls) });
+    await until(own.remote, "connected");
+    await add("over TLS", real.unix, [own.remote]);
+    const links = async () => parseClusterStatus(await own.appctl("cluster/status", "Lab")).connections ?? [];
+    await waitFor(async () => (await links()).filter(({ isConnected }) => isConnected).length === 2, {
+      what: "both links",
+    });
   });
 
   test("ovs-appctl and clients get the same answers from both, while they join and when they lead", async () => {

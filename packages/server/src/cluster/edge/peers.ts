@@ -57,8 +57,8 @@ export class Peers {
   }
 
   accept(connect: Connect): void {
-    const session = this.#open(connect, undefined, () => {});
-    if (this.#sessions.size - this.#dialled.size > SESSIONS_MAX) this.reset(session);
+    if (this.#sessions.size < SESSIONS_MAX) this.#open(connect, undefined, () => {});
+    else connect({ opened() {}, bytes() {}, message() {}, closed() {} }).close();
   }
 
   /** Keeps a session to the address open until {@link undial}. */
