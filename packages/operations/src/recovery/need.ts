@@ -154,9 +154,19 @@ function needOfJoiner(situation: Situation, server: Server): Need {
   );
   const isMisled = !isAdded && (!asksMember || (server.clusterId ?? clusterId) !== clusterId);
   if (isMisled || (has("catchup-stuck") && !has("slow-disk"))) return renewBare(situation, server, "cannot join");
-  if (situation.leader !== undefined && has("remotes-unreachable"))
+  if (situation.leader !== undefined && has("remotes-unreachable") && !asksReturning(situation, server))
     return ask(server, "cannot join", "CUT_OFF", "check the network and certificates between it and the members");
   return { server, need: "wait", problem: "joining" };
+}
+
+/** Whether a joining server asks a member that is down, and that this recovery brings back. */
+function asksReturning(situation: Situation, { view }: Server): boolean {
+  return situation.servers.some(
+    (other) =>
+      other.state !== "answers" &&
+      view.status?.remotesForJoining?.some((remote) => isSameAddress(other.address, remote)) === true &&
+      needOf(situation, other).need !== "person",
+  );
 }
 
 /** A member without data joins, unless there are signs that the site file does not describe this cluster. */

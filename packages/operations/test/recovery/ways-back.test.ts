@@ -106,6 +106,11 @@ describe("a member that joins and has no address of a member", () => {
       expect(takenBy(recovery(joins(3, [remote])))).toEqual([]);
   });
 
+  it("joins through a member that is started, and then its former id is removed", () => {
+    const plan = recovery((one) => joins(3, [addressOf(2)])(one.kill(2)), {}, 5);
+    expect(plan).toMatchObject({ questions: [], actions: [`[sb] start node2; remove ${shortOf(3)}; wait for node3`] });
+  });
+
   it("keeps its file while it is being added, unless that never ends", () => {
     const added = (one: SampleCluster): SampleCluster => {
       joins(3, ["tcp:10.0.0.77:6643"])(one);
