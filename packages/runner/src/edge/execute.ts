@@ -56,10 +56,12 @@ export async function execute(
   const { code, name } = await outcome;
   await limits.finish();
   // A daemon that the program has started can keep its outputs open for ever.
-  const drained = setTimeout(() => {
+  const cut = (): void => {
     child.stdout?.destroy();
     child.stderr?.destroy();
-  }, DRAIN_MS);
+  };
+  // Timers run before input is read. If this process was paused, the end of the output may still be in the pipes.
+  const drained = setTimeout(() => setImmediate(cut), DRAIN_MS);
   child.stdin?.destroy();
   await Promise.all([closed, fed]);
   clearTimeout(drained);

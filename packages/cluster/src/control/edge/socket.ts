@@ -99,7 +99,11 @@ class SocketCaller implements ControlCaller {
       ending ??= why;
       void session.close();
     };
-    const timer = setTimeout(() => end("TIMEOUT"), timeoutMs);
+    const dueMs = performance.now() + timeoutMs;
+    // A timer that is late shows that this process was paused. That time does not count against the server.
+    let timer = setTimeout(() => {
+      timer = setTimeout(() => end("TIMEOUT"), Math.max(1, Math.min(timeoutMs, performance.now() - dueMs)));
+    }, timeoutMs);
     const onAbort = (): void => end("ABORTED");
     signal?.addEventListener("abort", onAbort, { once: true });
     session.ready().then(
