@@ -42,6 +42,15 @@ export interface DatabaseStatus {
   readonly index?: number | undefined;
 }
 
+/** The row of a cluster changes with every transaction, and a schema has tens of kilobytes. */
+const schemaTexts = new WeakMap<Database, string>();
+
+function schemaText(database: Database): string {
+  const text = schemaTexts.get(database) ?? sortedJson(database.schemaJson);
+  schemaTexts.set(database, text);
+  return text;
+}
+
 export class ServerDatabase {
   readonly #server: DatabaseServer;
   readonly #served: Served;
@@ -81,7 +90,7 @@ export class ServerDatabase {
       model: status.model,
       connected: status.connected,
       leader: status.leader,
-      schema: status.database === undefined ? ["set", []] : sortedJson(status.database.schemaJson),
+      schema: status.database === undefined ? ["set", []] : schemaText(status.database),
       cid: uuid(status.cid),
       sid: uuid(status.sid),
       index: status.index ?? ["set", []],

@@ -3,8 +3,7 @@ import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
 import { assess, type Control, observe, parseSite, unixctl } from "@ovnha/cluster";
 import { checkCluster, lockState } from "@ovnha/dbfile";
 import { openDatabase } from "@ovnha/ovsdb";
-import { removeFolder, temporaryFolder } from "@ovnha/testkit/processes";
-import { waitFor } from "@ovnha/testkit/wait-for";
+import { rawCall, removeFolder, temporaryFolder, waitFor } from "@ovnha/testkit";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { type ClusterMember, type RunningCluster, startCluster, startMember } from "../../src/index.ts";
 
@@ -80,6 +79,7 @@ test.each([
   await remove(member);
   await waitFor(async () => !(await control.listDatabases()).includes(NAME), { what: "the member to have left" });
   expect(await control.status(NAME)).toEqual({ type: "unknown-cluster" });
+  await expect(rawCall(member.remote, "transact", [NAME])).rejects.toThrow("unknown database");
   expect(await server.select("Database", { columns: ["name"] })).toMatchObject([{ name: "_Server" }]);
   expect(await cluster.member(0).appctl("cluster/status", NAME)).not.toContain(member.address);
   await member.stop();
