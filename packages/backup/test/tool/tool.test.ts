@@ -1,9 +1,18 @@
 import { copyFileSync, existsSync, readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { createCluster, replay } from "@ovnha/dbfile";
+import { replay } from "@ovnha/dbfile";
 import { appliesSchemaChanges } from "@ovnha/dbfile/core";
-import { ovsdbTransact, ovsHas, realOvs, runCommand, startCluster, temporaryFolder, waitFor } from "@ovnha/testkit";
-import { LAB_SCHEMA, fillLab, namesIn, rowsOfFile, writeLab } from "@ovnha/testkit/lab-database";
+import {
+  fileFact,
+  ovsdbTransact,
+  ovsHas,
+  realOvs,
+  runCommand,
+  startCluster,
+  temporaryFolder,
+  waitFor,
+} from "@ovnha/testkit";
+import { LAB_SCHEMA, fillLab, namesIn, rowsOfFile } from "@ovnha/testkit/lab-database";
 import { beforeAll, describe, expect, test } from "vitest";
 import { ovsdbTool, takeBackup, verifyBackup } from "../../src/index.ts";
 
@@ -24,12 +33,6 @@ describe("ovsdb-tool", () => {
     writeFileSync(schema, JSON.stringify(LAB_SCHEMA));
     other = join(folder, "other.ovsschema");
     writeFileSync(other, JSON.stringify({ ...LAB_SCHEMA, name: "Other", cksum: "1 2" }));
-    if (!hasOvs) {
-      [good, kicked] = [join(folder, "good.db"), ""];
-      await writeLab(join(folder, "lab.db"));
-      await createCluster({ path: good, source: join(folder, "lab.db"), localAddress: LOCAL });
-      return;
-    }
     await using cluster = await startCluster({ schema });
     const leader = await cluster.waitForLeader();
     await fillLab(cluster.member(leader).remote);
@@ -129,7 +132,7 @@ describe("ovsdb-tool", () => {
       expect(await rowsOfFile(other)).toEqual(rows);
     });
 
-    real("tells that a file is one of a member that was removed, which the exit status hides", async () => {
+    test("tells that a file is one of a member that was removed, which the exit status hides", async () => {
       const target = join(temporaryFolder(), "kicked.db");
       const { notices } = await tool.clusterToStandalone({ target, source: kicked });
       expect(notices.join()).toMatch(/left the cluster/);
@@ -192,7 +195,7 @@ describe("ovsdb-tool", () => {
     });
   });
 
-  real("is not needed to see that a removed member's file is no source for a backup, unless anything is", async () => {
+  test("is not needed to see that a removed member's file is no source for a backup, unless anything is", async () => {
     const into = temporaryFolder();
     const databases = [{ database: "Lab", file: kicked }];
     await expect(takeBackup({ databases, into })).rejects.toMatchObject({ code: "NO_SOURCE" });
@@ -335,13 +338,13 @@ describe("ovsdb-tool", () => {
     expect(header.name).toBe("Lab");
   });
 
-  real("rejoins from a remembered header, natively", async () => {
+  test("rejoins from a remembered header, natively", async () => {
     const folder = temporaryFolder();
     const native = ovsdbTool({ engine: "native" });
     const [header, target] = [join(folder, "lab.hdr"), join(folder, "again.db")];
     writeFileSync(header, await native.raftHeader(good));
     await native.rejoinCluster({ target, header, localAddress: LOCAL, remoteAddresses: [REMOTE] });
-    expect((await runCommand("ovsdb-tool", ["db-sid", target])).trim()).toBe(await native.serverId(good));
-    expect((await runCommand("ovsdb-tool", ["db-cid", target])).trim()).toBe(await native.clusterId(good));
+    expect(await fileFact("db-sid", target)).toBe(await native.serverId(good));
+    expect(await fileFact("db-cid", target)).toBe(await native.clusterId(good));
   });
 });

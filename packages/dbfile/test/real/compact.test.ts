@@ -23,14 +23,14 @@ const refusal = (promise: Promise<unknown>): Promise<string> =>
     (error: unknown) => (error instanceof DbFileError ? error.code : String(error)),
   );
 
-describe.skipIf(realOvs() === "skip")("compact", () => {
+describe("compact", () => {
   let folder: string;
   beforeAll(() => {
     folder = temporaryFolder();
   });
   afterAll(() => removeFolder(folder));
 
-  test("a standalone file becomes what ovsdb-tool compact makes of it", async () => {
+  test.skipIf(realOvs() === "skip")("a standalone file becomes what ovsdb-tool compact makes of it", async () => {
     await using server = await startStandalone({ schemas: [LAB], listen: "unix" });
     const sure = [{ op: "insert", table: "Node", row: { name: "sure" } }];
     for (const list of [...fc.sample(operations, { numRuns: 60 }), sure])

@@ -84,7 +84,7 @@ const content = fc
   )
   .map((tables) => tables.flat());
 
-describe.skipIf(realOvs() === "skip")("rows that break a rule together", () => {
+describe("rows that break a rule together", () => {
   const folder = temporaryFolder();
   let number = 0;
   const path = (): string => join(folder, `${number++}.db`);
@@ -102,7 +102,7 @@ describe.skipIf(realOvs() === "skip")("rows that break a rule together", () => {
     }
   }
 
-  test("the verdict is that of Open vSwitch", { timeout: 120_000 }, async () => {
+  test.skipIf(realOvs() === "skip")("the verdict is that of Open vSwitch", { timeout: 120_000 }, async () => {
     const seen = { refused: 0, "left out": 0, whole: 0 };
     for (const rows of fc.sample(content, { seed: 5, numRuns: 60 })) {
       const verdict = await judge(rows);
@@ -143,28 +143,34 @@ describe.skipIf(realOvs() === "skip")("rows that break a rule together", () => {
     expect(leftOut).toMatchObject({ rows: 1, weakReferences: 0, examples: [expect.stringContaining("table Animal")] });
   });
 
-  test("an index of sets: none and the empty text are two values, for Open vSwitch too", async () => {
-    const words = { type: { key: "string", min: 0, max: "unlimited" } };
-    const tables = { Cage: { isRoot: true, indexes: [["words"]], columns: { words } } };
-    const [none, empty]: [FileRow["columns"], FileRow["columns"]] = [{}, { words: ["set", [""]] }];
-    const rows = (...of: FileRow["columns"][]): FileRow[] =>
-      of.map((columns, n) => ({ table: "Cage", uuid: id("c", n), columns }));
-    const made = await createStandalone({ path: path(), schema: { ...SCHEMA, tables }, rows: rows(none, empty) });
-    expect(size(await toolRows(made.path))).toBe(2);
-    const twice = createStandalone({ path: path(), schema: { ...SCHEMA, tables }, rows: rows(empty, empty) });
-    await expect(twice).rejects.toMatchObject({ code: "BAD_TRANSACTION" });
-  });
+  test.skipIf(realOvs() === "skip")(
+    "an index of sets: none and the empty text are two values, for Open vSwitch too",
+    async () => {
+      const words = { type: { key: "string", min: 0, max: "unlimited" } };
+      const tables = { Cage: { isRoot: true, indexes: [["words"]], columns: { words } } };
+      const [none, empty]: [FileRow["columns"], FileRow["columns"]] = [{}, { words: ["set", [""]] }];
+      const rows = (...of: FileRow["columns"][]): FileRow[] =>
+        of.map((columns, n) => ({ table: "Cage", uuid: id("c", n), columns }));
+      const made = await createStandalone({ path: path(), schema: { ...SCHEMA, tables }, rows: rows(none, empty) });
+      expect(size(await toolRows(made.path))).toBe(2);
+      const twice = createStandalone({ path: path(), schema: { ...SCHEMA, tables }, rows: rows(empty, empty) });
+      await expect(twice).rejects.toMatchObject({ code: "BAD_TRANSACTION" });
+    },
+  );
 
-  test("a cluster's file, and a file that is compacted, are held to the same", async () => {
-    const rows: FileRow[] = [{ table: "Guard", uuid: id("e", 0), columns: { cage: ref("c", 3) } }];
-    const of = { schema: SCHEMA, rows, localAddress: "tcp:127.0.0.1:6643" };
-    await expect(createCluster({ path: path(), ...of })).rejects.toMatchObject({ code: "BAD_TRANSACTION" });
-    const loose = await createCluster({ path: path(), ...of, check: "none" });
-    expect(size((await toolClusterRows(loose.path)) as Rows)).toBe(0);
-    const standalone = await createStandalone({ path: path(), schema: SCHEMA, rows, check: "none" });
-    await expect(compact({ source: standalone.path, target: path() })).rejects.toMatchObject({
-      code: "BAD_TRANSACTION",
-    });
-    expect((await ovsdbTool("compact", standalone.path)).code).toBe(0);
-  });
+  test.skipIf(realOvs() === "skip")(
+    "a cluster's file, and a file that is compacted, are held to the same",
+    async () => {
+      const rows: FileRow[] = [{ table: "Guard", uuid: id("e", 0), columns: { cage: ref("c", 3) } }];
+      const of = { schema: SCHEMA, rows, localAddress: "tcp:127.0.0.1:6643" };
+      await expect(createCluster({ path: path(), ...of })).rejects.toMatchObject({ code: "BAD_TRANSACTION" });
+      const loose = await createCluster({ path: path(), ...of, check: "none" });
+      expect(size((await toolClusterRows(loose.path)) as Rows)).toBe(0);
+      const standalone = await createStandalone({ path: path(), schema: SCHEMA, rows, check: "none" });
+      await expect(compact({ source: standalone.path, target: path() })).rejects.toMatchObject({
+        code: "BAD_TRANSACTION",
+      });
+      expect((await ovsdbTool("compact", standalone.path)).code).toBe(0);
+    },
+  );
 });

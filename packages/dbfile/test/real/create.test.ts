@@ -31,7 +31,7 @@ const code = (promise: Promise<unknown>): Promise<string> =>
     (error: unknown) => (error instanceof DbFileError ? error.code : String(error)),
   );
 
-describe.skipIf(realOvs() === "skip")("files made for real servers", () => {
+describe("files made for real servers", () => {
   let folder: string;
   let rows: FileRow[];
   let expected: Rows;
@@ -50,7 +50,7 @@ describe.skipIf(realOvs() === "skip")("files made for real servers", () => {
   });
   afterAll(() => removeFolder(folder));
 
-  test("a standalone file", async () => {
+  test.skipIf(realOvs() === "skip")("a standalone file", async () => {
     const made = await createStandalone({ path: path(), schema: LAB, rows, comment: "made\nhere" });
     expect(made.rows.get("Node")).toBe(Object.keys(expected["Node"] ?? {}).length);
     expect(made.sizeBytes).toBe(statSync(made.path).size);
@@ -60,7 +60,7 @@ describe.skipIf(realOvs() === "skip")("files made for real servers", () => {
     expect((await ovsdbTool("show-log", made.path)).stdout).toContain("made");
   });
 
-  test("an empty standalone file is what ovsdb-tool makes", async () => {
+  test.skipIf(realOvs() === "skip")("an empty standalone file is what ovsdb-tool makes", async () => {
     const schema = join(folder, "lab.ovsschema");
     writeFileSync(schema, JSON.stringify(LAB));
     const theirs = path();
@@ -70,7 +70,7 @@ describe.skipIf(realOvs() === "skip")("files made for real servers", () => {
     expect(body(ours.path)).toEqual(body(theirs));
   });
 
-  test("a cluster of three, from rows, with ids and a timer of our choice", async () => {
+  test.skipIf(realOvs() === "skip")("a cluster of three, from rows, with ids and a timer of our choice", async () => {
     const addresses = [];
     for (let member = 0; member < 3; member++) addresses.push(`tcp:127.0.0.1:${await freePort()}`);
     const [first = "", second = "", third = ""] = addresses;
@@ -168,7 +168,7 @@ describe.skipIf(realOvs() === "skip")("files made for real servers", () => {
     expect(await code(createStandalone({ path: path(), schema, rows: twice }))).toBe("BAD_TRANSACTION");
   });
 
-  test("of two that make the same file at once, one wins", async () => {
+  test.skipIf(realOvs() === "skip")("of two that make the same file at once, one wins", async () => {
     const target = path();
     const done = await Promise.all(
       Array.from({ length: 8 }, () => code(createStandalone({ path: target, schema: LAB, rows }))),
@@ -178,37 +178,51 @@ describe.skipIf(realOvs() === "skip")("files made for real servers", () => {
     expect(await toolRows(target)).toEqual(expected);
   });
 
-  test("a name that a running server holds is refused even when its file is gone", async () => {
-    const { path: target } = await createStandalone({ path: path(), schema: LAB });
-    await using server = await startStandalone({ databaseFiles: [target], listen: "unix" });
-    expect(await lockState(target)).toMatchObject({ state: "held", pid: server.pid });
-    const away = `${target}.away`;
-    renameSync(target, away);
-    expect(await code(createStandalone({ path: target, schema: LAB }))).toBe("LOCKED");
-    expect(existsSync(target)).toBe(false);
-    const alias = path();
-    symlinkSync(target, alias);
-    expect(await lockState(alias)).toMatchObject({ state: "held", pid: server.pid });
-    await server.kill("SIGTERM");
-    expect(await lockState(target)).toEqual({ state: "free" });
-  });
+  test.skipIf(realOvs() === "skip")(
+    "a name that a running server holds is refused even when its file is gone",
+    async () => {
+      const { path: target } = await createStandalone({ path: path(), schema: LAB });
+      await using server = await startStandalone({ databaseFiles: [target], listen: "unix" });
+      expect(await lockState(target)).toMatchObject({ state: "held", pid: server.pid });
+      const away = `${target}.away`;
+      renameSync(target, away);
+      expect(await code(createStandalone({ path: target, schema: LAB }))).toBe("LOCKED");
+      expect(existsSync(target)).toBe(false);
+      const alias = path();
+      symlinkSync(target, alias);
+      expect(await lockState(alias)).toMatchObject({ state: "held", pid: server.pid });
+      await server.kill("SIGTERM");
+      expect(await lockState(target)).toEqual({ state: "free" });
+    },
+  );
 
-  test("addresses that ovsdb-tool refuses are refused, and besides those where nobody can be reached", async () => {
-    const schema = join(folder, "lab2.ovsschema");
-    writeFileSync(schema, JSON.stringify(LAB));
-    const besides: string[] = [];
-    for (const address of [
-      ...["tcp:127.0.0.1:6643", "ssl:[::1]:6643", "unix:x", "tcp:[fe80::1]:1", "tcp:[::ffff:1.2.3.4]:65535"],
-      ...["tcp:127.0.0.1", "tcp:1.2.3.4:0", "tcp:1.2.3.4:65536", "tcp:[::1:6643", "tcp:::1:6643", "ptcp:6643", "unix:"],
-      ...["", "tcp:[1::2::3]:1", "tcp:[12345::]:1", "tcp:127.0.0.1:x", "udp:1.2.3.4:5", "tcp:[]:1", "tcp::1"],
-    ]) {
-      const theirs = await ovsdbTool("create-cluster", path(), schema, address);
-      const ours = await code(createCluster({ path: path(), schema: LAB, localAddress: address }));
-      if (theirs.code === 0 && ours !== "done") besides.push(address);
-      else expect([address, ours]).toEqual([address, theirs.code === 0 ? "done" : "ARGUMENT"]);
-    }
-    expect(besides).toEqual(["tcp:1.2.3.4:0", "unix:", "tcp:[]:1", "tcp::1"]);
-  });
+  test.skipIf(realOvs() === "skip")(
+    "addresses that ovsdb-tool refuses are refused, and besides those where nobody can be reached",
+    async () => {
+      const schema = join(folder, "lab2.ovsschema");
+      writeFileSync(schema, JSON.stringify(LAB));
+      const besides: string[] = [];
+      for (const address of [
+        ...["tcp:127.0.0.1:6643", "ssl:[::1]:6643", "unix:x", "tcp:[fe80::1]:1", "tcp:[::ffff:1.2.3.4]:65535"],
+        ...[
+          "tcp:127.0.0.1",
+          "tcp:1.2.3.4:0",
+          "tcp:1.2.3.4:65536",
+          "tcp:[::1:6643",
+          "tcp:::1:6643",
+          "ptcp:6643",
+          "unix:",
+        ],
+        ...["", "tcp:[1::2::3]:1", "tcp:[12345::]:1", "tcp:127.0.0.1:x", "udp:1.2.3.4:5", "tcp:[]:1", "tcp::1"],
+      ]) {
+        const theirs = await ovsdbTool("create-cluster", path(), schema, address);
+        const ours = await code(createCluster({ path: path(), schema: LAB, localAddress: address }));
+        if (theirs.code === 0 && ours !== "done") besides.push(address);
+        else expect([address, ours]).toEqual([address, theirs.code === 0 ? "done" : "ARGUMENT"]);
+      }
+      expect(besides).toEqual(["tcp:1.2.3.4:0", "unix:", "tcp:[]:1", "tcp::1"]);
+    },
+  );
 });
 
 async function selectAll(remote: string): Promise<FileRow[]> {

@@ -130,7 +130,7 @@ export class Lab implements AsyncDisposable {
         const [database = SB] = args;
         if (program === "lab-start") {
           const server = this.cluster(database).member(index);
-          if (server.pid === undefined) await server.start();
+          await server.start();
           return result(0);
         }
         if (program === "lab-stop") {

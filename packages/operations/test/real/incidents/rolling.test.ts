@@ -1,4 +1,4 @@
-import { rawCall, realOvs, waitFor } from "@ovnha/testkit";
+import { rawCall, waitFor } from "@ovnha/testkit";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { acquireOperationLock } from "../../../src/lock/edge/lock.ts";
 import { compareContent, gate, probeWrite } from "../../../src/index.ts";
@@ -58,7 +58,7 @@ async function namesIn(lab: Lab): Promise<string[]> {
   return result.rows.map(({ name }) => name);
 }
 
-describe.skipIf(realOvs() === "skip").sequential("a rolling restart of a loaded cluster", () => {
+describe.sequential("a rolling restart of a loaded cluster", () => {
   let lab: Lab;
 
   beforeAll(async () => {
@@ -149,7 +149,7 @@ describe.skipIf(realOvs() === "skip").sequential("a rolling restart of a loaded 
       const before = order[place - 1];
       if (before === undefined) continue;
       // Both are down for as long as a leader without a majority takes to give up.
-      const alive = order.find((one) => lab.cluster().member(one).pid !== undefined);
+      const alive = order.find((one) => lab.cluster().member(one).isRunning);
       if (alive !== undefined) await lab.until("no-quorum");
       await lab.cluster().member(before).start();
     }
