@@ -101,6 +101,11 @@ describe("a standalone server", () => {
     await expect(startStandalone({ schemas: [{ name: "Bad" }] })).rejects.toThrow("tables");
   });
 
+  test.skipIf(realOvs() === "skip")("runs on although this machine does not have one of its addresses", async () => {
+    await using moved = await startStandalone({ schemas: [NOTES], remotes: ["ptcp:6641:192.0.2.1"] });
+    expect(moved.log()).toContain("listen failed");
+  });
+
   test("does not start on a port that somebody else has", async () => {
     const port = await freePort();
     const other = createServer().listen(port, "127.0.0.1");

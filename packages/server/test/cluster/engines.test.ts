@@ -161,10 +161,15 @@ for (const engine of ["embedded", "ovsdb-server"] as const)
       await lab.expectOnAll("c", "first");
     });
 
-    test("keeps files in a folder, and notices a member that exits", async () => {
+    test("keeps its files and addresses, and notices a member that exits", async () => {
       const folder = temporaryFolder();
-      await using lab = await start({ members: 1, folder });
+      const second = `unix:${folder}/second.sock`;
+      await using lab = await start({ members: 1, folder, listen: [["ptcp:0:127.0.0.1", `p${second}`]] });
       const only = lab.cluster.member(0);
+      const { remote } = only;
+      await only.kill();
+      await only.start();
+      for (const each of [remote, second]) expect(await rawCall(each, "list_dbs", [])).toContain("Lab");
       const { file = "", control = "", log = "" } = only.paths ?? {};
       expect([file, control, log].map((path) => existsSync(path) && dirname(dirname(path)))).toEqual([
         folder,

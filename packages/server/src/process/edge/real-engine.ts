@@ -48,9 +48,10 @@ export class RealEngine implements ClusterEngine {
       const name = `member${at}`;
       const { disk, paths } = await place(this.#folder, name, image);
       const home = dirname(paths.file);
-      const [listen = `punix:${join(home, "client.sock")}`] = this.#options.listen[at] ?? [];
-      // As for any client, ovsdb-server sends probes over TCP only.
-      const port = listen.startsWith("punix:") ? undefined : await freePort();
+      const given = this.#options.listen[at] ?? [];
+      const listen = given.length > 0 ? given : [`punix:${join(home, "client.sock")}`];
+      // ovsdb-server sends probes over TCP only.
+      const port = listen[0]?.startsWith("punix:") ? undefined : await freePort();
       const { name: database, local_address: address } = image.header;
       const own = { name, home, file: paths.file, disk, database, address, addresses, listen, port };
       this.members.push(new RealMember({ ...own, relay: this.#relay, changed: () => this.#changed() }));

@@ -24,7 +24,7 @@ export interface RealMemberOptions {
   readonly address: string;
   readonly addresses: readonly string[];
   /** Where clients connect, and the port to which `relay` passes them on. Without a port, it uses the Unix socket. */
-  readonly listen: string;
+  readonly listen: readonly string[];
   readonly port: number | undefined;
   readonly relay: ClientRelay;
   readonly changed: () => void;
@@ -43,7 +43,7 @@ export class RealMember implements ClusterMember {
   readonly raftSocket: string;
   readonly #options: RealMemberOptions;
   readonly #process: ServerProcess;
-  #listener: ClientListener | undefined;
+  readonly #listeners: ClientListener[] = [];
   #remote = "";
   #turn: Promise<unknown> = Promise.resolve();
   #saved: DiskImage | undefined;
@@ -99,25 +99,29 @@ export class RealMember implements ClusterMember {
   start(): Promise<void> {
     return this.#inTurn(async () => {
       if (this.isRunning) return;
-      const { listen, port, relay } = this.#options;
-      const server = port === undefined ? `unix:${this.#process.socket}` : `tcp:127.0.0.1:${port}`;
+      await this.#tidy();
       try {
         await this.#process.start();
         if (this.#isDiskFull) await this.#limitFiles();
         await this.watch.open();
-        // Clients find the member at the same port after a restart.
-        const address = listen.replace(/(?<=^ptcp):0(?=:|$)/, /:\d+$/.exec(this.#remote)?.[0] ?? ":0");
-        this.#listener ??= await listenFor(
-          { accept: (_name, _isReadOnly, connect) => relay.take(connect, server) },
-          address,
-          {},
-        );
-        this.#remote = this.#listener.remote;
+        await this.#listen();
       } catch (error) {
         await this.#kill();
         throw error;
       }
     });
+  }
+
+  async #listen(): Promise<void> {
+    const { listen, port, relay } = this.#options;
+    const server = port === undefined ? `unix:${this.#process.socket}` : `tcp:127.0.0.1:${port}`;
+    // Clients find the member at the same port after a restart.
+    const first = listen[0]?.replace(/(?<=^ptcp):0(?=:|$)/, /:\d+$/.exec(this.#remote)?.[0] ?? ":0") ?? "";
+    for (const address of [first, ...listen.slice(1)])
+      this.#listeners.push(
+        await listenFor({ accept: (_name, _isReadOnly, connect) => relay.take(connect, server) }, address, {}),
+      );
+    this.#remote = this.#listeners[0]?.remote ?? "";
   }
 
   kill(): Promise<void> {
@@ -136,8 +140,7 @@ export class RealMember implements ClusterMember {
   /** A member that is stopped refuses connections. */
   async #tidy(): Promise<void> {
     if (this.isRunning) return;
-    await this.#listener?.[Symbol.asyncDispose]();
-    this.#listener = undefined;
+    await Promise.all(this.#listeners.splice(0).map((listener) => listener[Symbol.asyncDispose]()));
   }
 
   pause(): void {

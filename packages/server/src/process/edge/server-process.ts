@@ -83,7 +83,7 @@ export class ServerProcess {
     this.#isPaused = false;
     try {
       await this.#untilAnswer(child, output, signal);
-      const taken = /^.*listen failed.*$/m.exec(log())?.[0];
+      const taken = /^.*listen failed.*already in use.*$/m.exec(log())?.[0];
       if (taken !== undefined) throw new LaunchError("PORT_TAKEN", dir, taken, "choose another port");
     } catch (error) {
       if (this.#child === child) await this.kill();
