@@ -4,6 +4,13 @@ export { checkContent, type ContentFault } from "./content/check-content.ts";
 export { appliesSchemaChanges } from "./convert/tool-versions.ts";
 export { DbFileError, type DbFileErrorCode, type DbFileErrorFields } from "./error.ts";
 export { differences, type RowDifference, type TableDifference } from "./history/difference.ts";
-export { type Damage, formatRecord, type Magic, parseRecordHeader, type RecordPlace } from "./record/record.ts";
+export {
+  type Damage,
+  formatRecord,
+  formatRecordHeader,
+  type Magic,
+  parseRecordHeader,
+  type RecordPlace,
+} from "./record/record.ts";
 export { DatabaseContent } from "./rows/database-content.ts";
 export { TableRows } from "./rows/table-rows.ts";

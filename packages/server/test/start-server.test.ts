@@ -8,6 +8,7 @@ import { makePki } from "@ovnha/testkit/pki";
 import { temporaryFolder } from "@ovnha/testkit/processes";
 import { describe, expect, test } from "vitest";
 import { startServer } from "../src/index.ts";
+import { GATHER_CLIENTS } from "../src/session/edge/clients.ts";
 import { LAB, LAB_JSON, OLDER_LAB, switchNames } from "./support/lab.ts";
 import { RawClient } from "./support/raw.ts";
 
@@ -81,6 +82,23 @@ test("a client that does not read cannot ask for more, and gets merged updates w
   for (let message = await slow.next(); message?.["id"] !== last; message = await slow.next())
     kinds.push(message?.["method"] ?? "reply");
   expect(kinds).toEqual(["update2", "reply", "update2", "update2"]);
+});
+
+test("each of many monitors gets each update in order, also those that wait for one write", async () => {
+  await using server = await startServer({ schema: LAB });
+  const monitors = Array.from({ length: GATHER_CLIENTS + 2 }, () => new RawClient(server.remote));
+  const names = ["a", "b", "c", "d"];
+  for (const [at, client] of monitors.entries())
+    await client.call("monitor_cond", "Lab", at, {
+      Switch: { columns: ["name"], where: [["name", "!=", at === 0 ? "b" : ""]] },
+    });
+  using writer = new RawClient(server.remote);
+  for (const name of names) await writer.call("transact", "Lab", insert(name));
+  for (const [at, client] of monitors.entries())
+    for (const name of names.filter((each) => at > 0 || each !== "b"))
+      expect(JSON.stringify(await client.next())).toMatch(
+        new RegExp(`\\[${at},{"Switch":{"[^"]+":{"insert":{"name":"${name}"}}}}]`),
+      );
 });
 
 describe.each(["a socket", "memory"])("through %s", (way) => {

@@ -1,5 +1,5 @@
 /** The checks of a commit, in the order of ovsdb-server; the first failure is the answer. */
-import { Datum } from "@ovnha/ovsdb/core";
+import type { Datum } from "@ovnha/ovsdb/core";
 import { constraintViolation } from "../error.ts";
 import { VERSION } from "../table/row.ts";
 import type { Change } from "../table/table.ts";
@@ -20,7 +20,7 @@ export function checkTransaction(transaction: Transaction): void {
   checkIndexes(transaction.changes);
   for (const { before, after, changed } of transaction.changes)
     if (before !== undefined && after !== undefined && changed !== "all" && changed.size > 0)
-      after.fields[VERSION] = new Datum([transaction.newUuid()], undefined);
+      after.fields[VERSION] = transaction.newVersion();
 }
 
 function changedColumns({ before, after }: Change): ReadonlySet<number> | "all" {

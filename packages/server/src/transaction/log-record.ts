@@ -13,24 +13,25 @@ import { Transaction } from "./transaction.ts";
 
 /** The record of a transaction; undefined if it changes nothing that is stored. */
 export function recordOf(transaction: Transaction, dateMs: number): JsonObject | undefined {
-  const tables: Record<string, Record<string, Json>> = {};
-  let isEmpty = true;
+  let record: Record<string, Json> | undefined;
   for (const change of transaction.changes) {
     const row = storedRow(change);
     if (row === undefined) continue;
     const { name } = change.table.schema;
-    const rows = tables[name] ?? byUuid();
-    tables[name] = rows;
-    rows[change.uuid] = row;
-    isEmpty = false;
+    record ??= {};
+    if (!Object.hasOwn(record, name)) record[name] = dictionary();
+    (record[name] as Record<string, Json>)[change.uuid] = row;
   }
-  if (isEmpty) return undefined;
+  if (record === undefined) return undefined;
   const comment = transaction.comments.join("\n");
-  return { ...tables, ...(comment === "" ? {} : { _comment: comment }), _is_diff: true, _date: dateMs };
+  if (comment !== "") record["_comment"] = comment;
+  record["_is_diff"] = true;
+  record["_date"] = dateMs;
+  return record;
 }
 
 /** Without a prototype, V8 makes a hash table at once, and not a new hidden class for each uuid. */
-function byUuid(): Record<string, Json> {
+function dictionary(): Record<string, Json> {
   return Object.create(null) as Record<string, Json>;
 }
 
@@ -57,7 +58,7 @@ export function contentOf(database: Database, dateMs: number, comment?: string):
   const tables: Record<string, JsonObject> = {};
   for (const [name, table] of database.tables) {
     if (table.rows.size === 0) continue;
-    const rows = byUuid();
+    const rows = dictionary();
     for (const row of table.rows.values())
       rows[row.uuid] =
         storedRow({ table, uuid: row.uuid, before: undefined, after: row, references: 0, changed: "all" }) ?? {};

@@ -1,5 +1,5 @@
 /** Strong references: a row that is referred to cannot go, and a row of a non-root table goes when nothing refers to it. */
-import type { Atom, Datum } from "@ovnha/ovsdb/core";
+import type { Atom } from "@ovnha/ovsdb/core";
 import { OperationError } from "../error.ts";
 import type { Row } from "../table/row.ts";
 import type { Change, Reference } from "../table/table.ts";
@@ -9,11 +9,8 @@ function violation(details: string): OperationError {
   return new OperationError("referential integrity violation", details);
 }
 
-/** The atoms of a reference; a row's reference to itself does not count. */
 function targets(row: Row | undefined, { column, part }: Reference): readonly Atom[] {
-  if (row === undefined) return [];
-  const atoms = (row.fields[column.position] as Datum)[part] ?? [];
-  return atoms.includes(row.uuid) ? atoms.filter((atom) => atom !== row.uuid) : atoms;
+  return row?.fields[column.position]?.[part] ?? [];
 }
 
 function isChanged({ changed }: Change, { column }: Reference): boolean {
@@ -48,6 +45,8 @@ function withoutCommon(a: readonly Atom[], b: readonly Atom[]): readonly [readon
 }
 
 function count(transaction: Transaction, { table, uuid }: Change, reference: Reference, to: string, by: 1 | -1): void {
+  // A row's reference to itself does not count.
+  if (to === uuid) return;
   const target = transaction.changeOf(reference.table, to);
   if (target !== undefined) target.references += by;
   else if (by > 0)
@@ -68,7 +67,7 @@ export function collectGarbage(transaction: Transaction): void {
     for (const reference of table.references) {
       if (!reference.isStrong) continue;
       for (const atom of targets(after, reference)) {
-        const target = transaction.changeOf(reference.table, atom as string);
+        const target = atom === change.uuid ? undefined : transaction.changeOf(reference.table, atom as string);
         if (target === undefined) continue;
         target.references--;
         if (isGarbage(target)) waiting.push(target);

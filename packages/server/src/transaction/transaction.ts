@@ -12,13 +12,13 @@ export class Transaction {
   /** Grows while the checks of a commit run, since they pull in rows that the transaction did not touch. */
   readonly changes: Change[] = [];
   readonly comments: string[] = [];
-  readonly newUuid: () => string;
+  readonly #newUuid: () => string;
   /** Whether the client has asked that it is on the disk before the reply (RFC 7047 §5.2.7). */
   isDurable = false;
 
   constructor(database: Database, newUuid: () => string) {
     this.database = database;
-    this.newUuid = newUuid;
+    this.#newUuid = newUuid;
   }
 
   #add(change: Change): Change {
@@ -33,9 +33,15 @@ export class Transaction {
     return !table.rows.has(uuid) && table.changes?.has(uuid) !== true;
   }
 
+  /** A value for `_version`. */
+  newVersion(): Datum {
+    // `randomUUID` joins 20 strings, which take ten times the memory until an operation such as this one makes them flat.
+    return new Datum([this.#newUuid().toLowerCase()], undefined);
+  }
+
   insert(table: Table, row: Row): void {
     row.fields[UUID] = new Datum([row.uuid], undefined);
-    row.fields[VERSION] = new Datum([this.newUuid()], undefined);
+    row.fields[VERSION] = this.newVersion();
     table.rows.set(row.uuid, row);
     this.#add({ table, uuid: row.uuid, before: undefined, after: row, references: 0, changed: "all" });
   }

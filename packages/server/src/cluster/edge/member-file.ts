@@ -1,9 +1,7 @@
 /** The file of a cluster member in the format of ovsdb-server: read when it starts, appended to while it runs (ovsdb(5)). */
-import { createHash } from "node:crypto";
 import {
   closeSync,
   fdatasync,
-  fsyncSync,
   ftruncateSync,
   openSync,
   readFileSync,
@@ -12,16 +10,14 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname } from "node:path";
-import { formatRecord, parseRecordHeader } from "@ovnha/dbfile/core";
-import { type Json, parseJsonExact, stringifyJson } from "@ovnha/ovsdb/core";
+import { parseRecordHeader } from "@ovnha/dbfile/core";
+import { type Json, parseJsonExact } from "@ovnha/ovsdb/core";
 import { decodeHeader, decodeRecord, type DiskImage, encodeHeader, encodeRecord, type LogRecord } from "@ovnha/raft";
 import { lockFile } from "../../file/edge/lock.ts";
+import { MODE, recordBytes, sha1Hex, syncFolder } from "../../file/edge/record.ts";
 import type { Disk, OpenFile } from "./disk.ts";
 
-const MODE = 0o640;
-
-const sha1Hex = (bytes: Uint8Array): string => createHash("sha1").update(bytes).digest("hex");
-const bytesOf = (json: Json): Uint8Array => formatRecord("CLUSTER", stringifyJson(json), sha1Hex);
+const bytesOf = (json: Json): Uint8Array => recordBytes("CLUSTER", json);
 
 /** The file at `path`, which ovsdb-server and ovsdb-tool can use while the member is stopped. */
 export function fileDisk(path: string): Disk {
@@ -74,12 +70,7 @@ function writeImage(path: string, { header, records }: DiskImage): void {
   const content = Buffer.concat([encodeHeader(header), ...records.map(encodeRecord)].map(bytesOf));
   writeFileSync(`${path}.tmp`, content, { mode: MODE, flush: true });
   renameSync(`${path}.tmp`, path);
-  const folder = openSync(dirname(path), "r");
-  try {
-    fsyncSync(folder);
-  } finally {
-    closeSync(folder);
-  }
+  syncFolder(dirname(path));
 }
 
 class MemberFile implements OpenFile {

@@ -1,5 +1,4 @@
 /** The file of a standalone database: a schema, and one record for each transaction (ovsdb(5)). ovsdb-server can open it. */
-import { createHash } from "node:crypto";
 import {
   closeSync,
   existsSync,
@@ -14,8 +13,7 @@ import {
 } from "node:fs";
 import { dirname } from "node:path";
 import { createStandalone, DbFileError, type FileRow, openDbFile } from "@ovnha/dbfile";
-import { formatRecord } from "@ovnha/dbfile/core";
-import { type Json, type JsonObject, stringifyJson } from "@ovnha/ovsdb/core";
+import type { Json, JsonObject } from "@ovnha/ovsdb/core";
 import { OperationError } from "../../error.ts";
 import type { Store } from "../../session/served.ts";
 import type { Database } from "../../table/database.ts";
@@ -23,12 +21,10 @@ import { contentOf, recordOf } from "../../transaction/log-record.ts";
 import type { Transaction } from "../../transaction/transaction.ts";
 import { type InitialContent, loadDatabase, readDatabase } from "./load.ts";
 import { lockFile } from "./lock.ts";
+import { MODE, recordBytes, syncFolder } from "./record.ts";
 
 /** A file is compacted when it has this size, and has doubled since it was opened or compacted. */
 export const COMPACT_BYTES: number = 10 * 1024 * 1024;
-const MODE = 0o640;
-
-const sha1Hex = (bytes: Uint8Array): string => createHash("sha1").update(bytes).digest("hex");
 
 /**
  * Opens the file, or creates it from `source`. A last record that is incomplete is removed, as ovsdb-server does.
@@ -150,18 +146,9 @@ export class StandaloneFile implements Store, Disposable {
 
 /** Returns the offset behind the record. */
 function write(file: number, json: Json, offset: number): number {
-  const bytes = formatRecord("JSON", stringifyJson(json), sha1Hex);
+  const bytes = recordBytes("JSON", json);
   for (let done = 0; done < bytes.length; ) done += writeSync(file, bytes, done, bytes.length - done, offset + done);
   return offset + bytes.length;
-}
-
-function syncFolder(path: string): void {
-  const folder = openSync(path, "r");
-  try {
-    fsyncSync(folder);
-  } finally {
-    closeSync(folder);
-  }
 }
 
 /** Returns what `work` throws. */

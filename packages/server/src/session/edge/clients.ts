@@ -7,14 +7,20 @@ import {
   systemClock,
 } from "@ovnha/ovsdb/transport";
 import type { Json } from "@ovnha/ovsdb/core";
-import type { DatabaseServer } from "../server.ts";
 import { CLIENTS_MAX, OUTBOX_MAX } from "../../limits.ts";
+import type { DatabaseServer } from "../server.ts";
 import { createSession, type Session } from "../session.ts";
 import { sortedJson } from "../../value/json-text.ts";
 import { Output } from "./output.ts";
 
 /** A client that is silent for this long is asked for a sign of life, and dropped after the same time again. In ms. */
 const PROBE_MS = 5_000;
+/**
+ * Writing costs more than a transaction. After updates were written to so many clients, those of the next 5 ms are gathered into one
+ * write for each client. They stay separate messages, and replies never wait.
+ */
+export const GATHER_CLIENTS = 16;
+const GATHER_MS = 5;
 
 /** What happens to the next `transact` request, for tests of clients. */
 export type Fault =
@@ -50,6 +56,7 @@ export class Clients implements Disposable {
   readonly #probeMs: number | undefined;
   readonly #clients = new Set<Client>();
   #timer: { readonly atMs: number; readonly cancel: () => void } | undefined;
+  #gathering: NodeJS.Timeout | undefined;
   #isPumpDue = false;
   #isPaused = false;
 
@@ -135,31 +142,43 @@ export class Clients implements Disposable {
   /** Sends what is ready, and sets the timer for the next time limit. To be called after every change from elsewhere. */
   pump(): void {
     if (this.#isPaused) return;
+    let served = 0;
     for (const client of this.#clients) {
       try {
-        if (!this.#serve(client)) this.#end(client);
+        if (this.#serve(client)) served++;
       } catch (error) {
         // A reply or a row is longer than a string can be.
         if (!(error instanceof RangeError)) throw error;
         this.#end(client);
       }
     }
+    // A clock that a test controls must not have to advance for an update.
+    if (served >= GATHER_CLIENTS && this.#clock === systemClock)
+      this.#gathering ??= setTimeout(() => {
+        this.#gathering = undefined;
+        this.pump();
+      }, GATHER_MS);
     if (this.#clients.size === 0) this.#stopTimer();
     else this.#wakeAt(this.#server.transactions.deadlineMs);
   }
 
-  /** Returns false if the connection must end. */
-  #serve({ session, connection, output, lostRequest }: Client): boolean {
-    if ((lostRequest !== undefined && !session.pending.has(lostRequest)) || session.outbox.length > OUTBOX_MAX)
+  /** Returns whether it has written to the connection. */
+  #serve(client: Client): boolean {
+    const { session, connection, output, lostRequest } = client;
+    if ((lostRequest !== undefined && !session.pending.has(lostRequest)) || session.outbox.length > OUTBOX_MAX) {
+      this.#end(client);
       return false;
-    output.send(this.chunkBytes);
-    if (!output.isBehind) {
-      this.#server.flush(session);
-      output.send(this.chunkBytes);
     }
+    const mayWait =
+      this.#gathering !== undefined && this.chunkBytes === undefined && !output.isBehind && !session.isEnding;
+    let hasWritten = output.isBehind && output.send(this.chunkBytes);
+    if (!output.isBehind) this.#server.flush(session);
+    if (mayWait) output.gather();
+    else hasWritten = output.send(this.chunkBytes) || hasWritten;
     // As ovsdb-server does: a client that does not read its replies cannot ask for more.
     connection.hold(output.isBehind);
-    return !(session.isEnding && output.hasEnded());
+    if (session.isEnding && output.hasEnded()) this.#end(client);
+    return hasWritten;
   }
 
   #wakeAt(atMs: number): void {
@@ -215,5 +234,6 @@ export class Clients implements Disposable {
   [Symbol.dispose](): void {
     this.drop();
     this.#stopTimer();
+    clearTimeout(this.#gathering);
   }
 }

@@ -18,6 +18,8 @@ export class Output {
   readonly #connection: AcceptedConnection;
   readonly #outbox: Reply[];
   readonly #onRoom: () => void;
+  /** Taken from the outbox, and not written yet. */
+  #text = "";
   #backlog = 0;
   #isWaiting = false;
   /** What is left of a text that is written in small chunks. */
@@ -37,48 +39,72 @@ export class Output {
 
   /** Whether the system has taken everything. If not, `onRoom` is called. */
   hasEnded(): boolean {
-    this.#isWaiting = this.isBehind || this.#backlog > 0;
+    this.#isWaiting = this.isBehind || this.#backlog > 0 || this.#text !== "";
     return !this.#isWaiting;
   }
 
-  /** Writes as much as fits. `chunkBytes`: writes so many bytes in each turn of the event loop. */
-  send(chunkBytes: number | undefined): void {
-    if (chunkBytes !== undefined || this.#rest !== undefined) this.#sendChunk(chunkBytes);
-    else while (this.#outbox.length > 0 && this.#backlog < BACKLOG_MAX) this.#write(this.#takeText());
+  /** Moves messages out of the outbox, and writes them only if they are long. */
+  gather(): void {
+    while (this.#outbox.length > 0 && this.#backlog < BACKLOG_MAX) {
+      this.#fill();
+      if (this.#text.length >= WRITE_CHARACTERS) this.#write();
+    }
     this.#isWaiting = this.isBehind;
   }
 
-  #sendChunk(chunkBytes = Number.POSITIVE_INFINITY): void {
-    if (this.#backlog > 0 || !this.isBehind) return;
-    const bytes = this.#rest ?? Buffer.from(this.#takeText());
-    const chunk = bytes.subarray(0, chunkBytes);
-    this.#rest = chunk.length < bytes.length ? bytes.subarray(chunk.length) : undefined;
-    this.#backlog += chunk.length;
-    this.#connection.write(chunk, () => setImmediate(() => this.#written(chunk.length)));
+  /**
+   * Writes as much as fits, and returns whether that was anything. `chunkBytes`: writes so many bytes in each turn of the event
+   * loop.
+   */
+  send(chunkBytes: number | undefined): boolean {
+    const hasAny = this.#outbox.length > 0 || this.#text !== "";
+    if (chunkBytes !== undefined || this.#rest !== undefined) this.#sendChunk(chunkBytes);
+    else if (hasAny) {
+      this.gather();
+      if (this.#text !== "") this.#write();
+    }
+    this.#isWaiting = this.isBehind;
+    return hasAny;
   }
 
-  #takeText(): string {
-    let text = "";
+  #sendChunk(chunkBytes = Number.POSITIVE_INFINITY): void {
+    if (this.#rest === undefined) {
+      this.#fill();
+      if (this.#text !== "") this.#rest = Buffer.from(this.#text);
+      this.#text = "";
+    }
+    if (this.#backlog > 0 || this.#rest === undefined) return;
+    const chunk = this.#rest.subarray(0, chunkBytes);
+    this.#rest = chunk.length < this.#rest.length ? this.#rest.subarray(chunk.length) : undefined;
+    this.#backlog += chunk.length;
+    this.#connection.write(chunk, () => this.#written(chunk.length));
+  }
+
+  #fill(): void {
     let count = 0;
-    while (count < this.#outbox.length && text.length < WRITE_CHARACTERS) {
+    while (count < this.#outbox.length && this.#text.length < WRITE_CHARACTERS) {
       const reply = this.#outbox[count] as Reply;
       const piece = reply.type === "text" ? reply.pieces.next() : { done: true, value: textOf(reply) };
-      text += piece.value ?? "";
+      this.#text += piece.value ?? "";
       if (piece.done === true) count++;
     }
     this.#outbox.splice(0, count);
-    return text;
   }
 
-  #write(text: string): void {
+  #write(): void {
+    const text = this.#text;
     const { length } = text;
+    this.#text = "";
     this.#backlog += length;
     this.#connection.write(text, () => this.#written(length));
   }
 
   #written(length: number): void {
     this.#backlog -= length;
-    if (this.#isWaiting) this.#onRoom();
+    if (!this.#isWaiting) return;
+    this.#isWaiting = false;
+    // In the next turn, so that a long reply to a fast client does not keep the other clients waiting.
+    setImmediate(this.#onRoom);
   }
 }
 
