@@ -8,7 +8,7 @@ import { parseArgs } from "node:util";
 import { hostRunners, observe, readSite, serverRowOf, type Site, tlsOf, unixctl } from "@ovnha/cluster";
 import { type OpenOptions, openDatabase, OutcomeUnknownError, TransportError } from "@ovnha/ovsdb";
 import { OVN_Northbound } from "./northbound.ts";
-import { ovnha } from "./ovnha.ts";
+import { endCommands, ovnha } from "./ovnha.ts";
 
 export interface Example {
   /** What follows `npm`. Default: `run example:NAME`. */
@@ -134,12 +134,16 @@ export async function inLab(example: Example, run: (lab: Lab) => Promise<void>):
   if (values.help === true) return console.log(usage);
   const folder = mkdtempSync(join(tmpdir(), "ovnha-example-"));
   process.once("exit", () => rmSync(folder, { recursive: true, force: true }));
-  // Without these, the process would end without the event "exit".
-  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.once(signal, () => process.exit(130));
+  let ending: Promise<never> | undefined;
+  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"])
+    process.on(signal, () => {
+      ending ??= endCommands().then(() => process.exit(130));
+    });
   try {
     if (typeof values.site === "string") return await run(new Lab(await readSite(values.site), folder));
     await inSandbox(folder, run);
   } catch (error) {
+    await ending;
     console.error((error as Error).message);
     process.exitCode = 1;
   }

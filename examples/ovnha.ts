@@ -1,5 +1,5 @@
 /** Runs the program `ovnha` of this repository beside an example. */
-import { type ChildProcess, spawn } from "node:child_process";
+import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
@@ -13,23 +13,33 @@ export type Ovnha = AsyncDisposable & {
   readonly exitCode: Promise<number | null>;
 };
 
+const running = new Set<Ovnha>();
+
 /** Starts a command. It is ended gracefully when the result is disposed, or when the example ends. */
 export function ovnha(args: readonly string[], output: "pipe" | "inherit", environment: NodeJS.ProcessEnv = {}): Ovnha {
-  const child: ChildProcess = spawn(process.execPath, [...FROM_SOURCES, PROGRAM, ...args], {
+  const child = spawn(process.execPath, [...FROM_SOURCES, PROGRAM, ...args], {
     cwd: import.meta.dirname,
     stdio: ["ignore", output, "inherit"],
     env: { ...process.env, ...environment },
   });
-  const end = (): void => void child.kill();
+  // A second signal would end it before it has cleaned up.
+  const end = (): void => void (child.killed || child.kill());
   process.once("exit", end);
-  const exitCode = once(child, "close").then(([code]) => code as number | null);
-  return {
+  const command: Ovnha = {
     lines: child.stdout === null ? [] : createInterface({ input: child.stdout }),
-    exitCode,
+    exitCode: once(child, "exit").then(([code]) => code as number | null),
     async [Symbol.asyncDispose]() {
-      process.off("exit", end);
       end();
-      await exitCode;
+      await command.exitCode;
+      process.off("exit", end);
+      running.delete(command);
     },
   };
+  running.add(command);
+  return command;
+}
+
+/** Ends all commands, and waits until they have printed their last lines. */
+export async function endCommands(): Promise<void> {
+  await Promise.all([...running].map((command) => command[Symbol.asyncDispose]()));
 }

@@ -19,9 +19,11 @@ export class Sandbox implements AsyncDisposable {
   /** Takes the verbs, in the protocol of `ovs-appctl`. */
   readonly control: string;
   readonly #cutOff = new Set<ClusterMember>();
+  readonly #remove: () => void;
   #listener: AsyncDisposable | undefined;
 
-  private constructor(cluster: RunningCluster, database: string, folder: string) {
+  private constructor(cluster: RunningCluster, database: string, folder: string, remove: () => void) {
+    this.#remove = remove;
     this.cluster = cluster;
     this.database = database;
     this.folder = folder;
@@ -32,18 +34,24 @@ export class Sandbox implements AsyncDisposable {
   /** Resolves when a member leads and all others follow. After an error, nothing is left behind. */
   static async start(options: Omit<StartClusterOptions, "folder">): Promise<Sandbox> {
     const folder = mkdtempSync(join(tmpdir(), "ovnha-"));
+    const remove = (): void => {
+      process.off("exit", remove);
+      rmSync(folder, { recursive: true, force: true });
+    };
+    // A second Ctrl-C ends the process at once.
+    process.on("exit", remove);
     let cluster: RunningCluster | undefined;
     try {
       cluster = await startCluster({ ...options, folder });
       const names = (await cluster.member(0).appctl("ovsdb-server/list-dbs")).split("\n");
-      const sandbox = new Sandbox(cluster, names.find((name) => name !== "_Server") ?? "", folder);
+      const sandbox = new Sandbox(cluster, names.find((name) => name !== "_Server") ?? "", folder, remove);
       mkdirSync(join(folder, "backups"));
       writeFileSync(sandbox.site, siteText(cluster.members, sandbox), { mode: 0o600 });
       sandbox.#listener = await serveControl(sandbox.control, (verb, name) => sandbox.act(verb, name));
       return sandbox;
     } catch (error) {
       await cluster?.[Symbol.asyncDispose]();
-      rmSync(folder, { recursive: true, force: true });
+      remove();
       // The error of a member that cannot start has no code; its cause has one, such as for a port that is taken.
       throw explainError(error) === undefined ? ((error as Error).cause ?? error) : error;
     }
@@ -81,6 +89,6 @@ export class Sandbox implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#listener?.[Symbol.asyncDispose]();
     await this.cluster[Symbol.asyncDispose]();
-    rmSync(this.folder, { recursive: true, force: true });
+    this.#remove();
   }
 }
