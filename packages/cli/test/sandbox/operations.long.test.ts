@@ -1,6 +1,7 @@
 /** The commands that change a cluster work on a sandbox, with or without Open vSwitch. */
 import { dirname, join } from "node:path";
 import { unixctl } from "@ovnha/cluster";
+import { temporaryFolder } from "@ovnha/testkit";
 import { expect, test } from "vitest";
 import { addSwitch, type Described, sandbox, switchesOf } from "../support/sandbox.ts";
 import { run } from "../support/terminal.ts";
@@ -32,7 +33,8 @@ test("recover removes the old id of a wiped member", async () => {
 });
 
 test("restore refuses a cluster that works, and brings back one that is lost", async () => {
-  await using box = await sandbox();
+  const folder = temporaryFolder();
+  await using box = await sandbox("--listen", ...["a", "b", "c"].map((name) => `punix:${join(folder, name)}`));
   const backups = join(dirname(box.site), "backups");
   await addSwitch(box.remote, "red");
   await succeeds(box, "backup", "take");

@@ -33,6 +33,11 @@ export async function callServer(
   throw failure;
 }
 
+/** Returns whether this process can connect to a remote itself, so that the member needs no `ovsdb-client`. */
+export function isNear(remote: string, { toolPrefix }: ServerRef, tools: Host): boolean {
+  return !remote.startsWith("unix:") || (tools.runner.name === "local" && toolPrefix.length === 0);
+}
+
 async function askAt(
   remote: string,
   limitMs: number,
@@ -41,8 +46,7 @@ async function askAt(
   [method, params]: Request,
   tls: TlsSource | undefined,
 ): Promise<Json> {
-  const isNear = !remote.startsWith("unix:") || (tools.runner.name === "local" && server.toolPrefix.length === 0);
-  if (isNear) {
+  if (isNear(remote, server, tools)) {
     // A call that is given up tells the server so; if only the session ended, it would wait for its limit.
     const signal = tools.callSignal();
     await using session = openSession(remote, { timeoutMs: limitMs, connectMs: limitMs, signal, tls });

@@ -6,7 +6,7 @@ import type { Host } from "@ovnha/backup";
 import { BackupError } from "@ovnha/backup/core";
 import { type DatabaseKey, folderOf, HERE, type Site, type SiteMember } from "@ovnha/cluster/core";
 import { type Places, placesOf, type Runners } from "../../execute/edge/places.ts";
-import { askServer, configuredServers } from "../../execute/edge/servers.ts";
+import { askServer, configuredServers, isNear } from "../../execute/edge/servers.ts";
 import { type ConfiguredServer, type ServerFacts, serverRef } from "../../plan/server.ts";
 import {
   IDENTITY_PATH,
@@ -111,8 +111,10 @@ async function askMember(
 
 /** env(1) reports a program that does not exist with the exit code 127. A pod that does not run has no tools to miss. */
 async function missingClients(member: SiteMember, databases: readonly DatabaseKey[], tools: Host): Promise<string[]> {
-  // A server that listens for clients elsewhere can be asked from this machine.
-  const asked = databases.filter((key) => serverRef(member, key).remotes.every((remote) => remote.startsWith("unix:")));
+  const asked = databases.filter((key) => {
+    const server = serverRef(member, key);
+    return !server.remotes.some((remote) => isNear(remote, server, tools));
+  });
   const commands = new Map(
     asked.map((key) => {
       const command = [...member.databases[key].toolPrefix, "ovsdb-client"];
