@@ -35,12 +35,12 @@ test("recover removes the old id of a wiped member", async () => {
 test("restore refuses a cluster that works, and brings back one that is lost", async () => {
   const folder = temporaryFolder();
   await using box = await sandbox("--listen", ...["a", "b", "c"].map((name) => `punix:${join(folder, name)}`));
-  const backups = join(dirname(box.site), "backups");
+  const restore = ["restore", join(dirname(box.site), "backups"), "--work", join(folder, "work"), "--yes"];
   await addSwitch(box.remote, "red");
   await succeeds(box, "backup", "take");
   await addSwitch(box.remote, "too late");
-  expect(await run("restore", backups, "--yes", "--site", box.site)).toMatchObject({ code: 1 });
+  expect(await run(...restore, "--site", box.site)).toMatchObject({ code: 1 });
   await act(box, "wipe", "member0", "member1", "member2");
-  await succeeds(box, "restore", backups, "--yes");
+  await succeeds(box, ...restore);
   expect(await switchesOf(box.remote)).toEqual(["red"]);
 });
