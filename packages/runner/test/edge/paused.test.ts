@@ -1,7 +1,6 @@
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setImmediate } from "node:timers/promises";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { localRunner } from "../../src/index.ts";
 
@@ -17,7 +16,7 @@ test("output is complete although this process was paused after the program had 
   const script = 'cd "$1"; mkfifo go; (read -r word < go; echo "$word"; touch written) &';
   const running = localRunner().run("sh", ["-c", script, "sh", folder]);
   // The first timer limits the program. The second one begins when it has exited.
-  while (timers.mock.calls.length < 2) await setImmediate();
+  while (timers.mock.calls.length < 2) await new Promise((turn) => setImmediate(turn));
   writeFileSync(join(folder, "go"), "last\n");
   while (!existsSync(join(folder, "written")));
   vi.advanceTimersToNextTimer();
