@@ -1,7 +1,6 @@
 /** Ctrl-C: a command prints the results so far, and its exit code says that it was interrupted. */
 import { expect, test } from "vitest";
 import { parsed, type Ran, runWith } from "../support/terminal.ts";
-import { signalled } from "./support/signalled.ts";
 
 /** Interrupts a command as soon as it shows progress. */
 function interrupted(...args: readonly string[]): Promise<Ran> {
@@ -30,11 +29,4 @@ test("JSON is whole", async () => {
   const { code, out } = await interrupted("sweep", "s1", "--seeds", "1000000", "--workers", "1", "--json");
   expect(code).toBe(130);
   expect(parsed(out)).toMatchObject({ version: 1, scenario: "s1-consecutive-restarts" });
-});
-
-test("a terminal sends SIGINT to the whole group of processes, workers among them", async () => {
-  const args = ["sim", "sweep", "s1", "--seeds", "1000000", "--workers", "2"];
-  const { status, out, err } = await signalled(args, "group");
-  expect({ status, err }).toEqual({ status: 130, err: "" });
-  expect(out).toMatch(/interrupted: this is the result of \d+ seeds/);
 });

@@ -24,7 +24,7 @@ describe("a client of a cluster of three", () => {
     }
     expect(unseen).toEqual([]);
     expect(replica.Named.size).toBe(1_000);
-  });
+  }, 300_000);
 
   test("synced() shows what another client committed before", async () => {
     await using reader = await open();

@@ -266,7 +266,7 @@ class World implements AsyncDisposable {
 }
 
 /** Checks that every replica is what the server holds, after every transaction, in so many random databases. */
-export async function checkRandomDatabases(numRuns: number): Promise<void> {
+export async function checkRandomDatabases(cases: { readonly numRuns: number; readonly seed?: number }): Promise<void> {
   const counted = { committed: 0, refused: 0, built: 0 };
   const property = fc.asyncProperty(fc.gen(), async (gen) => {
     await using world = await World.make(gen);
@@ -293,7 +293,7 @@ export async function checkRandomDatabases(numRuns: number): Promise<void> {
     }
     counted.committed += world.committed;
   });
-  await fc.assert(property, { numRuns, endOnFailure: true });
+  await fc.assert(property, { ...cases, endOnFailure: true });
   expect(counted.built).toBeGreaterThan(10);
   expect(counted.committed).toBeGreaterThan(0);
 }

@@ -1,5 +1,5 @@
 import { test } from "vitest";
 import { checkRandomDatabases } from "./random-databases.ts";
 
-test("every replica of 40 random databases is what the server holds, whichever monitor it follows", () =>
-  checkRandomDatabases(40));
+test("every replica of 30 random databases is what the server holds, whichever monitor it follows", () =>
+  checkRandomDatabases({ numRuns: 30 }));

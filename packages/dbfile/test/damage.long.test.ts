@@ -1,0 +1,3 @@
+import { testDamage } from "./support/damage-sweeps.ts";
+
+testDamage(1);
