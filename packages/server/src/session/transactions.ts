@@ -1,12 +1,12 @@
 /** Requests that change databases: executed, committed or proposed to the cluster, and tried again while they wait. */
-import { type Json, parseSchema, SchemaError } from "@ovnha/ovsdb/core";
+import { type Json, parseJsonExact, parseSchema, SchemaError } from "@ovnha/ovsdb/core";
 import { exhausted, OperationError, syntaxError } from "../error.ts";
 import { execute } from "../operation/execute.ts";
 import type { Database } from "../table/database.ts";
 import type { Change } from "../table/table.ts";
 import { checkTransaction } from "../transaction/check.ts";
 import { convert } from "../transaction/convert.ts";
-import { contentOf, recordOf } from "../transaction/log-record.ts";
+import { contentOf, recordText } from "../transaction/log-record.ts";
 import type { Transaction } from "../transaction/transaction.ts";
 import { sortedJson } from "../value/json-text.ts";
 import { KEPT_BYTES_MAX, PENDING_MAX } from "../limits.ts";
@@ -158,7 +158,8 @@ export class Transactions {
       results.push(error.toJson());
       return undefined;
     }
-    return recordOf(transaction, this.#dateMs(nowMs));
+    const text = recordText(transaction, this.#dateMs(nowMs));
+    return text === undefined ? undefined : parseJsonExact(text);
   }
 
   #dateMs(nowMs: number): number {

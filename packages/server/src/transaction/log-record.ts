@@ -2,55 +2,48 @@
 import { type Datum, isUuid, type Json, type JsonObject } from "@ovnha/ovsdb/core";
 import { syntaxError } from "../error.ts";
 import { isObject } from "../operation/members.ts";
+import { rowToJson } from "../operation/row.ts";
 import type { Database } from "../table/database.ts";
 import { type Row, UUID } from "../table/row.ts";
-import type { Table } from "../table/table.ts";
-import { datumToJson, difference, isDefault } from "../value/datum.ts";
+import type { Change, Column, Table } from "../table/table.ts";
+import { datumToText, difference, isDefault } from "../value/datum.ts";
 import { parseDatum } from "../value/parse.ts";
-import type { Change } from "../table/table.ts";
 import { applyDifference } from "./difference.ts";
 import { Transaction } from "./transaction.ts";
 
-/** The record of a transaction; undefined if it changes nothing that is stored. */
-export function recordOf(transaction: Transaction, dateMs: number): JsonObject | undefined {
-  let record: Record<string, Json> | undefined;
+/** The record of a transaction as JSON text; undefined if it changes nothing that is stored. */
+export function recordText(transaction: Transaction, dateMs: number): string | undefined {
+  const tables = new Map<Table, string>();
   for (const change of transaction.changes) {
-    const row = storedRow(change);
+    const row = rowText(change);
     if (row === undefined) continue;
-    const { name } = change.table.schema;
-    record ??= {};
-    if (!Object.hasOwn(record, name)) record[name] = dictionary();
-    (record[name] as Record<string, Json>)[change.uuid] = row;
+    const others = tables.get(change.table);
+    tables.set(change.table, `${others === undefined ? "" : `${others},`}"${change.uuid}":${row}`);
   }
-  if (record === undefined) return undefined;
+  if (tables.size === 0) return undefined;
+  let text = "{";
+  for (const [{ schema }, rows] of tables) text += `"${schema.name}":{${rows}},`;
   const comment = transaction.comments.join("\n");
-  if (comment !== "") record["_comment"] = comment;
-  record["_is_diff"] = true;
-  record["_date"] = dateMs;
-  return record;
-}
-
-/** Without a prototype, V8 makes a hash table at once, and not a new hidden class for each uuid. */
-function dictionary(): Record<string, Json> {
-  return Object.create(null) as Record<string, Json>;
+  if (comment !== "") text += `"_comment":${JSON.stringify(comment)},`;
+  return `${text}"_is_diff":true,"_date":${dateMs}}`;
 }
 
 /** `null` deletes the row. Undefined: nothing of it is stored. */
-function storedRow({ table, before, after, changed }: Change): Json | undefined {
-  if (after === undefined) return before === undefined ? undefined : null;
-  const row: Record<string, Json> = {};
-  let isEmpty = true;
-  for (const { name, position, type, isPersistent } of table.columns) {
-    if (position === UUID || !isPersistent) continue;
+function rowText({ table, before, after, changed }: Change): string | undefined {
+  if (after === undefined) return before === undefined ? undefined : "null";
+  let text = "";
+  for (const column of table.columns) {
+    const { name, position, type } = column;
     const datum = after.fields[position] as Datum;
-    if (before === undefined ? isDefault(datum, type) : changed !== "all" && !changed.has(position)) continue;
-    row[name] = datumToJson(
-      before === undefined ? datum : difference(before.fields[position] as Datum, datum, type),
-      type,
-    );
-    isEmpty = false;
+    if (!isStored(column) || (changed === "all" ? isDefault(datum, type) : !changed.has(position))) continue;
+    const stored = before === undefined ? datum : difference(before.fields[position] as Datum, datum, type);
+    text += `${text === "" ? "" : ","}"${name}":${datumToText(stored, type)}`;
   }
-  return isEmpty && before !== undefined ? undefined : row;
+  return text === "" && before !== undefined ? undefined : `{${text}}`;
+}
+
+function isStored({ position, isPersistent }: Column): boolean {
+  return isPersistent && position !== UUID;
 }
 
 /** All rows of a database as one record, as snapshots have it. */
@@ -58,10 +51,13 @@ export function contentOf(database: Database, dateMs: number, comment?: string):
   const tables: Record<string, JsonObject> = {};
   for (const [name, table] of database.tables) {
     if (table.rows.size === 0) continue;
-    const rows = dictionary();
+    const columns = table.columns.filter(isStored);
+    const rows: Record<string, Json> = {};
     for (const row of table.rows.values())
-      rows[row.uuid] =
-        storedRow({ table, uuid: row.uuid, before: undefined, after: row, references: 0, changed: "all" }) ?? {};
+      rows[row.uuid] = rowToJson(
+        row,
+        columns.filter(({ position, type }) => !isDefault(row.fields[position] as Datum, type)),
+      );
     tables[name] = rows;
   }
   return { ...tables, ...(comment === undefined ? {} : { _comment: comment }), _is_diff: true, _date: dateMs };

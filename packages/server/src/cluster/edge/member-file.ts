@@ -11,13 +11,13 @@ import {
 } from "node:fs";
 import { dirname } from "node:path";
 import { parseRecordHeader } from "@ovnha/dbfile/core";
-import { type Json, parseJsonExact } from "@ovnha/ovsdb/core";
+import { type Json, parseJsonExact, stringifyJson } from "@ovnha/ovsdb/core";
 import { decodeHeader, decodeRecord, type DiskImage, encodeHeader, encodeRecord, type LogRecord } from "@ovnha/raft";
 import { lockFile } from "../../file/edge/lock.ts";
 import { MODE, recordBytes, sha1Hex, syncFolder } from "../../file/edge/record.ts";
 import type { Disk, OpenFile } from "./disk.ts";
 
-const bytesOf = (json: Json): Uint8Array => recordBytes("CLUSTER", json);
+const bytesOf = (json: Json): Uint8Array => recordBytes("CLUSTER", stringifyJson(json));
 
 /** The file at `path`, which ovsdb-server and ovsdb-tool can use while the member is stopped. */
 export function fileDisk(path: string): Disk {

@@ -2,7 +2,6 @@
 import { hash } from "node:crypto";
 import { closeSync, fsyncSync, openSync } from "node:fs";
 import { formatRecordHeader, type Magic } from "@ovnha/dbfile/core";
-import { type Json, stringifyJson } from "@ovnha/ovsdb/core";
 
 /** The mode of a new file, as with ovsdb-tool. */
 export const MODE = 0o640;
@@ -12,8 +11,8 @@ export function sha1Hex(content: string | Uint8Array): string {
 }
 
 /** A whole record. For short records, `Buffer` is several times as fast as the `TextEncoder` of `formatRecord`. */
-export function recordBytes(magic: Magic, json: Json): Uint8Array {
-  const body = `${stringifyJson(json)}\n`;
+export function recordBytes(magic: Magic, json: string): Uint8Array {
+  const body = `${json}\n`;
   return Buffer.from(formatRecordHeader({ magic, bodyBytes: Buffer.byteLength(body), sha1: sha1Hex(body) }) + body);
 }
 

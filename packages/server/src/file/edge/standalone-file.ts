@@ -13,11 +13,11 @@ import {
 } from "node:fs";
 import { dirname } from "node:path";
 import { createStandalone, DbFileError, type FileRow, openDbFile } from "@ovnha/dbfile";
-import type { Json, JsonObject } from "@ovnha/ovsdb/core";
+import { type JsonObject, stringifyJson } from "@ovnha/ovsdb/core";
 import { OperationError } from "../../error.ts";
 import type { Store } from "../../session/served.ts";
 import type { Database } from "../../table/database.ts";
-import { contentOf, recordOf } from "../../transaction/log-record.ts";
+import { contentOf, recordText } from "../../transaction/log-record.ts";
 import type { Transaction } from "../../transaction/transaction.ts";
 import { type InitialContent, loadDatabase, readDatabase } from "./load.ts";
 import { lockFile } from "./lock.ts";
@@ -90,7 +90,7 @@ export class StandaloneFile implements Store, Disposable {
   }
 
   append(transaction: Transaction, dateMs: number): void {
-    const record = recordOf(transaction, dateMs);
+    const record = recordText(transaction, dateMs);
     if (this.#end >= this.#compactAt && record !== undefined) {
       this.#compactAt = 2 * this.#end;
       // The tables already have the changes of the transaction.
@@ -120,7 +120,8 @@ export class StandaloneFile implements Store, Disposable {
     const error = attempt(() => {
       rmSync(temporary, { force: true });
       file = openSync(temporary, "wx", MODE);
-      const end = write(file, contentOf(database, dateMs), write(file, database.schemaJson, 0));
+      const start = write(file, stringifyJson(database.schemaJson), 0);
+      const end = write(file, stringifyJson(contentOf(database, dateMs)), start);
       fsyncSync(file);
       renameSync(temporary, this.#path);
       [file, this.#file, this.#end] = [this.#file, file, end];
@@ -145,7 +146,7 @@ export class StandaloneFile implements Store, Disposable {
 }
 
 /** Returns the offset behind the record. */
-function write(file: number, json: Json, offset: number): number {
+function write(file: number, json: string, offset: number): number {
   const bytes = recordBytes("JSON", json);
   for (let done = 0; done < bytes.length; ) done += writeSync(file, bytes, done, bytes.length - done, offset + done);
   return offset + bytes.length;
