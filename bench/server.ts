@@ -186,7 +186,7 @@ function rowOf(
 
 async function startOurs(options: object): Promise<Ours> {
   const program = fileURLToPath(new URL("children/server-ours.mjs", import.meta.url));
-  const child = spawn(process.execPath, [program, JSON.stringify(options)], { stdio: ["ignore", "pipe", "inherit"] });
+  const child = spawn(process.execPath, [program, JSON.stringify(options)], { stdio: ["pipe", "pipe", "inherit"] });
   const exited = once(child, "exit");
   const [line] = await Promise.race([once(child.stdout, "data"), exited]);
   if (!Buffer.isBuffer(line)) throw new Error("server-ours.mjs ended before it was ready");

@@ -1,4 +1,4 @@
-// Serves one database until it is killed. Prints how long the import and the start took.
+// Serves one database until its parent ends. Prints how long the import and the start took.
 import { readFileSync } from "node:fs";
 
 const { schema, ...options } = JSON.parse(process.argv[2]);
@@ -7,3 +7,4 @@ const { startServer } = await import("@ovnha/server");
 const startMs = performance.now();
 const { remote } = await startServer({ ...options, schema: schema && JSON.parse(readFileSync(schema, "utf8")) });
 console.log(JSON.stringify({ remote, importMs: startMs - importMs, readyMs: performance.now() - startMs }));
+process.stdin.resume().on("close", () => process.exit());
