@@ -1,5 +1,13 @@
 /** A server that starts from a file, or stores its transactions in one. */
-import { appendFileSync, copyFileSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import {
+  appendFileSync,
+  copyFileSync,
+  readFileSync,
+  statSync,
+  symlinkSync,
+  truncateSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { createCluster } from "@ovnha/dbfile";
@@ -8,9 +16,10 @@ import { ovsVersion } from "@ovnha/testkit/environment";
 import { temporaryFolder } from "@ovnha/testkit/processes";
 import { dumpRows } from "@ovnha/testkit/raw-client";
 import { startStandalone } from "@ovnha/testkit/server";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { fileDisk } from "../src/cluster/edge/member-file.ts";
 import { COMPACT_BYTES } from "../src/file/edge/standalone-file.ts";
-import { startCluster, startServer, type StartServerOptions } from "../src/index.ts";
+import { startCluster, startMember, startServer, type StartServerOptions } from "../src/index.ts";
 import { LAB, OLDER_LAB, switchNames } from "./support/lab.ts";
 
 /** Returns the path of a file with two switches, and the rows as the server had them. */
@@ -38,8 +47,48 @@ async function namesAfter(options: StartServerOptions): Promise<unknown[]> {
   return await switchNames({ remote: server.remote });
 }
 
+/** Returns the codes of the warnings from now on. */
+function warnings(): () => unknown[] {
+  const spy = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+  onTestFinished(() => spy.mockRestore());
+  return () => spy.mock.calls.map(([, options]) => (options as { code?: string }).code);
+}
+
+test("a cut backup is refused as a source, and keeps its bytes when it is only read", async () => {
+  const [file, warned] = [join(temporaryFolder(), "lab.db"), warnings()];
+  await namesAfter({ schema: LAB, rows: { Switch: [{ name: "sw0" }] }, file });
+  const size = statSync(file).size - 5;
+  truncateSync(file, size);
+  await expect(startServer({ from: file })).rejects.toMatchObject({ code: "DAMAGED" });
+  expect(await namesAfter({ file })).toEqual([]);
+  expect([statSync(file).size, warned()]).toEqual([size, ["OVNHA_TORN_TAIL"]]);
+});
+
+test("a source that ends within a later record is copied with a warning", async () => {
+  const [{ file }, warned] = [await writtenFile(), warnings()];
+  truncateSync(file, statSync(file).size - 5);
+  expect([await namesAfter({ from: file }), warned()]).toEqual([["sw0", "sw1"], ["OVNHA_TORN_TAIL"]]);
+});
+
+test("a member's file keeps an incomplete record until the first write, and a compaction follows no link", async () => {
+  const [{ file: source }, warned] = [await writtenFile(), warnings()];
+  const file = `${source}.member`;
+  await createCluster({ path: file, source, localAddress: "unix:raft" });
+  appendFileSync(file, "OVSDB CLUSTER 900");
+  const [torn, other] = [readFileSync(file, "utf8"), readFileSync(source, "utf8")];
+  (await fileDisk(file).open())[Symbol.dispose]();
+  expect([readFileSync(file, "utf8"), warned()]).toEqual([torn, ["OVNHA_TORN_TAIL"]]);
+  await (await startMember({ file })).kill();
+  const disk = fileDisk(file);
+  expect(disk.read().records).not.toEqual([]);
+  symlinkSync(source, `${file}.tmp`);
+  await disk.store(disk.read());
+  expect(readFileSync(source, "utf8")).toBe(other);
+});
+
 test("a server continues its file, also after a crash in the middle of a record", async () => {
   const { file, rows } = await writtenFile();
+  const warned = warnings();
   appendFileSync(file, `OVSDB JSON 900 ${"0".repeat(40)}\n{"Switch":${" ".repeat(500)}`);
   {
     await using server = await startServer({ file, schema: LAB, rows: { Switch: [{ name: "not used" }] } });
@@ -49,6 +98,7 @@ test("a server continues its file, also after a crash in the middle of a record"
     await db.transact((tx) => tx.insert("Switch", { name: "sw2" }));
   }
   expect(await namesAfter({ file })).toEqual(["sw0", "sw1", "sw2"]);
+  expect(warned()).toHaveLength(1);
 });
 
 test("a file that has lost a record is refused and stays as it is", async () => {

@@ -2,6 +2,8 @@
 import {
   closeSync,
   fdatasync,
+  fstatSync,
+  fsyncSync,
   ftruncateSync,
   openSync,
   readFileSync,
@@ -14,7 +16,7 @@ import { parseRecordHeader } from "@ovnha/dbfile/core";
 import { type Json, parseJsonExact, stringifyJson } from "@ovnha/ovsdb/core";
 import { decodeHeader, decodeRecord, type DiskImage, encodeHeader, encodeRecord, type LogRecord } from "@ovnha/raft";
 import { lockFile } from "../../file/edge/lock.ts";
-import { MODE, recordBytes, sha1Hex, syncFolder } from "../../file/edge/record.ts";
+import { createAnew, recordBytes, sha1Hex, syncFolder, warnTorn } from "../../file/edge/record.ts";
 import type { Disk, OpenFile } from "./disk.ts";
 
 const bytesOf = (json: Json): Uint8Array => recordBytes("CLUSTER", stringifyJson(json));
@@ -24,7 +26,7 @@ export function fileDisk(path: string): Disk {
   return {
     read: () => readImage(path).image,
     async store(image) {
-      using _lock = await lockFile(path);
+      using _lock = await lockFile(path, { isOwn: true });
       writeImage(path, image);
     },
     async open() {
@@ -68,7 +70,13 @@ function readImage(path: string): { readonly image: DiskImage; readonly end: num
 /** A new file takes the name of the old one, durably. */
 function writeImage(path: string, { header, records }: DiskImage): void {
   const content = Buffer.concat([encodeHeader(header), ...records.map(encodeRecord)].map(bytesOf));
-  writeFileSync(`${path}.tmp`, content, { mode: MODE, flush: true });
+  const file = createAnew(`${path}.tmp`);
+  try {
+    writeFileSync(file, content);
+    fsyncSync(file);
+  } finally {
+    closeSync(file);
+  }
   renameSync(`${path}.tmp`, path);
   syncFolder(dirname(path));
 }
@@ -82,6 +90,8 @@ class MemberFile implements OpenFile {
   #syncing: number | undefined;
   #waiting: ((error?: Error) => void)[] = [];
   #isClosed = false;
+  /** Where an incomplete last record begins. It stays until the first write, so a file that is refused is not changed. */
+  #tornAt: number | undefined;
 
   constructor(path: string, lock: Disposable) {
     const { image, end } = readImage(path);
@@ -89,10 +99,15 @@ class MemberFile implements OpenFile {
     this.#path = path;
     this.#lock = lock;
     this.#descriptor = openSync(path, "a");
-    ftruncateSync(this.#descriptor, end);
+    const { size } = fstatSync(this.#descriptor);
+    if (size === end) return;
+    this.#tornAt = end;
+    warnTorn(path, size - end);
   }
 
   write(record: LogRecord): void {
+    if (this.#tornAt !== undefined) ftruncateSync(this.#descriptor, this.#tornAt);
+    this.#tornAt = undefined;
     writeFileSync(this.#descriptor, bytesOf(encodeRecord(record)));
   }
 
@@ -119,6 +134,7 @@ class MemberFile implements OpenFile {
     const next = openSync(this.#path, "a");
     this.#close();
     this.#descriptor = next;
+    this.#tornAt = undefined;
   }
 
   #close(): void {

@@ -24,6 +24,7 @@ import { Database } from "../../table/database.ts";
 import { checkTransaction } from "../../transaction/check.ts";
 import { convert } from "../../transaction/convert.ts";
 import { Transaction } from "../../transaction/transaction.ts";
+import { warnTorn } from "./record.ts";
 
 /** Give `schema`, `from`, or both. */
 export interface InitialContent {
@@ -58,13 +59,30 @@ export async function loadDatabase(
   const wanted = schema === undefined ? undefined : adapt(readSchema(schema));
   let database: Database;
   if (from !== undefined) {
-    database = await withUnpacked(from, (file) => readDatabase(file, adapt));
+    database = await withUnpacked(from, (file) => readCopy(file, from, adapt));
     if (wanted !== undefined) database = convert(database, wanted, randomUUID);
   } else if (wanted !== undefined) database = new Database(wanted);
   else
     throw new TypeError("a database has no schema; give `schema`, or the path of a backup or database file as `from`");
   if (rows !== undefined) insertRows(database, rows);
   return database;
+}
+
+/** A backup has all its rows in the record behind the schema. `path` is the name that the user gave. */
+async function readCopy(
+  file: DbFile,
+  path: string,
+  adapt: (schema: DatabaseSchema) => DatabaseSchema,
+): Promise<Database> {
+  const { format, records, damage } = await file.survey();
+  if (damage?.isTorn === true && format === "standalone" && records === 1)
+    throw new DbFileError(
+      "DAMAGED",
+      `${path} is cut off before the end of its first rows: ${damage.message}; copy it again, or use another backup`,
+      { path, offset: damage.offset },
+    );
+  if (damage?.isTorn === true) warnTorn(path, damage.lostBytes);
+  return readDatabase(file, adapt);
 }
 
 /** Reads the committed rows of a file. @throws DbFileError, also if complete records are lost. */

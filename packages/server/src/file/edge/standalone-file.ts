@@ -21,13 +21,13 @@ import { contentOf, recordText } from "../../transaction/log-record.ts";
 import type { Transaction } from "../../transaction/transaction.ts";
 import { type InitialContent, loadDatabase, readDatabase } from "./load.ts";
 import { lockFile } from "./lock.ts";
-import { MODE, recordBytes, syncFolder } from "./record.ts";
+import { createAnew, recordBytes, syncFolder, warnTorn } from "./record.ts";
 
 /** A file is compacted when it has this size, and has doubled since it was opened or compacted. */
 export const COMPACT_BYTES: number = 10 * 1024 * 1024;
 
 /**
- * Opens the file, or creates it from `source`. A last record that is incomplete is removed, as ovsdb-server does.
+ * Opens the file, or creates it from `source`. A last record that is incomplete stays until the first write, as with ovsdb-server.
  *
  * @throws DbFileError
  */
@@ -56,14 +56,16 @@ export async function openStandalone(
 
 async function openLocked(path: string, lock: Disposable): ReturnType<typeof openStandalone> {
   using stored = await openDbFile(path);
-  const { format, endOffset } = await stored.survey();
+  const { format, endOffset, damage } = await stored.survey();
   if (format !== "standalone")
     throw new DbFileError(
       "WRONG_FORMAT",
       `${path} is the file of a cluster member; pass it as \`from\` to copy its rows`,
       { path },
     );
-  return { database: await readDatabase(stored), file: new StandaloneFile(path, endOffset, lock) };
+  const database = await readDatabase(stored);
+  if (damage !== undefined) warnTorn(path, damage.lostBytes);
+  return { database, file: new StandaloneFile(path, endOffset, lock) };
 }
 
 function* rowsOf(database: Database): Generator<FileRow> {
@@ -78,13 +80,14 @@ export class StandaloneFile implements Store, Disposable {
   #file: number | undefined;
   #end: number;
   #compactAt: number;
+  /** Whether an incomplete record may follow `#end`. */
+  #mayBeTorn = true;
 
   /** `end`: the bytes of the file that count. */
   constructor(path: string, end: number, lock: Disposable) {
     this.#path = realpathSync(path);
     this.#lock = lock;
     this.#file = openSync(this.#path, "r+");
-    ftruncateSync(this.#file, end);
     this.#end = end;
     this.#compactAt = Math.max(COMPACT_BYTES, 2 * end);
   }
@@ -98,12 +101,15 @@ export class StandaloneFile implements Store, Disposable {
     }
     const file = this.#file as number;
     try {
+      if (record !== undefined && this.#mayBeTorn) {
+        ftruncateSync(file, this.#end);
+        this.#mayBeTorn = false;
+      }
       const end = record === undefined ? this.#end : write(file, record, this.#end);
       if (transaction.isDurable) fdatasyncSync(file);
       this.#end = end;
     } catch (error) {
-      // If this fails too, the next record overwrites the incomplete one.
-      attempt(() => ftruncateSync(file, this.#end));
+      if (record !== undefined) this.#mayBeTorn = attempt(() => ftruncateSync(file, this.#end)) !== undefined;
       throw this.#ioError(error);
     }
   }
@@ -118,8 +124,7 @@ export class StandaloneFile implements Store, Disposable {
     const temporary = `${this.#path}.tmp`;
     let file: number | undefined;
     const error = attempt(() => {
-      rmSync(temporary, { force: true });
-      file = openSync(temporary, "wx", MODE);
+      file = createAnew(temporary);
       const start = write(file, stringifyJson(database.schemaJson), 0);
       const end = write(file, stringifyJson(contentOf(database, dateMs)), start);
       fsyncSync(file);
