@@ -10,6 +10,8 @@ export const REQUEST_BYTES_MAX: number = 256 * MIB;
 export const SELECTED_BYTES_MAX: number = 256 * MIB;
 /** Messages that wait for a client that does not read. */
 export const OUTBOX_MAX = 100_000;
+/** The results and updates among them. The oldest message does not count, and the last one may exceed it. */
+export const OUTBOX_BYTES_MAX: number = 256 * MIB;
 /** Requests of one session that wait for an answer. */
 export const PENDING_MAX = 10_000;
 export const MONITORS_MAX = 1_000;

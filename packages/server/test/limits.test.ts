@@ -4,7 +4,7 @@ import type { AcceptedConnection } from "@ovnha/ovsdb/transport";
 import { expect, test } from "vitest";
 import * as limits from "../src/limits.ts";
 import { Clients } from "../src/session/edge/clients.ts";
-import { createSession } from "../src/session/session.ts";
+import { createSession, type Session } from "../src/session/session.ts";
 import { LAB_JSON } from "./support/lab.ts";
 import { messagesOf, OwnPeer } from "./support/peer.ts";
 
@@ -74,6 +74,32 @@ test("a short request cannot select a large row again and again", async () => {
   server.receive(session, { id: 1, method: "transact", params: ["Lab", insert("x".repeat(1 << 20)), ...selects] }, 0);
   const [{ result }] = session.outbox as unknown as [{ result: readonly ({ error?: string } | null)[] }];
   expect(result.findIndex((each) => each?.error === "resources exhausted")).toBe(limits.SELECTED_BYTES_MAX >> 20);
+});
+
+test("waiting requests that one write releases stop when their results fill the outbox", () => {
+  const { server, session } = new OwnPeer(LAB_JSON);
+  const params = ["Lab", waitFor("go"), { op: "select", table: "Switch", where: [] }];
+  for (let id = 0; id < 1_000; id++) server.receive(session, { id, method: "transact", params }, 0);
+  const release = ["Lab", insert("x".repeat(1 << 20)), insert("go")];
+  server.receive(createSession("other"), { id: 1, method: "transact", params: release }, 0);
+  const fitting = (limits.OUTBOX_BYTES_MAX >> 20) + 1;
+  expect([session.outbox.length, session.pending.size]).toEqual([fitting, 1_000 - fitting - 1]);
+});
+
+test("the updates that go before the news of a lock count for the outbox", () => {
+  const { server, session: thief } = new OwnPeer(LAB_JSON);
+  using clients = new Clients(server);
+  const isClosed = deafClient(clients);
+  const [, victim = thief] = server.sessions;
+  const ask = (session: Session, method: string, ...params: Json[]): void =>
+    server.receive(session, { id: 1, method, params }, 0);
+  ask(victim, "lock", "L");
+  // They share the text of each update.
+  for (let id = 0; id < 300; id++) ask(victim, "monitor_cond", "Lab", id, { Switch: { columns: ["name"] } });
+  ask(thief, "transact", "Lab", insert("x".repeat(1 << 20)));
+  ask(thief, "steal", "L");
+  clients.pump();
+  expect(isClosed()).toBe(true);
 });
 
 test("a row that changes again and again waits once for a client that does not read", async () => {

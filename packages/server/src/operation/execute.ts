@@ -25,8 +25,13 @@ export interface ExecuteOptions {
 
 export type Outcome =
   /** All operations succeeded; the transaction is not checked yet. */
-  | { readonly type: "ready"; readonly transaction: Transaction; readonly results: Json[] }
-  | { readonly type: "failed"; readonly results: readonly Json[] }
+  | {
+      readonly type: "ready";
+      readonly transaction: Transaction;
+      readonly results: Json[];
+      readonly selectedBytes: number;
+    }
+  | { readonly type: "failed"; readonly results: readonly Json[]; readonly selectedBytes: number }
   /** A `wait` is not satisfied: try again after the next change, or when its time is over. */
   | { readonly type: "waiting"; readonly timeoutMs: number };
 
@@ -86,9 +91,9 @@ export function execute(database: Database, operations: readonly Json[], options
     if (result instanceof Unsatisfied) return { type: "waiting", timeoutMs: execution.timeoutMs };
     results.push((result as OperationError).toJson());
     while (results.length < operations.length) results.push(null);
-    return { type: "failed", results };
+    return { type: "failed", results, selectedBytes: execution.selectedBytes };
   }
-  return { type: "ready", transaction, results };
+  return { type: "ready", transaction, results, selectedBytes: execution.selectedBytes };
 }
 
 function executeOne(execution: Execution, members: Members): JsonObject | Error {

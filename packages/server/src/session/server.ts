@@ -14,7 +14,7 @@ import { History, NO_TRANSACTION } from "./history.ts";
 import { KEPT_BYTES_MAX, LOCK_NAME_MAX, LOCKS_MAX, MONITORS_MAX } from "../limits.ts";
 import { Locks } from "./locks.ts";
 import type { ClusterLog, Served, ServerOptions } from "./served.ts";
-import type { Call, Reply, Session } from "./session.ts";
+import { type Call, post, type Reply, type Session } from "./session.ts";
 import { type TransactionHost, Transactions } from "./transactions.ts";
 
 export class DatabaseServer implements TransactionHost {
@@ -64,7 +64,7 @@ export class DatabaseServer implements TransactionHost {
     } catch (error) {
       if (!(error instanceof OperationError || error instanceof PlainError)) throw error;
       this.flush(session);
-      session.outbox.push({ type: "error", id, error: error instanceof PlainError ? error.message : error.toJson() });
+      post(session, { type: "error", id, error: error instanceof PlainError ? error.message : error.toJson() });
     }
   }
 
@@ -72,22 +72,43 @@ export class DatabaseServer implements TransactionHost {
     return this.#locks.isOwner(name, session);
   }
 
-  reply(session: Session, id: Json, result: Json): void {
+  reply(session: Session, id: Json, result: Json, bytes = 0): void {
     // Updates go first, so that a client finds its own change in its replica when its transaction is answered.
     this.flush(session);
-    session.outbox.push({ type: "result", id, result });
+    post(session, { type: "result", id, result }, bytes);
   }
 
   /** Sends what the monitors of a session have gathered. */
   flush(session: Session): void {
-    for (const monitor of session.monitors.values()) this.#notify(session, monitor, monitor.take());
+    for (const monitor of session.monitors.values()) {
+      const update = session.isOverrun ? undefined : monitor.take();
+      if (update === undefined) continue;
+      try {
+        // As text it has a size, and keeps no old rows alive.
+        const pieces = [...update];
+        this.#notify(
+          session,
+          monitor,
+          pieces,
+          pieces.reduce((sum, { length }) => sum + length, 0),
+        );
+      } catch (error) {
+        // A row is longer than a string can be.
+        if (!(error instanceof RangeError)) throw error;
+        session.isOverrun = true;
+      }
+    }
   }
 
-  #notify(session: Session, monitor: Monitor, update: Iterable<string> | undefined): void {
+  #notify(session: Session, monitor: Monitor, update: Iterable<string> | undefined, bytes = 0): void {
     if (update === undefined) return;
     const { version, id } = monitor;
     const head = `{"id":null,"method":"update${version === 1 ? "" : version}","params":[${stringifyJson(id)},`;
-    session.outbox.push(textReply(version === 3 ? `${head}"${this.#lastTransaction(monitor)}",` : head, update, "]}"));
+    post(
+      session,
+      textReply(version === 3 ? `${head}"${this.#lastTransaction(monitor)}",` : head, update, "]}"),
+      head.length + bytes,
+    );
   }
 
   #lastTransaction({ database }: Monitor): string {
@@ -173,7 +194,7 @@ export class DatabaseServer implements TransactionHost {
     const [open, close] =
       version === 3 ? [`[${known !== undefined},"${this.#lastTransaction(monitor)}",`, "]"] : ["", ""];
     const rows = known === undefined ? monitor.initial() : monitor.since(known);
-    session.outbox.push(textReply(`{"id":${stringifyJson(call.id)},"result":${open}`, rows, `${close},"error":null}`));
+    post(session, textReply(`{"id":${stringifyJson(call.id)},"result":${open}`, rows, `${close},"error":null}`));
   }
 
   #changeMonitor(session: Session, params: readonly Json[]): Json {
@@ -211,7 +232,7 @@ export class DatabaseServer implements TransactionHost {
 
   #tell(session: Session, method: string, name: string): void {
     this.flush(session);
-    session.outbox.push({ type: "notification", method, params: [name] });
+    post(session, { type: "notification", method, params: [name] });
   }
 }
 

@@ -1,5 +1,6 @@
 /** What the server knows of one client. */
 import type { Json } from "@ovnha/ovsdb/core";
+import { OUTBOX_BYTES_MAX, OUTBOX_MAX } from "../limits.ts";
 import type { Monitor } from "../monitor/monitor.ts";
 import type { Database } from "../table/database.ts";
 
@@ -43,8 +44,13 @@ export interface PendingRequest {
 export interface Session {
   readonly name: string;
   readonly isReadOnly: boolean;
-  /** Replies and updates in their order; the carrier of the session takes them out. */
+  /** Replies and updates in their order. {@link post} adds them, and the carrier of the session takes them out. */
   readonly outbox: Reply[];
+  /** The size of each message that was in the outbox after the last {@link post}, and their sum. */
+  readonly sizes: number[];
+  outboxBytes: number;
+  /** A message did not fit into the outbox. Nothing more is done for the client, and its connection is to be closed. */
+  isOverrun: boolean;
   readonly monitors: Map<string, Monitor>;
   readonly pending: Map<string, PendingRequest>;
   /** The size of all pending requests. */
@@ -62,6 +68,9 @@ export function createSession(name: string, isReadOnly = false): Session {
     name,
     isReadOnly,
     outbox: [],
+    sizes: [],
+    outboxBytes: 0,
+    isOverrun: false,
     monitors: new Map(),
     pending: new Map(),
     pendingBytes: 0,
@@ -69,4 +78,16 @@ export function createSession(name: string, isReadOnly = false): Session {
     isChangeAware: false,
     isEnding: false,
   };
+}
+
+/** Adds a message to the outbox, unless that is full. `bytes`: about its size, if it can be large. */
+export function post(session: Session, reply: Reply, bytes = 0): void {
+  const { outbox, sizes } = session;
+  if (sizes.length > outbox.length)
+    for (const sent of sizes.splice(0, sizes.length - outbox.length)) session.outboxBytes -= sent;
+  session.isOverrun ||= outbox.length >= OUTBOX_MAX || session.outboxBytes - (sizes[0] ?? 0) >= OUTBOX_BYTES_MAX;
+  if (session.isOverrun) return;
+  outbox.push(reply);
+  sizes.push(bytes);
+  session.outboxBytes += bytes;
 }

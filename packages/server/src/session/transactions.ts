@@ -11,7 +11,7 @@ import type { Transaction } from "../transaction/transaction.ts";
 import { sortedJson } from "../value/json-text.ts";
 import { KEPT_BYTES_MAX, PENDING_MAX } from "../limits.ts";
 import type { ClusterLog, Served, ServerOptions } from "./served.ts";
-import type { Call, PendingRequest, Session } from "./session.ts";
+import { type Call, type PendingRequest, post, type Session } from "./session.ts";
 
 /** The server, as far as transactions need it. */
 export interface TransactionHost {
@@ -20,7 +20,8 @@ export interface TransactionHost {
   hasLock(name: string, session: Session): boolean;
   /** Sends what the monitors of a session have gathered. */
   flush(session: Session): void;
-  reply(session: Session, id: Json, result: Json): void;
+  /** `bytes`: about the size of the rows in the result. */
+  reply(session: Session, id: Json, result: Json, bytes?: number): void;
 }
 
 export class Transactions {
@@ -89,7 +90,7 @@ export class Transactions {
     // While the cluster cannot take it, its time limit must not wake the server again and again.
     request.deadlineMs = Number.POSITIVE_INFINITY;
     const served = this.#host.databases.get(request.database.name);
-    if (served === undefined) return;
+    if (served === undefined || request.session.isOverrun) return;
     if (request.method === "convert") this.#convert(request, served, nowMs);
     else this.#transact(request, served, nowMs);
   }
@@ -99,14 +100,14 @@ export class Transactions {
     this.#runWaiting(nowMs);
   }
 
-  #propose(request: PendingRequest, log: ClusterLog, schema: Json, record: Json, result: Json): void {
+  #propose(request: PendingRequest, log: ClusterLog, schema: Json, record: Json, result: Json, bytes = 0): void {
     request.isProposed = true;
     log.propose(schema, record, (isCommitted) => {
       request.isProposed = false;
       // The session may have ended meanwhile.
       if (!isCommitted || !this.#waiting.has(request)) return;
       this.#finish(request);
-      this.#host.reply(request.session, request.id, result);
+      this.#host.reply(request.session, request.id, result, bytes);
     });
   }
 
@@ -128,10 +129,11 @@ export class Transactions {
       const record = this.#checkedRecord(transaction, results, nowMs);
       // Each member, this one too, makes the changes when it reads them in the log.
       transaction.abort();
-      if (record !== undefined) return this.#propose(request, served.log, null, record, results);
+      if (record !== undefined) return this.#propose(request, served.log, null, record, results, outcome.selectedBytes);
     }
     this.#finish(request);
-    if (outcome.type === "failed" || served.log !== undefined) return this.#host.reply(session, id, outcome.results);
+    if (outcome.type === "failed" || served.log !== undefined)
+      return this.#host.reply(session, id, outcome.results, outcome.selectedBytes);
     const { transaction, results } = outcome;
     let changes: readonly Change[] = [];
     try {
@@ -145,7 +147,7 @@ export class Transactions {
       results.push(error.toJson());
     }
     this.#committed(served, changes);
-    this.#host.reply(session, id, results);
+    this.#host.reply(session, id, results, outcome.selectedBytes);
     if (changes.length > 0) this.#runWaiting(nowMs);
   }
 
@@ -219,7 +221,7 @@ export class Transactions {
       this.#finish(request);
       if (!(error instanceof OperationError)) throw error;
       this.#host.flush(session);
-      session.outbox.push({ type: "error", id, error: error.toJson() });
+      post(session, { type: "error", id, error: error.toJson() });
       return;
     }
     if (served.log !== undefined) {
@@ -242,13 +244,13 @@ export class Transactions {
         monitor[Symbol.dispose]();
         session.monitors.delete(key);
         if (session.isChangeAware)
-          session.outbox.push({ type: "notification", method: "monitor_canceled", params: [monitor.id] });
+          post(session, { type: "notification", method: "monitor_canceled", params: [monitor.id] });
       }
       for (const request of [...session.pending.values()]) {
         // A conversion goes on: it is what has replaced the database.
         if (request.database !== old || request.method === "convert") continue;
         this.#finish(request);
-        session.outbox.push({ type: "error", id: request.id, error: "canceled" });
+        post(session, { type: "error", id: request.id, error: "canceled" });
       }
     }
     this.#options.onConverted?.(served, nowMs);
@@ -260,7 +262,7 @@ export class Transactions {
     const request = session.pending.get(sortedJson(id));
     if (request === undefined) return;
     this.#finish(request);
-    if (session.isChangeAware) session.outbox.push({ type: "error", id, error: "canceled" });
+    if (session.isChangeAware) post(session, { type: "error", id, error: "canceled" });
   }
 }
 

@@ -127,6 +127,19 @@ describe("the network", () => {
     expect(await clock.until(Promise.resolve(error.resolve?.()))).toMatchObject({ committed: names.length > 0 });
   });
 
+  test("dropReplyBeforeCommit commits also behind another write", async () => {
+    const { clock, cluster, add, settledNames, first } = await start();
+    await using other = openSession(first.remote, { transport: cluster.transport, clock });
+    await clock.until(other.call("echo", []));
+    cluster.delay(20);
+    const earlier = other.call("transact", ["Lab", { op: "insert", table: "Item", row: { name: "a" } }]);
+    await clock.until(other.call("echo", []));
+    cluster.dropReplyBeforeCommit();
+    await expect(add("b")).rejects.toMatchObject({ code: "OUTCOME_UNKNOWN" });
+    await clock.until(earlier);
+    expect(await settledNames()).toEqual(["a", "b"]);
+  });
+
   test("replies arrive one byte at a time", async () => {
     const { cluster, open } = await start({ rows: { Item: [{ name: "é" }] } });
     const sizes = new Set<number>();

@@ -131,8 +131,9 @@ export class MemberProcess implements Controlled {
           const isTransaction = "method" in message && message.method === "transact";
           const loss = isTransaction && !this.life.isPaused ? this.#options.takeLoss?.() : undefined;
           if (loss === "reply after commit") this.#clients.fault = "lose reply";
-          if (loss !== "request") events.message(message, bytes);
-          if (loss === "request" || loss === "reply before commit") connection.close();
+          if (loss === "reply before commit") this.#clients.fault = "lose reply early";
+          if (loss === "request") connection.close();
+          else events.message(message, bytes);
         },
       });
       return connection;

@@ -7,9 +7,9 @@ import {
   systemClock,
 } from "@ovnha/ovsdb/transport";
 import type { Json } from "@ovnha/ovsdb/core";
-import { CLIENTS_MAX, OUTBOX_MAX } from "../../limits.ts";
+import { CLIENTS_MAX } from "../../limits.ts";
 import type { DatabaseServer } from "../server.ts";
-import { createSession, type Session } from "../session.ts";
+import { createSession, post, type Session } from "../session.ts";
 import { sortedJson } from "../../value/json-text.ts";
 import { Output } from "./output.ts";
 
@@ -45,10 +45,12 @@ interface Client {
   readonly probeMs: number;
   /** The request whose reply is lost: once it is answered, the connection ends instead. */
   lostRequest: string | undefined;
+  /** The connection ends already when that request has been proposed to the cluster. */
+  isLostEarly?: boolean;
 }
 
 export class Clients implements Disposable {
-  fault: Fault | undefined;
+  fault: Fault | "lose reply early" | undefined;
   /** Sends at most so many bytes at a time. */
   chunkBytes: number | undefined;
   readonly #server: DatabaseServer;
@@ -104,7 +106,7 @@ export class Clients implements Disposable {
 
   #take(client: Client, message: JsonRpcMessage, bytes: number): void {
     // A reply can only be the one to an echo.
-    if (!("method" in message) || client.session.isEnding) return;
+    if (!("method" in message) || client.session.isEnding || client.session.isOverrun) return;
     const { method } = message;
     const params = (message.params ?? []) as readonly Json[];
     const id = "id" in message ? (message.id as Json) : undefined;
@@ -115,6 +117,7 @@ export class Clients implements Disposable {
       this.pump();
       if (fault === "lose request") this.#end(client);
       else if (id !== undefined) client.lostRequest = sortedJson(id);
+      client.isLostEarly = fault === "lose reply early";
     }
     if (this.#clients.has(client))
       this.#server.receive(client.session, { id, method, params, bytes }, this.#clock.nowMs());
@@ -164,8 +167,8 @@ export class Clients implements Disposable {
 
   /** Returns whether it has written to the connection. */
   #serve(client: Client): boolean {
-    const { session, connection, output, lostRequest } = client;
-    if ((lostRequest !== undefined && !session.pending.has(lostRequest)) || session.outbox.length > OUTBOX_MAX) {
+    const { session, connection, output } = client;
+    if (isLost(client) || session.isOverrun) {
       this.#end(client);
       return false;
     }
@@ -173,6 +176,7 @@ export class Clients implements Disposable {
       this.#gathering !== undefined && this.chunkBytes === undefined && !output.isBehind && !session.isEnding;
     let hasWritten = output.isBehind && output.send(this.chunkBytes);
     if (!output.isBehind) this.#server.flush(session);
+    if (session.isOverrun) this.#pumpSoon();
     if (mayWait) output.gather();
     else hasWritten = output.send(this.chunkBytes) || hasWritten;
     // As ovsdb-server does: a client that does not read its replies cannot ask for more.
@@ -203,7 +207,7 @@ export class Clients implements Disposable {
         // From now, so that a client has time to answer after this process stood still.
         client.dueMs = nowMs + client.probeMs;
         client.isProbed = true;
-        client.session.outbox.push({ type: "probe" });
+        post(client.session, { type: "probe" });
       }
       if (this.#clients.has(client)) nextMs = Math.min(nextMs, client.dueMs);
     }
@@ -236,4 +240,11 @@ export class Clients implements Disposable {
     this.#stopTimer();
     clearTimeout(this.#gathering);
   }
+}
+
+/** Whether the moment has come at which a fault ends the connection. */
+function isLost({ session, lostRequest, isLostEarly }: Client): boolean {
+  if (lostRequest === undefined) return false;
+  const request = session.pending.get(lostRequest);
+  return request === undefined || (isLostEarly === true && request.isProposed);
 }
