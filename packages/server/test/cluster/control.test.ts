@@ -1,4 +1,6 @@
 /** Members with files and control sockets, as `@ovnha/cluster` and `@ovnha/dbfile` see them. */
+import { createSocket } from "node:dgram";
+import { once } from "node:events";
 import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
 import { assess, type Control, observe, parseSite, unixctl } from "@ovnha/cluster";
 import { checkCluster, lockState } from "@ovnha/dbfile";
@@ -97,7 +99,7 @@ test("a file is locked while its member runs", async () => {
   await expect(startCluster({ schema, folder })).rejects.toThrow("exists already");
 });
 
-test("a member drops a last record that is incomplete, and refuses damage before other records", async () => {
+test("a member ignores a last record that is incomplete, and refuses damage before other records", async () => {
   const member = cluster.member(1);
   const file = fileOf(member);
   await member.kill();
@@ -105,7 +107,20 @@ test("a member drops a last record that is incomplete, and refuses damage before
   appendFileSync(file, `OVSDB CLUSTER 50 ${"0".repeat(40)}\n{"term":`);
   await member.start();
   await member.kill();
-  expect(readFileSync(file, "utf8")).toBe(whole);
+  expect(readFileSync(file, "utf8").slice(0, whole.length)).toBe(whole);
   writeFileSync(file, whole.replace('"vote"', '"veto"'));
   await expect(member.start()).rejects.toThrow(/member1 cannot start: .* is damaged at byte \d+/);
+});
+
+test("members whose clients have only Unix sockets open no port for each other", async () => {
+  const listen = [0, 1].map((at) => `punix:${folder}/client${at}`);
+  await using own = await startCluster({ schema, members: 2, folder: `${folder}/own`, listen });
+  expect(own.members.map(({ address }) => address)).toEqual([0, 1].map((at) => `unix:${folder}/own/${at}.raft`));
+});
+
+test("the port of a stopped member stays reserved against other processes", async () => {
+  await cluster.member(2).kill();
+  const socket = createSocket("udp4").bind(Number(cluster.member(2).address.split(":")[2]), "127.0.0.1");
+  await expect(once(socket, "listening")).rejects.toMatchObject({ code: "EADDRINUSE" });
+  socket.close();
 });

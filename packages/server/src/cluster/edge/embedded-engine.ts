@@ -1,4 +1,5 @@
 /** Members in this process, with OVSDB's own Raft between them. */
+import { resolve } from "node:path";
 import { formatEndpoint } from "@ovnha/ovsdb/core";
 import type { Dialer } from "@ovnha/ovsdb/transport";
 import { ZERO_UUID } from "@ovnha/raft";
@@ -32,7 +33,7 @@ export class EmbeddedEngine implements ClusterEngine {
     const { listen, folder, profile, clock } = this.#options;
     const wire = folder === undefined ? memoryWire() : socketWire(folder);
     const addresses: string[] = [];
-    for (const at of listen.keys()) addresses.push(`tcp:127.0.0.1:${folder === undefined ? at + 1 : await freePort()}`);
+    for (const at of listen.keys()) addresses.push(await this.#raftAddress(at));
     for (const [at, image] of imagesOf(addresses, this.#options).entries()) {
       const name = `member${at}`;
       const member: EmbeddedMember = new EmbeddedMember({
@@ -53,6 +54,14 @@ export class EmbeddedEngine implements ClusterEngine {
     // All listen before the first dials, so that no member waits for a second attempt.
     for (const member of this.members) await member.start(true);
     for (const member of this.members) member.resume();
+  }
+
+  /** Whoever reaches a Raft address can join and read all rows. So it is a port only if clients have a port too. */
+  async #raftAddress(at: number): Promise<string> {
+    const { listen, folder } = this.#options;
+    if (folder === undefined) return `tcp:127.0.0.1:${at + 1}`;
+    const hasPort = listen.flat().some((remote) => !remote.startsWith("punix:"));
+    return hasPort ? `tcp:127.0.0.1:${await freePort()}` : `unix:${resolve(folder, `${at}.raft`)}`;
   }
 
   /** Whether each member has a session to and from each other member. */

@@ -28,7 +28,8 @@ export interface StartClusterOptions extends InitialContent {
   readonly listen?: boolean | readonly (string | readonly string[])[] | undefined;
   /**
    * Each member keeps a database file, a control socket and a log below this folder, see `member.paths`. The members then
-   * reach each other through sockets, so other servers can join. The files stay. Default: everything is in memory.
+   * reach each other through sockets, so other servers can join: ports of 127.0.0.1, or Unix sockets in the folder if clients
+   * have no port. The files stay. Default: everything is in memory.
    */
   readonly folder?: string | undefined;
   /** 100 to 600,000 ms. Default: 1,000, as in ovsdb-server. */
