@@ -23,11 +23,16 @@ export const WRITES_ONE_SWITCH = "adds one switch named ovnha-example-…, and r
 /** Limit for an election, for a command of the sandbox, and for the copy of a file, in ms. */
 export const WAIT_MS = 60_000;
 
+/** Limit for each step at the end of an example, in ms. */
+const END_MS = 15_000;
+const WRITE_TRIES_MAX = 10;
+
 export class Lab {
   readonly site: Site;
   /** For files of the example. It is removed at the end. */
   readonly folder: string;
   readonly #control: string | undefined;
+  readonly #added: string[] = [];
 
   constructor(site: Site, folder: string, control?: string) {
     this.site = site;
@@ -92,6 +97,27 @@ export class Lab {
     return new Set((await db.select("Logical_Switch", { columns: ["name"] })).map(({ name }) => name));
   }
 
+  /** Has the switches of these names removed however the example ends. Call it before the insert, whose reply may be lost. */
+  removeAtEnd(...names: readonly string[]): void {
+    this.#added.push(...names);
+  }
+
+  /** Removes those switches. It waits for `running` first, because an insert could follow the removal. */
+  async cleanUp(running: Promise<unknown>): Promise<void> {
+    if (this.#added.length === 0) return;
+    await Promise.race([running.catch(() => {}), pause(END_MS, undefined, { ref: false })]);
+    try {
+      const signal = AbortSignal.timeout(END_MS);
+      await using db = await openDatabase(OVN_Northbound, { ...this.connection(), signal });
+      for (const name of this.#added)
+        await writeSurely(() => db.transact((tx) => void tx.where("Logical_Switch", { name }).delete(), { signal }));
+    } catch (error) {
+      const commands = this.#added.map((name) => `--if-exists ls-del ${name}`).join(" -- ");
+      console.error(`a switch may be left: ${(error as Error).message}\nremove it with: ovn-nbctl ${commands}`);
+      process.exitCode = 1;
+    }
+  }
+
   #ownControl(): string {
     if (this.#control === undefined) throw new Error("an example must not do this to the cluster of --site");
     return this.#control;
@@ -135,13 +161,19 @@ export async function inLab(example: Example, run: (lab: Lab) => Promise<void>):
   const folder = mkdtempSync(join(tmpdir(), "ovnha-example-"));
   process.once("exit", () => rmSync(folder, { recursive: true, force: true }));
   let ending: Promise<never> | undefined;
+  let cleanUp = async (): Promise<void> => {};
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"])
     process.on(signal, () => {
-      ending ??= endCommands().then(() => process.exit(130));
+      ending ??= endCommands()
+        .then(() => cleanUp())
+        .then(() => process.exit(130));
     });
   try {
-    if (typeof values.site === "string") return await run(new Lab(await readSite(values.site), folder));
-    await inSandbox(folder, run);
+    if (typeof values.site !== "string") return await inSandbox(folder, run);
+    const lab = new Lab(await readSite(values.site), folder);
+    const running = run(lab);
+    cleanUp = () => lab.cleanUp(running);
+    await running.finally(() => ending ?? cleanUp());
   } catch (error) {
     await ending;
     console.error((error as Error).message);
@@ -150,21 +182,21 @@ export async function inLab(example: Example, run: (lab: Lab) => Promise<void>):
 }
 
 /**
- * Repeats a write until it is committed, and never writes twice. If a reply is lost, for example because the leader died, it
+ * Repeats a write a few times until it is committed, and never writes twice. If a reply is lost, for example because the leader died, it
  * asks the cluster what happened, and writes again only if the first try was not committed.
  */
 export async function writeSurely(write: () => Promise<unknown>): Promise<void> {
-  for (;;) {
+  for (let tries = 1; ; tries++) {
     try {
       await write();
       return;
     } catch (error) {
       // The connection was lost before the write was committed.
-      if (error instanceof TransportError) continue;
+      if (error instanceof TransportError && tries < WRITE_TRIES_MAX) continue;
       if (!(error instanceof OutcomeUnknownError)) throw error;
       const outcome = await error.resolve?.();
       if (outcome?.committed === true) return;
-      if (outcome?.committed !== false) throw error;
+      if (outcome?.committed !== false || tries >= WRITE_TRIES_MAX) throw error;
     }
   }
 }

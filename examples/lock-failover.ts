@@ -14,6 +14,7 @@ await inLab({ about, onSite: WRITES_ONE_SWITCH }, async (lab) => {
   console.log(`second: tryLock returns ${await second.tryLock("ovnha_example")}`);
 
   const name = exampleName();
+  lab.removeAtEnd(name);
   const waiting = second.lock("ovnha_example");
   console.log(`first:  adds the switch ${name} under the lock, and closes`);
   await first.transact((tx) => void tx.insert("Logical_Switch", { name }), { lock });

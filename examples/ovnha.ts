@@ -6,6 +6,11 @@ import { fileURLToPath } from "node:url";
 
 const PROGRAM = fileURLToPath(new URL("../packages/cli/src/ovnha.ts", import.meta.url));
 const FROM_SOURCES = ["--import=tsx", "--conditions=ovnha-source"];
+/** Runs in the command, and ends it if the example was killed. */
+const FOLLOW_EXAMPLE = `data:text/javascript,${encodeURIComponent(`
+  const end = () => process.kill(process.pid);
+  if (process.connected === false) end();
+  process.once("disconnect", end).channel?.unref();`)}`;
 
 export type Ovnha = AsyncDisposable & {
   /** Its standard output, if that is a pipe. */
@@ -17,9 +22,9 @@ const running = new Set<Ovnha>();
 
 /** Starts a command. It is ended gracefully when the result is disposed, or when the example ends. */
 export function ovnha(args: readonly string[], output: "pipe" | "inherit", environment: NodeJS.ProcessEnv = {}): Ovnha {
-  const child = spawn(process.execPath, [...FROM_SOURCES, PROGRAM, ...args], {
+  const child = spawn(process.execPath, [...FROM_SOURCES, `--import=${FOLLOW_EXAMPLE}`, PROGRAM, ...args], {
     cwd: import.meta.dirname,
-    stdio: ["ignore", output, "inherit"],
+    stdio: ["ignore", output, "inherit", "ipc"],
     env: { ...process.env, ...environment },
   });
   // A second signal would end it before it has cleaned up.

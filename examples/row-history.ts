@@ -9,22 +9,20 @@ const about = "Reads the history of a logical switch from a member's file.";
 await inLab({ about, onSite: WRITES_ONE_SWITCH }, async (lab) => {
   await using db = await openDatabase(OVN_Northbound, lab.connection());
   const name = exampleName();
+  lab.removeAtEnd(`${name}-green`, `${name}-blue`);
   console.log(`the switch ${name} is added, renamed and removed`);
   const { made } = await db.transact((tx) => {
     tx.comment("ada: a switch for the green team");
     return { made: tx.insert("Logical_Switch", { name: `${name}-green` }) };
   });
-  try {
-    await db.transact((tx) => {
-      tx.comment("bob: the team has a new name");
-      tx.row("Logical_Switch", made).update({ name: `${name}-blue` });
-    });
-  } finally {
-    await db.transact((tx) => {
-      tx.comment("eve: the team is gone");
-      tx.row("Logical_Switch", made).delete();
-    });
-  }
+  await db.transact((tx) => {
+    tx.comment("bob: the team has a new name");
+    tx.row("Logical_Switch", made).update({ name: `${name}-blue` });
+  });
+  await db.transact((tx) => {
+    tx.comment("eve: the team is gone");
+    tx.row("Logical_Switch", made).delete();
+  });
   using file = await openDbFile(await lab.copyFile(await lab.leader()));
   for await (const change of history(file, { table: "Logical_Switch", uuid: made })) {
     const when = change.dateMs === undefined ? "at an unknown time" : new Date(change.dateMs).toISOString();

@@ -9,18 +9,15 @@ const about = "Ten writers read a counter and add one to it. No increment is los
 await inLab({ about, onSite: WRITES_ONE_SWITCH }, async (lab) => {
   await using db = await openDatabase(OVN_Northbound, lab.connection());
   const name = exampleName();
+  lab.removeAtEnd(name);
   console.log(`the counter is in the switch ${name}, which is removed at the end`);
   const { counter } = await db.transact((tx) => ({
     counter: tx.insert("Logical_Switch", { name, other_config: { n: "0" } }),
   }));
   let runs = 0;
-  try {
-    await Promise.all(Array.from({ length: WRITERS }, addOne));
-    const [row] = await db.select("Logical_Switch", { where: { _uuid: counter }, columns: ["other_config"] });
-    console.log(`${WRITERS} writers, ${runs} runs, counter = ${row?.other_config.get("n")}`);
-  } finally {
-    await db.transact((tx) => tx.row("Logical_Switch", counter).delete());
-  }
+  await Promise.all(Array.from({ length: WRITERS }, addOne));
+  const [row] = await db.select("Logical_Switch", { where: { _uuid: counter }, columns: ["other_config"] });
+  console.log(`${WRITERS} writers, ${runs} runs, counter = ${row?.other_config.get("n")}`);
 
   async function addOne(): Promise<void> {
     await using own = await openDatabase(OVN_Northbound, lab.connection());

@@ -26,3 +26,11 @@ test.each(Object.keys(STORIES))("%s leaves the cluster of --site as it was", (na
     expect([...(await lab.switches())]).toEqual(["sw0"]);
   }),
 );
+
+test.each(["safe-edit", "row-history", "lock-failover"])("%s leaves no switch after Ctrl-C", (name) =>
+  inSandbox(tmpdir(), async (lab) => {
+    // It prints the name of the switch just before the insert.
+    const { err } = await run(name, ["--site", lab.site.path ?? ""], /ovnha-example-/);
+    expect([err, ...(await lab.switches())]).toEqual([""]);
+  }),
+);

@@ -6,8 +6,13 @@ export const FOLDER: string = fileURLToPath(new URL("..", import.meta.url));
 
 export type Ran = { readonly status: unknown; readonly out: string; readonly err: string };
 
-/** `until`: the example gets Ctrl-C when its output matches. */
-export function run(name: string, args: readonly string[] = [], until?: RegExp): Promise<Ran> {
+/** `until`: the example gets `signal` when its output matches. */
+export function run(
+  name: string,
+  args: readonly string[] = [],
+  until?: RegExp,
+  signal: NodeJS.Signals = "SIGINT",
+): Promise<Ran> {
   const words = ["--import=tsx", "--conditions=ovnha-source", `${name}.ts`, ...args];
   return new Promise((resolve) => {
     const child = execFile(process.execPath, words, { cwd: FOLDER, timeout: 200_000 }, (error, out, err) =>
@@ -16,7 +21,7 @@ export function run(name: string, args: readonly string[] = [], until?: RegExp):
     let printed = "";
     child.stdout?.on("data", (text: string) => {
       printed += text;
-      if (until?.test(printed) === true && !child.killed) child.kill("SIGINT");
+      if (until?.test(printed) === true && !child.killed) child.kill(signal);
     });
   });
 }
