@@ -20,7 +20,7 @@ function ordered(json: Json): Json {
   if (json === 0) return 0;
   if (Array.isArray(json)) {
     const all = (json as readonly Json[]).map(ordered);
-    return all[0] === "set" || all[0] === "map"
+    return (all[0] === "set" || all[0] === "map") && Array.isArray(all[1])
       ? [all[0], [...(all[1] as Json[])].sort((a, b) => (text(a) < text(b) ? -1 : 1))]
       : all;
   }
@@ -34,18 +34,30 @@ function ordered(json: Json): Json {
   );
 }
 
+/** The errors that one of several columns can cause, and those that a mutation can cause in one of several rows. */
+const OF_A_COLUMN = ["syntax error", "constraint violation", "unknown column", "ovsdb error"];
+const OF_A_ROW = ["constraint violation", "domain error", "range error"];
+
 /**
- * Errors of rows with several columns, or of changes to several rows, are compared by their presence: the real server looks at
- * columns and rows in the order of a hash, so another one of several errors may be the first.
+ * The real server looks at columns and rows in the order of a hash, so another one of several errors may be the first. Of such
+ * errors only the tag is compared, and only its group if the order can change the tag too. The checks of a commit have a fixed order.
  */
 function comparable(answer: Answer, operations: readonly JsonObject[]): Json {
   if (answer.error !== undefined || !Array.isArray(answer.result)) return answer as Json;
   return (answer.result as readonly Json[]).map((result, at): Json => {
     const isError = typeof result === "object" && result !== null && "error" in result;
     if (!isError) return result;
-    const { row = {}, mutations = [] } = (operations[at] ?? {}) as { row?: JsonObject; mutations?: readonly Json[] };
-    const isSure = at < operations.length && Object.keys(row).length < 2 && mutations.length === 0;
-    return isSure ? result : { error: "some" };
+    const error = (result as JsonObject)["error"] as string;
+    if (at >= operations.length) return { error };
+    const {
+      row = {},
+      mutations = [],
+      where = [],
+    } = operations[at] as { row?: JsonObject; mutations?: Json[]; where?: Json[][] };
+    if (Object.keys(row).length > 1) return { error: OF_A_COLUMN.includes(error) ? "of a column" : error };
+    if (mutations.length === 0) return result;
+    const isOneRow = where.some((clause) => clause[0] === "_uuid" && clause[1] === "==");
+    return { error: !isOneRow && OF_A_ROW.includes(error) ? "of a row" : error };
   });
 }
 

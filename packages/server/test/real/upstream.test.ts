@@ -19,7 +19,8 @@ import { Autotest } from "../support/autotest.ts";
 import { messagesOf, OwnPeer } from "../support/peer.ts";
 
 const ARCHIVE = "/usr/src/openvswitch/openvswitch.tar.gz";
-const FILES = ["ovsdb-execution.at", "ovsdb-trigger.at", "ovsdb-monitor.at", "ovsdb-lock.at"];
+/** With the number of cases in 3.1.0. */
+const FILES = { "ovsdb-execution.at": 31, "ovsdb-trigger.at": 5, "ovsdb-monitor.at": 29, "ovsdb-lock.at": 3 };
 const SHELL = join(import.meta.dirname, "../support/upstream.sh");
 
 /** Prints what `test-ovsdb execute`, `execute-readonly` and `trigger` print. */
@@ -84,16 +85,21 @@ async function run(script: string, sources: string): Promise<unknown> {
   return [(await exited)[0], readFileSync(join(folder, "report"), "utf8")];
 }
 
-if (!existsSync(ARCHIVE)) test.skip("needs the Debian package openvswitch-source", () => {});
+if (!existsSync(ARCHIVE))
+  test.runIf(process.env["OVNHA_REQUIRE_OVS"] === "1")("needs the Debian package openvswitch-source", () => {
+    expect.fail(`${ARCHIVE} is missing; run: apt-get install openvswitch-source`);
+  });
 else {
   const sources = temporaryFolder();
-  const wanted = [...FILES, "uuidfilt.py", "ovsdb-monitor-sort.py"].map((name) => `openvswitch/tests/${name}`);
+  const wanted = [...Object.keys(FILES), "uuidfilt.py", "ovsdb-monitor-sort.py"].map(
+    (name) => `openvswitch/tests/${name}`,
+  );
   execFileSync("tar", ["-xzf", ARCHIVE, "-C", sources, "--strip-components=2", ...wanted]);
   const autotest = new Autotest();
-  describe.each(FILES)("%s", (file) => {
+  describe.each(Object.entries(FILES))("%s", (file, count) => {
     const text = readFileSync(join(sources, file), "utf8");
     const cases = autotest.read(text);
-    test("has cases", () => expect(cases.length).toBeGreaterThan(2));
+    test("has all its cases", () => expect(cases.length).toBeGreaterThanOrEqual(count));
     // These cases run the real ovsdb-client.
     test.skipIf(text.includes("ovsdb-client") && ovsVersion() === undefined).each(cases)(
       "$title",
