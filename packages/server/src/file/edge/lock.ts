@@ -61,7 +61,9 @@ export async function lockFile(
 
 function runPerl(descriptor: number): Promise<number | undefined> {
   return new Promise((done) => {
-    spawn("perl", ["-e", SCRIPT], { stdio: ["ignore", "ignore", "ignore", descriptor], timeout: PERL_MS })
+    // The option `timeout` would keep this process alive for that long if Perl is missing.
+    const signal = AbortSignal.timeout(PERL_MS);
+    spawn("perl", ["-e", SCRIPT], { stdio: ["ignore", "ignore", "ignore", descriptor], signal })
       .once("error", () => done(undefined))
       .once("exit", (code) => done(code ?? undefined));
   });
