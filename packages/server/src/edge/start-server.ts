@@ -3,6 +3,7 @@ import { randomUUID } from "node:crypto";
 import type { Dialer, TlsSource } from "@ovnha/ovsdb/transport";
 import { type InitialContent, loadDatabase, readSchema } from "../file/edge/load.ts";
 import { openStandalone } from "../file/edge/standalone-file.ts";
+import { checkNames } from "../options.ts";
 import { Clients, type Fault } from "../session/edge/clients.ts";
 import { type ClientListener, listenFor } from "../session/edge/listener.ts";
 import { memoryTransport } from "../session/edge/memory.ts";
@@ -21,6 +22,8 @@ export interface ServedDatabase extends InitialContent {
   /** Refuses every write of a client to this database. Default: false. */
   readonly isReadOnly?: boolean | undefined;
 }
+
+const DATABASE_OPTIONS = ["schema", "from", "rows", "file", "isReadOnly"];
 
 /** An address such as `ptcp:6641:0.0.0.0` or `punix:/run/nb.sock`. Clients of a read-only one can neither write nor lock. */
 export type ListenAddress = string | { readonly address: string; readonly isReadOnly: boolean };
@@ -74,6 +77,8 @@ export interface RunningServer extends AsyncDisposable {
  * if an address is taken.
  */
 export async function startServer(options: StartServerOptions): Promise<RunningServer> {
+  checkNames(options, [...DATABASE_OPTIONS, "databases", "listen", "tls", "probeMs"]);
+  for (const each of options.databases ?? []) checkNames(each, DATABASE_OPTIONS);
   const { databases = [], listen = "ptcp:0:127.0.0.1", tls, probeMs } = options;
   if (probeMs !== undefined && !(probeMs >= 0)) throw new RangeError(`probeMs must be 0 or more, not ${probeMs}`);
   const publish = ({ database }: Served, nowMs: number): void =>
@@ -113,6 +118,8 @@ export async function startServer(options: StartServerOptions): Promise<RunningS
     resume: () => clients.resume(),
     disconnect: () => clients.drop(),
     breakNext(fault) {
+      if (fault !== "lose request" && fault !== "lose reply")
+        throw new TypeError(`there is no fault "${fault}"; use "lose request" or "lose reply"`);
       clients.fault = fault;
     },
     sendInChunks(bytes) {

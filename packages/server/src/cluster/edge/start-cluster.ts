@@ -11,6 +11,7 @@ import { freePort } from "./free-port.ts";
 import { EmbeddedMember } from "./member.ts";
 import { fileDisk } from "./member-file.ts";
 import { RunningCluster } from "./running-cluster.ts";
+import { checkNames } from "../../options.ts";
 import { socketWire } from "./wire.ts";
 
 export interface StartClusterOptions extends InitialContent {
@@ -41,6 +42,18 @@ export interface StartClusterOptions extends InitialContent {
 }
 
 const MEMBERS_MAX = 15;
+const OPTIONS = [
+  "schema",
+  "from",
+  "rows",
+  "engine",
+  "members",
+  "listen",
+  "folder",
+  "electionTimerMs",
+  "version",
+  "clock",
+];
 
 /**
  * Starts a cluster, and waits until one member leads and all others follow.
@@ -49,6 +62,7 @@ const MEMBERS_MAX = 15;
  * an ovsdb-server does not start.
  */
 export async function startCluster(options: StartClusterOptions): Promise<RunningCluster> {
+  checkNames(options, OPTIONS);
   const { members = 3, listen = true, folder, electionTimerMs, version, clock = systemClock } = options;
   const Engine = engineOf(options);
   checkRange("members", members, 1, MEMBERS_MAX);

@@ -44,6 +44,8 @@ const UNPACKED_BYTES_MAX = getHeapStatistics().heap_size_limit;
 
 /** @throws SchemaError */
 export function readSchema(schema: NonNullable<InitialContent["schema"]>): DatabaseSchema {
+  if (typeof schema === "string")
+    throw new TypeError("`schema` is a string; give the schema itself, such as JSON.parse(readFileSync(path, 'utf8'))");
   return "parsed" in schema ? (schema as AnySchema).parsed : parseSchema(schema as unknown as Json);
 }
 

@@ -36,6 +36,12 @@ export async function openStandalone(
   source: InitialContent,
 ): Promise<{ readonly database: Database; readonly file: StandaloneFile }> {
   if (!existsSync(path)) {
+    if ((source.schema ?? source.from) === undefined)
+      throw new DbFileError(
+        "NOT_FOUND",
+        `${path} does not exist; correct the path, or give \`schema\` to create the file`,
+        { path },
+      );
     const database = await loadDatabase(source);
     const { sizeBytes } = await createStandalone({
       path,
