@@ -1,4 +1,5 @@
 /** What a member's host shows: a file that is gone, or a disk that is full. The server reports none of this. */
+import { comparable } from "../address.ts";
 import { diskOf } from "../observe/types.ts";
 import type { FindingDefinition, Subject } from "./definition.ts";
 import { unanswered } from "./evidence.ts";
@@ -54,8 +55,22 @@ export const fileMissing: FindingDefinition<"file-missing"> = {
       const disk = diskOf(seen);
       // Without a server or a file anywhere, the paths may be the defaults for servers that run on another machine.
       const isInUse = view.members.some((other) => other.hasAnswered || diskOf(other.seen)?.file !== undefined);
-      if (disk?.process !== "stopped" || disk.file !== undefined || !isInUse) return [];
-      return [{ members: [member], evidence: [inFile(member, `${seen.disk?.via} does not exist`)] }];
+      if (disk?.process !== "stopped" || !isInUse) return [];
+      const about = (text: string): Subject => ({ members: [member], evidence: [inFile(member, text)] });
+      if (disk.file === undefined) return [about(`${seen.disk?.via} does not exist`)];
+      // A start script has put a file without content in the place of the lost one.
+      const { format, path, address = "", serverId = "" } = disk.file;
+      const former = view.configured.find(
+        (server) => comparable(server.address) === comparable(address) && !serverId.startsWith(server.short),
+      );
+      return format === "joining" && former !== undefined
+        ? [
+            {
+              ...about(`${path} is only a request to join; the file of ${former.short} is gone`),
+              servers: [former.key],
+            },
+          ]
+        : [];
     }),
 };
 

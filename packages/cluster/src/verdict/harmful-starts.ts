@@ -6,10 +6,12 @@ export function withoutHarmfulStarts(findings: readonly Finding[]): Finding[] {
   return findings.map((finding) => {
     const { remedy, members } = finding;
     if (remedy.kind !== "start" && remedy.kind !== "restart") return finding;
-    const causes = findings.flatMap(({ code, severity, evidence }) =>
+    const causes = findings.flatMap(({ code, severity, evidence, servers }) =>
       evidence.flatMap(({ source, member = "" }) => {
         const isUnfit = source === "file" && (severity === "critical" || code === "file-missing");
-        return isUnfit && (members.length === 0 || members.includes(member)) ? [`${code} (${member})`] : [];
+        const isMeant =
+          members.length === 0 || members.includes(member) || servers.some((key) => finding.servers.includes(key));
+        return isUnfit && isMeant ? [`${code} (${member})`] : [];
       }),
     );
     if (causes.length === 0) return finding;
