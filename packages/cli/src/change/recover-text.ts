@@ -23,8 +23,7 @@ export function printSummary(terminal: Terminal, plan: RecoveryPlan): void {
   if (blockers.length > 0) return print(terminal, "Nothing was changed.\n");
   const more = steps.filter(({ id }) => id === "reset" || (id === "thaw" && actions.length === 0));
   say("Plan", [...actions, ...more.map(({ title }) => `then ${title.replace(/^./, (first) => first.toLowerCase())}`)]);
-  const nothing = plan.rebuilt.length > 0 ? "nothing that a disk still has; the old files are kept" : "nothing";
-  say("Loses", losses.length > 0 ? losses : [nothing]);
+  say("Loses", losses.length > 0 ? losses : ["nothing"]);
   if (questions.length > 0) say("Leaves", [`${count(questions.length, "problem")} for you, listed at the end`]);
   say("Takes", [`about ${duration(Math.ceil(plan.estimatedMs / 10_000 || 1) * 10_000)}; ${rehearsalText(plan)}`]);
 }
@@ -58,7 +57,11 @@ export function printEnd(
           ? `The plan was undone, so that the servers of ${database} run again.`
           : `The servers of ${database} were stopped for the rebuild. To start them, run "${command} --db ${database}".`,
       );
-    if (isHalfDone(plan, result.state))
+    if (isHalfDone(plan, result.state) && result.state.steps.get("place") === "done")
+      say(
+        `The new files are in place. If "ovnha status" shows a leader of the new cluster, do not undo: run "ovnha gate --release", and then a new recovery. Otherwise stop all servers, and run "${command} --undo --accept lose-writes" first.`,
+      );
+    else if (isHalfDone(plan, result.state))
       say(
         `The rebuild is half done. If a server has changed or made a file meanwhile, stop it, and run "${command} --undo" first. If a host is lost for good, take it out of the site file, run "ovnha gate --release", and give ${plan.workFolder}/*.standalone.db to "ovnha restore".`,
       );

@@ -10,6 +10,7 @@ import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
 import { addRiskOption, type RiskFlags, riskName } from "../terminal/risk.ts";
 import type { Terminal } from "../terminal/terminal.ts";
+import { print } from "../terminal/text.ts";
 import { type ChangeFlags, executeShown, exitOf, resultJson } from "./operate.ts";
 import { addRecoveryOptions, type RecoveryFlags, recoveryFacts } from "./recover-facts.ts";
 import {
@@ -93,7 +94,7 @@ async function goOn(
   // The operator may have corrected the access to a host.
   const site = stored.members.every(({ name }) => now.members.some((member) => member.name === name)) ? now : stored;
   const show = (to: Terminal): void => {
-    to.out(`Begun on ${new Date(plan.createdMs).toISOString()}: ${renderPlan(plan, { brief: true, state })}`);
+    print(to, `Begun on ${new Date(plan.createdMs).toISOString()}: ${renderPlan(plan, { brief: true, state })}`);
   };
   if (flags.json !== true) show(terminal);
   const declined = await confirm(terminal, flags, isUndo ? "Take back the steps that were done?" : "Continue?", show);

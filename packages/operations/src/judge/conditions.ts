@@ -157,6 +157,7 @@ export function holds(condition: Condition, judged: Judged): Held {
       return answersItself(voter, view) ?? yes("no member hears it");
     }
     case "has-file":
+    case "same-cluster":
     case "no-newer-file": {
       const why = fileFailure(condition, view);
       return why === undefined ? yes("the file is as planned") : no(why);

@@ -2,7 +2,7 @@
 import { type ClusterStatus, type DatabaseView, type DiskFacts, diskOf } from "@ovnha/cluster/core";
 import type { Condition } from "../plan/condition.ts";
 
-export type FileCondition = Extract<Condition, { readonly type: "has-file" | "no-newer-file" }>;
+export type FileCondition = Extract<Condition, { readonly type: "has-file" | "same-cluster" | "no-newer-file" }>;
 
 /** Returns why a server cannot start with its file, in a few words. Undefined: it can. */
 export function flawOf({ file, isOpenFile }: DiskFacts): string | undefined {
@@ -31,6 +31,11 @@ export function fileFailure(condition: FileCondition, { members, leader }: Datab
     if (isRunning || leader?.status?.log === undefined || leader.clusterId !== file?.clusterId) return undefined;
     const isAhead = (file?.commitIndex ?? 0) > sharedUntil(leader.status, file?.lastTerm, leader.status.log.end - 1);
     return isAhead ? `${member} has committed entries that the leader, ${leader.member}, would overwrite` : undefined;
+  }
+  if (condition.type === "same-cluster") {
+    const now = file?.format === "joining" ? undefined : file?.clusterId;
+    const isSame = now === undefined || now === condition.clusterId;
+    return isSame ? undefined : `${member} now has a file of cluster ${now}, which the plan did not know`;
   }
   const { lastTerm = 0, lastIndex = 0 } = file ?? {};
   if (file?.clusterId !== condition.clusterId || lastIndex <= condition.index) return undefined;

@@ -19,6 +19,8 @@ export type Condition =
   | { readonly type: "unheard"; readonly database: string; readonly server: string }
   /** The named member has a usable file with this server id, and no leader would overwrite its committed entries. */
   | { readonly type: "has-file"; readonly database: string; readonly member: string; readonly serverId: string }
+  /** The file of the named member, if it has one with content, is still of this cluster. */
+  | { readonly type: "same-cluster"; readonly database: string; readonly member: string; readonly clusterId: string }
   /** The named member has no log of this cluster that ends after `index` and is newer than that of the member `than`. */
   | {
       readonly type: "no-newer-file";

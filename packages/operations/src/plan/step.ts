@@ -166,6 +166,8 @@ export type Check =
   | { readonly kind: "no rows"; readonly at: string; readonly database: DatabaseKey; readonly path: string }
   /** The file has been moved away, or it equals its copy on this machine. */
   | { readonly kind: "copied"; readonly at: string; readonly path: string; readonly copy: string }
+  /** The new database file is still in its place. */
+  | { readonly kind: "placed"; readonly at: string; readonly path: string }
   /** No process holds the lock of the database file. */
   | { readonly kind: "unlocked"; readonly at: string; readonly path: string }
   /**

@@ -126,6 +126,8 @@ export function checkText(check: Check): string {
       return `clients have stored nothing in ${check.path}, ${placeText(check.at)}`;
     case "copied":
       return `${check.path} has not changed since it was fetched, ${placeText(check.at)}`;
+    case "placed":
+      return `${check.path} exists, ${placeText(check.at)}`;
     case "unlocked":
       return `no server has ${check.path} open, ${placeText(check.at)}`;
     case "lost":
@@ -160,6 +162,8 @@ export function conditionText(condition: Condition): string {
       return `no member hears ${condition.server.replace("@", " at ")}`;
     case "has-file":
       return `${condition.member} has a usable file of server ${condition.serverId}`;
+    case "same-cluster":
+      return `${condition.member} has not become a member of another cluster of ${database}`;
     case "no-newer-file":
       return `${condition.member} has no log of ${database} that is newer than ${condition.than === undefined ? `index ${condition.index}` : `that of ${condition.than}`}`;
     case "quorum-without":

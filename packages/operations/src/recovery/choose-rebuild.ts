@@ -2,6 +2,7 @@
 import type { PlanFinding } from "../plan/plan.ts";
 import type { SourceFacts } from "../restore/facts.ts";
 import { askAboutStranger } from "./choose-repair.ts";
+import { clientRows } from "./client-rows.ts";
 import { ask, type Need } from "./need.ts";
 import { guardNewerFile } from "./newer-file.ts";
 import { namesOf, newestFirst, type Server } from "./server.ts";
@@ -35,13 +36,12 @@ export function chooseRebuild(situation: Situation, given: readonly Need[]): Par
   // The server that really has a listed address may be elsewhere, and run.
   const isMisled = foreign.some(({ server }) => idsAt(situation, server).length > 0) || needs.length === 0;
   if (open.length > 0 || (isMisled && foreign.length > 0)) return { questions: [...open, ...aboutForeign] };
-  if (source === undefined || needs.length === 0) return { questions: [NO_CONTENT, ...aboutForeign] };
+  if (source === undefined || needs.length === 0) return { questions: [noContent(situation), ...aboutForeign] };
+  const later = source === backup ? laterBackup(situation, backup) : [];
+  if (later.length > 0) return { questions: [...later, ...aboutForeign] };
   const members = needs.map(({ server }) => server);
   const away = given.filter(isAway).map(({ server }) => server);
-  const isLost = (server: Server): boolean =>
-    (server.clusterId !== clusterId || server.isJoining) && server.file?.damage === undefined;
   const unread = [
-    ...members.filter(isLost),
     ...away.filter(({ disk }) => disk === undefined),
     ...strangers.map(({ address }) => ({ name: address })),
   ];
@@ -53,11 +53,27 @@ export function chooseRebuild(situation: Situation, given: readonly Need[]): Par
   };
 }
 
-const NO_CONTENT: PlanFinding = {
-  code: "NO_FILE",
-  text: "no member has a usable file, and no backup of this cluster was found",
-  remedy: "write the folder of the backups as backups: into the site file, or run: ovnha restore FILE",
-};
+function noContent({ options, key }: Situation): PlanFinding {
+  const other = options.backups?.find(({ database }) => database === key);
+  return {
+    code: "NO_FILE",
+    text: "no member has a usable file, and no backup of this cluster was found",
+    remedy:
+      other === undefined
+        ? "write the folder of the backups as backups: into the site file, or run: ovnha restore FILE"
+        : `the newest backup has another cluster id, as after an earlier rebuild; if it is yours, run: ovnha restore ${other.path}`,
+  };
+}
+
+/** Another operator may have rebuilt the cluster, so that this machine remembers a former id. */
+function laterBackup({ options, key }: Situation, own: SourceFacts | undefined): PlanFinding[] {
+  const later = options.backups?.find(
+    ({ database, cid, rows = {} }) => database === key && cid !== own?.cid && clientRows(key, rows) > 0,
+  );
+  if (own === undefined || later === undefined || later.takenMs <= own.takenMs) return [];
+  const text = `the newest backup, ${later.path}, has another cluster id than ${own.path}`;
+  return [{ code: "AMBIGUOUS", text, remedy: "choose one of them, and run: ovnha restore FILE" }];
+}
 
 /** The operator's word counts only where no observation contradicts it. */
 function mayBeStopped(situation: Situation, server: Server): boolean {
@@ -87,7 +103,9 @@ function lossesOf(source: Server | SourceFacts, away: readonly { readonly name: 
   }
   // A server without a leader goes on writing votes, so the time of its file can be much later than that of its rows.
   const { modifiedMs = 0, lastWriteMs = modifiedMs } = source.file ?? {};
-  return away.length === 0 ? [] : [`writes after ${timeOf(lastWriteMs)}, if ${namesOf(away)} took any`];
+  return [
+    `writes after ${timeOf(lastWriteMs)}, if ${away.length === 0 ? "a lost file had" : `${namesOf(away)} took`} any`,
+  ];
 }
 
 /** No server can read past damage, so the end of such a log is not known. */
@@ -102,6 +120,7 @@ function keepStopped(away: readonly { readonly name: string }[]): PlanFinding {
   return {
     code: "LEFT_OUT",
     text: `${namesOf(away)}: not in the new cluster`,
-    remedy: "when a host returns, keep its servers from starting with the old files, and let ovnha recover add it",
+    remedy:
+      "when a host returns, keep its servers from starting with the old files, and add it with: ovnha recover --accept second-cluster",
   };
 }

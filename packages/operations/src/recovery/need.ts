@@ -145,7 +145,7 @@ function cutOff(situation: Situation, server: Server): Need | undefined {
 function needOfJoiner(situation: Situation, server: Server): Need {
   const { servers, judged, clusterId } = situation;
   const has = (...codes: readonly string[]): boolean => hasFinding(situation, server, ...codes);
-  if (server.state !== "answers") return renewBare(situation, server, "never joined");
+  if (server.state !== "answers") return renewBare(situation, server, "only a join file");
   const isAdded = [...arrivalsOf(judged.view.voices).values()].some(({ short }) => server.id?.startsWith(short));
   const members = servers.filter((other) => isListed(situation, other));
   const asksMember = (server.view.status?.remotesForJoining ?? []).some(
@@ -180,7 +180,7 @@ function renewBare(situation: Situation, server: Server, problem: string): Need 
 }
 
 function needOfOther(situation: Situation, server: Server, clusterId: string): Need {
-  const { servers, listed, options, key, leader, database } = situation;
+  const { servers, listed, options, key, database } = situation;
   const rows = options.rows?.[key] ?? {};
   const kind = judgeOther(server, servers, listed, rows);
   const isStandalone = clusterId.startsWith(STANDALONE);
@@ -190,9 +190,7 @@ function needOfOther(situation: Situation, server: Server, clusterId: string): N
     return ask(server, "another cluster", "NOT_THE_MEMBER", remedy, `it belongs to ${what}, not to this one`);
   }
   if (kind === "empty") return { server, need: "renew", problem: "empty new database" };
-  // Unless the cluster is known to be the right one, wiped members may have created it, and this file is the last real one.
-  if (kind === "ended" && leader !== undefined && situation.isKnown)
-    return { server, need: "renew", problem: "file of a former cluster" };
+  // Even a single file of a cluster that has ended can have the newest rows: what this machine remembers may be out of date.
   const content = `${rows[clusterId] ?? "the"} rows`;
   if (options.accept?.includes("SECOND_CLUSTER") === true)
     return { server, need: "renew", problem: "second cluster", loss: `${content} of ${what}` };
@@ -203,7 +201,7 @@ function needOfOther(situation: Situation, server: Server, clusterId: string): N
     server,
     "second cluster",
     "SECOND_CLUSTER",
-    `to keep those rows, ${keep}; to give them up for cluster ${situation.clusterId}, add --accept second-cluster`,
+    `to keep those rows instead of the rows of cluster ${situation.clusterId}, ${keep}; to give them up, add --accept second-cluster`,
     `it has ${content} of ${what}, and two databases cannot be merged`,
   );
 }

@@ -5,7 +5,7 @@ import { type Check, observed, type Step, step } from "../plan/step.ts";
 import type { RestoreFacts, SourceFacts } from "../restore/facts.ts";
 import type { PlanContext } from "../restore/step-parts.ts";
 import { wholeSteps } from "../restore/whole-steps.ts";
-import { electionMs, stillEmpty } from "./repair-steps.ts";
+import { electionMs, stillDispensable } from "./repair-steps.ts";
 import type { Rebuild, Way } from "./way.ts";
 
 export type Rebuilt = Way & { readonly rebuild: Rebuild };
@@ -76,7 +76,7 @@ function noLeader(way: Rebuilt): Check[] {
   const { database, clusterId = "", rebuild } = way;
   return [
     ...observed({ type: "no-leader", database, clusterId, away: rebuild.away }),
-    ...rebuild.members.flatMap((server) => stillEmpty(way, server)),
+    ...rebuild.members.flatMap((server) => stillDispensable(way, server)),
   ];
 }
 

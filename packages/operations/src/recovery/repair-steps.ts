@@ -5,7 +5,7 @@ import { alsoDown, appctl, serviceActions, serviceEffects } from "../plan/site.t
 import { type Action, type Check, observed, type Step, step } from "../plan/step.ts";
 import { REMOVED } from "../recipes/kick.ts";
 import { forgetSteps, moveStep, placeStep, stageStep } from "../restore/file-steps.ts";
-import { fileWord, type PlanContext, type Target, unlocked, workFile } from "../restore/step-parts.ts";
+import { fileWord, type PlanContext, placed, type Target, unlocked, workFile } from "../restore/step-parts.ts";
 import { startStep, stopStep } from "../restore/steps.ts";
 import { isInPod, podActions } from "./pods.ts";
 import { isLeaving, type Listed, type Server } from "./server.ts";
@@ -119,7 +119,7 @@ export function retireStep(context: PlanContext, ways: readonly Way[], name: str
     ...unseen.flatMap((database) => observed(spare({ database }, name))),
     ...voting.flatMap((way) => observed(spare(way, name))),
     ...parts.flatMap(unchanged),
-    ...parts.flatMap(({ way, server }) => stillEmpty(way, server)),
+    ...parts.flatMap(({ way, server }) => stillDispensable(way, server)),
   ];
   const stop = { ...stopStep(context, `stop.${name}`, parts, before), patienceMs: Math.max(...ways.map(electionMs)) };
   const isLast = parts.some(({ server }) => server.disk?.isOpenFile === false);
@@ -132,11 +132,14 @@ function unchanged({ way: { database, clusterId = "" }, server, isVoting }: Memb
   return isVoting ? [] : observed({ type: "no-newer-file", database, member: server.name, clusterId, index });
 }
 
-/** Clients may have written to a new database since the plan was made. */
-export function stillEmpty({ key, empty = [] }: Way, server: Server): Check[] {
-  return empty.includes(server)
-    ? [{ kind: "no rows", at: server.name, database: key, path: server.member.databases[key].file }]
-    : [];
+/** Since the plan was made, clients may have written to a new database, or another operator may have rebuilt the cluster. */
+export function stillDispensable({ key, database, empty = [] }: Way, server: Server): Check[] {
+  const { name: member, disk, file } = server;
+  if (empty.includes(server))
+    return [{ kind: "no rows", at: member, database: key, path: server.member.databases[key].file }];
+  return disk === undefined
+    ? []
+    : observed({ type: "same-cluster", database, member, clusterId: file?.clusterId ?? "" });
 }
 
 /** Keeps the old files, removes the old ids, and lets the member join. Until an id is removed, all of it can be undone. */
@@ -165,7 +168,7 @@ export function renewSteps(context: PlanContext, ways: readonly Way[], name: str
       context,
       `move.${name}`,
       parts,
-      parts.flatMap(({ way, server }) => stillEmpty(way, server)),
+      parts.flatMap(({ way, server }) => stillDispensable(way, server)),
     ),
     ...forgetSteps(
       context,
@@ -179,6 +182,7 @@ export function renewSteps(context: PlanContext, ways: readonly Way[], name: str
     },
     {
       ...startStep(context, `start.${name}`, parts, clusterOf),
+      before: parts.map(placed),
       undo: { kind: "impossible", reason: "the new server may be a member of the cluster by now" },
     },
   ];

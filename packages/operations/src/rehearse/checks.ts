@@ -95,7 +95,7 @@ export class Checker {
   #shows(condition: Condition): boolean {
     const stage = this.#stage(condition.database);
     // Simulated logs are shorter than real ones, so their indexes cannot be compared with those of the plan.
-    if (stage === undefined || condition.type === "no-newer-file") return true;
+    if (stage === undefined || condition.type === "no-newer-file" || condition.type === "same-cluster") return true;
     const judged = this.#judged.get(stage) ?? judgeStage(stage);
     this.#judged.set(stage, judged);
     return holds(condition, judged).isHeld;

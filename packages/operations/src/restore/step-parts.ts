@@ -151,6 +151,11 @@ export function wasRunning(context: PlanContext, member: string, key: DatabaseKe
   return found?.server !== undefined || found?.lock === "held";
 }
 
+/** A disk can be wiped while a plan waits to be resumed. */
+export function placed({ member, key }: Target): Check {
+  return { kind: "placed", at: member.name, path: member.databases[key].file };
+}
+
 export function unlocked({ member, key }: Target): Check {
   return { kind: "unlocked", at: member.name, path: member.databases[key].file };
 }

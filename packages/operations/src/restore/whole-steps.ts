@@ -12,6 +12,7 @@ import {
   effectsOn,
   fileWord,
   type PlanContext,
+  placed,
   run,
   serving,
   type Target,
@@ -56,8 +57,8 @@ export function wholeSteps(
           stageStep(context, id, filesOf(keys)),
         ];
   const freeze = options.freeze !== false && profile.freeze.length > 0;
-  const placed = filesOf(restored);
-  const left = all.filter((one) => !placed.some(({ member, key }) => member === one.member && key === one.key));
+  const files = filesOf(restored);
+  const left = all.filter((one) => !files.some(({ member, key }) => member === one.member && key === one.key));
   const standalone = Object.fromEntries(restored.map((key) => [key, workFile(context, standaloneName(key))]));
   return [
     preflightStep(all, diskNeeds(site, facts, databases, context.workFolder)),
@@ -71,8 +72,8 @@ export function wholeSteps(
     ),
     moveStep(context, "move", all, lost),
     ...forgetSteps(context, members),
-    placeStep(context, "place", placed, left, (target) => placeEffect(context, target, source(target.key))),
-    ...startSteps(context, restored),
+    placeStep(context, "place", files, left, (target) => placeEffect(context, target, source(target.key))),
+    ...startSteps(context, restored, files),
     ...(freeze ? [thawStep(context)] : []),
     backupStep(context, databases, standalone),
     ...(profile.clients.length > 0 ? [clientsStep(profile.clients.length)] : []),
@@ -98,7 +99,7 @@ function onAll({ site }: PlanContext, verb: "start" | "stop"): StepEffect[] {
 }
 
 /** The first members, then the others side by side: they can only join a cluster that runs. */
-function startSteps(context: PlanContext, restored: readonly DatabaseKey[]): Step[] {
+function startSteps(context: PlanContext, restored: readonly DatabaseKey[], files: readonly Target[]): Step[] {
   const { profile } = context.site;
   const cid = (key: DatabaseKey): string | undefined => newCid(context, key);
   const all = restored.flatMap((key) => serving(context.site, key).map((member): Target => ({ member, key })));
@@ -111,7 +112,11 @@ function startSteps(context: PlanContext, restored: readonly DatabaseKey[]): Ste
           startStep(context, "start.first", firsts, cid),
           ...(others.length === 0 ? [] : [startStep(context, "start.others", others, cid)]),
         ];
-  return [...start, ...restored.map((key) => togetherStep(context, key, cid(key)))];
+  const before = files.map(placed);
+  return [
+    ...start.map((each) => ({ ...each, before })),
+    ...restored.map((key) => togetherStep(context, key, cid(key))),
+  ];
 }
 
 /** Whether the member creates the new cluster of the database. */

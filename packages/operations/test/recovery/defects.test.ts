@@ -175,7 +175,7 @@ describe("a rebuild", () => {
     expect(codes(plan(state))).toEqual(["SPACE"]);
     expect(plan(state, { stopped: ["m3", "m1"] })).toMatchObject({
       actions: ["[nb] rebuild from the file of m1"],
-      losses: [expect.stringContaining("if m2 took any")],
+      losses: [expect.stringContaining("if a lost file had any")],
     });
   });
 
@@ -198,6 +198,12 @@ describe("a rebuild", () => {
   it("takes a backup only if it is of this cluster and newer than every file", () => {
     const backups = [{ ...SOURCE, cid: CLUSTER, index: 1 }];
     const none = new State().with("wiped", 1, 2, 3);
+    const later = { ...SOURCE, cid: "later", takenMs: SOURCE.takenMs + 1 };
+    expect(codes(plan(none, {}, { history, backups: [...backups, later] }))).toEqual(["AMBIGUOUS"]);
+    expect(plan(none, {}, { history, backups: [{ ...SOURCE, cid: "earlier" }] })).toMatchObject({
+      steps: [],
+      blockers: [{ remedy: expect.stringContaining(`ovnha restore ${SOURCE.path}`) }],
+    });
     expect(plan(none, {}, { history, backups })).toMatchObject({
       actions: ["[nb] restore nb.db"],
       losses: ["[nb] writes since 2026-11-25 19:59:00 UTC (the backup has 2 rows)"],

@@ -25,6 +25,8 @@ const allHold = (conditions: readonly Condition[], one: SampleCluster): boolean 
   conditions.every((condition) => checkCondition(condition, withDisks(one.observation())).isHeld);
 const TIMEOUT = { ...noAnswer, error: { code: "TIMEOUT", message: "no answer within 1000 ms" } } as const;
 
+const OTHER = "99999999-aaaa-4bbb-8ccc-000000000000";
+
 describe("a rebuild", () => {
   const alone = (): SampleCluster => leaderless(wipe(new SampleCluster(3), 2, 3), 1);
 
@@ -44,6 +46,15 @@ describe("a rebuild", () => {
     expect(allHold(guards, alone())).toBe(true);
     expect(allHold(guards, new SampleCluster(3).kill(1).kill(2).kill(3))).toBe(true);
     expect(allHold(guards, new SampleCluster(3))).toBe(false);
+  });
+
+  it("stops no server that another operator has put into a new cluster", () => {
+    const damaged = (): SampleCluster => withFile(alone(), 2, { damage: "SHA-1" });
+    const plan = recoveryOf(damaged().observation());
+    for (const guards of [guardsOf(plan, "stop"), guardsOf(plan, "move")]) {
+      expect(allHold(guards, damaged())).toBe(true);
+      expect(allHold(guards, withFile(alone(), 2, { clusterId: OTHER }))).toBe(false);
+    }
   });
 
   it("moves no file if a lost one has come back", () => {
@@ -84,10 +95,23 @@ describe("a rebuild", () => {
     expect(recoveryOf(one.observation()).actions).toEqual(["[sb] rebuild from the file of node2"]);
   });
 
+  it("is not spoiled by advice to start members that have only join files", () => {
+    const one = alone();
+    for (const index of [2, 3])
+      one.disk(index, {
+        process: "stopped",
+        file: { path: "/db", format: "joining", serverId: idOf(9), address: addressOf(index) },
+      });
+    const { findings = [] } = assess(one.observation()).databases[0] ?? {};
+    expect(findings.filter(({ code }) => code === "file-missing")).toHaveLength(2);
+    const down = findings.filter(({ code }) => code === "peer-down");
+    expect(down.map(({ remedy }) => remedy.kind)).toEqual(["inspect", "inspect"]);
+  });
+
   it("names the time of the last write that it keeps, because that file may be old", () => {
     const lossesAt = (lastWriteMs: number): readonly string[] =>
       recoveryOf(withFile(alone(), 1, { modifiedMs: AT_MS, lastWriteMs }).observation()).losses;
-    expect(lossesAt(86_400_000)).toEqual(["[sb] writes after 1970-01-02 00:00:00 UTC, if node2, node3 took any"]);
+    expect(lossesAt(86_400_000)).toEqual(["[sb] writes after 1970-01-02 00:00:00 UTC, if a lost file had any"]);
     expect(lossesAt(1e99)[0]).toContain("an unknown time");
   });
 
@@ -114,7 +138,7 @@ describe("a rebuild", () => {
   });
 
   it("never stops a cluster that works for what is left of the old one", () => {
-    const cid = "99999999-aaaa-4bbb-8ccc-000000000000";
+    const cid = OTHER;
     const { history } = track(emptyHistory(), new SampleCluster(5).observation(AT_MS - 60_000));
     const half = leaderless(new SampleCluster(5), 4, 5);
     for (const index of [1, 2, 3])
@@ -163,6 +187,22 @@ describe("a recovery", () => {
     expect(kickedBy(plan)).toEqual([idOf(1)]);
     expect(allHold(guardsOf(plan, "remove"), new SampleCluster(3))).toBe(false);
     expect(allHold(guardsOf(plan, "remove"), new SampleCluster(3, 2).kill(1))).toBe(true);
+  });
+
+  it("does not replace a member that has joined another cluster since the plan was made", () => {
+    const down = (more: Partial<FileFacts>): SampleCluster => withFile(new SampleCluster(3).kill(2), 2, more);
+    const plan = recoveryOf(down({ damage: "SHA-1" }).observation());
+    for (const guards of [guardsOf(plan, "stop.node2"), guardsOf(plan, "move.node2")])
+      expect([down({ damage: "SHA-1" }), down({ clusterId: OTHER })].map((one) => allHold(guards, one))).toEqual([
+        true,
+        false,
+      ]);
+  });
+
+  it("asks before it replaces the last file of another cluster, although this machine remembers the one that works", () => {
+    const { history } = track(emptyHistory(), new SampleCluster(3).observation(AT_MS - 60_000));
+    const plan = recoveryOf(withFile(new SampleCluster(3).kill(3), 3, { clusterId: OTHER }).observation(), { history });
+    expect([plan.steps, askedBy(plan)]).toEqual([[], ["SECOND_CLUSTER"]]);
   });
 
   it("takes nothing from members that are only down, and is the same each time", () => {

@@ -200,7 +200,7 @@ describe("a member whose file can't be used", () => {
 
   it.each([damaged, { hasLeft: true }])("is stopped only if the others can do without its server: %j", (bad) => {
     const plan = recovery((one) => withFile(one, 3, bad));
-    expect(guardsOf(plan, "stop")).toEqual([{ type: "spare", database, member: nameOf(3) }]);
+    expect(guardsOf(plan, "stop")).toContainEqual({ type: "spare", database, member: nameOf(3) });
     const needed = recovery((one) => Object.assign(withFile(one, 3, bad).kill(2).at(2), { disk: noAnswer }));
     expect([takenBy(needed), askedBy(needed)]).toEqual([[], ["MEMBER_UNREACHABLE", "NO_TOLERANCE"]]);
   });

@@ -117,6 +117,23 @@ describe.skipIf(realOvs() === "skip")("ovnha recover", () => {
     await expectAllWrites(lab);
   });
 
+  it("starts no member that was wiped while a rebuild waited to be resumed", async () => {
+    await using lab = await startLab({ databases: ["nb"] });
+    for (const member of ["m1", "m2"]) await fault(lab, "wiped", member);
+    const { site } = lab;
+    const workFolder = join(stateFolder(site, lab.environment), "recovery-1");
+    const plan = planRecovery(site, await surveyRecovery(site, { workFolder }));
+    await execute(plan, { site, confirm: ({ id }) => id !== "start.first" });
+    for (const server of lab.servers("nb")) await server.join();
+    await lab.writeToAll();
+    await fault(lab, "wiped", "m1");
+    expect(await expectRun(lab, "recover --yes", 3)).toContain('do not undo: run "ovnha gate --release"');
+    expect(lab.server("m1").pid()).toBeUndefined();
+    await expectRun(lab, "gate --release --yes", 0);
+    await expectRun(lab, "recover --yes", 0);
+    await expectAllWrites(lab);
+  });
+
   it("replaces all members in turn when their files were deleted under the running servers", async () => {
     await using lab = await startLab({ databases: ["nb"] });
     for (const { file } of lab.servers("nb")) rmSync(file);

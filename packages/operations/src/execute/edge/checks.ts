@@ -63,6 +63,10 @@ async function look(check: HostCheck, context: Context): Promise<Verdict> {
       const isSame = now === undefined || now === (await digestFile(check.copy, context.signal)).sha256;
       return isSame ? undefined : `${check.at}: a server has written to ${check.path} since it was fetched`;
     }
+    case "placed":
+      return (await context.host(check.at).find(check.path)) === undefined
+        ? `${check.at}: ${check.path} is gone, and a server without a file may create an empty cluster`
+        : undefined;
     case "unlocked": {
       const lock = await context.host(check.at).lock(check.path);
       if (lock === "free") return undefined;

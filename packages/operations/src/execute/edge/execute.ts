@@ -114,7 +114,18 @@ export async function execute(plan: Plan, options: ExecuteOptions): Promise<Resu
       throw new BackupError("JOURNAL", `the journal does not have the ${fact}`, { remedy: "make a new plan" });
     },
   };
-  const run: Run = { plan, options, context, watcher, record, state: () => state, isLocked, notes, confirmed: [] };
+  const run: Run = {
+    plan,
+    options,
+    context,
+    watcher,
+    record,
+    state: () => state,
+    isLocked,
+    notes,
+    confirmed: [],
+    placed: new Set(),
+  };
   for (;;) {
     if (signal?.aborted === true) throw interrupted(signal, plan, workFolder);
     const move = nextMove(plan, state, direction);

@@ -86,11 +86,13 @@ async function isDone(step: Step, attempt: number, run: Run): Promise<boolean> {
 }
 
 /** Conditions at hosts and servers must hold at once. */
-async function checkBefore(step: Step, { context, confirmed }: Run): Promise<void> {
+async function checkBefore(step: Step, { context, confirmed, placed }: Run): Promise<void> {
   // What the step before has waited for is not checked again: every command counts while the servers are stopped.
   const known = new Set(confirmed.splice(0));
   const isKnown = (check: Check): boolean =>
-    known.has(JSON.stringify(check)) || (check.kind === "lost" && [...known].some((text) => text.includes('"silent"')));
+    known.has(JSON.stringify(check)) ||
+    (check.kind === "placed" && placed.has(`${check.at} ${check.path}`)) ||
+    (check.kind === "lost" && [...known].some((text) => text.includes('"silent"')));
   const checks = step.before.filter(isHostCheck).filter((check) => !isKnown(check));
   const alive = await firstFailure(
     checks.filter(({ kind }) => kind === "lost"),
@@ -133,6 +135,7 @@ async function act(step: Step, attempt: number, run: Run): Promise<void> {
     still = await wait();
   }
   if (still !== undefined) throw new BackupError("TOOL_FAILED", `${step.title}: ${still}`);
+  for (const action of step.do) if (action.kind === "move") run.placed.add(`${action.at} ${action.to}`);
   run.confirmed.push(...step.after.filter(isHostCheck).map((check) => JSON.stringify(check)));
   await record({ type: "done", step: step.id, how: "acted", facts, ...(notes.length === 0 ? {} : { notes }) });
   if (["after", "verify", "prove"].includes(step.phase)) run.notes.push(...notes);

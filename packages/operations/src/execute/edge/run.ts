@@ -79,4 +79,6 @@ export interface Run {
   readonly notes: string[];
   /** Conditions, as JSON, that held at the end of the step before. */
   readonly confirmed: string[];
+  /** The places and paths to which this process has moved files. */
+  readonly placed: Set<string>;
 }

@@ -131,7 +131,7 @@ export class Watcher {
 
 /** Reading the disks costs far more than asking the servers. */
 function needsDisks(check: Check): boolean {
-  return check.kind === "observed" && ["has-file", "no-newer-file"].includes(check.condition.type);
+  return check.kind === "observed" && ["has-file", "same-cluster", "no-newer-file"].includes(check.condition.type);
 }
 
 const OBSERVATIONS_MAX = 100;

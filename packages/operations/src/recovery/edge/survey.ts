@@ -36,8 +36,13 @@ export async function surveyRecovery(site: Site, options: Options = {}): Promise
     sample(site, { ...options, databases }),
   ]);
   const backups: SourceFacts[] = [];
-  for (const way of chooseWays(site, observation, { history, rows }))
-    backups.push(...(await (way.works ? formerBackup(site, way, rows, signal) : backupOf(site, way, signal))));
+  for (const way of chooseWays(site, observation, { history, rows })) {
+    const own = await backupOf(site, way, signal);
+    const isNeeded = way.works
+      ? rows[way.key]?.[way.clusterId ?? ""] === 0
+      : own.length > 0 || way.questions.some(({ code }) => code === "NO_FILE");
+    backups.push(...own, ...(isNeeded ? await otherBackup(site, way, signal) : []));
+  }
   return { observation, history, hosts, rows, backups };
 }
 
@@ -98,7 +103,8 @@ async function rowsOf(
   signal: AbortSignal | undefined,
 ): Promise<Rows[string]> {
   const clusters = [...clustersOf(way.servers)];
-  if (clusters.every(([id]) => id === way.clusterId) && (await formerPath(site, way)) === undefined) return {};
+  const isAlone = clusters.every(([id]) => id === way.clusterId);
+  if (isAlone && (!way.works || (await otherPath(site, way)) === undefined)) return {};
   const { host } = placesOf(site, undefined, signal);
   const rows = { ...known };
   // Any file will do, because the plan counts each one again before it moves it.
@@ -112,17 +118,17 @@ async function rowsOf(
   return rows;
 }
 
-/** The path of the newest backup, if it is of another cluster than the one that works. */
-async function formerPath({ backups: folder }: Site, { database, clusterId, works }: Way): Promise<string | undefined> {
-  if (folder === undefined || !works) return undefined;
+/** The path of the newest backup, if it is of another cluster than the operator's. */
+async function otherPath({ backups: folder }: Site, { database, clusterId }: Way): Promise<string | undefined> {
+  if (folder === undefined || clusterId === undefined) return undefined;
   const { backups } = await listBackups(folder).catch(() => ({ backups: [] }));
   const newest = backups.find(({ manifest }) => manifest.database === database);
   return newest?.manifest.cluster?.cid === clusterId ? undefined : newest?.path;
 }
 
-/** A machine that has never seen the cluster with its rows learns from this backup that they are lost. */
-async function formerBackup(site: Site, way: Way, rows: Rows, signal: AbortSignal | undefined): Promise<SourceFacts[]> {
-  const path = rows[way.key]?.[way.clusterId ?? ""] === 0 ? await formerPath(site, way) : undefined;
+/** If the operator's cluster is empty or gone, a backup of another one may have the rows. It is named, and never used. */
+async function otherBackup(site: Site, way: Way, signal: AbortSignal | undefined): Promise<SourceFacts[]> {
+  const path = await otherPath(site, way);
   const source = path === undefined ? undefined : await readSource(path, { signal }).catch(() => undefined);
   signal?.throwIfAborted();
   return source === undefined ? [] : [source];
