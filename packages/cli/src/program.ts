@@ -6,6 +6,7 @@ import { explainError } from "./terminal/errors.ts";
 import { EXIT, EXIT_CODES_HELP } from "./terminal/exit.ts";
 import { printJson } from "./terminal/json.ts";
 import type { Terminal } from "./terminal/terminal.ts";
+import { wrap } from "./terminal/wrap.ts";
 import { VERSION } from "./version.ts";
 
 const HELP = `
@@ -36,6 +37,7 @@ export async function createProgram(
     .version(VERSION)
     .addHelpText("after", HELP)
     .exitOverride()
+    .showHelpAfterError("(options follow the command; add --help to list them)")
     .configureHelp({ helpWidth: columns })
     .configureOutput({
       writeOut: terminal.out,
@@ -101,7 +103,9 @@ function report(error: unknown, isJson: boolean, terminal: Terminal): number {
   }
   const { code, message, exit } = explained;
   if (isJson) printJson(terminal, { error: { code, message } });
-  terminal.err(`ovnha: ${aborted && exit !== EXIT.interrupted ? `interrupted: ${message}` : message}\n`);
+  terminal.err(
+    wrap(terminal, `ovnha: ${aborted && exit !== EXIT.interrupted ? `interrupted: ${message}` : message}\n`),
+  );
   return aborted ? EXIT.interrupted : exit;
 }
 

@@ -3,7 +3,7 @@ import { spawn } from "node:child_process";
 import { constants } from "node:os";
 import type { Passage } from "@ovnha/operations";
 import type { SiteFlags } from "../site/options.ts";
-import { explainError } from "../terminal/errors.ts";
+import { explainError, UsageError } from "../terminal/errors.ts";
 import { EXIT } from "../terminal/exit.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { printHold } from "./hold.ts";
@@ -52,7 +52,13 @@ async function runCommand([program = "", ...args]: readonly string[], terminal: 
   terminal.signal.addEventListener("abort", stop, { once: true });
   try {
     return await new Promise<number>((resolve, reject) => {
-      child.once("error", reject);
+      child.once("error", (error: NodeJS.ErrnoException) =>
+        reject(
+          error.code === "ENOENT"
+            ? new UsageError("there is no such program; check its name, or give its path")
+            : error,
+        ),
+      );
       child.once("exit", (code, signal) => resolve(code ?? 128 + (signal === null ? 0 : constants.signals[signal])));
     });
   } finally {

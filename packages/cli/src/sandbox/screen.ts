@@ -3,7 +3,8 @@ import { basename } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { DATABASE_NAMES } from "@ovnha/cluster/core";
 import { colours, type Terminal } from "../terminal/terminal.ts";
-import { table, wrap } from "../terminal/text.ts";
+import { table } from "../terminal/text.ts";
+import { wrap } from "../terminal/wrap.ts";
 import type { Sandbox, Verb } from "./cluster.ts";
 
 const SAMPLE_MS = 100;

@@ -1,47 +1,11 @@
 /** Text for people: lines that fit the terminal, tables, times and sizes. */
-import { stripVTControlCharacters } from "node:util";
 import Table from "cli-table3";
 import { colours, type Terminal } from "./terminal.ts";
+import { widthOf, wrap } from "./wrap.ts";
 
 /** Prints text for people. On a terminal, long lines are broken between words. */
 export function print(terminal: Terminal, text: string): void {
   terminal.out(wrap(terminal, text));
-}
-
-/** Lines that are copied into a shell stay in one piece, however long they are. */
-const COMMAND =
-  /^\s*(?:\[[^\]]*\] )?(?:run +(?:[^ :]+: )?)?(?:\$ |ovnha |sudo |ovs-appctl |ovn-appctl |kubectl |systemctl )/;
-
-export function wrap({ isTerminal, columns }: Pick<Terminal, "isTerminal" | "columns">, text: string): string {
-  if (!isTerminal) return text;
-  return text
-    .split("\n")
-    .map((line) => (isTooLong(line, columns) ? wrapLine(line, columns) : line))
-    .join("\n");
-}
-
-function isTooLong(line: string, columns: number): boolean {
-  return line.length > columns && widthOf(line) > columns && !COMMAND.test(stripVTControlCharacters(line));
-}
-
-function wrapLine(line: string, columns: number): string {
-  const indent = /^ */.exec(line)?.[0] ?? "";
-  const hanging = `${indent}    `;
-  let width = 0;
-  return line.replace(/ *[^ ]+/g, (word) => {
-    const length = widthOf(word);
-    if (width <= indent.length || width + length <= columns) {
-      width += length;
-      return word;
-    }
-    const trimmed = word.trimStart();
-    width = hanging.length + widthOf(trimmed);
-    return `\n${hanging}${trimmed}`;
-  });
-}
-
-function widthOf(text: string): number {
-  return stripVTControlCharacters(text).length;
 }
 
 const NO_LINES = Object.fromEntries(

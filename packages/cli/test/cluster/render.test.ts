@@ -8,7 +8,7 @@ import { describe, expect, it } from "vitest";
 import { renderFinding, renderStatus } from "../../src/cluster/render.ts";
 import { screenText } from "../../src/cluster/watch.ts";
 import { fakeTerminal } from "../support/terminal.ts";
-import { wrap } from "../../src/terminal/text.ts";
+import { wrap } from "../../src/terminal/wrap.ts";
 
 function observationOf(name: string): Observation {
   const text = LAB_SAMPLES.find((sample) => sample.name === name)?.text;

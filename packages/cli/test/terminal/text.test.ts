@@ -3,7 +3,8 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { explainError, UsageError } from "../../src/terminal/errors.ts";
 import { exitOfHealth } from "../../src/terminal/exit.ts";
-import { duration, size, table, wrap } from "../../src/terminal/text.ts";
+import { duration, size, table } from "../../src/terminal/text.ts";
+import { wrap } from "../../src/terminal/wrap.ts";
 import { fakeTerminal } from "../support/terminal.ts";
 
 test("times and sizes have one decimal where it says something", () => {
