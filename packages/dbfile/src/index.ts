@@ -6,7 +6,7 @@ export { inspect, inspectAppended } from "./inspect/edge/inspect.ts";
 export { replay } from "./replay/edge/replay.ts";
 export { history } from "./history/edge/history.ts";
 export { diff, type DiffOptions, type FileDifference } from "./history/edge/history.ts";
-export { type LockState, lockFileOf, lockState } from "./file/edge/lock.ts";
+export { lockFileOf, lockState } from "./file/edge/lock.ts";
 export type { FileRecord } from "./record/file-record.ts";
 export type { ClusterInspection, Inspection, JoiningInspection, StandaloneInspection } from "./inspect/inspect.ts";
 export type { Replayed, ReplayOptions } from "./replay/replay.ts";

@@ -56,7 +56,7 @@ export class EmbeddedEngine implements ClusterEngine {
     for (const member of this.members) member.resume();
   }
 
-  /** Whoever reaches a Raft address can join and read all rows. So it is a port only if clients have a port too. */
+  /** Any process that reaches a Raft address can join and read all rows. So it is a port only if clients have a port too. */
   async #raftAddress(at: number): Promise<string> {
     const { listen, folder } = this.#options;
     if (folder === undefined) return `tcp:127.0.0.1:${at + 1}`;
