@@ -112,10 +112,13 @@ describe.sequential("watching real clusters", () => {
       firstTerm = termOf(update);
       return true;
     });
+    // It shows when a watch has had the time to see each change.
+    await using eager = watch({ members: both.members, pollMs: 100, debounceMs: 0, everyMs: 20 });
     let next = await both.nb.waitForLeader();
-    for (const _round of [1, 2, 3]) {
+    for (const round of [1, 2, 3]) {
       await both.nb.member(next).appctl("cluster/failure-test", "transfer-leadership");
       next = await both.nb.waitForLeader({ not: next });
+      await until(eager, (update) => termOf(update, `node${next}`) >= firstTerm + round);
     }
     // Nothing was read meanwhile. The watch may hear of the last change later than this test, and `next` may have led before.
     let merged = 0;

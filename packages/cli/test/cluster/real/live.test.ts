@@ -197,7 +197,7 @@ describe.skipIf(realOvs() === "skip").sequential("commands over time", () => {
     const gone = fakeTerminal();
     const nowhere = ["--nb", "tcp:127.0.0.1:1,tcp:127.0.0.1:2"];
     const [critical, unknown] = await Promise.all([
-      run("gate", "node1", "--settle", "1s", "--db", "nb"),
+      run("gate", "node1", "--settle", "1s", "--db", "nb", "--no-reboot"),
       runOvnha(["gate", "--settle", "1s", ...nowhere], gone),
     ]);
     expect(critical.code).toBe(2);
