@@ -18,6 +18,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { bundle } from "@ovnha/testkit/bundle";
 import { DATABASE, type ServiceCluster, startServiceCluster } from "@ovnha/testkit/service-cluster";
 import { planRestore, readOperation, readSource, type RestorePlan, surveyRestore } from "../../../src/index.ts";
+import { resumeCommand } from "../../../src/lock/unfinished.ts";
 
 type Rows = Map<string, Map<string, Record<string, RawJson>>>;
 type End = { readonly code: number | null; readonly signal: string | null; readonly output: string };
@@ -164,7 +165,7 @@ describe.skipIf(realOvs() === "skip")("a restore that is killed", () => {
     const refused = await run(second.file, "", "");
     expect(refused.code).toBe(1);
     expect(refused.output).toContain("has moved database files and is not finished");
-    expect(refused.output).toContain(first.plan.workFolder);
+    expect(refused.output).toContain(resumeCommand("restore", first.plan.workFolder ?? "", "--resume"));
     // The one that has it goes on.
     expect(await run(first.file, "", "", "undo")).toMatchObject({ output: expect.stringContaining('"undone"') });
     expect(claimsIn(lab)).toEqual([]);
