@@ -81,6 +81,8 @@ export function completePlan(given: RestartPlan): CompletePlan {
   };
 }
 
+const kickMs = (ghost: number): number => 3000 + ghost * 2000;
+
 /** The servers of ghost ids were members once. Their disks are gone before the first restart. */
 function ghostSteps({ members, ghosts, kickGhosts }: CompletePlan): Step[] {
   const names = Array.from({ length: ghosts }, (_, i) => `m${members + i + 1}`);
@@ -89,7 +91,7 @@ function ghostSteps({ members, ghosts, kickGhosts }: CompletePlan): Step[] {
     ...names.map((target) => at(1, { do: "stop", target, how: "kill" })),
     ...names.map((target) => at(2, { do: "wipe", target, what: "all" })),
     // Raft changes the configuration by one server at a time.
-    ...(kickGhosts ? names.map((_, i) => at(3000 + i * 2000, { do: "kick", target: "ghosts" })) : []),
+    ...(kickGhosts ? names.map((_, i) => at(kickMs(i), { do: "kick", target: "ghosts" })) : []),
   ];
 }
 
@@ -114,7 +116,9 @@ export function whatIf(given: RestartPlan): Scenario {
       wait === "joined" && last !== undefined
         ? ({ is: "joined", target: last } as const)
         : ({ is: "healthy" } as const);
-    return { when: { condition, afterMs: SETTLE_TIMERS * electionTimerMs, withinMs: gateMs }, action, line: undefined };
+    // The cluster is healthy at first, before its ghosts are made and kicked.
+    const afterMs = SETTLE_TIMERS * electionTimerMs + (i === 0 && ghosts > 0 ? kickMs(ghosts - 1) : 0);
+    return { when: { condition, afterMs, withinMs: gateMs }, action, line: undefined };
   });
   const settleMs = 60_000 + 40 * electionTimerMs;
   const lastMs =
