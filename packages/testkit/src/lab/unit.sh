@@ -39,7 +39,7 @@ start() {
   else ovsdb-tool join-cluster "$file" "$name" "$address" "$first"
   fi
   LD_PRELOAD=$preload LAB_FAULTS=$home/faults/$name ovsdb-server "$file" --remote="punix:$run.sock" --remote="$listen" \
-    --unixctl="$run.ctl" --pidfile="$run.pid" --log-file="$log" --detach -vconsole:off -vsyslog:off -vfile:info \
+    --unixctl="$run.ctl" --pidfile="$run.pid" -vconsole:off --log-file="$log" --detach -vsyslog:off -vfile:info \
     </dev/null >/dev/null 2>>"$log" && return 0
   echo "the server of $file did not start; see $log" >&2
   return 1
