@@ -2,7 +2,7 @@
 import { temporaryFolder } from "@ovnha/testkit";
 import { type FakeMember, fakeMember } from "@ovnha/testkit/fake-member";
 import { namesIn } from "@ovnha/testkit/lab-database";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { startFaultyServer } from "@ovnha/testkit/faulty-server";
 import { takeBackup } from "../../src/index.ts";
 
@@ -20,10 +20,11 @@ describe("a backup of a server", () => {
 
   test("gives two backups within one second two names", async () => {
     const into = temporaryFolder();
-    const taken = await Promise.all([
-      take(into),
-      new Promise((resolve) => setImmediate(resolve)).then(() => take(into)),
-    ]);
+    vi.useFakeTimers({ toFake: ["Date"], now: Date.UTC(2026, 0, 1) });
+    onTestFinished(() => void vi.useRealTimers());
+    const taken = [await take(into)];
+    vi.setSystemTime(Date.now() + 1);
+    taken.push(await take(into));
     expect(new Set(taken.map(({ backups }) => backups[0]!.path)).size).toBe(2);
   });
 

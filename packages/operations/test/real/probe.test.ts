@@ -34,8 +34,11 @@ describe.sequential("a write that changes nothing", () => {
   it("is impossible in an empty database: nothing else reaches the log", async () => {
     const { remote } = cluster.member(0);
     expect(await probeWrite(remote, { database: NB })).toMatchObject({ type: "impossible" });
-    const before = await index();
     const named = { op: "insert", table: "Logical_Switch", row: { name: "x" } };
+    // Until a transaction is committed, the index may lack the entry of the first election.
+    await transact(named);
+    await transact({ op: "delete", table: "Logical_Switch", where: [] });
+    const before = await index();
     await transact(named, { op: "delete", table: "Logical_Switch", where: [["name", "==", "x"]] });
     await transact({ op: "insert", table: "Logical_Switch_Port", row: { name: "unreferenced" } });
     await transact({ op: "comment", comment: "x" });
