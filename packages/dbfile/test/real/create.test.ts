@@ -197,7 +197,7 @@ describe("files made for real servers", () => {
   );
 
   test.skipIf(realOvs() === "skip")(
-    "addresses that ovsdb-tool refuses are refused, and besides those where nobody can be reached",
+    "addresses that ovsdb-tool refuses are refused, and also those that no server can reach",
     async () => {
       const schema = join(folder, "lab2.ovsschema");
       writeFileSync(schema, JSON.stringify(LAB));
