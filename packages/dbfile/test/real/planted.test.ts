@@ -1,11 +1,13 @@
 /** What ovsdb-tool check-cluster exits with for the planted files is what we say that it does. */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { ovsHas, realOvs, removeFolder, temporaryFolder } from "@ovnha/testkit";
+import { ovsHas, removeFolder, temporaryFolder } from "@ovnha/testkit";
+import { openRecording } from "@ovnha/testkit/recording";
 import { checkCluster } from "../../src/index.ts";
 import { toolCheck } from "../support/oracle.ts";
 import { type Drawn, HEALTHY, PLANTED, record, writeDrawn } from "../support/planted.ts";
 
-describe.skipIf(realOvs() === "skip")("ovsdb-tool check-cluster", () => {
+describe("ovsdb-tool check-cluster", () => {
+  const recorded = openRecording(new URL("../fixtures/planted-verdicts.json", import.meta.url));
   let folder: string;
   beforeAll(() => {
     folder = temporaryFolder();
@@ -13,16 +15,23 @@ describe.skipIf(realOvs() === "skip")("ovsdb-tool check-cluster", () => {
   afterAll(() => removeFolder(folder));
 
   test("takes the healthy files", async () => {
-    expect(await toolCheck(writeDrawn(folder, HEALTHY))).toEqual({ code: 0, stdout: "", stderr: "" });
+    const paths = writeDrawn(folder, HEALTHY);
+    expect(await recorded("healthy files", () => toolCheck(paths))).toEqual({ code: 0, stdout: "", stderr: "" });
+    expect(await checkCluster(paths)).toMatchObject({ ovsdbToolExit: 0, findings: [] });
   });
 
-  test.each(PLANTED)("$name", async ({ files, codes }) => {
+  test.each(PLANTED)("$name", async ({ name, files, codes }) => {
     const paths = writeDrawn(folder, files);
-    const theirs = await toolCheck(paths);
+    let why = "the recorded exit status";
+    const theirs = await recorded(name, async () => {
+      const { code, stderr } = await toolCheck(paths);
+      why = stderr;
+      return code;
+    });
     const { ovsdbToolExit } = await checkCluster(paths);
     // Before 2.15 it does not look for a server's own id.
-    if (codes.includes("NEVER_A_MEMBER") && !ovsHas("2.15.0")) return expect(theirs.code).toBe(0);
-    expect({ exit: ovsdbToolExit, why: theirs.stderr }).toEqual({ exit: theirs.code, why: theirs.stderr });
+    if (codes.includes("NEVER_A_MEMBER") && !ovsHas("2.15.0")) return expect(theirs).toBe(0);
+    expect(ovsdbToolExit, why).toBe(theirs);
   });
 
   test("takes numbers that a double cannot hold, which we refuse", async () => {
@@ -30,7 +39,7 @@ describe.skipIf(realOvs() === "skip")("ovsdb-tool check-cluster", () => {
     const spoil = (bytes: Buffer): Buffer =>
       Buffer.concat([bytes, record("CLUSTER", '{"term":1,"index":8,"election_timer":9007199254740993}')]);
     const paths = writeDrawn(folder, [{ ...first, spoil }, ...others]);
-    expect((await toolCheck(paths)).code).toBe(0);
+    expect(await recorded("a number beyond a double", async () => (await toolCheck(paths)).code)).toBe(0);
     expect((await checkCluster(paths)).findings.map(({ code }) => code)).toEqual(["BAD_RECORD"]);
   });
 });

@@ -8,6 +8,7 @@ import { printSchemaModule } from "../../src/schema/print.ts";
 import { formatSchema, parseSchema } from "../../src/schema/parse.ts";
 import { realOvs } from "@ovnha/testkit";
 import { toolVerdict } from "@ovnha/testkit/exact-server";
+import { openRecording } from "@ovnha/testkit/recording";
 
 const table = (columns: Json, rest: object = {}): Json => ({ name: "Lab", tables: { T: { columns, ...rest } } });
 const column = (type: Json, rest: object = {}): Json => table({ c: { type, ...rest } });
@@ -148,22 +149,33 @@ test.skipIf(REAL.length === 0).each(REAL)("%s is taken and survives", (path) => 
   expect(parseSchema(formatSchema(schema))).toEqual(schema);
 });
 
-describe.skipIf(realOvs() === "skip")("the same verdict as ovsdb-tool create", () => {
-  test.each([...BAD.map(([title, json]) => [title, json] as const), ...GOOD])("%s", (_title, json) => {
-    expect(isTaken(json)).toBe(toolVerdict(json) === undefined);
+describe("the same verdict as ovsdb-tool create", () => {
+  const recorded = openRecording(new URL("../fixtures/schema-verdicts.json", import.meta.url));
+  const isTakenByTool = (question: string, json: Json): Promise<boolean> =>
+    recorded(question, () => toolVerdict(json) === undefined);
+
+  test.each([...BAD.map(([title, json]) => [title, json] as const), ...GOOD])("%s", async (title, json) => {
+    const kind = GOOD.some(([, good]) => good === json) ? "good" : "bad";
+    expect(isTaken(json)).toBe(await isTakenByTool(`${kind}: ${title}`, json));
   });
 
-  test("on good schemas with one thing changed at random", () => {
-    const bases = GOOD.map(([, json]) => json).concat(BAD.map(([, json]) => json));
-    fc.assert(
-      fc.property(fc.constantFrom(...bases), fc.nat(), fc.constantFrom(...SPANNERS), (base, place, spanner) => {
-        const json = thrownInto(base, place, spanner);
-        expect(isTaken(json), `${stringifyJson(json)} → ${toolVerdict(json) ?? "taken"}`).toBe(
-          toolVerdict(json) === undefined,
-        );
-      }),
-      { numRuns: 300 },
-    );
+  test("on good schemas with one thing changed at random", async () => {
+    const changed = (bases: readonly Json[]): fc.Arbitrary<Json> =>
+      fc
+        .tuple(fc.constantFrom(...bases), fc.nat(), fc.constantFrom(...SPANNERS))
+        .map(([base, place, spanner]) => thrownInto(base, place, spanner));
+    const good = GOOD.map(([, json]) => json);
+    for (const json of fc.sample(changed(good), { seed: 1, numRuns: 100 }))
+      expect(isTaken(json), stringifyJson(json)).toBe(await isTakenByTool(stringifyJson(json), json));
+    // Only the program can judge cases that are new in every run.
+    if (realOvs() === "present")
+      fc.assert(
+        fc.property(changed([...good, ...BAD.map(([, json]) => json)]), (json) => {
+          const verdict = toolVerdict(json);
+          expect(isTaken(json), `${stringifyJson(json)} → ${verdict ?? "taken"}`).toBe(verdict === undefined);
+        }),
+        { numRuns: 300 },
+      );
   }, 60_000);
 });
 
