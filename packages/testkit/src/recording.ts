@@ -12,7 +12,7 @@ export type Recording = <T>(question: string, ask: () => T | Promise<T>) => Prom
 
 /**
  * Opens the recording of one test file. It has the answers of the release that the embedded server imitates. If that release is
- * installed, an answer that differs from the recorded one fails, and `OVNHA_UPDATE=1` writes the file anew.
+ * installed, an answer that differs from the recorded one fails, and `OVNHA_UPDATE=1` replaces the file.
  */
 export function openRecording(url: URL): Recording {
   const path = fileURLToPath(url);
