@@ -4,25 +4,23 @@ import { formatEndpoint } from "@ovnha/ovsdb/core";
 import type { Dialer } from "@ovnha/ovsdb/transport";
 import { ZERO_UUID } from "@ovnha/raft";
 import { memoryTransport } from "../../session/edge/memory.ts";
-import type { ClusterEngine, ClusterMember, Loss } from "../types.ts";
+import type { ClusterEngine, Loss } from "../types.ts";
+import { BaseEngine } from "./base-engine.ts";
 import { memoryDisk } from "./disk.ts";
 import { type EngineOptions, imagesOf, place } from "./first-files.ts";
 import { freePort } from "./free-port.ts";
 import { EmbeddedMember } from "./member.ts";
-import { Network } from "./network.ts";
 import { memoryWire, socketWire } from "./wire.ts";
 
-export class EmbeddedEngine implements ClusterEngine {
+export class EmbeddedEngine extends BaseEngine implements ClusterEngine {
   readonly members: EmbeddedMember[] = [];
   readonly transport: Dialer;
   readonly #options: EngineOptions;
-  readonly #network: Network;
-  readonly #listeners = new Set<() => void>();
   #loss: Loss | undefined;
 
   constructor(options: EngineOptions) {
+    super(options.clock);
     this.#options = options;
-    this.#network = new Network(options.clock);
     this.transport = memoryTransport(
       (endpoint) => this.members.find(({ remote }) => remote === formatEndpoint(endpoint))?.running,
     );
@@ -39,15 +37,13 @@ export class EmbeddedEngine implements ClusterEngine {
       const member: EmbeddedMember = new EmbeddedMember({
         ...{ name, profile, clock, listen: listen[at] ?? [] },
         ...(folder === undefined ? { disk: memoryDisk(image), paths: undefined } : await place(folder, name, image)),
-        wire: { listen: wire.listen, dial: this.#network.dialer(() => member.address, wire.dial) },
+        wire: { listen: wire.listen, dial: this.network.dialer(() => member.address, wire.dial) },
         takeLoss: () => {
           const loss = this.#loss;
           this.#loss = undefined;
           return loss;
         },
-        changed: () => {
-          for (const listener of this.#listeners) listener();
-        },
+        changed: () => this.changed(),
       });
       this.members.push(member);
     }
@@ -71,23 +67,6 @@ export class EmbeddedEngine implements ClusterEngine {
     return this.members.every((member) => linksOf(member) === 2 * (this.members.length - 1));
   }
 
-  onChange(listener: () => void): Disposable {
-    this.#listeners.add(listener);
-    return { [Symbol.dispose]: () => void this.#listeners.delete(listener) };
-  }
-
-  cut(from: ClusterMember, to: ClusterMember): void {
-    this.#network.cut(from.address, to.address);
-  }
-
-  heal(): void {
-    this.#network.heal();
-  }
-
-  delay(ms: number): void {
-    this.#network.delayMs = ms;
-  }
-
   lose(loss: Loss): void {
     this.#loss = loss;
   }
@@ -102,6 +81,6 @@ export class EmbeddedEngine implements ClusterEngine {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all(this.members.map((member) => member.kill()));
-    this.#network[Symbol.dispose]();
+    this.network[Symbol.dispose]();
   }
 }

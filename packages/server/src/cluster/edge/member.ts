@@ -1,7 +1,8 @@
 /** A member in this process. It outlives its runs: the addresses and the disk stay while it is stopped. */
-import { type DiskImage, isConnected, joinClusterImage } from "@ovnha/raft";
+import { isConnected } from "@ovnha/raft";
 import { runCommand } from "../commands.ts";
 import type { ClusterMember, MemberPaths } from "../types.ts";
+import { BaseMember, type Identity } from "./base-member.ts";
 import type { Disk } from "./disk.ts";
 import { LogFile } from "./log-file.ts";
 import { MemberProcess, type ProcessOptions } from "./member-process.ts";
@@ -13,23 +14,20 @@ export interface MemberOptions extends ProcessOptions {
   readonly listen: readonly string[];
 }
 
-export class EmbeddedMember implements ClusterMember {
-  readonly name: string;
+export class EmbeddedMember extends BaseMember implements ClusterMember {
   readonly paths: MemberPaths | undefined;
   readonly #options: MemberOptions;
   #listen: readonly string[];
   #remote: string;
   /** The last run, which may have ended. */
   #last: MemberProcess | undefined;
-  /** Starts, ends and changes of the file happen one after the other. */
   #changing: Promise<unknown> | undefined;
-  #saved: DiskImage | undefined;
   #isDiskFull = false;
   #chunkBytes: number | undefined;
 
   constructor(options: MemberOptions) {
+    super(options.name, options.disk);
     this.#options = options;
-    this.name = options.name;
     this.paths = options.paths;
     this.#listen = options.listen;
     this.#remote = `unix:/memory/${options.name}`;
@@ -69,7 +67,7 @@ export class EmbeddedMember implements ClusterMember {
   }
 
   /** Runs `change` at once if no other is in progress, so that `kill()` works without `await`. */
-  #inTurn(change: () => Promise<void> | undefined): Promise<void> {
+  protected inTurn(change: () => Promise<void> | undefined): Promise<void> {
     const changing = this.#changing === undefined ? change() : this.#changing.then(change);
     if (changing === undefined) return Promise.resolve();
     const ended = changing
@@ -83,7 +81,7 @@ export class EmbeddedMember implements ClusterMember {
 
   /** `isPaused`: the member listens, but does nothing before {@link resume}. */
   start(isPaused = false): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.inTurn(async () => {
       if (this.isRunning) return;
       const log = new LogFile(this.paths?.log, this.#options.clock);
       try {
@@ -114,13 +112,13 @@ export class EmbeddedMember implements ClusterMember {
     this.#options.changed();
   }
 
-  kill(): Promise<void> {
-    return this.#inTurn(() => void this.running?.kill());
+  protected killNow(): undefined {
+    this.running?.kill();
   }
 
   stop(): Promise<void> {
     // A paused process cannot hand over.
-    return this.#inTurn(() => void (this.isPaused ? this.running?.kill() : this.running?.stop()));
+    return this.inTurn(() => void (this.isPaused ? this.running?.kill() : this.running?.stop()));
   }
 
   pause(): void {
@@ -132,10 +130,8 @@ export class EmbeddedMember implements ClusterMember {
   }
 
   #active(action: string): MemberProcess {
-    const { running } = this;
-    if (running === undefined) throw new Error(`${this.name} is stopped and cannot ${action}; call start() first`);
-    if (this.isPaused) throw new Error(`${this.name} is paused and cannot ${action}; call resume() first`);
-    return running;
+    this.checkActive(action);
+    return this.running as MemberProcess;
   }
 
   async appctl(command: string, ...args: readonly string[]): Promise<string> {
@@ -148,34 +144,10 @@ export class EmbeddedMember implements ClusterMember {
     this.#active("start an election").elect();
   }
 
-  wipe(): Promise<void> {
-    return this.#replaceFile(() => {
-      const { name, address, servers, remotes } = (this.#last as MemberProcess).node;
-      const known = new Set([...servers.map((server) => server.address), ...remotes, address]);
-      if (known.size < 2) throw new Error(`${this.name} has no other member to join after a wipe; use members: 3`);
-      return joinClusterImage({ sid: this.#options.clock.randomUuid(), name, address, remotes: [...known] });
-    });
-  }
-
-  saveFile(): Promise<void> {
-    return this.#inTurn(async () => {
-      this.#saved = this.#options.disk.read();
-    });
-  }
-
-  rollBack(): Promise<void> {
-    return this.#replaceFile(() => {
-      if (this.#saved === undefined) throw new Error(`${this.name} has no file to roll back to; call saveFile() first`);
-      return this.#saved;
-    });
-  }
-
-  #replaceFile(content: () => DiskImage): Promise<void> {
-    return this.#inTurn(async () => {
-      const image = content();
-      this.running?.kill();
-      await this.#options.disk.store(image);
-    });
+  protected newIdentity(): Identity {
+    const { name, address, servers, remotes } = (this.#last as MemberProcess).node;
+    const known = new Set([...servers.map((server) => server.address), ...remotes, address]);
+    return { sid: this.#options.clock.randomUuid(), name, address, remotes: [...known] };
   }
 
   async fillDisk(): Promise<void> {
@@ -191,9 +163,5 @@ export class EmbeddedMember implements ClusterMember {
   sendInChunks(bytes: number | undefined): void {
     this.#chunkBytes = bytes;
     this.running?.sendInChunks(bytes);
-  }
-
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.kill();
   }
 }

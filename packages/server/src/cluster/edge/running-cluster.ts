@@ -1,5 +1,6 @@
 /** A cluster as a test uses it: members, waits and faults. */
 import { withoutEphemeral } from "@ovnha/dbfile/core";
+import { parseEndpoint } from "@ovnha/ovsdb/core";
 import type { Dialer } from "@ovnha/ovsdb/transport";
 import { type InitialContent, readSchema } from "../../file/edge/load.ts";
 import { Database } from "../../table/database.ts";
@@ -159,7 +160,7 @@ export class RunningCluster implements AsyncDisposable {
    */
   async convert(schema: NonNullable<InitialContent["schema"]>): Promise<void> {
     const { name, schemaJson } = new Database(withoutEphemeral(readSchema(schema)));
-    await call(this.transport, (await this.untilLed()).remote, "convert", [name, schemaJson], WAIT_MS);
+    await call(this.transport, parseEndpoint((await this.untilLed()).remote), "convert", [name, schemaJson], WAIT_MS);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -17,26 +17,25 @@ import {
   socketDialer,
   systemClock,
 } from "@ovnha/ovsdb/transport";
+import { BaseEngine } from "../../cluster/edge/base-engine.ts";
 import { type EngineOptions, imagesOf, place } from "../../cluster/edge/first-files.ts";
 import { freePort } from "../../cluster/edge/free-port.ts";
-import { Network } from "../../cluster/edge/network.ts";
-import type { ClusterEngine, ClusterMember, Loss } from "../../cluster/types.ts";
+import type { ClusterEngine, Loss } from "../../cluster/types.ts";
 import { ClientRelay } from "./client-relay.ts";
 import { RealMember, socketOf } from "./real-member.ts";
 
-export class RealEngine implements ClusterEngine {
+export class RealEngine extends BaseEngine implements ClusterEngine {
   readonly members: RealMember[] = [];
   readonly transport: Dialer = socketDialer();
   readonly #options: EngineOptions;
   readonly #folder: string;
-  readonly #network = new Network(systemClock);
   readonly #relay = new ClientRelay();
-  readonly #listeners = new Set<() => void>();
   readonly #sockets: AsyncDisposable[] = [];
   /** Connections between members, and whether the member that dialed has sent a message. */
   readonly #links = new Map<Connection, boolean>();
 
   constructor(options: EngineOptions) {
+    super(systemClock);
     this.#options = options;
     this.#folder = options.folder ?? mkdtempSync(join(tmpdir(), "ovnha-"));
   }
@@ -54,7 +53,7 @@ export class RealEngine implements ClusterEngine {
       const port = listen[0]?.startsWith("punix:") ? undefined : await freePort();
       const { name: database, local_address: address } = image.header;
       const own = { name, home, file: paths.file, disk, database, address, addresses, listen, port };
-      this.members.push(new RealMember({ ...own, relay: this.#relay, changed: () => this.#changed() }));
+      this.members.push(new RealMember({ ...own, relay: this.#relay, changed: () => this.changed() }));
     }
     const ways: [Listener, RealMember, RealMember][] = [];
     for (const from of this.members)
@@ -74,7 +73,7 @@ export class RealEngine implements ClusterEngine {
 
   #link(incoming: Incoming, from: RealMember, to: RealMember): void {
     const dial: Dialer = (_address, events) => this.transport({ kind: "unix", path: to.raftSocket }, events);
-    const dialed = this.#network.dialer(() => from.address, dial)(parseEndpoint(to.address), {
+    const dialed = this.network.dialer(() => from.address, dial)(parseEndpoint(to.address), {
       opened: () => accepted.hold(false),
       bytes: () => {},
       message: (message) => accepted.send(message),
@@ -87,7 +86,7 @@ export class RealEngine implements ClusterEngine {
         dialed.send(message);
         if (this.#links.get(accepted) !== false) return;
         this.#links.set(accepted, true);
-        this.#changed();
+        this.changed();
       },
       closed: () => {
         this.#links.delete(accepted);
@@ -103,29 +102,8 @@ export class RealEngine implements ClusterEngine {
     return [...this.#links.values()].filter(Boolean).length === this.members.length * (this.members.length - 1);
   }
 
-  #changed(): void {
-    for (const listener of this.#listeners) listener();
-  }
-
-  onChange(listener: () => void): Disposable {
-    this.#listeners.add(listener);
-    return { [Symbol.dispose]: () => void this.#listeners.delete(listener) };
-  }
-
   async refresh(): Promise<void> {
     await Promise.all(this.members.map(({ watch }) => watch.refresh()));
-  }
-
-  cut(from: ClusterMember, to: ClusterMember): void {
-    this.#network.cut(from.address, to.address);
-  }
-
-  heal(): void {
-    this.#network.heal();
-  }
-
-  delay(ms: number): void {
-    this.#network.delayMs = ms;
   }
 
   lose(loss: Loss): void {
@@ -143,7 +121,7 @@ export class RealEngine implements ClusterEngine {
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all([...this.members, ...this.#sockets].map((each) => each[Symbol.asyncDispose]()));
     for (const link of this.#links.keys()) link.close();
-    this.#network[Symbol.dispose]();
+    this.network[Symbol.dispose]();
     if (this.#options.folder === undefined) rmSync(this.#folder, { recursive: true, force: true });
   }
 }

@@ -6,7 +6,8 @@ import { promisify } from "node:util";
 import { parseClusterStatus } from "@ovnha/cluster/core";
 import { type Json, parseEndpoint } from "@ovnha/ovsdb/core";
 import { notification, socketDialer } from "@ovnha/ovsdb/transport";
-import { type DiskImage, encodeRaftMessage, joinClusterImage } from "@ovnha/raft";
+import { encodeRaftMessage } from "@ovnha/raft";
+import { BaseMember, type Identity } from "../../cluster/edge/base-member.ts";
 import type { Disk } from "../../cluster/edge/disk.ts";
 import type { ClusterMember, MemberPaths } from "../../cluster/types.ts";
 import { type ClientListener, listenFor } from "../../session/edge/listener.ts";
@@ -34,8 +35,7 @@ export interface RealMemberOptions {
 const SURVIVE_FULL_DISK = ["sh", "-c", 'trap "" XFSZ; exec "$@"', "sh"];
 const PRLIMIT_MS = 15_000;
 
-export class RealMember implements ClusterMember {
-  readonly name: string;
+export class RealMember extends BaseMember implements ClusterMember {
   readonly address: string;
   readonly paths: MemberPaths;
   readonly watch: StateWatch;
@@ -46,21 +46,20 @@ export class RealMember implements ClusterMember {
   readonly #listeners: ClientListener[] = [];
   #remote = "";
   #turn: Promise<unknown> = Promise.resolve();
-  #saved: DiskImage | undefined;
   #isDiskFull = false;
 
   constructor(options: RealMemberOptions) {
+    super(options.name, options.disk);
     const { home, file, port, address } = options;
     const args = port === undefined ? [] : [`--remote=ptcp:${port}:127.0.0.1`];
     this.#options = options;
     this.#process = new ServerProcess({ dir: home, databases: [file], args, prefix: SURVIVE_FULL_DISK });
-    this.name = options.name;
     this.address = address;
     this.raftSocket = socketOf(home, address);
     this.paths = { file, control: this.#process.control, log: join(home, "log") };
     this.watch = new StateWatch(this.#process, () => {
       // The process has ended without a call, such as after `appctl("exit")`.
-      if (!this.isRunning) void this.#inTurn(() => this.#tidy());
+      if (!this.isRunning) void this.inTurn(() => this.#tidy());
       options.changed();
     });
   }
@@ -89,15 +88,14 @@ export class RealMember implements ClusterMember {
     return this.watch.state.index;
   }
 
-  /** Starts, ends and changes of the file happen one after the other. */
-  #inTurn(change: () => Promise<void>): Promise<void> {
+  protected inTurn(change: () => Promise<void> | undefined): Promise<void> {
     const changing = this.#turn.then(change).finally(this.#options.changed);
     this.#turn = changing.catch(() => {});
     return changing;
   }
 
   start(): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.inTurn(async () => {
       if (this.isRunning) return;
       await this.#tidy();
       try {
@@ -106,7 +104,7 @@ export class RealMember implements ClusterMember {
         await this.watch.open();
         await this.#listen();
       } catch (error) {
-        await this.#kill();
+        await this.killNow();
         throw error;
       }
     });
@@ -124,15 +122,11 @@ export class RealMember implements ClusterMember {
     this.#remote = this.#listeners[0]?.remote ?? "";
   }
 
-  kill(): Promise<void> {
-    return this.#inTurn(() => this.#kill());
-  }
-
   stop(): Promise<void> {
-    return this.#inTurn(() => this.#process.stop().then(() => this.#tidy()));
+    return this.inTurn(() => this.#process.stop().then(() => this.#tidy()));
   }
 
-  async #kill(): Promise<void> {
+  protected async killNow(): Promise<void> {
     await this.#process.kill();
     await this.#tidy();
   }
@@ -154,8 +148,7 @@ export class RealMember implements ClusterMember {
   }
 
   async appctl(command: string, ...args: readonly string[]): Promise<string> {
-    if (!this.isRunning) throw new Error(`${this.name} is stopped and cannot run ${command}; call start() first`);
-    if (this.isPaused) throw new Error(`${this.name} is paused and cannot run ${command}; call resume() first`);
+    this.checkActive(`run ${command}`);
     return this.#process.command([command, ...args]);
   }
 
@@ -183,43 +176,19 @@ export class RealMember implements ClusterMember {
     });
   }
 
-  wipe(): Promise<void> {
-    return this.#replaceFile(() => {
-      const { database: name, address, addresses: remotes } = this.#options;
-      if (remotes.length < 2) throw new Error(`${this.name} has no other member to join after a wipe; use members: 3`);
-      return joinClusterImage({ sid: randomUUID(), name, address, remotes });
-    });
-  }
-
-  saveFile(): Promise<void> {
-    return this.#inTurn(async () => {
-      this.#saved = this.#options.disk.read();
-    });
-  }
-
-  rollBack(): Promise<void> {
-    return this.#replaceFile(() => {
-      if (this.#saved === undefined) throw new Error(`${this.name} has no file to roll back to; call saveFile() first`);
-      return this.#saved;
-    });
-  }
-
-  #replaceFile(content: () => DiskImage): Promise<void> {
-    return this.#inTurn(async () => {
-      const image = content();
-      await this.#kill();
-      await this.#options.disk.store(image);
-    });
+  protected newIdentity(): Identity {
+    const { database: name, address, addresses: remotes } = this.#options;
+    return { sid: randomUUID(), name, address, remotes };
   }
 
   fillDisk(): Promise<void> {
     this.#isDiskFull = true;
-    return this.#inTurn(() => this.#limitFiles());
+    return this.inTurn(() => this.#limitFiles());
   }
 
   freeDisk(): Promise<void> {
     this.#isDiskFull = false;
-    return this.#inTurn(() => this.#limitFiles());
+    return this.inTurn(() => this.#limitFiles());
   }
 
   async #limitFiles(): Promise<void> {
@@ -229,10 +198,6 @@ export class RealMember implements ClusterMember {
     await promisify(execFile)("prlimit", args, { timeout: PRLIMIT_MS }).catch((cause: Error) => {
       throw new Error(`cannot limit the files of ${this.name}: ${cause.message.trim()}; install util-linux`, { cause });
     });
-  }
-
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.kill();
   }
 }
 

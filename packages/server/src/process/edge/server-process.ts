@@ -3,7 +3,8 @@ import type { ChildProcess } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { ask } from "./ask.ts";
+import { socketDialer } from "@ovnha/ovsdb/transport";
+import { call } from "../../cluster/edge/call.ts";
 import { startChild } from "./child.ts";
 
 export interface ServerProcessOptions {
@@ -102,7 +103,8 @@ export class ServerProcess {
       const end = child.exitCode ?? child.signalCode;
       if (end !== null)
         throw new LaunchError("EXITED", dir, output().trim().split("\n").at(-1) || `it ended with ${end}`, seeLog);
-      if (await ask(this.socket, "list_dbs", [], 1_000).catch(() => false)) return;
+      if (await call(socketDialer(), { kind: "unix", path: this.socket }, "list_dbs", [], 1_000).catch(() => false))
+        return;
     }
     throw new LaunchError("SILENT", dir, `it has not answered for ${START_MS / 1000} s`, seeLog);
   }
@@ -125,7 +127,7 @@ export class ServerProcess {
 
   /** Returns what `ovs-appctl` prints for these words. Rejects if the server refuses them, or after `limitMs`. Default: 15 s. */
   async command([name = "", ...args]: readonly string[], limitMs: number = COMMAND_MS): Promise<string> {
-    return String(await ask(this.control, name, args, limitMs));
+    return String(await call(socketDialer(), { kind: "unix", path: this.control }, name, args, limitMs));
   }
 
   /** Sends SIGSTOP: the kernel still accepts connections, and the server answers nothing. */
