@@ -9,6 +9,8 @@ import {
   type RaftNode,
   ZERO_UUID,
 } from "@ovnha/raft";
+import type { Counter } from "./coverage.ts";
+import type { LogLevels } from "./log-levels.ts";
 import { statusText } from "./status-text.ts";
 
 /** What the commands act on. Methods that can fail throw an error whose message is the answer. */
@@ -18,6 +20,10 @@ export interface Controlled {
   readonly hasDatabase: boolean;
   readonly storageError: string | undefined;
   readonly remotes: readonly string[];
+  readonly nowMs: number;
+  readonly logLevels: LogLevels;
+  /** Counts the commands. */
+  readonly received: Counter;
   act<T>(action: (node: RaftNode, nowMs: number, effects: Effects) => T): T;
   memory(): Readonly<Record<string, number>>;
   compact(): void;
@@ -32,10 +38,12 @@ export interface Controlled {
 type Result = string | ControlAnswer;
 
 interface Command {
-  /** One word for each argument. Brackets mark an optional one. */
+  /** One word for each argument. Brackets mark an optional one, and dots one that may be repeated. */
   readonly usage: string;
   readonly run: (target: Controlled, args: readonly string[]) => Result | Promise<Result> | Promise<void> | void;
 }
+
+const RECEIVED = "unixctl_received";
 
 const refused = (text: string): ControlAnswer => ({ ok: false, text });
 const lines = (all: readonly string[]): string => all.join("\n");
@@ -69,6 +77,15 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   }),
   "cluster/sid": ofCluster("", ({ node }) => node.sid),
   "cluster/status": ofCluster("", (target) => target.act(statusText)),
+  "coverage/read-counter": {
+    usage: "COUNTER",
+    run: ({ received }, [name]) => (name === RECEIVED ? String(received.total) : refused("No such counter")),
+  },
+  "coverage/show": {
+    usage: "",
+    run: ({ received, nowMs }) =>
+      lines(["Event coverage, avg rate over last: 5 seconds, last minute, last hour:", received.line(RECEIVED, nowMs)]),
+  },
   exit: { usage: "", run: (target) => target.exit() },
   "list-commands": {
     usage: "",
@@ -115,12 +132,20 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   },
   "ovsdb-server/sync-status": { usage: "", run: () => "state: active" },
   version: { usage: "", run: ({ node }) => `ovsdb-server (Open vSwitch) ${node.profile.version}` },
+  "vlog/list": { usage: "", run: ({ logLevels }) => logLevels.list() },
   // The log is opened for each line.
   "vlog/reopen": { usage: "", run: () => "" },
+  "vlog/set": {
+    usage: "[SPEC]...",
+    run: ({ logLevels }, args) => {
+      for (const specification of args.length === 0 ? [""] : args) logLevels.set(specification);
+    },
+  },
 };
 
 /** Runs a command. Whatever goes wrong becomes a refusal. A text that is not empty ends with a line feed. */
 export async function runCommand(target: Controlled, name: string, args: readonly unknown[]): Promise<ControlAnswer> {
+  target.received.add(target.nowMs);
   const { ok, text } = await answer(target, name, args);
   return { ok, text: text === "" || text.endsWith("\n") ? text : `${text}\n` };
 }
@@ -132,7 +157,8 @@ async function answer(target: Controlled, name: string, args: readonly unknown[]
   const words = command.usage.split(" ").filter((word) => word !== "");
   const least = words.filter((word) => !word.startsWith("[")).length;
   if (args.length < least) return refused(`"${name}" command requires at least ${least} arguments`);
-  if (args.length > words.length) return refused(`"${name}" command takes at most ${words.length} arguments`);
+  if (args.length > words.length && !command.usage.endsWith("..."))
+    return refused(`"${name}" command takes at most ${words.length} arguments`);
   if (!args.every((each) => typeof each === "string")) return refused(`"${name}" command has non-string argument`);
   try {
     const result = (await command.run(target, args)) ?? "";

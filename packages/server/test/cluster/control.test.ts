@@ -7,6 +7,7 @@ import { checkCluster, lockState } from "@ovnha/dbfile";
 import { openDatabase } from "@ovnha/ovsdb";
 import { rawCall, removeFolder, temporaryFolder, waitFor } from "@ovnha/testkit";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { Counter } from "../../src/cluster/coverage.ts";
 import { type ClusterMember, type RunningCluster, startCluster, startMember } from "../../src/index.ts";
 
 const NAME = "OVN_Northbound";
@@ -86,6 +87,29 @@ test.each([
   expect(await cluster.member(0).appctl("cluster/status", NAME)).not.toContain(member.address);
   await member.stop();
   await expect(member.start()).rejects.toThrow("has left the cluster");
+});
+
+test("vlog/set decides which lines are logged, and coverage counts the commands", async () => {
+  const member = cluster.member(0);
+  const control = controlOf(member);
+  const compactions = async (): Promise<number> => {
+    await control.compact(NAME);
+    return readFileSync(member.paths?.log ?? "", "utf8").split("by user request").length - 1;
+  };
+  await control.call("vlog/set", ["console:off", "raft:file:off"]);
+  expect(await compactions()).toBe(1);
+  await control.setLogLevel("ovsdb_server:WARN");
+  expect(await compactions()).toBe(1);
+  expect(await control.call("vlog/list")).toMatch(/^ovsdb_server +OFF +OFF +WARN\nraft +OFF +OFF +OFF$/m);
+  await expect(control.setLogLevel("nope:dbg")).rejects.toThrow('no destination, level, or module "nope"');
+  await expect(control.setLogLevel("dbg:info")).rejects.toThrow("cannot specify multiple levels");
+  const before = await control.coverageCounter("unixctl_received");
+  expect(await control.coverage()).toMatchObject({ unixctl_received: { total: before + 1 } });
+  await expect(control.coverageCounter("nope")).rejects.toThrow("No such counter");
+
+  const counter = new Counter();
+  for (const atMs of [0, 3_600_000, 3_650_000, 3_655_000, 3_660_000]) counter.add(atMs);
+  expect(counter.line("x", 3_660_000)).toMatch(/^x +0.2\/sec +0.050\/sec +0.0008\/sec +total: 5$/);
 });
 
 test("a file is locked while its member runs", async () => {

@@ -1,6 +1,7 @@
 /** The log of a member, in the format of ovsdb-server, so that `ovnha doctor` can read it. */
 import { appendFileSync } from "node:fs";
 import type { Clock } from "@ovnha/ovsdb/transport";
+import { LogLevels, type LogModule } from "../log-levels.ts";
 
 export type Level = "INFO" | "WARN" | "ERR" | "EMER";
 
@@ -9,6 +10,7 @@ const WARNINGS_MAX = 5;
 const TEXT_MAX = 1_000;
 
 export class LogFile {
+  readonly levels: LogLevels = new LogLevels();
   readonly #path: string | undefined;
   readonly #clock: Clock;
   #lines = 0;
@@ -23,8 +25,9 @@ export class LogFile {
     this.write("vlog", "INFO", `opened log file ${path}`);
   }
 
-  write(module: string, level: Level, text: string): void {
-    if (this.#path === undefined || (level === "WARN" && !this.#mayWarn())) return;
+  write(module: LogModule, level: Level, text: string): void {
+    if (this.#path === undefined || !this.levels.allows(module, level) || (level === "WARN" && !this.#mayWarn()))
+      return;
     const time = new Date(this.#clock.wallMs()).toISOString();
     const number = String(++this.#lines).padStart(5, "0");
     const line = text.slice(0, TEXT_MAX).replace(/\p{Cc}/gu, " ");

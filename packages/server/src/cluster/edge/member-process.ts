@@ -5,6 +5,8 @@ import { Clients } from "../../session/edge/clients.ts";
 import { type ClientListener, listenFor } from "../../session/edge/listener.ts";
 import { DatabaseServer } from "../../session/server.ts";
 import type { Controlled } from "../commands.ts";
+import { Counter } from "../coverage.ts";
+import type { LogLevels } from "../log-levels.ts";
 import { noteText } from "../note-text.ts";
 import { Replicated } from "../replicated.ts";
 import type { Loss, MemberPaths } from "../types.ts";
@@ -34,6 +36,7 @@ export interface ProcessOptions {
 
 export class MemberProcess implements Controlled {
   readonly life: Life;
+  readonly received: Counter = new Counter();
   readonly #options: ProcessOptions;
   readonly #file: OpenFile;
   readonly #log: LogFile;
@@ -158,6 +161,14 @@ export class MemberProcess implements Controlled {
 
   get remotes(): readonly string[] {
     return [...this.#remotes.keys()];
+  }
+
+  get logLevels(): LogLevels {
+    return this.#log.levels;
+  }
+
+  get nowMs(): number {
+    return this.#options.clock.nowMs();
   }
 
   act<T>(action: (node: RaftNode, nowMs: number, effects: Effects) => T): T {
