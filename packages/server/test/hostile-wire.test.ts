@@ -1,4 +1,5 @@
 /** The faults with which the test kit's server attacks clients, sent by a client: the server goes on serving the others. */
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Json, parseJsonExact, stringifyJson } from "@ovnha/ovsdb/core";
 import { anyFaults, wrongValuesIn } from "@ovnha/testkit/faults";
@@ -107,3 +108,32 @@ test("a request without an end closes its connection before it has filled the me
     // Parsed, these bytes take more than 20 times the memory.
     expect(socket.bytesWritten).toBeLessThan(REQUEST_BYTES_MAX / 10);
   }));
+
+test.each(["ptcp:0:127.0.0.1", "punix:"])(
+  "a client that stops sending gets all of a long reply on %s",
+  async (kind) => {
+    const listen = kind === "punix:" ? `punix:${temporaryFolder()}/db.sock` : kind;
+    const rows = { Switch: Array.from({ length: 100 }, (_, at) => ({ name: `${at}`.padEnd(50_000, "x") })) };
+    await using server = await startServer({ schema: LAB_JSON, rows, listen });
+    using client = new RawClient(server.remote);
+    client.send("monitor_cond", "Lab", "all", { Switch: {} });
+    client.send("echo", "last");
+    client.socket.end();
+    expect(stringifyJson((await client.next()) ?? null).length).toBeGreaterThan(5_000_000);
+    expect([await client.next(), await client.next()]).toMatchObject([{ result: ["last"] }, undefined]);
+  },
+);
+
+test("bytes that are not UTF-8 are replaced in a comment, and refused in a column", async () => {
+  const file = join(temporaryFolder(), "lab.db");
+  await using server = await startServer({ schema: LAB_JSON, file });
+  using client = new RawClient(server.remote);
+  const transact = (name: string, comment: string): Promise<Json | undefined> => {
+    const params = ["Lab", { op: "insert", table: "Switch", row: { name } }, { op: "comment", comment }];
+    client.socket.write(JSON.stringify({ id: 1, method: "transact", params }), "latin1");
+    return client.next();
+  };
+  expect(await transact("a\xff", "")).toMatchObject({ result: [{ error: "syntax error" }, null] });
+  expect(await transact("\xef\xbf\xbd", "\xc3\xa9\xff")).toMatchObject({ result: [{ uuid: expect.anything() }, {}] });
+  expect(readFileSync(file, "utf8")).toContain('{"name":"\ufffd"}},"_comment":"é\ufffd"');
+});

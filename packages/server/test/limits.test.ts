@@ -114,8 +114,8 @@ test("a row that changes again and again waits once for a client that does not r
   expect(JSON.stringify(messagesOf(peer.session)).match(/"name":"\d+"/g)).toEqual(['"name":"100"']);
 });
 
-/** A client that never reads. Returns whether its connection was closed. */
-function deafClient(clients: Clients): () => boolean {
+/** A client that never reads. `messageMemory`: its unfinished request. Returns whether its connection was closed. */
+function deafClient(clients: Clients, messageMemory = 0): () => boolean {
   let isClosed = false;
   const close = (): void => {
     isClosed = true;
@@ -123,6 +123,7 @@ function deafClient(clients: Clients): () => boolean {
   const connection: AcceptedConnection = {
     endpoint: parseEndpoint("unix:x"),
     backlogBytes: 0,
+    messageMemory,
     send() {},
     write() {},
     hold() {},
@@ -144,4 +145,49 @@ test("connections beyond the limit are closed, and so is one with too many unrea
     for (const method of ["steal", "unlock"]) server.receive(thief, { id: at, method, params: ["L"] }, 0);
   clients.pump();
   expect(closed()).toEqual([0, limits.CLIENTS_MAX]);
+});
+
+test("when unfinished requests together exceed the limit of the server, the largest loses its connection", async () => {
+  using clients = new Clients(new OwnPeer(LAB_JSON).server);
+  const open = (parts: number): (() => boolean) => deafClient(clients, (parts * limits.SESSIONS_BYTES_MAX) / 16);
+  const all = [3, 4, 3, 3, 3].map(open);
+  const closed = async (): Promise<number[]> => {
+    clients.pump();
+    await Promise.resolve();
+    return all.flatMap((isClosed, at) => (isClosed() ? [at] : []));
+  };
+  expect(await closed()).toEqual([]);
+  all.push(open(1));
+  expect(await closed()).toEqual([1]);
+  all.push(open(3));
+  expect(await closed()).toEqual([1]);
+});
+
+test("the results that one write releases in many sessions stay within the limit of the server", () => {
+  const { server, session: writer } = new OwnPeer(LAB_JSON);
+  const sessions = Array.from({ length: 100 }, () => createSession("deaf"));
+  const params = ["Lab", waitFor("go"), { op: "select", table: "Switch", where: [] }];
+  for (const session of sessions) {
+    server.open(session);
+    server.receive(session, { id: 1, method: "transact", params }, 0);
+  }
+  server.receive(writer, { id: 1, method: "transact", params: ["Lab", insert("x".repeat(16 << 20)), insert("go")] }, 0);
+  const kept = sessions.filter(({ outbox }) => outbox.length > 0).length;
+  expect([kept, sessions.filter(({ isOverrun }) => isOverrun).length]).toEqual([63, 37]);
+  for (const session of [writer, ...sessions]) server.close(session);
+  expect(writer.total.bytes).toBe(0);
+});
+
+test("an update counts once for all sessions that have not read it", () => {
+  const { server, session: writer } = new OwnPeer(LAB_JSON);
+  const sessions = Array.from({ length: 300 }, () => createSession("slow"));
+  for (const session of sessions) {
+    server.open(session);
+    server.receive(session, { id: 1, method: "monitor_cond", params: ["Lab", 1, { Switch: {} }] }, 0);
+  }
+  server.receive(writer, { id: 1, method: "transact", params: ["Lab", insert("x".repeat(4 << 20))] }, 0);
+  for (const session of sessions) server.flush(session);
+  expect([server.usage.count(writer), writer.total.bytes >> 20]).toEqual([false, 4]);
+  for (const session of [writer, ...sessions]) server.close(session);
+  expect(writer.total.bytes).toBe(0);
 });

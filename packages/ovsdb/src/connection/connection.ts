@@ -48,6 +48,8 @@ export interface Connection {
 
 /** A connection that a listener has accepted. A server needs more control over it than a client does. */
 export interface AcceptedConnection extends Connection {
+  /** Estimated memory of the message that is arriving or being delivered, in bytes. */
+  readonly messageMemory: number;
   /**
    * Queues a part of an encoded message. `done` is called when the system has taken it, or the connection has ended. The caller
    * limits how much waits.

@@ -73,6 +73,11 @@ export class ByteSource {
     return this.#chunk.length - this.#position + this.#queueBytes + this.#carryLength;
   }
 
+  /** Estimated memory of the current frame, with what has arrived of the open value. */
+  get frameMemory(): number {
+    return this.memory + this.#headBytes + this.#carryLength;
+  }
+
   push(chunk: Uint8Array): void {
     if (chunk.length === 0) return;
     this.#queue.push(chunk);

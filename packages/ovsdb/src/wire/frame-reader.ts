@@ -26,6 +26,7 @@ export class FrameReader {
   #spine: MessageSpine | undefined;
   #failure: unknown;
   #frameBytes = 0;
+  #hasReturned = false;
 
   constructor(limits: ReaderLimits = {}, sink?: RowSink, decoding: TextDecoding = standardDecoding()) {
     this.#limits = resolveLimits(limits);
@@ -41,6 +42,11 @@ export class FrameReader {
   /** Bytes in memory: those that `next` has not read yet, and those of the unfinished value. */
   get heldBytes(): number {
     return this.#source.heldBytes;
+  }
+
+  /** Estimated memory of the message that is being read, or that the last call of `next` returned. */
+  get frameMemory(): number {
+    return this.#state === "idle" && !this.#hasReturned ? 0 : this.#source.frameMemory;
   }
 
   /** True between messages: no byte of the next one has arrived. */
@@ -62,6 +68,7 @@ export class FrameReader {
     if (this.#state === "failed") throw this.#failure;
     try {
       const message = this.#advance();
+      this.#hasReturned = message !== undefined;
       if (message === undefined) return undefined;
       this.#frameBytes = this.#source.frameBytes;
       this.#state = "idle";

@@ -274,3 +274,16 @@ describe("against JSON.parse", () => {
     );
   });
 });
+
+test("the memory of a message counts from its first bytes until the reader goes on", () => {
+  const reader = new FrameReader();
+  const memoryAfter = (text: string): number => {
+    reader.push(Buffer.from(text));
+    reader.next();
+    return reader.frameMemory;
+  };
+  expect(memoryAfter(`{"params":["${"x".repeat(100_000)}`)).toBeGreaterThan(100_000);
+  expect(memoryAfter(`",${"[],".repeat(10_000)}`)).toBeGreaterThan(500_000);
+  expect(memoryAfter("1]}")).toBeGreaterThan(500_000);
+  expect(memoryAfter("")).toBe(0);
+});

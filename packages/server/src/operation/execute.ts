@@ -289,8 +289,9 @@ function commit({ transaction }: Execution, members: Members): JsonObject {
 }
 
 function comment({ transaction }: Execution, members: Members): JsonObject {
-  const text = members.required("comment", "string");
-  if (text !== undefined) transaction.comments.push(text);
+  const text = members.required("comment", "text");
+  // A comment need not be UTF-8, but ovsdb-server must be able to read the file.
+  if (text !== undefined) transaction.comments.push(text.replace(/[\0\p{Surrogate}]/gu, "\ufffd"));
   return {};
 }
 

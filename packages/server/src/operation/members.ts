@@ -6,6 +6,8 @@ import { isInteger, isString } from "../value/parse.ts";
 type Kinds = {
   readonly id: string;
   readonly string: string;
+  /** Any string, even one that ovsdb-server cannot read. */
+  readonly text: string;
   readonly array: readonly Json[];
   readonly object: JsonObject;
   readonly integer: number | bigint;
@@ -15,6 +17,7 @@ type Kinds = {
 const IS: { readonly [K in keyof Kinds]: (json: Json) => boolean } = {
   id: isId,
   string: isString,
+  text: (json) => typeof json === "string",
   array: Array.isArray,
   object: isObject,
   integer: isInteger,

@@ -14,8 +14,9 @@ import { History, NO_TRANSACTION } from "./history.ts";
 import { KEPT_BYTES_MAX, LOCK_NAME_MAX, LOCKS_MAX, MONITORS_MAX } from "../limits.ts";
 import { Locks } from "./locks.ts";
 import type { ClusterLog, Served, ServerOptions } from "./served.ts";
-import { type Call, post, type Reply, type Session } from "./session.ts";
+import { type Call, post, type Reply, type Session, type SharedText } from "./session.ts";
 import { type TransactionHost, Transactions } from "./transactions.ts";
+import { Usage } from "./usage.ts";
 
 export class DatabaseServer implements TransactionHost {
   readonly id: string;
@@ -23,6 +24,7 @@ export class DatabaseServer implements TransactionHost {
   /** Names of databases that have no schema yet, because their member is joining its cluster. */
   readonly joining: Set<string> = new Set();
   readonly sessions: Set<Session> = new Set();
+  readonly usage: Usage = new Usage();
   readonly #locks = new Locks();
   readonly transactions: Transactions;
 
@@ -41,6 +43,7 @@ export class DatabaseServer implements TransactionHost {
 
   open(session: Session): void {
     this.sessions.add(session);
+    this.usage.open(session);
   }
 
   /** Ends a session: its locks pass on, and its requests are forgotten. */
@@ -50,6 +53,7 @@ export class DatabaseServer implements TransactionHost {
     this.transactions.forget(session);
     for (const monitor of session.monitors.values()) monitor[Symbol.dispose]();
     session.monitors.clear();
+    this.usage.close(session);
   }
 
   receive(session: Session, call: Call<Json | undefined>, nowMs: number): void {
@@ -60,11 +64,16 @@ export class DatabaseServer implements TransactionHost {
     }
     try {
       const result = this.#call(session, call as Call, nowMs);
-      if (result !== undefined) this.reply(session, id, result);
+      if (result !== undefined) this.reply(session, id, result, method === "echo" ? call.bytes : 0);
     } catch (error) {
       if (!(error instanceof OperationError || error instanceof PlainError)) throw error;
       this.flush(session);
-      post(session, { type: "error", id, error: error instanceof PlainError ? error.message : error.toJson() });
+      // An error may quote the request.
+      post(
+        session,
+        { type: "error", id, error: error instanceof PlainError ? error.message : error.toJson() },
+        call.bytes,
+      );
     }
   }
 
@@ -76,6 +85,8 @@ export class DatabaseServer implements TransactionHost {
     // Updates go first, so that a client finds its own change in its replica when its transaction is answered.
     this.flush(session);
     post(session, { type: "result", id, result }, bytes);
+    // One write can release the waiting requests of all sessions.
+    if (bytes > 0) this.usage.count(session);
   }
 
   /** Sends what the monitors of a session have gathered. */
@@ -86,12 +97,7 @@ export class DatabaseServer implements TransactionHost {
       try {
         // As text it has a size, and keeps no old rows alive.
         const pieces = [...update];
-        this.#notify(
-          session,
-          monitor,
-          pieces,
-          pieces.reduce((sum, { length }) => sum + length, 0),
-        );
+        this.#notify(session, monitor, pieces, this.usage.share(update, pieces));
       } catch (error) {
         // A row is longer than a string can be.
         if (!(error instanceof RangeError)) throw error;
@@ -100,14 +106,15 @@ export class DatabaseServer implements TransactionHost {
     }
   }
 
-  #notify(session: Session, monitor: Monitor, update: Iterable<string> | undefined, bytes = 0): void {
+  #notify(session: Session, monitor: Monitor, update: Iterable<string> | undefined, shared?: SharedText): void {
     if (update === undefined) return;
     const { version, id } = monitor;
     const head = `{"id":null,"method":"update${version === 1 ? "" : version}","params":[${stringifyJson(id)},`;
     post(
       session,
       textReply(version === 3 ? `${head}"${this.#lastTransaction(monitor)}",` : head, update, "]}"),
-      head.length + bytes,
+      head.length,
+      shared,
     );
   }
 
@@ -220,12 +227,14 @@ export class DatabaseServer implements TransactionHost {
     if (session.locks.size >= LOCKS_MAX) throw exhausted(`this session has asked for ${LOCKS_MAX} locks; unlock one`);
     if (name.length > LOCK_NAME_MAX)
       throw exhausted(`the name of a lock has more than ${LOCK_NAME_MAX} characters; choose a shorter one`);
+    session.lockBytes += name.length;
     const robbed = this.#locks.request(name, session, method === "steal");
     if (robbed !== undefined) this.#tell(robbed, "stolen", name);
     return { locked: this.#locks.isOwner(name, session) };
   }
 
   #unlock(name: string, session: Session): void {
+    session.lockBytes -= name.length;
     const next = this.#locks.release(name, session);
     if (next !== undefined) this.#tell(next, "locked", name);
   }

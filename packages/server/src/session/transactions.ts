@@ -132,8 +132,9 @@ export class Transactions {
       if (record !== undefined) return this.#propose(request, served.log, null, record, results, outcome.selectedBytes);
     }
     this.#finish(request);
+    // An error may quote the request.
     if (outcome.type === "failed" || served.log !== undefined)
-      return this.#host.reply(session, id, outcome.results, outcome.selectedBytes);
+      return this.#host.reply(session, id, outcome.results, outcome.selectedBytes + request.bytes);
     const { transaction, results } = outcome;
     let changes: readonly Change[] = [];
     try {

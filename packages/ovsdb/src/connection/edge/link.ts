@@ -40,12 +40,12 @@ const PIECE_BYTES = 16 * 1024;
 const latin1Slice = (
   Buffer.prototype as unknown as { latin1Slice: (this: Uint8Array, start: number, end: number) => string }
 ).latin1Slice;
-const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
+const strict = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 /** `Buffer` decodes ASCII several times faster than `TextDecoder`. */
 export const bufferDecoding: TextDecoding = {
   ascii: (bytes, start, end) => latin1Slice.call(bytes, start, end),
-  utf8: (bytes, start, end) => utf8.decode(bytes.subarray(start, end)),
+  utf8: (bytes, start, end) => strict.decode(bytes.subarray(start, end)),
 };
 
 export class SocketLink implements AcceptedConnection {
@@ -77,16 +77,29 @@ export class SocketLink implements AcceptedConnection {
   #hasHeard = false;
   #error: OvsdbError | undefined;
 
-  constructor(endpoint: Endpoint, events: ConnectionEvents, sink: RowSink | undefined, limits: LinkLimits) {
+  constructor(
+    endpoint: Endpoint,
+    events: ConnectionEvents,
+    sink: RowSink | undefined,
+    limits: LinkLimits,
+    utf8: TextDecoding["utf8"] = bufferDecoding.utf8,
+  ) {
     this.endpoint = endpoint;
     this.#events = events;
-    this.#reader = new FrameReader({ ...limits, memoryMax: limits.memoryMax ?? MEMORY_MAX }, sink, bufferDecoding);
+    this.#reader = new FrameReader({ ...limits, memoryMax: limits.memoryMax ?? MEMORY_MAX }, sink, {
+      ...bufferDecoding,
+      utf8,
+    });
     this.#sendQueueBytesMax = limits.sendQueueBytesMax ?? SEND_QUEUE_BYTES_MAX;
     this.#sliceMs = limits.sliceMs ?? SLICE_MS;
   }
 
   get backlogBytes(): number {
     return this.#earlyBytes + (this.#socket?.writableLength ?? 0);
+  }
+
+  get messageMemory(): number {
+    return this.#reader.frameMemory;
   }
 
   /** For the dialer: how to cancel the attempt while there is no socket yet. */
@@ -104,6 +117,7 @@ export class SocketLink implements AcceptedConnection {
       this.#error ??= socketError(this.endpoint, error, { isOpen: true, hasHeard: this.#hasHeard });
     });
     socket.on("close", () => this.#gone());
+    socket.on("end", () => this.#endSoon());
     if (this.#isShut) {
       socket.destroy();
       return;
@@ -132,7 +146,7 @@ export class SocketLink implements AcceptedConnection {
   }
 
   write(part: string | Uint8Array, done: () => void): void {
-    if (this.#isShut || this.#socket === undefined) setImmediate(done);
+    if (this.#isShut || this.#socket === undefined || this.#socket.writableEnded) setImmediate(done);
     else this.#socket.write(part, done);
   }
 
@@ -183,7 +197,7 @@ export class SocketLink implements AcceptedConnection {
     if (this.#socket === undefined) {
       this.#early.push(bytes);
       this.#earlyBytes += bytes.length;
-    } else this.#socket.write(bytes);
+    } else if (!this.#socket.writableEnded) this.#socket.write(bytes);
     return bytes.length;
   }
 
@@ -219,7 +233,14 @@ export class SocketLink implements AcceptedConnection {
     this.#work();
     if (this.#isPaused) return;
     if (this.#isGone) this.#finish();
+    else if (this.#socket?.readableEnded) this.#endSoon();
     else this.#socket?.resume();
+  }
+
+  /** Ends a half-open socket in the next turn, unless messages wait or the receiver holds it to finish its replies. */
+  #endSoon(): void {
+    const socket = this.#socket;
+    if (socket?.allowHalfOpen) setImmediate(() => this.#isPaused || this.#isShut || socket.end());
   }
 
   /** Returns false if everything that arrived has been read. */

@@ -23,6 +23,8 @@ export type ListenOptions = {
   /** For `pssl:`: the certificate and key of this program, and the authority of the servers' certificates. */
   readonly tls?: TlsSource | undefined;
   readonly limits?: LinkLimits | undefined;
+  /** Decodes the bytes of a message from `start` to `end`. Default: bytes that are not UTF-8 end the connection. */
+  readonly decode?: ((bytes: Uint8Array, start: number, end: number) => string) | undefined;
   /** Connected servers that may wait to be accepted; further ones are refused. Default: 16. */
   readonly pendingMax?: number | undefined;
   /** Milliseconds for a TLS handshake. Default 5,000. */
@@ -139,7 +141,9 @@ class SocketListener implements Listener {
     return {
       remoteAddress: socket.remoteAddress,
       take: (events, sink) => {
-        const link = new SocketLink(this.endpoint, events, sink, this.#options.limits ?? {});
+        const link = new SocketLink(this.endpoint, events, sink, this.#options.limits ?? {}, this.#options.decode);
+        // A peer that has only stopped sending still gets its replies.
+        socket.allowHalfOpen = true;
         setImmediate(() => attachTo(link));
         return link;
       },

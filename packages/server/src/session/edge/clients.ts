@@ -76,8 +76,11 @@ export class Clients implements Disposable {
   accept(name: string, isReadOnly: boolean, connect: (events: ConnectionEvents) => AcceptedConnection): void {
     const connection = connect({
       opened: () => {},
-      bytes: () => this.#heard(client),
-      message: (message, bytes) => this.#take(client, message, bytes),
+      bytes: () => {
+        this.#heard(client);
+        this.#count(client);
+      },
+      message: (message) => this.#take(client, message),
       closed: () => this.#end(client),
     });
     const session = createSession(name, isReadOnly);
@@ -104,10 +107,16 @@ export class Clients implements Disposable {
     client.dueMs = this.#clock.nowMs() + client.probeMs;
   }
 
-  #take(client: Client, message: JsonRpcMessage, bytes: number): void {
+  #count({ session, connection }: Client): void {
+    session.connectionBytes = connection.messageMemory + connection.backlogBytes;
+    if (this.#server.usage.count(session)) this.#pumpSoon();
+  }
+
+  #take(client: Client, message: JsonRpcMessage): void {
     // A reply can only be the one to an echo.
     if (!("method" in message) || client.session.isEnding || client.session.isOverrun) return;
     const { method } = message;
+    const bytes = client.connection.messageMemory;
     const params = (message.params ?? []) as readonly Json[];
     const id = "id" in message ? (message.id as Json) : undefined;
     const fault = method === "transact" ? this.fault : undefined;
@@ -181,6 +190,7 @@ export class Clients implements Disposable {
     else hasWritten = output.send(this.chunkBytes) || hasWritten;
     // As ovsdb-server does: a client that does not read its replies cannot ask for more.
     connection.hold(output.isBehind);
+    this.#count(client);
     if (session.isEnding && output.hasEnded()) this.#end(client);
     return hasWritten;
   }

@@ -1,4 +1,5 @@
 /** Sockets on which clients connect. */
+import { isUtf8 } from "node:buffer";
 import { listen, type TlsSource } from "@ovnha/ovsdb/transport";
 import { formatEndpoint, parseEndpoint } from "@ovnha/ovsdb/core";
 import { REQUEST_BYTES_MAX } from "../../limits.ts";
@@ -31,6 +32,7 @@ export async function listenFor(
   const listener = await listen(endpoint, {
     tls: options.tls,
     pendingMax: PENDING_MAX,
+    decode,
     limits: { memoryMax: REQUEST_BYTES_MAX },
   });
   const accepting = (async () => {
@@ -50,6 +52,17 @@ export async function listenFor(
       await accepting;
     },
   };
+}
+
+/**
+ * ovsdb-server answers a request that is not UTF-8. Such bytes become half a surrogate pair here, which no column accepts.
+ * A replacement character that the client has sent stays one.
+ */
+function decode(bytes: Uint8Array, start: number, end: number): string {
+  const text = Buffer.from(bytes.buffer, bytes.byteOffset + start, end - start);
+  if (isUtf8(text)) return text.toString();
+  const parts = text.toString("latin1").split("\xef\xbf\xbd");
+  return parts.map((part) => Buffer.from(part, "latin1").toString().replaceAll("\ufffd", "\udcff")).join("\ufffd");
 }
 
 function reachable(host: string | undefined): string {

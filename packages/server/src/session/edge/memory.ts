@@ -31,6 +31,10 @@ class Side implements AcceptedConnection {
     this.#reader = new FrameReader({}, sink);
   }
 
+  get messageMemory(): number {
+    return this.#reader.frameMemory;
+  }
+
   send(message: JsonRpcMessage): void {
     this.write(encodeMessage(message), () => {});
     if (this.backlogBytes > SEND_QUEUE_BYTES_MAX) this.close(closedError("the server does not read the requests"));
