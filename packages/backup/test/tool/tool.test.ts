@@ -2,16 +2,8 @@ import { copyFileSync, existsSync, readFileSync, truncateSync, writeFileSync } f
 import { join } from "node:path";
 import { replay } from "@ovnha/dbfile";
 import { appliesSchemaChanges } from "@ovnha/dbfile/core";
-import {
-  fileFact,
-  ovsdbTransact,
-  ovsHas,
-  realOvs,
-  runCommand,
-  startCluster,
-  temporaryFolder,
-  waitFor,
-} from "@ovnha/testkit";
+import { openDatabase } from "@ovnha/ovsdb";
+import { fileFact, ovsdbTransact, ovsHas, realOvs, startCluster, temporaryFolder, waitFor } from "@ovnha/testkit";
 import { LAB_SCHEMA, fillLab, namesIn, rowsOfFile } from "@ovnha/testkit/lab-database";
 import { beforeAll, describe, expect, test } from "vitest";
 import { ovsdbTool, takeBackup, verifyBackup } from "../../src/index.ts";
@@ -21,6 +13,7 @@ const REMOTE = "tcp:127.0.0.1:6644";
 
 const hasOvs = realOvs() === "present";
 const real = test.skipIf(!hasOvs);
+const ENGINES = hasOvs ? (["ovsdb-tool", "native"] as const) : (["native"] as const);
 
 describe("ovsdb-tool", () => {
   let good: string;
@@ -50,7 +43,7 @@ describe("ovsdb-tool", () => {
     copyFileSync(cluster.file(victim), kicked);
   });
 
-  describe.each(hasOvs ? (["ovsdb-tool", "native"] as const) : (["native"] as const))("by the engine %s", (engine) => {
+  describe.each(ENGINES)("by the engine %s", (engine) => {
     const tool = ovsdbTool({ engine });
 
     test("makes files, and says what they are", async () => {
@@ -113,7 +106,7 @@ describe("ovsdb-tool", () => {
       expect(await tool.needsConversion({ file: at("new.db"), schema: other })).toBe(true);
     });
 
-    real("converts a member's file to the rows that it has, with their uuids", async () => {
+    test("converts a member's file to the rows that it has, with their uuids", async () => {
       const folder = temporaryFolder();
       const target = join(folder, "-starts with a dash.db");
       expect(await tool.clusterToStandalone({ target, source: good })).toEqual({ notices: [] });
@@ -124,12 +117,11 @@ describe("ovsdb-tool", () => {
         ["Port", 7],
         ["Switch", 7],
       ]);
-      const other = join(folder, "other.db");
-      await ovsdbTool({ engine: engine === "native" ? "ovsdb-tool" : "native" }).clusterToStandalone({
-        target: other,
-        source: good,
-      });
-      expect(await rowsOfFile(other)).toEqual(rows);
+      for (const other of ENGINES.filter((each) => each !== engine)) {
+        const made = join(folder, "other.db");
+        await ovsdbTool({ engine: other }).clusterToStandalone({ target: made, source: good });
+        expect(await rowsOfFile(made)).toEqual(rows);
+      }
     });
 
     test("tells that a file is one of a member that was removed, which the exit status hides", async () => {
@@ -210,7 +202,7 @@ describe("ovsdb-tool", () => {
     expect(torn.warnings.join("\n")).toMatch(/last write to the file was interrupted/);
   });
 
-  real("keeps sets across a schema change in the log, which older programs would empty", async () => {
+  test("keeps sets across a schema change in the log, which older programs would empty", async () => {
     const [from, to] = [1, 2].map((major) => {
       const ports = { type: { key: "string", min: 0, max: "unlimited" } };
       const columns = { name: { type: "string" }, ports, ...(major === 2 ? { note: { type: "string" } } : {}) };
@@ -227,9 +219,8 @@ describe("ovsdb-tool", () => {
         row: { name, ports: ["set", [`${name}1`, `${name}2`]] },
       });
       await ovsdbTransact(remote, "Lab", [insert("a")] as never);
-      const converted = join(folder, "2.ovsschema");
-      writeFileSync(converted, JSON.stringify(to));
-      await runCommand("ovsdb-client", ["convert", remote, converted]);
+      await using db = await openDatabase("Lab", { remote });
+      await db.convert(to as never);
       await ovsdbTransact(remote, "Lab", [insert("b")] as never);
       copyFileSync(cluster.file(0), file);
     }
@@ -246,18 +237,20 @@ describe("ovsdb-tool", () => {
     const native = join(folder, "native.db");
     await ovsdbTool().clusterToStandalone({ target: native, source: file });
     expect(await portsIn(native)).toEqual(expected);
-    const target = join(folder, "program.db");
-    const program = ovsdbTool({ engine: "ovsdb-tool" });
-    const made = program.clusterToStandalone({ target, source: file });
-    if (appliesSchemaChanges((await program.version()).version)) {
-      await made;
-      expect(await portsIn(target)).toEqual(expected);
-    } else {
-      await expect(made).rejects.toMatchObject({
-        code: "UNSUPPORTED",
-        message: expect.stringContaining("silently empty sets"),
-      });
-      expect(existsSync(target)).toBe(false);
+    if (hasOvs) {
+      const target = join(folder, "program.db");
+      const program = ovsdbTool({ engine: "ovsdb-tool" });
+      const made = program.clusterToStandalone({ target, source: file });
+      if (appliesSchemaChanges((await program.version()).version)) {
+        await made;
+        expect(await portsIn(target)).toEqual(expected);
+      } else {
+        await expect(made).rejects.toMatchObject({
+          code: "UNSUPPORTED",
+          message: expect.stringContaining("silently empty sets"),
+        });
+        expect(existsSync(target)).toBe(false);
+      }
     }
   });
 
@@ -283,14 +276,14 @@ describe("ovsdb-tool", () => {
     });
   });
 
-  real("leaves no file when it is canceled", async () => {
+  test("leaves no file when it is canceled", async () => {
     const folder = temporaryFolder();
     const signal = AbortSignal.abort(new Error("enough"));
     const target = join(folder, "out.db");
     const file = join(temporaryFolder(), "lab.db");
     await ovsdbTool().create({ target: file, schema });
     const address = { localAddress: LOCAL, remoteAddresses: [REMOTE] };
-    for (const engine of ["native", "ovsdb-tool"] as const) {
+    for (const engine of ENGINES) {
       const tool = ovsdbTool({ engine });
       for (const make of [
         () => tool.create({ target, schema }, { signal }),

@@ -105,10 +105,12 @@ describe("control sockets of real servers", () => {
     });
   }
 
-  it.skipIf(realOvs() === "skip")("tells why a socket can't be reached", async () => {
+  it("tells why a socket can't be reached", async () => {
     const absent = join(cluster.dir, "absent.ctl");
     await expect(unixctl(absent).version()).rejects.toMatchObject({ code: "UNREACHABLE" });
-    await expect(unixctlThrough(localRunner(), absent).version()).rejects.toMatchObject({ code: "UNREACHABLE" });
+    // Without ovs-appctl, that is what a runner misses first.
+    const code = realOvs() === "present" ? "UNREACHABLE" : "RUNNER";
+    await expect(unixctlThrough(localRunner(), absent).version()).rejects.toMatchObject({ code });
     // A command that was never sent has no unknown outcome.
     await expect(unixctl(absent).leave(DB)).rejects.toMatchObject({ code: "UNREACHABLE" });
     const noProgram = unixctlThrough(localRunner(), absent, { appctl: ["no-such-appctl"] });

@@ -12,9 +12,10 @@ import {
   temporaryFolder,
   waitFor,
 } from "@ovnha/testkit";
+import { openRecording } from "@ovnha/testkit/recording";
 import { checkCluster, compact, DbFileError, joinCluster } from "../../src/index.ts";
 import { LAB, operations } from "../support/lab.ts";
-import { canonicalValue, ovsdbTool, type Rows, servedRows, toolRows } from "../support/oracle.ts";
+import { canonicalValue, digest, fileRows, ovsdbTool, type Rows, servedRows } from "../support/oracle.ts";
 import { HEALTHY, PLANTED, writeDrawn } from "../support/planted.ts";
 
 const refusal = (promise: Promise<unknown>): Promise<string> =>
@@ -24,13 +25,19 @@ const refusal = (promise: Promise<unknown>): Promise<string> =>
   );
 
 describe("compact", () => {
+  const recorded = openRecording(new URL("../fixtures/compact-answers.json", import.meta.url));
   let folder: string;
   beforeAll(() => {
     folder = temporaryFolder();
   });
   afterAll(() => removeFolder(folder));
 
-  test.skipIf(realOvs() === "skip")("a standalone file becomes what ovsdb-tool compact makes of it", async () => {
+  async function compactedByTool(source: string, name: string): Promise<string> {
+    await ovsdbTool("compact", source, join(folder, name));
+    return join(folder, name);
+  }
+
+  test("a standalone file becomes what ovsdb-tool compact makes of it", async () => {
     await using server = await startStandalone({ schemas: [LAB], listen: "unix" });
     const sure = [{ op: "insert", table: "Node", row: { name: "sure" } }];
     for (const list of [...fc.sample(operations, { numRuns: 60 }), sure])
@@ -42,14 +49,23 @@ describe("compact", () => {
     await server.kill("SIGTERM");
     const before = readFileSync(source);
     const { path, sizeBytes } = await compact({ source, target, comment: "smaller" });
-    const theirs = join(folder, "theirs.db");
-    await ovsdbTool("compact", source, theirs);
-    expect(await toolRows(path)).toEqual(await toolRows(theirs));
-    // The same columns are written, except for comment and date.
-    expect(contentOf(path)).toEqual(contentOf(theirs));
+    expect(await fileRows(path)).toEqual(await fileRows(source));
+    if (realOvs() === "present") {
+      const theirs = await compactedByTool(source, "theirs.db");
+      expect(await fileRows(path)).toEqual(await fileRows(theirs));
+      // The same columns are written, except for comment and date.
+      expect(contentOf(path)).toEqual(contentOf(theirs));
+    }
     expect(sizeBytes).toBeLessThan(before.length);
     expect(readFileSync(source).equals(before)).toBe(true);
     expect(await refusal(compact({ source, target }))).toBe("EXISTS");
+
+    // Every release reads a file of 2.13.
+    const old = join(folder, "old.db");
+    copyFileSync(new URL("../fixtures/versions/2.13.11/standalone.db", import.meta.url), old);
+    const ours = await compact({ source: old, target: join(folder, "old-ours.db") });
+    const ask = async (): Promise<string> => digest(contentOf(await compactedByTool(old, "old-theirs.db")));
+    expect(digest(contentOf(ours.path))).toBe(await recorded("the content of a compacted file of 2.13.11", ask));
   });
 
   test("members that were compacted while they were stopped form their cluster again, and take writes and a new member", async () => {

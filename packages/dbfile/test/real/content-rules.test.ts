@@ -1,10 +1,11 @@
 /** Rows that break a rule together: what we refuse, Open vSwitch starts without; what it leaves out, we count. */
 import { join } from "node:path";
 import fc from "fast-check";
-import { realOvs, removeFolder, temporaryFolder } from "@ovnha/testkit";
+import { removeFolder, temporaryFolder } from "@ovnha/testkit";
+import { openRecording } from "@ovnha/testkit/recording";
 import { afterAll, describe, expect, test } from "vitest";
 import { compact, createCluster, createStandalone, DbFileError, type FileRow } from "../../src/index.ts";
-import { ovsdbTool, serverRows, toolClusterRows, toolRows, type Rows } from "../support/oracle.ts";
+import { digest, ovsdbTool, serverRows, toolClusterRows, toolRows, type Rows } from "../support/oracle.ts";
 
 const to = (refTable: string, refType: "strong" | "weak", min: 0 | 1, max: 1 | "unlimited") => ({
   type: { key: { type: "uuid", refTable, refType }, min, max },
@@ -85,6 +86,7 @@ const content = fc
   .map((tables) => tables.flat());
 
 describe("rows that break a rule together", () => {
+  const recorded = openRecording(new URL("../fixtures/content-verdicts.json", import.meta.url));
   const folder = temporaryFolder();
   let number = 0;
   const path = (): string => join(folder, `${number++}.db`);
@@ -102,14 +104,17 @@ describe("rows that break a rule together", () => {
     }
   }
 
-  test.skipIf(realOvs() === "skip")("the verdict is that of Open vSwitch", { timeout: 120_000 }, async () => {
+  test("the verdict is that of Open vSwitch", { timeout: 120_000 }, async () => {
     const seen = { refused: 0, "left out": 0, whole: 0 };
     for (const rows of fc.sample(content, { seed: 5, numRuns: 60 })) {
       const verdict = await judge(rows);
-      const made = await createStandalone({ path: path(), schema: SCHEMA, rows, check: "none" });
-      const theirs = seen[verdict] < 2 ? await serverRows(made.path, "Zoo") : await toolRows(made.path);
-      const whole = size(theirs) === rows.length && rows.every(({ columns }) => hasAll(links(theirs), columns));
-      expect(size(theirs) === 0 ? "refused" : whole ? "whole" : "left out", JSON.stringify(rows)).toBe(verdict);
+      const theirs = await recorded(`rows ${digest(rows)}`, async () => {
+        const made = await createStandalone({ path: path(), schema: SCHEMA, rows, check: "none" });
+        const read = seen[verdict] < 2 ? await serverRows(made.path, "Zoo") : await toolRows(made.path);
+        const whole = size(read) === rows.length && rows.every(({ columns }) => hasAll(links(read), columns));
+        return size(read) === 0 ? "refused" : whole ? "whole" : "left out";
+      });
+      expect(verdict, JSON.stringify(rows)).toBe(theirs);
       seen[verdict]++;
     }
     for (const [verdict, times] of Object.entries(seen)) expect(times, verdict).toBeGreaterThan(4);
@@ -143,34 +148,30 @@ describe("rows that break a rule together", () => {
     expect(leftOut).toMatchObject({ rows: 1, weakReferences: 0, examples: [expect.stringContaining("table Animal")] });
   });
 
-  test.skipIf(realOvs() === "skip")(
-    "an index of sets: none and the empty text are two values, for Open vSwitch too",
-    async () => {
-      const words = { type: { key: "string", min: 0, max: "unlimited" } };
-      const tables = { Cage: { isRoot: true, indexes: [["words"]], columns: { words } } };
-      const [none, empty]: [FileRow["columns"], FileRow["columns"]] = [{}, { words: ["set", [""]] }];
-      const rows = (...of: FileRow["columns"][]): FileRow[] =>
-        of.map((columns, n) => ({ table: "Cage", uuid: id("c", n), columns }));
-      const made = await createStandalone({ path: path(), schema: { ...SCHEMA, tables }, rows: rows(none, empty) });
-      expect(size(await toolRows(made.path))).toBe(2);
-      const twice = createStandalone({ path: path(), schema: { ...SCHEMA, tables }, rows: rows(empty, empty) });
-      await expect(twice).rejects.toMatchObject({ code: "BAD_TRANSACTION" });
-    },
-  );
+  test("an index of sets: none and the empty text are two values, for Open vSwitch too", async () => {
+    const words = { type: { key: "string", min: 0, max: "unlimited" } };
+    const tables = { Cage: { isRoot: true, indexes: [["words"]], columns: { words } } };
+    const [none, empty]: [FileRow["columns"], FileRow["columns"]] = [{}, { words: ["set", [""]] }];
+    const rows = (...of: FileRow["columns"][]): FileRow[] =>
+      of.map((columns, n) => ({ table: "Cage", uuid: id("c", n), columns }));
+    const made = await createStandalone({ path: path(), schema: { ...SCHEMA, tables }, rows: rows(none, empty) });
+    expect(await recorded("rows of an index of sets", async () => size(await toolRows(made.path)))).toBe(2);
+    const twice = createStandalone({ path: path(), schema: { ...SCHEMA, tables }, rows: rows(empty, empty) });
+    await expect(twice).rejects.toMatchObject({ code: "BAD_TRANSACTION" });
+  });
 
-  test.skipIf(realOvs() === "skip")(
-    "a cluster's file, and a file that is compacted, are held to the same",
-    async () => {
-      const rows: FileRow[] = [{ table: "Guard", uuid: id("e", 0), columns: { cage: ref("c", 3) } }];
-      const of = { schema: SCHEMA, rows, localAddress: "tcp:127.0.0.1:6643" };
-      await expect(createCluster({ path: path(), ...of })).rejects.toMatchObject({ code: "BAD_TRANSACTION" });
-      const loose = await createCluster({ path: path(), ...of, check: "none" });
-      expect(size((await toolClusterRows(loose.path)) as Rows)).toBe(0);
-      const standalone = await createStandalone({ path: path(), schema: SCHEMA, rows, check: "none" });
-      await expect(compact({ source: standalone.path, target: path() })).rejects.toMatchObject({
-        code: "BAD_TRANSACTION",
-      });
-      expect((await ovsdbTool("compact", standalone.path)).code).toBe(0);
-    },
-  );
+  test("a cluster's file, and a file that is compacted, are held to the same", async () => {
+    const rows: FileRow[] = [{ table: "Guard", uuid: id("e", 0), columns: { cage: ref("c", 3) } }];
+    const of = { schema: SCHEMA, rows, localAddress: "tcp:127.0.0.1:6643" };
+    await expect(createCluster({ path: path(), ...of })).rejects.toMatchObject({ code: "BAD_TRANSACTION" });
+    const loose = await createCluster({ path: path(), ...of, check: "none" });
+    const rowsRead = async (): Promise<number> => size((await toolClusterRows(loose.path)) as Rows);
+    expect(await recorded("rows of a member with a broken reference", rowsRead)).toBe(0);
+    const standalone = await createStandalone({ path: path(), schema: SCHEMA, rows, check: "none" });
+    await expect(compact({ source: standalone.path, target: path() })).rejects.toMatchObject({
+      code: "BAD_TRANSACTION",
+    });
+    const exit = async (): Promise<number> => (await ovsdbTool("compact", standalone.path)).code;
+    expect(await recorded("compact with a broken reference", exit)).toBe(0);
+  });
 });

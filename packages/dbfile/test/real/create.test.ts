@@ -4,6 +4,7 @@ import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import {
+  fileFact,
   freePort,
   OvsdbServer,
   rawCall,
@@ -13,17 +14,18 @@ import {
   temporaryFolder,
   waitFor,
 } from "@ovnha/testkit";
-import { createCluster, createStandalone, DbFileError, type FileRow, joinCluster, lockState } from "../../src/index.ts";
-import { LAB, operations } from "../support/lab.ts";
+import { openRecording } from "@ovnha/testkit/recording";
 import {
-  ovsdbTool,
-  type Rows,
-  servedRows,
-  serverRows,
-  toolCheck,
-  toolClusterRows,
-  toolRows,
-} from "../support/oracle.ts";
+  checkCluster,
+  createCluster,
+  createStandalone,
+  DbFileError,
+  type FileRow,
+  joinCluster,
+  lockState,
+} from "../../src/index.ts";
+import { LAB, operations } from "../support/lab.ts";
+import { digest, fileRows, ovsdbTool, type Rows, servedRows, serverRows, toolCheck } from "../support/oracle.ts";
 
 const code = (promise: Promise<unknown>): Promise<string> =>
   promise.then(
@@ -31,7 +33,13 @@ const code = (promise: Promise<unknown>): Promise<string> =>
     (error: unknown) => (error instanceof DbFileError ? error.code : String(error)),
   );
 
+const hasOvs = realOvs() === "present";
+
+/** The kernel does not report who has the lock of an embedded server. */
+const heldBy = (server: OvsdbServer): object => (hasOvs ? { state: "held", pid: server.pid } : { state: "held" });
+
 describe("files made for real servers", () => {
+  const recorded = openRecording(new URL("../fixtures/create-answers.json", import.meta.url));
   let folder: string;
   let rows: FileRow[];
   let expected: Rows;
@@ -50,27 +58,30 @@ describe("files made for real servers", () => {
   });
   afterAll(() => removeFolder(folder));
 
-  test.skipIf(realOvs() === "skip")("a standalone file", async () => {
+  test("a standalone file", async () => {
     const made = await createStandalone({ path: path(), schema: LAB, rows, comment: "made\nhere" });
     expect(made.rows.get("Node")).toBe(Object.keys(expected["Node"] ?? {}).length);
     expect(made.sizeBytes).toBe(statSync(made.path).size);
     expect(statSync(made.path).mode & 0o777).toBe(0o640);
-    expect(await toolRows(made.path)).toEqual(expected);
+    expect(await fileRows(made.path)).toEqual(expected);
     expect(await serverRows(made.path, "Lab")).toEqual(expected);
-    expect((await ovsdbTool("show-log", made.path)).stdout).toContain("made");
+    expect(readFileSync(made.path, "utf8")).toContain('"_comment":"made\\nhere"');
+    if (hasOvs) expect((await ovsdbTool("show-log", made.path)).stdout).toContain("made");
   });
 
-  test.skipIf(realOvs() === "skip")("an empty standalone file is what ovsdb-tool makes", async () => {
+  test("an empty standalone file is what ovsdb-tool makes", async () => {
     const schema = join(folder, "lab.ovsschema");
     writeFileSync(schema, JSON.stringify(LAB));
-    const theirs = path();
-    await ovsdbTool("create", theirs, schema);
-    const ours = await createStandalone({ path: path(), schema: LAB });
-    const body = (file: string): unknown => JSON.parse(readFileSync(file, "utf8").split("\n")[1] ?? "");
-    expect(body(ours.path)).toEqual(body(theirs));
+    const body = (file: string): string => digest(JSON.parse(readFileSync(file, "utf8").split("\n")[1] ?? ""));
+    const theirs = await recorded("the record of an empty file", async () => {
+      const file = path();
+      await ovsdbTool("create", file, schema);
+      return body(file);
+    });
+    expect(body((await createStandalone({ path: path(), schema: LAB })).path)).toBe(theirs);
   });
 
-  test.skipIf(realOvs() === "skip")("a cluster of three, from rows, with ids and a timer of our choice", async () => {
+  test("a cluster of three, from rows, with ids and a timer of our choice", async () => {
     const addresses = [];
     for (let member = 0; member < 3; member++) addresses.push(`tcp:127.0.0.1:${await freePort()}`);
     const [first = "", second = "", third = ""] = addresses;
@@ -83,16 +94,16 @@ describe("files made for real servers", () => {
       electionTimerMs: 1500,
       clusterId,
     });
-    expect((await ovsdbTool("db-cid", made.path)).stdout.trim()).toBe(clusterId);
-    expect((await ovsdbTool("db-sid", made.path)).stdout.trim()).toBe(made.serverId);
-    expect((await toolCheck([made.path])).stderr).toBe("");
-    expect(await toolClusterRows(made.path)).toEqual(expected);
+    expect(await fileFact("db-cid", made.path)).toBe(clusterId);
+    expect(await fileFact("db-sid", made.path)).toBe(made.serverId);
+    if (hasOvs) expect((await toolCheck([made.path])).stderr).toBe("");
+    expect(await fileRows(made.path)).toEqual(expected);
     const joining = [
       await joinCluster({ path: path(), name: "Lab", localAddress: second, remotes: [first], clusterId }),
       await joinCluster({ path: path(), name: "Lab", localAddress: third, remotes: [first, second, first] }),
     ];
-    expect((await ovsdbTool("db-cid", joining[0]?.path ?? "")).stdout.trim()).toBe(clusterId);
-    expect((await ovsdbTool("db-cid", joining[1]?.path ?? "")).code).toBe(2);
+    expect(await fileFact("db-cid", joining[0]?.path ?? "")).toBe(clusterId);
+    if (hasOvs) expect((await ovsdbTool("db-cid", joining[1]?.path ?? "")).code).toBe(2);
     const servers: OvsdbServer[] = [];
     try {
       for (const file of [made.path, ...joining.map((each) => each.path)]) {
@@ -110,14 +121,15 @@ describe("files made for real servers", () => {
         // Every column is persistent in a cluster; what was ephemeral before starts at its default.
         expect(await servedRows(server.unix, "Lab")).toEqual(expected);
         expect(await status()).toContain("Election timer: 1500");
-        expect(await lockState(server.spec.databases[0] ?? "")).toMatchObject({ state: "held", pid: server.pid });
+        expect(await lockState(server.spec.databases[0] ?? "")).toMatchObject(heldBy(server));
       }
     } finally {
       for (const server of servers) await server[Symbol.asyncDispose]();
     }
     expect(await lockState(made.path)).toEqual({ state: "free" });
     const files = [made.path, ...joining.map((each) => each.path)];
-    expect(await toolCheck(files)).toMatchObject({ code: 0, stderr: "" });
+    expect((await checkCluster(files)).sound).toBe(true);
+    if (hasOvs) expect(await toolCheck(files)).toMatchObject({ code: 0, stderr: "" });
   });
 
   test("nothing is overwritten, and nothing is left behind", async () => {
@@ -168,61 +180,48 @@ describe("files made for real servers", () => {
     expect(await code(createStandalone({ path: path(), schema, rows: twice }))).toBe("BAD_TRANSACTION");
   });
 
-  test.skipIf(realOvs() === "skip")("of two that make the same file at once, one wins", async () => {
+  test("of two that make the same file at once, one wins", async () => {
     const target = path();
     const done = await Promise.all(
       Array.from({ length: 8 }, () => code(createStandalone({ path: target, schema: LAB, rows }))),
     );
     expect(done.filter((each) => each === "done")).toHaveLength(1);
     expect(done.filter((each) => each === "EXISTS")).toHaveLength(7);
-    expect(await toolRows(target)).toEqual(expected);
+    expect(await fileRows(target)).toEqual(expected);
   });
 
-  test.skipIf(realOvs() === "skip")(
-    "a name that a running server holds is refused even when its file is gone",
-    async () => {
-      const { path: target } = await createStandalone({ path: path(), schema: LAB });
-      await using server = await startStandalone({ databaseFiles: [target], listen: "unix" });
-      expect(await lockState(target)).toMatchObject({ state: "held", pid: server.pid });
-      const away = `${target}.away`;
-      renameSync(target, away);
-      expect(await code(createStandalone({ path: target, schema: LAB }))).toBe("LOCKED");
-      expect(existsSync(target)).toBe(false);
-      const alias = path();
-      symlinkSync(target, alias);
-      expect(await lockState(alias)).toMatchObject({ state: "held", pid: server.pid });
-      await server.kill("SIGTERM");
-      expect(await lockState(target)).toEqual({ state: "free" });
-    },
-  );
+  test("a name that a running server holds is refused even when its file is gone", async () => {
+    const { path: target } = await createStandalone({ path: path(), schema: LAB });
+    await using server = await startStandalone({ databaseFiles: [target], listen: "unix" });
+    expect(await lockState(target)).toMatchObject(heldBy(server));
+    const away = `${target}.away`;
+    renameSync(target, away);
+    expect(await code(createStandalone({ path: target, schema: LAB }))).toBe("LOCKED");
+    expect(existsSync(target)).toBe(false);
+    const alias = path();
+    symlinkSync(target, alias);
+    expect(await lockState(alias)).toMatchObject(heldBy(server));
+    await server.kill("SIGTERM");
+    expect(await lockState(target)).toEqual({ state: "free" });
+  });
 
-  test.skipIf(realOvs() === "skip")(
-    "addresses that ovsdb-tool refuses are refused, and also those that no server can reach",
-    async () => {
-      const schema = join(folder, "lab2.ovsschema");
-      writeFileSync(schema, JSON.stringify(LAB));
-      const besides: string[] = [];
-      for (const address of [
-        ...["tcp:127.0.0.1:6643", "ssl:[::1]:6643", "unix:x", "tcp:[fe80::1]:1", "tcp:[::ffff:1.2.3.4]:65535"],
-        ...[
-          "tcp:127.0.0.1",
-          "tcp:1.2.3.4:0",
-          "tcp:1.2.3.4:65536",
-          "tcp:[::1:6643",
-          "tcp:::1:6643",
-          "ptcp:6643",
-          "unix:",
-        ],
-        ...["", "tcp:[1::2::3]:1", "tcp:[12345::]:1", "tcp:127.0.0.1:x", "udp:1.2.3.4:5", "tcp:[]:1", "tcp::1"],
-      ]) {
-        const theirs = await ovsdbTool("create-cluster", path(), schema, address);
-        const ours = await code(createCluster({ path: path(), schema: LAB, localAddress: address }));
-        if (theirs.code === 0 && ours !== "done") besides.push(address);
-        else expect([address, ours]).toEqual([address, theirs.code === 0 ? "done" : "ARGUMENT"]);
-      }
-      expect(besides).toEqual(["tcp:1.2.3.4:0", "unix:", "tcp:[]:1", "tcp::1"]);
-    },
-  );
+  test("addresses that ovsdb-tool refuses are refused, and also those that no server can reach", async () => {
+    const schema = join(folder, "lab2.ovsschema");
+    writeFileSync(schema, JSON.stringify(LAB));
+    const besides: string[] = [];
+    for (const address of [
+      ...["tcp:127.0.0.1:6643", "ssl:[::1]:6643", "unix:x", "tcp:[fe80::1]:1", "tcp:[::ffff:1.2.3.4]:65535"],
+      ...["tcp:127.0.0.1", "tcp:1.2.3.4:0", "tcp:1.2.3.4:65536", "tcp:[::1:6643", "tcp:::1:6643", "ptcp:6643", "unix:"],
+      ...["", "tcp:[1::2::3]:1", "tcp:[12345::]:1", "tcp:127.0.0.1:x", "udp:1.2.3.4:5", "tcp:[]:1", "tcp::1"],
+    ]) {
+      const ask = async (): Promise<number> => (await ovsdbTool("create-cluster", path(), schema, address)).code;
+      const theirs = await recorded(`create-cluster at ${address}`, ask);
+      const ours = await code(createCluster({ path: path(), schema: LAB, localAddress: address }));
+      if (theirs === 0 && ours !== "done") besides.push(address);
+      else expect([address, ours]).toEqual([address, theirs === 0 ? "done" : "ARGUMENT"]);
+    }
+    expect(besides).toEqual(["tcp:1.2.3.4:0", "unix:", "tcp:[]:1", "tcp::1"]);
+  });
 });
 
 async function selectAll(remote: string): Promise<FileRow[]> {

@@ -1,18 +1,14 @@
-/** Files of random histories on real servers: the same rows and the same verdicts as ovsdb-tool and ovsdb-server. */
+/** Files of random histories on real servers, new and recorded: the same rows and the same verdicts as ovsdb-tool and ovsdb-server. */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { realOvs, removeFolder, temporaryFolder } from "@ovnha/testkit";
+import { openRecording } from "@ovnha/testkit/recording";
 import { checkCluster, compact, createCluster, type FileFindingCode, rank } from "../../src/index.ts";
-import {
-  clusterHistory,
-  type MadeCluster,
-  playCluster,
-  playStandalone,
-  standaloneHistory,
-} from "../support/histories.ts";
-import { type Rows, serverRows, toolCheck, toolClusterRows, toolRows } from "../support/oracle.ts";
+import type { MadeCluster } from "../support/histories.ts";
+import { fileRows, type Rows, serverRows, toolCheck } from "../support/oracle.ts";
+import { type Asked, checkStandalones, clusterHistories } from "../support/recorded-histories.ts";
 
 /** Ephemeral columns are in no file. */
 function persistent(rows: Rows): Rows {
@@ -21,7 +17,8 @@ function persistent(rows: Rows): Rows {
   return rows;
 }
 
-describe.skipIf(realOvs() === "skip")("random histories", () => {
+describe("random histories", () => {
+  const recorded = openRecording(new URL("../fixtures/histories/verdicts.json", import.meta.url));
   let root: string;
   let folders = 0;
   const folder = (): string => {
@@ -35,43 +32,45 @@ describe.skipIf(realOvs() === "skip")("random histories", () => {
   afterAll(() => removeFolder(root));
 
   test("a standalone file, compacted or made into a cluster, keeps its rows", async () => {
-    const property = fc.asyncProperty(standaloneHistory, async (history) => {
+    await checkStandalones(folder, recorded, 6, async ({ files, rows }) => {
       const dir = folder();
-      const { files, rows } = await playStandalone(history, dir);
       const [file = ""] = files;
-      expect(await toolRows(file)).toEqual(persistent(rows));
+      expect(await fileRows(file)).toEqual(persistent(rows));
       const compacted = await compact({ source: file, target: join(dir, "compacted.db") });
-      expect(await toolRows(compacted.path)).toEqual(rows);
+      expect(await fileRows(compacted.path)).toEqual(rows);
       expect(await serverRows(compacted.path, "Lab")).toEqual(rows);
       const member = await createCluster({
         path: join(dir, "member.db"),
         source: file,
         localAddress: "tcp:127.0.0.1:6643",
       });
-      expect(await toolClusterRows(member.path)).toEqual(rows);
+      expect(await fileRows(member.path)).toEqual(rows);
     });
-    await fc.assert(property, { numRuns: 6, endOnFailure: true });
   }, 240_000);
 
   describe("of clusters of three", { timeout: 240_000 }, () => {
-    const made: MadeCluster[] = [];
+    let made: Asked<MadeCluster>[];
+    const exitOf = (files: readonly string[]) => async (): Promise<number> => (await toolCheck(files)).code;
     beforeAll(async () => {
-      const play = async (history: fc.Arbitrary<Parameters<typeof playCluster>[0]>): Promise<void> => {
-        for (const each of fc.sample(history, { numRuns: 2 })) made.push(await playCluster(each, folder()));
-      };
-      await play(clusterHistory);
+      made = await clusterHistories(folder, recorded);
     }, 240_000);
 
     test("healthy files are found to be healthy, by both", async () => {
-      for (const { files } of made) {
+      for (const { files, ask } of made) {
         const check = await checkCluster(files);
-        const theirs = await toolCheck(files);
+        const theirs = await ask("healthy files", async () => {
+          const { code, stdout, stderr } = await toolCheck(files);
+          return {
+            code,
+            stderr,
+            truncations: stdout.split("\n").filter((line) => line.includes("truncates log")).length,
+          };
+        });
         // The log of a leader that was cut off is truncated, unless it was compacted since.
         expect(check.findings.filter(({ code }) => code !== "TRUNCATED_LOG")).toEqual([]);
         expect(theirs).toMatchObject({ code: 0, stderr: "" });
         expect(check.ovsdbToolExit).toBe(0);
-        const lines = theirs.stdout.split("\n").filter((line) => line.includes("truncates log"));
-        expect(check.findings).toHaveLength(lines.length);
+        expect(check.findings).toHaveLength(theirs.truncations);
       }
     });
 
@@ -86,13 +85,13 @@ describe.skipIf(realOvs() === "skip")("random histories", () => {
           includeUncommitted: true,
           localAddress: "tcp:127.0.0.1:1",
         });
-        expect(await toolClusterRows(path)).toEqual(rows);
+        expect(await fileRows(path)).toEqual(rows);
         for (const { loses } of ranked) for (const { committed } of loses) expect(committed).toBe(0);
       }
     });
 
     test("who was kicked or has left is told apart, and is not to be started from", async () => {
-      for (const { files, gone } of made) {
+      for (const { files, gone, ask } of made) {
         if (gone === undefined) throw new Error("every history ends with a removal");
         const all = [gone.file, ...files];
         const { best, files: ranked, check } = await rank(all);
@@ -105,13 +104,13 @@ describe.skipIf(realOvs() === "skip")("random histories", () => {
         expect(ranked.find(({ path }) => path === gone.file)).toMatchObject({ rank: undefined, fitness });
         expect(files).toContain(best?.path);
         // ovsdb-tool says nothing of the one, and a line of the other; it exits 0 for both.
-        expect((await toolCheck(all)).code).toBe(0);
+        expect(await ask("with the file of who is gone", exitOf(all))).toBe(0);
         expect(check.ovsdbToolExit).toBe(0);
       }
     });
 
     test("entries that a leader wrote alone are not worth more than what was committed later", async () => {
-      for (const { files, cutOff } of made) {
+      for (const { files, cutOff, ask } of made) {
         if (cutOff === undefined) throw new Error("every history cuts a leader off");
         const member = Number(/(\d)\.db$/.exec(cutOff.file)?.[1]);
         const all = [cutOff.file, ...files.filter((file) => !file.endsWith(`end${member}.db`))];
@@ -119,12 +118,21 @@ describe.skipIf(realOvs() === "skip")("random histories", () => {
         expect(best?.path).not.toBe(cutOff.file);
         expect(ranked.at(-1)).toMatchObject({ path: cutOff.file });
         expect(check.findings.filter(({ severity }) => severity === "error")).toEqual([]);
-        expect(check.ovsdbToolExit).toBe((await toolCheck(all)).code);
+        expect(check.ovsdbToolExit).toBe(await ask("with the file of who was cut off", exitOf(all)));
       }
     });
 
     test("cut and flipped files get the same verdict as from ovsdb-tool, and never a crash", async () => {
-      const [{ files } = { files: [] }] = made;
+      const [first, last] = [made[0], made.at(-1)];
+      if (first === undefined || last === undefined) throw new Error("no history");
+      await compareDamaged(last, { numRuns: 40, seed: 1 });
+      if (realOvs() === "present") await compareDamaged(first, { numRuns: 150 });
+    });
+
+    async function compareDamaged(
+      { files, ask }: Asked<MadeCluster>,
+      runs: { numRuns: number; seed?: number },
+    ): Promise<void> {
       const dir = folder();
       const [file = "", ...others] = files;
       const bytes = readFileSync(file);
@@ -137,7 +145,7 @@ describe.skipIf(realOvs() === "skip")("random histories", () => {
           return { what: `bit ${bit} of byte ${at} flipped`, bytes: flipped };
         }),
         fc.tuple(position, fc.uint8Array({ minLength: 1, maxLength: 40 })).map(([at, noise]) => ({
-          what: `noise at ${at}`,
+          what: `noise ${Buffer.from(noise).toString("base64")} at ${at}`,
           bytes: Buffer.concat([bytes.subarray(0, at), noise, bytes.subarray(at)]),
         })),
       );
@@ -145,12 +153,12 @@ describe.skipIf(realOvs() === "skip")("random histories", () => {
       const property = fc.asyncProperty(damage, async ({ what, bytes: damaged }) => {
         writeFileSync(target, damaged);
         const all = [target, ...others];
-        const theirs = await toolCheck(all);
+        const theirs = await ask(what, exitOf(all));
         const ours = await checkCluster(all);
-        expect({ what, exit: ours.ovsdbToolExit }).toEqual({ what, exit: theirs.code });
+        expect({ what, exit: ours.ovsdbToolExit }).toEqual({ what, exit: theirs });
       });
-      await fc.assert(property, { numRuns: 150, endOnFailure: true });
-    });
+      await fc.assert(property, { ...runs, endOnFailure: true });
+    }
 
     test("a compacted member goes on where it was", async () => {
       for (const { files, rows } of made) {
@@ -159,7 +167,7 @@ describe.skipIf(realOvs() === "skip")("random histories", () => {
           const { path } = await compact({ source, target: join(dir, `compacted${at}.db`) });
           const all = files.map((file) => (file === source ? path : file));
           expect((await checkCluster(all)).findings.filter(({ code }) => code !== "TRUNCATED_LOG")).toEqual([]);
-          expect(await toolCheck(all)).toMatchObject({ code: 0 });
+          if (realOvs() === "present") expect(await toolCheck(all)).toMatchObject({ code: 0 });
           const before = (await checkCluster([source])).files[0];
           const after = (await checkCluster([path])).files[0];
           for (const key of [
@@ -173,7 +181,7 @@ describe.skipIf(realOvs() === "skip")("random histories", () => {
             "serverId",
           ] as const)
             expect({ [key]: after?.[key] }).toEqual({ [key]: before?.[key] });
-          if (before?.commitIndex === before?.lastIndex) expect(await toolClusterRows(path)).toEqual(rows);
+          if (before?.commitIndex === before?.lastIndex) expect(await fileRows(path)).toEqual(rows);
         }
       }
     });

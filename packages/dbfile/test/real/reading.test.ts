@@ -1,10 +1,12 @@
 /** Files that real servers wrote in random histories, read by us and by Open vSwitch: the same rows, the same records. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import fc from "fast-check";
 import type { AnyRow } from "@ovnha/ovsdb/core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { ovsVersion, realOvs, removeFolder, temporaryFolder } from "@ovnha/testkit";
+import { EMBEDDED_VERSION } from "@ovnha/testkit/environment";
+import { openRecording } from "@ovnha/testkit/recording";
 import {
   clusterToStandalone,
   type DatabaseContent,
@@ -18,14 +20,9 @@ import {
   type RowChange,
   type TableRows,
 } from "../../src/index.ts";
-import {
-  clusterHistory,
-  type MadeCluster,
-  playCluster,
-  playStandalone,
-  standaloneHistory,
-} from "../support/histories.ts";
-import { canonicalValue, ovsdbTool, type Rows, serverRows, toolReading, toolRows } from "../support/oracle.ts";
+import type { MadeCluster } from "../support/histories.ts";
+import { canonicalValue, digest, fileRows, ovsdbTool, type Rows, serverRows, toolReading } from "../support/oracle.ts";
+import { type Asked, checkStandalones, clusterHistories } from "../support/recorded-histories.ts";
 
 /** Rows as the oracle writes them. */
 function rowsOf({ tables }: DatabaseContent): Rows {
@@ -98,7 +95,8 @@ async function historiesByReplay(file: string, first: number, last: number): Pro
   return changes;
 }
 
-describe.skipIf(realOvs() === "skip")("files of random histories", () => {
+describe("files of random histories", () => {
+  const recorded = openRecording(new URL("../fixtures/histories/readings.json", import.meta.url));
   let root: string;
   let folders = 0;
   const folder = (): string => {
@@ -112,28 +110,29 @@ describe.skipIf(realOvs() === "skip")("files of random histories", () => {
   afterAll(() => removeFolder(root));
 
   test("a standalone file has the rows that were served; cut anywhere, those that ovsdb-server still finds", async () => {
-    const property = fc.asyncProperty(
-      standaloneHistory,
-      fc.double({ min: 0, max: 1, noNaN: true }),
-      async (steps, part) => {
-        const dir = folder();
-        const { files, rows } = await playStandalone(steps, dir);
-        const [file = ""] = files;
-        expect(rowsOf((await replay(file)).content)).toEqual(persistent(rows));
-        const bytes = readFileSync(file);
-        const schemaEnd = bytes.indexOf("\nOVSDB JSON") + 1 || bytes.length;
-        const cut = join(dir, "cut.db");
+    await checkStandalones(folder, recorded, 4, async ({ files, rows, ask }, isRecorded) => {
+      const [file = ""] = files;
+      expect(rowsOf((await replay(file)).content)).toEqual(persistent(rows));
+      const bytes = readFileSync(file);
+      const schemaEnd = bytes.indexOf("\nOVSDB JSON") + 1 || bytes.length;
+      const cut = join(folder(), "cut.db");
+      for (const part of isRecorded ? [0, 0.3, 0.6, 0.9] : fc.sample(fc.double({ min: 0, max: 1, noNaN: true }), 1)) {
         writeFileSync(cut, bytes.subarray(0, schemaEnd + Math.floor((bytes.length - schemaEnd) * part)));
-        expect(rowsOf((await replay(cut)).content)).toEqual(await serverRows(cut, "Lab"));
-      },
-    );
-    await fc.assert(property, { numRuns: 4, endOnFailure: true });
+        const ours = rowsOf((await replay(cut)).content);
+        const theirs = await ask(`rows when cut at ${part}`, async () => {
+          const served = await serverRows(cut, "Lab");
+          expect(ours, `cut at ${part}`).toEqual(served);
+          return digest(served);
+        });
+        expect(digest(ours), `cut at ${part}`).toBe(theirs);
+      }
+    });
   }, 240_000);
 
   describe("of clusters of three", { timeout: 240_000 }, () => {
-    const made: MadeCluster[] = [];
+    let made: Asked<MadeCluster>[];
     beforeAll(async () => {
-      for (const steps of fc.sample(clusterHistory, { numRuns: 2 })) made.push(await playCluster(steps, folder()));
+      made = await clusterHistories(folder, recorded);
     }, 240_000);
 
     test("every member's committed rows are a state of the cluster, the furthest one's the rows that were served", async () => {
@@ -164,29 +163,33 @@ describe.skipIf(realOvs() === "skip")("files of random histories", () => {
           const { index, records } = await clusterToStandalone(file, target);
           const replayed = await replay(file);
           expect(replayed.index).toBe(index);
-          expect(await toolRows(target)).toEqual(rowsOf(replayed.content));
+          expect(await fileRows(target)).toEqual(rowsOf(replayed.content));
           expect(bodies(target)).toHaveLength(records);
           expect((await diff(file, target)).isSame).toBe(true);
           expect(await inspect(target)).toMatchObject({ damage: undefined, refusal: undefined, records });
         }
         const served = join(folder(), "served.db");
         await clusterToStandalone(files[0] ?? "", served);
-        expect(await serverRows(served, "Lab")).toEqual(await toolRows(served));
+        expect(await serverRows(served, "Lab")).toEqual(await fileRows(served));
       }
     });
 
     test("as ovsdb-tool, the records are ovsdb-tool's", async () => {
-      for (const { files, cutOff, gone } of made) {
+      for (const { files, cutOff, gone, ask } of made) {
         for (const file of [...files, cutOff?.file ?? "", gone?.file ?? ""]) {
           const dir = folder();
           const [ours, theirs] = [join(dir, "ours.db"), join(dir, "theirs.db")];
-          await clusterToStandalone(file, ours, { asOvsdbTool: ovsVersion() ?? true });
-          expect((await ovsdbTool("cluster-to-standalone", theirs, file)).code).toBe(0);
-          expect(bodies(ours)).toEqual(bodies(theirs));
-          // Releases that do not begin anew at a conversion may make a file that they themselves cannot read.
-          expect(await toolReading(ours)).toEqual(await toolReading(theirs));
-          if (bodies(ours).includes("converted")) continue;
-          expect(readFileSync(ours)).toHaveLength(readFileSync(theirs).length);
+          await clusterToStandalone(file, ours, { asOvsdbTool: ovsVersion() ?? EMBEDDED_VERSION });
+          const records = await ask(`records made of ${basename(file)}`, async () => {
+            expect((await ovsdbTool("cluster-to-standalone", theirs, file)).code).toBe(0);
+            expect(bodies(ours)).toEqual(bodies(theirs));
+            // Releases that do not begin anew at a conversion may make a file that they themselves cannot read.
+            expect(await toolReading(ours)).toEqual(await toolReading(theirs));
+            if (!bodies(ours).includes("converted"))
+              expect(readFileSync(ours)).toHaveLength(readFileSync(theirs).length);
+            return digest(bodies(theirs));
+          });
+          expect(digest(bodies(ours)), file).toBe(records);
         }
       }
     });
@@ -195,7 +198,7 @@ describe.skipIf(realOvs() === "skip")("files of random histories", () => {
       for (const { cutOff } of made) {
         if (cutOff === undefined) throw new Error("every history cuts a leader off");
         const names = async (file: string): Promise<unknown[]> =>
-          Object.values((await toolRows(file))["Node"] ?? {}).map(({ name }) => name?.[0]);
+          Object.values((await fileRows(file))["Node"] ?? {}).map(({ name }) => name?.[0]);
         const dir = folder();
         const { uncommitted } = await clusterToStandalone(cutOff.file, join(dir, "ours.db"));
         expect(uncommitted).toBeGreaterThan(0);
@@ -248,9 +251,9 @@ describe.skipIf(realOvs() === "skip")("files of random histories", () => {
         const good: string[] = [];
         for await (const record of readRecords(source)) if (record.type !== "damage") good.push(JSON.stringify(record));
         expect(good).toEqual(whole.slice(0, good.length));
-        expect(await toolRows(target)).toEqual(rowsOf((await replay(source)).content));
+        expect(await fileRows(target)).toEqual(rowsOf((await replay(source)).content));
       });
-      await fc.assert(property, { numRuns: 60, endOnFailure: true });
+      await fc.assert(property, { numRuns: realOvs() === "present" ? 60 : 20, endOnFailure: true });
     });
   });
 });

@@ -1,9 +1,10 @@
 /** What Open vSwitch says of a file: its rows and its verdicts. */
 import { execFile } from "node:child_process";
-import { randomBytes } from "node:crypto";
+import { createHash, randomBytes } from "node:crypto";
 import { copyFileSync, openSync, readSync, closeSync, readFileSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { rawCall, type RawJson, startStandalone } from "@ovnha/testkit";
+import { rawCall, type RawJson, realOvs, startStandalone } from "@ovnha/testkit";
+import { toStandalone } from "@ovnha/testkit/ovsdb-tool";
 
 export type Ran = { readonly code: number; readonly stdout: string; readonly stderr: string };
 
@@ -97,6 +98,24 @@ export async function serverRows(file: string, database: string): Promise<Rows> 
   copyFileSync(file, copy);
   await using server = await startStandalone({ databaseFiles: [copy], listen: "unix" });
   return await servedRows(server.unix, database);
+}
+
+/** The rows of a standalone or a member's file: by ovsdb-tool, and by the embedded server where that is not installed. */
+export async function fileRows(file: string): Promise<Rows> {
+  const { magic, json } = firstRecord(file);
+  if (magic === "JSON") return realOvs() === "present" ? toolRows(file) : serverRows(file, String(json["name"]));
+  const standalone = `${file}.standalone-${randomBytes(4).toString("hex")}`;
+  await toStandalone(standalone, file);
+  return fileRows(standalone);
+}
+
+/** A short text for a recording, which is the same for equal JSON values, whatever the order of their members. */
+export function digest(value: unknown): string {
+  const sorted = (_name: string, inner: unknown): unknown =>
+    typeof inner === "object" && inner !== null && !Array.isArray(inner)
+      ? Object.fromEntries(Object.entries(inner).sort(([a], [b]) => (a < b ? -1 : 1)))
+      : inner;
+  return createHash("sha1").update(JSON.stringify(value, sorted)).digest("hex").slice(0, 12);
 }
 
 /** `ovsdb-tool check-cluster` on these files. */
