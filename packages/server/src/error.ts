@@ -40,3 +40,11 @@ export function constraintViolation(details: string): OperationError {
 export function exhausted(details: string): OperationError {
   return new OperationError("resources exhausted", details);
 }
+
+/** Returns what a client is told of something that was thrown. @throws whatever is a defect of the server. */
+export function refusal(error: unknown): OperationError {
+  if (error instanceof OperationError) return error;
+  // A short request can give many rows the same long value, and their text is then longer than a string can be.
+  if (error instanceof RangeError) return exhausted(`the transaction is too large (${error.message}); split it`);
+  throw error;
+}

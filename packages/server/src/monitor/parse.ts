@@ -19,13 +19,14 @@ export function parseMonitor(requests: Json, database: Database, version: Monito
     if (table === undefined) throw syntaxError(undefined, `no table named ${name}`);
     const monitored: MonitoredTable = { table, columns: [], kinds: new Set(), condition: [] };
     tables.set(name, monitored);
-    for (const request of Array.isArray(json) ? (json as readonly Json[]) : [json])
-      addRequest(monitored, request, version);
+    const all = Array.isArray(json) ? (json as readonly Json[]) : [json];
+    monitored.condition = all.map((request) => addRequest(monitored, request, version))[0] ?? [];
   }
   return tables;
 }
 
-function addRequest(monitored: MonitoredTable, json: Json, version: MonitorVersion): void {
+/** Returns its condition. Of several requests for one table, only that of the first counts. */
+function addRequest(monitored: MonitoredTable, json: Json, version: MonitorVersion): readonly Clause[] {
   const { table } = monitored;
   const members = new Members(json, `table ${table.schema.name}`);
   const where = version === 1 ? undefined : members.optional("where", "array");
@@ -42,7 +43,7 @@ function addRequest(monitored: MonitoredTable, json: Json, version: MonitorVersi
       throw syntaxError(columns, `column ${column.name} mentioned more than once`);
     monitored.columns.push({ column, kinds });
   }
-  monitored.condition = where === undefined ? [] : parseCondition(where, table);
+  return parseCondition(where ?? [], table);
 }
 
 function parseSelect(json: Json, table: Table): Kind[] {
@@ -70,7 +71,7 @@ function parseNames(json: readonly Json[], table: Table): Column[] {
 export function parseConditions(
   requests: Json,
   database: Database,
-  tables: ReadonlyMap<string, MonitoredTable>,
+  { tables, version }: { readonly tables: ReadonlyMap<string, MonitoredTable>; readonly version: MonitorVersion },
 ): Map<MonitoredTable, readonly Clause[]> {
   if (!isObject(requests)) throw syntaxError(undefined, "monitor-cond-change-requests must be object");
   const found = new Map<MonitoredTable, readonly Clause[]>();
@@ -86,7 +87,8 @@ export function parseConditions(
       const wrong = members.finish();
       if (wrong !== undefined) throw wrong;
       if (columns !== undefined) throw syntaxError(request, "changing columns is unsupported");
-      found.set(monitored, parseCondition(where ?? [], monitored.table));
+      // A plain `monitor` has no conditions, and ovsdb-server does not even read them.
+      if (version > 1) found.set(monitored, parseCondition(where ?? [], monitored.table));
     }
   }
   return found;

@@ -4,13 +4,13 @@ import { syntaxError } from "../error.ts";
 import { type Row, UUID } from "../table/row.ts";
 import { type Column, indexKey, type Table } from "../table/table.ts";
 import { typeInEnglish } from "../value/constraints.ts";
+import { isScalar } from "../value/datum.ts";
 import { parseDatum, type Symbols } from "../value/parse.ts";
 
 const FUNCTIONS: readonly ClauseFunction[] = ["==", "!=", "<", "<=", ">=", ">", "includes", "excludes"];
 
 export type Clause = boolean | { readonly column: Column; readonly function: ClauseFunction; readonly argument: Datum };
 
-const isScalar = ({ value, min, max }: ColumnType): boolean => value === undefined && min === 1 && max === 1;
 const isAtMostOne = ({ value, max }: ColumnType): boolean => value === undefined && max === 1;
 
 function parseClause(json: Json, table: Table, symbols: Symbols | undefined): Clause {

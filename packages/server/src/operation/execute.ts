@@ -1,6 +1,6 @@
 /** The operations of one `transact` request (RFC 7047 §5.2), carried out one after the other. */
 import { type Datum, isUuid, type Json, type JsonObject } from "@ovnha/ovsdb/core";
-import { exhausted, OperationError, syntaxError } from "../error.ts";
+import { exhausted, OperationError, refusal, syntaxError } from "../error.ts";
 import { SELECTED_BYTES_MAX } from "../limits.ts";
 import type { Database } from "../table/database.ts";
 import { type Row, UUID } from "../table/row.ts";
@@ -35,15 +35,20 @@ export type Outcome =
   /** A `wait` is not satisfied: try again after the next change, or when its time is over. */
   | { readonly type: "waiting"; readonly timeoutMs: number };
 
-class Unsatisfied extends Error {}
+class Unsatisfied extends Error {
+  readonly timeoutMs: number;
+
+  constructor(timeoutMs: number) {
+    super("a wait is not satisfied");
+    this.timeoutMs = timeoutMs;
+  }
+}
 
 interface Execution {
   readonly options: ExecuteOptions;
   readonly database: Database;
   readonly transaction: Transaction;
   readonly symbols: Symbols;
-  /** The shortest time of all `wait`s so far, in ms. */
-  timeoutMs: number;
   selectedBytes: number;
 }
 
@@ -72,14 +77,7 @@ const EXECUTORS: Readonly<Record<string, { readonly run: Executor; readonly isRe
 export function execute(database: Database, operations: readonly Json[], options: ExecuteOptions): Outcome {
   const transaction = new Transaction(database, options.newUuid);
   const symbols: Symbols = { uuids: new Map(), newUuid: options.newUuid };
-  const execution: Execution = {
-    options,
-    database,
-    transaction,
-    symbols,
-    timeoutMs: Number.POSITIVE_INFINITY,
-    selectedBytes: 0,
-  };
+  const execution: Execution = { options, database, transaction, symbols, selectedBytes: 0 };
   const results: Json[] = [];
   for (const [at, operation] of operations.entries()) {
     const result = executeOne(execution, new Members(operation, `ovsdb operation ${at + 1} of ${operations.length}`));
@@ -88,7 +86,7 @@ export function execute(database: Database, operations: readonly Json[], options
       continue;
     }
     transaction.abort();
-    if (result instanceof Unsatisfied) return { type: "waiting", timeoutMs: execution.timeoutMs };
+    if (result instanceof Unsatisfied) return { type: "waiting", timeoutMs: result.timeoutMs };
     results.push((result as OperationError).toJson());
     while (results.length < operations.length) results.push(null);
     return { type: "failed", results, selectedBytes: execution.selectedBytes };
@@ -104,8 +102,7 @@ function executeOne(execution: Execution, members: Members): JsonObject | Error 
   try {
     if (executor !== undefined) result = executor.run(execution, members);
   } catch (error) {
-    if (!(error instanceof OperationError) && !(error instanceof Unsatisfied)) throw error;
-    result = error;
+    result = error instanceof Unsatisfied ? error : refusal(error);
   }
   // An error of syntax counts more than what the operation found.
   const wrong = members.finish();
@@ -181,17 +178,21 @@ function select(execution: Execution, members: Members): JsonObject {
   const clauses = parseCondition(given(where), table, execution.symbols);
   const columns = parseColumns(columnsGiven, table);
   const order = sort === undefined ? [] : parseColumns(sort, table);
-  const found = findRows(table, clauses);
-  const rows = columns.some(({ position }) => position === UUID) ? found : distinct(found, columns);
-  for (const row of rows) execution.selectedBytes += sizeOf(row, columns);
-  if (execution.selectedBytes > SELECTED_BYTES_MAX)
-    throw exhausted(`the transaction selects more than ${SELECTED_BYTES_MAX} bytes; select less, or use a monitor`);
+  const seen = columns.some(({ position }) => position === UUID) ? undefined : new Set<string>();
+  const rows: Row[] = [];
+  for (const row of findRows(table, clauses)) {
+    if (seen !== undefined && !isAdded(seen, indexKey({ columns }, row))) continue;
+    execution.selectedBytes += sizeOf(row, columns);
+    if (execution.selectedBytes > SELECTED_BYTES_MAX)
+      throw exhausted(`the transaction selects more than ${SELECTED_BYTES_MAX} bytes; select less, or use a monitor`);
+    rows.push(row);
+  }
   if (order.length > 0) rows.sort((a, b) => compareRows(a, b, order));
   return { rows: rows.map((row) => rowToJson(row, columns)) };
 }
 
-function distinct(rows: readonly Row[], columns: readonly Column[]): Row[] {
-  return [...new Map(rows.map((row) => [indexKey({ columns }, row), row])).values()];
+function isAdded(keys: Set<string>, key: string): boolean {
+  return keys.size < keys.add(key).size;
 }
 
 function compareRows(a: Row, b: Row, columns: readonly Column[]): number {
@@ -262,21 +263,24 @@ function wait(execution: Execution, members: Members): JsonObject {
   const clauses = parseCondition(given(where), table, execution.symbols);
   const columns = parseColumns(columnsGiven, table);
   if (timeout !== undefined && timeout < 0) throw syntaxError(timeout, "timeout must be nonnegative");
-  if (timeout !== undefined) execution.timeoutMs = Math.min(execution.timeoutMs, Number(timeout));
   if (until !== "==" && until !== "!=") throw syntaxError(given(until), '"until" must be "==" or "!="');
-  const key = (row: Row): string => indexKey({ columns }, row);
-  const expected = new Set(
-    given(rows).map((json) => {
-      const row = table.newRow("");
-      readInto(row, json, table, execution.symbols);
-      return key(row);
-    }),
-  );
-  const actual = new Set(findRows(table, clauses).map(key));
-  const isEqual = actual.size === expected.size && [...actual].every((each) => expected.has(each));
+  const expected = new Set<string>();
+  for (const json of given(rows)) {
+    const row = table.newRow("");
+    readInto(row, json, table, execution.symbols);
+    expected.add(indexKey({ columns }, row));
+  }
+  // Only expected rows are remembered, so the request limits the memory.
+  const missing = new Set(expected);
+  const isExpected = (row: Row): boolean => {
+    const key = indexKey({ columns }, row);
+    return missing.delete(key) || expected.has(key);
+  };
+  const isEqual = findRows(table, clauses).every(isExpected) && missing.size === 0;
   if (isEqual === (until === "==")) return {};
   const { elapsedMs } = execution.options;
-  if (timeout === undefined || elapsedMs < timeout) throw new Unsatisfied();
+  const timeoutMs = Number(timeout ?? Number.POSITIVE_INFINITY);
+  if (elapsedMs < timeoutMs) throw new Unsatisfied(timeoutMs);
   throw new OperationError(
     "timed out",
     elapsedMs > 0 ? `"wait" timed out after ${elapsedMs} ms` : '"where" clause test failed',

@@ -3,7 +3,8 @@ import { applyMutation, type ColumnType, type Datum, type Json, type MutatorName
 import { constraintViolation, OperationError, syntaxError } from "../error.ts";
 import type { Row } from "../table/row.ts";
 import type { Column, Table } from "../table/table.ts";
-import { checkAtom, typeInEnglish } from "../value/constraints.ts";
+import { checkAtom, checkSize, typeInEnglish } from "../value/constraints.ts";
+import { isScalar } from "../value/datum.ts";
 import { parseDatum, type Symbols } from "../value/parse.ts";
 
 const ARITHMETIC = ["+=", "-=", "*=", "/=", "%="] as const;
@@ -28,7 +29,6 @@ function parseMutation(json: Json, table: Table, symbols: Symbols): Mutation {
       "constraint violation",
     );
   const { type } = column;
-  const isScalar = type.value === undefined && type.min === 1 && type.max === 1;
   const mismatch = (): Error =>
     syntaxError(
       json,
@@ -46,7 +46,7 @@ function parseMutation(json: Json, table: Table, symbols: Symbols): Mutation {
   }
   if (mutator !== "insert" && mutator !== "delete")
     throw syntaxError(undefined, `No mutator named ${mutator}.`, "unknown mutator");
-  if (isScalar) throw mismatch();
+  if (isScalar(type)) throw mismatch();
   return { column, mutator, argument: parseElements(argument, type, mutator, symbols) };
 }
 
@@ -78,8 +78,7 @@ export function mutate(row: Row, mutations: readonly Mutation[]): void {
     if (changed === "out of range")
       throw new OperationError("range error", `Result of "${mutator}" operation is out of range.`);
     if (changed === "duplicates") throw constraintViolation(`Result of "${mutator}" operation contains duplicates.`);
-    if (changed.keys.length < type.min || changed.keys.length > type.max)
-      throw constraintViolation(`Attempted to store ${changed.keys.length} elements in ${typeInEnglish(type)}.`);
+    checkSize(changed, type);
     row.fields[position] = changed;
   }
 }

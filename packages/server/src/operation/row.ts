@@ -20,10 +20,10 @@ export function readInto(row: Row, json: Json, table: Table, symbols?: Symbols):
 }
 
 /** @throws OperationError unless the names are distinct columns. Undefined: all columns. */
-export function parseColumns(json: Json | undefined, table: Table): readonly Column[] {
+export function parseColumns(json: readonly Json[] | undefined, table: Table): readonly Column[] {
   if (json === undefined) return table.columns;
   const found = new Set<Column>();
-  for (const name of Array.isArray(json) ? (json as readonly Json[]) : [undefined]) {
+  for (const name of json) {
     if (typeof name !== "string") throw syntaxError(json, "array of distinct column names expected");
     const column = table.byName.get(name);
     if (column === undefined) throw syntaxError(json, `${name} is not a valid column name`);

@@ -212,7 +212,7 @@ export class DatabaseServer implements TransactionHost {
     if (monitor === undefined) throw syntaxError(id, "unknown monitor session");
     if (newKey !== key && session.monitors.has(newKey)) throw syntaxError(newId, "duplicate monitor ID");
     checkMonitorBytes(session, monitor);
-    const conditions = parseConditions(requests, this.#served("monitor", [monitor.database]).database, monitor.tables);
+    const conditions = parseConditions(requests, this.#served("monitor", [monitor.database]).database, monitor);
     this.flush(session);
     session.monitors.delete(key);
     monitor.id = newId;

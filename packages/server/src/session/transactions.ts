@@ -1,6 +1,6 @@
 /** Requests that change databases: executed, committed or proposed to the cluster, and tried again while they wait. */
 import { type Json, parseJsonExact, parseSchema, SchemaError } from "@ovnha/ovsdb/core";
-import { exhausted, OperationError, syntaxError } from "../error.ts";
+import { exhausted, OperationError, refusal, syntaxError } from "../error.ts";
 import { execute } from "../operation/execute.ts";
 import type { Database } from "../table/database.ts";
 import type { Change } from "../table/table.ts";
@@ -144,8 +144,7 @@ export class Transactions {
       transaction.complete();
     } catch (error) {
       transaction.abort();
-      if (!(error instanceof OperationError)) throw error;
-      results.push(error.toJson());
+      results.push(refusal(error).toJson());
     }
     this.#committed(served, changes);
     this.#host.reply(session, id, results, outcome.selectedBytes);
@@ -156,13 +155,12 @@ export class Transactions {
   #checkedRecord(transaction: Transaction, results: Json[], nowMs: number): Json | undefined {
     try {
       checkTransaction(transaction);
+      const text = recordText(transaction, this.#dateMs(nowMs));
+      return text === undefined ? undefined : parseJsonExact(text);
     } catch (error) {
-      if (!(error instanceof OperationError)) throw error;
-      results.push(error.toJson());
+      results.push(refusal(error).toJson());
       return undefined;
     }
-    const text = recordText(transaction, this.#dateMs(nowMs));
-    return text === undefined ? undefined : parseJsonExact(text);
   }
 
   #dateMs(nowMs: number): number {

@@ -1,6 +1,6 @@
 /** The content of a database under another schema (`convert`, ovsdb-server(7)). */
-import type { DatabaseSchema, Datum } from "@ovnha/ovsdb/core";
-import { OperationError } from "../error.ts";
+import { type ColumnType, type DatabaseSchema, type Datum, encodeAtom } from "@ovnha/ovsdb/core";
+import { OperationError, syntaxError } from "../error.ts";
 import { Database } from "../table/database.ts";
 import { UUID, VERSION } from "../table/row.ts";
 import { datumToJson } from "../value/datum.ts";
@@ -28,12 +28,22 @@ export function convert(database: Database, schema: DatabaseSchema, newUuid: () 
       for (const { name: column, position, type } of table.columns) {
         const to = target.byName.get(column);
         if (to === undefined || position === UUID || position === VERSION) continue;
-        copy.fields[to.position] = parseDatum(datumToJson(row.fields[position] as Datum, type), to.type);
+        copy.fields[to.position] = convertDatum(row.fields[position] as Datum, type, to.type);
       }
       transaction.insert(target, copy);
     }
   }
   checkTransaction(transaction);
   transaction.complete();
+  return converted;
+}
+
+/** Reals keep all their digits. An integer may become a real, but not even a whole real an integer. */
+function convertDatum(datum: Datum, from: ColumnType, to: ColumnType): Datum {
+  const converted = parseDatum(datumToJson(datum, from, encodeAtom), to);
+  if (datum.keys.length === 0) return converted;
+  if (from.key.type === "real" && to.key.type === "integer") throw syntaxError(datum.keys[0], "expected integer");
+  if (from.value?.type === "real" && to.value?.type === "integer")
+    throw syntaxError(datum.values?.[0], "expected integer");
   return converted;
 }

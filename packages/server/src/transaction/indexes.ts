@@ -3,9 +3,8 @@ import type { Atom, ColumnType, Datum } from "@ovnha/ovsdb/core";
 import { atomText } from "../value/atom-text.ts";
 import { constraintViolation } from "../error.ts";
 import { type Row, VERSION } from "../table/row.ts";
-import { type Column, indexKey, type Table, type TableIndex } from "../table/table.ts";
+import { type Change, type Column, indexKey, type Table, type TableIndex } from "../table/table.ts";
 import { compareDatums } from "../value/datum.ts";
-import type { Change } from "../table/table.ts";
 
 export function addTo(index: TableIndex, row: Row): void {
   index.rows.set(indexKey(index, row), row);

@@ -6,16 +6,17 @@ import { rowToJson } from "../operation/row.ts";
 import type { Database } from "../table/database.ts";
 import { type Row, UUID } from "../table/row.ts";
 import type { Change, Column, Table } from "../table/table.ts";
-import { datumToText, difference, isDefault } from "../value/datum.ts";
+import { checkSize } from "../value/constraints.ts";
+import { datumToText, difference, isComposite, isDefault } from "../value/datum.ts";
 import { parseDatum } from "../value/parse.ts";
-import { applyDifference } from "./difference.ts";
 import { Transaction } from "./transaction.ts";
 
 /** The record of a transaction as JSON text; undefined if it changes nothing that is stored. */
 export function recordText(transaction: Transaction, dateMs: number): string | undefined {
+  const isDifference = !transaction.changes.some(changesLimitedSet);
   const tables = new Map<Table, string>();
   for (const change of transaction.changes) {
-    const row = rowText(change);
+    const row = rowText(change, isDifference);
     if (row === undefined) continue;
     const others = tables.get(change.table);
     tables.set(change.table, `${others === undefined ? "" : `${others},`}"${change.uuid}":${row}`);
@@ -25,18 +26,32 @@ export function recordText(transaction: Transaction, dateMs: number): string | u
   for (const [{ schema }, rows] of tables) text += `"${schema.name}":{${rows}},`;
   const comment = transaction.comments.join("\n");
   if (comment !== "") text += `"_comment":${JSON.stringify(comment)},`;
-  return `${text}"_is_diff":true,"_date":${dateMs}}`;
+  return `${text}"_is_diff":${isDifference},"_date":${dateMs}}`;
+}
+
+/**
+ * ovsdb-server 3.1.0 refuses a difference with more or fewer elements than the column may have, and takes a difference to the
+ * default value for the new value. A record with whole values means the same to all releases.
+ */
+function changesLimitedSet({ table, changed }: Change): boolean {
+  if (changed === "all") return false;
+  for (const position of changed) {
+    const { type } = table.columns[position] as Column;
+    if (isComposite(type) && (type.min > 0 || Number.isFinite(type.max))) return true;
+  }
+  return false;
 }
 
 /** `null` deletes the row. Undefined: nothing of it is stored. */
-function rowText({ table, before, after, changed }: Change): string | undefined {
+function rowText({ table, before, after, changed }: Change, isDifference: boolean): string | undefined {
   if (after === undefined) return before === undefined ? undefined : "null";
   let text = "";
   for (const column of table.columns) {
     const { name, position, type } = column;
     const datum = after.fields[position] as Datum;
     if (!isStored(column) || (changed === "all" ? isDefault(datum, type) : !changed.has(position))) continue;
-    const stored = before === undefined ? datum : difference(before.fields[position] as Datum, datum, type);
+    const stored =
+      before === undefined || !isDifference ? datum : difference(before.fields[position] as Datum, datum, type);
     text += `${text === "" ? "" : ","}"${name}":${datumToText(stored, type)}`;
   }
   return text === "" && before !== undefined ? undefined : `{${text}}`;
@@ -101,6 +116,7 @@ function readRows(
       if (row === undefined) throw syntaxError(undefined, `transaction deletes row ${uuid} that does not exist`);
       transaction.delete(table, row);
     } else if (row === undefined) {
+      if (!transaction.mayInsert(table, uuid)) throw syntaxError(undefined, `transaction names row ${uuid} twice`);
       const added = table.newRow(uuid);
       readColumns(added, table, json, false, isConverting);
       transaction.insert(table, added);
@@ -112,14 +128,16 @@ function readColumns(row: Row, table: Table, json: Json, isDifference: boolean, 
   if (!isObject(json)) throw syntaxError(json, "row must be JSON object");
   for (const [name, value] of Object.entries(json)) {
     const column = table.byName.get(name);
-    if (column === undefined) {
+    if (column === undefined || column.position === UUID) {
       if (isConverting) continue;
       throw syntaxError(json, `No column ${name} in table ${table.schema.name}.`, "unknown column");
     }
     const { position, type } = column;
     const now = row.fields[position] as Datum;
-    // Sizes are checked when the transaction is made: a difference may have more elements than the column.
+    // A difference may have more or fewer elements than the column.
     const datum = parseDatum(value, isDifference ? { ...type, min: 0, max: Number.POSITIVE_INFINITY } : type);
-    row.fields[position] = isDifference ? applyDifference(now, datum, type) : datum;
+    const result = isDifference ? difference(now, datum, type) : datum;
+    checkSize(result, type);
+    row.fields[position] = result;
   }
 }

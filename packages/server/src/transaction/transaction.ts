@@ -2,8 +2,7 @@
 import { Datum } from "@ovnha/ovsdb/core";
 import type { Database } from "../table/database.ts";
 import { atomsOf, Row, UUID, VERSION } from "../table/row.ts";
-import type { Table } from "../table/table.ts";
-import type { Change } from "../table/table.ts";
+import type { Change, Table } from "../table/table.ts";
 import { addTo, removeFrom } from "./indexes.ts";
 import { updateWeakReferrers } from "./weak-referrers.ts";
 
@@ -62,8 +61,11 @@ export class Transaction {
     if (change === undefined) {
       const { uuid, references } = row;
       this.#add({ table, uuid, before: row, after: undefined, references, changed: "all" });
-    } else if (change.before !== undefined) change.after = undefined;
-    else this.#forget(change);
+      return;
+    }
+    change.after = undefined;
+    // The uuid of a row that the transaction has inserted is free again. `drop` removes the change from the list.
+    if (change.before === undefined) table.changes?.delete(row.uuid);
   }
 
   /** The change of a row, made if the transaction has not touched the row yet; undefined if there is no such row. */
@@ -76,14 +78,10 @@ export class Transaction {
     return table.changes?.get(uuid);
   }
 
-  #forget(change: Change): void {
-    change.table.changes?.delete(change.uuid);
-    this.changes.splice(this.changes.indexOf(change), 1);
-  }
-
   /** Removes changes that change nothing, and puts the rows back as they were. */
   drop(isDropped: (change: Change) => boolean): void {
     const kept = this.changes.filter((change) => {
+      if (change.before === undefined && change.after === undefined) return false;
       if (!isDropped(change)) return true;
       change.table.changes?.delete(change.uuid);
       if (change.before !== undefined) change.table.rows.set(change.uuid, change.before);

@@ -1,10 +1,8 @@
 /** Weak references: they vanish with the row that they refer to. */
-import type { ColumnType, Datum } from "@ovnha/ovsdb/core";
-import { ZERO_UUID } from "@ovnha/ovsdb/core";
+import { type Datum, ZERO_UUID } from "@ovnha/ovsdb/core";
 import { constraintViolation } from "../error.ts";
 import type { Row } from "../table/row.ts";
-import type { Reference } from "../table/table.ts";
-import type { Change } from "../table/table.ts";
+import type { Change, Column, Reference } from "../table/table.ts";
 import type { Transaction } from "./transaction.ts";
 
 /**
@@ -39,7 +37,7 @@ function dropFrom(change: Change, row: Row): void {
 
 function tooFew(
   { table, uuid, before }: Change,
-  { name }: { readonly name: string; readonly type: ColumnType },
+  { name }: Column,
   datum: Datum,
   left: Datum,
   references: readonly Reference[],

@@ -2,6 +2,7 @@
 import type { Atom, BaseType, ColumnType, Datum } from "@ovnha/ovsdb/core";
 import { atomText } from "./atom-text.ts";
 import { constraintViolation } from "../error.ts";
+import { isScalar } from "./datum.ts";
 
 /** @throws OperationError "constraint violation" */
 export function checkAtom(atom: Atom, base: BaseType): void {
@@ -46,10 +47,16 @@ export function checkDatum({ keys, values }: Datum, type: ColumnType): void {
   if (type.value !== undefined) for (const value of values ?? []) checkAtom(value, type.value);
 }
 
+/** @throws OperationError "constraint violation" */
+export function checkSize({ keys: { length } }: Datum, type: ColumnType): void {
+  if (length < type.min || length > type.max)
+    throw constraintViolation(`Attempted to store ${length} elements in ${typeInEnglish(type)}.`);
+}
+
 /** "set of up to 3 integers": the type as ovsdb-server words it in its errors. */
 export function typeInEnglish(type: ColumnType): string {
   const { key, value, min, max } = type;
-  if (value === undefined && min === 1 && max === 1) return key.type;
+  if (isScalar(type)) return key.type;
   const isUnlimited = max === Number.POSITIVE_INFINITY;
   const size = isUnlimited
     ? min === 0

@@ -51,12 +51,19 @@ export function compareDatums(a: Datum, b: Datum): number {
   return 0;
 }
 
+export function isScalar({ value, min, max }: ColumnType): boolean {
+  return value === undefined && min === 1 && max === 1;
+}
+
 /** Whether differences are sent element by element: for sets and maps that can have more than one element. */
 export function isComposite(type: ColumnType): boolean {
   return type.max > 1;
 }
 
-/** What turns `before` into `after` and back (ovsdb-server(7), `<row-update2>`): elements that only one of them has. */
+/**
+ * What turns `before` into `after` (ovsdb-server(7), `<row-update2>`): elements that only one of them has, and keys with another
+ * value. The same function applies a difference: `difference(before, difference(before, after))` is `after`.
+ */
 export function difference(before: Datum, after: Datum, type: ColumnType): Datum {
   if (!isComposite(type)) return after;
   const keys: Atom[] = [];
@@ -86,22 +93,30 @@ export function difference(before: Datum, after: Datum, type: ColumnType): Datum
   return new Datum(keys, values);
 }
 
+/** The largest real with 15 digits. Those above it could be rounded to infinity, which JSON does not have. */
+const REAL_MAX = 1.79769313486231e308;
+
 /** Reals as the server prints them: with 15 digits. */
-function atomToJson({ type }: BaseType, atom: Atom): Json {
-  return type === "real" ? Number((atom as number).toPrecision(15)) : encodeAtom(type, atom);
+function atomToJson(type: BaseType["type"], atom: Atom): Json {
+  if (type !== "real") return encodeAtom(type, atom);
+  return Math.max(-REAL_MAX, Math.min(REAL_MAX, Number((atom as number).toPrecision(15))));
 }
 
 /** The value on the wire (RFC 7047 §5.1, `<value>`). */
-export function datumToJson({ keys, values }: Datum, { key, value }: ColumnType): Json {
+export function datumToJson(
+  { keys, values }: Datum,
+  { key, value }: ColumnType,
+  encode: (type: BaseType["type"], atom: Atom) => Json = atomToJson,
+): Json {
   if (value !== undefined)
-    return ["map", keys.map((atom, at): Json => [atomToJson(key, atom), atomToJson(value, values?.[at] as Atom)])];
-  if (keys.length === 1) return atomToJson(key, keys[0] as Atom);
-  return ["set", keys.map((atom) => atomToJson(key, atom))];
+    return ["map", keys.map((atom, at): Json => [encode(key.type, atom), encode(value.type, values?.[at] as Atom)])];
+  if (keys.length === 1) return encode(key.type, keys[0] as Atom);
+  return ["set", keys.map((atom) => encode(key.type, atom))];
 }
 
 function atomToText(base: BaseType, atom: Atom): string {
   if (base.type === "uuid") return `["uuid","${atom}"]`;
-  return base.type === "string" ? JSON.stringify(atom) : String(atomToJson(base, atom));
+  return base.type === "string" ? JSON.stringify(atom) : String(atomToJson(base.type, atom));
 }
 
 /** The text of {@link datumToJson}. Monitors send many rows, and this way needs no arrays for them. */

@@ -7,7 +7,7 @@ export function sortedJson(json: Json): string {
   if (json === null || typeof json === "boolean" || typeof json === "string") return JSON.stringify(json);
   if (typeof json === "bigint") return String(json);
   if (typeof json === "number")
-    return Number.isInteger(json) && Math.abs(json) < 1e15 ? String(json) : atomText("real", json);
+    return Number.isInteger(json) && Math.abs(json) < 2 ** 63 ? String(BigInt(json)) : atomText("real", json);
   if (Array.isArray(json)) return `[${(json as readonly Json[]).map(sortedJson).join(",")}]`;
   const object = json as { readonly [name: string]: Json };
   const names = Object.keys(object).sort(compareAtoms);

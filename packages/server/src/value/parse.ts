@@ -9,7 +9,7 @@ import {
   isUuid,
   type Json,
 } from "@ovnha/ovsdb/core";
-import { syntaxError } from "../error.ts";
+import { OperationError, syntaxError } from "../error.ts";
 import { checkAtom } from "./constraints.ts";
 
 /** The uuids behind the `named-uuid`s of one transaction. */
@@ -119,9 +119,8 @@ export function parseDatum(json: Json, type: ColumnType, symbols?: Symbols): Dat
   }
   const datum = Datum.sorted(keys, value === undefined ? undefined : values);
   if (datum !== undefined) return datum;
-  throw syntaxErrorWithoutPlace(value === undefined ? "set contains duplicate" : "map contains duplicate key");
-}
-
-function syntaxErrorWithoutPlace(details: string): Error {
-  return syntaxError(undefined, details, "ovsdb error");
+  throw new OperationError(
+    "ovsdb error",
+    value === undefined ? "set contains duplicate" : "map contains duplicate key",
+  );
 }
