@@ -116,7 +116,8 @@ function row(table: TableSchema, most: number): fc.Arbitrary<JsonObject> {
     .map((entries) => Object.fromEntries(entries));
 }
 
-function clause(table: TableSchema): fc.Arbitrary<Json> {
+/** One clause of a condition. */
+export function clause(table: TableSchema): fc.Arbitrary<Json> {
   const usual = fc.constantFrom(...table.columns.values()).chain(({ name, type }) => {
     const of = shapeOf(type);
     const isOrdered = type.max === 1 && isNumber(type);
