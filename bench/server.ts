@@ -14,6 +14,7 @@ import { median, type Row, verdict } from "./support/table.ts";
 const ROUNDS = 5;
 const SWITCHES = 100;
 const MONITORS = 100;
+const DURABLE = { op: "commit", durable: true };
 const ZERO = "00000000-0000-0000-0000-000000000000";
 
 interface Server extends AsyncDisposable {
@@ -32,21 +33,32 @@ export async function run(): Promise<Row[]> {
   return [
     await transactions("in memory", 5_000, undefined),
     await transactions("on disk", 5_000, join(disk.path, "plain.db")),
-    await transactions("on disk, durable", 500, join(disk.path, "durable.db"), { op: "commit", durable: true }),
+    await transactions("on disk, durable", 500, join(disk.path, "durable.db"), [DURABLE]),
+    await transactions("on disk, durable, after 10,000 others", 500, join(disk.path, "warm.db"), [DURABLE], 10_000),
     await firstSync(disk.path),
     await fanOut(),
     await start(),
   ];
 }
 
-/** Each adds a port to a switch, as `ovn-nbctl lsp-add` does. The next one is sent when the reply has arrived. */
-async function transactions(kind: string, count: number, file: string | undefined, ...more: object[]): Promise<Row> {
+/**
+ * Each adds a port to a switch, as `ovn-nbctl lsp-add` does, and ends with the operations `more`. The next one is sent when the
+ * reply has arrived. Before them, both servers get `warmUp` transactions that are not measured.
+ */
+async function transactions(
+  kind: string,
+  count: number,
+  file: string | undefined,
+  more: readonly object[] = [],
+  warmUp = 0,
+): Promise<Row> {
   // ovsdb-server always needs a file. In memory, it gets one on a file system in memory.
   using folder = folderIn(file === undefined ? "/dev/shm" : tmpdir());
   await using ours = await startOurs({ schema: SCHEMAS.northbound, file });
   await using theirs = await startStandalone({ schemas: [SCHEMAS.northbound], dir: folder.path });
   const compared = await compare(ours, theirs, async (remote) => {
     const addPort = await portAdder(remote);
+    for (let done = 0; done < warmUp; done++) await addPort(randomUUID());
     return async () => {
       for (let done = 0; done < count; done++) await addPort(randomUUID(), ...more);
     };
