@@ -41,30 +41,27 @@ describe("unusual records", () => {
     expect(await recorded("a schema without a line feed", () => namesOf(file))).toEqual(["bee"]);
   });
 
-  test.skipIf(realOvs() === "skip")(
-    "a server writes what a client says in a comment, UTF-8 or not, and all behind it is read",
-    async () => {
-      const { path } = await createStandalone({ path: join(folder, "comments.db"), schema: SCHEMA });
-      await using server = await startStandalone({ databaseFiles: [path], listen: "unix" });
-      const socket = connect(server.unix.replace(/^unix:/, ""));
-      await once(socket, "connect");
-      for (const [name, comment] of [
-        ["ant", "run set \xe9\\udc00"],
-        ["bee", "plain"],
-      ]) {
-        const insert = `{"op":"insert","table":"Animal","row":{"name":"${name}"}}`;
-        const call = `{"method":"transact","id":1,"params":["Zoo",${insert},{"op":"comment","comment":"${comment}"}]}`;
-        socket.write(Buffer.from(call, "latin1"));
-        let answer = "";
-        while (!answer.includes('"result"')) answer += String((await once(socket, "data"))[0]);
-        expect(answer).toContain('"error":null');
-      }
-      socket.destroy();
-      expect(await inspect(path)).toMatchObject({ damage: undefined, refusal: undefined, transactions: 2 });
-      const { content } = await replay(path);
-      expect([...(content.tables.get("Animal") ?? [])].map(({ name }) => name)).toEqual(["ant", "bee"]);
-    },
-  );
+  test("a server writes what a client says in a comment, UTF-8 or not, and all behind it is read", async () => {
+    const { path } = await createStandalone({ path: join(folder, "comments.db"), schema: SCHEMA });
+    await using server = await startStandalone({ databaseFiles: [path], listen: "unix" });
+    const socket = connect(server.unix.replace(/^unix:/, ""));
+    await once(socket, "connect");
+    for (const [name, comment] of [
+      ["ant", "run set \xe9\\udc00"],
+      ["bee", "plain"],
+    ]) {
+      const insert = `{"op":"insert","table":"Animal","row":{"name":"${name}"}}`;
+      const call = `{"method":"transact","id":1,"params":["Zoo",${insert},{"op":"comment","comment":"${comment}"}]}`;
+      socket.write(Buffer.from(call, "latin1"));
+      let answer = "";
+      while (!answer.includes('"result"')) answer += String((await once(socket, "data"))[0]);
+      expect(answer).toContain('"error":null');
+    }
+    socket.destroy();
+    expect(await inspect(path)).toMatchObject({ damage: undefined, refusal: undefined, transactions: 2 });
+    const { content } = await replay(path);
+    expect([...(content.tables.get("Animal") ?? [])].map(({ name }) => name)).toEqual(["ant", "bee"]);
+  });
 
   test("a comment that is not UTF-8 keeps its bytes when a member's file is compacted", async () => {
     const { path, serverId } = await createCluster({
