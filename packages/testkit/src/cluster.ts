@@ -6,6 +6,7 @@ import { createFirstFile, createJoiningFile, fileFact, toStandalone } from "./ov
 import { freePort, removeFolder, temporaryFolder } from "./processes.ts";
 import { type ServerDatabaseRow, serverRow } from "./raw-client.ts";
 import { OvsdbServer, retryTaken, schemaPath, type TlsFiles } from "./server.ts";
+import { serverPath } from "./server-path.ts";
 import { Hopeless, waitFor } from "./wait-for.ts";
 
 const DEFAULT_TIMER_MS = 1_000;
@@ -23,6 +24,8 @@ export type ClusterOptions = {
   readonly fromStandalone?: string;
   /** For every member, such as `-vjsonrpc:file:dbg`. */
   readonly extraArgs?: readonly string[];
+  /** Embedded members run as processes too, so that a test that computes for long causes no election. */
+  readonly asProcesses?: boolean;
 };
 
 export class OvsdbCluster implements AsyncDisposable {
@@ -224,6 +227,7 @@ export function startCluster(options: ClusterOptions): Promise<OvsdbCluster> {
 async function startOnce(options: ClusterOptions): Promise<OvsdbCluster> {
   const dir = temporaryFolder();
   const schema = schemaPath(dir, options.schema);
+  const place = options.asProcesses === true ? { prefix: ["env", `PATH=${await serverPath()}`] } : {};
   const members: OvsdbServer[] = [];
   const raftAddresses: string[] = [];
   for (let index = 0; index < (options.members ?? 3); index++) {
@@ -238,6 +242,7 @@ async function startOnce(options: ClusterOptions): Promise<OvsdbCluster> {
         listen: [`${kind}:${await freePort()}:127.0.0.1`],
         extraArgs: options.extraArgs ?? [],
         tls: options.tls,
+        ...place,
       }),
     );
   }

@@ -5,6 +5,7 @@ import { OvsdbCluster, schemaName } from "./cluster.ts";
 import { Networks } from "./networks.ts";
 import { removeFolder, temporaryFolder } from "./processes.ts";
 import { OvsdbServer, schemaPath, type TlsFiles } from "./server.ts";
+import { serverPath } from "./server-path.ts";
 
 const RAFT_PORT = 6643;
 const CLIENT_PORT = 6641;
@@ -80,6 +81,7 @@ export async function startNetnsCluster(options: NetnsOptions): Promise<NetnsClu
   const tcp = options.clients === "tcp";
   try {
     await networks.make({ clients: tcp });
+    const path = await serverPath();
     const schema = schemaPath(dir, options.schema);
     const members = networks.names.map((name, index) => {
       const memberDir = join(dir, `member${index}`);
@@ -90,7 +92,7 @@ export async function startNetnsCluster(options: NetnsOptions): Promise<NetnsClu
         listen: tcp ? [`ptcp:${CLIENT_PORT}:${networks.address("clients", index)}`] : [],
         extraArgs: options.extraArgs ?? [],
         tls: options.tls,
-        prefix: ["ip", "netns", "exec", name],
+        prefix: ["ip", "netns", "exec", name, "env", `PATH=${path}`],
       });
     });
     const addresses = members.map((_member, index) => `tcp:${networks.address("members", index)}:${RAFT_PORT}`);

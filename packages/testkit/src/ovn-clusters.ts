@@ -1,7 +1,7 @@
-/** OVN's two databases, each a real cluster of its own, described as the members of one deployment. */
+/** OVN's two databases, each a cluster of its own, described as the members of one deployment. */
 import { join } from "node:path";
 import type { MemberAccess } from "@ovnha/cluster/core";
-import { type OvsdbCluster, startCluster } from "./cluster.ts";
+import { type ClusterOptions, type OvsdbCluster, startCluster } from "./cluster.ts";
 import { SCHEMAS } from "./environment.ts";
 
 export class OvnClusters implements AsyncDisposable {
@@ -37,10 +37,12 @@ export class OvnClusters implements AsyncDisposable {
 }
 
 /** Starts a northbound and a southbound cluster with the same number of members. */
-export async function startOvnClusters(members = 3): Promise<OvnClusters> {
+export async function startOvnClusters(
+  options: Pick<ClusterOptions, "members" | "asProcesses"> = {},
+): Promise<OvnClusters> {
   const [nb, sb] = await Promise.all([
-    startCluster({ members, schema: SCHEMAS.northbound }),
-    startCluster({ members, schema: SCHEMAS.southbound }),
+    startCluster({ schema: SCHEMAS.northbound, ...options }),
+    startCluster({ schema: SCHEMAS.southbound, ...options }),
   ]);
   return new OvnClusters(nb, sb);
 }

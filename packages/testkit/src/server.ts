@@ -17,7 +17,7 @@ export type ServerSpec = {
   readonly listen: readonly string[];
   readonly extraArgs: readonly string[];
   readonly tls: TlsFiles | undefined;
-  /** A command that runs it in another place, such as `ip netns exec NAME`. */
+  /** A command that runs it in another place, such as `ip netns exec NAME`. It must set PATH to `serverPath()`. */
   readonly prefix?: readonly string[];
 };
 
@@ -46,8 +46,8 @@ export class OvsdbServer implements AsyncDisposable {
   constructor(spec: ServerSpec) {
     this.spec = spec;
     this.dir = spec.dir;
-    this.#process =
-      realOvs() === "present" ? new ServerProcess({ ...spec, args: argumentsOf(spec) }) : new EmbeddedProcess(spec);
+    const isProcess = realOvs() === "present" || spec.prefix !== undefined;
+    this.#process = isProcess ? new ServerProcess({ ...spec, args: argumentsOf(spec) }) : new EmbeddedProcess(spec);
     this.unix = `unix:${this.#process.socket}`;
     const find = (kind: string): string | undefined => {
       const [, port, ip] =

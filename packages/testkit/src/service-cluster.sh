@@ -1,5 +1,6 @@
 #!/bin/sh
 # A service manager for tests: service-cluster.sh start|stop FOLDER, for the ovsdb-server of FOLDER/db.db. Both may be repeated.
+# FOLDER/../path holds the PATH in which the server is found.
 set -u
 cd "$2" || exit 1
 # A process that has ended stays in the list until its parent notices.
@@ -11,6 +12,7 @@ case "$1" in
 start)
   alive && exit 0
   [ -e db.db ] || { echo "no db.db" >&2; exit 1; }
+  PATH=$(cat ../path)
   exec ovsdb-server db.db --remote="punix:$PWD/db.sock" --unixctl="$PWD/ctl" --pidfile="$PWD/pid" --log-file="$PWD/log" \
     --detach --no-chdir -vconsole:off -vfile:info </dev/null >/dev/null 2>&1
   ;;

@@ -1,11 +1,24 @@
-/** A cluster of real ovsdb-servers behind service commands. They outlive the process that starts them, as services do. */
-import { mkdirSync, readdirSync, readlinkSync } from "node:fs";
+/** A cluster of servers behind service commands. They outlive the process that starts them, as services do. */
+import { mkdirSync, readdirSync, readlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseSite } from "@ovnha/cluster";
 import { DATABASE_NAMES, type DatabaseKey, type Site } from "@ovnha/cluster/core";
 import { createCluster, joinCluster } from "@ovnha/dbfile";
-import { atExit, freePort, removeFolder, runCommand, SCHEMAS, serverRow, temporaryFolder, waitFor } from "./index.ts";
+import {
+  atExit,
+  createFile,
+  freePort,
+  ovsdbTransact,
+  removeFolder,
+  runCommand,
+  SCHEMAS,
+  serverRow,
+  startStandalone,
+  temporaryFolder,
+  waitFor,
+} from "./index.ts";
+import { serverPath } from "./server-path.ts";
 
 export const DATABASE = "OVN_Northbound";
 
@@ -54,6 +67,13 @@ export function siteOf(
   return { ...site, profile: { ...site.profile, clients: [], directories: [] } };
 }
 
+/** Creates a standalone Northbound file with one switch. */
+export async function createSource(path: string, name: string): Promise<void> {
+  await createFile(path, SCHEMAS.northbound);
+  await using server = await startStandalone({ databaseFiles: [path], listen: "unix" });
+  await ovsdbTransact(server.unix, DATABASE, [{ op: "insert", table: "Logical_Switch", row: { name } }]);
+}
+
 /** Makes three folders, and with `source` a running cluster made from that standalone file. */
 export async function startServiceCluster(
   source: string | undefined,
@@ -64,6 +84,7 @@ export async function startServiceCluster(
 ): Promise<ServiceCluster> {
   const database = DATABASE_NAMES[key];
   const folder = temporaryFolder();
+  writeFileSync(join(folder, "path"), await serverPath());
   const folders = NAMES.map((name) => join(folder, name));
   const servers: Record<string, ServerEntry> = {};
   for (const [index, name] of NAMES.entries()) {

@@ -1,12 +1,12 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { canNetns, rawCall, realOvs, runCommand, waitFor } from "../src/index.ts";
+import { canNetns, rawCall, runCommand, waitFor } from "../src/index.ts";
 import { type NetnsCluster, startNetnsCluster } from "../src/netns.ts";
 import { removeStale } from "../src/networks.ts";
 import { NOTES, put, told } from "./notes.ts";
 
-describe.skipIf(realOvs() === "skip" || !canNetns())("a cluster in network namespaces", () => {
+describe.skipIf(!canNetns())("a cluster in network namespaces", () => {
   let cluster: NetnsCluster;
   beforeAll(async () => {
     cluster = await startNetnsCluster({ schema: NOTES, clients: "tcp", electionTimerMs: 500 });
