@@ -6,6 +6,8 @@ import { parseSite } from "@ovnha/cluster";
 import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/core";
 import { localRunner } from "@ovnha/runner";
 import {
+  createFirstFile,
+  dumpRows,
   freePort,
   realOvs,
   runCommand,
@@ -16,11 +18,14 @@ import {
   waitFor,
 } from "@ovnha/testkit";
 import { startLab } from "@ovnha/testkit/lab";
+import { serverPath } from "@ovnha/testkit/server-path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { proofSteps } from "../../src/proof/steps.ts";
 import { hasty, runSteps } from "../support/proof.ts";
 
-describe.skipIf(realOvs() === "skip").sequential("the proof", { timeout: 120_000 }, () => {
+const isBare = realOvs() === "skip";
+
+describe.sequential("the proof", { timeout: 120_000 }, () => {
   const folder = temporaryFolder();
   const inside = (name: string): string => join(folder, name);
   const remote = (key: DatabaseKey): string => `unix:${inside(`${key}.sock`)}`;
@@ -28,13 +33,16 @@ describe.skipIf(realOvs() === "skip").sequential("the proof", { timeout: 120_000
     runCommand(`ovn-${key}ctl`, [`--db=${remote(key)}`, ...args], 60_000);
   const indexOf = async (key: DatabaseKey) => Number((await serverRow(remote(key), DATABASE_NAMES[key]))?.index);
   const children = new Map<string, ChildProcess>();
-  const start = (name: string, program: string, ...args: string[]) =>
-    children.set(name, startProcess(program, [`--unixctl=${inside(`${name}.ctl`)}`, ...args], inside(`${name}.log`)));
+
+  async function start(name: string, program: string, ...args: string[]): Promise<void> {
+    const command = [`PATH=${await serverPath()}`, program, `--unixctl=${inside(`${name}.ctl`)}`, ...args];
+    children.set(name, startProcess("env", command, inside(`${name}.log`)));
+  }
 
   async function create(key: DatabaseKey, from: string): Promise<void> {
-    await runCommand("ovsdb-tool", ["create-cluster", inside(key), from, `unix:${inside(`${key}.raft`)}`]);
-    const global = `db:${DATABASE_NAMES[key]},${key.toUpperCase()}_Global,connections`;
-    start(key, "ovsdb-server", inside(key), `--remote=p${remote(key)}`, `--remote=${global}`);
+    await createFirstFile(inside(key), from, `unix:${inside(`${key}.raft`)}`);
+    const global = isBare ? [] : [`--remote=db:${DATABASE_NAMES[key]},${key.toUpperCase()}_Global,connections`];
+    await start(key, "ovsdb-server", inside(key), `--remote=p${remote(key)}`, ...global);
     await waitFor(async () => (await serverRow(remote(key), DATABASE_NAMES[key]))?.connected === true, { what: key });
   }
 
@@ -63,9 +71,10 @@ describe.skipIf(realOvs() === "skip").sequential("the proof", { timeout: 120_000
     for (const child of children.values()) child.kill("SIGKILL");
   });
 
-  it.each([{}, far])(
+  it.for([{}, far])(
     "writes to empty databases, leaves no row, and does not wait for an ovn-northd that never ran",
-    async (how) => {
+    async (how, { skip }) => {
+      if (how === far && isBare) skip("no ovsdb-client");
       const before = await indexOf("sb");
       expect((await runSteps(site, proofSteps(site, usual), how)).notes).toEqual([
         "OVN_Northbound: one leader, 1 member in, a write was committed",
@@ -73,7 +82,7 @@ describe.skipIf(realOvs() === "skip").sequential("the proof", { timeout: 120_000
         "ovn-northd: not proved, because it has never written to these databases",
       ]);
       expect(await indexOf("sb")).toBeGreaterThan(before);
-      expect(await ctl("nb", "list", "Address_Set")).toBe("");
+      expect((await dumpRows(remote("nb"), DATABASE_NAMES.nb)).get("Address_Set")?.size ?? 0).toBe(0);
     },
   );
 
@@ -82,14 +91,14 @@ describe.skipIf(realOvs() === "skip").sequential("the proof", { timeout: 120_000
     expect(await runSteps(site, hasty(steps, "prove.nb"))).toMatchObject({ outcome: "stopped" });
   });
 
-  it("needs no leader among the members that the plan counts on", async () => {
+  it.skipIf(isBare)("needs no leader among the members that the plan counts on", async () => {
     await using lab = await startLab({ databases: ["nb"] });
     const leader = (await lab.leader()).host.name;
     const steps = proofSteps(lab.site, { ...usual, members: { nb: lab.members.filter((name) => name !== leader) } });
     expect(await runSteps(lab.site, steps)).toMatchObject({ outcome: "done" });
   });
 
-  it("writes past RBAC at the Unix socket, and claims no write without it", async () => {
+  it.skipIf(isBare)("writes past RBAC at the Unix socket, and claims no write without it", async () => {
     const port = await freePort();
     await ctl("sb", "set-connection", "role=ovn-controller", `ptcp:${port}:127.0.0.1`);
     const notes = async (socket: string) => {
@@ -100,32 +109,35 @@ describe.skipIf(realOvs() === "skip").sequential("the proof", { timeout: 120_000
     expect(await notes("none")).toContain("a write is not proved");
   });
 
-  it("sees ovn-northd translate, and raises nb_cfg once", async () => {
-    start("northd", "ovn-northd", `--ovnnb-db=${remote("nb")}`, `--ovnsb-db=${remote("sb")}`);
+  it.skipIf(isBare)("sees ovn-northd translate, and raises nb_cfg once", async () => {
+    await start("northd", "ovn-northd", `--ovnnb-db=${remote("nb")}`, `--ovnsb-db=${remote("sb")}`);
     for (let count = 0; count < 10; count++) await ctl("nb", "--wait=sb", "ls-add", `s${count}`);
     expect((await runSteps(site, proofSteps(site, usual), far)).notes.at(-1)).toBe(
       "ovn-northd: translates (nb_cfg 11 arrived)",
     );
   });
 
-  it("names the reset that ovn-northd needs after a new cluster, advises no undo, and runs it if agreed", async () => {
-    await new Promise((ended) => children.get("nb")?.once("exit", ended).kill());
-    await runCommand("ovsdb-tool", ["cluster-to-standalone", inside("rows"), inside("nb")]);
-    rmSync(inside("nb"));
-    await create("nb", inside("rows"));
-    await waitFor(() => readFileSync(inside("northd.log"), "utf8").includes("stale data"), {
-      what: "ovn-northd to refuse the new cluster",
-      deadlineMs: 60_000,
-    });
-    const steps = proofSteps(site, { ...usual, isNewCluster: true, resetClients: true });
-    expect(await runSteps(site, hasty(steps, "prove.northd", 200), { workFolder: inside("work") })).toMatchObject({
-      reason: expect.stringContaining("ovn-northd does not translate"),
-      remedy: expect.stringMatching(/nb-cluster-state-reset.*then resume the plan$/),
-      canUndo: false,
-    });
-    expect((await runSteps(site, steps)).notes.slice(2)).toEqual([
-      "ovn-northd: reset on a",
-      expect.stringContaining("translates"),
-    ]);
-  });
+  it.skipIf(isBare)(
+    "names the reset that ovn-northd needs after a new cluster, advises no undo, and runs it if agreed",
+    async () => {
+      await new Promise((ended) => children.get("nb")?.once("exit", ended).kill());
+      await runCommand("ovsdb-tool", ["cluster-to-standalone", inside("rows"), inside("nb")]);
+      rmSync(inside("nb"));
+      await create("nb", inside("rows"));
+      await waitFor(() => readFileSync(inside("northd.log"), "utf8").includes("stale data"), {
+        what: "ovn-northd to refuse the new cluster",
+        deadlineMs: 60_000,
+      });
+      const steps = proofSteps(site, { ...usual, isNewCluster: true, resetClients: true });
+      expect(await runSteps(site, hasty(steps, "prove.northd", 200), { workFolder: inside("work") })).toMatchObject({
+        reason: expect.stringContaining("ovn-northd does not translate"),
+        remedy: expect.stringMatching(/nb-cluster-state-reset.*then resume the plan$/),
+        canUndo: false,
+      });
+      expect((await runSteps(site, steps)).notes.slice(2)).toEqual([
+        "ovn-northd: reset on a",
+        expect.stringContaining("translates"),
+      ]);
+    },
+  );
 });

@@ -3,24 +3,15 @@ import { randomUUID } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { takeBackup } from "@ovnha/backup";
-import {
-  dumpRows,
-  ovsdbTransact,
-  realOvs,
-  removeFolder,
-  runCommand,
-  SCHEMAS,
-  serverRow,
-  temporaryFolder,
-} from "@ovnha/testkit";
+import { dumpRows, ovsdbTransact, removeFolder, serverRow, temporaryFolder } from "@ovnha/testkit";
 import { readSite } from "@ovnha/cluster";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { recordClusterId } from "../../../src/cluster/memory.ts";
 import { parsed, run } from "../../support/terminal.ts";
 import { writeLabSite } from "./commands.ts";
-import { DATABASE, type ServiceCluster, startServiceCluster } from "@ovnha/testkit/service-cluster";
+import { createSource, DATABASE, type ServiceCluster, startServiceCluster } from "@ovnha/testkit/service-cluster";
 
-describe.skipIf(realOvs() === "skip")("ovnha restore", { timeout: 120_000 }, () => {
+describe("ovnha restore", { timeout: 120_000 }, () => {
   const folder = temporaryFolder();
   const source = join(folder, "source.db");
   /** One cluster for all tests: it is lost, restored, loses a member, and at last does not start. */
@@ -28,9 +19,7 @@ describe.skipIf(realOvs() === "skip")("ovnha restore", { timeout: 120_000 }, () 
   let site: string[];
 
   beforeAll(async () => {
-    await runCommand("ovsdb-tool", ["create", source, SCHEMAS.northbound]);
-    const insert = { op: "insert", table: "Logical_Switch", row: { name: "first" } };
-    await runCommand("ovsdb-tool", ["transact", source, JSON.stringify([DATABASE, insert])]);
+    await createSource(source, "first");
     lab = await startServiceCluster(source);
     site = ["--site", writeLabSite(lab, join(folder, "site.json"))];
   });

@@ -1,12 +1,23 @@
-/** Faults of files and identities on real servers, as the commands report them without any option. */
+/** Faults of files and identities, as the commands report them without any option. */
 import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Finding, Verdict } from "@ovnha/cluster";
-import { type OvsdbCluster, realOvs, runCommand, SCHEMAS, startCluster, startProcess, waitFor } from "@ovnha/testkit";
+import {
+  type OvsdbCluster,
+  ovsdbTransact,
+  realOvs,
+  runCommand,
+  SCHEMAS,
+  startCluster,
+  startProcess,
+  waitFor,
+} from "@ovnha/testkit";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { parsed, run } from "../../support/terminal.ts";
 
 const ALL = [0, 1, 2];
+
+const addSwitch = (name: string): object => ({ op: "insert", table: "Logical_Switch", row: { name } });
 
 const serverOf = (cluster: OvsdbCluster, index: number) => {
   const { remote, dir } = cluster.member(index);
@@ -36,8 +47,10 @@ async function start() {
     );
   const remotes = ALL.map((index) => cluster.member(index).remote).join(",");
   /** Returns when all members have applied the change. */
-  const nbctl = async (...args: string[]): Promise<void> => {
-    await runCommand("ovn-nbctl", [`--db=${remotes}`, ...args]);
+  const change = async (...operations: object[]): Promise<void> => {
+    const isDone = async () =>
+      (await ovsdbTransact(remotes, cluster.database, operations)).every((one) => !one?.["error"]);
+    await waitFor(isDone, { what: "the change" });
     const isEqual = async () => new Set((await cluster.rows()).map((row) => row?.index)).size === 1;
     await waitFor(isEqual, { what: "one index" });
   };
@@ -45,70 +58,78 @@ async function start() {
   await healthy();
   const [follower = 0] = await cluster.followers();
   const dispose = () => cluster[Symbol.asyncDispose]();
-  return { cluster, follower, name, ovnha, findings, found, healthy, accept, nbctl, [Symbol.asyncDispose]: dispose };
+  return { cluster, follower, name, ovnha, findings, found, healthy, accept, change, [Symbol.asyncDispose]: dispose };
 }
 
-describe.skipIf(realOvs() === "skip")("files and identities", { timeout: 180_000 }, () => {
-  it("a file that is deleted or overwritten under its server is found, and the remedy brings it back", async () => {
-    await using lab = await start();
-    const { cluster, follower } = lab;
-    const [server, file] = [cluster.member(follower), cluster.file(follower)];
-    const old = readFileSync(file);
-    await lab.nbctl("--may-exist", "ls-add", "a");
-    writeFileSync(file, old);
-    // An election appends behind a hole, which is damage.
-    const codes = (await lab.findings(["doctor", "--samples", "2"])).map(({ code }) => code);
-    expect(codes.join(" ")).toMatch(/file-not-open|file-damaged/);
-    rmSync(file);
-    expect(await lab.found("file-not-open")).toMatchObject({ severity: "critical", members: [`m${follower}`] });
-    await server.appctl("ovsdb-server/compact");
-    expect(await lab.found("file-not-open")).toBeUndefined();
-    await server.restart();
-    await lab.healthy();
-  });
+describe("files and identities", { timeout: 180_000 }, () => {
+  // Open files are looked for in processes that are named ovsdb-server.
+  it.skipIf(realOvs() === "skip")(
+    "a file that is deleted or overwritten under its server is found, and the remedy brings it back",
+    async () => {
+      await using lab = await start();
+      const { cluster, follower } = lab;
+      const [server, file] = [cluster.member(follower), cluster.file(follower)];
+      const old = readFileSync(file);
+      await lab.change(addSwitch("a"));
+      writeFileSync(file, old);
+      // An election appends behind a hole, which is damage.
+      const codes = (await lab.findings(["doctor", "--samples", "2"])).map(({ code }) => code);
+      expect(codes.join(" ")).toMatch(/file-not-open|file-damaged/);
+      rmSync(file);
+      expect(await lab.found("file-not-open")).toMatchObject({ severity: "critical", members: [`m${follower}`] });
+      await server.appctl("ovsdb-server/compact");
+      expect(await lab.found("file-not-open")).toBeUndefined();
+      await server.restart();
+      await lab.healthy();
+    },
+  );
 
-  it("an old, missing, cloned or standalone file is found before the server starts", async () => {
-    await using lab = await start();
-    const { cluster, follower } = lab;
-    const [server, file] = [cluster.member(follower), cluster.file(follower)];
-    const members = [`m${follower}`];
-    const old = readFileSync(file);
-    await lab.nbctl("--may-exist", "ls-add", "a");
-    await lab.nbctl("--may-exist", "ls-add", "b");
-    // The history keeps what the leader knows, even if another leader is elected.
-    const history = join(cluster.dir, "history");
-    const doctor = ["doctor", "--samples", "1", "--history", history];
-    const [sid, index] = [await cluster.sid(follower), (await cluster.rows())[follower]?.index ?? 0];
-    const isAcknowledged = async (): Promise<boolean> => {
-      await lab.ovnha(...doctor);
-      return JSON.parse(readFileSync(history, "utf8")).databases.OVN_Northbound.reached[sid]?.acknowledged >= index;
-    };
-    await waitFor(isAcknowledged, { what: "the acknowledgement" });
-    await server.kill();
-    writeFileSync(file, old);
-    const isOld = () => lab.found("state-went-backwards", doctor);
-    expect(await waitFor(isOld, { what: "the finding" })).toMatchObject({ members });
-    rmSync(file);
-    expect(await lab.found("file-missing")).toMatchObject({ members });
+  it.skipIf(realOvs() === "skip")(
+    "an old, missing, cloned or standalone file is found before the server starts",
+    async () => {
+      await using lab = await start();
+      const { cluster, follower } = lab;
+      const [server, file] = [cluster.member(follower), cluster.file(follower)];
+      const members = [`m${follower}`];
+      const old = readFileSync(file);
+      await lab.change(addSwitch("a"));
+      await lab.change(addSwitch("b"));
+      // The history keeps what the leader knows, even if another leader is elected.
+      const history = join(cluster.dir, "history");
+      const doctor = ["doctor", "--samples", "1", "--history", history];
+      const [sid, index] = [await cluster.sid(follower), (await cluster.rows())[follower]?.index ?? 0];
+      const isAcknowledged = async (): Promise<boolean> => {
+        await lab.ovnha(...doctor);
+        return JSON.parse(readFileSync(history, "utf8")).databases.OVN_Northbound.reached[sid]?.acknowledged >= index;
+      };
+      await waitFor(isAcknowledged, { what: "the acknowledgement" });
+      await server.kill();
+      writeFileSync(file, old);
+      const isOld = () => lab.found("state-went-backwards", doctor);
+      expect(await waitFor(isOld, { what: "the finding" })).toMatchObject({ members });
+      rmSync(file);
+      expect(await lab.found("file-missing")).toMatchObject({ members });
 
-    await runCommand("ovsdb-tool", ["create", file, SCHEMAS.northbound]);
-    const standalone = { members, severity: "critical", remedy: { kind: "inspect" } };
-    expect(await lab.found("not-clustered")).toMatchObject(standalone);
-    await server.start();
-    expect(await lab.found("not-clustered")).toMatchObject(standalone);
-    await server.kill();
+      await runCommand("ovsdb-tool", ["create", file, SCHEMAS.northbound]);
+      const standalone = { members, severity: "critical", remedy: { kind: "inspect" } };
+      expect(await lab.found("not-clustered")).toMatchObject(standalone);
+      await server.start();
+      expect(await lab.found("not-clustered")).toMatchObject(standalone);
+      await server.kill();
 
-    const leader = await cluster.waitForLeader();
-    copyFileSync(cluster.file(leader), file);
-    expect((await lab.found("cloned-file"))?.members).toEqual([...members, `m${leader}`].sort());
-    expect(await lab.found("state-went-backwards", doctor)).toBeUndefined();
-    // The copy cannot listen at the Raft address, which `start` treats as a failure.
-    const clone = startProcess("ovsdb-server", [file, `--unixctl=${server.dir}/ctl`], join(server.dir, "output"));
-    onTestFinished(() => void clone.kill("SIGKILL"));
-    const isRunning = async () => (await lab.found("cloned-file"))?.evidence.every(({ source }) => source === "status");
-    await waitFor(isRunning, { what: "the copy to answer" });
-    expect(await lab.found("state-went-backwards", doctor)).toBeUndefined();
-  });
+      const leader = await cluster.waitForLeader();
+      copyFileSync(cluster.file(leader), file);
+      expect((await lab.found("cloned-file"))?.members).toEqual([...members, `m${leader}`].sort());
+      expect(await lab.found("state-went-backwards", doctor)).toBeUndefined();
+      // The copy cannot listen at the Raft address, which `start` treats as a failure.
+      const clone = startProcess("ovsdb-server", [file, `--unixctl=${server.dir}/ctl`], join(server.dir, "output"));
+      onTestFinished(() => void clone.kill("SIGKILL"));
+      const isRunning = async () =>
+        (await lab.found("cloned-file"))?.evidence.every(({ source }) => source === "status");
+      await waitFor(isRunning, { what: "the copy to answer" });
+      expect(await lab.found("state-went-backwards", doctor)).toBeUndefined();
+    },
+  );
 
   it("a site file that mixes up servers or clusters gets no destructive remedy", async () => {
     await using lab = await start();
@@ -125,11 +146,9 @@ describe.skipIf(realOvs() === "skip")("files and identities", { timeout: 180_000
 
   it("deleted rows are critical until the operator accepts that", async () => {
     await using lab = await start();
-    const each = (...verb: string[]): string[] =>
-      Array.from({ length: 100 }, (_, at) => ["--", ...verb, `s${at}`]).flat();
-    await lab.nbctl(...each("--may-exist", "ls-add"));
+    await lab.change(...Array.from({ length: 100 }, (_, at) => addSwitch(`s${at}`)));
     await lab.healthy();
-    await lab.nbctl(...each("--if-exists", "ls-del"));
+    await lab.change({ op: "delete", table: "Logical_Switch", where: [] });
     await waitFor(() => lab.found("content-lost"), { what: "the finding" });
     await lab.accept();
     await lab.healthy();

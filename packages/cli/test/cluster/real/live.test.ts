@@ -2,7 +2,7 @@
 import { lstatSync, readdirSync, readFileSync, renameSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
-import { ovsdbTransact, realOvs, runCommand, waitFor } from "@ovnha/testkit";
+import { createJoiningFile, fileFact, ovsdbTransact, waitFor } from "@ovnha/testkit";
 import { type OvnClusters, startOvnClusters } from "@ovnha/testkit/ovn-clusters";
 
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -13,13 +13,13 @@ import { type FakeTerminal, fakeTerminal, parsed, type Ran, run as runAny } from
 
 const NB = "OVN_Northbound";
 
-describe.skipIf(realOvs() === "skip").sequential("commands over time", () => {
+describe.sequential("commands over time", () => {
   let both: OvnClusters;
   let file: string;
   let dir: string;
 
   beforeAll(async () => {
-    both = await startOvnClusters();
+    both = await startOvnClusters({ asProcesses: true });
     ({ dir } = both.nb);
     file = writeSite(both);
   });
@@ -178,9 +178,9 @@ describe.skipIf(realOvs() === "skip").sequential("commands over time", () => {
   it("a member that can't join is stuck once the history has known it for long; the gate is 2 and 3 then", async () => {
     const history = join(dir, "joining.json");
     const path = both.nb.file(2);
-    const [sockets] = (await runCommand("ovsdb-tool", ["db-local-address", path])).trim().split("\n");
+    const address = await fileFact("db-local-address", path);
     renameSync(path, `${path}.aside`);
-    await runCommand("ovsdb-tool", ["join-cluster", path, NB, sockets ?? "", "tcp:127.0.0.1:1"]);
+    await createJoiningFile(path, NB, address, ["tcp:127.0.0.1:1"]);
     await both.nb.member(2).start();
     const doctor = ["doctor", "--samples", "1", "--db", "nb", "--history", history];
     expect((await run(...doctor)).out).toContain("warning joining: ");

@@ -13,12 +13,12 @@ import { fakeTerminal, parsed, run, runWith } from "../../support/terminal.ts";
 
 const OVNHA = fileURLToPath(new URL("../../../src/ovnha.ts", import.meta.url));
 
-describe.skipIf(realOvs() === "skip").sequential("real clusters", () => {
+describe.sequential("real clusters", () => {
   let both: OvnClusters;
   let site: string[];
 
   beforeAll(async () => {
-    both = await startOvnClusters();
+    both = await startOvnClusters({ asProcesses: true });
     site = ["--site", writeSite(both)];
   });
   afterAll(async () => {
@@ -49,7 +49,8 @@ describe.skipIf(realOvs() === "skip").sequential("real clusters", () => {
     });
   });
 
-  it("status through kubectl", async () => {
+  // In a pod, ovsdb-client and ovs-appctl ask the server.
+  it.skipIf(realOvs() === "skip")("status through kubectl", async () => {
     // Stands in for a cluster of pods: what follows "--" runs here.
     const kubectl = join(both.nb.dir, "kubectl");
     writeFileSync(kubectl, '#!/bin/sh\nwhile [ "$1" != -- ]; do shift; done\nshift\nexec "$@"\n', { mode: 0o755 });

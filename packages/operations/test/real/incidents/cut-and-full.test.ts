@@ -8,7 +8,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { Lab, SB, startLab } from "./lab.ts";
 
 /** Whether this process may mount file systems. */
-const canMount = realOvs() === "present" && canNetns();
+const canMount = canNetns();
 
 describe.skipIf(!canMount).sequential("cut links", () => {
   let lab: Lab;
@@ -55,7 +55,8 @@ describe.skipIf(!canMount).sequential("cut links", () => {
   });
 });
 
-describe.skipIf(!canMount).sequential("a full disk", () => {
+// An embedded member ends if a write to its file fails.
+describe.skipIf(!canMount || realOvs() === "skip").sequential("a full disk", () => {
   let lab: Lab;
   const mounts: string[] = [];
 

@@ -1,9 +1,8 @@
-import { realOvs, waitFor } from "@ovnha/testkit";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { actsOf, kickedBy } from "../../recovery/sample.ts";
-import { type Lab, startLab } from "./lab.ts";
+import { isTooSlow, type Lab, startLab } from "./lab.ts";
 
-describe.skipIf(realOvs() === "skip").sequential("incidents of a cluster of five, seen and healed", () => {
+describe.skipIf(isTooSlow).sequential("incidents of a cluster of five, seen and healed", () => {
   let lab: Lab;
 
   beforeAll(async () => {
@@ -18,7 +17,7 @@ describe.skipIf(realOvs() === "skip").sequential("incidents of a cluster of five
     for (const index of followers.slice(0, 3)) await lab.cluster().member(index).kill("SIGKILL");
     const { verdict } = await lab.until("no-leader");
     expect(verdict).toMatchObject({ health: "critical", quorum: { state: "no", configured: 5, needed: 3, live: 2 } });
-    expect(lab.cluster().member(leader).pid).toBeDefined();
+    expect(lab.cluster().member(leader).isRunning).toBe(true);
     const plan = await lab.plan();
     expect(actsOf(plan).toSorted()).toEqual(followers.slice(0, 3).map((index) => `start.sb.${lab.name(index)}`));
     await lab.recover(plan);
@@ -35,14 +34,7 @@ describe.skipIf(realOvs() === "skip").sequential("incidents of a cluster of five
       await lab.cluster().member(index).start();
       await lab.cluster().waitConnected();
     }
-    // An id that was heard a moment ago counts as live: its silence has to last first.
-    const quorum = await waitFor(
-      async () => {
-        const { verdict } = await lab.until("duplicate-address");
-        return verdict.quorum.ghosts === 2 ? verdict.quorum : undefined;
-      },
-      { what: "two ghosts", deadlineMs: 60_000 },
-    );
+    const { quorum } = (await lab.untilGhosts(2)).verdict;
     expect(quorum).toMatchObject({ state: "yes", configured: 7, needed: 4, live: 5, ghosts: 2 });
     const plan = await lab.plan();
     expect(kickedBy(plan).toSorted()).toEqual(ghosts.toSorted());

@@ -1,10 +1,10 @@
-import { realOvs, runCommand } from "@ovnha/testkit";
+import { realOvs } from "@ovnha/testkit";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { joinsOf, kickedBy } from "../../recovery/sample.ts";
-import { type Lab, NB, SB, startLab } from "./lab.ts";
+import { isTooSlow, type Lab, NB, SB, startLab } from "./lab.ts";
 import { startSlowLink } from "./slow-link.ts";
 
-describe.skipIf(realOvs() === "skip").sequential("incidents of joining, seen and healed", () => {
+describe.skipIf(isTooSlow).sequential("incidents of joining, seen and healed", () => {
   let lab: Lab;
 
   beforeAll(async () => {
@@ -33,9 +33,7 @@ describe.skipIf(realOvs() === "skip").sequential("incidents of joining, seen and
       const key = database === SB ? "sb" : "nb";
       const plan = await lab.recovery([`[${key}] replace ${member}`], { databases: [key] });
       // In case it is added at the last moment.
-      expect(kickedBy(plan)).toEqual([
-        (await runCommand("ovsdb-tool", ["db-sid", lab.cluster(database).file(index)])).trim(),
-      ]);
+      expect(kickedBy(plan)).toEqual([await lab.cluster(database).sid(index)]);
       const members = await Promise.all(
         [...lab.cluster(database).members.keys()]
           .filter((one) => one !== index)
@@ -46,17 +44,21 @@ describe.skipIf(realOvs() === "skip").sequential("incidents of joining, seen and
     }
   }, 120_000);
 
-  it("C3: a server catches up for ever, over a connection that trickles; it gets a new join file", async () => {
-    const [index = 0] = await lab.cluster().followers();
-    const leader = await lab.cluster().waitForLeader();
-    await lab.kick(index);
-    await using link = await startSlowLink(await lab.raftAddress(leader));
-    await lab.loseFile(index, [link.remote]);
-    await lab.cluster().member(index).start();
-    const { finding } = await lab.until("catchup-stuck");
-    expect(finding).toMatchObject({ severity: "warning", remedy: { isDestructive: false } });
-    expect(finding.members[0]).toContain(await lab.raftAddress(index));
-    const plan = await lab.recovery([`[sb] replace ${lab.name(index)}`]);
-    await lab.recover(plan);
-  }, 120_000);
+  it.skipIf(realOvs() === "skip")(
+    "C3: a server catches up for ever, over a connection that trickles; it gets a new join file",
+    async () => {
+      const [index = 0] = await lab.cluster().followers();
+      const leader = await lab.cluster().waitForLeader();
+      await lab.kick(index);
+      await using link = await startSlowLink(await lab.raftAddress(leader));
+      await lab.loseFile(index, [link.remote]);
+      await lab.cluster().member(index).start();
+      const { finding } = await lab.until("catchup-stuck");
+      expect(finding).toMatchObject({ severity: "warning", remedy: { isDestructive: false } });
+      expect(finding.members[0]).toContain(await lab.raftAddress(index));
+      const plan = await lab.recovery([`[sb] replace ${lab.name(index)}`]);
+      await lab.recover(plan);
+    },
+    120_000,
+  );
 });

@@ -1,8 +1,18 @@
-/** Real clusters of both databases on which incidents are made, looked at, judged, and healed by executing the plan. */
+/** Clusters of both databases on which incidents are made, looked at, judged, and healed by executing the plan. */
 import { readFileSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { localRunner, type Runner, type RunResult } from "@ovnha/runner";
-import { type OvsdbCluster, ovsdbTransact, rawCall, runCommand, SCHEMAS, startCluster, waitFor } from "@ovnha/testkit";
+import {
+  createJoiningFile,
+  fileFact,
+  type OvsdbCluster,
+  ovsdbTransact,
+  rawCall,
+  realOvs,
+  SCHEMAS,
+  startCluster,
+  waitFor,
+} from "@ovnha/testkit";
 import {
   type DatabaseKey,
   type DatabaseVerdict,
@@ -30,6 +40,9 @@ import {
 } from "../../../src/index.ts";
 
 export const [NB, SB] = ["OVN_Northbound", "OVN_Southbound"] as const;
+
+/** For incidents that pass on embedded servers too, but wait for timers longer than a run without Open vSwitch may last. */
+export const isTooSlow: boolean = realOvs() === "skip";
 
 const result = (exitCode: number, stderr = ""): RunResult => ({
   exitCode,
@@ -155,8 +168,8 @@ export class Lab implements AsyncDisposable {
   }
 
   /** The address for the other members. */
-  async raftAddress(index: number, database: string = SB): Promise<string> {
-    return (await runCommand("ovsdb-tool", ["db-local-address", this.cluster(database).file(index)])).trim();
+  raftAddress(index: number, database: string = SB): Promise<string> {
+    return fileFact("db-local-address", this.cluster(database).file(index));
   }
 
   /** A member loses its file and gets one that asks `remotes` to let it join; it stays at its address. */
@@ -165,7 +178,7 @@ export class Lab implements AsyncDisposable {
     const own = await this.raftAddress(index, database);
     await cluster.member(index).kill("SIGKILL");
     renameSync(cluster.file(index), `${cluster.file(index)}.lost-${process.hrtime.bigint()}`);
-    await runCommand("ovsdb-tool", ["join-cluster", cluster.file(index), database, own, ...remotes]);
+    await createJoiningFile(cluster.file(index), database, own, remotes);
   }
 
   /** Removes the member through the leader, and waits until the others no longer list it. */
@@ -213,6 +226,15 @@ export class Lab implements AsyncDisposable {
     ).catch((error: unknown) => {
       throw new Error(`${(error as Error).message}; seen: ${seen.join(", ")}`);
     });
+  }
+
+  /** An id that was heard a moment ago counts as live: its silence has to last first. */
+  untilGhosts(count: number): ReturnType<Lab["until"]> {
+    const look = async () => {
+      const found = await this.until("duplicate-address");
+      return found.verdict.quorum.ghosts === count ? found : undefined;
+    };
+    return waitFor(look, { what: `${count} ghosts` });
   }
 
   /** Until nothing is wrong in any database, in two looks. */

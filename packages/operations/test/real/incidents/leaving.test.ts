@@ -1,10 +1,9 @@
-import { realOvs } from "@ovnha/testkit";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { actsOf, kickedBy, takenBy } from "../../recovery/sample.ts";
 import { gate, planElectionTimer, planKick, planLeave } from "../../support/planned.ts";
-import { type Lab, SB, startLab } from "./lab.ts";
+import { isTooSlow, type Lab, SB, startLab } from "./lab.ts";
 
-describe.skipIf(realOvs() === "skip").sequential("incidents of leaving and removal, seen and healed", () => {
+describe.skipIf(isTooSlow).sequential("incidents of leaving and removal, seen and healed", () => {
   let lab: Lab;
 
   beforeAll(async () => {

@@ -1,10 +1,10 @@
 import { rmSync } from "node:fs";
-import { realOvs, runCommand, SCHEMAS } from "@ovnha/testkit";
+import { createFirstFile, SCHEMAS } from "@ovnha/testkit";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { joinsOf, kickedBy } from "../../recovery/sample.ts";
-import { type Lab, startLab } from "./lab.ts";
+import { isTooSlow, type Lab, startLab } from "./lab.ts";
 
-describe.skipIf(realOvs() === "skip").sequential("members of five that lose their files and come back wrong", () => {
+describe.skipIf(isTooSlow).sequential("members of five that lose their files and come back wrong", () => {
   let lab: Lab;
 
   beforeAll(async () => {
@@ -38,7 +38,7 @@ describe.skipIf(realOvs() === "skip").sequential("members of five that lose thei
     const address = await lab.raftAddress(first);
     await lab.loseFile(first, [address.replace(/\d+$/, "1")]);
     rmSync(lab.cluster().file(first));
-    await runCommand("ovsdb-tool", ["create-cluster", lab.cluster().file(first), SCHEMAS.southbound, address]);
+    await createFirstFile(lab.cluster().file(first), SCHEMAS.southbound, address);
     await lab.cluster().member(first).start();
     await lab.loseFile(second, [address]);
     await lab.cluster().member(second).start();

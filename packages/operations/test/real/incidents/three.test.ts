@@ -1,15 +1,11 @@
 import { renameSync } from "node:fs";
-import { realOvs, runCommand } from "@ovnha/testkit";
+import { createFirstFile, SCHEMAS } from "@ovnha/testkit";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { actsOf, kickedBy, takenBy } from "../../recovery/sample.ts";
 import { planElectionTimer } from "../../support/planned.ts";
-import { type Lab, NB, SB, startLab } from "./lab.ts";
+import { isTooSlow, type Lab, NB, SB, startLab } from "./lab.ts";
 
-async function raftAddress(lab: Lab, index: number, database: string = SB): Promise<string> {
-  return (await runCommand("ovsdb-tool", ["db-local-address", lab.cluster(database).file(index)])).trim();
-}
-
-describe.skipIf(realOvs() === "skip").sequential("incidents of a cluster of three, seen and healed", () => {
+describe.skipIf(isTooSlow).sequential("incidents of a cluster of three, seen and healed", () => {
   let lab: Lab;
 
   beforeAll(async () => {
@@ -70,19 +66,10 @@ describe.skipIf(realOvs() === "skip").sequential("incidents of a cluster of thre
   it("B1: a member loses its file and joins again; the ghost is forgotten by its whole id", async () => {
     const [index = 0] = await lab.cluster().followers();
     const ghost = await lab.cluster().sid(index);
-    const address = await raftAddress(lab, index);
     const leader = await lab.cluster().waitForLeader();
-    await lab.cluster().member(index).kill("SIGKILL");
-    renameSync(lab.cluster().file(index), `${lab.cluster().file(index)}.lost`);
-    await runCommand("ovsdb-tool", [
-      "join-cluster",
-      lab.cluster().file(index),
-      SB,
-      address,
-      await raftAddress(lab, leader),
-    ]);
+    await lab.loseFile(index, [await lab.raftAddress(leader)]);
     await lab.cluster().member(index).start();
-    const { finding, verdict } = await lab.until("duplicate-address");
+    const { finding, verdict } = await lab.untilGhosts(1);
     expect(finding.remedy).toMatchObject({ kind: "kick", isDestructive: true });
     expect(verdict.quorum).toMatchObject({ configured: 4, needed: 3, ghosts: 1, live: 3 });
     const plan = await lab.recovery([`[sb] remove ${ghost.slice(0, 4)}`]);
@@ -95,15 +82,10 @@ describe.skipIf(realOvs() === "skip").sequential("incidents of a cluster of thre
 
   it("B2: a member loses its file and makes a cluster of its own; it is stopped and joins again", async () => {
     const [index = 0] = await lab.cluster().followers();
-    const address = await raftAddress(lab, index);
+    const address = await lab.raftAddress(index);
     await lab.cluster().member(index).kill("SIGKILL");
     renameSync(lab.cluster().file(index), `${lab.cluster().file(index)}.lost2`);
-    await runCommand("ovsdb-tool", [
-      "create-cluster",
-      lab.cluster().file(index),
-      "/usr/share/ovn/ovn-sb.ovsschema",
-      address,
-    ]);
+    await createFirstFile(lab.cluster().file(index), SCHEMAS.southbound, address);
     await lab.cluster().member(index).start();
     const { finding, verdict } = await lab.until("cluster-id-mismatch");
     expect(finding).toMatchObject({

@@ -3,9 +3,9 @@ import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { closeSync, existsSync, openSync, readdirSync, readFileSync, rmSync, writeSync } from "node:fs";
 import { join } from "node:path";
-import { dumpRows, realOvs, removeFolder, runCommand, SCHEMAS, temporaryFolder } from "@ovnha/testkit";
+import { dumpRows, removeFolder, runCommand, temporaryFolder } from "@ovnha/testkit";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { DATABASE, type ServiceCluster, startServiceCluster } from "@ovnha/testkit/service-cluster";
+import { createSource, DATABASE, type ServiceCluster, startServiceCluster } from "@ovnha/testkit/service-cluster";
 import {
   execute,
   planRestore,
@@ -29,7 +29,7 @@ function mount(folder: string): boolean {
 }
 
 const work = temporaryFolder();
-const mayMount = realOvs() === "present" && mount(work);
+const mayMount = mount(work);
 
 describe.skipIf(!mayMount)("a disk that fills up during a restore", { timeout: 120_000 }, () => {
   const folder = temporaryFolder();
@@ -41,9 +41,7 @@ describe.skipIf(!mayMount)("a disk that fills up during a restore", { timeout: 1
   let before: string[];
 
   beforeAll(async () => {
-    await runCommand("ovsdb-tool", ["create", source, SCHEMAS.northbound]);
-    const insert = { op: "insert", table: "Logical_Switch", row: { name: "x".repeat(100_000) } };
-    await runCommand("ovsdb-tool", ["transact", source, JSON.stringify([DATABASE, insert])]);
+    await createSource(source, "x".repeat(100_000));
     const homes: string[] = [];
     lab = await startServiceCluster(source, "nb", (home) => {
       homes.push(home);
