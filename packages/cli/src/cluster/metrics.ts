@@ -8,7 +8,7 @@ import { addSiteOptions, type SiteFlags } from "../site/options.ts";
 import { resolveSite } from "../site/site.ts";
 import { EXIT } from "../terminal/exit.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { serveMetrics } from "./metrics-server.ts";
+import { type Routes, serveHttp } from "./http-server.ts";
 import { trackSite } from "./memory.ts";
 import { GLANCE } from "./survey.ts";
 import { probeWrites } from "./probes.ts";
@@ -32,9 +32,17 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .action(async (flags: Flags) => {
       const exporter = new Exporter(await resolveSite(flags, terminal), flags, terminal);
       if (flags.listen === undefined) terminal.out(await exporter.scrape());
-      else await serveMetrics(() => exporter.scrape(), flags.listen, terminal);
+      else await serveHttp("metrics", routesOf(exporter), flags.listen, terminal);
       end(EXIT.good);
     });
+}
+
+function routesOf(exporter: Exporter): Routes {
+  const headers = { "content-type": "text/plain; version=0.0.4; charset=utf-8" };
+  return {
+    "/metrics": async () => ({ text: await exporter.scrape(), headers }),
+    "/-/healthy": () => ({ text: "ok\n" }),
+  };
 }
 
 class Exporter {

@@ -62,7 +62,7 @@ describe.sequential("commands over time", () => {
     expect((await fetch(`${url}/metrics`, { method: "HEAD" })).status).toBe(200);
     expect((await fetch(`${url}/`)).status).toBe(200);
     const wrong = await fetch(`${url}/metric`);
-    expect([wrong.status, await wrong.text()]).toEqual([404, "there is only /metrics\n"]);
+    expect([wrong.status, await wrong.text()]).toEqual([404, expect.stringContaining("ovnha serves /metrics")]);
     const posted = await fetch(`${url}/metrics`, { method: "POST" });
     expect([posted.status, posted.headers.get("allow")]).toEqual([405, "GET, HEAD"]);
 
