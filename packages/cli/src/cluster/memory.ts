@@ -30,17 +30,20 @@ export function stateFolder(site: Site, { XDG_STATE_HOME: state, HOME: home }: E
   return join(base, "ovnha", createHash("sha256").update(name).digest("hex").slice(0, 12));
 }
 
-/** @throws if the folder is missing, or another user could write to it: a planted id would make the real cluster foreign. */
-async function fileIn(folder: string, database: string): Promise<string> {
+/**
+ * Returns the path of a JSON file in a state folder.
+ * @throws if the folder is missing, or another user could write to it: a planted id would make the real cluster foreign.
+ */
+export async function fileIn(folder: string, name: string): Promise<string> {
   const found = await lstat(folder);
   if (!found.isDirectory() || found.uid !== process.getuid?.() || (found.mode & 0o022) !== 0)
     throw new Error(`${folder} is not a private folder of this user`);
-  return join(folder, `${encodeURIComponent(databaseName(database))}.json`);
+  return join(folder, `${encodeURIComponent(name)}.json`);
 }
 
 async function read(site: Site, environment: Environment, database: string): Promise<KnownCluster | undefined> {
   try {
-    const path = await fileIn(stateFolder(site, environment), database);
+    const path = await fileIn(stateFolder(site, environment), databaseName(database));
     const text = await readText(path, { bytesMax: 4_096, remedy: "" });
     return knownSchema.parse(JSON.parse(text ?? ""));
   } catch {
@@ -53,7 +56,7 @@ async function write(site: Site, environment: Environment, database: string, kno
   try {
     const folder = stateFolder(site, environment);
     await mkdir(folder, { recursive: true, mode: 0o700 });
-    await replaceFile(await fileIn(folder, database), textOf(known));
+    await replaceFile(await fileIn(folder, databaseName(database)), textOf(known));
     return true;
   } catch {
     return false;
