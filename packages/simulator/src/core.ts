@@ -1,5 +1,5 @@
 /** `@ovnha/simulator/core`: the pure half. It runs in a browser, and needs no other library. */
-export type { Agent } from "./agent/agent.ts";
+export type { Agent, AgentAction } from "./agent/agent.ts";
 export { type Diff, compareRuns, withSettings } from "./search/diff.ts";
 export { disappointments } from "./run/expectation.ts";
 export { exploreSteps } from "./explore/explore.ts";

@@ -1,5 +1,5 @@
 /** `@ovnha/simulator`: what restarts, faults and lost disks do to a cluster of OVSDB servers. */
-export type { Agent } from "./agent/agent.ts";
+export type { Agent, AgentAction } from "./agent/agent.ts";
 export { type Diff, compareRuns } from "./search/diff.ts";
 export { heatMap } from "./plan/edge/heat-map.ts";
 export { findScenario, shippedFiles, shippedScenarios } from "./edge/scenarios.ts";

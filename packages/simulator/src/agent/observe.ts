@@ -2,12 +2,14 @@
 import type {
   Answer,
   ClusterStatus,
+  DiskFacts,
   MemberObservation,
   Observation,
   ServerRow,
   StatusAnswer,
 } from "@ovnha/cluster/core";
 import { type NodeStatus, nodeStatus } from "@ovnha/raft";
+import { contentOf } from "../loaded/images.ts";
 import { DATABASE } from "../world/boot.ts";
 import type { Host } from "../world/host.ts";
 import type { Server } from "../world/server.ts";
@@ -20,10 +22,49 @@ const printed = (uuid: string): PrintedId => ({ short: uuid.slice(0, 4), uuid })
  * Asks every member for its status, as `observe` of `@ovnha/cluster` does. Times are milliseconds since the schedule began.
  * `from` is the host that asks: servers that it cannot reach do not answer. Default: every server can be reached.
  */
-export function observeWorld(world: World, from?: Host<Server>): Observation {
+export function observeWorld(world: World, from?: Host<Server>, readsHosts = false): Observation {
   const nowMs = Math.round((world.nowUs - world.trace.zeroUs) / 1000);
-  const members = world.hosts.filter(({ isMember }) => isMember).map((host) => observeMember(world, host, from, nowMs));
+  const members = world.hosts
+    .filter(({ isMember }) => isMember || readsHosts)
+    .map((host) => ({
+      ...observeMember(world, host, from, nowMs),
+      ...(readsHosts && readHost(world, host, from, nowMs)),
+    }));
   return { startedMs: nowMs, endedMs: nowMs, databases: [{ database: DATABASE, members }] };
+}
+
+/** Free space of a disk that is not full. */
+export const ROOM_BYTES: number = 2 ** 40;
+
+function reaches({ net }: World, from: Host<Server> | undefined, host: Host<Server>): boolean {
+  if (!host.hasPower) return false;
+  return from === undefined || (!net.isBlocked(from.index, host.index) && !net.isBlocked(host.index, from.index));
+}
+
+/** The file and the log of a host. Of all that a server logs, only slow syncs are simulated. */
+function readHost(
+  world: World,
+  host: Host<Server>,
+  from: Host<Server> | undefined,
+  nowMs: number,
+): Pick<MemberObservation, "disk" | "logText"> {
+  const { disk, server, name } = host;
+  const times = { via: host.address, atMs: nowMs, tookMs: 0 };
+  if (!reaches(world, from, host))
+    return { disk: { ok: false, error: { code: "TIMEOUT", message: `${name} did not answer in time` }, ...times } };
+  const image = disk.image();
+  const value: DiskFacts = {
+    process: server === undefined ? "stopped" : "running",
+    freeBytes: disk.isFull ? 0 : ROOM_BYTES,
+    ...(image && { file: contentOf(image) }),
+  };
+  const lines = (server === undefined ? [] : host.slowSyncs)
+    .filter(({ endUs }) => endUs <= world.nowUs)
+    .map(({ endUs, takesUs }) => {
+      const at = new Date((endUs - world.trace.zeroUs) / 1000).toISOString();
+      return `${at}|00002|timeval(log_fsync1)|WARN|Unreasonably long ${Math.round(takesUs / 1000)}ms poll interval\n`;
+    });
+  return { disk: { ok: true, value, ...times }, logText: lines.join("") };
 }
 
 export function observeMember(
@@ -34,9 +75,7 @@ export function observeMember(
 ): MemberObservation {
   const { server, name } = host;
   const times = { via: host.address, atMs: nowMs, tookMs: 0 };
-  const isReachable =
-    from === undefined ||
-    (!world.net.isBlocked(from.index, host.index) && !world.net.isBlocked(host.index, from.index));
+  const isReachable = reaches(world, from, host);
   if (server === undefined || server.isPaused || !isReachable) {
     const isSilent = !isReachable || server?.isPaused === true;
     const error = isSilent

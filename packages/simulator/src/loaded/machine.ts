@@ -8,7 +8,7 @@ import {
   ELECTION_TIMER_DEFAULT_MS,
   joinClusterImage,
 } from "@ovnha/raft";
-import { observeMember } from "../agent/observe.ts";
+import { observeMember, ROOM_BYTES } from "../agent/observe.ts";
 import type { Host } from "../world/host.ts";
 import { uuidOf } from "../world/ids.ts";
 import type { Server } from "../world/server.ts";
@@ -18,8 +18,6 @@ import type { LoadedMember } from "./state.ts";
 
 /** What is stored at the path of the database. Without an image: nothing. */
 export type Stored = { readonly image: DiskImage | undefined; readonly isRefused?: boolean | undefined };
-
-const ROOM_BYTES = 2 ** 40;
 
 export class LoadedMachine {
   readonly member: LoadedMember;
@@ -127,6 +125,10 @@ export class LoadedMachine {
 
   leave(): void {
     this.#command((server) => clusterLeave(server.node, server.nowMs, server));
+  }
+
+  handOver(): void {
+    this.active?.stepWith({ type: "yield" });
   }
 
   setTimer(ms: number): void {

@@ -6,6 +6,9 @@ import type { Chain } from "../check/chain.ts";
 import { Disk } from "./disk.ts";
 import { uuidOf } from "./ids.ts";
 
+const SLOW_SYNC_US = 1_000_000;
+const SLOW_SYNCS_MAX = 8;
+
 /** The class of servers is a parameter, because it depends on hosts itself. */
 export class Host<Server = unknown> {
   readonly index: number;
@@ -35,6 +38,8 @@ export class Host<Server = unknown> {
   /** Why it did not start. */
   refusal: string | undefined;
   readonly marks: { readonly atUs: number; readonly mark: ReturnType<Disk["mark"]> }[] = [];
+  /** The last syncs that ovsdb-server would log, because they take a second or more. */
+  readonly slowSyncs: { readonly endUs: number; readonly takesUs: number }[] = [];
 
   constructor(options: {
     readonly index: number;
@@ -62,6 +67,14 @@ export class Host<Server = unknown> {
     const sid = uuidOf(kind, this.index * 1000 + n);
     this.sids.push(sid);
     return sid;
+  }
+
+  /** Returns how long a sync takes that begins now, in µs. */
+  beginSync(nowUs: number): number {
+    const takesUs = this.fsync.dist === "constant" ? this.fsync.ms * 1000 : this.fsyncs.delayUs(this.fsync);
+    if (takesUs >= SLOW_SYNC_US && this.slowSyncs.push({ endUs: nowUs + takesUs, takesUs }) > SLOW_SYNCS_MAX)
+      this.slowSyncs.shift();
+    return takesUs;
   }
 
   /** From now on its clock gains `ppm` microseconds a second; it never jumps. */

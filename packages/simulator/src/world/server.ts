@@ -341,8 +341,7 @@ export class Server implements Effects {
   #startSync(ticket: number): void {
     const { host, world } = this;
     host.disk.beginSync(ticket);
-    const takesUs = host.fsync.dist === "constant" ? host.fsync.ms * 1000 : host.fsyncs.delayUs(host.fsync);
-    world.queue.push(world.nowUs + takesUs, EVENT.synced, 0, 0, this, undefined);
+    world.queue.push(world.nowUs + host.beginSync(world.nowUs), EVENT.synced, 0, 0, this, undefined);
   }
 
   replace(header: Header, records: readonly LogRecord[]): void {
