@@ -1,13 +1,13 @@
 import { defineConfig, type Options } from "tsup";
 
 const all: Options = {
-  entry: { index: "src/index.ts", core: "src/core.ts" },
+  entry: { index: "src/index.ts", core: "src/core.ts", watch: "src/watch.ts" },
   format: ["esm", "cjs"],
   dts: true,
   target: "node20",
   sourcemap: true,
   shims: true,
-  // `.` and `./core` share chunks, so that an error class is the same in both.
+  // The entries share chunks, so that an error class is the same in all.
   splitting: true,
 };
 

@@ -43,6 +43,7 @@ export const COMMANDS: readonly CommandEntry[] = [
   { name: "timer", summary: "change the election timer", load: () => import("./change/timer.ts") },
   { name: "replace", summary: "rebuild a member with a new host or disk", load: () => import("./change/replace.ts") },
   { name: "recover", summary: "make a broken cluster work again", load: () => import("./change/recover.ts") },
+  { name: "keep", summary: "watch, and repair within set limits", load: () => import("./keep/keep.ts") },
   { name: "backup", summary: "take, check and rotate backups", commands: BACKUP },
   { name: "restore", summary: "rebuild the cluster from a backup", load: () => import("./change/restore.ts") },
   { name: "file", summary: "read database files", commands: FILE },

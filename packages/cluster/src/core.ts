@@ -54,6 +54,7 @@ export {
   nameOf,
   viewDatabase,
 } from "./quorum/view.ts";
+export type { KeeperLimits, KeeperRight } from "./site/keeper.ts";
 export {
   baseName,
   type ClientReset,

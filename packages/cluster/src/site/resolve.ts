@@ -35,6 +35,7 @@ export function resolveSite(
     ...(file.expected === undefined ? {} : { expected: expectedOf(file.expected) }),
     ...(file.backups === undefined ? {} : { backups: file.backups }),
     ...(file.identity === undefined ? {} : { identity: file.identity }),
+    ...(file.keeper === undefined ? {} : { keeper: file.keeper }),
   };
 }
 

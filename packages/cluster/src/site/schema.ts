@@ -1,6 +1,7 @@
 /** The shape of a site file. `site.schema.json` is made from it. */
 import { z } from "zod";
 import { MEMBERS_MAX } from "../observe/members.ts";
+import { KEEPER_RIGHTS } from "./keeper.ts";
 import type { Command } from "./profile.ts";
 import { PROFILES } from "./profiles.ts";
 import { HERE } from "./site.ts";
@@ -158,4 +159,14 @@ export const siteSchema: z.ZodType<SiteFile> = z.strictObject({
     .optional(),
   backups: absolute.optional(),
   identity: absolute.optional(),
+  keeper: z
+    .strictObject({
+      may: z.array(z.enum(KEEPER_RIGHTS)).optional().describe("Default: nothing, so the keeper only proposes"),
+      retired: z.array(text).optional().describe("hosts that are gone for good, such as 10.0.0.3"),
+      evidenceSeconds: z.number().int().min(5).optional().describe("how long a need must last. Default: 300"),
+      actionsPerDay: z.number().int().min(1).max(50).optional().describe("Default: 6"),
+      webhook: z.url({ protocol: /^https?$/, error: "must be an http or https URL" }).optional(),
+    })
+    .optional()
+    .describe("the limits of ovnha keep"),
 });

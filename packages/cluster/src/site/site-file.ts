@@ -1,4 +1,5 @@
 /** The content of a site file, as its schema accepts it. */
+import type { KeeperLimits } from "./keeper.ts";
 import type { ClientReset, Command, NetworkProof, Owner } from "./profile.ts";
 
 /** Paths and commands of one server, where they differ from the profile. */
@@ -102,4 +103,5 @@ export interface SiteFile {
     | undefined;
   readonly backups?: string | undefined;
   readonly identity?: string | undefined;
+  readonly keeper?: KeeperLimits | undefined;
 }

@@ -2,6 +2,7 @@
 import type { Runner } from "@ovnha/runner";
 import { ClusterError } from "../error.ts";
 import type { Expected } from "../observe/types.ts";
+import type { KeeperLimits } from "./keeper.ts";
 import { DATABASE_KEYS, type DatabaseKey, type DatabaseLayout, type LayoutProfile } from "./profile.ts";
 
 /** How commands reach a place; the options are those of `@ovnha/runner`. */
@@ -84,6 +85,7 @@ export interface Site {
   readonly backups?: string | undefined;
   /** Where each host remembers which members it has (`backup check-dirs`). */
   readonly identity?: string | undefined;
+  readonly keeper?: KeeperLimits | undefined;
 }
 
 /** The name of the operator's machine among the places where commands run. */

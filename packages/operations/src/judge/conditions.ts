@@ -126,6 +126,10 @@ export function holds(condition: Condition, judged: Judged): Held {
         : no(
             `${view.leader === undefined ? "no member leads" : `${view.leader.member} leads`}, not ${condition.member}; plan again`,
           );
+    case "follows": {
+      const leader = view.leader?.member;
+      return { isHeld: leader !== undefined && leader !== condition.member, why: `${leader ?? "no member"} leads` };
+    }
     case "no-leader": {
       const back = view.members.find(({ member, hasAnswered }) => hasAnswered && condition.away.includes(member));
       if (back !== undefined) return no(`${back.member} is not stopped: it answers`);

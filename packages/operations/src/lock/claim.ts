@@ -63,16 +63,26 @@ export type Copy = { readonly token: string; readonly ageMs: number; readonly cl
 
 /** Parses what the file operation `claims` prints. */
 export function parseCopies(lines: readonly string[]): Copy[] {
+  return parseListed(lines, schema).map(({ token, ageMs, value }) => ({ token, ageMs, claim: value }));
+}
+
+/** The same for files with any JSON. A file whose text is not valid has no `value`. */
+export function parseListed<T>(
+  lines: readonly string[],
+  form: z.ZodType<T>,
+): { readonly token: string; readonly ageMs: number; readonly value: T | undefined }[] {
   return lines.flatMap((line) => {
     const [, token, seconds, text = ""] = /^([0-9a-f-]{1,80}) (-?\d{1,19}) (.*)$/s.exec(line) ?? [];
     // A time in the future must not make a claim last for ever.
-    return token === undefined ? [] : [{ token, ageMs: Math.abs(Number(seconds)) * 1_000, claim: parseClaim(text) }];
+    return token === undefined
+      ? []
+      : [{ token, ageMs: Math.abs(Number(seconds)) * 1_000, value: parseText(text, form) }];
   });
 }
 
-function parseClaim(text: string): Claim | undefined {
+function parseText<T>(text: string, form: z.ZodType<T>): T | undefined {
   try {
-    return schema.safeParse(JSON.parse(text)).data;
+    return form.safeParse(JSON.parse(text)).data;
   } catch {
     return undefined;
   }

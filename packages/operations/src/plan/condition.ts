@@ -4,6 +4,8 @@ export type Condition =
   | { readonly type: "one-leader"; readonly database: string }
   /** The named member is the leader, so that its control socket accepts the command. */
   | { readonly type: "leads"; readonly database: string; readonly member: string }
+  /** Another member than the named one is the leader. */
+  | { readonly type: "follows"; readonly database: string; readonly member: string }
   /** No member leads this cluster, and the members that are `away` still do not answer. */
   | {
       readonly type: "no-leader";

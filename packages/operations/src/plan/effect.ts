@@ -1,6 +1,6 @@
 /** What a step does to one member's server of one database, whichever commands carry it out. */
 export type StepEffect = { readonly database: string; readonly member: string } & (
-  | { readonly type: "start" | "stop" | "restart" | "leave" }
+  | { readonly type: "start" | "stop" | "restart" | "leave" | "hand over" }
   /** The member's file is moved aside, or the file that was moved aside first is put back. */
   | { readonly type: "take file" | "return file" }
   /** The member gets a file with a new id, with which it joins through these members. */

@@ -94,6 +94,7 @@ const condition = z.strictObject({
   type: z.enum([
     "one-leader",
     "leads",
+    "follows",
     "no-leader",
     "spare",
     "answers",
@@ -182,7 +183,7 @@ const plan = z.looseObject({
   formatVersion: z.literal(PLAN_VERSION),
   id,
   createdMs: z.number(),
-  kind: z.enum(["restart", "kick", "leave", "timer", "recovery", "restore", "replace"]),
+  kind: z.enum(["restart", "kick", "leave", "timer", "recovery", "restore", "replace", "keeper"]),
   title: text,
   databases: z.array(text),
   clusterIds: z.record(text, text).optional(),

@@ -152,6 +152,8 @@ export function conditionText(condition: Condition): string {
       return `${database} has a quorum and a leader that a majority follows`;
     case "leads":
       return `${condition.member} leads ${database}`;
+    case "follows":
+      return `another member than ${condition.member} leads ${database}`;
     case "no-leader":
       return `${database} has no leader`;
     case "spare":

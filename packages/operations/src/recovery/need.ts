@@ -171,7 +171,10 @@ function asksReturning(situation: Situation, { view }: Server): boolean {
 
 /** A member without data joins, unless there are signs that the site file does not describe this cluster. */
 function renewBare(situation: Situation, server: Server, problem: string): Need {
-  const strangers = strangersOf(situation).map(({ address }) => address);
+  // The recovery removes an id that the operator has given up before any member joins.
+  const strangers = strangersOf(situation)
+    .filter((line) => isHeard(situation, line) || situation.options.stopped?.includes(line.address) !== true)
+    .map(({ address }) => address);
   if (server.address !== undefined && (strangers.length === 0 || lists(situation.listed, server.address)))
     return { server, need: "renew", problem };
   const hint = strangers.length === 0 ? "" : `; the cluster lists ${[...new Set(strangers)].join(", ")}`;

@@ -51,8 +51,7 @@ export function planRecovery(site: Site, facts: RecoveryFacts, options: Recovery
   const { id, workFolder } = hosts;
   const ways = chooseWays(site, observation, { ...known, ...options });
   const summary = summarize(ways);
-  const connectMs = Math.ceil(60_000 + 10 * summary.estimatedMs);
-  const context: PlanContext = { id, site, members: hosts.members, workFolder, connectMs, ids: newIds(hosts) };
+  const context = contextOf(site, hosts, summary);
   const rebuilt = ways.filter((way): way is Rebuilt => way.rebuild !== undefined);
   const thaw = options.thaw === true && rebuilt.length === 0 ? [thawStep(context)] : [];
   const isIdle =
@@ -75,9 +74,7 @@ export function planRecovery(site: Site, facts: RecoveryFacts, options: Recovery
     ),
     isDone: isIdle && summary.questions.length === 0,
     blockers: isIdle ? summary.questions : [...missingCommands(site, ways), ...shared.blockers],
-    steps: isIdle
-      ? []
-      : [...scaleSteps(context, ways), ...oncePerPod(stepsOf(context, hosts, ways, rebuilt)), ...thaw, ...proof],
+    steps: isIdle ? [] : [...scaleSteps(context, ways), ...stepsOf(context, hosts, ways, rebuilt), ...thaw, ...proof],
   });
   return {
     ...plan,
@@ -89,8 +86,18 @@ export function planRecovery(site: Site, facts: RecoveryFacts, options: Recovery
   };
 }
 
+export function contextOf(site: Site, hosts: RestoreFacts, { estimatedMs }: RecoverySummary): PlanContext {
+  const { id, members, workFolder } = hosts;
+  return { id, site, members, workFolder, connectMs: Math.ceil(60_000 + 10 * estimatedMs), ids: newIds(hosts) };
+}
+
 /** Service comes first, in both databases; tolerance of the next fault comes after it. */
-function stepsOf(context: PlanContext, hosts: RestoreFacts, ways: readonly Way[], rebuilt: readonly Rebuilt[]): Step[] {
+export function stepsOf(
+  context: PlanContext,
+  hosts: RestoreFacts,
+  ways: readonly Way[],
+  rebuilt: readonly Rebuilt[],
+): Step[] {
   const { site } = context;
   const renewals = renewalsByMember(ways);
   // One command may start both servers. The one without a usable file must not run before it has its new file.
@@ -123,7 +130,9 @@ function stepsOf(context: PlanContext, hosts: RestoreFacts, ways: readonly Way[]
     withSharedEffects(site, shared, step),
   );
   // Such a platform restarts both databases for a rebuild, so every file of the other one must be usable before.
-  return shared.actions.length > 0 ? [...starts, ...repairs, ...rebuild] : [...starts, ...rebuild, ...repairs];
+  return oncePerPod(
+    shared.actions.length > 0 ? [...starts, ...repairs, ...rebuild] : [...starts, ...rebuild, ...repairs],
+  );
 }
 
 /** Members that vote nowhere come first: each of them adds a vote. */
@@ -138,7 +147,7 @@ function renewalsByMember(ways: readonly Way[]): (readonly [name: string, parts:
 }
 
 /** Files are exchanged while a server is stopped, so the plan must be able to stop it and to reach its host without it. */
-function missingCommands({ profile }: Site, ways: readonly Way[]): PlanFinding[] {
+export function missingCommands({ profile }: Site, ways: readonly Way[]): PlanFinding[] {
   const names = ways.flatMap(({ key, repair, rebuild }) =>
     (rebuild?.members ?? repair?.renewals.map(({ server }) => server) ?? []).flatMap(({ name, member }) => {
       const isTogether = rebuild !== undefined && profile.control === "together";

@@ -1,5 +1,12 @@
 /** What is known about one database before anything is decided. */
-import { DATABASE_NAMES, type DatabaseKey, type Observation, type Site, type Voter } from "@ovnha/cluster/core";
+import {
+  DATABASE_NAMES,
+  type DatabaseKey,
+  type Observation,
+  type Site,
+  viewDatabase,
+  type Voter,
+} from "@ovnha/cluster/core";
 import { expectedBy, judge, type Judged } from "../judge/conditions.ts";
 import { memberOf } from "../plan/site.ts";
 import { likeliestCluster } from "./identity.ts";
@@ -41,16 +48,18 @@ export function situationOf(
   const options = expectedBy(site, given);
   const { expected, history } = options;
   const database = DATABASE_NAMES[key];
-  const unpinned = judge(observation, options).get(database);
-  if (unpinned === undefined) return undefined;
-  const found = unpinned.view.members.flatMap((view) => {
+  const seen = observation.databases.find((one) => one.database === database);
+  if (seen === undefined) return undefined;
+  const past = history?.databases[database];
+  const known = expected?.clusterIds?.[database] ?? past?.clusterId;
+  const found = viewDatabase(seen, { ...past, clusterId: known }).members.flatMap((view) => {
     const member = memberOf(site, view.member);
     return member === undefined ? [] : [serverOf(member, key, view)];
   });
-  const known = expected?.clusterIds?.[database] ?? history?.databases[database]?.clusterId;
   const clusterId = known ?? likeliestCluster(found, options.rows?.[key] ?? {});
   const pinned = clusterId === undefined ? expected : { ...expected, clusterIds: { [database]: clusterId } };
-  const judged = judge(observation, { ...options, expected: pinned }).get(database) ?? unpinned;
+  const judged = judge({ ...observation, databases: [seen] }, { ...options, expected: pinned }).get(database);
+  if (judged === undefined) return undefined;
   const ours = found.filter((server) => clusterId !== undefined && server.clusterId === clusterId);
   const hasQuorum = ["yes", "presumed", "at-risk", "own"].includes(judged.verdict.quorum.state);
   const leader = hasQuorum ? ours.find(({ name }) => name === judged.view.leader?.member) : undefined;
@@ -59,7 +68,7 @@ export function situationOf(
   const listed = (authority?.listed ?? []).map(
     ({ id, address }) =>
       whole.find((line) => line.id.startsWith(id) && line.address === address) ?? {
-        id: history?.databases[database]?.serverIds[`${id}@${address}`] ?? id,
+        id: past?.serverIds[`${id}@${address}`] ?? id,
         address,
       },
   );

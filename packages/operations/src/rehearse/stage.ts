@@ -71,6 +71,8 @@ export class Stage {
         return machine.stop(this.#draw(2) === 0 ? "exit" : "kill");
       case "leave":
         return machine.leave();
+      case "hand over":
+        return machine.handOver();
       case "kick":
         return machine.kick(effect.serverId);
       case "timer":

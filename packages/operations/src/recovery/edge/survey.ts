@@ -96,7 +96,7 @@ function isChanging({ works, servers, repair, questions }: Way): boolean {
 }
 
 /** Counts what clients have stored in each cluster, if a member or the newest backup has another one than the operator's. */
-async function rowsOf(
+export async function rowsOf(
   site: Site,
   way: Way,
   known: Rows[string] | undefined,

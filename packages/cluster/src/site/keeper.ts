@@ -1,0 +1,23 @@
+/** What a site file lets `ovnha keep` do. */
+
+/**
+ * - `start`: starts a server that is down and has its own, sound file.
+ * - `remove-ids`: removes the ids of servers whose hosts were wiped, replaced or retired.
+ * - `rejoin`: lets a member without data join, after it has removed the member's old id.
+ * - `hand-over`: makes a leader with a slow disk hand its leadership over.
+ */
+export const KEEPER_RIGHTS = ["start", "remove-ids", "rejoin", "hand-over"] as const;
+export type KeeperRight = (typeof KEEPER_RIGHTS)[number];
+
+export interface KeeperLimits {
+  /** Default: nothing, so the keeper only proposes. */
+  readonly may?: readonly KeeperRight[] | undefined;
+  /** Hosts that are gone for good, as their Raft addresses name them, such as `10.0.0.3`. */
+  readonly retired?: readonly string[] | undefined;
+  /** How long every observation must have shown the same need. Default: 300. */
+  readonly evidenceSeconds?: number | undefined;
+  /** Default: 6. */
+  readonly actionsPerDay?: number | undefined;
+  /** Receives a POST with JSON for each new decision. */
+  readonly webhook?: string | undefined;
+}
