@@ -1,12 +1,12 @@
 /** Where tests find `ovsdb-server` if a member must be a process: behind a service manager, or in a network namespace. */
-import { writeFileSync } from "node:fs";
-import { delimiter, join } from "node:path";
+import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { delimiter, dirname, join } from "node:path";
 import { realOvs } from "./environment.ts";
 import { temporaryFolder } from "./processes.ts";
 
 let path: Promise<string> | undefined;
 
-/** Returns a value for PATH. Without Open vSwitch, its `ovsdb-server` runs an embedded member. */
+/** Returns a value for PATH. Without Open vSwitch, its `ovsdb-server` runs an embedded member, and its `ovsdb-tool` creates the file. */
 export function serverPath(): Promise<string> {
   path ??= makePath(process.env["PATH"] ?? "");
   return path;
@@ -17,7 +17,11 @@ async function makePath(usual: string): Promise<string> {
   const folder = temporaryFolder();
   // The bundler takes long to load, and few tests need it.
   const { bundle } = await import("./bundle.ts");
-  const command = `'${process.execPath}' '${await bundle(new URL("embedded-main.ts", import.meta.url), folder)}' "$@"`;
+  // Tools know the process of a server by its name.
+  const node = join(folder, "as", "ovsdb-server");
+  mkdirSync(dirname(node));
+  symlinkSync(process.execPath, node);
+  const command = `'${node}' '${await bundle(new URL("embedded-main.ts", import.meta.url), folder)}' "$@"`;
   const script = `#!/bin/sh
 case " $* " in
 *" --detach "*) (setsid ${command} &) | grep -qx ready ;;
@@ -25,5 +29,6 @@ case " $* " in
 esac
 `;
   writeFileSync(join(folder, "ovsdb-server"), script, { mode: 0o755 });
+  writeFileSync(join(folder, "ovsdb-tool"), `#!/bin/sh\nexec ${command}\n`, { mode: 0o755 });
   return `${folder}${delimiter}${usual}`;
 }

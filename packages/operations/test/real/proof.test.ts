@@ -91,7 +91,7 @@ describe.sequential("the proof", { timeout: 120_000 }, () => {
     expect(await runSteps(site, hasty(steps, "prove.nb"))).toMatchObject({ outcome: "stopped" });
   });
 
-  it.skipIf(isBare)("needs no leader among the members that the plan counts on", async () => {
+  it("needs no leader among the members that the plan counts on", async () => {
     await using lab = await startLab({ databases: ["nb"] });
     const leader = (await lab.leader()).host.name;
     const steps = proofSteps(lab.site, { ...usual, members: { nb: lab.members.filter((name) => name !== leader) } });

@@ -1,7 +1,7 @@
 /** The faults of the lab. Each is one object. */
 import { appendFileSync, copyFileSync, readdirSync, rmSync, statfsSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { runCommand } from "../processes.ts";
+import { createFirstFile } from "../ovsdb-tool.ts";
 import type { SiteDatabase } from "../site.ts";
 import { waitFor } from "../wait-for.ts";
 import { firstRows, writeOf, writesOn } from "./content.ts";
@@ -111,7 +111,7 @@ export const FAULTS: Readonly<Record<FaultName, Fault>> = {
     forgets: true,
     async make(server) {
       await wipe(server);
-      await runCommand("ovsdb-tool", ["create-cluster", server.file, server.schema, server.address]);
+      await createFirstFile(server.file, server.schema, server.address);
       await server.join();
     },
   },

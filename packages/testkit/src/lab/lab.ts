@@ -1,10 +1,11 @@
-/** Real clusters with a site file, whose acknowledged writes are recorded. `faults.ts` breaks them. */
+/** Clusters with a site file, whose acknowledged writes are recorded. `faults.ts` breaks them. */
 import type { ChildProcess } from "node:child_process";
 import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { userInfo } from "node:os";
 import { join } from "node:path";
 import { parseSite, type Site } from "@ovnha/cluster";
 import { startProcess } from "../processes.ts";
+import { serverPath } from "../server-path.ts";
 import type { SiteDatabase } from "../site.ts";
 import { waitFor } from "../wait-for.ts";
 import { firstRows, rowsOn, writeOf, writesOn } from "./content.ts";
@@ -165,6 +166,7 @@ export function oldFileOf({ host, key }: LabServer): string {
 export async function startLab(options: LabOptions = {}): Promise<Lab> {
   const lab = new Lab(await reservePlace(), options);
   try {
+    writeFileSync(join(lab.folder, "path"), await serverPath());
     for (const member of options.disks === true ? lab.members : [])
       if (!mountDisk(join(lab.folder, member, "state"))) throw new Error("cannot mount a disk; run the lab as root");
     for (const key of lab.keys) {

@@ -9,6 +9,7 @@ run=$home/run/ovn$3_db
 log=$home/log/ovsdb-server-$3.log
 # Sets name, schema, listen, address, first and preload.
 . "$home/$3.conf"
+PATH=$(cat "$home/../path")
 
 runs() {
   { read -r pid <"$run.pid"; } 2>/dev/null && grep -qsF "$run.ctl" "/proc/$pid/cmdline"

@@ -17,7 +17,7 @@ function logs(lab: Lab, member: string, pattern: RegExp): Promise<unknown> {
   return waitFor(() => pattern.test(readFileSync(lab.server(member).log, "utf8")), { what: `${pattern} in the log` });
 }
 
-describe.skipIf(!isReal).concurrent("the lab", { timeout: 180_000 }, () => {
+describe.concurrent("the lab", { timeout: 180_000 }, () => {
   test("restarts a frozen server and one with a torn file, and leaves nothing behind", async () => {
     const lab = await startLab({ databases: ["nb"] });
     const before = await stateOf(lab);

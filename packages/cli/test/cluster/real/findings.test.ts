@@ -3,7 +3,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { connect } from "node:net";
 import { accessesOf, assess, type DatabaseVerdict, observe, type Verdict } from "@ovnha/cluster";
 import { localRunner } from "@ovnha/runner";
-import { rawCall, realOvs, waitFor } from "@ovnha/testkit";
+import { isTooSlow, rawCall, realOvs, waitFor } from "@ovnha/testkit";
 import { canMake, fault, type Lab, type LabServer, startLab } from "@ovnha/testkit/lab";
 import { describe, expect, it } from "vitest";
 import { parsed, run } from "../../support/terminal.ts";
@@ -27,7 +27,7 @@ async function follower(lab: Lab): Promise<LabServer> {
   return lab.servers("nb").find((server) => server !== leader)!;
 }
 
-describe.skipIf(realOvs() === "skip")("findings about real servers", () => {
+describe.skipIf(isTooSlow())("findings about real servers", () => {
   it("one client address leaves the health unknown, and one control socket finds all members", async () => {
     await using lab = await startLab({ databases: ["nb"] });
     for (const { remote } of lab.servers("nb")) expect((await status("--nb", remote)).health).toBe("unknown");
@@ -49,26 +49,29 @@ describe.skipIf(realOvs() === "skip")("findings about real servers", () => {
     expect(verdict.quorum.state).not.toBe("yes");
   });
 
-  it("a frozen member stays hung when the queue of its control socket is full", async () => {
-    await using lab = await startLab({ databases: ["nb"] });
-    const frozen = await follower(lab);
-    await fault(lab, "hung", frozen.host.name);
-    const isRefused = (): Promise<boolean> =>
-      new Promise((resolve) => {
-        const socket = connect(`${frozen.run}.ctl`, () => socket.destroy());
-        socket.on("error", () => {}).on("close", resolve);
-      });
-    for (let calls = 0; !(await isRefused()); calls++) expect(calls).toBeLessThan(5_000);
-    for (const runner of [undefined, localRunner()]) {
-      const members = accessesOf(lab.site).map(({ name, nb }) => ({ name, runner, nb: { control: nb?.control } }));
-      const own = members.filter(({ name }) => name === frozen.host.name);
-      const seen = await observe({ members: own, previous: await observe({ members: own }) });
-      expect(seen.databases[0]?.members).toMatchObject([{ timeouts: 2, status: { error: { code: "TIMEOUT" } } }]);
-      await shows("peer-hung", async () => assess(await observe({ members })).databases[0]!);
-    }
-  });
+  it.skipIf(realOvs() === "skip")(
+    "a frozen member stays hung when the queue of its control socket is full",
+    async () => {
+      await using lab = await startLab({ databases: ["nb"] });
+      const frozen = await follower(lab);
+      await fault(lab, "hung", frozen.host.name);
+      const isRefused = (): Promise<boolean> =>
+        new Promise((resolve) => {
+          const socket = connect(`${frozen.run}.ctl`, () => socket.destroy());
+          socket.on("error", () => {}).on("close", resolve);
+        });
+      for (let calls = 0; !(await isRefused()); calls++) expect(calls).toBeLessThan(5_000);
+      for (const runner of [undefined, localRunner()]) {
+        const members = accessesOf(lab.site).map(({ name, nb }) => ({ name, runner, nb: { control: nb?.control } }));
+        const own = members.filter(({ name }) => name === frozen.host.name);
+        const seen = await observe({ members: own, previous: await observe({ members: own }) });
+        expect(seen.databases[0]?.members).toMatchObject([{ timeouts: 2, status: { error: { code: "TIMEOUT" } } }]);
+        await shows("peer-hung", async () => assess(await observe({ members })).databases[0]!);
+      }
+    },
+  );
 
-  it("a slow disk is named", async ({ skip }) => {
+  it.skipIf(realOvs() === "skip")("a slow disk is named", async ({ skip }) => {
     if (!canMake("slow-disk")) return skip("no C compiler");
     await using lab = await startLab({ databases: ["nb"] });
     const { name } = (await follower(lab)).host;
@@ -81,7 +84,7 @@ describe.skipIf(realOvs() === "skip")("findings about real servers", () => {
     await waitFor(isNamed, { what: `slow-disk of ${name}` });
   });
 
-  it("a server without file descriptors is named", async ({ skip }) => {
+  it.skipIf(realOvs() === "skip")("a server without file descriptors is named", async ({ skip }) => {
     if (spawnSync("prlimit", ["--version"]).status !== 0) return skip("no prlimit");
     await using lab = await startLab({ databases: ["nb"] });
     execFileSync("prlimit", [`--pid=${(await follower(lab)).pid()}`, "--nofile=16:"]);

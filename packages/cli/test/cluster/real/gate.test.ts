@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from "no
 import { dirname, join } from "node:path";
 import { execute, type Plan, planRestart } from "@ovnha/operations";
 import { observe } from "@ovnha/cluster";
-import { realOvs } from "@ovnha/testkit";
+import { isTooSlow } from "@ovnha/testkit";
 import { type Lab, startLab } from "@ovnha/testkit/lab";
 import { describe, expect, test } from "vitest";
 import { otherOperation } from "../../support/other-operation.ts";
@@ -48,7 +48,7 @@ function editSite(lab: Lab, fields: object, ofMembers: object): void {
   );
 }
 
-describe.skipIf(realOvs() === "skip").sequential("the gate", { timeout: 180_000 }, () => {
+describe.skipIf(isTooSlow()).sequential("the gate", { timeout: 180_000 }, () => {
   test("opens for one of two operators, and for the next when both servers of that member are back", async () => {
     await using lab = await startLab();
     const racing = ["m2", "m3"].map(async (name) => ({

@@ -1,10 +1,11 @@
 import { copyFileSync, renameSync } from "node:fs";
+import { isTooSlow } from "@ovnha/testkit";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { kickedBy, takenBy } from "../../recovery/sample.ts";
 import { damage } from "./damage.ts";
-import { isTooSlow, type Lab, NB, SB, startLab } from "./lab.ts";
+import { type Lab, NB, SB, startLab } from "./lab.ts";
 
-describe.skipIf(isTooSlow).sequential("incidents of files, seen before the server is started again", () => {
+describe.skipIf(isTooSlow()).sequential("incidents of files, seen before the server is started again", () => {
   let lab: Lab;
 
   beforeAll(async () => {

@@ -1,8 +1,9 @@
+import { isTooSlow } from "@ovnha/testkit";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { actsOf, kickedBy } from "../../recovery/sample.ts";
-import { isTooSlow, type Lab, startLab } from "./lab.ts";
+import { type Lab, startLab } from "./lab.ts";
 
-describe.skipIf(isTooSlow).sequential("incidents of a cluster of five, seen and healed", () => {
+describe.skipIf(isTooSlow()).sequential("incidents of a cluster of five, seen and healed", () => {
   let lab: Lab;
 
   beforeAll(async () => {

@@ -8,7 +8,6 @@ import {
   type OvsdbCluster,
   ovsdbTransact,
   rawCall,
-  realOvs,
   SCHEMAS,
   startCluster,
   waitFor,
@@ -40,9 +39,6 @@ import {
 } from "../../../src/index.ts";
 
 export const [NB, SB] = ["OVN_Northbound", "OVN_Southbound"] as const;
-
-/** For incidents that pass on embedded servers too, but wait for timers longer than a run without Open vSwitch may last. */
-export const isTooSlow: boolean = realOvs() === "skip";
 
 const result = (exitCode: number, stderr = ""): RunResult => ({
   exitCode,
