@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from "no
 import { dirname, join } from "node:path";
 import { execute, type Plan, planRestart } from "@ovnha/operations";
 import { observe } from "@ovnha/cluster";
-import { isTooSlow } from "@ovnha/testkit";
+import { isTooSlow, realOvs } from "@ovnha/testkit";
 import { type Lab, startLab } from "@ovnha/testkit/lab";
 import { describe, expect, test } from "vitest";
 import { otherOperation } from "../../support/other-operation.ts";
@@ -118,7 +118,8 @@ describe.skipIf(isTooSlow()).sequential("the gate", { timeout: 180_000 }, () => 
     await expectRestartToWait(lab, "m2", "OVN_Southbound: m2 also has a server");
   });
 
-  test("waits for the pods of the node that restarted last", async () => {
+  // In a pod, ovs-appctl asks the server.
+  test.skipIf(realOvs() === "skip")("waits for the pods of the node that restarted last", async () => {
     await using lab = await startLab({ databases: ["nb"] });
     const kubectl = join(lab.folder, "kubectl");
     const script = `#!/bin/sh
