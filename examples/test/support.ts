@@ -41,6 +41,7 @@ export const STORIES: Readonly<Record<string, RegExp>> = {
   backup: /OVN_Northbound: 1000 rows\n {2}verified: complete\n.*rehearsed[\s\S]*to keep: 1, to remove: 0/,
   "restore-cluster": /lost their disks[\s\S]*\[\d+\/\d+\] [\s\S]*100 of 100 switches are back/,
   recover: /rebuild from the file of member\d\n100 of 100 switches are back/,
+  keeper: /idle: [\s\S]*acting: .*replace member2\ndone: [\s\S]*100 of 100 switches are there/,
   "row-history": /insert {2}ada: .*\n.*-green\n.*modify {2}bob: .*\n.*green → .*blue\n.*delete {2}eve: /,
   "best-file": /1\. member\d: good; [\s\S]*lacks \d+ entries of member\d[\s\S]*converted to a standalone database/,
 };

@@ -48,14 +48,17 @@ function planOf(observation: Observation, ways: readonly Way[], title: string, s
 }
 
 /** One command may stop or start both servers of a member. A keeper never stops a server with a vote, or starts one unasked. */
-function overreach(site: Site, whole: readonly Way[], { ways }: Wanted, step: Step): PlanFinding[] {
+function overreach(site: Site, whole: readonly Way[], { right, ways }: Wanted, step: Step): PlanFinding[] {
   if (isByHand(step)) return [{ code: "NO_COMMANDS", text: `the site file has no command for this: ${step.title}` }];
   return (step.effects ?? []).flatMap(({ type, database, member }): PlanFinding[] => {
     if (type !== "start" && type !== "stop" && type !== "restart") return [];
     const repairOf = (all: readonly Way[]): Way["repair"] => all.find((way) => way.database === database)?.repair;
     if (repairOf(ways)?.renewals.some(({ server }) => server.name === member) === true) return [];
     const server = repairOf(whole)?.voters.find(({ name }) => name === member);
-    const isHarmless = server?.state === "answers" ? type === "start" : server !== undefined && mayDo(site, "start");
+    const isHarmless =
+      server?.state === "answers"
+        ? type === "start"
+        : server !== undefined && (right === "start" || mayDo(site, "start"));
     return isHarmless ? [] : [{ code: "ALSO_DOWN", text: `the same command would ${type} ${database} on ${member}` }];
   });
 }

@@ -1,0 +1,152 @@
+/** What the keeper decides, and above all what it leaves alone. */
+import { type KeeperLimits, type Site, track, type History } from "@ovnha/cluster/core";
+import { AT_MS, addressOf, noAnswer, SampleCluster } from "@ovnha/testkit/sample-cluster";
+import { describe, expect, test } from "vitest";
+import { decideKeeper, type KeeperDecision, type KeeperEvidence, type KeeperFacts } from "../../src/core.ts";
+import { actsOf, leaderless, surveyed, wipe, withFile } from "../recovery/sample.ts";
+import { BY_HAND, SITE, siteWith } from "../support/planned.ts";
+
+const ALL: KeeperLimits = { may: ["start", "remove-ids", "rejoin", "hand-over"], evidenceSeconds: 30 };
+
+type Case = Partial<Pick<KeeperFacts, "actions" | "otherOperation">> & {
+  readonly keeper?: KeeperLimits;
+  readonly site?: Site;
+  readonly size?: number;
+  /** The number of members in the site file. */
+  readonly wanted?: number;
+  readonly seconds?: readonly number[];
+};
+type Fault = (cluster: SampleCluster, seconds: number) => unknown;
+
+function decisions(fault: Fault, given: Case = {}): KeeperDecision[] {
+  const { keeper = ALL, size = 3, wanted = size, seconds = [10, 20, 30, 40, 50], actions = [], otherOperation } = given;
+  let history: History | undefined;
+  let evidence: KeeperEvidence | undefined;
+  return seconds.map((at) => {
+    const cluster = new SampleCluster(size);
+    fault(cluster, at);
+    const [whole, facts] = surveyed(cluster.observation(AT_MS + at * 1_000), given.site ?? SITE);
+    const site = { ...whole, members: whole.members.slice(0, wanted), expected: undefined, keeper };
+    const databases = facts.observation.databases.map((one) => ({ ...one, members: one.members.slice(0, wanted) }));
+    const observation = { ...facts.observation, databases };
+    const next = decideKeeper(site, { observation, history, actions, otherOperation }, evidence);
+    history = track(history, observation).history;
+    evidence = next.evidence;
+    return next.decision;
+  });
+}
+
+const last = (fault: Fault, given?: Case): KeeperDecision => decisions(fault, given).at(-1)!;
+const states = (fault: Fault, given?: Case): string =>
+  decisions(fault, given)
+    .map(({ state }) => state)
+    .join(" ");
+const stepsOf = (decision: KeeperDecision): string[] => ("plan" in decision ? actsOf(decision.plan) : []);
+const keyOf = (decision: KeeperDecision): string => ("key" in decision ? decision.key : "");
+
+const down: Fault = (cluster) => cluster.kill(3);
+const wiped: Fault = (cluster) => wipe(cluster, 3);
+const slow =
+  (...members: number[]): Fault =>
+  (cluster, seconds) => {
+    const at = new Date(AT_MS + seconds * 1_000 - 500).toISOString();
+    for (const member of members)
+      cluster.at(member).logText =
+        `${at}|00009|timeval(log_fsync1)|WARN|Unreasonably long 1500ms poll interval\n`.repeat(3);
+  };
+
+describe("each action needs its own right", () => {
+  const retired = { retired: ["10.0.0.3"] };
+  test.each([
+    ["start", down, {}, ["start.sb.node3"]],
+    ["rejoin", wiped, {}, ["stop.node3", "remove.sb.33330000", "move.node3", "place.node3", "start.node3"]],
+    ["remove-ids", down, { wanted: 2 }, ["remove.sb.33330000"]],
+    ["hand-over", slow(1), {}, ["hand-over.OVN_Southbound"]],
+  ] as const)("%s", (right, fault, given, steps) => {
+    const others = ALL.may?.filter((other) => other !== right);
+    const acting = last(fault, { ...given, keeper: { ...ALL, ...retired, may: [right] } });
+    expect([acting.state, stepsOf(acting)]).toEqual(["acting", steps]);
+    expect(last(fault, { ...given, keeper: { ...ALL, ...retired, may: others } })).toMatchObject({
+      state: "proposing",
+      right,
+    });
+  });
+
+  test("and by default there is none", () => {
+    expect(last(wiped, { keeper: { evidenceSeconds: 30 } }).state).toBe("proposing");
+    expect(states(() => {})).toBe("idle idle idle idle idle");
+  });
+});
+
+describe("evidence", () => {
+  test("is the same need in every observation for the whole time", () => {
+    expect(states(down)).toBe("waiting waiting waiting waiting acting");
+    expect(states((cluster, at) => at !== 30 && cluster.kill(3))).toBe("waiting waiting idle waiting waiting");
+    expect(last((cluster, at) => (at < 30 ? cluster.kill(3) : wipe(cluster, 3))).state).toBe("waiting");
+  });
+
+  test("is more than two observations, and not the time in which the keeper slept", () => {
+    expect(states(down, { seconds: [10, 50] })).toBe("waiting waiting");
+    expect(states(down, { seconds: [10, 20, 1_000, 1_010] })).toBe("waiting waiting waiting waiting");
+  });
+
+  test("is not collected while an operator holds the gate", () => {
+    expect(last(down, { otherOperation: "the gate is held" })).toEqual({ state: "waiting", text: "the gate is held" });
+  });
+});
+
+describe("it leaves to a person", () => {
+  const hide = (cluster: SampleCluster, member: number): void => {
+    Object.assign(cluster.at(member), { status: noAnswer, server: noAnswer, storage: noAnswer, disk: noAnswer });
+  };
+  const shared = siteWith((member) => ({ start: [["up", member]], stop: [["down", member]] }));
+  test.each<[string, Fault, Case, RegExp]>([
+    ["a rebuild", (one) => leaderless(wipe(one, 1, 2), 3), {}, /only a rebuild/],
+    ["any repair while a member is hidden", (one) => hide(wipe(one, 5), 2), { size: 5 }, /cannot see .* node2/],
+    ["a silent host that is not retired", down, { wanted: 2 }, new RegExp(addressOf(3))],
+    ["a member that has left", (one) => withFile(one.kill(3), 3, { hasLeft: true }), {}, /file of node3/],
+    ["a damaged file", (one) => withFile(one.kill(3), 3, { damage: "bad hash" }), {}, /file of node3/],
+    [
+      "a server that votes, but has lost its file",
+      (one) => one.disk(3, { process: "running", freeBytes: 2 ** 40 }),
+      {},
+      /file of node3/,
+    ],
+    ["a command that also stops the other database", wiped, { site: shared }, /would stop OVN_Northbound on node3/],
+    ["a start that has no command", down, { site: BY_HAND }, /no command/],
+  ])("%s", (_name, fault, given, reason) => {
+    expect(last(fault, given)).toEqual({ state: "needs-person", text: expect.stringMatching(reason) });
+  });
+
+  test("a retired host that still runs", () => {
+    expect(last(() => {}, { wanted: 2, keeper: { ...ALL, retired: ["10.0.0.3"] } }).state).toBe("idle");
+  });
+
+  test("a slow leader whose successor may be slow too, and a slow follower", () => {
+    expect([last(slow(1, 2)).state, last(slow(2)).state]).toEqual(["idle", "idle"]);
+  });
+});
+
+describe("it stops", () => {
+  const key = keyOf(last(down));
+  const after = (...actions: Partial<KeeperFacts["actions"][number]>[]): string =>
+    last(down, { actions: actions.map((one) => ({ key, outcome: "done", ageMs: 60_000, ...one })) }).state;
+
+  test("when an action did not help, until a day has passed", () => {
+    expect([after({}), after({ outcome: "failed" }), after({ ageMs: 86_400_000 })]).toEqual([
+      "stopped",
+      "stopped",
+      "acting",
+    ]);
+  });
+
+  test("after the second interruption, but not for a refusal", () => {
+    const begun = { outcome: "begun" } as const;
+    expect([after(begun), after(begun, begun), after({ outcome: "refused" })]).toEqual(["acting", "stopped", "acting"]);
+  });
+
+  test("when the actions of the day are used up", () => {
+    const others = (count: number) => Array.from({ length: count }, () => ({ key: "other" }));
+    expect([after(...others(5)), after(...others(6))]).toEqual(["acting", "stopped"]);
+  });
+});

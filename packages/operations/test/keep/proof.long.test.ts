@@ -1,0 +1,11 @@
+/** A larger sample of `npm run proof:keeper`. */
+import { expect, test } from "vitest";
+import { CONTENDERS, compare, seedsFrom } from "./compare.ts";
+
+test("200 schedules: no harm that doing nothing avoids, unlike two other checkers", { timeout: 600_000 }, () => {
+  const tally = compare(seedsFrom(1, 200), CONTENDERS);
+  expect(tally.keeper).toMatchObject({ destroyed: [], lostWrites: [], lostMember: [] });
+  expect(tally.keeper.madeWhole.length).toBeGreaterThan(40);
+  expect(tally.count.destroyed.length).toBeGreaterThan(10);
+  expect(tally.leader.longerOutage.length).toBeGreaterThan(tally.keeper.longerOutage.length);
+});

@@ -1,0 +1,36 @@
+/** A sample of `npm run proof:keeper`, and the planted bugs that show that its measures find harm. */
+import { expect, test } from "vitest";
+import { decideKeeper } from "../../src/keep/policy.ts";
+import { keeperAgent } from "./agent.ts";
+import { CONTENDERS, type Contender, compare, seedsFrom } from "./compare.ts";
+
+const { keeper } = CONTENDERS;
+
+test("the keeper saves clusters, and harms none", () => {
+  const tally = compare(seedsFrom(1, 6), { keeper }).keeper;
+  expect(tally).toMatchObject({ destroyed: [], lostWrites: [], lostMember: [] });
+  expect(tally.saved).not.toEqual([]);
+});
+
+test("the checker of kube-ovn 6363 destroys a cluster, and loses writes", () => {
+  const tally = compare([5, 9], CONTENDERS);
+  expect(tally.count.destroyed).not.toEqual([]);
+  expect(tally.count.lostWrites).not.toEqual([]);
+  expect(tally.keeper).toMatchObject({ destroyed: [], lostWrites: [] });
+});
+
+test("the checker before kube-ovn 7138 prolongs an outage", () => {
+  const tally = compare([25], CONTENDERS);
+  expect(tally.leader.longerOutage).not.toEqual([]);
+  expect(tally.keeper.longerOutage).toEqual([]);
+});
+
+test("a keeper that takes every host outside its site file for retired removes a living member", () => {
+  const retired = seedsFrom(1, 9).map((number) => `10.0.0.${number}`);
+  const decide: typeof decideKeeper = (site, ...rest) =>
+    decideKeeper({ ...site, keeper: { ...site.keeper, retired } }, ...rest);
+  const planted: Contender = (schedule) => [keeperAgent({ ...schedule, decide })];
+  const tally = compare([34], { keeper, planted });
+  expect(tally.planted.lostMember).not.toEqual([]);
+  expect(tally.keeper.lostMember).toEqual([]);
+});
