@@ -1,4 +1,5 @@
 // npm run check: lint, types, build, documentation, and the archives that npm would publish.
+// With an empty folder as its argument, it leaves the archives there.
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
@@ -6,7 +7,8 @@ import { build, pack } from "./build.mjs";
 import { checkPublished } from "./published.mjs";
 import { bin, publicPackages, root, run, setup } from "./setup.mjs";
 
-const archives = mkdtempSync(join(tmpdir(), "ovnha-archives-"));
+const [, , kept] = process.argv;
+const archives = kept ?? mkdtempSync(join(tmpdir(), "ovnha-archives-"));
 
 /** publint and attw on every archive. */
 function judgeArchives() {
@@ -35,6 +37,6 @@ for (const [name, step] of steps) {
   console.log(`\n— ${name}`);
   if (step() !== 0) failed.push(name);
 }
-rmSync(archives, { recursive: true, force: true });
+if (kept === undefined) rmSync(archives, { recursive: true, force: true });
 console.log(failed.length === 0 ? "\nAll checks passed." : `\nFailed: ${failed.join("; ")}`);
 process.exit(failed.length === 0 ? 0 : 1);

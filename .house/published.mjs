@@ -20,7 +20,7 @@ const RUNTIMES = [
 const UNREACHABLE = "The npm registry must be reachable, at least until npm's cache has these packages.";
 
 /** Runs a command and returns its output; throws with all that it printed if it fails. */
-function output(command, args, options) {
+export function output(command, args, options) {
   const limits = { maxBuffer: 64 * 1024 * 1024, timeout: 300_000, killSignal: "SIGKILL" };
   const done = spawnSync(command, args, { encoding: "utf8", ...limits, ...options });
   if (done.status === 0) return done.stdout.trim();
@@ -114,7 +114,7 @@ export function checkPublished(archives) {
     step("ovnha: one file that needs Node.js alone", () => {
       const alone = mkdtempSync(join(tmpdir(), "ovnha-alone-"));
       try {
-        cpSync(join(project, "node_modules", "@ovnha", "cli", "dist", "ovnha.mjs"), join(alone, "ovnha.mjs"));
+        cpSync(join(project, "node_modules", "@ovnha/cli", "dist", "ovnha.mjs"), join(alone, "ovnha.mjs"));
         for (const { path } of nodes)
           for (const args of [["--version"], ["sim", "plan", "--seeds", "1"], ["sim", "list"]])
             output(path, ["ovnha.mjs", ...args], { cwd: alone, env: { PATH: "/usr/bin:/bin", HOME: alone } });

@@ -1,5 +1,5 @@
 /** Builds one file that runs with Node.js alone: every dependency is in it, and so are the files of the simulator. */
-import { appendFileSync, existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { appendFileSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { defineConfig, type Options } from "tsup";
 
@@ -36,6 +36,13 @@ function appendLicences(): void {
     join(import.meta.dirname, "dist/ovnha.mjs"),
     `\n/* This file contains these packages:\n\n${comment}\n*/\n`,
   );
+  // For the SBOM of a release.
+  const bundled = [...folders].sort().map((folder) => {
+    const manifest = readFileSync(join(import.meta.dirname, folder, "package.json"), "utf8");
+    const { name, version, license } = JSON.parse(manifest) as Readonly<Record<string, string>>;
+    return { name, version, license };
+  });
+  writeFileSync(join(import.meta.dirname, "dist/bundled.json"), `${JSON.stringify(bundled)}\n`);
   if (existsSync(METAFILE)) rmSync(METAFILE);
 }
 

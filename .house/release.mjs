@@ -1,0 +1,113 @@
+// npm run release -- VERSION    writes version, names and changelog, checks the archives, and makes a commit and a tag.
+// npm run release               only builds and checks the folder release/: archives, ovnha.mjs, SBOM and checksums.
+// npm run release -- --publish  does the same, and then publishes the archives. The workflow release.yml runs this.
+import { createHash } from "node:crypto";
+import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { output } from "./published.mjs";
+import { isVersion, notesOf, owner, prepare } from "./release-files.mjs";
+import { publicPackages, root, run } from "./setup.mjs";
+
+const folder = join(root, "release");
+const git = (...args) => output("git", args, { cwd: root });
+const json = (...path) => JSON.parse(readFileSync(join(...path), "utf8"));
+const manifests = () => publicPackages().map((path) => json(path, "package.json"));
+const archiveOf = ({ name, version }) => join(folder, `${name.slice(1).replace("/", "-")}-${version}.tgz`);
+
+function must(command, ...args) {
+  if (run(command, args) !== 0) throw new Error(`${command} ${args.join(" ")} failed; its output is above`);
+}
+
+/** Installs the archives as a user would. Writes what that gives: the program, and the SBOM in the format of CycloneDX. */
+function describeArchives(version) {
+  const cwd = mkdtempSync(join(tmpdir(), "ovnha-sbom-"));
+  try {
+    writeFileSync(join(cwd, "package.json"), JSON.stringify({ name: "ovnha", version, license: "Apache-2.0" }));
+    const archives = manifests().map(archiveOf);
+    output("npm", ["install", "--prefer-offline", "--ignore-scripts", "--no-audit", "--no-fund", ...archives], { cwd });
+    const sbom = JSON.parse(output("npm", ["sbom", "--sbom-format=cyclonedx"], { cwd }));
+    sbom.metadata.component.name = "ovnha";
+    // The places from which the packages were installed are those of this machine.
+    for (const component of sbom.components)
+      component.externalReferences = component.externalReferences?.filter(({ type }) => type !== "distribution");
+    // npm does not know of the packages inside the program.
+    const cli = manifests().find(({ bin }) => bin !== undefined).name;
+    const dist = join(cwd, "node_modules", cli, "dist");
+    const component = sbom.components.find(({ name }) => name === cli);
+    component.components = json(dist, "bundled.json").map(({ name, version: its, license }) => ({
+      type: "library",
+      name,
+      version: its,
+      purl: `pkg:npm/${name.replace("@", "%40")}@${its}`,
+      licenses: [{ expression: license }],
+    }));
+    writeFileSync(join(folder, "sbom.cdx.json"), `${JSON.stringify(sbom, undefined, 2)}\n`);
+    copyFileSync(join(dist, "ovnha.mjs"), join(folder, "ovnha.mjs"));
+  } finally {
+    rmSync(cwd, { recursive: true, force: true });
+  }
+}
+
+/** Fills the folder with the very archives that were checked. */
+function assemble(version) {
+  rmSync(folder, { recursive: true, force: true });
+  mkdirSync(folder);
+  must(process.execPath, ".house/check.mjs", folder);
+  describeArchives(version);
+  writeFileSync(join(folder, "NOTES.md"), notesOf(version) ?? "Not released.\n");
+  const hash = (name) => createHash("sha256").update(readFileSync(join(folder, name)));
+  const sums = readdirSync(folder).map((name) => `${hash(name).digest("hex")}  ${name}\n`);
+  writeFileSync(join(folder, "SHA256SUMS"), sums.join(""));
+}
+
+function tag(version) {
+  if (git("tag", "--list", `v${version}`) !== "") throw new Error(`the tag v${version} exists; choose another version`);
+  try {
+    prepare(version);
+    must("npm", "run", "--silent", "format");
+    assemble(version);
+  } catch (error) {
+    throw new Error(`${error.message}\nNothing was committed. To undo the changes: git restore .`);
+  }
+  git("commit", "--all", "--allow-empty", "--message", `Release ${version}`);
+  git("tag", "--annotate", `v${version}`, "--message", `Release ${version}`);
+  console.log(`Tagged v${version}. Nothing was pushed or published. To do that:
+  git push --follow-tags
+  gh workflow run release.yml --ref v${version} --field publish=true`);
+}
+
+/** Dependencies go first, and published packages are skipped, so a run that was interrupted can be repeated. */
+function publish(version) {
+  if (!git("tag", "--points-at", "HEAD").split("\n").includes(`v${version}`))
+    throw new Error(`this commit does not have the tag v${version}; make a release with: npm run release -- VERSION`);
+  const { repository } = owner();
+  if (repository !== `https://github.com/${process.env.GITHUB_REPOSITORY}`)
+    throw new Error(`provenance needs a workflow of ${repository}; start release.yml there, or correct package.json`);
+  assemble(version);
+  const waiting = new Map(manifests().map((manifest) => [manifest.name, manifest]));
+  const send = (name) => {
+    const manifest = waiting.get(name);
+    if (!waiting.delete(name)) return;
+    Object.keys(manifest.dependencies ?? {}).forEach(send);
+    if (run("npm", ["view", `${name}@${version}`, "version"], { stdio: "ignore" }) === 0)
+      return console.log(`${name}@${version} is already published.`);
+    must("npm", "publish", archiveOf(manifest), "--provenance", `--tag=${version.includes("-") ? "next" : "latest"}`);
+  };
+  [...waiting.keys()].forEach(send);
+}
+
+try {
+  const [wish, ...more] = process.argv.slice(2);
+  const { version } = json(root, "package.json");
+  if (more.length > 0 || !(wish === undefined || wish === "--publish" || isVersion(wish)))
+    throw new Error("give a version such as 1.2.3 or 1.2.3-rc.1, or --publish, or nothing");
+  if (wish !== undefined && git("status", "--porcelain") !== "")
+    throw new Error("there are uncommitted changes; commit or remove them");
+  if (wish === undefined) assemble(version);
+  else if (wish === "--publish") publish(version);
+  else tag(wish);
+} catch (error) {
+  console.error(`release: ${error.message}`);
+  process.exitCode = 1;
+}

@@ -1,0 +1,102 @@
+/** `npm run release` in a small repository. npm installs and writes the SBOM; stand-ins check, format and publish. */
+import { spawnSync } from "node:child_process";
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+
+const CHECK = `import { execSync } from "node:child_process";
+if (process.env.BROKEN) process.exit(1);
+execSync("npm pack --silent ./packages/cli ./packages/backup ./packages/runner --pack-destination " + process.argv[2]);`;
+
+/** The registry has the runner already. */
+const NPM = `#!/bin/sh
+case $1 in
+view) case $2 in */runner@*) exit 0 ;; *) exit 1 ;; esac ;;
+publish) echo "PUBLISH \${2##*/} $3 $4" ;;
+*) PATH=\${PATH#*:} exec npm "$@" ;;
+esac`;
+
+describe.sequential("npm run release", { timeout: 120_000 }, () => {
+  let top: string;
+  const read = (path: string): string => readFileSync(join(top, path), "utf8");
+
+  /** Returns the exit code and all output. */
+  function sh(line: string): string {
+    const git = { GIT_CONFIG_GLOBAL: "/dev/null", GIT_DIR: undefined, GITHUB_REPOSITORY: undefined };
+    const env = { ...process.env, ...git, PATH: `${top}/bin:${process.env["PATH"]}`, npm_config_offline: "true" };
+    const { status, stdout, stderr } = spawnSync("sh", ["-c", line], { cwd: top, env, timeout: 100_000 });
+    return `${status} ${stdout}${stderr}`;
+  }
+
+  beforeAll(() => {
+    top = mkdtempSync(join(tmpdir(), "ovnha-release-"));
+    for (const path of [".house", "CHANGELOG.md"])
+      cpSync(join(import.meta.dirname, "..", path), join(top, path), { recursive: true });
+    const version = "0.1.0";
+    const config = { repository: "https://github.com/acme/watch", scope: "@acme" };
+    const files = {
+      ".gitignore": "release/",
+      ".house/check.mjs": CHECK,
+      "bin/npm": NPM,
+      "package.json": { version, config, scripts: { format: "true" } },
+      "packages/backup/package.json": { name: "@old/backup", version, dependencies: { "@old/runner": "*" } },
+      "packages/runner/package.json": { name: "@old/runner", version },
+      "packages/cli/package.json": { name: "@old/cli", version, bugs: "https://github.com/o/o/issues", bin: {} },
+      "packages/cli/dist/ovnha.mjs": "",
+      "packages/cli/dist/bundled.json": [{ name: "@a/b", version: "1.0.0", license: "MIT" }],
+      "packages/cli/src/version.ts": 'import "@old/runner"; export const VERSION = "0.1.0";',
+      "packages/cli/deploy/pod.yaml": "image: registry.example/ovnha:0.1.0 # 10.1.0.1",
+    };
+    for (const [path, content] of Object.entries(files)) {
+      mkdirSync(dirname(join(top, path)), { recursive: true });
+      const text = typeof content === "string" ? content : JSON.stringify(content, undefined, 2);
+      writeFileSync(join(top, path), text, { mode: 0o755 });
+    }
+    const identity = "git config user.name Owner && git config user.email owner@example.org";
+    expect(sh(`git init -q && ${identity} && git add -A && git commit -qm Start`)).toMatch(/^0 /);
+  });
+  afterAll(() => rmSync(top, { recursive: true, force: true }));
+
+  test("refuses a wrong version, uncommitted changes, failed checks, and a commit without a tag", () => {
+    expect(sh("node .house/release.mjs v1")).toMatch(/^1 release: give a version/);
+    expect(sh("node .house/release.mjs --publish")).toMatch(/^1 .*does not have the tag v0.1.0/);
+    expect(sh("BROKEN=1 node .house/release.mjs 0.2.0")).toMatch(/^1 .*Nothing was committed/s);
+    expect(sh("node .house/release.mjs 0.2.0")).toMatch(/^1 .*uncommitted changes/);
+    expect(sh("git restore . && git status --porcelain && git tag")).toBe("0 ");
+  });
+
+  test("writes version and names, packs, and tags, but does not publish", () => {
+    expect(sh("node .house/release.mjs 0.2.0")).toMatch(/^0 Tagged v0.2.0/);
+    expect(sh("git status --porcelain && git describe")).toBe("0 v0.2.0\n");
+    expect(read("packages/cli/src/version.ts")).toBe('import "@acme/runner"; export const VERSION = "0.2.0";');
+    expect(read("packages/cli/deploy/pod.yaml")).toBe("image: registry.example/ovnha:0.2.0 # 10.1.0.1");
+    expect(read("packages/cli/package.json")).toContain("https://github.com/acme/watch/issues");
+    const sums = read("release/SHA256SUMS").match(/(?<=^[\da-f]{64} {2}).*/gm) ?? [];
+    expect([...sums, "SHA256SUMS"].sort()).toEqual(readdirSync(join(top, "release")).sort());
+    expect(read("release/sbom.cdx.json").match(/pkg:npm\/%40[^"]+/g)).toEqual([
+      "pkg:npm/%40acme/backup@0.2.0",
+      "pkg:npm/%40acme/cli@0.2.0",
+      "pkg:npm/%40a/b@1.0.0",
+      "pkg:npm/%40acme/runner@0.2.0",
+    ]);
+    expect(read("release/sbom.cdx.json")).not.toContain("ovnha-release-");
+    expect(sh("node .house/release.mjs 0.2.0")).toMatch(/^1 .*the tag v0.2.0 exists/);
+  });
+
+  test("the changelog lists the commits since the last release", () => {
+    expect(sh("git commit -q --allow-empty -m 'A fix' && node .house/release.mjs 0.3.0-rc.1")).toMatch(/^0 /);
+    expect(read("CHANGELOG.md")).toMatch(/\n\n## 0.3.0-rc.1\n\n- A fix\n\n## 0.2.0\n\nThe first release.\n$/);
+    expect(read("release/NOTES.md")).toBe("- A fix\n");
+  });
+
+  test("publishes only in the workflow, dependencies first, and only what is missing", () => {
+    expect(sh("node .house/release.mjs --publish")).toMatch(/^1 release: provenance needs a workflow/);
+    expect(sh("GITHUB_REPOSITORY=acme/watch node .house/release.mjs --publish").split("\n")).toEqual([
+      "0 @acme/runner@0.3.0-rc.1 is already published.",
+      "PUBLISH acme-backup-0.3.0-rc.1.tgz --provenance --tag=next",
+      "PUBLISH acme-cli-0.3.0-rc.1.tgz --provenance --tag=next",
+      "",
+    ]);
+  });
+});
