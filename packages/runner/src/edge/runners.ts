@@ -72,6 +72,11 @@ function refusedByKubectl({ exitCode, stderr }: RunResult): boolean {
 }
 
 function unreachable(name: string, command: string, { stderr }: RunResult): RunnerError {
-  const reason = stderr.trim().slice(0, 1000) || "no error output";
+  // kubectl logs each failed attempt before it prints the reason.
+  const reason =
+    stderr
+      .replace(/^[EW]\d{4} .*\n(?=.)/gm, "")
+      .trim()
+      .slice(0, 1000) || "no error output";
   return new RunnerError("UNREACHABLE", `${name}: ${command} could not be run: ${reason}`);
 }
