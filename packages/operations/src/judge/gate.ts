@@ -84,7 +84,7 @@ export function gate(observation: Observation, options: GateOptions = {}): GateV
     checkHealth(judged, options, add);
     checkComingBack(judged, observation.endedMs, options, add);
     checkProgress(judged, before?.get(database), observation, options, add);
-    if (options.member !== undefined) checkMember(judged, options.member, add);
+    if (options.member !== undefined) checkMember(judged, options.member, observation, add);
   }
   if (now.size === 0) reasons.push({ code: "NOT_ASKED", database: "", text: "no database was observed" });
   return { isOpen: reasons.length === 0, member: options.member, reasons };
@@ -202,10 +202,13 @@ function elapsedAtLeader(before: ClusterStatus, now: ClusterStatus): number | un
   return present - past;
 }
 
-function checkMember({ view, verdict }: Judged, member: string, add: Add): void {
+function checkMember({ view, verdict }: Judged, member: string, { databases }: Observation, add: Add): void {
   const own = verdict.quorum.voters.find((voter) => voter.member === member);
   if (!view.members.some((one) => one.member === member)) {
-    add("NOT_ASKED", `${member} was not observed`);
+    // A member may serve only the other database. That is certain if every voter of this one is another member.
+    const isElsewhere = databases.some(({ members }) => members.some((one) => one.member === member));
+    const areAllKnown = verdict.quorum.voters.every((voter) => voter.member !== undefined);
+    if (!isElsewhere || !areAllKnown) add("NOT_ASKED", `${member} was not observed`);
     return;
   }
   // A member without a vote in this database is not needed.

@@ -41,6 +41,8 @@ export function planRestart(site: Site, seen: Observation, options: RestartOptio
     .map((member) => ({ member, leads: ledBy(judged, member) }))
     .sort((one, other) => one.leads.length - other.leads.length);
   const databases = [...judged.keys()];
+  const servedBy = (name: string): string[] =>
+    seen.databases.filter((each) => each.members.some(({ member }) => member === name)).map(({ database }) => database);
   const leadsEverywhere = order.length > 0 && order.every(({ leads }) => leads.length > 0);
   const plan = makePlan(seen, {
     kind: "restart",
@@ -50,7 +52,9 @@ export function planRestart(site: Site, seen: Observation, options: RestartOptio
     warnings: leadsEverywhere
       ? [{ code: "EXTRA_ELECTIONS", text: "every member leads a database, so each restart causes an election" }]
       : [],
-    steps: order.map(({ member, leads }) => restartStep(site, member, leads, databases, options.recoverMs ?? 120_000)),
+    steps: order.map(({ member, leads }) =>
+      restartStep(site, member, leads, servedBy(member), options.recoverMs ?? 120_000),
+    ),
     isDone: members.length === 0,
   });
   return { ...plan, kind: "restart", order };
