@@ -127,6 +127,18 @@ describe("a check of the folders of a member", () => {
     await expect(checkMember(member, inspector, { site, remember: true })).rejects.toMatchObject({ code: "ARGUMENT" });
   });
 
+  test("gives the tool in a container the path that the container sees", async () => {
+    const [member] = parseSite("{ profile: kolla, members: [{ name: a }] }", "site.yaml").members;
+    const asked: string[] = [];
+    const run = (command: string, args: readonly string[] = []) => {
+      asked.push([command, ...args].join(" "));
+      return Promise.resolve({ exitCode: 0, signal: undefined, stdout: "", stderr: "", durationMs: 1 });
+    };
+    const { nb, sb } = member!.databases;
+    await remoteInspector({ name: "ssh a", run }, [nb, sb]).identity(sb.file);
+    expect(asked[0]).toContain("ovn_sb_db ovsdb-tool db-name /var/lib/openvswitch/ovn-sb/ovnsb.db");
+  });
+
   test("reads the folder that a pod sees, and that of the host on the host itself", async () => {
     const site = parseSite('{ "profile": "kube-ovn", "members": [{ "name": "a" }] }', "site.yaml");
     const [member] = site.members;

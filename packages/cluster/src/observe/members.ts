@@ -16,6 +16,8 @@ export type DatabaseAccess = {
   readonly logFile?: string | undefined;
   /** Its database file, on the `host`. It is read if `extras` has "disk". */
   readonly file?: string | undefined;
+  /** Put before `ovs-appctl` and `ovsdb-client` where the runner runs, such as `["docker", "exec", "ovn_nb_db"]`. */
+  readonly toolPrefix?: readonly string[] | undefined;
 };
 
 /** How the machine with the database files is reached. `isPod`: the commands run in a pod, which may not see all processes. */
@@ -50,6 +52,7 @@ export type Target = {
   readonly runner: Runner | undefined;
   readonly host: HostAccess | undefined;
   readonly appctl: readonly string[] | undefined;
+  readonly toolPrefix?: readonly string[] | undefined;
 };
 
 /** The most members of a site. Raft clusters have 3 to 7. */
@@ -97,7 +100,7 @@ function accessesOf(member: MemberAccess): Map<string, DatabaseAccess> {
 }
 
 function targetOf(member: MemberAccess, database: string, access: DatabaseAccess): Target {
-  const { remote, control, logFile, file } = access;
+  const { remote, control, logFile, file, toolPrefix } = access;
   const remotes = remote === undefined ? [] : typeof remote === "string" ? [remote] : [...remote];
   if (remotes.length === 0 && control === undefined) {
     throw invalid(
@@ -105,7 +108,7 @@ function targetOf(member: MemberAccess, database: string, access: DatabaseAccess
     );
   }
   const { name, runner, host, appctl } = member;
-  return { member: name, database, remotes, control, logFile, file, runner, host, appctl };
+  return { member: name, database, remotes, control, logFile, file, runner, host, appctl, toolPrefix };
 }
 
 /** Returns the schema name of a database. `nb` and `sb` stand for the two databases of OVN. */

@@ -8,7 +8,7 @@ const NOT_FOR_OTHERS = 0o022;
 
 export const ROOT = { user: "root", group: "root" } as const;
 
-export const databaseDirectory = (path: string, owner = ROOT as DirectoryRule["owner"]): DirectoryRule => ({
+export const databaseDirectory = (path: string, owner?: DirectoryRule["owner"]): DirectoryRule => ({
   path,
   holds: "databases",
   persistent: true,
@@ -19,7 +19,7 @@ export const databaseDirectory = (path: string, owner = ROOT as DirectoryRule["o
 });
 
 export const nodeDatabase = (path: string, required = false): DirectoryRule => ({
-  ...databaseDirectory(path, undefined),
+  ...databaseDirectory(path),
   holds: "node database",
   required,
   freeBytesMin: 64 * MEBI,

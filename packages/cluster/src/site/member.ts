@@ -3,32 +3,51 @@ import { ClusterError } from "../error.ts";
 import { databaseName } from "../observe/members.ts";
 import {
   baseName,
+  type Command,
   DATABASE_KEYS,
   DATABASE_NAMES,
   type DatabaseKey,
   type DatabaseLayout,
+  databasesOfPod,
   fillCommands,
   type LayoutProfile,
 } from "./profile.ts";
-import { runnerOfPod, runnerOfSsh } from "./runner-spec.ts";
+import { forClusterOf, type PodSpec, runnerOfPod, runnerOfSsh } from "./runner-spec.ts";
 import type { MemberFile, ServerFile, SiteFile } from "./site-file.ts";
-import type { OtherDatabase, RunnerSpec, SiteMember } from "./site.ts";
+import type { OtherDatabase, SiteMember } from "./site.ts";
+
+/** Returns the pod of a member; undefined if its servers run on its host. */
+export function podOf(member: MemberFile, site: SiteFile, { pods }: LayoutProfile): PodSpec | undefined {
+  if (member.pod === undefined && pods === undefined) return undefined;
+  return runnerOfPod(member.pod, member.name, pods, site.values?.["namespace"]);
+}
 
 /** @throws ClusterError `INVALID_CONFIG` if a command needs a value that neither the file nor the profile has. */
 export function resolveMember(member: MemberFile, site: SiteFile, profile: LayoutProfile): SiteMember {
   const { name, address } = member;
-  const inPod = member.pod !== undefined || profile.pods !== undefined;
-  const tools: RunnerSpec | undefined = inPod
-    ? runnerOfPod(member.pod, name, profile.pods, site.values?.["namespace"])
-    : undefined;
+  const tools = podOf(member, site, profile);
+  const inPod = profile.pods?.statefulSets === undefined ? undefined : databasesOfPod(profile.pods, tools?.pod ?? name);
+  if (inPod !== undefined && member.ssh !== undefined)
+    throw new ClusterError(
+      "INVALID_CONFIG",
+      `member ${name}: with the profile ${profile.name}, the files are on the volume of the pod, not on a host; leave out ssh`,
+    );
   const host = member.ssh === undefined ? (tools ?? { kind: "local" as const }) : runnerOfSsh(member.ssh);
-  const values = { node: name, ...profile.values, ...member.values };
+  const values = {
+    node: tools?.node ?? name,
+    pod: tools?.pod ?? name,
+    ...profile.values,
+    ...(tools?.namespace === undefined ? {} : { namespace: tools.namespace }),
+    ...member.values,
+  };
+  const aimed = (commands: readonly Command[]): Command[] => commands.map((command) => forClusterOf(tools, command));
   const server = (key: DatabaseKey): ServerFile => {
     const given = member[key];
     return typeof given === "string" ? { remote: given } : given === false || given === undefined ? {} : given;
   };
   const layout = (key: DatabaseKey): DatabaseLayout => {
-    const usual = profile.databases[key];
+    const { stop, start, restart, ...paths } = profile.databases[key];
+    const usual = { ...paths, stop: aimed(stop), start: aimed(start), ...(restart && { restart: aimed(restart) }) };
     const { remote: _remote, address: _address, ...own } = server(key);
     // Without a way to the host, files are read in the pod, which has them in another folder.
     const base =
@@ -48,7 +67,7 @@ export function resolveMember(member: MemberFile, site: SiteFile, profile: Layou
   const bracketed = address?.includes(":") === true && !address.startsWith("[") ? `[${address}]` : address;
   const each = (of: (key: DatabaseKey) => string | undefined): Partial<Record<DatabaseKey, string>> =>
     Object.fromEntries(DATABASE_KEYS.flatMap((key) => (of(key) === undefined ? [] : [[key, of(key)]])));
-  const serves = DATABASE_KEYS.filter((key) => member[key] !== false);
+  const serves = DATABASE_KEYS.filter((key) => member[key] !== false && inPod?.includes(key) !== false);
   const others = othersOf(member);
   if (serves.length === 0 && Object.keys(others).length === 0)
     throw new ClusterError("INVALID_CONFIG", `member ${name} serves no database; leave out "nb: false" or "sb: false"`);

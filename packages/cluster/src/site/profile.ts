@@ -34,6 +34,8 @@ export interface DatabaseLayout {
   readonly raftPort: number;
   /** Put before `ovsdb-client` and `ovs-appctl` if they are not installed on the host, such as `docker exec NAME`. */
   readonly toolPrefix: readonly string[];
+  /** The database file as a program behind `toolPrefix` sees it. Default: `file`. */
+  readonly toolFile?: string | undefined;
   /** Stops the server, and keeps its supervisor from starting it again. Can be repeated. */
   readonly stop: readonly Command[];
   /** Starts the server. Can be repeated. */
@@ -47,9 +49,12 @@ export interface PodLayout {
   readonly namespace: string;
   /** Labels of the pods. */
   readonly selector: string;
-  readonly container: string;
+  /** Default: the name of the StatefulSet. */
+  readonly container?: string | undefined;
   /** The folder of the database files, as the pods see it. */
   readonly databaseFolder: string;
+  /** The StatefulSet of each database, if each pod has a volume of its own. The members are then pods, not nodes. */
+  readonly statefulSets?: Readonly<Record<DatabaseKey, string>> | undefined;
 }
 
 /** What one folder must be like, so that its content survives a reboot. */
@@ -122,10 +127,16 @@ export interface LayoutProfile {
   readonly clients: readonly ClientReset[];
   readonly proof?: NetworkProof | undefined;
   readonly directories: readonly DirectoryRule[];
-  /** What an operator should know about this distribution. */
-  readonly notes: readonly string[];
+  /** A sentence that is printed wherever an operator has to stop, start or restart a server by hand. */
+  readonly caution?: string | undefined;
   /** Default values for its commands, such as `namespace`. */
   readonly values: Readonly<Record<string, string>>;
+}
+
+/** Returns the databases whose StatefulSet has a pod of this name. */
+export function databasesOfPod({ statefulSets }: PodLayout, pod: string): DatabaseKey[] {
+  const [, set] = /^(.+)-\d+$/.exec(pod) ?? [];
+  return DATABASE_KEYS.filter((key) => set !== undefined && statefulSets?.[key] === set);
 }
 
 const PLACEHOLDER = /\{([a-zA-Z]+)\}/g;

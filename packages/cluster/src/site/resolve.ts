@@ -2,10 +2,10 @@
 import { ClusterError } from "../error.ts";
 import { databaseName } from "../observe/members.ts";
 import type { Expected } from "../observe/types.ts";
-import { resolveMember } from "./member.ts";
-import { fillCommand, fillCommands, type LayoutProfile } from "./profile.ts";
+import { podOf, resolveMember } from "./member.ts";
+import { type Command, fillCommand, fillCommands, type LayoutProfile } from "./profile.ts";
 import { findProfile } from "./profiles.ts";
-import { runnerOfSsh } from "./runner-spec.ts";
+import { forClusterOf, type PodSpec, runnerOfSsh } from "./runner-spec.ts";
 import type { SiteFile } from "./site-file.ts";
 import type { Site } from "./site.ts";
 
@@ -18,7 +18,8 @@ export function resolveSite(
   source: string,
   base: LayoutProfile = findProfile(file.profile ?? "debian"),
 ): Site {
-  const profile = profileOf(file, base);
+  const [first] = file.members;
+  const profile = profileOf(file, aimedAt(first && podOf(first, file, base), base));
   const members = file.members.map((member) => resolveMember(member, file, profile));
   const names = new Set<string>();
   for (const { name } of members) {
@@ -36,6 +37,22 @@ export function resolveSite(
     ...(file.backups === undefined ? {} : { backups: file.backups }),
     ...(file.identity === undefined ? {} : { identity: file.identity }),
     ...(file.keeper === undefined ? {} : { keeper: file.keeper }),
+  };
+}
+
+/** The commands for all members use the cluster and the namespace of the first member's pod. */
+function aimedAt(pod: PodSpec | undefined, profile: LayoutProfile): LayoutProfile {
+  const aimed = (command: Command): Command => forClusterOf(pod, command);
+  const { proof, values } = profile;
+  return {
+    ...profile,
+    stopAll: profile.stopAll.map(aimed),
+    startAll: profile.startAll.map(aimed),
+    freeze: profile.freeze.map(aimed),
+    thaw: profile.thaw.map(aimed),
+    clients: profile.clients.map((client) => ({ ...client, command: aimed(client.command) })),
+    ...(proof?.ping ? { proof: { ...proof, ping: aimed(proof.ping) } } : {}),
+    values: pod?.namespace === undefined ? values : { ...values, namespace: pod.namespace },
   };
 }
 

@@ -1,8 +1,26 @@
 /** The short forms in which a site file names hosts and pods. */
 import { ClusterError } from "../error.ts";
-import type { PodLayout } from "./profile.ts";
+import { type Command, databasesOfPod, type PodLayout } from "./profile.ts";
 import type { MemberFile } from "./site-file.ts";
 import type { RunnerSpec } from "./site.ts";
+
+export type PodSpec = Extract<RunnerSpec, { readonly kind: "pod" }>;
+
+/** The options with which kubectl finds the cluster and the namespace. */
+export function kubectlOptions({ context, kubeconfig, namespace }: Omit<PodSpec, "kind">): string[] {
+  return [
+    ...(kubeconfig === undefined ? [] : [`--kubeconfig=${kubeconfig}`]),
+    ...(context === undefined ? [] : [`--context=${context}`]),
+    ...(namespace === undefined ? [] : [`--namespace=${namespace}`]),
+  ];
+}
+
+/** Makes a command of a profile use the same kubectl and the same cluster as the commands in the pod. */
+export function forClusterOf(tools: RunnerSpec | undefined, command: Command): Command {
+  const [program, ...args] = command;
+  if (program !== "kubectl" || tools?.kind !== "pod") return command;
+  return [tools.kubectl ?? program, ...kubectlOptions({ ...tools, namespace: undefined }), ...args];
+}
 
 /** `[USER@]HOST[:PORT]`, or the same as a map. An IPv6 address with a port is in brackets. */
 export function runnerOfSsh(ssh: NonNullable<MemberFile["ssh"]>): RunnerSpec {
@@ -26,7 +44,7 @@ export function runnerOfPod(
   name: string,
   usual: PodLayout | undefined,
   namespace: string | undefined,
-): RunnerSpec {
+): PodSpec {
   const base = { kind: "pod", namespace: namespace ?? usual?.namespace, container: usual?.container } as const;
   if (typeof pod === "string") {
     const match = /^(?:(?<namespace>[^/:]+)\/)?(?<pod>[^/:]+)(?::(?<container>[^/:]+))?$/.exec(pod);
@@ -35,9 +53,18 @@ export function runnerOfPod(
         "INVALID_CONFIG",
         `pod: "${pod}" is not [NAMESPACE/]POD[:CONTAINER]; write it as kube-system/ovn-central-0`,
       );
-    return defined({ ...base, ...defined({ ...match.groups }) });
+    return runnerOfPod({ ...match.groups }, name, usual, namespace);
   }
   const found = defined({ ...base, ...defined(pod ?? {}) });
+  if (usual?.statefulSets !== undefined) {
+    const own = found.pod ?? name;
+    const [key] = databasesOfPod(usual, own);
+    if (key !== undefined) return { ...found, container: found.container ?? usual.statefulSets[key], pod: own };
+    throw new ClusterError(
+      "INVALID_CONFIG",
+      `member ${name}: the members of this profile are pods, and ${own} is not one of them; write a name such as ${usual.statefulSets.nb}-0`,
+    );
+  }
   if (found.pod !== undefined) return found;
   const selector = found.selector ?? usual?.selector;
   if (selector === undefined)

@@ -5,6 +5,7 @@ import { formatSite } from "../../src/site/format.ts";
 import { parseSite } from "../../src/site/parse.ts";
 import { DATABASE_KEYS } from "../../src/site/profile.ts";
 import { findProfile, PROFILES } from "../../src/site/profiles.ts";
+import { onHosts } from "../../src/site/which-profile.ts";
 
 const textOf = (found: FoundSite): string => formatSite(describeSite(found), "Found.", []);
 
@@ -65,7 +66,7 @@ expected: { members: 3 }
       .tuple(found(6643, 7000), found(6644, 7001))
       .filter(([nb, sb]) => nb !== undefined || sb !== undefined);
     fc.assert(
-      fc.property(fc.constantFrom(...PROFILES), both, (profile, [nb, sb]) => {
+      fc.property(fc.constantFrom(...onHosts(PROFILES)), both, (profile, [nb, sb]) => {
         const of = (one: typeof nb): FoundServer | undefined =>
           one && { own: one.raft[0], members: one.raft, client: one.client, paths: {} };
         const site = parseSite(

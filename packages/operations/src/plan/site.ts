@@ -109,7 +109,8 @@ function byHand(site: Site, verb: ServiceVerb, member: string, databases: readon
     const { file, control } = pathsOf(site, member, database);
     return `the server with the file ${file} and the control socket ${control}`;
   });
-  return { kind: "by hand", text: `on ${member}, ${servers.join(" and ")}: ${HOW[verb]}` };
+  const how = [HOW[verb], site.profile.caution ?? []].flat().join(". ");
+  return { kind: "by hand", text: `on ${member}, ${servers.join(" and ")}: ${how}` };
 }
 
 /** Other databases of the member whose servers stop or start with this one, because they share a command. */

@@ -67,3 +67,11 @@ test.each([
   const plan = planRecovery(site, { observation, hosts: hostsOf(site, observation) });
   expect(plan.blockers.map(({ code }) => code)).toEqual(["ALSO_DOWN"]);
 });
+
+test("the files on the volumes of a StatefulSet are left to the operator", () => {
+  const pods = members.map(({ name, address }, index) => ({ name, address, pod: `ovn-central-${index}` }));
+  const hosted = parseSite(JSON.stringify({ profile: "kube-ovn-hcp", members: pods }), "site.yaml");
+  const observation = observed(off(NB).with("wiped", 1), off(SB).with("wiped", 1));
+  const { blockers } = planRecovery(hosted, { observation, hosts: hostsOf(hosted, observation) });
+  expect(blockers.map(({ code }) => code)).toContain("NO_COMMANDS");
+});

@@ -57,7 +57,7 @@ export async function checkDirectories(options: CheckDirectoriesOptions): Promis
   const member = memberOf(site, runners, options.member);
   const runner = runnerAt(runners, member.name);
   const isHere = options.member === undefined || isLocal(runner);
-  const inspector = isHere ? localInspector(signal) : remoteInspector(runner, member.databases.nb.toolPrefix, signal);
+  const inspector = isHere ? localInspector(signal) : remoteInspector(runner, Object.values(member.databases), signal);
   return checkMember(member, inspector, options);
 }
 

@@ -1,5 +1,6 @@
 /** Reads files and folders of this machine directly, and those of another host through its runner. It changes nothing. */
 import { readdir, readFile, realpath, stat, statfs } from "node:fs/promises";
+import type { DatabaseLayout } from "@ovnha/cluster/core";
 import { inspect } from "@ovnha/dbfile";
 import { ZERO_UUID } from "@ovnha/ovsdb/core";
 import type { Runner } from "@ovnha/runner";
@@ -117,7 +118,7 @@ async function nativeIdentity(
 }
 
 /** Inspects another host. Its own ovsdb-tool reads the database files, and reports neither term nor index. */
-export function remoteInspector(runner: Runner, toolPrefix: readonly string[], signal?: AbortSignal): Inspector {
+export function remoteInspector(runner: Runner, servers: readonly DatabaseLayout[], signal?: AbortSignal): Inspector {
   const host = new Host(runner.name, runner, signal);
   const must = async (...command: readonly string[]): Promise<string> => {
     const { exitCode, stdout, stderr } = await host.run(command);
@@ -157,10 +158,11 @@ export function remoteInspector(runner: Runner, toolPrefix: readonly string[], s
       return must("cat", "--", path);
     },
     async identity(path) {
+      const { toolPrefix = [], toolFile = path } = servers.find(({ file }) => file === path) ?? {};
       const tool = (command: string): Promise<string> =>
-        must(...toolPrefix, "ovsdb-tool", command, path).then((text) => text.trim());
+        must(...toolPrefix, "ovsdb-tool", command, toolFile).then((text) => text.trim());
       const database = await tool("db-name");
-      const { exitCode } = await host.run([...toolPrefix, "ovsdb-tool", "db-is-clustered", path]);
+      const { exitCode } = await host.run([...toolPrefix, "ovsdb-tool", "db-is-clustered", toolFile]);
       if (exitCode === 2) return { database, model: "standalone" };
       // A member that has not joined has no cluster id: exit code 2.
       const cid = await tool("db-cid").catch(() => undefined);

@@ -73,10 +73,10 @@ function ofSite(site: Site, database: string): Found & { readonly tls: TlsSource
     tls: tlsOf(site),
     cid: site.expected?.clusterIds?.[database],
     // A server that clients can reach needs no detour through ssh or kubectl.
-    accesses: targets.map(({ member, remotes, control, runner, appctl }, index) => ({
+    accesses: targets.map(({ member, remotes, control, runner, toolPrefix }, index) => ({
       name: member,
-      ...(isDistant[index] === true ? { runner, appctl } : {}),
-      databases: { [database]: { remote: remotes, control: runner === undefined ? control : undefined } },
+      ...(isDistant[index] === true ? { runner } : {}),
+      databases: { [database]: { remote: remotes, control: runner === undefined ? control : undefined, toolPrefix } },
     })),
     unreadable: targets.map(({ member, remotes }, index) =>
       isDistant[index] === true

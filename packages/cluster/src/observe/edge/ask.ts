@@ -64,7 +64,8 @@ const RUNNER_CODES: Readonly<Record<string, ClusterErrorCode>> = {
 
 /** Returns the control socket of a target, on this machine or through its runner. */
 export function controlOf(target: Target, options: AskOptions): Control | undefined {
-  const { control, runner, appctl } = target;
+  const { control, runner, toolPrefix = [] } = target;
+  const appctl = [...toolPrefix, ...(target.appctl ?? ["ovs-appctl"])];
   if (control === undefined) return undefined;
   const limits = { timeoutMs: options.timeoutMs, signal: options.signal };
   return runner === undefined ? unixctl(control, limits) : unixctlThrough(runner, control, { appctl, ...limits });
@@ -116,12 +117,13 @@ export function sessionOptions(options: AskOptions): {
 
 /** Asks with `ovsdb-client transact` where the runner runs. */
 function askServerThere(target: Target, options: AskOptions): Promise<Answer<ServerRow | undefined>> {
-  const { runner, remotes, database } = target;
+  const { runner, remotes, database, toolPrefix = [] } = target;
   const remote = remotes.find((each) => each.startsWith("unix:")) ?? "";
   return timed(`${remote} (${runner?.name})`, async () => {
     const seconds = Math.max(1, Math.ceil(options.timeoutMs / 1_000));
-    const args = [`--timeout=${seconds}`, "transact", remote, JSON.stringify(serverQuestion(database))];
-    const result = await runner?.run("ovsdb-client", args, {
+    const question = [`--timeout=${seconds}`, "transact", remote, JSON.stringify(serverQuestion(database))];
+    const [program = "ovsdb-client", ...args] = [...toolPrefix, "ovsdb-client", ...question];
+    const result = await runner?.run(program, args, {
       timeoutMs: options.timeoutMs + 10_000,
       signal: options.signal,
     });

@@ -1,7 +1,7 @@
 /** How the members of a site are observed. */
 import { filesTls, type TlsSource } from "@ovnha/ovsdb";
 import type { DatabaseAccess, MemberAccess } from "../../observe/members.ts";
-import type { DatabaseKey } from "../profile.ts";
+import type { DatabaseKey, DatabaseLayout } from "../profile.ts";
 import type { Site, SiteMember } from "../site.ts";
 import { runnerOf } from "./runners.ts";
 import { placeOf } from "./this-machine.ts";
@@ -19,7 +19,6 @@ export function accessesOf(site: Site): MemberAccess[] {
     placeOf(member, "host").kind === "local" ? member.serves.map((key) => member.databases[key].file) : [],
   );
   return site.members.map((member) => {
-    const appctl = [...(member.databases.nb.toolPrefix ?? []), "ovs-appctl"];
     const tools = placeOf(member, "tools");
     const isUnreachable = (control: string | undefined): boolean =>
       tools.kind === "none" || (tools.kind === "local" && isShared(control));
@@ -41,12 +40,11 @@ export function accessesOf(site: Site): MemberAccess[] {
       databases: Object.fromEntries(
         Object.entries(member.others).map(([name, { controlSocket, ...access }]) => [
           name,
-          reach({ ...access, control: controlSocket }),
+          reach({ ...access, control: controlSocket, ...prefixOf(member.databases.nb) }),
         ]),
       ),
       runner,
       host: host.kind === "none" ? undefined : { runner: hostRunner, isPod: host.kind === "pod" },
-      ...(appctl.length === 1 ? {} : { appctl }),
     };
   });
 }
@@ -58,7 +56,12 @@ function accessOf({ databases, remotes }: SiteMember, key: DatabaseKey): Databas
     control: controlSocket,
     logFile,
     file,
+    ...prefixOf(databases[key]),
   };
+}
+
+function prefixOf({ toolPrefix }: DatabaseLayout): Pick<DatabaseAccess, "toolPrefix"> {
+  return toolPrefix.length === 0 ? {} : { toolPrefix };
 }
 
 /** Returns the keys and certificates for `ssl:` remotes that the site names. */

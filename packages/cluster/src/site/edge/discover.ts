@@ -14,8 +14,9 @@ import { membersOfRemotes } from "../remotes.ts";
 import { runnerOfSsh } from "../runner-spec.ts";
 import type { MemberFile, ServerPaths } from "../site-file.ts";
 import { recognizeServers, socketsOf } from "./here.ts";
-import { findPods } from "./pods.ts";
+import { findPods, type FoundPods } from "./pods.ts";
 import { runnerOf } from "./runners.ts";
+import { describeStatefulSets } from "./stateful-sets.ts";
 
 /** One member from which the others are found. Default: this machine. */
 export interface SiteStart {
@@ -66,8 +67,16 @@ export async function discoverSite(start: SiteStart = {}, options: DiscoverOptio
     );
   }
   const missing: string[] = [];
+  const pods =
+    start.pod === undefined ? undefined : await findPods(start.pod, options.profiles ?? PROFILES, options.signal);
+  if (pods?.profile.pods?.statefulSets !== undefined) {
+    const file = await describeStatefulSets(pods, pods.profile.pods, options.signal);
+    return written(file, `The OVN databases in the namespace ${pods.spec.namespace}.`, [
+      "address for each member, if ovnha runs where the names of the pods resolve: backups need it",
+    ]);
+  }
   const found =
-    start.pod === undefined ? await fromHost(start, options, missing) : await fromPod(start, options, missing);
+    pods === undefined ? await fromHost(start, options, missing) : await fromPod(start, pods, options, missing);
   const file = describeSite(found);
   if (file.tls !== undefined) missing.push("tls: the files of your client certificate, because the servers use TLS");
   return written(file, `The OVN databases of ${found.first.name} and the members that it knows.`, missing);
@@ -99,17 +108,19 @@ async function fromHost(start: SiteStart, options: DiscoverOptions, missing: Mis
   return { profile, servers, hosts, first: { name, ...(start.ssh === undefined ? {} : { ssh: start.ssh }) } };
 }
 
-async function fromPod(start: SiteStart, options: DiscoverOptions, missing: Missing): Promise<FoundSite> {
-  const { profiles = PROFILES, signal } = options;
-  const { profile, spec, node, hosts, own } = await findPods(start.pod, profiles, signal);
+async function fromPod(
+  start: SiteStart,
+  pods: FoundPods,
+  { signal }: DiscoverOptions,
+  missing: Missing,
+): Promise<FoundSite> {
+  const { profile, spec, node, hosts, own, values } = pods;
   const place: Place = { runner: runnerOf(spec), isLocal: false, profile, signal };
   const sockets = await socketsAt(place, start.control, DATABASE_KEYS);
   const servers = await askServers(place, sockets, start.control !== undefined, missing);
   missing.push(
     "ssh for each member: without it, the files are read in the pods, which is not possible while they are down",
   );
-  const usual = profile.pods?.namespace;
-  const values = spec.namespace === undefined || spec.namespace === usual ? undefined : { namespace: spec.namespace };
   return { profile, values, servers, hosts, first: { name: node, ...own } };
 }
 
@@ -122,9 +133,9 @@ interface Place {
 
 type Sockets = ReadonlyMap<DatabaseKey, string>;
 
-function controlAt({ runner, isLocal, profile, signal }: Place, path: string): Control {
+function controlAt({ runner, isLocal, profile, signal }: Place, path: string, key: DatabaseKey = "nb"): Control {
   const limits = { timeoutMs: ASK_MS, signal };
-  const appctl = [...profile.databases.nb.toolPrefix, "ovs-appctl"];
+  const appctl = [...profile.databases[key].toolPrefix, "ovs-appctl"];
   return isLocal ? unixctl(path, limits) : unixctlThrough(runner, path, { appctl, ...limits });
 }
 
@@ -166,7 +177,7 @@ async function askServers(
 }
 
 async function askServer(place: Place, path: string, key: DatabaseKey, isNamed: boolean): Promise<FoundServer> {
-  const control = controlAt(place, path);
+  const control = controlAt(place, path, key);
   const [answer, remotes] = await Promise.all([control.status(DATABASE_NAMES[key]), control.listRemotes()]);
   const status = answer.type === "status" ? answer.status : undefined;
   const { address: own, servers = [], remotesForJoining = [] } = status ?? {};

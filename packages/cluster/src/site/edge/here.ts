@@ -6,7 +6,7 @@ import type { LayoutProfile } from "../profile.ts";
 import { PROFILES } from "../profiles.ts";
 import { resolveSite } from "../resolve.ts";
 import type { Site, SiteMember } from "../site.ts";
-import { pathsOf, type RecognizedProfile, recognizeProfile } from "../which-profile.ts";
+import { onHosts, pathsOf, type RecognizedProfile, recognizeProfile } from "../which-profile.ts";
 
 const PROBE_MS = 10_000;
 
@@ -47,11 +47,12 @@ export async function recognizeServers(
   profiles: readonly LayoutProfile[],
   signal?: AbortSignal,
 ): Promise<RecognizedProfile | undefined> {
-  const { stdout } = await runner.run("ls", ["-d", "--", ...pathsOf(profiles)], { timeoutMs: PROBE_MS, signal });
-  return recognizeProfile(profiles, new Set(stdout.split("\n")));
+  const possible = onHosts(profiles);
+  const { stdout } = await runner.run("ls", ["-d", "--", ...pathsOf(possible)], { timeoutMs: PROBE_MS, signal });
+  return recognizeProfile(possible, new Set(stdout.split("\n")), runner.name !== "local");
 }
 
 /** The control sockets that were searched, for messages. */
 export function socketsOf(profiles: readonly LayoutProfile[]): string {
-  return [...new Set(profiles.map(({ databases }) => databases.nb.controlSocket))].join(", ");
+  return [...new Set(onHosts(profiles).map(({ databases }) => databases.nb.controlSocket))].join(", ");
 }

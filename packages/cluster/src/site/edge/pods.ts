@@ -1,13 +1,16 @@
 /** The pods of the databases, found from one of them. */
-import { localRunner } from "@ovnha/runner";
 import { ClusterError } from "../../error.ts";
-import type { LayoutProfile } from "../profile.ts";
-import { runnerOfPod } from "../runner-spec.ts";
+import { databasesOfPod, type LayoutProfile } from "../profile.ts";
+import { type PodSpec, runnerOfPod } from "../runner-spec.ts";
 import type { MemberFile } from "../site-file.ts";
-import { kubectlOptions, type PodSpec } from "./runners.ts";
+import { kubectlGetPods } from "./runners.ts";
 
 interface Pod {
-  readonly metadata?: { readonly name?: string; readonly labels?: Readonly<Record<string, string>> };
+  readonly metadata?: {
+    readonly name?: string;
+    readonly namespace?: string;
+    readonly labels?: Readonly<Record<string, string>>;
+  };
   readonly spec?: { readonly nodeName?: string };
   readonly status?: { readonly hostIP?: string };
 }
@@ -19,8 +22,12 @@ export interface FoundPods {
   readonly node: string;
   /** The nodes of all pods by their addresses, as members. */
   readonly hosts: ReadonlyMap<string, MemberFile>;
+  /** The names of all pods. */
+  readonly names: readonly string[];
   /** What each member needs so that kubectl finds the same cluster. */
   readonly own: Pick<MemberFile, "pod">;
+  /** The namespace, if it is not that of the profile. */
+  readonly values: Readonly<Record<string, string>> | undefined;
 }
 
 /** @throws ClusterError `INVALID_CONFIG` if there is no such pod, or if its labels are those of no profile. */
@@ -29,30 +36,39 @@ export async function findPods(
   profiles: readonly LayoutProfile[],
   signal: AbortSignal | undefined,
 ): Promise<FoundPods> {
-  const asked = runnerOfPod(start, "", undefined, undefined) as PodSpec;
-  const which = asked.pod === undefined ? ["pods", `--selector=${asked.selector}`] : ["pods", asked.pod];
+  const asked = runnerOfPod(start, "", undefined, undefined);
+  const which = asked.pod === undefined ? `--selector=${asked.selector}` : asked.pod;
   const [first] = await getPods(asked, which, signal);
   const { name, labels = {} } = first?.metadata ?? {};
   const node = first?.spec?.nodeName;
   if (name === undefined || node === undefined)
-    throw new ClusterError("INVALID_CONFIG", `kubectl get ${which.join(" ")}: there is no pod that runs on a node`);
-  const profile = profiles.find(({ pods }) => pods !== undefined && hasLabels(labels, pods.selector));
+    throw new ClusterError("INVALID_CONFIG", `kubectl get pods ${which}: there is no pod that runs on a node`);
+  // The pods of Kube-OVN have the same labels in a Deployment and in a StatefulSet, but only the latter adds this one.
+  const inSet = labels["statefulset.kubernetes.io/pod-name"] ?? "";
+  const profile =
+    profiles.find(({ pods }) => pods !== undefined && databasesOfPod(pods, inSet).length > 0) ??
+    profiles.find(
+      ({ pods }) => pods !== undefined && pods.statefulSets === undefined && hasLabels(labels, pods.selector),
+    );
   if (profile?.pods === undefined) {
-    const known = profiles.flatMap(({ pods }) => pods?.selector ?? []).join(", ");
+    const known = [...new Set(profiles.flatMap(({ pods }) => pods?.selector ?? []))].join(", ");
     throw new ClusterError(
       "INVALID_CONFIG",
       `pod ${name} is not a pod of an OVN database: it has none of the labels ${known}; name one that has`,
     );
   }
-  const { namespace = profile.pods.namespace, context, kubeconfig, kubectl } = asked;
-  const spec: PodSpec = { container: profile.pods.container, ...asked, namespace, pod: name };
+  const { context, kubeconfig, kubectl } = asked;
+  const spec = runnerOfPod({ ...asked, pod: name }, name, profile.pods, first?.metadata?.namespace);
   const access = Object.entries({ context, kubeconfig, kubectl }).filter(([, value]) => value !== undefined);
   const own = access.length === 0 ? {} : { pod: Object.fromEntries(access) };
-  const all = await getPods(spec, ["pods", `--selector=${profile.pods.selector}`], signal);
+  const all = await getPods(spec, `--selector=${profile.pods.selector}`, signal);
   const hosts = all.flatMap(({ spec: at, status }): [string, MemberFile][] =>
     at?.nodeName === undefined || status?.hostIP === undefined ? [] : [[status.hostIP, { name: at.nodeName, ...own }]],
   );
-  return { profile, spec, node, hosts: new Map(hosts), own };
+  const names = all.flatMap(({ metadata }) => metadata?.name ?? []);
+  const { namespace = profile.pods.namespace } = spec;
+  const values = namespace === profile.pods.namespace ? undefined : { namespace };
+  return { profile, spec, node, hosts: new Map(hosts), names, own, values };
 }
 
 function hasLabels(labels: Readonly<Record<string, string>>, selector: string): boolean {
@@ -62,12 +78,9 @@ function hasLabels(labels: Readonly<Record<string, string>>, selector: string): 
   });
 }
 
-async function getPods(spec: PodSpec, which: readonly string[], signal: AbortSignal | undefined): Promise<Pod[]> {
+async function getPods(spec: PodSpec, which: string, signal: AbortSignal | undefined): Promise<Pod[]> {
   const { kubectl = "kubectl" } = spec;
-  const args = [...kubectlOptions(spec), "get", ...which, "--output=json"];
-  const { exitCode, stdout, stderr } = await localRunner().run(kubectl, args, { timeoutMs: 15_000, signal });
-  if (exitCode !== 0)
-    throw new ClusterError("RUNNER", `${kubectl} ${args.join(" ")} failed: ${stderr.trim().slice(0, 500)}`);
+  const stdout = await kubectlGetPods(spec, [which, "--output=json"], signal);
   try {
     const value = JSON.parse(stdout) as Pod & { readonly items?: readonly Pod[] };
     return [...(value.items ?? [value])];

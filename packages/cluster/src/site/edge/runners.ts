@@ -1,5 +1,6 @@
 /** Runners for the places that a site names. */
 import { kubectlRunner, localRunner, type Runner, RunnerError, sshRunner } from "@ovnha/runner";
+import { kubectlOptions, type PodSpec } from "../runner-spec.ts";
 import { HERE, type RunnerSpec, type Site } from "../site.ts";
 import { placeOf } from "./this-machine.ts";
 
@@ -33,39 +34,41 @@ function unreachable(name: string, reason: string): Runner {
   };
 }
 
-export type PodSpec = Extract<RunnerSpec, { readonly kind: "pod" }>;
+/** Limit for listing pods, in ms. */
+const FIND_MS = 15_000;
 
-/** The options with which kubectl finds the cluster and the namespace. */
-export function kubectlOptions({ context, kubeconfig, namespace }: Omit<PodSpec, "kind">): string[] {
-  return [
-    ...(kubeconfig === undefined ? [] : [`--kubeconfig=${kubeconfig}`]),
-    ...(context === undefined ? [] : [`--context=${context}`]),
-    ...(namespace === undefined ? [] : [`--namespace=${namespace}`]),
-  ];
+/** Returns the output of `kubectl get pods`. @throws RunnerError `UNREACHABLE` if it fails. */
+export async function kubectlGetPods(spec: PodSpec, words: readonly string[], signal?: AbortSignal): Promise<string> {
+  const { kubectl = "kubectl" } = spec;
+  const args = [...kubectlOptions(spec), "get", "pods", ...words];
+  const { exitCode, stdout, stderr } = await localRunner().run(kubectl, args, { timeoutMs: FIND_MS, signal });
+  if (exitCode === 0) return stdout;
+  // kubectl logs each failed attempt before it prints the reason.
+  const reason = stderr
+    .replace(/^[EW]\d{4} .*\n(?=.)/gm, "")
+    .trim()
+    .slice(0, 500);
+  throw new RunnerError("UNREACHABLE", `${kubectl} ${args.join(" ")} failed: ${reason}`);
 }
 
-/** Limit for finding the pod of a node, in ms. */
-const FIND_MS = 15_000;
+/** The pod was deleted or evicted. Only then is it certain that a command did not run, and safe to repeat it. */
+const POD_IS_GONE = /\(NotFound\)|in a completed pod/;
 
 /** Runs commands in the newest pod with the labels on a node. A restart gives the pod a new name. */
 function podOnNode(spec: PodSpec): Runner {
   const { selector = "", node = "" } = spec;
   let found: Runner | undefined;
   const find = async (signal: AbortSignal | undefined): Promise<Runner> => {
-    const { kubectl = "kubectl" } = spec;
-    const args = [
-      ...kubectlOptions(spec),
-      ...["get", "pods", `--selector=${selector}`, `--field-selector=spec.nodeName=${node}`],
-      ...["--sort-by=.metadata.creationTimestamp", "--output=name"],
-    ];
-    const { exitCode, stdout, stderr } = await localRunner().run(kubectl, args, { timeoutMs: FIND_MS, signal });
+    const which = [`--selector=${selector}`, `--field-selector=spec.nodeName=${node}`];
+    const stdout = await kubectlGetPods(
+      spec,
+      [...which, "--sort-by=.metadata.creationTimestamp", "--output=name"],
+      signal,
+    );
     const names = stdout.split("\n").flatMap((line) => /^pod\/(\S+)$/.exec(line)?.[1] ?? []);
     const pod = names.at(-1);
-    if (exitCode !== 0 || pod === undefined)
-      throw new RunnerError(
-        "UNREACHABLE",
-        `${exitCode === 0 ? `no pod with the labels ${selector} runs on node ${node}` : `${kubectl} ${args.join(" ")} failed: ${stderr.trim().slice(0, 500)}`}`,
-      );
+    if (pod === undefined)
+      throw new RunnerError("UNREACHABLE", `no pod with the labels ${selector} runs on node ${node}`);
     return kubectlRunner({ ...spec, pod });
   };
   return {
@@ -76,8 +79,7 @@ function podOnNode(spec: PodSpec): Runner {
       try {
         return await found.run(command, args, options);
       } catch (error) {
-        // Only if the pod no longer exists is it certain that the command did not run, and safe to repeat it.
-        if (isNew || !(error instanceof RunnerError) || !error.message.includes("(NotFound)")) throw error;
+        if (isNew || !(error instanceof RunnerError) || !POD_IS_GONE.test(error.message)) throw error;
         found = await find(options?.signal);
         return found.run(command, args, options);
       }

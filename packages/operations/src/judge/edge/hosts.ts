@@ -39,7 +39,8 @@ async function podsOfLastNode(
   observation: Observation,
   member: string | undefined,
 ): Promise<GateReason[]> {
-  if (site.profile.pods === undefined) return [];
+  // The pods of a StatefulSet with volumes belong to no node.
+  if (site.profile.pods === undefined || site.profile.pods.statefulSets !== undefined) return [];
   const [last] = (await readStarts(site, places, observation)).sort((a, b) => a.ageMs - b.ageMs);
   // A second restart of the same node may be what its pods need. If no start is known, any other node may be the last one.
   const nodes = site.members.filter(

@@ -4,7 +4,7 @@ import { dirname, resolve } from "node:path";
 import { inspect } from "@ovnha/dbfile";
 import type { Host } from "@ovnha/backup";
 import { BackupError } from "@ovnha/backup/core";
-import { type DatabaseKey, folderOf, HERE, type Site, type SiteMember } from "@ovnha/cluster/core";
+import { type DatabaseKey, type DatabaseLayout, folderOf, HERE, type Site, type SiteMember } from "@ovnha/cluster/core";
 import { type Places, placesOf, type Runners } from "../../execute/edge/places.ts";
 import { askServer, configuredServers, isNear } from "../../execute/edge/servers.ts";
 import { type ConfiguredServer, type ServerFacts, serverRef } from "../../plan/server.ts";
@@ -152,9 +152,7 @@ async function askDatabase(
       file === undefined
         ? undefined
         : { sizeBytes: file.sizeBytes, modifiedMs: file.modifiedMs, mode: file.mode, owner: file.owner },
-    ...(file === undefined || hostsOnly
-      ? NO_IDS
-      : await attempt(() => fileIds(host, layout.file, layout.toolPrefix), NO_IDS)),
+    ...(file === undefined || hostsOnly ? NO_IDS : await attempt(() => fileIds(host, layout), NO_IDS)),
     ...(isFolder ? await askFolder(host, folder, layout.file) : { lock: "free", folder: "missing" }),
     freeBytes: isFolder ? await host.freeBytes(folder) : undefined,
     disk: isFolder ? `${host.runner.name} ${folderFound.device}` : undefined,
@@ -192,14 +190,14 @@ type FileIds = Pick<MemberDatabaseFacts, "fileSid" | "fileCid" | "fileDatabase">
 const NO_IDS: FileIds = { fileSid: undefined };
 
 /** Asks the host's ovsdb-tool. Files of this machine are read directly. */
-async function fileIds(host: Host, path: string, prefix: readonly string[]): Promise<FileIds> {
+async function fileIds(host: Host, { file, toolFile = file, toolPrefix }: DatabaseLayout): Promise<FileIds> {
   if (host.runner.name === "local") {
-    const found = await inspect(path, { signal: host.signal });
+    const found = await inspect(file, { signal: host.signal });
     if (found.format === "standalone") return { fileSid: undefined, fileDatabase: found.name };
     return { fileSid: found.serverId, fileCid: found.clusterId, fileDatabase: found.name };
   }
   const ask = async (command: string): Promise<string | undefined> => {
-    const { exitCode, stdout } = await host.run([...prefix, "ovsdb-tool", command, path]);
+    const { exitCode, stdout } = await host.run([...toolPrefix, "ovsdb-tool", command, toolFile]);
     return exitCode === 0 ? stdout.trim() : undefined;
   };
   const [sid, cid, name] = await Promise.all(["db-sid", "db-cid", "db-name"].map(ask));

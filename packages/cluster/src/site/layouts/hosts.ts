@@ -1,0 +1,168 @@
+/** The profiles of servers that a host starts. PROFILES.md names their sources. */
+import { databaseDirectory, nodeDatabase, ROOT, runDirectory, tlsDirectory } from "../directories.ts";
+import { type ClientReset, type Command, DATABASE_KEYS, type DatabaseKey, type LayoutProfile } from "../profile.ts";
+import { databases, ON_EVERY_CHASSIS, reset } from "./parts.ts";
+
+const OPENVSWITCH = { user: "openvswitch", group: "openvswitch" } as const;
+
+const CONTROLLER: ClientReset = {
+  who: "ovn-controller",
+  command: reset([], "ovn-controller", "sb"),
+  note: ON_EVERY_CHASSIS,
+};
+
+export const DEBIAN: LayoutProfile = {
+  name: "debian",
+  title: "Debian and Ubuntu packages",
+  marks: ["/lib/systemd/system/ovn-ovsdb-server-nb.service"],
+  databases: databases({
+    database: (key) => `/var/lib/ovn/ovn${key}_db.db`,
+    run: "/var/run/ovn",
+    log: (key) => `/var/log/ovn/ovsdb-server-${key}.log`,
+    stop: (key) => [["systemctl", "stop", `ovn-ovsdb-server-${key}.service`]],
+    start: (key) => [["systemctl", "start", `ovn-ovsdb-server-${key}.service`]],
+    restart: (key) => [["systemctl", "restart", `ovn-ovsdb-server-${key}.service`]],
+  }),
+  owner: ROOT,
+  fileMode: 0o640,
+  control: "each",
+  commandsAt: "member",
+  form: "cluster",
+  stopAll: [],
+  startAll: [],
+  freeze: [],
+  thaw: [],
+  clients: [
+    ...DATABASE_KEYS.map(
+      (key): ClientReset => ({
+        who: "ovn-northd",
+        command: reset([], "ovn-northd", key),
+        note: "on the members, every instance",
+        at: "members",
+      }),
+    ),
+    CONTROLLER,
+  ],
+  directories: [
+    databaseDirectory("/var/lib/ovn", ROOT),
+    nodeDatabase("/var/lib/openvswitch"),
+    tlsDirectory("/etc/ovn"),
+    runDirectory("/var/run/ovn"),
+    runDirectory("/var/run/openvswitch", false),
+  ],
+  values: {},
+};
+
+export const RPM: LayoutProfile = {
+  ...DEBIAN,
+  name: "rpm",
+  title: "Fedora, CentOS and RHEL packages",
+  marks: ["/lib/systemd/system/ovn-db@.service"],
+  databases: databases({
+    database: (key) => `/var/lib/ovn/ovn${key}_db.db`,
+    run: "/var/run/ovn",
+    log: (key) => `/var/log/ovn/ovsdb-server-${key}.log`,
+    stop: (key) => [["systemctl", "stop", `ovn-db@${key}.service`]],
+    start: (key) => [["systemctl", "start", `ovn-db@${key}.service`]],
+    restart: (key) => [["systemctl", "restart", `ovn-db@${key}.service`]],
+  }),
+  owner: OPENVSWITCH,
+  directories: [
+    databaseDirectory("/var/lib/ovn", OPENVSWITCH),
+    nodeDatabase("/etc/openvswitch"),
+    tlsDirectory("/etc/ovn"),
+    runDirectory("/var/run/ovn"),
+    runDirectory("/var/run/openvswitch", false),
+  ],
+};
+
+export const UPSTREAM: LayoutProfile = {
+  ...DEBIAN,
+  name: "upstream",
+  title: "OVN's own build and scripts",
+  marks: [],
+  databases: databases({
+    database: (key) => `/etc/ovn/ovn${key}_db.db`,
+    run: "/var/run/ovn",
+    log: (key) => `/var/log/ovn/ovsdb-server-${key}.log`,
+    stop: (key) => [["/usr/share/ovn/scripts/ovn-ctl", `stop_${key}_ovsdb`]],
+    start: (key) => [["/usr/share/ovn/scripts/ovn-ctl", `start_${key}_ovsdb`]],
+  }),
+  directories: [
+    databaseDirectory("/etc/ovn"),
+    nodeDatabase("/etc/openvswitch"),
+    runDirectory("/var/run/ovn"),
+    runDirectory("/var/run/openvswitch", false),
+  ],
+};
+
+const SNAP = "/var/snap/microovn/common";
+export const MICROOVN: LayoutProfile = {
+  ...DEBIAN,
+  name: "microovn",
+  title: "MicroOVN (snap)",
+  marks: [],
+  databases: databases({
+    database: (key) => `${SNAP}/data/central/db/ovn${key}_db.db`,
+    run: `${SNAP}/run/ovn`,
+    log: (key) => `${SNAP}/logs/ovsdb-server-${key}.log`,
+    schemas: "/snap/microovn/current/share/ovn",
+    stop: (key) => [["snap", "stop", `microovn.ovn-ovsdb-server-${key}`]],
+    start: (key) => [["snap", "start", `microovn.ovn-ovsdb-server-${key}`]],
+    restart: (key) => [["snap", "restart", `microovn.ovn-ovsdb-server-${key}`]],
+  }),
+  clients: [
+    {
+      who: "ovn-northd",
+      command: ["snap", "restart", "microovn.ovn-northd"],
+      note: "on every central member",
+      at: "members",
+    },
+    CONTROLLER,
+  ],
+  directories: [
+    databaseDirectory(`${SNAP}/data/central/db`, ROOT),
+    nodeDatabase(`${SNAP}/data/switch/db`),
+    tlsDirectory(`${SNAP}/data/pki`),
+    runDirectory(`${SNAP}/run/ovn`),
+    runDirectory(`${SNAP}/run/switch`, false),
+  ],
+};
+
+const container = (key: DatabaseKey): string => `ovn_${key}_db`;
+/** Each container has a unit with `Restart=always`, which undoes `docker stop` after 11 s. */
+const unit = (verb: string, name: string): Command => ["systemctl", verb, `kolla-${name}-container.service`];
+
+export const KOLLA: LayoutProfile = {
+  ...DEBIAN,
+  name: "kolla",
+  title: "OpenStack kolla-ansible, files in Docker volumes",
+  marks: [],
+  databases: databases({
+    database: (key) => `/var/lib/docker/volumes/${container(key)}/_data/ovn${key}.db`,
+    run: "/run/ovn",
+    log: (key) => `/var/log/kolla/openvswitch/ovn-${key}-db.log`,
+    tools: (key) => ["docker", "exec", "--interactive", container(key)],
+    toolFile: (key) => `/var/lib/openvswitch/ovn-${key}/ovn${key}.db`,
+    stop: (key) => [unit("stop", container(key))],
+    start: (key) => [unit("start", container(key))],
+    restart: (key) => [unit("restart", container(key))],
+  }),
+  clients: [
+    { who: "ovn-northd", command: unit("restart", "ovn_northd"), note: "on every controller", at: "members" },
+    {
+      who: "southbound relay",
+      command: unit("restart", "ovn_sb_db_relay_1"),
+      note: "where relays are enabled: each of them, by its number, on every host, before the chassis",
+    },
+    { ...CONTROLLER, command: reset(["docker", "exec", "ovn_controller"], "ovn-controller", "sb") },
+  ],
+  directories: [
+    databaseDirectory("/var/lib/docker/volumes/ovn_nb_db/_data"),
+    databaseDirectory("/var/lib/docker/volumes/ovn_sb_db/_data"),
+    nodeDatabase("/var/lib/docker/volumes/openvswitch_db/_data"),
+    // Until April 2026 only the containers had it.
+    runDirectory("/run/ovn", false),
+    runDirectory("/run/openvswitch", false),
+  ],
+};

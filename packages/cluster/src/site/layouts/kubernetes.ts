@@ -1,0 +1,213 @@
+/** The profiles of servers in pods. PROFILES.md names their sources. */
+import { cniDirectory, databaseDirectory, nodeDatabase, ROOT, runDirectory } from "../directories.ts";
+import { type Command, DATABASE_KEYS, type LayoutProfile } from "../profile.ts";
+import { databases, ON_EVERY_CHASSIS, reset } from "./parts.ts";
+
+const KUBE_OVN_USER = { user: "65534", group: "65534" } as const;
+
+const inPodOf = (workload: string, container: string): string[] => [
+  "kubectl",
+  "exec",
+  "--namespace={namespace}",
+  workload,
+  `--container=${container}`,
+  "--",
+];
+
+/** Deletes the pod on the member's node and waits until it is gone. Its controller starts another one if the node allows it. */
+const deletePod = (selector: string): Command => [
+  ...(["kubectl", "delete", "pod", "--namespace={namespace}"] as const),
+  `--selector=${selector}`,
+  "--field-selector=spec.nodeName={node}",
+  "--wait=true",
+];
+
+export const KUBE_OVN: LayoutProfile = {
+  name: "kube-ovn",
+  title: "Kube-OVN, files on the hosts, servers in pods",
+  databases: databases({
+    database: (key) => `/etc/origin/ovn/ovn${key}_db.db`,
+    companions: (key) => [`/etc/origin/ovn/ovn${key}_db.hdr`],
+    run: "/var/run/ovn",
+    log: (key) => `/var/log/ovn/ovsdb-server-${key}.log`,
+    // The Deployment selects nodes by this label. Without it, no new pod starts on the node.
+    stop: () => [["kubectl", "label", "node", "{node}", "kube-ovn/role-"], deletePod("app=ovn-central")],
+    start: () => [["kubectl", "label", "node", "{node}", "kube-ovn/role=master", "--overwrite"]],
+    restart: () => [deletePod("app=ovn-central")],
+  }),
+  pods: {
+    namespace: "kube-system",
+    selector: "app=ovn-central",
+    container: "ovn-central",
+    databaseFolder: "/etc/ovn",
+  },
+  bracketsAddresses: true,
+  owner: KUBE_OVN_USER,
+  fileMode: 0o600,
+  control: "together",
+  commandsAt: "here",
+  form: "standalone",
+  stopAll: [
+    ["kubectl", "scale", "deployment", "ovn-central", "--namespace={namespace}", "--replicas=0"],
+    [
+      "kubectl",
+      "wait",
+      "pod",
+      "--namespace={namespace}",
+      "--selector=app=ovn-central",
+      "--for=delete",
+      "--timeout=180s",
+    ],
+  ],
+  startAll: [["kubectl", "scale", "deployment", "ovn-central", "--namespace={namespace}", "--replicas={replicas}"]],
+  freeze: [["kubectl", "scale", "deployment", "kube-ovn-controller", "--namespace={namespace}", "--replicas=0"]],
+  thaw: [
+    [
+      "kubectl",
+      "scale",
+      "deployment",
+      "kube-ovn-controller",
+      "--namespace={namespace}",
+      "--replicas={controllerReplicas}",
+    ],
+  ],
+  clients: [
+    {
+      who: "ovs-ovn",
+      command: ["kubectl", "rollout", "restart", "daemonset", "ovs-ovn", "--namespace={namespace}"],
+      note: "in groups, and only when all members are connected; agents that stay up keep their flows",
+      at: "here",
+    },
+  ],
+  // All pods of Kube-OVN have one image, so the template is also in those of ovn-central, which need no CNI to start.
+  proof: {
+    cni: { file: "/etc/cni/net.d/01-kube-ovn.conflist", template: "/kube-ovn/01-kube-ovn.conflist" },
+    pods: ["app=ovn-central", "app=kube-ovn-controller"],
+    ping: [
+      ...(["kubectl", "exec", "--namespace={namespace}", "daemonset/kube-ovn-pinger", "--"] as const),
+      ...["ping", "-c1", "-W2", "{joinGateway}"],
+    ],
+  },
+  directories: [
+    databaseDirectory("/etc/origin/ovn", KUBE_OVN_USER),
+    nodeDatabase("/etc/origin/openvswitch"),
+    cniDirectory("01-kube-ovn.conflist"),
+    runDirectory("/var/run/ovn"),
+    runDirectory("/var/run/openvswitch"),
+  ],
+  values: { namespace: "kube-system", controllerReplicas: "3", joinGateway: "100.64.0.1" },
+};
+
+export const OVN_KUBERNETES: LayoutProfile = {
+  name: "ovn-kubernetes",
+  title: "ovn-kubernetes in raft mode (until 2026), files on the hosts",
+  databases: databases({
+    database: (key) => `/var/lib/openvswitch/ovn${key}_db.db`,
+    // The pods also have these two folders under OVN's usual names; the hosts do not.
+    run: "/var/run/openvswitch",
+    log: (key) => `/var/log/openvswitch/ovsdb-server-${key}.log`,
+    stop: () => [["kubectl", "label", "node", "{node}", "k8s.ovn.org/ovnkube-db-"], deletePod("ovn-db-pod=true")],
+    start: () => [["kubectl", "label", "node", "{node}", "k8s.ovn.org/ovnkube-db=true", "--overwrite"]],
+    restart: () => [deletePod("ovn-db-pod=true")],
+  }),
+  pods: {
+    namespace: "ovn-kubernetes",
+    selector: "ovn-db-pod=true",
+    container: "nb-ovsdb",
+    databaseFolder: "/etc/ovn",
+  },
+  owner: ROOT,
+  fileMode: 0o640,
+  control: "together",
+  commandsAt: "here",
+  form: "cluster",
+  stopAll: [
+    ["kubectl", "scale", "statefulset", "ovnkube-db", "--namespace={namespace}", "--replicas=0"],
+    [
+      "kubectl",
+      "wait",
+      "pod",
+      "--namespace={namespace}",
+      "--selector=ovn-db-pod=true",
+      "--for=delete",
+      "--timeout=180s",
+    ],
+  ],
+  startAll: [["kubectl", "scale", "statefulset", "ovnkube-db", "--namespace={namespace}", "--replicas={replicas}"]],
+  freeze: [],
+  thaw: [],
+  clients: [
+    ...DATABASE_KEYS.map((key) => ({
+      who: "ovn-northd",
+      command: reset(inPodOf("deployment/ovnkube-master", "ovn-northd"), "ovn-northd", key),
+      note: "it reaches one pod; repeat it with the name of each other pod",
+    })),
+    {
+      who: "ovn-controller",
+      command: reset(inPodOf("daemonset/ovnkube-node", "ovn-controller"), "ovn-controller", "sb"),
+      note: `with the name of the pod ${ON_EVERY_CHASSIS}`,
+    },
+  ],
+  directories: [
+    databaseDirectory("/var/lib/openvswitch"),
+    cniDirectory("10-ovn-kubernetes.conf"),
+    runDirectory("/var/run/openvswitch"),
+  ],
+  values: { namespace: "ovn-kubernetes" },
+};
+
+/** Files on a volume can be reached only while their pod runs, so no command stops a server or exchanges a file. */
+const ON_VOLUMES = {
+  control: "each",
+  commandsAt: "here",
+  form: "cluster",
+  stopAll: [],
+  startAll: [],
+  freeze: [],
+  thaw: [],
+  clients: [],
+  directories: [databaseDirectory("/etc/ovn")],
+} as const;
+
+export const KUBE_OVN_HCP: LayoutProfile = {
+  ...ON_VOLUMES,
+  name: "kube-ovn-hcp",
+  title: "Kube-OVN with a hosted control plane, files on the volumes of a StatefulSet",
+  databases: databases({
+    database: (key) => `/etc/ovn/ovn${key}_db.db`,
+    companions: (key) => [`/etc/ovn/ovn${key}_db.hdr`],
+    run: "/var/run/ovn",
+    log: (key) => `/var/log/ovn/ovsdb-server-${key}.log`,
+    restart: () => [
+      ["kubectl", "delete", "pod", "--namespace={namespace}", "{pod}", "--ignore-not-found", "--wait=true"],
+    ],
+  }),
+  pods: {
+    namespace: "hcp",
+    selector: "app=ovn-central",
+    databaseFolder: "/etc/ovn",
+    statefulSets: { nb: "ovn-central", sb: "ovn-central" },
+  },
+  owner: KUBE_OVN_USER,
+  fileMode: 0o600,
+  proof: { pods: ["app=ovn-central"] },
+  caution: "Do not scale the StatefulSet down: Kubernetes then deletes the volumes with the databases",
+  values: { namespace: "hcp" },
+};
+
+export const OPENSTACK_K8S_OPERATORS: LayoutProfile = {
+  ...ON_VOLUMES,
+  name: "openstack-k8s-operators",
+  title: "The ovn-operator of openstack-k8s-operators, one StatefulSet for each database",
+  databases: databases({ database: (key) => `/etc/ovn/ovn${key}_db.db`, run: "/etc/ovn", log: () => "/dev/null" }),
+  pods: {
+    namespace: "openstack",
+    selector: "service in (ovsdbserver-nb,ovsdbserver-sb)",
+    databaseFolder: "/etc/ovn",
+    statefulSets: { nb: "ovsdbserver-nb", sb: "ovsdbserver-sb" },
+  },
+  owner: ROOT,
+  fileMode: 0o640,
+  caution: "If a pod other than number 0 is deleted, its server leaves the cluster and its file is removed",
+  values: { namespace: "openstack" },
+};

@@ -1,0 +1,167 @@
+/** Each profile of a platform, from `init` to its commands, against stand-ins for kubectl and ssh with recorded answers. */
+import { appendFileSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { accessesOf, discoverSite, hostRunners, observe, parseSite } from "@ovnha/cluster";
+import { assess, DATABASE_NAMES, type Observation, type Site, statusOf } from "@ovnha/cluster/core";
+import { removeFolder, temporaryFolder } from "@ovnha/testkit";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
+import { placesOf } from "../../src/execute/edge/places.ts";
+import { planRestart } from "../../src/index.ts";
+import { checkCondition } from "../../src/judge/conditions.ts";
+import { gate, PROGRESS } from "../../src/judge/gate.ts";
+import { reasonsAtHosts } from "../../src/judge/edge/hosts.ts";
+import { serviceActions, type ServiceVerb } from "../../src/plan/site.ts";
+import { actionText } from "../../src/plan/text.ts";
+import { FAILURES, PLATFORMS, writePlatform } from "./platforms.ts";
+
+const { nb: NB, sb: SB } = DATABASE_NAMES;
+const PATIENT = { timeoutMs: 60_000 };
+
+describe.each(PLATFORMS)("$profile", (platform) => {
+  const { profile, cluster: [namespace, nodeLabel] = [] } = platform;
+  const pod = platform.pod?.("nb", 0);
+  const start = pod === undefined ? { ssh: "root@10.0.0.1" } : { pod: `${namespace}/${pod}` };
+  const isOnVolumes = pod !== undefined && nodeLabel === undefined;
+  let folder: string;
+  let site: Site;
+  let first: string;
+  let healthy: Observation;
+
+  beforeAll(async () => {
+    folder = temporaryFolder();
+    writePlatform(folder, platform);
+    vi.stubEnv("PATH", `${folder}:${process.env["PATH"]}`);
+    site = parseSite((await discoverSite(start)).text, "site.yaml");
+    first = site.members[0]?.name ?? "";
+    healthy = await observe({ members: accessesOf(site), ...PATIENT });
+  });
+  afterAll(() => {
+    vi.unstubAllEnvs();
+    removeFolder(folder);
+  });
+
+  const mark = (name: string, text = ""): void => {
+    writeFileSync(join(folder, name), `${text}\n`);
+    onTestFinished(() => rmSync(join(folder, name)));
+  };
+  /** Asks the first member: why its server does not answer, and whether a plan would take it for stopped. */
+  const ask = async (database = NB) => {
+    const seen = await observe({ members: accessesOf(site).slice(0, 1), ...PATIENT, databases: [database] });
+    const status = seen.databases[0]?.members[0]?.status;
+    const { isHeld } = checkCondition({ type: "stopped", database, member: first }, seen, {});
+    return { error: status?.ok === false ? status.error.message : undefined, isStopped: isHeld };
+  };
+  const act = async (verb: ServiceVerb, on = site): Promise<void> => {
+    for (const action of serviceActions(on, verb, first, [NB])) {
+      if (action.kind !== "run") throw new Error(`${verb} is done by hand`);
+      const [program, ...args] = action.command;
+      expect(await hostRunners(on)[action.at]?.run(program, args)).toMatchObject({ exitCode: 0, stderr: "" });
+    }
+  };
+
+  test("is recognized from one member, and all six servers answer at the addresses of the site", () => {
+    expect(site.profile.name).toBe(profile);
+    expect(assess(healthy, { expected: site.expected }).databases).toMatchObject([{ health: "ok" }, { health: "ok" }]);
+    for (const [index, key] of (["nb", "sb"] as const).entries()) {
+      const seen = healthy.databases[index]?.members ?? [];
+      expect(seen.map(({ server }) => server?.ok)).toEqual([true, true, true]);
+      expect(seen.map((member) => statusOf(member)?.address)).toEqual(
+        site.members.flatMap(({ addresses }) => addresses[key] ?? []),
+      );
+    }
+  });
+
+  test("lets the gate open for a member, but not for a stranger", () => {
+    const against = (member: string, seen = healthy): string[] =>
+      gate(seen, { member, expected: site.expected }).reasons.flatMap(({ code }) =>
+        PROGRESS.includes(code) ? [] : code,
+      );
+    expect(against(first)).toEqual([]);
+    expect(against("stranger")).toContain("NOT_ASKED");
+    // The southbound server that is left out could be on this member.
+    const databases = healthy.databases.map((one) =>
+      one.database === SB ? { ...one, members: one.members.slice(1) } : one,
+    );
+    expect(against(first, { ...healthy, databases })).toContain("NOT_ASKED");
+  });
+
+  test("reports why it does not get through, and does not take the server for stopped", async () => {
+    for (const failure of FAILURES[pod === undefined ? "ssh" : "kubectl"]) {
+      writeFileSync(join(folder, "failure"), `${failure}\n`);
+      onTestFinished(() => rmSync(join(folder, "failure"), { force: true }));
+      const reason = failure.split("\n").at(-1) ?? "";
+      expect(await ask()).toEqual({ error: expect.stringContaining(reason), isStopped: false });
+      await expect(discoverSite(start)).rejects.toThrow(reason);
+    }
+  });
+
+  if (profile !== "microovn")
+    test("takes the server of a container that does not run for stopped", async () => {
+      mark(`at/${pod ?? first}.${platform.containers("nb")[0]}/down`);
+      expect(await ask()).toEqual({ error: expect.stringContaining("container"), isStopped: true });
+    });
+
+  if (pod !== undefined)
+    test("reports a missing pod", async () => {
+      mark(`gone.${pod}`);
+      expect((await ask()).error).toMatch(isOnVolumes ? /NotFound/ : /no pod with the labels .* runs on node node1/);
+    });
+
+  if (!isOnVolumes)
+    test("stops a server so that it stays down, and starts it again", async () => {
+      // Pods are stopped only where the files can be reached without them.
+      const withHosts: Site = {
+        ...site,
+        members: site.members.map((member) => ({ ...member, host: { kind: "ssh", host: member.name } })),
+      };
+      await act("stop", withHosts);
+      expect((await ask()).error).toBeDefined();
+      if (pod === undefined) expect(await ask(SB)).toEqual({ isStopped: false });
+      await act("start", withHosts);
+      expect(await ask()).toEqual({ isStopped: false });
+    });
+
+  if (isOnVolumes) {
+    test("keeps a member whose pod is missing when the site file is written", async () => {
+      mark(`gone.${platform.pod?.("nb", 2)}`);
+      expect(parseSite((await discoverSite(start)).text, "site.yaml").members).toEqual(site.members);
+    });
+
+    test("leaves a stop to the operator, with a warning", () => {
+      const text = expect.stringMatching(/deletes the volumes|leaves the cluster/);
+      expect(serviceActions(site, "stop", first, [NB])).toEqual([{ kind: "by hand", text }]);
+    });
+
+    test("does not make the gate wait for the pods of a node", async () => {
+      expect(await reasonsAtHosts(site, placesOf(site, undefined, undefined), healthy, first)).toEqual([]);
+    });
+  }
+
+  if (profile === "openstack-k8s-operators")
+    test("leaves each restart to the operator, and names only the server of that pod", () => {
+      const { blockers, steps } = planRestart(site, healthy);
+      expect(blockers).toEqual([]);
+      expect(steps.map((step) => step.do.map(({ kind }) => kind))).toEqual(Array(6).fill(["by hand"]));
+      expect(steps[0]?.do.map(actionText).join()).not.toContain("ovnsb_db");
+    });
+  else
+    test("restarts one member", async () => {
+      expect(planRestart(site, healthy).blockers).toEqual([]);
+      mark("deleted");
+      await act("restart");
+      expect(readFileSync(join(folder, "deleted"), "utf8").trim()).toBe(pod ?? "");
+      expect(await ask()).toEqual({ isStopped: false });
+    });
+
+  if (profile === "kube-ovn")
+    test("follows an evicted pod to its successor", async () => {
+      const runner = accessesOf(site)[0]?.runner;
+      await runner?.run("hostname", []);
+      const pods = readFileSync(join(folder, "pods"));
+      onTestFinished(() => writeFileSync(join(folder, "pods"), pods));
+      const successor = platform.pod?.("nb", 1);
+      mark(`evicted.${pod}`);
+      appendFileSync(join(folder, "pods"), `${successor} node1 app=ovn-central\n`);
+      expect((await runner?.run("hostname", []))?.stdout).toBe(`${successor}.ovn-central\n`);
+    });
+});
