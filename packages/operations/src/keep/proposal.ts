@@ -4,7 +4,7 @@ import { expectedBy, judge } from "../judge/conditions.ts";
 import { makePlan, type Plan, type PlanFinding } from "../plan/plan.ts";
 import { isByHand, type Step } from "../plan/step.ts";
 import { proofSteps } from "../proof/steps.ts";
-import { handOverStep } from "../recipes/hand-over.ts";
+import { handOverBlockers, handOverStep } from "../recipes/hand-over.ts";
 import { contextOf, missingCommands, type RecoveryFacts, stepsOf } from "../recovery/recovery.ts";
 import { summarize } from "../recovery/summary.ts";
 import type { Way } from "../recovery/way.ts";
@@ -82,6 +82,7 @@ export function proposeHandOvers(
     const isOnlySlow = wrong.every(({ code, members }) => code === "slow-disk" && members.join() === leader);
     if (leader === undefined || wrong.length === 0 || !isOnlySlow || (verdict?.quorum.toleranceLeft ?? 0) < 1)
       return [];
+    if (handOverBlockers(site, database, leader).length > 0) return [];
     const title = `[${key}] hand the leadership away from the slow disk of ${leader}`;
     const plan = planOf(observation, ways, title, [handOverStep(site, database, leader)]);
     return [{ right: "hand-over", key: `hand-over ${key} ${leader}`, plan: { ...plan, id: hosts.id } }];

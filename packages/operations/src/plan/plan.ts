@@ -5,7 +5,7 @@ import type { Step } from "./step.ts";
 /** Raised when an older program would misread a stored plan. */
 export const PLAN_VERSION = 3;
 
-export type PlanKind = "restart" | "kick" | "leave" | "timer" | "recovery" | "restore" | "replace" | "keeper";
+export type PlanKind = "restart" | "drill" | "kick" | "leave" | "timer" | "recovery" | "restore" | "replace" | "keeper";
 
 /** A reason against a plan, or something to know before it is executed. */
 export interface PlanFinding {
@@ -99,6 +99,7 @@ export type PlanCode =
   | "SECOND_CLUSTER"
   | "NEWER_FILE"
   | "CUT_OFF"
+  | "SHARED_PROCESS"
   // What to know before it is done.
   | "ID_FROM_LOG"
   | "NO_TOLERANCE"

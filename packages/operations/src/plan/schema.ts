@@ -183,7 +183,7 @@ const plan = z.looseObject({
   formatVersion: z.literal(PLAN_VERSION),
   id,
   createdMs: z.number(),
-  kind: z.enum(["restart", "kick", "leave", "timer", "recovery", "restore", "replace", "keeper"]),
+  kind: z.enum(["restart", "drill", "kick", "leave", "timer", "recovery", "restore", "replace", "keeper"]),
   title: text,
   databases: z.array(text),
   clusterIds: z.record(text, text).optional(),

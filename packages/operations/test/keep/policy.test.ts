@@ -7,6 +7,8 @@ import { actsOf, leaderless, surveyed, wipe, withFile } from "../recovery/sample
 import { BY_HAND, SITE, siteWith } from "../support/planned.ts";
 
 const ALL: KeeperLimits = { may: ["start", "remove-ids", "rejoin", "hand-over"], evidenceSeconds: 30 };
+/** In `SITE`, one process serves both databases. */
+const APART = siteWith((member, database) => (database === "nb" ? { control: `/run/${member}-nb.ctl` } : {}));
 
 type Case = Partial<Pick<KeeperFacts, "actions" | "otherOperation">> & {
   readonly keeper?: KeeperLimits;
@@ -25,7 +27,7 @@ function decisions(fault: Fault, given: Case = {}): KeeperDecision[] {
   return seconds.map((at) => {
     const cluster = new SampleCluster(size);
     fault(cluster, at);
-    const [whole, facts] = surveyed(cluster.observation(AT_MS + at * 1_000), given.site ?? SITE);
+    const [whole, facts] = surveyed(cluster.observation(AT_MS + at * 1_000), given.site ?? APART);
     const site = { ...whole, members: whole.members.slice(0, wanted), expected: undefined, keeper };
     const databases = facts.observation.databases.map((one) => ({ ...one, members: one.members.slice(0, wanted) }));
     const observation = { ...facts.observation, databases };
@@ -124,6 +126,10 @@ describe("it leaves to a person", () => {
 
   test("a slow leader whose successor may be slow too, and a slow follower", () => {
     expect([last(slow(1, 2)).state, last(slow(2)).state]).toEqual(["idle", "idle"]);
+  });
+
+  test("a slow leader whose process also serves the other database", () => {
+    expect(last(slow(1), { site: SITE }).state).toBe("idle");
   });
 });
 

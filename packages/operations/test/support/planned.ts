@@ -10,7 +10,9 @@ import * as leave from "../../src/recipes/leave.ts";
 import * as restart from "../../src/recipes/restart.ts";
 import * as timer from "../../src/recipes/timer.ts";
 
-type Services = { readonly [verb in "start" | "stop" | "restart"]?: readonly Command[] };
+type Services = { readonly [verb in "start" | "stop" | "restart"]?: readonly Command[] } & {
+  readonly control?: string;
+};
 
 /** Nine members, `node1` and so on, with the control sockets that a built observation has. */
 export function siteWith(services: (member: string, database: "nb" | "sb") => Services = () => ({})): Site {
