@@ -37,6 +37,7 @@ export const COMMANDS: readonly CommandEntry[] = [
   { name: "doctor", summary: "say what is wrong, why, and what to do", load: () => import("./cluster/doctor.ts") },
   { name: "gate", summary: "let one member at a time go down", load: () => import("./cluster/gate.ts") },
   { name: "restart", summary: "restart members, one after another", load: () => import("./change/restart.ts") },
+  { name: "drill", summary: "rehearse a fail-over, and measure the pause", load: () => import("./drill/drill.ts") },
   { name: "kick", summary: "remove a dead member from its cluster", load: () => import("./change/kick.ts") },
   { name: "join", summary: "add a new member to the cluster", load: () => import("./change/replace.ts") },
   { name: "leave", summary: "make a running member leave its cluster", load: () => import("./change/leave.ts") },

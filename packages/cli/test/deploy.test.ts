@@ -80,6 +80,12 @@ describe("examples of deployment", () => {
     await check(commandLines(command));
   });
 
+  test("cron: a weekly drill that does not ask", async () => {
+    const [, command = ""] = /^\d+ \d+ \* \* \d root ([^>%]*)>>[^%]*$/m.exec(text("ovnha-drill.cron")) ?? [];
+    expect(commandLines(command)).toEqual([["drill", "--yes"]]);
+    await check(commandLines(command));
+  });
+
   const services = readdirSync(folder).filter((name) => name.endsWith(".service"));
   test.each(services)("%s: commands that exist", async (name) => {
     const lines = text(name).split("\n");

@@ -26,7 +26,14 @@ export {
 export { type ObservedChange, type ChangedFact, changesBetween } from "./observe/changes.ts";
 export { elapsedBetween, judgeTime, type Moment, momentOf, soundElapsedBetween } from "./observe/elapsed.ts";
 export { ofLastProcess, recentLines } from "./observe/log-lines.ts";
-export { type DatabaseAccess, databaseName, type MemberAccess, MEMBERS_MAX, targetsOf } from "./observe/members.ts";
+export {
+  type DatabaseAccess,
+  databaseName,
+  type MemberAccess,
+  MEMBERS_MAX,
+  remotesHere,
+  targetsOf,
+} from "./observe/members.ts";
 export { readServerAnswer, selectServer, serverQuestion } from "./observe/server-row.ts";
 export {
   type Answer,

@@ -38,7 +38,7 @@ export class OvnClusters implements AsyncDisposable {
 
 /** Starts a northbound and a southbound cluster with the same number of members. */
 export async function startOvnClusters(
-  options: Pick<ClusterOptions, "members" | "asProcesses"> = {},
+  options: Pick<ClusterOptions, "members" | "asProcesses" | "electionTimerMs"> = {},
 ): Promise<OvnClusters> {
   const [nb, sb] = await Promise.all([
     startCluster({ schema: SCHEMAS.northbound, ...options }),

@@ -1,6 +1,7 @@
 /** The records of the last drills of a site: one JSON file in its state folder, the oldest record first. */
 import { mkdir } from "node:fs/promises";
 import type { Site } from "@ovnha/cluster/core";
+import type { DrillRecord } from "@ovnha/operations/watch";
 import { z } from "zod";
 import { replaceFile } from "../cluster/history.ts";
 import { fileIn, stateFolder } from "../cluster/memory.ts";
@@ -9,24 +10,28 @@ import type { Terminal } from "../terminal/terminal.ts";
 
 type Environment = Terminal["environment"];
 
-export type DrillRecord = {
-  readonly atMs: number;
-  readonly outcome: "passed" | "slower" | "failed";
-  readonly pauses: readonly { readonly database: string; readonly writeMs: number }[];
-};
-
 /** A year of weekly drills, and some more. */
 const RECORDS_MAX = 60;
+/** A reason can quote the output of a command. */
+const REASON_LENGTH_MAX = 1_000;
 /** No database has this name: names of schemas cannot contain a hyphen. */
 const NAME = "last-drills";
 
+const pauseSchema = z.object({
+  database: z.string(),
+  fault: z.enum(["hand-over", "follower restart", "leader restart"]),
+  member: z.string(),
+  writeMs: z.number(),
+  readMs: z.number(),
+});
 const fileSchema = z.object({
   version: z.literal(1),
   drills: z.array(
-    z.looseObject({
+    z.object({
       atMs: z.number(),
       outcome: z.enum(["passed", "slower", "failed"]),
-      pauses: z.array(z.looseObject({ database: z.string(), writeMs: z.number() })),
+      reason: z.string().optional(),
+      pauses: z.array(pauseSchema),
     }),
   ),
 });
@@ -42,11 +47,16 @@ export async function readDrills(site: Site, environment: Environment): Promise<
   }
 }
 
-/** Adds a record, and drops the oldest ones beyond the limit. @throws if the state folder cannot be written. */
+/**
+ * Adds a record, and drops the oldest ones beyond the limit. A refusal is left out, so that the age of the last record shows
+ * how long nothing was proved. @throws if the state folder cannot be written.
+ */
 export async function keepDrill(site: Site, environment: Environment, record: DrillRecord): Promise<void> {
+  if (record.outcome === "refused") return;
   const folder = stateFolder(site, environment);
   await mkdir(folder, { recursive: true, mode: 0o700 });
-  const drills = [...(await readDrills(site, environment)), record].slice(-RECORDS_MAX);
+  const short = { ...record, reason: record.reason?.slice(0, REASON_LENGTH_MAX) };
+  const drills = [...(await readDrills(site, environment)), short].slice(-RECORDS_MAX);
   await replaceFile(await fileIn(folder, NAME), `${JSON.stringify({ version: 1, drills })}\n`);
 }
 

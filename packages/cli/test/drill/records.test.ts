@@ -2,15 +2,17 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseSite } from "@ovnha/cluster";
+import type { DrillRecord } from "@ovnha/operations/watch";
 import { temporaryFolder } from "@ovnha/testkit";
 import { expect, test } from "vitest";
 import { stateFolder } from "../../src/cluster/memory.ts";
-import { type DrillRecord, keepDrill, lastDrill, readDrills } from "../../src/drill/records.ts";
+import { keepDrill, lastDrill, readDrills } from "../../src/drill/records.ts";
 
 const site = parseSite("members: [{ name: a }]", "/drilled.yaml");
 
 function drillAt(atMs: number, ...pausesMs: readonly number[]): DrillRecord {
-  return { atMs, outcome: "passed", pauses: pausesMs.map((writeMs) => ({ database: "OVN_Northbound", writeMs })) };
+  const about = { database: "OVN_Northbound", fault: "hand-over", member: "a", readMs: 1_000 } as const;
+  return { atMs, outcome: "passed", pauses: pausesMs.map((writeMs) => ({ ...about, writeMs })) };
 }
 
 function withFile(text: string): Record<string, string> {
@@ -24,6 +26,7 @@ test("keeps the newest 60 records, and reports the longest pause of the last one
   const drills = Array.from({ length: 60 }, (_, atMs) => drillAt(atMs, 5));
   const environment = withFile(JSON.stringify({ version: 1, drills }));
   await keepDrill(site, environment, drillAt(60, 900, 20));
+  await keepDrill(site, environment, { atMs: 61, outcome: "refused", pauses: [] });
   expect(await readDrills(site, environment)).toEqual([...drills.slice(1), drillAt(60, 900, 20)]);
   expect(await lastDrill(site, environment)).toEqual({
     atMs: 60,

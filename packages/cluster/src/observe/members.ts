@@ -55,6 +55,11 @@ export type Target = {
   readonly toolPrefix?: readonly string[] | undefined;
 };
 
+/** Returns the addresses of a server that clients on this machine can use. A Unix socket counts only if it is here. */
+export function remotesHere({ remotes, runner }: Target): string[] {
+  return remotes.filter((remote) => runner === undefined || !remote.startsWith("unix:"));
+}
+
 /** The most members of a site. Raft clusters have 3 to 7. */
 export const MEMBERS_MAX = 100;
 

@@ -35,8 +35,7 @@ export function nextMember(
 /** Plans a rolling restart. It is refused while any database is unhealthy, or could not lose a member. */
 export function planRestart(site: Site, seen: Observation, options: RestartOptions = {}): RestartPlan {
   const judged = judge(seen, expectedBy(site, options));
-  const all = [...new Set(seen.databases.flatMap(({ members }) => members.map(({ member }) => member)))];
-  const members = options.members ?? all;
+  const members = options.members ?? membersIn(seen);
   const order = members
     .map((member) => ({ member, leads: ledBy(judged, member) }))
     .sort((one, other) => one.leads.length - other.leads.length);
@@ -48,7 +47,7 @@ export function planRestart(site: Site, seen: Observation, options: RestartOptio
     kind: "restart",
     title: `Restart ${order.map(({ member }) => member).join(", ")}, one at a time`,
     databases,
-    blockers: [...blockersOf(judged, members, all), ...unseenBlockers(site, members, databases)],
+    blockers: restartBlockers(site, seen, judged, members),
     warnings: leadsEverywhere
       ? [{ code: "EXTRA_ELECTIONS", text: "every member leads a database, so each restart causes an election" }]
       : [],
@@ -60,11 +59,18 @@ export function planRestart(site: Site, seen: Observation, options: RestartOptio
   return { ...plan, kind: "restart", order };
 }
 
-function blockersOf(
+function membersIn({ databases }: Observation): string[] {
+  return [...new Set(databases.flatMap(({ members }) => members.map(({ member }) => member)))];
+}
+
+/** Returns why the cluster must not lose a member now, or why these members must not be restarted. */
+export function restartBlockers(
+  site: Site,
+  seen: Observation,
   judged: ReadonlyMap<string, Judged>,
   members: readonly string[],
-  all: readonly string[],
 ): PlanFinding[] {
+  const all = membersIn(seen);
   const blockers: PlanFinding[] = [];
   for (const member of members)
     if (!all.includes(member))
@@ -83,7 +89,7 @@ function blockersOf(
         text: `${database}: with one member down, ${quorum.live - 1} would be live, and ${quorum.needed} are needed`,
       });
   }
-  return blockers;
+  return [...blockers, ...unseenBlockers(site, members, [...judged.keys()])];
 }
 
 /** A restart that also stops another database of the member, as that of a pod does, must be judged by both. */
@@ -104,7 +110,7 @@ function unseenBlockers(site: Site, members: readonly string[], databases: reado
 }
 
 /** The next gate sees to it that everything is healthy again before another member goes down. */
-function restartStep(
+export function restartStep(
   site: Site,
   member: string,
   leads: readonly string[],

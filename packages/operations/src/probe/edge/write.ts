@@ -76,7 +76,8 @@ export async function probeWrite(remote: string, options: ProbeOptions): Promise
 
 const TRIES_MAX = 3;
 const COLUMNS_MAX = 20;
-const GONE = "the row is gone";
+/** The refusal of a write whose row a client has deleted or changed. */
+export const GONE = "the row is gone";
 
 export type Call = (method: "transact" | "get_schema", params: readonly Json[]) => Promise<Json>;
 
@@ -110,7 +111,8 @@ function firstRow(reply: Json): string | undefined {
   return result?.rows?.[0]?._uuid[1];
 }
 
-async function readIndex(call: Call, database: string): Promise<number> {
+/** Returns the last entry of the log that the server has applied. */
+export async function readIndex(call: Call, database: string): Promise<number> {
   const where = [["name", "==", database]];
   const reply = await call("transact", [
     "_Server",

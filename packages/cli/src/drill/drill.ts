@@ -1,0 +1,85 @@
+/** `ovnha drill`: rehearses a fail-over on the live cluster, and prints one line about it. */
+import type { Site } from "@ovnha/cluster/core";
+import { renderPlan } from "@ovnha/operations";
+import { drill, type DrillRecord, planDrill } from "@ovnha/operations/watch";
+import type { Command } from "commander";
+import { addChangeOptions, type ChangeFlags } from "../change/operate.ts";
+import { rehearsed } from "../change/rehearsed.ts";
+import { SAMPLES, survey } from "../cluster/survey.ts";
+import type { CommandContext } from "../command.ts";
+import { memberNamed } from "../site/members.ts";
+import { time } from "../terminal/arguments.ts";
+import { confirm } from "../terminal/confirm.ts";
+import { EXIT } from "../terminal/exit.ts";
+import { printJson } from "../terminal/json.ts";
+import type { Terminal } from "../terminal/terminal.ts";
+import { duration, print } from "../terminal/text.ts";
+import { keepDrill, readDrills } from "./records.ts";
+
+type Flags = ChangeFlags & { readonly restart?: string; readonly maxPause?: number; readonly settle?: number };
+
+const HELP = `
+Each leader hands over, while a writer and a reader measure the pause. No data
+changes. Exit codes: 0 passed; 1 refused, or slower than usual; 2 failed.`;
+
+const EXIT_OF = { passed: EXIT.good, slower: EXIT.warning, refused: EXIT.warning, failed: EXIT.critical } as const;
+
+export function define(command: Command, { terminal, end }: CommandContext): void {
+  addChangeOptions(command)
+    .option("--restart <member>", "also restart this member")
+    .option("--max-pause <time>", "a longer pause fails the drill (default: 4 election timers, at least 10s)", time)
+    .option("--settle <time>", "how long all must be healthy (default: 2 election timers)", time)
+    .addHelpText("after", HELP)
+    .action(async (flags: Flags) => end(await run(flags, terminal)));
+}
+
+async function run(flags: Flags, terminal: Terminal): Promise<number> {
+  const { restart, maxPause: pauseMsMax, settle: settleMs } = flags;
+  const { signal, progress, environment } = terminal;
+  const { site, observation, history } = await survey(flags, terminal, SAMPLES, (found) => {
+    if (restart !== undefined) memberNamed(restart, found);
+  });
+  const planned = planDrill(site, observation, { history, restart, pauseMsMax });
+  const plan = await rehearsed(planned, site, terminal, { observation, history });
+  const isJson = flags.json === true;
+  // With --yes, the output is one line for a log.
+  if (!isJson && (flags.yes !== true || flags.dryRun === true)) print(terminal, renderPlan(plan));
+  if (plan.blockers.length === 0) {
+    const declined = await confirm(terminal, flags, "Carry out this drill?", (to) => print(to, renderPlan(plan)));
+    if (declined !== undefined && isJson) printJson(terminal, { plan });
+    if (declined !== undefined) return declined;
+  }
+  const record = await drill(plan, {
+    ...{ site, history, settleMs, signal },
+    earlier: await readDrills(site, environment),
+    onProgress: (event) => {
+      if (event.type === "step") progress.show(`[${event.number}/${event.of}] ${event.step.title} …`);
+      if (event.type === "note") print({ ...terminal, out: terminal.err }, `note: ${event.text}\n`);
+    },
+  }).finally(() => progress.clear());
+  if (isJson) printJson(terminal, { plan, drill: record });
+  else print(terminal, `${lineOf(record)}\n`);
+  // The signal also closes the clients, which is no failure of the cluster.
+  if (signal.aborted) return EXIT.interrupted;
+  return Math.max(EXIT_OF[record.outcome], await keep(site, terminal, record));
+}
+
+function lineOf({ atMs, outcome, reason, pauses }: DrillRecord): string {
+  const measured = pauses.map(
+    ({ database, fault, member, writeMs, readMs }) =>
+      `${database} ${fault} of ${member}: write ${duration(writeMs)}, read ${duration(readMs)}`,
+  );
+  const parts = [reason?.replace(/\s+/g, " ") ?? [], measured].flat();
+  return `${new Date(atMs).toISOString()} drill ${outcome}: ${parts.join("; ")}`;
+}
+
+/** A record that cannot be stored does not hide the outcome: it turns "good" into a warning. */
+async function keep(site: Site, { environment, err }: Terminal, record: DrillRecord): Promise<number> {
+  try {
+    await keepDrill(site, environment, record);
+    return EXIT.good;
+  } catch (error) {
+    err(`ovnha: the record of the drill was not stored: ${(error as Error).message}; set XDG_STATE_HOME\n`);
+    return EXIT.warning;
+  }
+}

@@ -1,0 +1,130 @@
+/** The clients of one database during one step of a drill: a writer that follows the leader, and a reader on any member. */
+import { randomUUID } from "node:crypto";
+import { setTimeout as pause } from "node:timers/promises";
+import { type Database, type Json, openDatabase, type TlsSource } from "@ovnha/ovsdb";
+import { type Call, findTarget, GONE, readIndex, refusalIn } from "../../probe/edge/write.ts";
+import { type NoOpTarget, noOpOperations } from "../../probe/no-op.ts";
+
+export type ClientsOptions = {
+  readonly database: string;
+  /** The reader tries them in this order. */
+  readonly remotes: readonly string[];
+  readonly target: NoOpTarget;
+  readonly pauseMsMax: number;
+  readonly tls: TlsSource | undefined;
+  readonly signal: AbortSignal | undefined;
+};
+
+export type Measured = { readonly writeMs: number; readonly readMs: number; readonly trouble: string | undefined };
+
+/** Between two checks of the connections or of the reader's index, in ms. */
+const POLL_MS = 5;
+/** The least time before a write is repeated, and between two writes while the connections stay, in ms. */
+const REST_MS = 100;
+
+export class Clients implements AsyncDisposable {
+  readonly #options: ClientsOptions;
+  readonly #writer: Database;
+  readonly #reader: Database;
+  #target: NoOpTarget | undefined;
+  /** The log has at least this entry. */
+  #index = 0;
+
+  /** @throws UnavailableError if no server can be used */
+  static async open(options: ClientsOptions): Promise<Clients> {
+    const { database, remotes: remote, tls, signal } = options;
+    const common = { remote, tls, signal };
+    const writer = await openDatabase(database, common);
+    try {
+      return new Clients(options, writer, await openDatabase(database, { ...common, server: "any", shuffle: false }));
+    } catch (error) {
+      await writer.close();
+      throw error;
+    }
+  }
+
+  private constructor(options: ClientsOptions, writer: Database, reader: Database) {
+    this.#options = options;
+    this.#writer = writer;
+    this.#reader = reader;
+    this.#target = options.target;
+  }
+
+  /** The address of the member that the writer uses. */
+  get leader(): string | undefined {
+    return this.#writer.status.endpoint;
+  }
+
+  /**
+   * Writes until the step is over, and once more. Never rejects, and ends at the first write that does not arrive in time.
+   *
+   * A server keeps only its last 100 transactions, also those that change nothing. A client that has missed more must load
+   * the whole database when it reconnects. Writes therefore become rarer with time, but one begins at once when a
+   * connection changes, so that the pause is measured from its start.
+   */
+  async measure(isOver: () => boolean): Promise<Measured> {
+    const firstMs = performance.now();
+    const longest = { writeMs: 0, readMs: 0 };
+    for (;;) {
+      const [isLast, connections, startedMs] = [isOver(), this.#connections(), performance.now()];
+      const sinceStart = (): number => Math.round(performance.now() - startedMs);
+      const unwritten = await this.#repeat(this.#writer, startedMs, REST_MS, (call) => this.#write(call));
+      longest.writeMs = Math.max(longest.writeMs, sinceStart());
+      const unread = unwritten ?? (await this.#repeat(this.#reader, startedMs, POLL_MS, (call) => this.#read(call)));
+      longest.readMs = Math.max(longest.readMs, sinceStart());
+      if (unread !== undefined) {
+        const { database, pauseMsMax } = this.#options;
+        const what = unwritten === undefined ? "did not reach the reader" : "was not committed";
+        return { ...longest, trouble: `a write to ${database} ${what} within ${pauseMsMax} ms: ${unread}` };
+      }
+      if (isLast) return { ...longest, trouble: undefined };
+      const nextMs = performance.now() + Math.max(REST_MS, (startedMs - firstMs) / 4);
+      do await pause(POLL_MS);
+      while (performance.now() < nextMs && !isOver() && this.#connections() === connections);
+    }
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await Promise.all([this.#writer.close(), this.#reader.close()]);
+  }
+
+  #connections(): string {
+    return [this.#writer, this.#reader].map(({ status }) => `${status.state} ${status.endpoint}`).join();
+  }
+
+  /** Repeats an attempt until it reports no failure. Returns the last failure if the longest pause is over before that. */
+  async #repeat(
+    client: Database,
+    startedMs: number,
+    restMs: number,
+    attempt: (call: Call) => Promise<string | undefined>,
+  ): Promise<string | undefined> {
+    const leftMs = (): number => Math.ceil(startedMs + this.#options.pauseMsMax - performance.now());
+    // The write changes nothing, so the client may send it again if the reply is lost.
+    const call: Call = (method, params) =>
+      client.call(method, params, { changes: false, timeoutMs: Math.max(1, leftMs()) });
+    for (;;) {
+      const failure = await attempt(call).catch((error: Error) => error.message);
+      if (failure === undefined) return leftMs() > 0 ? undefined : "the answer came too late";
+      if (leftMs() <= restMs || client.status.state === "closed") return failure;
+      await pause(restMs);
+    }
+  }
+
+  async #write(call: Call): Promise<string | undefined> {
+    const { database } = this.#options;
+    const target = this.#target ?? (await findTarget(call, database));
+    if (typeof target === "string") return target;
+    const before = Math.max(this.#index, this.#writer.status.index ?? 0);
+    const refusal = refusalIn(await call("transact", [database, ...(noOpOperations(target, randomUUID()) as Json[])]));
+    this.#target = refusal === GONE ? undefined : target;
+    if (refusal === undefined) this.#index = Math.max(before + 1, await readIndex(call, database));
+    return refusal;
+  }
+
+  /** The write changes no row, so only the index of the reader's server shows that it has arrived. */
+  async #read(call: Call): Promise<string | undefined> {
+    const index = await readIndex(call, this.#options.database);
+    return index >= this.#index ? undefined : `${this.#reader.status.endpoint} has entry ${index} of ${this.#index}`;
+  }
+}

@@ -1,0 +1,35 @@
+/** Finds out, before a drill, whether clients on this machine can write through every member. */
+import { accessesOf, tlsOf } from "@ovnha/cluster";
+import { remotesHere, type Site, targetsOf } from "@ovnha/cluster/core";
+import { formatEndpoint, parseRemotes } from "@ovnha/ovsdb/core";
+import { probeWrite } from "../../probe/edge/write.ts";
+import type { NoOpTarget } from "../../probe/no-op.ts";
+
+/** The address of each member by its name, written as the status of a client writes it, and the row for these writes. */
+export type WaysIn = { readonly remotes: ReadonlyMap<string, string>; readonly target: NoOpTarget };
+
+/** Writes once through each member, because any of them may become the leader. Returns a text if that is not possible. */
+export async function findWaysIn(
+  site: Site,
+  database: string,
+  signal: AbortSignal | undefined,
+): Promise<WaysIn | string> {
+  const remotes = new Map<string, string>();
+  let target: NoOpTarget | undefined;
+  for (const server of targetsOf(accessesOf(site), [database]).get(database) ?? []) {
+    let why = 'it has no "remote" that this machine can use';
+    for (const remote of remotesHere(server)) {
+      const probe = await probeWrite(remote, { database, target, tls: tlsOf(site), signal });
+      if (probe.type === "impossible") return `${probe.why}, so a drill has nothing to write; leave it out with --db`;
+      if (probe.type === "failed") why = probe.why;
+      else {
+        target = probe.target;
+        remotes.set(server.member, parseRemotes(remote).endpoints.map(formatEndpoint).join());
+        break;
+      }
+    }
+    if (!remotes.has(server.member))
+      return `no write to ${database} is possible through ${server.member}: ${why}; run the drill where clients can write to every member`;
+  }
+  return target === undefined ? `no member serves ${database}` : { remotes, target };
+}
