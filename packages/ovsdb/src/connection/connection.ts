@@ -12,7 +12,15 @@ export type OpenedInfo = {
   readonly localAddress?: string | undefined;
   readonly localPort?: number | undefined;
   /** Only for `ssl:` and `pssl:`. */
-  readonly tls?: { readonly protocol: string; readonly cipher: string; readonly peer: string } | undefined;
+  readonly tls?:
+    | {
+        readonly protocol: string;
+        readonly cipher: string;
+        readonly peer: string;
+        /** When the certificate of the peer expires, in ms since 1970. Undefined: the peer showed none. */
+        readonly expiresMs?: number | undefined;
+      }
+    | undefined;
 };
 
 /** Events of a connection. None is sent from within a call to the connection or the dialer. */

@@ -13,6 +13,7 @@ export function openedInfo(socket: Socket): OpenedInfo {
             protocol: secure.getProtocol?.() ?? "",
             cipher: secure.getCipher?.().name ?? "",
             peer: peerName(secure),
+            expiresMs: Date.parse(secure.getPeerCertificate?.()?.valid_to ?? "") || undefined,
           },
         }
       : {};
