@@ -1,9 +1,16 @@
 /** `@ovnha/cluster/metrics`: observations and verdicts as Prometheus metrics. */
+export type { MetricDefinition } from "./metrics/definition.ts";
 export {
   expose,
   type ExpositionInput,
   fillRegistry,
-  type MetricDefinition,
   METRICS,
   type ProbeSample,
 } from "./metrics/exposition.ts";
+export type {
+  BackupSample,
+  CertificateSample,
+  ChassisSample,
+  NorthdSample,
+  SiteSamples,
+} from "./metrics/surroundings.ts";

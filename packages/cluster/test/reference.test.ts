@@ -40,7 +40,7 @@ function metricsPage(): string {
   return `# Metrics
 
 \`ovnha metrics\` and \`expose\` of \`@ovnha/cluster/metrics\` give these. All are gauges.
-This page is generated from \`src/metrics/exposition.ts\`. Alert rules for them are in \`alerts/ovn-cluster.rules.yaml\`.
+This page is generated from \`src/metrics/\`. [MONITORING.md](MONITORING.md) explains the alert rules and the dashboard.
 
 | name | meaning | labels |
 |---|---|---|

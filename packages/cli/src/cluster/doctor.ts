@@ -4,6 +4,7 @@ import { type ContentResult, operationsUnderWay, type ProbeResult, type UnderWay
 import { outlineRecovery, type RecoverySummary } from "@ovnha/operations/core";
 import type { Command } from "commander";
 import type { CommandContext } from "../command.ts";
+import { type Notice, printNotices, readNotices } from "../monitor/notices.ts";
 import { addSiteOptions } from "../site/options.ts";
 import { resolveSite, siteArguments } from "../site/site.ts";
 import { integer } from "../terminal/arguments.ts";
@@ -41,6 +42,7 @@ type Diagnosis = Survey & {
   readonly recovery: RecoverySummary;
   readonly probes: readonly Named<ProbeResult>[];
   readonly contents: readonly Named<ContentResult>[];
+  readonly notices: readonly Notice[];
 };
 
 async function examine(flags: Flags, terminal: Terminal): Promise<number> {
@@ -53,11 +55,13 @@ async function examine(flags: Flags, terminal: Terminal): Promise<number> {
   const recovery = outlineRecovery(site, observation, { history });
   const probes = flags.probe === true ? await probeWrites(site, flags.db) : [];
   const contents = flags.content === true ? await compareContents(site, flags.db) : [];
-  const operations = await operationsUnderWay(site);
-  if (flags.json === true) printJson(terminal, { observation, verdict, recovery, probes, contents, operations });
-  else printDiagnosis(terminal, { ...seen, recovery, probes, contents }, flags, operations);
+  const [operations, notices] = await Promise.all([operationsUnderWay(site), readNotices(site, observation, flags)]);
+  if (flags.json === true)
+    printJson(terminal, { observation, verdict, recovery, probes, contents, operations, notices });
+  else printDiagnosis(terminal, { ...seen, recovery, probes, contents, notices }, flags, operations);
   const isBroken = probes.some(({ type }) => type === "failed") || contents.some(({ type }) => type === "different");
-  return seen.remember(Math.max(isBroken ? EXIT.critical : EXIT.good, exitOfHealth(verdict.health)));
+  const otherwise = notices.length > 0 ? EXIT.warning : EXIT.good;
+  return seen.remember(Math.max(isBroken ? EXIT.critical : otherwise, exitOfHealth(verdict.health)));
 }
 
 /** Whether a finding needs more time to end or to be confirmed. */
@@ -68,15 +72,16 @@ function isUndecided({ databases }: Verdict): boolean {
 }
 
 function printDiagnosis(terminal: Terminal, diagnosis: Diagnosis, flags: Flags, operations: readonly UnderWay[]): void {
-  const { observation, verdict, recovery, probes, contents } = diagnosis;
+  const { observation, verdict, recovery, probes, contents, notices } = diagnosis;
   const { bold } = colours(terminal);
   printStatus(terminal, observation, withoutAdvice(verdict, operations));
   if (probes.length + contents.length > 0) terminal.out("\n");
   for (const probe of probes) print(terminal, `${probeText(probe)}\n`);
   for (const { database, type } of contents) print(terminal, `${database}: the content of the members is ${type}\n`);
   if (operations.length > 0) return printUnderWay(terminal, operations);
+  printNotices(terminal, notices);
   const wrong = verdict.databases.flatMap(({ findings }) => findings.filter((finding) => weightOf(finding) !== "info"));
-  if (wrong.length === 0 && verdict.health === "unknown") return;
+  if (wrong.length === 0 && (verdict.health === "unknown" || notices.length > 0)) return;
   if (wrong.length === 0) print(terminal, `\n${bold("Nothing is wrong")} in ${flags.samples} samples.\n`);
   else if (recovery.problems.length > 0) {
     const lines =

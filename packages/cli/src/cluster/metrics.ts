@@ -4,6 +4,7 @@ import { expose, type ProbeSample } from "@ovnha/cluster/metrics";
 import type { NoOpTarget } from "@ovnha/operations";
 import type { Command } from "commander";
 import type { CommandContext } from "../command.ts";
+import { Sources } from "../monitor/sources.ts";
 import { addSiteOptions, type SiteFlags } from "../site/options.ts";
 import { resolveSite } from "../site/site.ts";
 import { EXIT } from "../terminal/exit.ts";
@@ -19,10 +20,13 @@ const HELP = `
 For a textfile collector, which must read whole files:
   ovnha metrics > ovn.new && mv ovn.new /var/lib/node_exporter/ovn.prom
 The exit code is 0 if the metrics were written; ovn_cluster_health has the
-verdict.`;
+verdict. With --listen, /healthz and /readyz report on the exporter itself,
+also while the cluster is down.`;
 
 /** Scrapes within this time share one observation. */
 const FRESH_MS = 1_000;
+/** How long a scrape waits for sources other than the members. A single run has no next scrape that could use a late answer. */
+const PATIENCE_MS = { listening: 2_000, once: 20_000 };
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   addSiteOptions(command)
@@ -30,7 +34,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .option("--probe", "also write once; the write changes no data")
     .addHelpText("after", HELP)
     .action(async (flags: Flags) => {
-      const exporter = new Exporter(await resolveSite(flags, terminal), flags, terminal);
+      using exporter = new Exporter(await resolveSite(flags, terminal), flags, terminal);
       if (flags.listen === undefined) terminal.out(await exporter.scrape());
       else await serveHttp("metrics", routesOf(exporter), flags.listen, terminal);
       end(EXIT.good);
@@ -41,14 +45,16 @@ function routesOf(exporter: Exporter): Routes {
   const headers = { "content-type": "text/plain; version=0.0.4; charset=utf-8" };
   return {
     "/metrics": async () => ({ text: await exporter.scrape(), headers }),
-    "/-/healthy": () => ({ text: "ok\n" }),
+    "/healthz": () => ({ text: "ok\n" }),
+    "/readyz": () => exporter.ready().then(() => ({ text: "ok\n" })),
   };
 }
 
-class Exporter {
+class Exporter implements Disposable {
   readonly #site: Site;
   readonly #flags: Flags;
   readonly #terminal: Terminal;
+  readonly #sources: Sources;
   #history: History | undefined;
   #previous: Observation | undefined;
   /** The rows that the probes write to, so that each is searched once. */
@@ -60,6 +66,16 @@ class Exporter {
     this.#site = site;
     this.#flags = flags;
     this.#terminal = terminal;
+    this.#sources = new Sources(site, terminal);
+  }
+
+  /** Resolves once a scrape has worked. Members that do not answer are part of a scrape that works. */
+  async ready(): Promise<void> {
+    if (this.#last === undefined) await this.scrape();
+  }
+
+  [Symbol.dispose](): void {
+    this.#sources.close();
   }
 
   /** Simultaneous scrapes share one observation, because the history needs them one after another. */
@@ -90,7 +106,8 @@ class Exporter {
     const { history, verdict } = await trackSite(this.#site, this.#terminal.environment, this.#history, observation);
     this.#history = history;
     this.#previous = observation;
-    return expose({ observation, verdict, probes });
+    const patienceMs = PATIENCE_MS[this.#flags.listen === undefined ? "once" : "listening"];
+    return expose({ observation, verdict, probes, surroundings: await this.#sources.read(observation, patienceMs) });
   }
 
   async #probe(): Promise<ProbeSample[]> {

@@ -4,6 +4,7 @@ import { type Observation, observe, type Site, siteAround, type Verdict } from "
 import { operationsUnderWay } from "@ovnha/operations";
 import type { Command } from "commander";
 import type { CommandContext } from "../command.ts";
+import { printNotices, readNotices } from "../monitor/notices.ts";
 import { addSiteOptions, type SiteFlags } from "../site/options.ts";
 import { quoted, resolveSite, siteArguments } from "../site/site.ts";
 import { EXIT, exitOfHealth } from "../terminal/exit.ts";
@@ -36,12 +37,16 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       const site =
         start === "" ? await resolveSite(flags, terminal) : await siteAround(flags, { signal: terminal.signal });
       const { observation, verdict } = await sample(site, flags, terminal);
-      const operations = await operationsUnderWay(site);
+      const [operations, notices] = await Promise.all([
+        operationsUnderWay(site),
+        readNotices(site, observation, flags),
+      ]);
       const code = exitOfHealth(verdict.health);
       end(code);
-      if (flags.json === true) return printJson(terminal, { observation, verdict, operations });
+      if (flags.json === true) return printJson(terminal, { observation, verdict, operations, notices });
       printStatus(terminal, observation, withoutAdvice(verdict, operations));
       if (operations.length > 0) return printUnderWay(terminal, operations);
+      printNotices(terminal, notices);
       const next =
         start === "" ? `doctor${siteArguments(flags)}` : `init site.yaml${start}\n  ovnha doctor --site site.yaml`;
       if (code !== EXIT.good) terminal.out(`\nWhat to do:\n  ovnha ${next}\n`);

@@ -50,6 +50,7 @@ const READS: ReadonlySet<string> = new Set([
   "ovsdb-server/sync-status",
   "ovsdb-server/tlog-list",
   "set-options",
+  "status",
   "version",
   "vlog/list",
   "vlog/list-pattern",

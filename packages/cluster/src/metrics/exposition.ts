@@ -8,8 +8,8 @@ import type { Observation } from "../observe/types.ts";
 import { type DatabaseView, lineOf, type MemberView, viewDatabase } from "../quorum/view.ts";
 import { weightOf } from "../verdict/to-findings.ts";
 import type { DatabaseVerdict, Health, Verdict } from "../verdict/types.ts";
-
-export type MetricDefinition = { readonly name: string; readonly help: string; readonly labels: readonly string[] };
+import type { MetricDefinition, Put } from "./definition.ts";
+import { putSurroundings, SURROUNDING_METRICS, type SiteSamples } from "./surroundings.ts";
 
 const DATABASE = ["database"] as const;
 const MEMBER = ["database", "member"] as const;
@@ -99,6 +99,7 @@ export const METRICS: readonly MetricDefinition[] = [
     labels: DATABASE,
   },
   { name: "ovn_cluster_probe_seconds", help: "Time until the test write was committed", labels: DATABASE },
+  ...SURROUNDING_METRICS,
 ];
 
 /** The result of a test write: see `probeWrite` of `@ovnha/operations`. */
@@ -108,16 +109,14 @@ export type ExpositionInput = {
   readonly observation: Observation;
   readonly verdict: Verdict;
   readonly probes?: readonly ProbeSample[] | undefined;
+  readonly surroundings?: SiteSamples | undefined;
 };
 
 const HEALTH: Readonly<Record<Health, number>> = { ok: 0, warning: 1, critical: 2, unknown: 3, "not-applicable": 4 };
 const ROLES: readonly string[] = ["follower", "candidate", "leader"];
 
-type Labels = Readonly<Record<string, string>>;
-type Put = (name: string, labels: Labels, value: number | undefined) => void;
-
 /** Returns a new registry with the metrics of one observation. */
-export function fillRegistry({ observation, verdict, probes = [] }: ExpositionInput): Registry {
+export function fillRegistry({ observation, verdict, probes = [], surroundings = {} }: ExpositionInput): Registry {
   const registry = new Registry();
   const gauges = new Map(
     METRICS.map(({ name, help, labels }) => [
@@ -125,6 +124,8 @@ export function fillRegistry({ observation, verdict, probes = [] }: ExpositionIn
       new Gauge({ name, help, labelNames: [...labels], registers: [registry] }),
     ]),
   );
+  // A gauge without labels starts as 0, which would report "down" for something that is unknown.
+  for (const gauge of gauges.values()) gauge.remove({});
   const put: Put = (name, labels, value) => {
     if (value !== undefined) gauges.get(name)?.set(labels, value);
   };
@@ -141,6 +142,7 @@ export function fillRegistry({ observation, verdict, probes = [] }: ExpositionIn
     put("ovn_cluster_probe_success", { database }, isCommitted ? 1 : 0);
     put("ovn_cluster_probe_seconds", { database }, latencyMs === undefined ? undefined : latencyMs / 1_000);
   }
+  putSurroundings(put, surroundings);
   return registry;
 }
 

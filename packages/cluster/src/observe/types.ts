@@ -150,6 +150,8 @@ export type Expected = {
   readonly clusterIds?: Readonly<Record<string, string>>;
   /** The election timer in ms, or one per database. */
   readonly electionTimerMs?: number | Readonly<Record<string, number>>;
+  /** The greatest age of the last good backup. */
+  readonly backupAgeHours?: number;
 };
 
 /** Returns the status that a member reported, or undefined. */

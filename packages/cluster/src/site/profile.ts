@@ -125,6 +125,8 @@ export interface LayoutProfile {
   /** Starts them again, after everything else. */
   readonly thaw: readonly Command[];
   readonly clients: readonly ClientReset[];
+  /** ovn-northd runs on the members, with its control socket beside those of the servers. Default: false. */
+  readonly northd?: boolean | undefined;
   readonly proof?: NetworkProof | undefined;
   readonly directories: readonly DirectoryRule[];
   /** A sentence that is printed wherever an operator has to stop, start or restart a server by hand. */

@@ -93,6 +93,7 @@ function expectedOf(expected: NonNullable<SiteFile["expected"]>): Expected {
     addresses: named(expected.addresses),
     clusterIds: named(expected.clusterIds),
     electionTimerMs: each(expected.electionTimerMs),
+    backupAgeHours: expected.backupAgeHours,
   };
   return Object.fromEntries(Object.entries(found).filter(([, value]) => value !== undefined));
 }

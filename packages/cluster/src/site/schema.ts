@@ -130,6 +130,7 @@ export const siteSchema: z.ZodType<SiteFile> = z.strictObject({
         )
         .optional()
         .describe("commands that make clients accept a new cluster"),
+      northd: z.boolean().optional().describe("false: ovn-northd does not run on the members, so it is not missed"),
       proof: z
         .strictObject({
           cni: z.union([z.strictObject({ file: absolute, template: absolute }), z.literal(false)]).optional(),
@@ -155,6 +156,7 @@ export const siteSchema: z.ZodType<SiteFile> = z.strictObject({
       addresses: z.record(text, z.array(text)).optional(),
       clusterIds: z.record(text, z.string().uuid()).optional(),
       electionTimerMs: numberOrEach.optional(),
+      backupAgeHours: z.number().positive().optional().describe("an older last backup is reported. Default: 26"),
     })
     .optional(),
   backups: absolute.optional(),

@@ -81,6 +81,7 @@ export interface SiteFile {
         readonly freeze?: readonly Command[] | undefined;
         readonly thaw?: readonly Command[] | undefined;
         readonly clients?: readonly ClientReset[] | undefined;
+        readonly northd?: boolean | undefined;
         readonly proof?: NetworkProof | undefined;
       }
     | undefined;
@@ -99,6 +100,7 @@ export interface SiteFile {
         readonly addresses?: Readonly<Record<string, readonly string[]>> | undefined;
         readonly clusterIds?: Readonly<Record<string, string>> | undefined;
         readonly electionTimerMs?: NumberOrEach | undefined;
+        readonly backupAgeHours?: number | undefined;
       }
     | undefined;
   readonly backups?: string | undefined;

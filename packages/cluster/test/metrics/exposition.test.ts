@@ -80,6 +80,6 @@ describe("the metrics", () => {
   it("have help and a name of their own", () => {
     expect(new Set(METRICS.map(({ name }) => name)).size).toBe(METRICS.length);
     for (const { name, help } of METRICS)
-      expect([name, help.length > 5]).toEqual([expect.stringMatching(/^ovn_(cluster|db)_[a-z_]+$/), true]);
+      expect([name, help.length > 5]).toEqual([expect.stringMatching(/^ovn_[a-z_]+$/), true]);
   });
 });

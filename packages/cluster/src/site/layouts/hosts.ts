@@ -32,6 +32,7 @@ export const DEBIAN: LayoutProfile = {
   startAll: [],
   freeze: [],
   thaw: [],
+  northd: true,
   clients: [
     ...DATABASE_KEYS.map(
       (key): ClientReset => ({
@@ -111,6 +112,7 @@ export const MICROOVN: LayoutProfile = {
     start: (key) => [["snap", "start", `microovn.ovn-ovsdb-server-${key}`]],
     restart: (key) => [["snap", "restart", `microovn.ovn-ovsdb-server-${key}`]],
   }),
+  northd: false,
   clients: [
     {
       who: "ovn-northd",
@@ -148,6 +150,7 @@ export const KOLLA: LayoutProfile = {
     start: (key) => [unit("start", container(key))],
     restart: (key) => [unit("restart", container(key))],
   }),
+  northd: false,
   clients: [
     { who: "ovn-northd", command: unit("restart", "ovn_northd"), note: "on every controller", at: "members" },
     {

@@ -71,6 +71,7 @@ export const KUBE_OVN: LayoutProfile = {
       "--replicas={controllerReplicas}",
     ],
   ],
+  northd: true,
   clients: [
     {
       who: "ovs-ovn",

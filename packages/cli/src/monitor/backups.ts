@@ -1,0 +1,45 @@
+/** The last good backup of each database, by the manifests in the site's folder. */
+import { listBackups } from "@ovnha/backup";
+import { totalRows } from "@ovnha/backup/core";
+import type { Observation, Site } from "@ovnha/cluster";
+import { DATABASE_OF } from "@ovnha/cluster/core";
+import type { BackupSample } from "@ovnha/cluster/metrics";
+import { localRunner, RunnerError } from "@ovnha/runner";
+
+const HOUR_MS = 3_600_000;
+/** A nightly backup may be two hours late. */
+const AGE_MAX_HOURS = 26;
+const MOUNT_MS = 10_000;
+
+/** Returns one sample for each observed database of OVN. @throws if the folder cannot be read */
+export async function readBackups(
+  site: Site,
+  { databases, endedMs }: Observation,
+  signal: AbortSignal,
+): Promise<BackupSample[]> {
+  if (site.backups === undefined) return [];
+  await checkMount(site.backups, signal);
+  const ageMaxMs = (site.expected?.backupAgeHours ?? AGE_MAX_HOURS) * HOUR_MS;
+  const good = (await listBackups(site.backups)).backups
+    .filter(({ damagedAt }) => damagedAt === undefined)
+    .map(({ manifest }) => ({ manifest, atMs: Date.parse(manifest.createdAt) }))
+    // A backup from a host with a wrong clock must not count as new for years.
+    .filter(({ atMs }) => atMs <= endedMs + HOUR_MS)
+    .sort((first, second) => second.atMs - first.atMs);
+  return databases.flatMap(({ database }) => {
+    if (database !== DATABASE_OF.nb && database !== DATABASE_OF.sb) return [];
+    const found = good.find(({ manifest }) => manifest.database === database);
+    const last = found && { atMs: found.atMs, bytes: found.manifest.file.bytes, rows: totalRows(found.manifest) };
+    return [{ database, ageMaxMs, last }];
+  });
+}
+
+/** A thread that waits for a dead file server keeps this process from ending. A child process can be killed instead. */
+async function checkMount(folder: string, signal: AbortSignal): Promise<void> {
+  try {
+    await localRunner().run("df", ["-P", folder], { timeoutMs: MOUNT_MS, signal });
+  } catch (cause) {
+    if (cause instanceof RunnerError && cause.code === "NOT_FOUND") return;
+    throw new Error(`the file system of ${folder} does not answer; check its mount`, { cause });
+  }
+}

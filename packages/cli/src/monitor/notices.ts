@@ -1,0 +1,71 @@
+/** What `status` and `doctor` report besides the findings: a backup that is too old, and an ovn-northd that does not run. */
+import type { Observation, Site } from "@ovnha/cluster";
+import { DATABASE_OF } from "@ovnha/cluster/core";
+import type { SiteFlags } from "../site/options.ts";
+import { quoted, siteArguments } from "../site/site.ts";
+import { colours, type Terminal } from "../terminal/terminal.ts";
+import { duration, print } from "../terminal/text.ts";
+import { readBackups } from "./backups.ts";
+import { readNorthd } from "./northd.ts";
+import { reachOf } from "./reach.ts";
+import { within } from "./source.ts";
+
+export type Notice = {
+  readonly code: "backup-stale" | "northd-down";
+  readonly text: string;
+  readonly remedy: string;
+  readonly command: string;
+};
+
+/** For a folder or a host that hangs. */
+const PATIENCE_MS = 8_000;
+
+/** A source that cannot be read gives no notice: the backups may be on another machine. */
+export async function readNotices(site: Site, observation: Observation, flags: SiteFlags): Promise<Notice[]> {
+  const stop = new AbortController();
+  const attempt = <T>(work: Promise<T>): Promise<T | undefined> => within(PATIENCE_MS, work).catch(() => undefined);
+  const hasNorthbound = observation.databases.some(({ database }) => database === DATABASE_OF.nb);
+  const [backups = [], northd] = await Promise.all([
+    attempt(readBackups(site, observation, stop.signal)),
+    hasNorthbound ? attempt(readNorthd(reachOf(site, stop.signal), observation)) : undefined,
+  ]);
+  stop.abort();
+  const notices: Notice[] = [];
+  if (northd?.isUp === false) {
+    const states = Object.entries(northd.states).map(([member, state]) => `${member}: ${state}`);
+    const isPaused = Object.values(northd.states).includes("paused");
+    notices.push({
+      code: "northd-down",
+      text: `ovn-northd works on no member (${states.join(", ")}), so changes do not reach Southbound.`,
+      remedy: `${isPaused ? "Resume" : "Start"} it on the members. If it runs on other hosts, write "layout: { northd: false }" into the site file.`,
+      command: isPaused ? "ovn-appctl -t ovn-northd resume" : startCommand(site, flags),
+    });
+  }
+  const stale = backups.flatMap(({ database, ageMaxMs, last }) => {
+    if (last === undefined) return [`${database} has no good backup in ${site.backups}.`];
+    const ageMs = observation.endedMs - last.atMs;
+    return ageMs > ageMaxMs ? [`The last good backup of ${database} is ${duration(ageMs)} old.`] : [];
+  });
+  if (stale.length > 0)
+    notices.push({
+      code: "backup-stale",
+      text: stale.join(" "),
+      remedy: "Take a backup, and check the job that should take them.",
+      command: `ovnha backup take${siteArguments(flags)}`,
+    });
+  return notices;
+}
+
+/** In a pod, only the start script of the servers knows the options of ovn-northd. */
+function startCommand({ profile, members: [first] }: Site, flags: SiteFlags): string {
+  if (profile.pods === undefined) return "systemctl start ovn-northd";
+  return `ovnha restart ${quoted(first?.name ?? "MEMBER")}${siteArguments(flags)}`;
+}
+
+export function printNotices(terminal: Terminal, notices: readonly Notice[]): void {
+  const { bold } = colours(terminal);
+  for (const { code, text, remedy, command } of notices) {
+    print(terminal, `\n${bold(code)}: ${text} ${remedy}\n`);
+    terminal.out(`  ${command}\n`);
+  }
+}

@@ -1,0 +1,74 @@
+/** All sources of the exporter besides the members, each with its own pace. */
+import type { Observation, Site } from "@ovnha/cluster";
+import { DATABASE_OF } from "@ovnha/cluster/core";
+import type { SiteSamples } from "@ovnha/cluster/metrics";
+import { lastDrill } from "../drill/records.ts";
+import { lastDecision } from "../keep/decision-file.ts";
+import type { Terminal } from "../terminal/terminal.ts";
+import { readBackups } from "./backups.ts";
+import { readCertificates } from "./certificates.ts";
+import { readChassis } from "./chassis.ts";
+import { readNorthd } from "./northd.ts";
+import { type Reach, reachOf } from "./reach.ts";
+import { Source } from "./source.ts";
+
+type Name = Exclude<keyof SiteSamples, "sources">;
+
+/** The least pause between two reads. */
+const EVERY_MS: Readonly<Record<Name, number>> = {
+  backups: 3_000,
+  northd: 3_000,
+  chassis: 60_000,
+  certificates: 300_000,
+  drill: 0,
+  keeper: 0,
+};
+
+export class Sources {
+  readonly #site: Site;
+  readonly #terminal: Pick<Terminal, "environment" | "err">;
+  readonly #stop = new AbortController();
+  readonly #reach: Reach;
+  readonly #sources = new Map<Name, Source<unknown>>();
+
+  constructor(site: Site, terminal: Pick<Terminal, "environment" | "err">) {
+    this.#site = site;
+    this.#terminal = terminal;
+    this.#reach = reachOf(site, this.#stop.signal);
+  }
+
+  /** Returns what is known after at most `patienceMs`. Sources that do not apply to the site are left out. */
+  async read(observation: Observation, patienceMs: number): Promise<SiteSamples> {
+    const [site, reach, { environment }] = [this.#site, this.#reach, this.#terminal];
+    const has = (name: string): boolean => observation.databases.some(({ database }) => database === name);
+    const sources: Record<string, boolean> = {};
+    const get = async <T>(name: Name, applies: boolean, read: () => Promise<T>): Promise<T | undefined> => {
+      if (!applies) return undefined;
+      const { isUp, value } = await this.#source<T>(name).get(read, patienceMs);
+      sources[name] = isUp;
+      return value;
+    };
+    const [backups, northd, chassis, certificates, drill, keeper] = await Promise.all([
+      get("backups", site.backups !== undefined, () => readBackups(site, observation, reach.signal)),
+      get("northd", has(DATABASE_OF.nb), () => readNorthd(reach, observation)),
+      get("chassis", has(DATABASE_OF.sb), () => readChassis(reach, observation)),
+      get("certificates", site.tls !== undefined, () => readCertificates(reach)),
+      get("drill", true, () => lastDrill(site, environment)),
+      get("keeper", true, () => lastDecision(site, environment)),
+    ]);
+    return { backups, northd, chassis, certificates, drill, keeper, sources };
+  }
+
+  /** Ends the connections and commands of reads that are under way. */
+  close(): void {
+    this.#stop.abort();
+  }
+
+  #source<T>(name: Name): Source<T> {
+    const report = (reason: string): void => {
+      if (!this.#stop.signal.aborted) this.#terminal.err(`ovnha: no metrics about ${name}: ${reason}\n`);
+    };
+    if (!this.#sources.has(name)) this.#sources.set(name, new Source(EVERY_MS[name], report));
+    return this.#sources.get(name) as Source<T>;
+  }
+}

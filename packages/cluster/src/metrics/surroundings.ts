@@ -1,0 +1,110 @@
+/** Metrics of what a cluster needs besides its members. The caller reads these sources; `ovnha metrics` reads all of them. */
+import type { MetricDefinition, Put } from "./definition.ts";
+
+export type BackupSample = {
+  readonly database: string;
+  readonly ageMaxMs: number;
+  /** The newest backup without known damage. Undefined: there is none. */
+  readonly last: { readonly atMs: number; readonly bytes: number; readonly rows: number } | undefined;
+};
+
+export type NorthdSample = {
+  /** By member: `active`, `standby`, `paused`, `stopped`, `silent` (it runs and does not answer) or `unknown`. */
+  readonly states: Readonly<Record<string, string>>;
+  /** False: it has worked on these databases, and is now stopped or paused on every member. Undefined: that is unknown. */
+  readonly isUp: boolean | undefined;
+  /** From NB_Global. Undefined: it could not be read, or has no row. */
+  readonly progress:
+    | { readonly nbCfg: number; readonly sbCfg: number; readonly translationMs: number | undefined }
+    | undefined;
+};
+
+export type ChassisSample = {
+  readonly rows: number;
+  readonly stale: Readonly<Record<"behind" | "duplicate" | "orphan", number>>;
+};
+
+/** `certificate`: the path of a file, or the remote of a server. */
+export type CertificateSample = { readonly certificate: string; readonly expiresMs: number };
+
+/** Times are in ms since 1970. */
+export type SiteSamples = {
+  readonly backups?: readonly BackupSample[] | undefined;
+  readonly northd?: NorthdSample | undefined;
+  readonly chassis?: ChassisSample | undefined;
+  readonly certificates?: readonly CertificateSample[] | undefined;
+  readonly drill?:
+    | { readonly atMs: number; readonly outcome: string; readonly pausesMs: Readonly<Record<string, number>> }
+    | undefined;
+  readonly keeper?:
+    | { readonly atMs: number; readonly state: string; readonly actionsToday: number; readonly actionsPerDay: number }
+    | undefined;
+  /** Whether each source could be read. */
+  readonly sources?: Readonly<Record<string, boolean>> | undefined;
+};
+
+const metric = (name: string, help: string, ...labels: readonly string[]): MetricDefinition => ({ name, help, labels });
+
+export const SURROUNDING_METRICS: readonly MetricDefinition[] = [
+  metric(
+    "ovn_backup_timestamp_seconds",
+    "When the last good backup was taken (Unix time); 0 if there is none",
+    "database",
+  ),
+  metric("ovn_backup_age_limit_seconds", "The greatest age that the site file allows for it", "database"),
+  metric("ovn_backup_size_bytes", "Size of the last good backup", "database"),
+  metric("ovn_backup_rows", "Rows in the last good backup", "database"),
+  metric("ovn_northd_up", "1 if ovn-northd runs on a member, 0 if it is stopped or paused on all; absent if unknown"),
+  metric("ovn_northd_state", "1 for the state: active, standby, paused, stopped, silent or unknown", "member", "state"),
+  metric("ovn_northd_nb_cfg", "NB_Global: nb_cfg, which clients raise to wait for a change"),
+  metric("ovn_northd_sb_cfg", "NB_Global: sb_cfg, the last nb_cfg that has reached Southbound"),
+  metric("ovn_northd_translation_seconds", "How long ovn-northd needed for the last nb_cfg; absent while it is behind"),
+  metric("ovn_chassis_rows", "Rows of the table Chassis"),
+  metric("ovn_chassis_stale", "Stale rows by reason: behind, duplicate or orphan", "reason"),
+  metric("ovn_certificate_expiry_timestamp_seconds", "When a certificate expires (Unix time)", "certificate"),
+  metric("ovn_drill_timestamp_seconds", "Time of the last drill (Unix time)"),
+  metric("ovn_drill_outcome", "1 for the outcome of the last drill: passed, slower or failed", "outcome"),
+  metric("ovn_drill_pause_seconds", "The longest pause of writes in the last drill", "database"),
+  metric("ovn_keeper_timestamp_seconds", "Time of the keeper's last decision (Unix time)"),
+  metric("ovn_keeper_state", "1 for that decision: idle, waiting, proposing, acting, stopped or needs-person", "state"),
+  metric("ovn_keeper_actions", "Actions of all keepers in the last 24 hours"),
+  metric("ovn_keeper_actions_limit", "Actions that the site file allows in 24 hours"),
+  metric("ovn_exporter_source_up", "1 if the exporter could read this source, such as backups", "source"),
+];
+
+const seconds = (ms: number | undefined): number | undefined => (ms === undefined ? undefined : ms / 1_000);
+
+/** Sets the metrics of the sources that are given. */
+export function putSurroundings(put: Put, surroundings: SiteSamples): void {
+  const { backups = [], northd, chassis, certificates = [], drill, keeper, sources = {} } = surroundings;
+  for (const { database, ageMaxMs, last } of backups) {
+    put("ovn_backup_timestamp_seconds", { database }, seconds(last?.atMs ?? 0));
+    put("ovn_backup_age_limit_seconds", { database }, seconds(ageMaxMs));
+    put("ovn_backup_size_bytes", { database }, last?.bytes);
+    put("ovn_backup_rows", { database }, last?.rows);
+  }
+  if (northd !== undefined) {
+    if (northd.isUp !== undefined) put("ovn_northd_up", {}, Number(northd.isUp));
+    for (const [member, state] of Object.entries(northd.states)) put("ovn_northd_state", { member, state }, 1);
+    put("ovn_northd_nb_cfg", {}, northd.progress?.nbCfg);
+    put("ovn_northd_sb_cfg", {}, northd.progress?.sbCfg);
+    put("ovn_northd_translation_seconds", {}, seconds(northd.progress?.translationMs));
+  }
+  put("ovn_chassis_rows", {}, chassis?.rows);
+  for (const [reason, rows] of Object.entries(chassis?.stale ?? {})) put("ovn_chassis_stale", { reason }, rows);
+  for (const { certificate, expiresMs } of certificates)
+    put("ovn_certificate_expiry_timestamp_seconds", { certificate }, seconds(expiresMs));
+  if (drill !== undefined) {
+    put("ovn_drill_timestamp_seconds", {}, seconds(drill.atMs));
+    put("ovn_drill_outcome", { outcome: drill.outcome }, 1);
+    for (const [database, ms] of Object.entries(drill.pausesMs))
+      put("ovn_drill_pause_seconds", { database }, seconds(ms));
+  }
+  if (keeper !== undefined) {
+    put("ovn_keeper_timestamp_seconds", {}, seconds(keeper.atMs));
+    put("ovn_keeper_state", { state: keeper.state }, 1);
+    put("ovn_keeper_actions", {}, keeper.actionsToday);
+    put("ovn_keeper_actions_limit", {}, keeper.actionsPerDay);
+  }
+  for (const [source, isUp] of Object.entries(sources)) put("ovn_exporter_source_up", { source }, Number(isUp));
+}
