@@ -7,6 +7,7 @@ packages:
 catalog:
   "@arethetypeswrong/cli": 0.18.5
   "@biomejs/biome": 2.6.8
+  "@grafana/schema": 13.2.3
   "@types/node": 20.19.43
   cli-table3: ^0.6.5
   commander: ^14.0.3

@@ -26,6 +26,7 @@ const LIMITS: Readonly<Record<string, number>> = {
   restore: 180,
   recover: 180,
   server: 240,
+  alerts: 240,
 };
 /** Needs 20 GB of memory and an hour, so it runs only when it is named. */
 const ON_REQUEST: Readonly<Record<string, number>> = { "restore-1gb": 7_200 };

@@ -5,3 +5,4 @@ export { type Lab, type LabOptions, startLab } from "./lab/lab.ts";
 export { ovnha, ovnhaProgram } from "./lab/ovnha.ts";
 export { LabServer } from "./lab/server.ts";
 export { complaintsAbout, stateOf } from "./lab/state.ts";
+export { ALARMS, commandOf, monitorLab } from "./lab/monitored.ts";

@@ -1,51 +1,98 @@
 import { spawnSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { describe, expect, it } from "vitest";
+import { removeFolder, temporaryFolder } from "@ovnha/testkit";
+import { hasProgram } from "@ovnha/testkit/prometheus";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { parse } from "yaml";
+import { FINDINGS } from "../../src/core.ts";
 import { METRICS } from "../../src/metrics.ts";
+import { CASES } from "./alert-cases.ts";
+import { PAGES } from "./repository.ts";
 
 const FILE = fileURLToPath(new URL("../../alerts/ovn-cluster.rules.yaml", import.meta.url));
-const PROMTOOL = spawnSync("promtool", ["--version"]).status === 0;
+const PROMTOOL = hasProgram("promtool");
 
-type Rule = {
-  alert: string;
-  expr: string;
-  for?: string;
-  labels: { severity: string };
-  annotations: Record<string, string>;
-};
+type Rule = { alert: string; expr: string; labels: Record<string, string>; annotations: Record<string, string> };
+
+function promtool(...args: readonly string[]): { status: number | null; output: string } {
+  const { status, stdout, stderr } = spawnSync("promtool", args, { encoding: "utf8" });
+  return { status, output: `${stdout}${stderr}` };
+}
+
+function anchorsOf(page: string): string[] {
+  const headings = readFileSync(new URL(`../../${page}`, import.meta.url), "utf8").match(/(?<=^#+ ).*/gm) ?? [];
+  return headings.map((heading) => heading.toLowerCase().replaceAll("`", "").replaceAll(" ", "-"));
+}
 
 describe("the alert rules", () => {
-  const { groups } = parse(readFileSync(FILE, "utf8")) as { groups: { name: string; rules: Rule[] }[] };
+  const { groups } = parse(readFileSync(FILE, "utf8")) as { groups: { rules: Rule[] }[] };
   const rules = groups.flatMap((group) => group.rules);
 
-  it("each have a name, a severity and words", () => {
+  it("each have a name, a severity, a command and words", () => {
     expect(new Set(rules.map(({ alert }) => alert)).size).toBe(rules.length);
     for (const { alert, labels, annotations } of rules) {
-      expect(["warning", "critical"], alert).toContain(labels.severity);
-      expect(Object.keys(annotations), alert).toEqual(["summary", "description"]);
+      expect(Object.keys(labels), alert).toEqual(["severity", "command"]);
+      expect(labels["severity"], alert).toMatch(/^(warning|critical|\{\{.*\}\})$/);
+      expect(Object.keys(annotations), alert).toEqual(["summary", "description", "runbook_url"]);
     }
   });
 
-  it("name only metrics that there are", () => {
-    const names = new Set(METRICS.map(({ name }) => name));
-    for (const { alert, expr } of rules) {
-      const used = expr.match(/\bovn_\w+/g) ?? [];
-      expect(used.length, alert).toBeGreaterThan(0);
-      for (const name of used) expect(names.has(name), `${alert}: ${name}`).toBe(true);
+  it("link to a page and a heading that exist", () => {
+    for (const { alert, annotations } of rules) {
+      const url = annotations["runbook_url"] ?? "";
+      expect(url.slice(0, PAGES.length), alert).toBe(PAGES);
+      const [page = "", anchor] = url.slice(PAGES.length).split("#");
+      const wanted = anchor === "{{ $labels.code }}" ? Object.keys(FINDINGS) : [anchor];
+      expect(anchorsOf(page), alert).toEqual(expect.arrayContaining(wanted));
     }
+  });
+
+  it("name only metrics that exist", () => {
+    const names = METRICS.map(({ name }) => name);
+    for (const { alert, expr } of rules)
+      for (const name of expr.match(/\bovn_\w+/g) ?? []) expect(names, alert).toContain(name);
+  });
+
+  it("each have a case in which they fire", () => {
+    expect(new Set(CASES.flatMap(({ firing }) => firing))).toEqual(new Set(rules.map(({ alert }) => alert)));
   });
 
   it.skipIf(!PROMTOOL)("are accepted by promtool", () => {
-    const { status, stdout, stderr } = spawnSync("promtool", ["check", "rules", FILE], { encoding: "utf8" });
-    expect({ status, stderr }).toEqual({ status: 0, stderr: "" });
-    expect(stdout).toContain(`${rules.length} rules found`);
+    expect(promtool("check", "rules", FILE)).toEqual({
+      status: 0,
+      output: expect.stringContaining(`${rules.length} rules found`),
+    });
   });
 
-  it.skipIf(!PROMTOOL)("are silent where nothing is wrong, and not where something is", () => {
-    const cases = fileURLToPath(new URL("./alerts.promtool.yaml", import.meta.url));
-    const { status, stdout, stderr } = spawnSync("promtool", ["test", "rules", cases], { encoding: "utf8" });
-    expect({ status, said: status === 0 ? "" : `${stdout}${stderr}` }).toEqual({ status: 0, said: "" });
+  it.skipIf(!PROMTOOL)("fire in their cases, and no other rule does", () => {
+    const tests = CASES.map(({ name, series, at, firing }) => ({
+      name,
+      interval: "1m",
+      input_series: Object.entries(series).map(([each, value]) => ({
+        series: each,
+        values: typeof value === "number" ? `${value}x40` : value,
+      })),
+      promql_expr_test: [
+        {
+          expr: 'group by (alertname) (ALERTS{alertstate="firing"})',
+          eval_time: at,
+          exp_samples: firing.map((alert) => ({ labels: `{alertname="${alert}"}`, value: 1 })),
+        },
+      ],
+    }));
+    const folder = temporaryFolder();
+    onTestFinished(() => removeFolder(folder));
+    const path = join(folder, "cases.json");
+    // Evaluating long cases every 5 s would take too long.
+    for (const [interval, unit] of [
+      ["5s", "s"],
+      ["1m", "m"],
+    ] as const) {
+      const own = tests.filter((test) => test.promql_expr_test[0]?.eval_time.endsWith(unit));
+      writeFileSync(path, JSON.stringify({ rule_files: [FILE], evaluation_interval: interval, tests: own }));
+      expect(promtool("test", "rules", path)).toEqual({ status: 0, output: expect.stringContaining("SUCCESS") });
+    }
   });
 });

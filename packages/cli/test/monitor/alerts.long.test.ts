@@ -1,0 +1,64 @@
+/** Real servers, ovn-northd, the exporter and Prometheus with the project's rules. `bench/alerts.ts` measures the times. */
+import { spawnSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { readSite } from "@ovnha/cluster";
+import { realOvs, waitFor } from "@ovnha/testkit";
+import { ALARMS, canMake, commandOf, monitorLab, ovnha, startLab } from "@ovnha/testkit/lab";
+import { makePki } from "@ovnha/testkit/pki";
+import { hasProgram } from "@ovnha/testkit/prometheus";
+import { expect, test } from "vitest";
+import { keepDrill } from "../../src/drill/records.ts";
+import { storeDecision } from "../../src/keep/decision-file.ts";
+
+const DASHBOARD = new URL("../../../cluster/grafana/ovn-cluster.json", import.meta.url);
+const canRun = realOvs() === "present" && hasProgram("prometheus") && canMake("full-disk");
+
+test.skipIf(!canRun)(
+  "five faults fire alerts with the next command, and every panel has data",
+  { timeout: 230_000 },
+  async () => {
+    await using lab = await startLab({ northd: true, disks: true });
+    const { client } = await makePki(join(lab.folder, "pki"));
+    await using prometheus = await monitorLab(lab, 3, {
+      tls: { ca: client.ca, certificate: client.cert, key: client.key },
+    });
+    const site = await readSite(lab.path);
+    const atMs = Date.now();
+    await storeDecision(site, lab.environment, { atMs, state: "idle", text: "", actionsToday: 0, actionsPerDay: 3 });
+    await keepDrill(site, lab.environment, {
+      atMs,
+      outcome: "passed",
+      pauses: [{ database: "OVN_Northbound", writeMs: 80 }],
+    });
+    for (const { labels } of ALARMS) expect(await prometheus.query(`ALERTS{${labels}}`)).toEqual([]);
+
+    for (const { make } of ALARMS) await make(lab);
+    for (const alarm of ALARMS) expect(await commandOf(prometheus, alarm)).toBe(alarm.command);
+
+    const instance = (await prometheus.query("up"))[0]?.metric["instance"] ?? "";
+    const { panels } = JSON.parse(readFileSync(DASHBOARD, "utf8")) as {
+      panels: { title: string; targets: { expr: string }[] }[];
+    };
+    for (const { title, targets } of panels)
+      for (const { expr } of targets)
+        await waitFor(async () => (await prometheus.query(expr.replaceAll("$instance", instance))).length > 0, {
+          what: `data for the panel ${title}`,
+        });
+
+    const text = await (await fetch(`http://${instance}/metrics`)).text();
+    // Exit code 3 is for advice on style: the names of some older metrics follow other exporters.
+    const { status, stderr } = spawnSync("promtool", ["check", "metrics"], { input: text, encoding: "utf8" });
+    expect([0, 3], stderr).toContain(status);
+
+    const { output } = await ovnha(lab, ["doctor"]);
+    for (const words of [
+      "peer-down",
+      "file-missing",
+      "disk-full",
+      "systemctl start ovn-northd",
+      "ovnha backup take --site",
+    ])
+      expect(output).toContain(words);
+  },
+);
