@@ -1,8 +1,8 @@
 /** Reads rows from a member that has just answered, so that members that are down cost no time. */
 import { setMaxListeners } from "node:events";
-import { accessesOf, type Observation, serverRowOf, type Site, tlsOf } from "@ovnha/cluster";
+import { accessesOf, type MemberObservation, type Observation, serverRowOf, type Site, tlsOf } from "@ovnha/cluster";
 import { targetsOf } from "@ovnha/cluster/core";
-import { openSession, type TlsSource } from "@ovnha/ovsdb";
+import { type Json, openSession, type TlsSource } from "@ovnha/ovsdb";
 import { z } from "zod";
 
 export type Reach = {
@@ -34,8 +34,8 @@ const results = z.array(
 );
 
 /**
- * Returns the rows of each table, from one transaction. It prefers a current follower, to spare the leader. Undefined: no member is
- * connected to its cluster, which the findings report.
+ * Returns the rows of each table, from one transaction. It prefers a current follower, to spare the leader. Undefined: no
+ * member is connected to its cluster, which the findings report, or the schema is too old to have these columns.
  */
 export async function selectAll(
   reach: Reach,
@@ -50,25 +50,28 @@ export async function selectAll(
   const target = reach.targets.get(database)?.find(({ member }) => member === newest?.member);
   if (target === undefined) return undefined;
   const selects = Object.entries(columnsByTable).map(([table, columns]) => ({
-    ...{ op: "select", table, where: [], columns: [...columns] },
+    op: "select",
+    table,
+    where: [],
+    columns: [...columns],
   }));
-  return results.parse(await query(reach, target, [database, ...selects])).map((result) => {
+  const reply = results.parse(await query(reach, target, [database, ...selects]));
+  if (reply.some((result) => result !== null && "error" in result && result.error === "syntax error")) return undefined;
+  return reply.map((result) => {
     if (result !== null && "rows" in result) return result.rows;
     throw new Error(`${target.member} refuses to read ${database}: ${result?.details ?? result?.error}`);
   });
 }
 
-function rankOf(member: Parameters<typeof serverRowOf>[0]): number {
+function rankOf(member: MemberObservation): number {
   const { index = 0, leader = false } = serverRowOf(member) ?? {};
   return index - (leader ? 0.5 : 0);
 }
 
-type Params = Parameters<ReturnType<typeof openSession>["call"]>[1];
-
 async function query(
   { tls, signal }: Reach,
   { remotes, runner, appctl = [] }: Target,
-  params: Params,
+  params: readonly Json[],
 ): Promise<unknown> {
   const socket = remotes.find((remote) => remote.startsWith("unix:"));
   if (runner === undefined || socket === undefined) {

@@ -29,7 +29,7 @@ test.skipIf(!canRun)(
     await keepDrill(site, lab.environment, {
       atMs,
       outcome: "passed",
-      pauses: [{ database: "OVN_Northbound", writeMs: 80 }],
+      pauses: [{ database: "OVN_Northbound", fault: "hand-over", member: "m1", writeMs: 80, readMs: 90 }],
     });
     for (const { labels } of ALARMS) expect(await prometheus.query(`ALERTS{${labels}}`)).toEqual([]);
 
