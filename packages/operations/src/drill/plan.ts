@@ -37,7 +37,12 @@ export function planDrill(site: Site, seen: Observation, options: PlanDrillOptio
     }
   }
   // After the hand-overs, other members lead than now. A restart has a gate of its own.
-  const restarts = restarted.map((member) => restartStep(site, member, [], databases, RECOVER_MS));
+  const restarts = restarted.map((name) => {
+    const served = databases.filter((database) =>
+      judged.get(database)?.view.members.some(({ member }) => member === name),
+    );
+    return restartStep(site, name, [], served, RECOVER_MS);
+  });
   if (restarts.some(isByHand))
     blockers.push({
       code: "NO_COMMANDS",

@@ -32,6 +32,16 @@ test("the gate comes before each fault and after the last one", () => {
   expect(checkPlan(plan)).toBe(plan);
 });
 
+test("a member that serves one database is restarted only in that one", () => {
+  const seen = new SampleCluster(5).observation();
+  const northbound = new SampleCluster(3)
+    .observation()
+    .databases.map((one) => ({ ...one, database: "OVN_Northbound" }));
+  const both = { ...seen, databases: [...northbound, ...seen.databases] };
+  const { steps } = planDrill(siteOf(5, RESTARTS), both, { restart: "node5" });
+  expect(steps.at(-2)?.effects).toEqual([{ type: "restart", database: SB, member: "node5" }]);
+});
+
 test.each([
   ["NOT_HEALTHY", siteOf(5), new SampleCluster(5).kill(5), undefined],
   ["QUORUM_AFTER", siteOf(2), new SampleCluster(2), undefined],
