@@ -119,7 +119,9 @@ class Log {
     this.#post(state, text);
   }
 
-  result(outcome: string, text: string): void {
+  result(outcome: string, what: string): void {
+    const next = `. A server may be left stopped; run: ovnha recover${siteArguments(this.#flags)}`;
+    const text = outcome === "failed" ? what + next : what;
     this.#posted = outcome;
     this.line(outcome, text);
     this.#post(outcome, text);

@@ -14,7 +14,7 @@ import type { Renewal, Repair, Way } from "../recovery/way.ts";
 /** One action that the cluster needs. */
 export interface Wanted {
   readonly right: KeeperRight;
-  /** The same in every observation that shows the same need. */
+  /** Such as `rejoin m2`. It has no id that the action changes, so that a repetition is recognized. */
   readonly key: string;
   /** The part of the recovery that it consists of. */
   readonly ways: readonly Way[];
@@ -32,48 +32,75 @@ export function retiredAddresses({ keeper }: Site, { databases }: Observation): 
   return [...new Set(listed)].filter((address) => retired.includes(hostOf(address) ?? address));
 }
 
-/** Returns why the keeper leaves this database to a person. Undefined: it can do all that is needed. */
-export function reasonForPerson(way: Way): string | undefined {
-  const { servers, repair, rebuild, questions } = way;
+/**
+ * Returns why the keeper leaves this database to a person. Undefined: it can do all that is needed. `isUnfinished`: whether an
+ * action with this key was interrupted.
+ */
+export function reasonForPerson(way: Way, isUnfinished: (key: string) => boolean): string | undefined {
+  const { servers, repair, rebuild, questions, works } = way;
   const hidden = servers.filter(({ state, disk }) => state === "unknown" || disk === undefined);
   if (hidden.length > 0) return `the keeper cannot see the server and the disk of ${namesOf(hidden)}`;
   if (rebuild !== undefined) return "only a rebuild brings the quorum back";
   if (questions[0] !== undefined) return questions[0].text;
   if (repair === undefined) return undefined;
+  // A start would give clients two databases to write to.
+  const rivals = servers.filter((server) => isRival(way, server));
+  if (!works && rivals.length > 0) return `the second cluster on ${namesOf(rivals)} must be stopped first`;
   // A server that seems to hang may be loading or writing a large file, and a restart makes it begin again.
   const running = [...repair.first, ...repair.later].filter(({ state }) => state !== "stopped");
   if (running.length > 0) return `${namesOf(running)} would have to be restarted`;
   // An operator may have removed that member on purpose, or its file may hold the only copy of some rows.
   const stored = repair.renewals.filter((renewal) => !isBare(way, renewal)).map(({ server }) => server);
   if (stored.length > 0) return `the file of ${namesOf(stored)} would have to be replaced`;
-  const added = repair.renewals.filter((renewal) => raisesMajority(repair, renewal)).map(({ server }) => server);
+  const added = repair.renewals
+    .filter((renewal) => raisesMajority(repair, renewal) && !isUnfinished(`rejoin ${renewal.server.name}`))
+    .map(({ server }) => server);
   return added.length > 0 ? `${namesOf(added)} would make the cluster larger` : undefined;
+}
+
+/** A retired host that is not a ghost still runs. Either it or the site file is wrong, and its next reboot would remove it. */
+export function stillListed({ servers, repair }: Way, retired: readonly string[]): string | undefined {
+  const listed = servers.find(({ view }) => view.status?.role === "leader")?.listed ?? [];
+  const alive = listed.find(
+    ({ id, address }) => retired.includes(address) && !repair?.ghosts.some((ghost) => ghost.id.startsWith(id)),
+  );
+  return (
+    alive &&
+    `${alive.address} is retired in the site file, but it is not known to be gone; let it leave, or correct the file`
+  );
 }
 
 function isBare({ empty = [] }: Way, { server, isVoting }: Renewal): boolean {
   return !isVoting && server.state !== "hung" && (server.isJoining || empty.includes(server));
 }
 
+function isRival({ clusterId }: Way, server: Server): boolean {
+  return server.view.row?.connected === true && server.clusterId !== clusterId;
+}
+
+/** Whether the cluster lists an id at the member's address. A server that is joining has one that is not listed yet. */
+function hasPlace({ voters }: Repair, { ids }: Renewal): boolean {
+  return voters.some(({ listed }) => listed.some((line) => ids.some(({ id }) => id.startsWith(line.id))));
+}
+
 /** A member that takes no other's place is added only if the cluster then needs no more votes than before. */
-function raisesMajority({ voters, ghosts }: Repair, { ids }: Renewal): boolean {
-  return voters.some(({ listed }) => {
-    const takesPlace = ghosts.length > 0 || ids.some(({ id }) => listed.some((line) => id.startsWith(line.id)));
-    return !takesPlace && majorityOf(listed.length + 1) > majorityOf(listed.length);
-  });
+function raisesMajority(repair: Repair, renewal: Renewal): boolean {
+  if (repair.ghosts.length > 0 || hasPlace(repair, renewal)) return false;
+  return repair.voters.some(({ listed }) => majorityOf(listed.length + 1) > majorityOf(listed.length));
 }
 
 /** Returns the repairs that the ways contain, the most urgent first. A rejoin is about one member. */
 export function wantedRepairs(ways: readonly Way[]): Wanted[] {
-  const renewals = ways.flatMap(({ repair, clusterId }) =>
-    (repair?.renewals ?? []).map(({ server, ids }) => ({
-      name: server.name,
-      isRival: server.view.row?.connected === true && server.clusterId !== clusterId,
+  const renewals = ways.flatMap((way) =>
+    (way.repair?.renewals ?? []).map((renewal) => ({
+      name: renewal.server.name,
+      isRival: isRival(way, renewal.server),
       // Its id and one that is still listed for another host would together raise the majority.
-      mustWait: ids.length === 0 && (repair?.ghosts.length ?? 0) > 0,
+      mustWait: way.repair !== undefined && way.repair.ghosts.length > 0 && !hasPlace(way.repair, renewal),
     })),
   );
   const ready = renewals.filter(({ name }) => !renewals.some((other) => other.name === name && other.mustWait));
-  const joining = ready.find(({ isRival }) => isRival) ?? ready[0];
+  const joining = ready.find((one) => one.isRival) ?? ready[0];
   const start = part("start", ways, ({ first, later, voters }) => ({ first, later, voters }));
   const remove = part("remove-ids", ways, ({ ghosts }, { works }) => (works ? { ghosts } : {}));
   const rejoin = part("rejoin", ways, (repair, { works }) =>
@@ -94,15 +121,11 @@ function part(right: KeeperRight, all: readonly Way[], pick: (repair: Repair, wa
     const { repair: _repair, proved: _proved, ...rest } = way;
     return rest;
   });
-  const items = ways.flatMap(({ key, repair }) => (repair ? itemsOf(repair).map((item) => `${key} ${item}`) : []));
+  const items = [...new Set(ways.flatMap(({ repair }) => (repair ? itemsOf(repair) : [])))];
   return items.length === 0 ? [] : [{ right, key: `${right} ${items.sort().join(", ")}`, ways }];
 }
 
 function itemsOf({ first, later, ghosts, renewals }: Repair): string[] {
-  const short = ({ id = "" }: Pick<Server, "id">): string => id.slice(0, 8);
-  return [
-    ...[...first, ...later].map((server) => `${server.name} ${short(server)}`),
-    ...ghosts.map(short),
-    ...renewals.map(({ server, ids }) => [server.name, ...ids.map(short)].join(" ")),
-  ];
+  const servers = [...first, ...later, ...renewals.map(({ server }) => server)];
+  return [...servers.map(({ name }) => name), ...ghosts.map(({ id }) => id.slice(0, 8))];
 }

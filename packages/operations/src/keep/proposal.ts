@@ -47,7 +47,7 @@ function planOf(observation: Observation, ways: readonly Way[], title: string, s
   });
 }
 
-/** One command may stop or start both servers of a member. A keeper never stops a server with a vote, or starts one unasked. */
+/** One command may stop or start both servers of a member. A keeper never stops a server with data, or starts one unasked. */
 function overreach(site: Site, whole: readonly Way[], { right, ways }: Wanted, step: Step): PlanFinding[] {
   if (isByHand(step)) return [{ code: "NO_COMMANDS", text: `the site file has no command for this: ${step.title}` }];
   return (step.effects ?? []).flatMap(({ type, database, member }): PlanFinding[] => {
@@ -58,7 +58,7 @@ function overreach(site: Site, whole: readonly Way[], { right, ways }: Wanted, s
     const isHarmless =
       server?.state === "answers"
         ? type === "start"
-        : server !== undefined && (right === "start" || mayDo(site, "start"));
+        : server !== undefined && type !== "stop" && (right === "start" || mayDo(site, "start"));
     return isHarmless ? [] : [{ code: "ALSO_DOWN", text: `the same command would ${type} ${database} on ${member}` }];
   });
 }

@@ -16,15 +16,15 @@ export const CONTENDERS = {
 /** More than an unlucky election takes, in seconds. */
 const NOTABLE = 10;
 
-const hasDismissedMore = (fate: Fate, idle: Fate): boolean =>
-  fate.dismissed.some((name) => !idle.dismissed.includes(name));
+const hasMore = (of: "lostWrites" | "lostMembers" | "dismissed", fate: Fate, idle: Fate): boolean =>
+  fate[of].some((name) => !idle[of].includes(name));
 
 /** `idle`: the same schedule without an agent. */
 const MEASURES = {
-  destroyed: (fate, idle) => fate.isDestroyed && !idle.isDestroyed && !hasDismissedMore(fate, idle),
-  destroyedByOperator: (fate, idle) => fate.isDestroyed && !idle.isDestroyed && hasDismissedMore(fate, idle),
-  lostWrites: (fate, idle) => fate.lostWrites > 0 && idle.lostWrites === 0,
-  lostMember: (fate, idle) => fate.removed.some((name) => !idle.removed.includes(name)),
+  destroyed: (fate, idle) => fate.isDestroyed && !idle.isDestroyed && !hasMore("dismissed", fate, idle),
+  destroyedByOperator: (fate, idle) => fate.isDestroyed && !idle.isDestroyed && hasMore("dismissed", fate, idle),
+  lostWrites: (fate, idle) => hasMore("lostWrites", fate, idle),
+  lostMember: (fate, idle) => hasMore("lostMembers", fate, idle),
   longerOutage: (fate, idle) => fate.secondsWithoutLeader > idle.secondsWithoutLeader + NOTABLE,
   saved: (fate, idle) => !fate.isDestroyed && idle.isDestroyed,
   shorterOutage: (fate, idle) => fate.secondsWithoutLeader < idle.secondsWithoutLeader - NOTABLE,

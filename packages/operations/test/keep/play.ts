@@ -1,17 +1,17 @@
 /** Runs one schedule, and finds out what became of the cluster. A second cluster that a start script made is no substitute for it. */
 import { majorityOf } from "@ovnha/cluster/core";
-import { type Agent, prepareWorld, type Scenario } from "@ovnha/simulator/core";
+import { type Agent, prepareWorld, type Scenario, type StepAction } from "@ovnha/simulator/core";
 
 type World = ReturnType<typeof prepareWorld>;
 
 export interface Fate {
   /** No leader can come, because too few of the listed servers have a file. */
   readonly isDestroyed: boolean;
-  /** Acknowledged writes that the leader of their cluster lacks, or, without a leader, every disk. */
-  readonly lostWrites: number;
-  /** Members with a file of the cluster that it no longer lists, although the schedule does not remove them. */
-  readonly removed: readonly string[];
-  /** Those that the schedule has removed. An operator's command does that only while there is a quorum. */
+  /** The clusters with an acknowledged write that their leader lacks, or, without a leader, every disk. */
+  readonly lostWrites: readonly string[];
+  /** Members that lost their file or their place in the list, although the schedule neither wipes nor removes them. */
+  readonly lostMembers: readonly string[];
+  /** The members that the schedule has removed. An operator's command does that only while there is a quorum. */
   readonly dismissed: readonly string[];
   readonly secondsWithoutLeader: number;
   /** It has a leader, and every listed server runs. */
@@ -25,21 +25,27 @@ export function play(scenario: Scenario, seed: number, agents: readonly Agent[])
   const hasLeader = (): boolean =>
     running().some(({ node, connectedSeen, isPaused }) => node.role === "leader" && connectedSeen && !isPaused);
   let secondsWithoutLeader = 0;
+  const firstIds = new Map<string, string>();
   for (let ms = 1_000; ms <= scenario.forMs; ms += 1_000) {
     world.run(world.trace.zeroUs + ms * 1_000);
     if (!hasLeader()) secondsWithoutLeader++;
+    for (const { host, node, connectedSeen } of running())
+      if (connectedSeen && !firstIds.has(host.name)) firstIds.set(host.name, node.sid);
   }
   const { listed, stored } = membersOf(world, cid);
-  const unlisted = world.hosts
-    .filter(({ disk: { sid = "" } }) => stored.includes(sid) && !listed.includes(sid))
-    .map(({ name }) => name);
-  const isMeant = (name: string): boolean =>
-    scenario.steps.some(({ action }) => (action.do === "kick" || action.do === "leave") && action.target === name);
+  const hitBy = (isHit: (action: StepAction) => boolean): unknown[] =>
+    scenario.steps.flatMap(({ action }) => (isHit(action) && "target" in action ? [action.target] : []));
+  const meant = hitBy((action) => action.do === "kick" || action.do === "leave");
+  const wiped = hitBy((action) => action.do === "wipe" || (action.do === "restart" && action.wipe !== undefined));
+  const gone = [...firstIds].filter(
+    ([name, id]) => !wiped.includes(name) && !(listed.includes(id) && stored.includes(id)),
+  );
+  const lost = world.clients.acknowledged.filter((write) => !isKept(world, write));
   return {
     isDestroyed: listed.filter((id) => stored.includes(id)).length < majorityOf(Math.max(1, listed.length)),
-    lostWrites: world.clients.acknowledged.filter((write) => !isKept(world, write)).length,
-    removed: unlisted.filter((name) => !isMeant(name)),
-    dismissed: unlisted.filter(isMeant),
+    lostWrites: [...new Set(lost.map((write) => (write.cid === cid ? "own" : "second")))],
+    lostMembers: gone.map(([name]) => name).filter((name) => !meant.includes(name)),
+    dismissed: gone.map(([name]) => name).filter((name) => meant.includes(name)),
     secondsWithoutLeader,
     isWhole: hasLeader() && listed.every((id) => running().some(({ node }) => node.sid === id)),
   };

@@ -1,6 +1,6 @@
 /** What the keeper decides, and above all what it leaves alone. */
 import { type KeeperLimits, type Site, track, type History } from "@ovnha/cluster/core";
-import { AT_MS, addressOf, noAnswer, SampleCluster } from "@ovnha/testkit/sample-cluster";
+import { AT_MS, addressOf, changeRow, idOf, noAnswer, SampleCluster, shortOf } from "@ovnha/testkit/sample-cluster";
 import { describe, expect, test } from "vitest";
 import { decideKeeper, type KeeperDecision, type KeeperEvidence, type KeeperFacts } from "../../src/core.ts";
 import { actsOf, leaderless, surveyed, wipe, withFile } from "../recovery/sample.ts";
@@ -10,7 +10,7 @@ const ALL: KeeperLimits = { may: ["start", "remove-ids", "rejoin", "hand-over"],
 /** In `SITE`, one process serves both databases. */
 const APART = siteWith((member, database) => (database === "nb" ? { control: `/run/${member}-nb.ctl` } : {}));
 
-type Case = Partial<Pick<KeeperFacts, "actions" | "otherOperation">> & {
+type Case = Partial<Pick<KeeperFacts, "actions" | "otherOperation" | "rows">> & {
   readonly keeper?: KeeperLimits;
   readonly site?: Site;
   readonly size?: number;
@@ -31,7 +31,7 @@ function decisions(fault: Fault, given: Case = {}): KeeperDecision[] {
     const site = { ...whole, members: whole.members.slice(0, wanted), expected: undefined, keeper };
     const databases = facts.observation.databases.map((one) => ({ ...one, members: one.members.slice(0, wanted) }));
     const observation = { ...facts.observation, databases };
-    const next = decideKeeper(site, { observation, history, actions, otherOperation }, evidence);
+    const next = decideKeeper(site, { observation, history, actions, otherOperation, rows: given.rows }, evidence);
     history = track(history, observation).history;
     evidence = next.evidence;
     return next.decision;
@@ -57,14 +57,48 @@ const slow =
         `${at}|00009|timeval(log_fsync1)|WARN|Unreasonably long 1500ms poll interval\n`.repeat(3);
   };
 
+const OTHER = "99999999-aaaa-4bbb-8ccc-000000000000";
+
+/** The member runs an empty cluster of its own. */
+function rival(cluster: SampleCluster, index: number): SampleCluster {
+  const [serverId, address] = [idOf(8), addressOf(index)];
+  const { server, storage } = new SampleCluster(3, index).at(index);
+  Object.assign(cluster.kill(index).at(index), { server, storage }).change(() => ({
+    ...{ nickname: "8888", role: "leader", leader: "self", connections: [], log: { start: 2, end: 3 } },
+    clusterId: { short: "9999", uuid: OTHER },
+    serverId: { short: "8888", uuid: serverId },
+    servers: [{ nickname: "8888", short: "8888", address, isSelf: true, nextIndex: 2, matchIndex: 2 }],
+  }));
+  changeRow(cluster, index, { cid: OTHER, sid: serverId, leader: true, index: 2 });
+  return withFile(cluster, index, {
+    clusterId: OTHER,
+    serverId,
+    servers: { [serverId]: address },
+    lastIndex: 2,
+    commitIndex: 2,
+  });
+}
+
+/** The first three members do not list this one. */
+function unlist(cluster: SampleCluster, index: number): SampleCluster {
+  for (const other of [1, 2, 3].filter((one) => cluster.at(one).status?.ok === true)) {
+    cluster.at(other).change(({ servers = [], connections = [] }) => ({
+      servers: servers.filter(({ short }) => short !== shortOf(index)),
+      connections: connections.filter(({ nickname }) => nickname !== shortOf(index)),
+    }));
+    withFile(cluster, other, { servers: Object.fromEntries([1, 2, 3].map((one) => [idOf(one), addressOf(one)])) });
+  }
+  return cluster;
+}
+
 describe("each action needs its own right", () => {
-  const retired = { retired: ["10.0.0.3"] };
   test.each([
     ["start", down, {}, ["start.sb.node3"]],
     ["rejoin", wiped, {}, ["stop.node3", "remove.sb.33330000", "move.node3", "place.node3", "start.node3"]],
     ["remove-ids", down, { wanted: 2 }, ["remove.sb.33330000"]],
     ["hand-over", slow(1), {}, ["hand-over.OVN_Southbound"]],
   ] as const)("%s", (right, fault, given, steps) => {
+    const retired = right === "remove-ids" ? { retired: ["10.0.0.3"] } : {};
     const others = ALL.may?.filter((other) => other !== right);
     const acting = last(fault, { ...given, keeper: { ...ALL, ...retired, may: [right] } });
     expect([acting.state, stepsOf(acting)]).toEqual(["acting", steps]);
@@ -92,6 +126,11 @@ describe("evidence", () => {
     expect(states(down, { seconds: [10, 20, 1_000, 1_010] })).toBe("waiting waiting waiting waiting");
   });
 
+  test("that never suffices ends with a call for a person", () => {
+    const seconds = Array.from({ length: 24 }, (_, at) => 70 * at);
+    expect(states(down, { seconds })).toMatch(/^(waiting ){20,}(needs-person ?)+$/);
+  });
+
   test("is not collected while an operator holds the gate", () => {
     expect(last(down, { otherOperation: "the gate is held" })).toEqual({ state: "waiting", text: "the gate is held" });
   });
@@ -106,6 +145,19 @@ describe("it leaves to a person", () => {
     ["a rebuild", (one) => leaderless(wipe(one, 1, 2), 3), {}, /only a rebuild/],
     ["any repair while a member is hidden", (one) => hide(wipe(one, 5), 2), { size: 5 }, /cannot see .* node2/],
     ["a silent host that is not retired", down, { wanted: 2 }, new RegExp(addressOf(3))],
+    [
+      "a retired host that still runs",
+      () => {},
+      { wanted: 2, keeper: { ...ALL, retired: ["10.0.0.3"] } },
+      /is retired/,
+    ],
+    [
+      "a start beside a second cluster",
+      (one) => leaderless(rival(one, 3).kill(2), 1),
+      { rows: { sb: { [OTHER]: 0 } } },
+      /second cluster on node3/,
+    ],
+    ["a fourth member", (one) => wipe(unlist(one, 4), 4), { size: 4 }, /larger/],
     ["a member that has left", (one) => withFile(one.kill(3), 3, { hasLeft: true }), {}, /file of node3/],
     ["a damaged file", (one) => withFile(one.kill(3), 3, { damage: "bad hash" }), {}, /file of node3/],
     [
@@ -118,10 +170,6 @@ describe("it leaves to a person", () => {
     ["a start that has no command", down, { site: BY_HAND }, /no command/],
   ])("%s", (_name, fault, given, reason) => {
     expect(last(fault, given)).toEqual({ state: "needs-person", text: expect.stringMatching(reason) });
-  });
-
-  test("a retired host that still runs", () => {
-    expect(last(() => {}, { wanted: 2, keeper: { ...ALL, retired: ["10.0.0.3"] } }).state).toBe("idle");
   });
 
   test("a slow leader whose successor may be slow too, and a slow follower", () => {
@@ -149,6 +197,12 @@ describe("it stops", () => {
   test("after the second interruption, but not for a refusal", () => {
     const begun = { outcome: "begun" } as const;
     expect([after(begun), after(begun, begun), after({ outcome: "refused" })]).toEqual(["acting", "stopped", "acting"]);
+  });
+
+  test("but first finishes an interrupted rejoin, whatever the budget and the size", () => {
+    const actions = [{ key: "rejoin node4", outcome: "begun", ageMs: 60_000 }] as const;
+    const given = { size: 4, actions, keeper: { ...ALL, actionsPerDay: 1 } };
+    expect(last((one) => wipe(unlist(one, 4), 4), given).state).toBe("acting");
   });
 
   test("when the actions of the day are used up", () => {

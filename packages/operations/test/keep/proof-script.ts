@@ -8,7 +8,7 @@ const ROWS: Readonly<Record<keyof Tally, string>> = {
   destroyed: "the cluster is lost for good",
   destroyedByOperator: "… after an operator's removal that otherwise fails",
   lostWrites: "an acknowledged write is lost",
-  lostMember: "a member with its data is removed",
+  lostMember: "a member loses its file or its vote",
   longerOutage: "over 10 s more without a leader",
   saved: "a cluster survives that was lost",
   shorterOutage: "over 10 s less without a leader",
@@ -25,6 +25,7 @@ for (const measure of Object.keys(ROWS) as (keyof Tally)[]) {
 }
 const harmed = [...keeper.destroyed, ...keeper.lostWrites, ...keeper.lostMember];
 console.log(`\nThe keeper did harm in the schedules: ${harmed.join(", ") || "none"}`);
+console.log(`An operator's removal did in: ${keeper.destroyedByOperator.join(", ") || "none"}`);
 console.log(`It prolonged an outage in: ${keeper.longerOutage.join(", ") || "none"}`);
 const isSensitive = tally.count.destroyed.length > 0 && tally.leader.longerOutage.length > 0;
 process.exitCode = harmed.length === 0 && isSensitive ? 0 : 1;

@@ -1,4 +1,5 @@
 /** A sample of `npm run proof:keeper`, and the planted bugs that show that its measures find harm. */
+import { hostOf, statusOf } from "@ovnha/cluster/core";
 import { expect, test } from "vitest";
 import { decideKeeper } from "../../src/keep/policy.ts";
 import { keeperAgent } from "./agent.ts";
@@ -25,12 +26,25 @@ test("the checker before kube-ovn 7138 prolongs an outage", () => {
   expect(tally.keeper.longerOutage).toEqual([]);
 });
 
-test("a keeper that takes every host outside its site file for retired removes a living member", () => {
-  const retired = seedsFrom(1, 9).map((number) => `10.0.0.${number}`);
-  const decide: typeof decideKeeper = (site, ...rest) =>
-    decideKeeper({ ...site, keeper: { ...site.keeper, retired } }, ...rest);
+test("a keeper that takes every silent host outside its site file for retired removes a living member", () => {
+  const decide: typeof decideKeeper = (site, facts, evidence) => {
+    const listed = facts.observation.databases[0]?.members.flatMap((member) => statusOf(member)?.servers ?? []) ?? [];
+    const retired = listed
+      .filter(
+        ({ address, lastMessageMs = 0 }) =>
+          lastMessageMs > 5_000 && !site.members.some(({ addresses }) => addresses.nb === address),
+      )
+      .flatMap(({ address }) => hostOf(address) ?? []);
+    return decideKeeper({ ...site, keeper: { ...site.keeper, retired } }, facts, evidence);
+  };
   const planted: Contender = (schedule) => [keeperAgent({ ...schedule, decide })];
   const tally = compare([34], { keeper, planted });
   expect(tally.planted.lostMember).not.toEqual([]);
   expect(tally.keeper.lostMember).toEqual([]);
+});
+
+test("an agent that wipes one follower of a whole cluster costs a member", () => {
+  const wipe = { do: "wipe", target: "m2", what: "all" } as const;
+  const planted: Contender = () => [{ name: "vandal", everyMs: 300_000, start: () => () => [wipe] }];
+  expect(compare(seedsFrom(1, 4), { planted }).planted.lostMember).not.toEqual([]);
 });

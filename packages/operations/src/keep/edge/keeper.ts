@@ -51,6 +51,8 @@ export class Keeper {
   #previous: Observation | undefined;
   #evidence: KeeperEvidence | undefined;
   #rows: KeeperFacts["rows"];
+  /** An action that its rehearsal has refused. It is not tried again while it is needed. */
+  #refused: { readonly key: string; readonly text: string } | undefined;
 
   constructor(options: KeeperOptions) {
     this.#options = options;
@@ -65,6 +67,8 @@ export class Keeper {
     if (decision.state === "acting") {
       const survey = await surveyRecovery(site, { history: this.#history, workFolder: work, signal });
       this.#rows = survey.rows;
+      // The time that the survey took is not a gap in the evidence.
+      this.#evidence &&= { ...this.#evidence, last: survey.observation };
       facts = { ...survey, ...(await othersWork(site)) };
       decision = this.#decide(site, facts);
     }
@@ -86,7 +90,8 @@ export class Keeper {
   #decide(site: Site, facts: KeeperFacts): KeeperDecision {
     const { decision, evidence } = decideKeeper(site, facts, this.#evidence);
     this.#evidence = evidence;
-    return decision;
+    if (decision.state !== "acting" || decision.key !== this.#refused?.key) this.#refused = undefined;
+    return this.#refused === undefined ? decision : { state: "needs-person", text: this.#refused.text };
   }
 
   async #look(site: Site): Promise<Facts> {
@@ -111,8 +116,8 @@ export class Keeper {
     const known = { history, stopped: retiredAddresses(site, observation), signal: this.#options.signal };
     const [blocker] = (await rehearsePlan(decision.plan, site, observation, known)).blockers;
     if (blocker === undefined) return decision;
-    this.#evidence = undefined;
-    return { state: "needs-person", text: `${decision.text}: ${blocker.text}` };
+    this.#refused = { key: decision.key, text: `${decision.text}: ${blocker.text}` };
+    return { state: "needs-person", text: this.#refused.text };
   }
 
   async #act(site: Site, { plan, key, text }: Acting, { actions, history }: Facts): Promise<KeeperResult> {

@@ -37,7 +37,9 @@ export async function readLedger(site: Site): Promise<{ readonly entries: Entry[
     // A file that cannot be read still counts for the budget.
     const { key = "", outcome = "begun" } = value ?? {};
     const known = entries.get(id);
-    if (known === undefined || (known.outcome === "begun" && key !== "")) entries.set(id, { id, key, outcome, ageMs });
+    const isNews = known === undefined || (known.outcome === "begun" && key !== "");
+    // One member with a wrong clock must not make an entry expire.
+    entries.set(id, { ...(isNews ? { id, key, outcome } : known), ageMs: Math.min(ageMs, known?.ageMs ?? ageMs) });
   }
   return { entries: [...entries.values()], isWhole: answers.length >= majorityOf(site.members.length) };
 }
