@@ -13,6 +13,8 @@ export { type Odds, odds } from "./odds/odds.ts";
 export { heatMapHtml, heatMapSvg, MAP_WORDS, mapTitle, shortSeconds } from "./picture/heat-map.ts";
 export { report } from "./picture/html.ts";
 export { mermaid } from "./picture/mermaid.ts";
+export { escaped } from "./picture/escaped.ts";
+export { htmlPage } from "./picture/page.ts";
 export { storyOf } from "./picture/story.ts";
 export { timeline } from "./picture/timeline.ts";
 export { advise, type TimerAdvice, timerLadder } from "./plan/advise.ts";

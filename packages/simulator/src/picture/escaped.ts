@@ -10,9 +10,3 @@ export function safeLink(href: string): string | undefined {
     return undefined;
   }
 }
-
-/** Returns the tag that forbids a page everything but its own styles and the scripts with these hashes. */
-export function contentPolicy(scriptHashes: readonly string[] = []): string {
-  const scripts = scriptHashes.map((hash) => `'sha256-${hash}'`).join(" ") || "'none'";
-  return `<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'; script-src ${scripts}; base-uri 'none'; form-action 'none'">`;
-}

@@ -18,13 +18,8 @@ text{fill:#e4e8ee}.paper{fill:#151a21}.border{stroke:#f4f6f9}.halo{stroke:#151a2
 `;
 
 export const MAP_PAGE_STYLE = `
-:root{color-scheme:light dark}
-body{font:15px/1.5 system-ui,sans-serif;color:#1d2530;background:#fff;max-width:1080px;margin:24px auto;padding:0 20px}
-h1{font-size:24px;margin:0 0 6px}h2{font-size:17px;margin:20px 0 6px}
-.wide{overflow-x:auto}.wide svg{max-width:100%;min-width:640px;height:auto;display:block}
-.wide:focus-visible{outline:2px solid #2b6cb0;outline-offset:2px}
+.wide svg{max-width:100%;min-width:640px;height:auto;display:block}
 dl{display:grid;grid-template-columns:max-content 1fr;gap:2px 14px;margin:10px 0}dt{font-weight:600}dd{margin:0}
-table{border-collapse:collapse;font-size:13px}th,td{text-align:left;padding:4px 12px 4px 0;border-bottom:1px solid #d9dee5;font-variant-numeric:tabular-nums;white-space:nowrap}
-.hint{display:none;font-size:13px;margin:4px 0}@media(max-width:690px){.hint{display:block}}
-@media(prefers-color-scheme:dark){body{color:#e4e8ee;background:#151a21}th,td{border-color:#38424f}}
+table{width:auto;font-size:13px}th,td{white-space:nowrap}
+@media(max-width:690px){.hint{display:block}}
 `;

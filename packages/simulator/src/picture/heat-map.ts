@@ -1,7 +1,8 @@
 /** The heat map as a picture for documents, and as a page that needs no network. */
 import { type HeatMap, type MapCell, timeText, waitText } from "../plan/heat-map.ts";
 import type { PlanWord } from "../plan/word.ts";
-import { contentPolicy, escaped } from "./escaped.ts";
+import { escaped } from "./escaped.ts";
+import { htmlPage } from "./page.ts";
 import { MAP_PAGE_STYLE, MAP_STYLE } from "./heat-map-style.ts";
 
 const CELL = { width: 112, height: 54 } as const;
@@ -111,7 +112,7 @@ export function heatMapSvg(map: HeatMap): string {
 <defs><pattern id="hatch-fatal" width="8" height="8" patternUnits="userSpaceOnUse" patternTransform="rotate(45)"><rect width="2" height="8" class="stripe-fatal"/></pattern><pattern id="hatch-blocked" width="8" height="8" patternUnits="userSpaceOnUse" patternTransform="rotate(-45)"><rect width="2" height="8" class="stripe-blocked"/></pattern></defs>
 <rect width="${width}" height="${height}" class="paper"/>
 <text x="${middle}" y="24" class="axis">each is down for</text>
-<text transform="translate(22 ${TOP + (waits.length * CELL.height) / 2}) rotate(-90)" class="axis">wait between two stops</text>
+<text transform="translate(22 ${TOP + (waits.length * CELL.height) / 2}) rotate(-90)" class="axis">${waits.length < 4 ? "wait" : "wait between two stops"}</text>
 ${heads.join("")}${sides.join("")}
 ${drawn.join("\n")}
 ${border(map)}
@@ -172,10 +173,7 @@ export function heatMapHtml(map: HeatMap): string {
   });
   const fewest = Math.min(...cells.map((cell) => cell.seeds));
   const partly = fewest < seeds ? ` It was interrupted: some cells have ${fewest} of them.` : "";
-  return `<!doctype html>
-<html lang="en"><head><meta charset="utf-8">${contentPolicy()}<meta name="viewport" content="width=device-width"><meta name="color-scheme" content="light dark">
-<title>How long to wait between restarts</title><style>${MAP_PAGE_STYLE}</style></head><body>
-<h1>How long to wait between restarts</h1>
+  const body = `<h1>How long to wait between restarts</h1>
 <p>${escaped(mapTitle(map))}. Each cell is the worst of ${seeds} seeds; its time is the median of the longest stretch without writes.${partly}</p>
 <div class="wide" tabindex="0" role="region" aria-label="The map">${heatMapSvg(map)}</div>
 <p class="hint">Scroll the map sideways to see all of it.</p>
@@ -186,6 +184,6 @@ export function heatMapHtml(map: HeatMap): string {
     .join("")}</ul>
 <h2>The same as a table</h2>
 <div class="wide" tabindex="0" role="region" aria-label="The map as a table"><table><thead><tr><th scope="col">wait, down</th>${downsMs.map((ms) => `<th scope="col">${timeText(ms)}</th>`).join("")}</tr></thead><tbody>${rows.join("")}</tbody></table></div>
-</body></html>
-`;
+<p class="hint">Scroll the table sideways to see all of it.</p>`;
+  return htmlPage({ title: "How long to wait between restarts", style: MAP_PAGE_STYLE, body });
 }

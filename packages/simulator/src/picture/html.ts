@@ -1,9 +1,10 @@
 /** A report that needs no network: lanes, terms, writes, faults, and a slider that shows any moment. */
 import type { Run, TraceEvent } from "../run/trace.ts";
-import { contentPolicy, escaped, safeLink } from "./escaped.ts";
+import { escaped, safeLink } from "./escaped.ts";
 import { HTML_SCRIPT, HTML_SCRIPT_HASH } from "./html-script.ts";
 import { HTML_STYLE } from "./html-style.ts";
 import { type LaneState, lanesOf } from "./lanes.ts";
+import { htmlPage } from "./page.ts";
 import { sentence } from "./story.ts";
 
 const WIDTH = 1000;
@@ -74,10 +75,7 @@ export function report(run: Run, about: About = {}): string {
     .map((state) => `<span><i style="background:${COLOURS[state]}"></i>${state}</span>`)
     .join("");
   const { configured, needed, alive, ghosts } = run.quorum;
-  return `<!doctype html>
-<html lang="en"><head><meta charset="utf-8">${contentPolicy([HTML_SCRIPT_HASH])}<meta name="viewport" content="width=device-width"><meta name="color-scheme" content="light dark">
-<title>${escaped(run.scenario)}: ${escaped(run.verdict.word)}</title><style>${HTML_STYLE}</style></head><body>
-<header>${navigation(about.links ?? [])}<h1>${escaped(about.title || run.scenario)}</h1>
+  const body = `<header>${navigation(about.links ?? [])}<h1>${escaped(about.title || run.scenario)}</h1>
 <p class="verdict ${escaped(run.verdict.word)}"><b>${escaped(run.verdict.word)}</b> ${escaped(run.verdict.text)}</p>
 <p>${escaped(about.reason ?? "")}</p></header>
 <section aria-label="Timeline"><div class="wide" tabindex="0" role="region" aria-label="Lanes of the members"><svg viewBox="0 0 ${WIDTH} ${height}" role="img" aria-label="Who led, and when writes stopped">${shapes.join("")}</svg></div>${SCROLL_HINT}
@@ -85,7 +83,7 @@ export function report(run: Run, about: About = {}): string {
 <div class="controls"><button id="back" type="button" title="the event before (key: p)">◀ event</button><button id="play" type="button" title="play and stop (key: space)">play</button><button id="next" type="button" title="the next event (key: n)">event ▶</button>
 <label for="slider">Moment</label><input id="slider" type="range" min="0" max="${run.endUs}" value="0" step="1000" aria-describedby="clock"><output id="clock" for="slider">0.000 s</output>
 <label for="zoom">around it</label><select id="zoom"><option value="20000">20 ms</option><option value="200000">0.2 s</option><option value="2000000" selected>2 s</option><option value="20000000">20 s</option></select></div></section>
-<section aria-label="Messages around the moment"><h2>Messages around this moment</h2><div class="wide"><svg id="near" viewBox="0 0 ${WIDTH} ${lanes.length * 44 + 30}" role="img" aria-label="Messages between members around the moment; the table below lists them"></svg></div>${SCROLL_HINT}</section>
+<section aria-label="Messages around the moment"><h2>Messages around this moment</h2><div class="wide" tabindex="0" role="region" aria-label="Picture of the messages"><svg id="near" viewBox="0 0 ${WIDTH} ${lanes.length * 44 + 30}" role="img" aria-label="Messages between members around the moment; the table below lists them"></svg></div>${SCROLL_HINT}</section>
 <section class="two"><div><h2>At this moment</h2><div class="wide" tabindex="0" role="region" aria-label="State of the members"><table id="state"><thead><tr><th>member</th><th>is</th><th>term</th><th>connected</th><th>commit</th></tr></thead><tbody></tbody></table></div>
 <h3>Messages in the second before</h3><div class="wide" tabindex="0" role="region" aria-label="Messages"><table id="messages"><tbody></tbody></table></div></div>
 <div><h2>What happened</h2><ol id="story"></ol></div></section>
@@ -98,8 +96,9 @@ export function report(run: Run, about: About = {}): string {
 <tr><th>run</th><td>${escaped(run.scenario)}, OVS ${escaped(run.profile)}, seed ${run.seed}, trace ${escaped(run.traceHash)}</td></tr>
 ${run.violations.map(({ checker, text }) => `<tr class="bad"><th>${escaped(checker)}</th><td>${escaped(text)}</td></tr>`).join("\n")}
 </tbody></table></section>
-<script type="application/json" id="data">${dataOf(run, lanes)}</script><script>${HTML_SCRIPT}</script></body></html>
-`;
+<script type="application/json" id="data">${dataOf(run, lanes)}</script>`;
+  const script = { text: HTML_SCRIPT, hash: HTML_SCRIPT_HASH };
+  return htmlPage({ title: `${run.scenario}: ${run.verdict.word}`, style: HTML_STYLE, body, script });
 }
 
 function navigation(links: NonNullable<About["links"]>): string {
