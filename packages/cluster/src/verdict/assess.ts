@@ -149,7 +149,8 @@ function leaderOf(view: DatabaseView): KnownLeader | undefined {
     };
   }
   const row = view.members.find(
-    (one) => one.row?.leader === true && one.row.connected && one.row.model === "clustered",
+    (one) =>
+      one.row?.leader === true && one.row.connected && one.row.model === "clustered" && !view.foreign.includes(one),
   );
   return row === undefined
     ? undefined
