@@ -1,20 +1,40 @@
-/** `ovnha runbook`: every step of a repair, with the real ids and paths, to be followed by hand. */
+/** `ovnha runbook`: every step of a repair, with the real ids and paths, to be followed by hand; or one page to print. */
 import { renderRunbook, runbook } from "@ovnha/operations";
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
 import { addRecoveryOptions, type RecoveryFlags, recoveryFacts } from "../change/recover-facts.ts";
 import type { CommandContext } from "../command.ts";
+import { onePage } from "../page/one-page.ts";
 import { resolveSite } from "../site/site.ts";
-import { exitOfHealth } from "../terminal/exit.ts";
+import { UsageError } from "../terminal/errors.ts";
+import { EXIT, exitOfHealth } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
 
-type Flags = RecoveryFlags & { readonly markdown?: boolean; readonly json?: boolean };
+type Flags = RecoveryFlags & { readonly markdown?: boolean; readonly onePage?: boolean; readonly json?: boolean };
+
+const HELP = `
+Before an outage: ovnha runbook --one-page > runbook.html, and print it from a
+browser. It needs only the site file, and asks no member.`;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   addRecoveryOptions(command)
     .option("--markdown", "print Markdown")
+    .addOption(
+      new Option("--one-page", "print one page of HTML for any outage instead").conflicts([
+        "markdown",
+        "json",
+        "stopped",
+        "db",
+      ]),
+    )
     .option("--json", "print JSON")
+    .addHelpText("after", HELP)
     .action(async (flags: Flags) => {
       const site = await resolveSite(flags, terminal);
+      if (flags.onePage === true) {
+        if (site.path === undefined) throw new UsageError("--one-page needs a site file; write one with ovnha init");
+        terminal.out(onePage(site, site.path, Date.now()));
+        return end(EXIT.good);
+      }
       const book = runbook(site, await recoveryFacts(site, flags, terminal), { stopped: flags.stopped });
       if (flags.json === true) printJson(terminal, { runbook: book });
       else terminal.out(renderRunbook(book, flags.markdown === true ? "markdown" : "text"));

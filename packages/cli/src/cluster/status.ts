@@ -1,10 +1,11 @@
-/** `ovnha status`: asks every member, and prints one table for each database. */
+/** `ovnha status`: asks every member, and prints one table for each database, or a page. */
 import { setTimeout as pause } from "node:timers/promises";
-import { type Observation, observe, type Site, siteAround, type Verdict } from "@ovnha/cluster";
+import { type History, type Observation, observe, type Site, siteAround, type Verdict } from "@ovnha/cluster";
 import { operationsUnderWay } from "@ovnha/operations";
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
 import type { CommandContext } from "../command.ts";
 import { printNotices, readNotices } from "../monitor/notices.ts";
+import type { Snapshot } from "../page/status-page.ts";
 import { addSiteOptions, type SiteFlags } from "../site/options.ts";
 import { quoted, resolveSite, siteArguments } from "../site/site.ts";
 import { EXIT, exitOfHealth } from "../terminal/exit.ts";
@@ -17,55 +18,93 @@ import { UsageError } from "../terminal/errors.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
 const STARTS = ["ssh", "pod", "control"] as const;
-type Flags = SiteFlags & { readonly [K in (typeof STARTS)[number]]?: string } & { readonly json?: boolean };
+type Flags = SiteFlags & { readonly [K in (typeof STARTS)[number]]?: string } & {
+  readonly html?: boolean;
+  readonly listen?: string;
+  readonly json?: boolean;
+};
 
 /** A leader that hands over has a successor within this time, in ms. */
 const HANDOVER_MS = 500;
+
+const HELP = `
+Example: ovnha status --html > status.html
+The live page has no password. To see it from elsewhere, use ssh -L.`;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   addSiteOptions(command)
     .option("--ssh <user@host>", "find the members from this one instead")
     .option("--pod <namespace/pod>", "find the members from this pod instead")
     .option("--control <socket>", "find the members from this control socket instead")
+    .addOption(new Option("--html", "print a page that needs no network").conflicts("json"))
+    .addOption(new Option("--listen <address>", "serve that page, live, on an address such as :9477").conflicts("json"))
     .option("--json", "print JSON")
+    .addHelpText("after", HELP)
     .action(async (flags: Flags) => {
-      const start = STARTS.map((name) => (flags[name] === undefined ? "" : ` --${name} ${quoted(flags[name])}`)).join(
-        "",
-      );
+      const start = startArguments(flags);
       if (start !== "" && siteArguments(flags) !== "")
         throw new UsageError(`${start.trim()} and${siteArguments(flags)} both name the members; give one of them`);
       const site =
         start === "" ? await resolveSite(flags, terminal) : await siteAround(flags, { signal: terminal.signal });
-      const { observation, verdict } = await sample(site, flags, terminal);
-      const [operations, notices] = await Promise.all([
-        operationsUnderWay(site),
-        readNotices(site, observation, flags),
-      ]);
-      const code = exitOfHealth(verdict.health);
-      end(code);
+      let last: Sample | undefined;
+      const takeSnapshot = async (): Promise<Snapshot> => {
+        last = await sample(site, flags, terminal, last);
+        const { observation, verdict } = last;
+        const commands = exitOfHealth(verdict.health) === EXIT.good ? [] : nextCommands(flags);
+        const [operations, notices] = await Promise.all([
+          operationsUnderWay(site),
+          readNotices(site, observation, flags),
+        ]);
+        return { source: site.source, observation, verdict, operations, notices, commands };
+      };
+      if (flags.listen !== undefined) {
+        const { serveStatus } = await import("../page/serve.ts");
+        await serveStatus(takeSnapshot, flags.listen, terminal);
+        return end(EXIT.good);
+      }
+      const snapshot = await takeSnapshot();
+      const { observation, verdict, operations, notices, commands } = snapshot;
+      end(exitOfHealth(verdict.health));
       if (flags.json === true) return printJson(terminal, { observation, verdict, operations, notices });
+      if (flags.html === true) return terminal.out((await import("../page/status-page.ts")).statusPage(snapshot));
       printStatus(terminal, observation, withoutAdvice(verdict, operations));
       if (operations.length > 0) return printUnderWay(terminal, operations);
       printNotices(terminal, notices);
-      const next =
-        start === "" ? `doctor${siteArguments(flags)}` : `init site.yaml${start}\n  ovnha doctor --site site.yaml`;
-      if (code !== EXIT.good) terminal.out(`\nWhat to do:\n  ovnha ${next}\n`);
+      if (commands.length > 0) terminal.out(`\nWhat to do:\n${commands.map((text) => `  ${text}\n`).join("")}`);
     });
 }
 
-/** Before it reports a problem, it asks a second time: the problem may have ended, and the logs may show its cause. */
-async function sample(
-  site: Site,
-  flags: Flags,
-  terminal: Terminal,
-  previous?: Observation,
-): Promise<{ observation: Observation; verdict: Verdict }> {
+function startArguments(flags: Flags): string {
+  return STARTS.map((name) => (flags[name] === undefined ? "" : ` --${name} ${quoted(flags[name])}`)).join("");
+}
+
+function nextCommands(flags: Flags): string[] {
+  const start = startArguments(flags);
+  if (start === "") return [`ovnha doctor${siteArguments(flags)}`];
+  return [`ovnha init site.yaml${start}`, "ovnha doctor --site site.yaml"];
+}
+
+type Sample = { readonly observation: Observation; readonly verdict: Verdict; readonly history: History };
+
+/**
+ * Before it reports a new problem, it asks a second time: the problem may have ended, and the logs may show its cause. The two
+ * count as one sample.
+ */
+async function sample(site: Site, flags: Flags, terminal: Terminal, last: Sample | undefined): Promise<Sample> {
   const { signal, environment } = terminal;
-  const extras = previous === undefined ? GLANCE.extras : ([...GLANCE.extras, "log"] as const);
-  const observation = await observe(site, { ...GLANCE, extras, previous, databases: flags.db, signal });
-  const { verdict } = await trackSite(site, environment, undefined, observation);
-  const isAlarm = verdict.databases.some(({ health }) => health === "warning" || health === "critical");
-  if (!isAlarm || previous !== undefined) return { observation, verdict };
+  const ask = async (before: Sample | undefined): Promise<Sample> => {
+    const extras = isAlarm(before) ? ([...GLANCE.extras, "log"] as const) : GLANCE.extras;
+    const previous = before?.observation;
+    const observation = await observe(site, { ...GLANCE, extras, previous, databases: flags.db, signal });
+    const { verdict, history } = await trackSite(site, environment, last?.history, observation);
+    return { observation, verdict, history };
+  };
+  const first = await ask(last);
+  if (!isAlarm(first) || isAlarm(last)) return first;
   await pause(HANDOVER_MS, undefined, { signal }).catch(() => {});
-  return sample(site, flags, terminal, observation);
+  return ask(first);
+}
+
+function isAlarm(seen: Sample | undefined): boolean {
+  return seen?.verdict.databases.some(({ health }) => health === "warning" || health === "critical") === true;
 }

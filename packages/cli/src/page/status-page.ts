@@ -1,0 +1,65 @@
+/** The page of `ovnha status --html`: the verdict and the next command first, and then each database. */
+import { type DatabaseVerdict, type Observation, type Verdict, weightOf } from "@ovnha/cluster/core";
+import type { UnderWay } from "@ovnha/operations";
+import { htmlPage } from "@ovnha/simulator/core";
+import { withoutAdvice } from "../cluster/hold.ts";
+import { HEALTH_WORDS, headline } from "../cluster/render.ts";
+import type { Notice } from "../monitor/notices.ts";
+import { databaseSection } from "./database.ts";
+import { LIVE_SCRIPT } from "./live-script.ts";
+import { type Markup, markup, timeOf } from "./markup.ts";
+import { STATUS_STYLE } from "./status-style.ts";
+
+export type Snapshot = {
+  /** The site file, or how the members were found. */
+  readonly source: string;
+  readonly observation: Observation;
+  readonly verdict: Verdict;
+  readonly operations: readonly UnderWay[];
+  readonly notices: readonly Notice[];
+  /** What to type next. Empty if nothing is wrong. */
+  readonly commands: readonly string[];
+};
+
+/** The state of a page that is served: the age of its snapshot, and why there is no newer one. */
+export type Freshness = { readonly ageMs: number; readonly failure?: string | undefined };
+
+/** Returns the page. With `live`, it has a script that keeps it current. */
+export function statusPage(snapshot: Snapshot, live?: Freshness): string {
+  const { source, observation, verdict, operations, notices } = snapshot;
+  const { databases } = withoutAdvice(verdict, operations);
+  const worstFirst = databases.toSorted(
+    (a, b) => Number(b.health === verdict.health) - Number(a.health === verdict.health),
+  );
+  const sections = worstFirst.map((judged) => {
+    const seen = observation.databases.find(({ database }) => database === judged.database);
+    return seen && databaseSection(seen, judged, observation.endedMs);
+  });
+  const body = markup`${live && markup`<p id="stale" role="alert" hidden data-age="${Math.round(live.ageMs)}" data-failure="${live.failure}"></p>`}
+<main><header><h1>OVN databases</h1>
+<p class="faint"><time>${timeOf(observation.endedMs)}</time>, ${live ? "updated every few seconds" : "a snapshot that does not update"}. ${source}</p>
+<div>${databases.map(verdictLine)}</div><div>${nextStep(snapshot)}</div>
+<div>${operations.length === 0 && notices.map(noticeCard)}</div></header>
+${sections}</main>`;
+  const title = `${HEALTH_WORDS[verdict.health]}: OVN databases`;
+  return htmlPage({ title, style: STATUS_STYLE, body: body.text, script: live && LIVE_SCRIPT });
+}
+
+function verdictLine(judged: DatabaseVerdict): Markup {
+  const { database, health, findings } = judged;
+  const titles = [...new Set(findings.filter((finding) => weightOf(finding) !== "info").map(({ title }) => title))];
+  const more = titles.length > 1 && markup` <span class="more">and ${titles.length - 1} more</span>`;
+  return markup`<p class="verdict ${health}"><b>${HEALTH_WORDS[health]}</b> <a href="#${database}">${database}</a> ${titles.length > 0 && markup`<strong>${titles[0]}${more}</strong>`}<span>${headline(judged)}</span></p>`;
+}
+
+function noticeCard({ text, remedy, command }: Notice): Markup {
+  return markup`<article class="warning"><h3>${text}</h3><p>→ ${remedy}</p><code>${command}</code></article>`;
+}
+
+function nextStep({ operations, commands }: Snapshot): Markup {
+  if (operations.length > 0)
+    return markup`<div class="next"><h2>Change nothing now</h2>${operations.map(({ text, remedy }) => markup`<p>${text}</p><p>→ ${remedy}</p>`)}</div>`;
+  if (commands.length === 0) return markup``;
+  return markup`<div class="next"><h2>What to do</h2>${commands.map((command) => markup`<code>${command}</code>`)}
+<p class="faint">This changes nothing in the cluster. It looks closer, and names the repair.</p></div>`;
+}
