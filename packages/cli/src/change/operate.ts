@@ -16,7 +16,7 @@ export type ChangeFlags = SiteFlags & ConfirmFlags & { readonly json?: boolean }
 
 /** Adds the options that all changing commands have. */
 export function addChangeOptions(command: Command): Command {
-  return addConfirmOptions(addSiteOptions(command)).option("--json", "print JSON");
+  return addConfirmOptions(addSiteOptions(command, "change")).option("--json", "print JSON");
 }
 
 /** Returns the exit code: 0 done, 1 refused or declined, 3 stopped before the end. */

@@ -9,11 +9,12 @@ export type SiteFlags = {
   readonly db?: readonly string[];
 };
 
-/** Adds the options of {@link SiteFlags}. */
-export function addSiteOptions(command: Command): Command {
-  return command
-    .option("--site <file>", "the site file, which describes the cluster")
-    .option("--nb <remotes>", "client addresses of the Northbound servers instead")
-    .option("--sb <remotes>", "client addresses of the Southbound servers instead")
-    .option("--db <names...>", "only these databases: nb, sb or a schema's name");
+/** Adds the options of {@link SiteFlags}. Client addresses are enough to observe a cluster, but not to change it. */
+export function addSiteOptions(command: Command, purpose: "observe" | "change" = "observe"): Command {
+  command.option("--site <file>", "the site file, which describes the cluster");
+  if (purpose === "observe")
+    command
+      .option("--nb <remotes>", "client addresses of the Northbound servers instead")
+      .option("--sb <remotes>", "client addresses of the Southbound servers instead");
+  return command.option("--db <names...>", "only these databases: nb, sb or a schema's name");
 }
