@@ -16,7 +16,7 @@ export type Target = NonNullable<ReturnType<Reach["targets"]["get"]>>[number];
 
 /** For one question to a server. A command over ssh or in a pod gets twice as long. */
 export const ASK_MS = 5_000;
-/** Enough for the names of more than 20,000 chassis. */
+/** Enough for the names of 20,000 chassis. */
 const REPLY_BYTES_MAX = 32 * 1024 * 1024;
 
 export function reachOf(site: Site, parent: AbortSignal): Reach {
