@@ -11,8 +11,11 @@ catalog:
   "@types/node": 20.19.43
   cli-table3: ^0.6.5
   commander: ^14.0.3
+  dockerfile-utils: 0.16.3
   fast-check: 4.10.2
   jsonrpc-lite: ^2.2.0
+  # Version 5 needs Node.js 22.
+  kubernetes-models: 4.5.0
   log-update: ^6.1.0
   picocolors: ^1.1.1
   prom-client: ^15.1.3

@@ -13,7 +13,7 @@ const FILE_S = 240;
  * could fail them. `npm test` has a short version of each.
  */
 const LEFT_OUT =
-  /\/(recover-killed|kube-ovn|resize|live|cluster-once|mixed-faults|outage-tcp|outage-tls|twin)\.long\.test\.ts$/;
+  /\/(recover-killed|kube-ovn|deploy\/commands|resize|live|cluster-once|mixed-faults|outage-tcp|outage-tls|twin)\.long\.test\.ts$/;
 
 const [reports] = process.argv.slice(2);
 const git = (...args) => execFileSync("git", args, { encoding: "utf8" }).trim();

@@ -1,17 +1,14 @@
 /** The examples for cron, systemd and Kubernetes: they parse, and every command in them exists. */
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { parseSite } from "@ovnha/cluster";
+import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { describe, expect, test } from "vitest";
-import { parseAllDocuments } from "yaml";
 import { createProgram } from "../src/program.ts";
+import { commandLines, DEPLOY, linesOf, MANIFESTS, PATCH, podsOf, SERVICES, text } from "./deploy/files.ts";
 import { fakeTerminal } from "./support/terminal.ts";
 
-const folder = fileURLToPath(new URL("../deploy/", import.meta.url));
-const text = (name: string): string => readFileSync(join(folder, name), "utf8");
 const nothing = (): void => {};
 
 /** What is wrong with a command line, without running it. */
@@ -29,25 +26,9 @@ async function complaint(args: readonly string[]): Promise<string | undefined> {
   }
 }
 
-/** Every `ovnha …` of a line of shell. */
-function commandLines(line: string): string[][] {
-  return line
-    .split(/&&|;|\|/)
-    .map((part) => part.trim().split(/\s+/))
-    .filter(([command]) => command?.endsWith("ovnha") === true)
-    .map(([_command, ...args]) => args);
-}
-
 async function check(lines: readonly (readonly string[])[]): Promise<void> {
   for (const args of lines) expect({ args, complaint: await complaint(args) }).toEqual({ args, complaint: undefined });
 }
-
-type Container = {
-  readonly command: string[];
-  readonly args: string[];
-  readonly env?: { name: string }[];
-  readonly volumeMounts: { name: string }[];
-};
 
 describe("examples of deployment", () => {
   test("the check finds what is wrong", async () => {
@@ -86,8 +67,7 @@ describe("examples of deployment", () => {
     await check(commandLines(command));
   });
 
-  const services = readdirSync(folder).filter((name) => name.endsWith(".service"));
-  test.each(services)("%s: commands that exist", async (name) => {
+  test.each(SERVICES)("%s: commands that exist", async (name) => {
     const lines = text(name).split("\n");
     const starts = lines.filter((line) => line.startsWith("ExecStart=")).map((line) => line.slice("ExecStart=".length));
     expect(starts.length).toBeGreaterThan(0);
@@ -97,43 +77,42 @@ describe("examples of deployment", () => {
       expect(line).toMatch(/^(\[\w+\]|\w+=.*)$/);
   });
 
-  test.each(readdirSync(folder).filter((name) => name.endsWith(".timer")))("%s belongs to a service", (name) => {
+  test.each(readdirSync(DEPLOY).filter((name) => name.endsWith(".timer")))("%s belongs to a service", (name) => {
     expect(text(name)).toMatch(/^OnCalendar=\S/m);
-    expect(services).toContain(name.replace(".timer", ".service"));
+    expect(SERVICES).toContain(name.replace(".timer", ".service"));
   });
 
-  test("systemd accepts the units", ({ skip }) => {
+  test("systemd accepts the units", ({ skip, onTestFinished }) => {
     if (spawnSync("systemd-analyze", ["--version"]).status !== 0) skip("systemd-analyze is not installed");
-    const copies = mkdtempSync(join(tmpdir(), "ovnha-units-"));
+    const copies = temporaryFolder();
+    onTestFinished(() => removeFolder(copies));
     // It looks for the program, which is not installed here.
-    for (const name of readdirSync(folder).filter((each) => /\.(service|timer)$/.test(each)))
+    for (const name of readdirSync(DEPLOY).filter((each) => /\.(service|timer)$/.test(each)))
       writeFileSync(join(copies, name), text(name).replaceAll("/usr/local/bin/ovnha", "/bin/true"));
-    for (const name of readdirSync(copies)) {
-      const { stderr } = spawnSync("systemd-analyze", ["verify", "--man=no", join(copies, name)], { encoding: "utf8" });
-      expect(stderr.split("\n").filter((line) => line.includes(name.replace(/\..*/, "")))).toEqual([]);
-    }
+    const units = readdirSync(copies).map((name) => join(copies, name));
+    const { stderr } = spawnSync("systemd-analyze", ["verify", "--man=no", ...units], { encoding: "utf8" });
+    expect(stderr.split("\n").filter((line) => line.includes("ovnha-"))).toEqual([]);
   });
 
-  test("Kubernetes: a claim, and a job that rotates only after a backup, with commands that exist", async () => {
-    const documents = parseAllDocuments(text("cronjob.yaml"));
-    expect(documents.flatMap((document) => ("errors" in document ? document.errors : []))).toEqual([]);
-    // biome-ignore lint/suspicious/noExplicitAny: a document of Kubernetes
-    const [claim, job] = documents.map((document) => (document as { toJS(): any }).toJS());
-    expect([claim.kind, job.apiVersion, job.kind]).toEqual(["PersistentVolumeClaim", "batch/v1", "CronJob"]);
-    expect(job.spec.schedule).toMatch(/^\d+ \d+ \* \* \*$/);
-    const pod = job.spec.jobTemplate.spec.template.spec;
-    const containers = [...pod.initContainers, ...pod.containers] as Container[];
-    expect(containers.map(({ args }) => args[1])).toEqual(["take", "rotate"]);
-    for (const { command, args, volumeMounts } of containers) {
-      expect(command).toEqual(["ovnha"]);
-      expect(args.every((arg) => typeof arg === "string")).toBe(true);
-      const volumes = (pod.volumes as { name: string }[]).map(({ name }) => name);
-      expect(volumes).toEqual(expect.arrayContaining(volumeMounts.map(({ name }) => name)));
-    }
-    await check(containers.map(({ args }) => args));
-    expect(containers[0]?.env?.map(({ name }) => name)).toEqual(["OVN_NB_DB", "OVN_SB_DB"]);
-    expect(pod.volumes[0].persistentVolumeClaim.claimName).toBe(claim.metadata.name);
-    const patch = parseAllDocuments(text("kube-ovn-check-dirs.yaml"))[0] as { toJS(): typeof job };
-    await check([patch.toJS().spec.template.spec.initContainers[0].args]);
+  test("Kubernetes: commands that exist, and a rotation only after a backup", async () => {
+    await check([...MANIFESTS, PATCH].flatMap(linesOf));
+    const [{ initContainers = [], containers = [] } = {}] = podsOf("backup.yaml");
+    expect([initContainers, containers].map((list) => list.map(({ args }) => args?.[1]))).toEqual([
+      ["take"],
+      ["rotate"],
+    ]);
+  });
+
+  test("INSTALL.md names commands, files and units that exist", async () => {
+    const guide = text("../INSTALL.md");
+    const lines = [...guide.matchAll(/^```sh\n(.*?)^```/gms)].flatMap(([, block = ""]) => block.split("\n"));
+    expect(lines.flatMap(commandLines).map(([name]) => name)).toEqual(["init", "status", "backup", "init", "status"]);
+    await check(lines.flatMap(commandLines));
+    const files = [...guide.matchAll(/deploy\/([\w/.-]+\w)/g)].map(([, name = ""]) => name);
+    const units = lines
+      .filter((line) => line.startsWith("systemctl"))
+      .flatMap((line) => line.match(/ovnha-\S+/g) ?? []);
+    const named = [...files, ...units.map((unit) => (unit.includes(".") ? unit : `${unit}.service`))];
+    expect(new Set(named.filter((name) => !existsSync(join(DEPLOY, name))))).toEqual(new Set(["kubernetes/site.yaml"]));
   });
 });

@@ -132,9 +132,10 @@ esac`;
     writeFileSync(kubectl, script, { mode: 0o700 });
     const setReady = (status: string): void => {
       const web = { metadata: { name: "web" }, status: { phase: "Running", conditions: [{ type: "Ready", status }] } };
+      const own = { metadata: { name: "ovnha-gate-6d5f-x2x7k" }, status: { phase: "Running" } };
       writeFileSync(
         `${kubectl}.json`,
-        JSON.stringify({ items: [web, { metadata: { name: "job" }, status: { phase: "Succeeded" } }] }),
+        JSON.stringify({ items: [web, own, { metadata: { name: "job" }, status: { phase: "Succeeded" } }] }),
       );
     };
     for (const name of ["m1", "m2"]) utimesSync(`${lab.server(name).run}.ctl`, 0, 0);

@@ -5,6 +5,8 @@ import type { Site } from "@ovnha/cluster/core";
 import { parsePods, type Pod } from "../pods.ts";
 
 const KUBECTL_MS = 15_000;
+/** The pod of `drain-gate.yaml` is ready only while the gate is open, so the gate must not wait for it. */
+const GATE_POD = "ovnha-gate-";
 
 /** All pods of a node, or those with some labels in the namespace of the site. */
 type Which = { readonly node: string } | { readonly selector: string };
@@ -28,7 +30,9 @@ export async function unreadyPods(site: Site, here: Host, of: Which): Promise<st
   const pods = await listPods(site, here, of);
   if (typeof pods === "string") return [pods];
   if (pods.length === 0) return [`there is no pod ${textOf(of)}`];
-  return pods.filter(({ isReady }) => !isReady).map(({ name }) => `pod ${name} ${textOf(of)} is not ready`);
+  return pods
+    .filter(({ name, isReady }) => !isReady && !name.startsWith(GATE_POD))
+    .map(({ name }) => `pod ${name} ${textOf(of)} is not ready`);
 }
 
 function textOf(of: Which): string {

@@ -1,0 +1,73 @@
+# A backup of both databases every night. It uses the client ports, and needs no rights in Kubernetes.
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: { name: ovn-backups, namespace: kube-system }
+spec:
+  # Choose a storageClassName whose volumes work without the network of the pods.
+  accessModes: [ReadWriteOnce]
+  resources:
+    requests: { storage: 20Gi }
+---
+apiVersion: batch/v1
+kind: CronJob
+metadata: { name: ovnha-backup, namespace: kube-system }
+spec:
+  schedule: "17 2 * * *"
+  # Two at a time would only compete for the disk.
+  concurrencyPolicy: Forbid
+  startingDeadlineSeconds: 3600
+  successfulJobsHistoryLimit: 3
+  failedJobsHistoryLimit: 7
+  jobTemplate:
+    spec:
+      backoffLimit: 2
+      activeDeadlineSeconds: 3600
+      template:
+        spec:
+          restartPolicy: Never
+          automountServiceAccountToken: false
+          hostNetwork: true
+          tolerations:
+            - { operator: Exists, effect: NoSchedule, key: node-role.kubernetes.io/control-plane }
+          affinity:
+            # The exporter has mounted the volume, to report the age of the last backup.
+            podAffinity:
+              requiredDuringSchedulingIgnoredDuringExecution:
+                - topologyKey: kubernetes.io/hostname
+                  labelSelector:
+                    matchLabels: { app: ovnha }
+          securityContext:
+            runAsNonRoot: true
+            runAsUser: 1000
+            runAsGroup: 1000
+            fsGroup: 1000
+            seccompProfile: { type: RuntimeDefault }
+          # The containers run one after the other; rotation begins when a new backup is whole, and only then.
+          initContainers:
+            - name: take
+              image: registry.example/ovnha:0.1.0
+              args: [backup, take, --gzip]
+              resources: &resources
+                requests: { cpu: 100m, memory: 256Mi }
+                limits: { memory: 1Gi }
+              securityContext: &locked
+                readOnlyRootFilesystem: true
+                allowPrivilegeEscalation: false
+                capabilities: { drop: [ALL] }
+              volumeMounts: &mounts
+                - { name: site, mountPath: /etc/ovnha, readOnly: true }
+                - { name: tls, mountPath: /var/run/tls, readOnly: true }
+                - { name: backups, mountPath: /var/backups/ovn }
+                - { name: scratch, mountPath: /tmp }
+          containers:
+            - name: rotate
+              image: registry.example/ovnha:0.1.0
+              args: [backup, rotate, --keep, "daily=7,weekly=4,monthly=12", --yes]
+              resources: *resources
+              securityContext: *locked
+              volumeMounts: *mounts
+          volumes:
+            - { name: site, configMap: { name: ovnha } }
+            - { name: tls, secret: { secretName: kube-ovn-tls, optional: true } }
+            - { name: backups, persistentVolumeClaim: { claimName: ovn-backups } }
+            - { name: scratch, emptyDir: { sizeLimit: 4Gi } }

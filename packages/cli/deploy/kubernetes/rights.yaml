@@ -1,0 +1,37 @@
+# What the exporter, the gate and a keeper that only proposes need: to find the database pods, and to run commands in them.
+apiVersion: v1
+kind: ServiceAccount
+metadata: { name: ovnha, namespace: kube-system }
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata: { name: ovnha, namespace: kube-system }
+rules:
+  - { apiGroups: [""], resources: [pods], verbs: [get, list] }
+  # "get" is for kubectl exec over WebSockets.
+  - { apiGroups: [""], resources: [pods/exec], verbs: [get, create] }
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata: { name: ovnha, namespace: kube-system }
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: ovnha }
+subjects: [{ kind: ServiceAccount, name: ovnha, namespace: kube-system }]
+---
+# A role cannot select pods by a part of their name, and kube-system also has etcd and the API server. Needs Kubernetes 1.30.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata: { name: ovnha-pods }
+spec:
+  matchConstraints:
+    resourceRules:
+      - { apiGroups: [""], apiVersions: [v1], operations: [CONNECT, DELETE], resources: [pods, pods/exec] }
+  matchConditions:
+    - { name: ovnha, expression: "request.userInfo.username == 'system:serviceaccount:kube-system:ovnha'" }
+  validations:
+    - expression: "request.name.startsWith('ovn-central-')"
+      message: ovnha may use only the pods of ovn-central
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata: { name: ovnha-pods }
+spec: { policyName: ovnha-pods, validationActions: [Deny] }

@@ -1,0 +1,167 @@
+/** The manifests on a real API server, without nodes. Needs etcd, kube-apiserver, kube-controller-manager and kubectl on `PATH`. */
+import { type ChildProcess, spawnSync } from "node:child_process";
+import { generateKeyPairSync } from "node:crypto";
+import { once } from "node:events";
+import { cpSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { parseSite } from "@ovnha/cluster";
+import { freePort, removeFolder, startProcess, temporaryFolder, waitFor } from "@ovnha/testkit";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { DEPLOY, PATCH, text } from "./files.ts";
+
+const PROGRAMS = ["etcd", "kube-apiserver", "kube-controller-manager", "kubectl"];
+const isInstalled = PROGRAMS.every((name) => spawnSync("sh", ["-c", `command -v ${name}`]).status === 0);
+const AS_OVNHA = "--as=system:serviceaccount:kube-system:ovnha";
+
+describe.skipIf(!isInstalled).sequential("on an API server", { timeout: 120_000 }, () => {
+  let folder: string;
+  const children: ChildProcess[] = [];
+  const inside = (name: string): string => join(folder, name);
+
+  /** Returns the exit code and all output. */
+  function kubectl(line: string, input?: object): string {
+    const args = [`--kubeconfig=${inside("config")}`, `--cache-dir=${inside("cache")}`, ...line.split(" ")];
+    const options = { cwd: inside("kubernetes"), input: JSON.stringify(input), timeout: 60_000 };
+    const { status, stdout, stderr } = spawnSync("kubectl", args, options);
+    return `${status} ${stdout}${stderr}`;
+  }
+  const must = (line: string, input?: object): void => expect(kubectl(line, input)).toMatch(/^0 (?!.*Warning)/s);
+  /** Policies and budgets take effect after a moment. */
+  const soon = (ask: () => string, answer: RegExp): Promise<unknown> =>
+    waitFor(() => expect(ask()).toMatch(answer) ?? true, { what: `${answer}` });
+
+  function setReady(name: string, isReady: boolean): void {
+    const status = { phase: "Running", conditions: [{ type: "Ready", status: isReady ? "True" : "False" }] };
+    must(`patch pod ${name} --subresource=status --type=merge --patch=${JSON.stringify({ status })}`);
+  }
+
+  function addPod(app: string, node: string): void {
+    const name = `${app}-${node}`;
+    const spec = { nodeName: node, serviceAccountName: "ovnha", containers: [{ name: app, image: "none" }] };
+    const metadata = { name, labels: { app } };
+    must("create -f -", {
+      apiVersion: "v1",
+      kind: "Pod",
+      metadata,
+      spec: { ...spec, terminationGracePeriodSeconds: 0 },
+    });
+    setReady(name, true);
+  }
+
+  beforeAll(async () => {
+    folder = temporaryFolder();
+    cpSync(join(DEPLOY, "kubernetes"), inside("kubernetes"), { recursive: true });
+    writeFileSync(inside("kubernetes/site.yaml"), text("site-kube-ovn.yaml"));
+    const [etcd, peers, port] = [await freePort(), await freePort(), await freePort()];
+    const { privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
+    writeFileSync(inside("key"), privateKey.export({ type: "pkcs8", format: "pem" }));
+    const token = crypto.randomUUID();
+    writeFileSync(inside("tokens"), `${token},admin,1,system:masters\n`);
+    const config = {
+      clusters: [{ name: "c", cluster: { server: `https://127.0.0.1:${port}`, "insecure-skip-tls-verify": true } }],
+      users: [{ name: "u", user: { token } }],
+      contexts: [{ name: "c", context: { cluster: "c", user: "u", namespace: "kube-system" } }],
+      "current-context": "c",
+    };
+    writeFileSync(inside("config"), JSON.stringify(config));
+    const start = (program: string, options: Record<string, unknown>): void => {
+      const args = Object.entries(options).map(([name, value]) => `--${name}=${value}`);
+      children.push(startProcess(program, args, inside(`${program}.log`)));
+    };
+    const url = `http://127.0.0.1:${etcd}`;
+    start("etcd", {
+      "data-dir": inside("etcd"),
+      "listen-client-urls": url,
+      "advertise-client-urls": url,
+      "listen-peer-urls": `http://127.0.0.1:${peers}`,
+    });
+    start("kube-apiserver", {
+      "etcd-servers": url,
+      "bind-address": "127.0.0.1",
+      "advertise-address": "192.0.2.1",
+      "secure-port": port,
+      "cert-dir": inside("certificates"),
+      "token-auth-file": inside("tokens"),
+      "authorization-mode": "RBAC",
+      "service-account-issuer": "https://kubernetes.default.svc",
+      "service-account-key-file": inside("key"),
+      "service-account-signing-key-file": inside("key"),
+    });
+    await soon(() => kubectl("get --raw=/readyz"), /^0 ok/);
+    start("kube-controller-manager", {
+      kubeconfig: inside("config"),
+      controllers: "disruption",
+      "leader-elect": false,
+      "secure-port": 0,
+    });
+    must("apply --kustomize .");
+    for (const name of ["master-1", "master-2", "master-3"]) {
+      must("create -f -", {
+        apiVersion: "v1",
+        kind: "Node",
+        metadata: { name, labels: { "kube-ovn/role": "master", a: "b" } },
+      });
+      addPod("ovn-central", name);
+    }
+    addPod("etcd", "master-1");
+  }, 180_000);
+
+  afterAll(async () => {
+    for (const child of children) if (child.kill("SIGKILL")) await once(child, "exit");
+    removeFolder(folder);
+  });
+
+  test("at first, ovnha can run commands in the database pods, and nothing else", async () => {
+    await soon(() => kubectl(`${AS_OVNHA} exec etcd-master-1 -- true`), /only the pods of ovn-central/);
+    // The request was allowed, and went as far as it can without a kubelet.
+    expect(kubectl(`${AS_OVNHA} exec ovn-central-master-1 -- true`)).toMatch(/no preferred addresses/);
+    must(`${AS_OVNHA} get pods --selector=app=ovn-central --field-selector=spec.nodeName=master-1`);
+    for (const right of ["delete pods", "create pods", "get secrets", "patch nodes", "list pods --all-namespaces"])
+      expect(kubectl(`${AS_OVNHA} auth can-i --quiet ${right}`), right).toMatch(/^1 /);
+  });
+
+  test("with keeper-rights.yaml, it can run the commands of the profile for one member, and no others", async () => {
+    must("apply --filename keeper-rights.yaml");
+    await soon(() => kubectl(`${AS_OVNHA} cordon master-1 --dry-run=server`), /only the label/);
+    for (const line of ["label node master-1 a-", "label node master-1 c=d", "annotate node master-1 c=d"])
+      expect(kubectl(`${AS_OVNHA} ${line}`)).toMatch(/only the label/);
+    expect(kubectl(`${AS_OVNHA} delete pod etcd-master-1`)).toMatch(/only the pods of ovn-central/);
+    expect(kubectl(`${AS_OVNHA} scale deployment ovnha --replicas=0`)).toMatch(/is forbidden/);
+    const { stop = [], start = [] } = parseSite(text("site-kube-ovn.yaml"), "site").members[0]?.databases.nb ?? {};
+    for (const [, ...args] of [...stop, ...start])
+      must(`${AS_OVNHA} ${args.join(" ").replace("{namespace}", "kube-system")}`);
+    expect(kubectl("get pod ovn-central-master-1")).toMatch(/NotFound/);
+    addPod("ovn-central", "master-1");
+  });
+
+  test("with drain-gate.yaml, one member is evicted while the gate is open, and none while it is shut", async () => {
+    must("apply --filename drain-gate.yaml");
+    await soon(() => kubectl(`${AS_OVNHA} get pods --all-namespaces --field-selector=spec.nodeName=master-1`), /^0 /);
+    const evict = (name: string): string =>
+      kubectl(`create --raw=/api/v1/namespaces/kube-system/pods/${name}/eviction -f -`, {
+        apiVersion: "policy/v1",
+        kind: "Eviction",
+        metadata: { name },
+      });
+    const healthy = (): string => kubectl("get pdb ovnha-gate --output=jsonpath={.status.currentHealthy}");
+    addPod("ovnha-gate", "worker");
+    await soon(healthy, /^0 4/);
+    setReady("ovnha-gate-worker", false);
+    await soon(healthy, /^0 3/);
+    expect(evict("ovn-central-master-1")).toMatch(/disruption budget/);
+    setReady("ovnha-gate-worker", true);
+    await soon(healthy, /^0 4/);
+    expect(evict("ovn-central-master-1")).toMatch(/^0 /);
+    expect(evict("ovn-central-master-2")).toMatch(/disruption budget/);
+    // The pod of the gate must not block the drain of its own node.
+    setReady("ovnha-gate-worker", false);
+    expect(evict("ovnha-gate-worker")).toMatch(/^0 /);
+  });
+
+  test("the patch fits a Deployment with the volumes of ovn-central", () => {
+    must("create deployment ovn-central --image=none");
+    const volumes = ["host-config-ovn", "host-run-ovn"].map((name) => ({ name, hostPath: { path: `/${name}` } }));
+    must(`patch deployment ovn-central --patch=${JSON.stringify({ spec: { template: { spec: { volumes } } } })}`);
+    must(`patch deployment ovn-central --patch-file ${PATCH}`);
+  });
+});

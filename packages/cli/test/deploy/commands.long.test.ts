@@ -1,0 +1,154 @@
+/** Runs every command line of `deploy/` on real servers, and compares the calls of kubectl with the roles. */
+import { chmodSync, mkdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { realOvs, runCommand, waitFor } from "@ovnha/testkit";
+import { type KubeOvn, startKubeOvn } from "@ovnha/testkit/kube-ovn";
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { runOvnha } from "../../src/program.ts";
+import { fakeTerminal } from "../support/terminal.ts";
+import { containersOf, linesOf, PATCH, rightsIn, SERVICES } from "./files.ts";
+
+/** What kubectl needs for a call. `api-server.long.test.ts` compares the roles with a real API server. */
+function needsOf(call: string): string[] {
+  if (/^get pods --all-namespaces /.test(call)) return ["list pods everywhere"];
+  if (/^label node \S+ kube-ovn\/role[-=]/.test(call)) return ["get nodes everywhere", "patch nodes everywhere"];
+  if (/^--namespace=kube-system get pods --selector=/.test(call)) return ["list pods"];
+  if (/^--namespace=kube-system exec (--stdin )?ovn-central-/.test(call))
+    return ["get pods", "get pods/exec", "create pods/exec"];
+  if (/^delete pod --namespace=kube-system --selector=app=ovn-central /.test(call))
+    return ["list pods", "delete pods", "watch pods"];
+  return [`unknown call: ${call}`];
+}
+
+describe.skipIf(realOvs() === "skip").sequential("the command lines of deploy/", { timeout: 200_000 }, () => {
+  let kube: KubeOvn | undefined;
+  const inside = (...names: string[]): string => join(kube?.folder ?? "", ...names);
+  let versions = 0;
+
+  /** Writes the site file as the kubelet writes a ConfigMap: behind two links, in a folder that all can write to. */
+  function mountSite(hasSsh: boolean, keeper: object = {}): void {
+    const { members, ...site } = JSON.parse(readFileSync(inside("site.yaml"), "utf8"));
+    const reached = members.map((member: object) => (hasSsh ? member : { ...member, ssh: undefined }));
+    const folder = inside("config", `..${++versions}`);
+    mkdirSync(folder, { recursive: true });
+    chmodSync(inside("config"), 0o2777);
+    const content = JSON.stringify({ ...site, members: reached, backups: inside("backups"), keeper });
+    writeFileSync(join(folder, "site.yaml"), content, { mode: 0o644 });
+    symlinkSync(`..${versions}`, inside("config", "..new"));
+    renameSync(inside("config", "..new"), inside("config", "..data"));
+    if (versions === 1) symlinkSync("..data/site.yaml", inside("config", "site.yaml"));
+  }
+
+  function start(args: readonly string[]) {
+    const environment = { OVNHA_SITE: inside("config", "site.yaml"), XDG_STATE_HOME: inside("state") };
+    const terminal = fakeTerminal({ environment });
+    const here = args.map((arg) => arg.replace("0.0.0.0:9476", ":0").replace(/^\/var\/lib\/ovnha/, inside("own")));
+    const code = runOvnha(here, terminal);
+    const output = (): string => terminal.text() + terminal.errors();
+    const printed = (pattern: RegExp): Promise<RegExpExecArray> =>
+      waitFor(() => pattern.exec(output()), { what: `${pattern}`, deadlineMs: 150_000 }).catch(() => {
+        throw new Error(`ovnha ${args.join(" ")} did not print ${pattern}:\n${output()}`);
+      });
+    const stop = async (): Promise<void> => {
+      terminal.abort();
+      await code;
+    };
+    return { code, output, printed, [Symbol.asyncDispose]: stop };
+  }
+
+  async function runFile(name: string): Promise<void> {
+    for (const args of linesOf(name)) {
+      await using running = start(args);
+      if (args[0] === "keep") await running.printed(/ idle: /);
+      else if (args[0] === "metrics") {
+        const [url] = await running.printed(/http:\S+\/metrics/);
+        expect(await (await fetch(url)).text()).toMatch(/^ovn_cluster_health/m);
+        const probe = containersOf("watch.yaml").flatMap(({ livenessProbe }) => livenessProbe?.httpGet?.path ?? []);
+        expect((await fetch(new URL(probe[0] ?? "none", url))).status).toBe(200);
+      } else expect(await running.code, `${args.join(" ")}: ${running.output()}`).toBe(0);
+    }
+  }
+
+  /** The rights that the calls since the start of the test needed. */
+  function needed(): Set<string> {
+    return new Set(readFileSync(inside("calls"), "utf8").split("\n").filter(Boolean).flatMap(needsOf));
+  }
+
+  beforeAll(async () => {
+    kube = await startKubeOvn();
+    if (kube === undefined) return;
+    const kubectl = inside("bin", "kubectl");
+    const record = `printf '%s\\n' "$1 $2 $3 $4 $5" | head -n 1 >>'${inside("calls")}'\nexec`;
+    writeFileSync(kubectl, readFileSync(kubectl, "utf8").replace("exec", record));
+    // A drill needs a row in each database.
+    const nbctl = [`--db=${kube.remote("master1", "nb")}`, "--no-leader-only", "--wait=sb"];
+    await runCommand("ovn-nbctl", [...nbctl, "ls-add", "sw0", "--", "lsp-add", "sw0", "p0"], 120_000);
+    mkdirSync(inside("backups"));
+    mountSite(false);
+    expect(await start(["gate", "--wait"]).code).toBe(0);
+  }, 200_000);
+  beforeEach(({ skip }) => {
+    if (kube === undefined) skip("sshd is not installed");
+    writeFileSync(inside("calls"), "");
+  });
+  afterAll(() => kube?.[Symbol.asyncDispose]());
+
+  test("the backup job needs no kubectl", async () => {
+    await runFile("backup.yaml");
+    expect(needed()).toEqual(new Set());
+  });
+
+  test("exporter and keeper need exactly the rights of rights.yaml", async () => {
+    await runFile("watch.yaml");
+    expect(needed()).toEqual(new Set(rightsIn("rights.yaml")));
+  });
+
+  test("the gate needs exactly those of drain-gate.yaml too", async () => {
+    await runFile("drain-gate.yaml");
+    expect(needed()).toEqual(new Set(rightsIn("rights.yaml", "drain-gate.yaml")));
+  });
+
+  test.for([
+    ["ovnha-check-dirs.service", "/var/lib/ovn"],
+    [PATCH, "/etc/origin/ovn"],
+  ] as const)("%s lets a member start, and refuses it with an empty disk", async ([name, databases], { skip }) => {
+    const disk = inside("disk");
+    await runCommand("cp", ["-r", inside("master1", "ovn"), disk]);
+    const moved = [
+      `--moved=${databases}=${disk}`,
+      `--moved=/var/run/ovn=${disk}`,
+      `--moved=/var/run/openvswitch=${disk}`,
+    ];
+    const check = async (): Promise<string> => {
+      const running = start([...linesOf(name).flat(), ...moved]);
+      return `${await running.code} ${running.output()}`;
+    };
+    try {
+      const first = await check();
+      if (first.includes("REFUSED VOLATILE")) skip("the temporary folder does not survive a reboot");
+      expect(first).toMatch(/^0 .*was remembered\.\n$/s);
+      rmSync(join(disk, "ovnnb_db.db"));
+      expect(await check()).toMatch(/^1 REFUSED WIPED/);
+    } finally {
+      for (const folder of [disk, inside("own")]) rmSync(folder, { recursive: true, force: true });
+    }
+  });
+
+  test.each(["ovnha-backup.cron", ...SERVICES.filter((name) => !name.includes("check-dirs"))])("%s", async (name) => {
+    mountSite(true);
+    // A drill is refused while the cluster is unsettled.
+    if (name.includes("drill")) expect(await start(["gate", "--wait"]).code).toBe(0);
+    await runFile(name);
+  });
+
+  test("a keeper reads its new limits from the ConfigMap, and needs exactly keeper-rights.yaml to repair", async () => {
+    mountSite(true);
+    await using keeper = start([...(linesOf("watch.yaml")[0] ?? []), "--interval=1s"]);
+    await keeper.printed(/the keeper only proposes/);
+    mountSite(true, { may: ["start", "remove-ids", "rejoin"], evidenceSeconds: 5 });
+    await kube?.crash("master3");
+    kube?.wipe("master3");
+    await keeper.printed(/ done: /);
+    expect(needed()).toEqual(new Set(rightsIn("rights.yaml", "keeper-rights.yaml")));
+  });
+});
