@@ -87,24 +87,20 @@ function nextCommands(flags: Flags): string[] {
 type Sample = { readonly observation: Observation; readonly verdict: Verdict; readonly history: History };
 
 /**
- * Before it reports a new problem, it asks a second time: the problem may have ended, and the logs may show its cause. The two
+ * Before it reports a problem, it asks a second time: the problem may have ended, and the logs may show its cause. The two
  * count as one sample.
  */
 async function sample(site: Site, flags: Flags, terminal: Terminal, last: Sample | undefined): Promise<Sample> {
   const { signal, environment } = terminal;
-  const ask = async (before: Sample | undefined): Promise<Sample> => {
-    const extras = isAlarm(before) ? ([...GLANCE.extras, "log"] as const) : GLANCE.extras;
+  const ask = async (before: Sample | undefined, more: readonly "log"[]): Promise<Sample> => {
+    const extras = [...GLANCE.extras, ...more];
     const previous = before?.observation;
     const observation = await observe(site, { ...GLANCE, extras, previous, databases: flags.db, signal });
     const { verdict, history } = await trackSite(site, environment, last?.history, observation);
     return { observation, verdict, history };
   };
-  const first = await ask(last);
-  if (!isAlarm(first) || isAlarm(last)) return first;
+  const first = await ask(last, []);
+  if (!first.verdict.databases.some(({ health }) => health === "warning" || health === "critical")) return first;
   await pause(HANDOVER_MS, undefined, { signal }).catch(() => {});
-  return ask(first);
-}
-
-function isAlarm(seen: Sample | undefined): boolean {
-  return seen?.verdict.databases.some(({ health }) => health === "warning" || health === "critical") === true;
+  return ask(first, ["log"]);
 }

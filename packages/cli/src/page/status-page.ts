@@ -37,7 +37,7 @@ export function statusPage(snapshot: Snapshot, live?: Freshness): string {
   });
   const body = markup`${live && markup`<p id="stale" role="alert" hidden data-age="${Math.round(live.ageMs)}" data-failure="${live.failure}"></p>`}
 <main><header><h1>OVN databases</h1>
-<p class="faint"><time>${timeOf(observation.endedMs)}</time>, ${live ? "updated every few seconds" : "a snapshot that does not update"}. ${source}</p>
+<p class="faint"><time>${timeOf(observation.endedMs)}</time>, ${live ? "updated every few seconds" : "a snapshot that does not update"}. Members from ${source}</p>
 <div>${databases.map(verdictLine)}</div><div>${nextStep(snapshot)}</div>
 <div>${operations.length === 0 && notices.map(noticeCard)}</div></header>
 ${sections}</main>`;

@@ -82,7 +82,7 @@ describe.skipIf(!hasBrowser())("in a browser", { timeout: 120_000 }, () => {
     const terminal = fakeTerminal({ environment: lab.environment });
     const ended = runOvnha(["status", "--site", lab.path, "--listen", ":0"], terminal);
     await browser.open(await servedBy(terminal));
-    await shows("document.title", /^ok/);
+    await shows("document.body.innerText", /3 of 3 members live/);
     await fault(lab, "dead", "m2");
     await shows("document.body.innerText", /WARNING[\s\S]*2 of 3 members live[\s\S]*ovnha doctor --site/);
     if (realOvs() === "present") {
