@@ -48,6 +48,9 @@ catalogs:
     publint:
       specifier: 0.3.25
       version: 0.3.25
+    rolldown:
+      specifier: 1.2.19
+      version: 1.2.19
     tsup:
       specifier: 8.5.1
       version: 8.5.1
@@ -95,6 +98,9 @@ importers:
       publint:
         specifier: 'catalog:'
         version: 0.3.25
+      rolldown:
+        specifier: 'catalog:'
+        version: 1.2.19
       tsup:
         specifier: 'catalog:'
         version: 8.5.1(postcss@8.5.33)(tsx@4.23.15)(typescript@5.9.3)(yaml@2.9.1)

@@ -20,6 +20,8 @@ catalog:
   picocolors: ^1.1.1
   prom-client: ^15.1.3
   publint: 0.3.25
+  # Builds the program. It divides code by what each command uses; tsup divides it by what is imported.
+  rolldown: 1.2.19
   tsup: 8.5.1
   tsx: 4.23.15
   typedoc: 0.28.20

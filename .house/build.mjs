@@ -1,6 +1,6 @@
 // npm run build: builds every public package into its dist folder, with type declarations for import and for require.
 // With --no-dts it leaves the declarations out, which takes seconds instead of minutes.
-import { readdirSync, rmSync } from "node:fs";
+import { existsSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { bin, pnpm, publicPackages, run, setup } from "./setup.mjs";
 
@@ -8,7 +8,9 @@ import { bin, pnpm, publicPackages, run, setup } from "./setup.mjs";
 export function build(...args) {
   for (const cwd of publicPackages()) {
     rmSync(join(cwd, "dist"), { recursive: true, force: true });
-    const status = run(bin("tsup"), ["--silent", ...args], { cwd });
+    const status = existsSync(join(cwd, "rolldown.config.ts"))
+      ? run(bin("rolldown"), ["--config"], { cwd, stdio: ["ignore", "ignore", "inherit"] })
+      : run(bin("tsup"), ["--silent", ...args], { cwd });
     if (status !== 0) return status;
   }
   return 0;
