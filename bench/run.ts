@@ -28,8 +28,8 @@ const LIMITS: Readonly<Record<string, number>> = {
   server: 240,
   alerts: 240,
 };
-/** Needs 20 GB of memory and an hour, so it runs only when it is named. */
-const ON_REQUEST: Readonly<Record<string, number>> = { "restore-1gb": 7_200 };
+/** These need up to 20 GB of memory and an hour, so they run only when they are named. */
+const ON_REQUEST: Readonly<Record<string, number>> = { "restore-1gb": 7_200, "verify-1gb": 3_600 };
 /** What a part gets to stop its servers after its limit. */
 const GRACE_MS = 10_000;
 
@@ -56,9 +56,9 @@ const about = [
 ].join("\n");
 console.log(`${markdown(rows)}\n\n${about}`);
 if (asked.length === 0) record("Every run");
-else if (asked.every((name) => Object.hasOwn(ON_REQUEST, name))) record("On request");
+else if (asked.every((name) => Object.hasOwn(ON_REQUEST, name))) record(`On request: ${asked.join(" ")}`);
 
-/** Replaces one section of RESULTS.md, and keeps the other. */
+/** Replaces one section of RESULTS.md, and keeps the others. */
 function record(title: string): void {
   const path = fileURLToPath(new URL("RESULTS.md", import.meta.url));
   const missed = rows.filter(({ verdict }) => verdict !== "passed").map(({ promise }) => promise);

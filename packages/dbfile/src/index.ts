@@ -4,6 +4,7 @@
 export { DbFile, type DbFileOrPath, openDbFile, type OpenFileOptions, readRecords } from "./file/edge/db-file.ts";
 export { inspect, inspectAppended } from "./inspect/edge/inspect.ts";
 export { replay } from "./replay/edge/replay.ts";
+export { quickCheck } from "./quick-check/edge/quick-check.ts";
 export { history } from "./history/edge/history.ts";
 export { diff, type DiffOptions, type FileDifference } from "./history/edge/history.ts";
 export { lockFileOf, lockState } from "./file/edge/lock.ts";

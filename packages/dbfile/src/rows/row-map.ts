@@ -6,7 +6,7 @@ import { Budget } from "../budget.ts";
 import { DbFileError } from "../error.ts";
 import { finish } from "../scan/slices.ts";
 import { Arena } from "./arena.ts";
-import { readUuidText, uuidText } from "./uuid-bytes.ts";
+import { hashWords, readUuidText, uuidText } from "./uuid-bytes.ts";
 
 const FIRST_SLOTS = 8;
 /** Fewer unused bytes are not worth the work of moving the rest. */
@@ -151,7 +151,7 @@ export class RowMap {
   #find(uuid: Uint32Array): number {
     const mask = this.#index.length - 1;
     let probes = 0;
-    for (let at = hash(uuid) & mask; ; at = (at + 1) & mask) {
+    for (let at = hashWords(uuid, 0, 4) & mask; ; at = (at + 1) & mask) {
       const slot = (this.#index[at] as number) - 1;
       if (slot === -1) return -1;
       // Deleted rows do not count: inserting and deleting one row many times is not an attack.
@@ -179,7 +179,7 @@ export class RowMap {
 
   #insert(slot: number): void {
     const mask = this.#index.length - 1;
-    let at = hash(this.#uuids, slot * 4) & mask;
+    let at = hashWords(this.#uuids, slot * 4, 4) & mask;
     while (this.#index[at] !== 0) at = (at + 1) & mask;
     this.#index[at] = slot + 1;
   }
@@ -235,14 +235,4 @@ export class RowMap {
     }
     old.drop();
   }
-}
-
-/** Row uuids are random, except in a hostile file. */
-function hash(words: Uint32Array, from = 0): number {
-  let mixed = 0;
-  for (let at = from; at < from + 4; at++) {
-    mixed = Math.imul(mixed ^ (words[at] as number), 0x9e3779b1);
-    mixed ^= mixed >>> 15;
-  }
-  return mixed;
 }

@@ -56,3 +56,13 @@ export function uuidText(a: number, b: number, c: number, d: number): string {
 function hex(word: number): string {
   return (word >>> 0).toString(16).padStart(8, "0");
 }
+
+/** Returns a hash of `count` words. Row uuids are random, except in a hostile file. */
+export function hashWords(words: Uint32Array, from: number, count: number): number {
+  let mixed = 0;
+  for (let at = from; at < from + count; at++) {
+    mixed = Math.imul(mixed ^ (words[at] as number), 0x9e3779b1);
+    mixed ^= mixed >>> 15;
+  }
+  return mixed;
+}

@@ -5,10 +5,12 @@ import {
   DbFileError,
   inspect,
   openDbFile,
+  quickCheck,
   replay,
   type Replayed,
 } from "@ovnha/dbfile";
 import { checkContent, type ContentFault } from "@ovnha/dbfile/core";
+import type { DatabaseSchema } from "@ovnha/ovsdb/core";
 import { existsSync } from "node:fs";
 import { rename, stat } from "node:fs/promises";
 import { randomBytes } from "node:crypto";
@@ -69,8 +71,9 @@ export type VerifyReport = {
 export const BYTES_MAX: number = 16 * 2 ** 30;
 
 /**
- * Checks size, hash, compression, every record, schema, values, references, indexes and row counts. It needs about as much memory
- * as the database is large. `path`: the backup or its manifest.
+ * Checks size, hash, compression, every record, schema, values, references, indexes and row counts. `path`: the backup or its
+ * manifest. A backup without problems needs about 50 bytes of memory for each row. To describe a problem, or to compare with
+ * `live`, all rows are kept in memory.
  *
  * Damage is in the report, and is not thrown. @throws BackupError `NOT_FOUND`, `IO`, `ABORTED`, `NO_SOURCE` if no server of `live`
  * can be read
@@ -107,7 +110,7 @@ export async function examineBackup(
   const digest = await digestFile(path, signal);
   const manifest = await manifestOf(path, problems);
   if (manifest !== undefined) checkFile(manifest, digest, problems);
-  let content: DatabaseContent | undefined;
+  let summary: Summary | undefined;
   let live: LiveComparison | undefined;
   let liveSkipped: string | undefined;
   let level: VerifiedMark["level"] = "verified";
@@ -121,10 +124,14 @@ export async function examineBackup(
         "MANIFEST",
         `the unpacked database has ${contentBytes} bytes, and the manifest has ${manifest.file.contentBytes}`,
       );
-    content = await readContent(unpacked.path, problems, signal);
+    summary = await quickCheck(unpacked.path, { signal }).catch((error: unknown) => {
+      throw failureOf(error, unpacked.path) ?? error;
+    });
+    const needsRows = summary === undefined || options.live !== undefined || further !== undefined;
+    const content = needsRows ? await readContent(unpacked.path, problems, signal) : undefined;
+    if (content !== undefined) summary ??= await checkFully(content, problems, signal);
+    if (manifest !== undefined && summary !== undefined) checkContentAgainst(manifest, summary, problems);
     if (content !== undefined) {
-      await runPaced(reported(checkContent(content), problems), signal);
-      if (manifest !== undefined) checkContentAgainst(manifest, content, problems);
       if (options.live !== undefined) ({ live, liveSkipped } = await compareIfServed(content, options.live, signal));
       if (problems.ok && further !== undefined)
         level = await further({ content, problems, unpackedPath: unpacked.path, manifest });
@@ -154,9 +161,9 @@ export async function examineBackup(
     problems: problems.list,
     problemsLeftOut: problems.leftOut,
     manifest,
-    database: content?.schema.name,
-    schemaVersion: content?.schema.version,
-    rows: content === undefined ? {} : Object.fromEntries([...content.tables].map(([name, { size }]) => [name, size])),
+    database: summary?.schema.name,
+    schemaVersion: summary?.schema.version,
+    rows: Object.fromEntries(summary?.rows ?? []),
     sha256: digest.sha256,
     bytes: digest.bytes,
     live,
@@ -228,6 +235,18 @@ function checkFile({ file }: Manifest, { bytes, sha256 }: Digest, problems: Prob
     problems.add("MANIFEST", `the SHA-256 of the file is ${sha256}, and its manifest has ${file.sha256}`);
 }
 
+/** The schema of a backup, and the number of rows in each table. */
+type Summary = { readonly schema: DatabaseSchema; readonly rows: ReadonlyMap<string, number> };
+
+async function checkFully(
+  content: DatabaseContent,
+  problems: Problems,
+  signal: AbortSignal | undefined,
+): Promise<Summary> {
+  await runPaced(reported(checkContent(content), problems), signal);
+  return { schema: content.schema, rows: new Map([...content.tables].map(([name, { size }]) => [name, size])) };
+}
+
 /** Adds faults to the problems. Yields as often as the check does. */
 function* reported(faults: ReturnType<typeof checkContent>, problems: Problems): Generator<undefined, void> {
   for (const fault of faults) {
@@ -240,8 +259,7 @@ function placeOf({ table, uuid, column }: ContentFault): Pick<Problem, "table" |
   return { table, ...(uuid === undefined ? {} : { uuid }), ...(column === undefined ? {} : { column }) };
 }
 
-function checkContentAgainst(manifest: Manifest, content: DatabaseContent, problems: Problems): void {
-  const { schema } = content;
+function checkContentAgainst(manifest: Manifest, { schema, rows }: Summary, problems: Problems): void {
   const compare = (what: string, found: string | undefined, expected: string | undefined): void => {
     if ((found ?? "") !== (expected ?? ""))
       problems.add("MANIFEST", `its ${what} is ${found ?? "missing"}, and the manifest has ${expected ?? "none"}`);
@@ -249,8 +267,8 @@ function checkContentAgainst(manifest: Manifest, content: DatabaseContent, probl
   compare("database", schema.name, manifest.database);
   compare("schema version", schema.version, manifest.schema.version);
   compare("schema cksum", schema.cksum, manifest.schema.cksum);
-  for (const table of new Set([...content.tables.keys(), ...Object.keys(manifest.rows)])) {
-    const [found, expected] = [content.tables.get(table)?.size ?? 0, manifest.rows[table] ?? 0];
+  for (const table of new Set([...rows.keys(), ...Object.keys(manifest.rows)])) {
+    const [found, expected] = [rows.get(table) ?? 0, manifest.rows[table] ?? 0];
     if (found !== expected)
       problems.add("ROWS", `${table} has ${found} rows, and the manifest has ${expected}`, { table });
   }
@@ -280,13 +298,19 @@ async function readContent(
     if (stoppedBy !== undefined) problems.add("SCHEMA", stoppedBy.message);
     return content;
   } catch (error) {
-    if (!(error instanceof DbFileError)) throw error;
-    if (error.code === "ABORTED") throw new BackupError("ABORTED", "the check was canceled", { cause: error });
-    if (error.code === "IO" || error.code === "NOT_FOUND")
-      throw new BackupError("IO", error.message, { cause: error, path });
+    const failure = failureOf(error, path);
+    if (failure !== undefined || !(error instanceof DbFileError)) throw failure ?? error;
     problems.add(error.code.startsWith("BAD_") ? "SCHEMA" : "STRUCTURE", error.message);
     return undefined;
   }
+}
+
+/** Returns the error to throw if the check could not be done. Undefined for damage in the file. */
+function failureOf(cause: unknown, path: string): BackupError | undefined {
+  if (!(cause instanceof DbFileError)) return undefined;
+  if (cause.code === "ABORTED") return new BackupError("ABORTED", "the check was canceled", { cause });
+  const isIo = cause.code === "IO" || cause.code === "NOT_FOUND";
+  return isIo ? new BackupError("IO", cause.message, { cause, path }) : undefined;
 }
 
 /** Replays the file up to the first transaction that cannot be applied. @throws DbFileError for an invalid schema */

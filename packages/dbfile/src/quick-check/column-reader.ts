@@ -1,0 +1,103 @@
+/** Checks the values of one column: type, size and repeated elements. It notes their references. */
+import type { ColumnSchema } from "@ovnha/ovsdb/core";
+import { type ColumnReference, columnReferences } from "../content/column-values.ts";
+import { SLICE_ELEMENTS } from "../rows/long-values.ts";
+import { type AtomReader, AtomRule } from "./atoms.ts";
+import { bytesOf, type Cursor } from "./cursor.ts";
+import { Fingerprint, type Repeats } from "./fingerprint.ts";
+import type { TableKeys } from "./table-keys.ts";
+
+const COMMA = 0x2c;
+const OPEN_ARRAY = 0x5b;
+const CLOSE_ARRAY = 0x5d;
+const [SET_BEGIN, MAP_BEGIN] = [bytesOf('["set",['), bytesOf('["map",[')];
+
+/** What the readers of one file share. */
+export type Shared = {
+  readonly cursor: Cursor;
+  readonly atoms: AtomReader;
+  readonly seen: Repeats;
+  readonly tables: ReadonlyMap<string, TableKeys>;
+};
+
+/** The keys or the values of a column. */
+type Side = { readonly rule: AtomRule; readonly target: TableKeys | undefined; readonly isStrong: boolean };
+
+export class ColumnReader {
+  /** The name as a row has it, with its colon. */
+  readonly label: Uint8Array;
+  /** True if the default is a reference, which is to a row that does not exist. */
+  readonly isRequired: boolean;
+  /** Of the last value, if the column is in an index. It is zero for the default. */
+  readonly fingerprint: Fingerprint = new Fingerprint();
+  readonly #cursor: Cursor;
+  readonly #atoms: AtomReader;
+  readonly #key: Side;
+  readonly #value: Side | undefined;
+  readonly #min: number;
+  readonly #max: number;
+  readonly #isIndexed: boolean;
+  readonly #element = new Fingerprint();
+  readonly #seen: Repeats;
+
+  constructor(column: ColumnSchema, isIndexed: boolean, { cursor, atoms, seen, tables }: Shared) {
+    const { key, value, min, max } = column.type;
+    const references = columnReferences(column);
+    const side = (base: typeof key, place: ColumnReference["place"]): Side => {
+      const reference = references.find((each) => each.place === place);
+      const target = reference === undefined ? undefined : tables.get(reference.target);
+      return { rule: new AtomRule(base), target, isStrong: reference?.isStrong === true };
+    };
+    this.label = bytesOf(`"${column.name}":`);
+    this.isRequired = min > 0 && references.length > 0;
+    this.#cursor = cursor;
+    this.#atoms = atoms;
+    this.#seen = seen;
+    this.#key = side(key, "key");
+    this.#value = value === undefined ? undefined : side(value, "value");
+    this.#min = min;
+    this.#max = isIndexed ? Math.min(max, SLICE_ELEMENTS) : max;
+    this.#isIndexed = isIndexed;
+  }
+
+  /** Passes a value (RFC 7047 §5.1), if it is valid. */
+  read(): boolean {
+    const cursor = this.#cursor;
+    this.fingerprint.clear();
+    if (!cursor.skipAll(this.#value === undefined ? SET_BEGIN : MAP_BEGIN))
+      return this.#value === undefined && this.#readElement(false);
+    this.#seen.clear();
+    let count = 0;
+    for (; !cursor.skip(CLOSE_ARRAY); count++)
+      if ((count > 0 && !cursor.skip(COMMA)) || !this.#readElement(true)) return false;
+    return cursor.skip(CLOSE_ARRAY) && count >= this.#min && count <= this.#max && !this.#seen.hasRepeat();
+  }
+
+  /** Passes an element of a set, or a pair of a map. */
+  #readElement(isOfMany: boolean): boolean {
+    const cursor = this.#cursor;
+    const value = this.#value;
+    const isIndexed = this.#isIndexed;
+    const { fingerprint } = this.#atoms;
+    const element = this.#element;
+    if (value !== undefined && !cursor.skip(OPEN_ARRAY)) return false;
+    if (!this.#readAtom(this.#key, isOfMany || isIndexed)) return false;
+    if (isOfMany) this.#seen.add(fingerprint);
+    if (isIndexed) {
+      element.clear();
+      element.append(fingerprint);
+    }
+    if (value !== undefined) {
+      if (!cursor.skip(COMMA) || !this.#readAtom(value, isIndexed) || !cursor.skip(CLOSE_ARRAY)) return false;
+      if (isIndexed) element.append(fingerprint);
+    }
+    if (isIndexed) this.fingerprint.include(element);
+    return true;
+  }
+
+  #readAtom({ rule, target, isStrong }: Side, withFingerprint: boolean): boolean {
+    if (!this.#atoms.read(rule, withFingerprint)) return false;
+    target?.refer(this.#atoms.uuid, isStrong);
+    return true;
+  }
+}

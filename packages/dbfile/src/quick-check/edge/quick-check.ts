@@ -1,0 +1,41 @@
+/** Checks a large standalone file in little memory. */
+import type { DatabaseSchema } from "@ovnha/ovsdb/core";
+import { readSchema } from "../../content/content.ts";
+import { DbFileError } from "../../error.ts";
+import { type DbFileOrPath, type OpenFileOptions, withDbFile } from "../../file/edge/db-file.ts";
+import { newBudget } from "../../file/edge/memory.ts";
+import { runPaced } from "../../file/edge/pace.ts";
+import { HEADER_LINE_BYTES_MAX, parseRecordHeader } from "../../record/record.ts";
+import { countSoundRows } from "../quick-check.ts";
+
+/**
+ * Tries to prove that a standalone file with one transaction, such as a backup, has no damage and no fault that `checkContent`
+ * would report. It does not keep the rows: memory is about 30 bytes for each row, and 15 more for each index.
+ *
+ * Returns the schema and the number of rows in each table. Returns undefined if the file has a fault, several transactions, a
+ * row of more than 4 MiB, a real number, or JSON that servers do not write. Then use `replay` and `checkContent`.
+ *
+ * @throws DbFileError `NOT_FOUND`, `IO`, `ABORTED`
+ */
+export async function quickCheck(
+  target: DbFileOrPath,
+  options: OpenFileOptions = {},
+): Promise<{ readonly schema: DatabaseSchema; readonly rows: ReadonlyMap<string, number> } | undefined> {
+  try {
+    return await withDbFile(target, async (file) => {
+      // This checks the hashes. The syntax of the rows is checked with their values.
+      const { format, records, damage, refusal, place, endOffset } = await file.skim(options);
+      if (format !== "standalone" || records !== 2 || damage !== undefined || refusal !== undefined) return undefined;
+      const schema = readSchema(file.json({ start: place.bodyOffset, end: place.endOffset }));
+      const start = place.endOffset;
+      const header = parseRecordHeader(file.bytes({ start, end: Math.min(start + HEADER_LINE_BYTES_MAX, endOffset) }));
+      if (header === undefined) return undefined;
+      const body = { start: start + header.headerBytes, end: endOffset };
+      const rows = await runPaced(countSoundRows(schema, file.file, body, newBudget()), options.signal);
+      return rows === undefined ? undefined : { schema, rows };
+    });
+  } catch (error) {
+    if (error instanceof DbFileError && !["NOT_FOUND", "IO", "ABORTED"].includes(error.code)) return undefined;
+    throw error;
+  }
+}

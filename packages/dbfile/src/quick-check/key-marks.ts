@@ -1,0 +1,73 @@
+/** Marks for millions of short keys, in about one and a half times the bytes of the keys. */
+import type { Budget } from "../budget.ts";
+import { DbFileError } from "../error.ts";
+import { hashWords } from "../rows/uuid-bytes.ts";
+
+/** Small hash tables grow one at a time. A single one would stop the process, and need its memory twice meanwhile. */
+const SHARD_BITS = 8;
+const FIRST_SLOTS = 8;
+const LOAD_MAX = 0.8;
+const GROWTH = 1.4;
+/** Slots that a search may read. Only keys that were made to share a hash need more. */
+const PROBES_MAX = 2_000;
+
+/** A slot without marks is free. */
+type Shard = { readonly keys: Uint32Array; readonly marks: Uint8Array; size: number };
+
+export class KeyMarks {
+  readonly #words: number;
+  readonly #budget: Budget;
+  readonly #shards: (Shard | undefined)[] = new Array(1 << SHARD_BITS).fill(undefined);
+
+  /** `words`: the length of each key. */
+  constructor(words: number, budget: Budget) {
+    this.#words = words;
+    this.#budget = budget;
+  }
+
+  /** Adds marks, which are bits of a byte, to a key. Returns the marks that it had before. @throws DbFileError `LIMIT` */
+  mark(key: Uint32Array, marks: number): number {
+    const hash = hashWords(key, 0, this.#words);
+    const number = hash & ((1 << SHARD_BITS) - 1);
+    let shard = this.#shards[number];
+    if (shard === undefined || shard.size >= shard.marks.length * LOAD_MAX) {
+      shard = this.#grown(shard);
+      this.#shards[number] = shard;
+    }
+    return this.#put(shard, hash, key, 0, marks);
+  }
+
+  #put(shard: Shard, hash: number, from: Uint32Array, at: number, added: number): number {
+    const words = this.#words;
+    const { keys, marks } = shard;
+    let slot = (hash >>> SHARD_BITS) % marks.length;
+    for (let probes = 0; probes < PROBES_MAX; probes++) {
+      const before = marks[slot] as number;
+      let word = 0;
+      if (before === 0) {
+        for (; word < words; word++) keys[slot * words + word] = from[at + word] as number;
+        shard.size++;
+      } else while (word < words && keys[slot * words + word] === from[at + word]) word++;
+      if (word === words) {
+        marks[slot] = before | added;
+        return before;
+      }
+      if (++slot === marks.length) slot = 0;
+    }
+    throw new DbFileError("LIMIT", "too many keys have the same hash; the file was made to slow down readers");
+  }
+
+  #grown(old: Shard | undefined): Shard {
+    const words = this.#words;
+    const oldSlots = old?.marks.length ?? 0;
+    const slots = Math.max(FIRST_SLOTS, Math.ceil(oldSlots * GROWTH));
+    this.#budget.take((slots - oldSlots) * (4 * words + 1), "the keys of the rows");
+    const shard = { keys: new Uint32Array(slots * words), marks: new Uint8Array(slots), size: 0 };
+    if (old === undefined) return shard;
+    for (let slot = 0; slot < oldSlots; slot++) {
+      const marks = old.marks[slot] as number;
+      if (marks !== 0) this.#put(shard, hashWords(old.keys, slot * words, words), old.keys, slot * words, marks);
+    }
+    return shard;
+  }
+}

@@ -1,0 +1,97 @@
+/**
+ * Proves in one pass that a transaction which inserts all rows has no fault, without keeping or decoding the rows.
+ *
+ * It never describes a fault. It gives up at the first thing that is wrong or unusual, and leaves that file to `replay` and
+ * `checkContent`. So the only rule for this folder is: never accept what those two would report.
+ */
+import type { DatabaseSchema, TableSchema } from "@ovnha/ovsdb/core";
+import type { Budget } from "../budget.ts";
+import { SLICE_BYTES } from "../scan/slices.ts";
+import type { Readable, Span } from "../scan/window.ts";
+import { AtomReader, AtomRule } from "./atoms.ts";
+import type { Shared } from "./column-reader.ts";
+import { bytesOf, CANDIDATES_MAX, Cursor } from "./cursor.ts";
+import { Repeats } from "./fingerprint.ts";
+import { RowReader } from "./row-reader.ts";
+import { TableKeys } from "./table-keys.ts";
+
+/** A row is checked in one step, and must fit into the window. This is enough for 80,000 references. */
+const WINDOW_BYTES = 1 << 22;
+/** Far below the limit of the full check. */
+const NAME_BYTES_MAX = 256;
+/** Enough for the name of a table, or for an annotation. */
+const MEMBER_BYTES = 1 << 16;
+const COMMA = 0x2c;
+const OPEN_OBJECT = 0x7b;
+const CLOSE_OBJECT = 0x7d;
+const END = bytesOf("}\n");
+
+/** A member of a transaction: an annotation, or a table. */
+type Member = { readonly label: Uint8Array; readonly rule?: AtomRule; readonly table?: TableSchema };
+
+const ANNOTATIONS: readonly Member[] = [
+  { label: bytesOf('"_date":'), rule: new AtomRule({ type: "integer" }) },
+  { label: bytesOf('"_comment":'), rule: new AtomRule({ type: "string" }) },
+  { label: bytesOf('"_is_diff":'), rule: new AtomRule({ type: "boolean" }) },
+];
+
+/**
+ * Returns the number of rows in each table of the schema, or undefined if it gives up. `body` is the body of a standalone
+ * record. Yields now and then.
+ *
+ * @throws DbFileError `LIMIT`, `IO`
+ */
+export function* countSoundRows(
+  schema: DatabaseSchema,
+  source: Readable,
+  body: Span,
+  budget: Budget,
+  windowBytes: number = WINDOW_BYTES,
+): Generator<undefined, ReadonlyMap<string, number> | undefined> {
+  const cursor = new Cursor(source, windowBytes);
+  const tables = new Map([...schema.tables].map(([name, table]) => [name, new TableKeys(table, budget)]));
+  const shared: Shared = { cursor, atoms: new AtomReader(cursor), seen: new Repeats(), tables };
+  const members = [...schema.tables.values()]
+    .slice(0, CANDIDATES_MAX)
+    .map((table) => ({ label: bytesOf(`"${table.name}":{`), table }));
+  // Each member may come once.
+  const left = new Set<Member>([...ANNOTATIONS, ...members.filter(({ label }) => label.length <= NAME_BYTES_MAX)]);
+  cursor.moveTo(body.start);
+  for (let separator = OPEN_OBJECT; ; separator = COMMA) {
+    yield undefined;
+    cursor.need(Math.min(MEMBER_BYTES, windowBytes));
+    if (separator === COMMA && cursor.skipAll(END)) break;
+    const member = cursor.skip(separator) ? [...left].find(({ label }) => cursor.skipAll(label)) : undefined;
+    if (member === undefined) return undefined;
+    left.delete(member);
+    if (member.rule !== undefined && !shared.atoms.read(member.rule, false)) return undefined;
+    if (member.table !== undefined && !(yield* readRows(cursor, new RowReader(member.table, shared, budget))))
+      return undefined;
+  }
+  if (cursor.offset !== body.end || ![...tables.values()].every(({ isSound }) => isSound)) return undefined;
+  return new Map([...tables].map(([name, { rows }]) => [name, rows]));
+}
+
+/** Passes the rows of a table, and its closing brace. */
+function* readRows(cursor: Cursor, rows: RowReader): Generator<undefined, boolean> {
+  let isFirst = true;
+  const next = (): "row" | "end" | undefined => {
+    if (cursor.skip(CLOSE_OBJECT)) return "end";
+    return (isFirst || cursor.skip(COMMA)) && rows.read() ? "row" : undefined;
+  };
+  for (let restAt = cursor.offset + SLICE_BYTES; ; isFirst = false) {
+    const { offset } = cursor;
+    if (offset >= restAt) {
+      restAt = offset + SLICE_BYTES;
+      yield undefined;
+    }
+    let found = next();
+    if (found === undefined) {
+      // Usually the window has ended inside the row.
+      cursor.moveTo(offset);
+      found = next();
+    }
+    if (found !== "row") return found === "end";
+    if (!rows.add()) return false;
+  }
+}
