@@ -39,5 +39,5 @@ export {
   type JoinClusterOptions,
 } from "./create/edge/create.ts";
 export { compact, type CompactOptions } from "./create/edge/compact.ts";
-export type { Content, ContentCheck, FileRow, RowSource } from "./content/content.ts";
+export type { Content, ContentCheck, FileRow } from "./content/content.ts";
 export type { LeftOut } from "./content/content-rules.ts";
