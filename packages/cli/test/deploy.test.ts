@@ -77,6 +77,17 @@ describe("examples of deployment", () => {
       expect(line).toMatch(/^(\[\w+\]|\w+=.*)$/);
   });
 
+  test("a unit that the servers require cannot stop them, and does not keep them off when the program is gone", () => {
+    const required = SERVICES.map(text).filter((unit) => /^RequiredBy=/m.test(unit));
+    expect(required).toHaveLength(1);
+    for (const line of [
+      "RefuseManualStop=true",
+      "ConditionFileIsExecutable=/usr/local/bin/ovnha",
+      "SuccessExitStatus=127",
+    ])
+      expect(required[0]?.split("\n")).toContain(line);
+  });
+
   test.each(readdirSync(DEPLOY).filter((name) => name.endsWith(".timer")))("%s belongs to a service", (name) => {
     expect(text(name)).toMatch(/^OnCalendar=\S/m);
     expect(SERVICES).toContain(name.replace(".timer", ".service"));

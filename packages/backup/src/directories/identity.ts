@@ -101,6 +101,8 @@ export interface IdentityFinding {
 const REJOIN =
   "do not start the server on it: if the cluster has a quorum, replace this member with ovnha replace; if not, restore the cluster";
 const RESTORED = `if a restore has written it, run ovnha backup check-dirs --remember --accept new-identity; otherwise ${REJOIN}`;
+const REJOINED =
+  "none is needed if this member has joined its cluster again; ovnha doctor shows whether the old id remains";
 const MADE = `none is needed if a start script such as ovn-ctl has converted it to a cluster; otherwise ${REJOIN}`;
 
 /**
@@ -131,8 +133,12 @@ export function compareIdentity(before: RememberedFile, now: RememberedFile | un
   }
   if (before.cid !== undefined && now.cid !== before.cid)
     find("other-cluster", `belongs to cluster ${now.cid ?? "(none yet)"}, and belonged to ${before.cid}`);
-  if (before.sid !== undefined && now.sid !== before.sid)
-    find("other-server", `belongs to server ${now.sid ?? "(none)"}, and belonged to ${before.sid}`);
+  if (before.sid !== undefined && now.sid !== before.sid) {
+    // A start script can let the member join again after the check. It then serves for months before the next check sees its id.
+    const hasRejoined = now.cid !== undefined && now.cid === before.cid && now.address === before.address;
+    const message = `belongs to server ${now.sid ?? "(none)"}, and belonged to ${before.sid}`;
+    find("other-server", message, hasRejoined ? REJOINED : RESTORED, !hasRejoined);
+  }
   if (before.address !== undefined && now.address !== undefined && now.address !== before.address)
     find("other-address", `has the address ${now.address}, and had ${before.address}`);
   if (findings.length === 0) {

@@ -72,6 +72,7 @@ export type CheckCode =
   | "DAMAGED_FILE"
   | "IDENTITY_INSIDE"
   | "IDENTITY_UNKNOWN"
+  | "NOT_REMEMBERED"
   | "FILE_MISSING"
   | "WIPED"
   | "IDENTITY_CHANGED"
@@ -193,7 +194,7 @@ function checkFolder(rule: DirectoryRule, directory: DirectoryFacts): CheckFindi
 
 function missingRemedy(rule: DirectoryRule): string {
   if (!rule.persistent)
-    return `create it at boot with tmpfiles.d(5) or RuntimeDirectory= of systemd.exec(5), or now: mkdir -p ${rule.path}`;
+    return `none is needed if the start script creates it, as ovn-ctl does; otherwise: mkdir -p ${rule.path}`;
   return "check whether its file system is mounted, and what deleted the folder at boot; do not create an empty folder";
 }
 

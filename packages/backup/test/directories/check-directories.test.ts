@@ -87,6 +87,27 @@ describe("a check of the folders of a member", () => {
     expect((await check({ site })).slice(0, 2)).toEqual([true, []]);
   });
 
+  test("lets the servers start if the identity cannot be written", async () => {
+    const { site } = await scene();
+    const result = await checkDirectories({ site: { ...site, identity: "/proc/ovnha.json" }, remember: true });
+    expect(result).toMatchObject({ fit: true, remembered: false });
+    expect(result.findings.at(-1)).toMatchObject({ code: "NOT_REMEMBERED", severity: "warn" });
+  });
+
+  test.each(["debian", "rpm", "upstream", "microovn"])(
+    "%s: lets the servers start after a boot, without a run folder",
+    async (profile) => {
+      const site = parseSite(JSON.stringify({ profile, members: [{ name: "a" }] }), "site.yaml");
+      const paths = site.profile.directories.filter(({ holds }) => holds === "run files").map(({ path }) => path);
+      const gone = join(root, "gone");
+      const { findings } = await checkDirectories({
+        site,
+        moved: Object.fromEntries(paths.map((path) => [path, gone])),
+      });
+      expect(findings.filter(({ path }) => path === gone).map(({ severity }) => severity)).toEqual(["warn", "warn"]);
+    },
+  );
+
   test("finds damage, a mode that is too wide, a stale pid file, and follows a link", async () => {
     const { site, folder, file } = await scene();
     const { identity: _none, ...plain } = site;

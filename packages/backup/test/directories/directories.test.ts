@@ -132,7 +132,16 @@ describe("a database file", () => {
     ["the one that was remembered", { files: [present()], remembered }, []],
     ["gone on", { files: [present({ term: 6, lastIndex: 3 })], remembered }, []],
     ["gone", { files: [{ state: "missing", path: FILE.path }], remembered }, ["refuse WIPED"]],
-    ["of another server", { files: [present({ sid: CID })], remembered }, ["refuse IDENTITY_CHANGED"]],
+    [
+      "of the same member, which has joined again",
+      { files: [present({ sid: CID })], remembered },
+      ["warn IDENTITY_CHANGED"],
+    ],
+    [
+      "of another member",
+      { files: [present({ sid: CID, address: "tcp:10.0.0.1:6643" })], remembered },
+      ["refuse IDENTITY_CHANGED", "refuse IDENTITY_CHANGED"],
+    ],
     ["of another cluster", { files: [present({ cid: SID })], remembered }, ["refuse IDENTITY_CHANGED"]],
     [
       "at another address",

@@ -114,13 +114,8 @@ describe.skipIf(realOvs() === "skip").sequential("the command lines of deploy/",
   ] as const)("%s lets a member start, and refuses it with an empty disk", async ([name, databases], { skip }) => {
     const disk = inside("disk");
     await runCommand("cp", ["-r", inside("master1", "ovn"), disk]);
-    const moved = [
-      `--moved=${databases}=${disk}`,
-      `--moved=/var/run/ovn=${disk}`,
-      `--moved=/var/run/openvswitch=${disk}`,
-    ];
     const check = async (): Promise<string> => {
-      const running = start([...linesOf(name).flat(), ...moved]);
+      const running = start([...linesOf(name).flat(), `--moved=${databases}=${disk}`]);
       return `${await running.code} ${running.output()}`;
     };
     try {

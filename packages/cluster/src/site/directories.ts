@@ -25,11 +25,12 @@ export const nodeDatabase = (path: string, required = false): DirectoryRule => (
   freeBytesMin: 64 * MEBI,
 });
 
-export const runDirectory = (path: string, required = true): DirectoryRule => ({
+/** Never required: after a boot it does not exist until the start script creates it, and the check runs before that script. */
+export const runDirectory = (path: string): DirectoryRule => ({
   path,
   holds: "run files",
   persistent: false,
-  required,
+  required: false,
   forbiddenMode: 0o002,
   freeBytesMin: 1 * MEBI,
 });

@@ -92,8 +92,17 @@ export async function checkMember(
   const others = verdict.findings.filter(({ severity, code }) => severity === "refuse" && !IDENTITY_CODES.has(code));
   const isAllowed = verdict.fit || (options.replace === true && others.length === 0);
   if (identity === undefined || options.remember !== true || !isAllowed) return { ...verdict, remembered: false };
-  await writeRemembered(resolve(identity), renew(facts, options.replace === true));
-  return { ...verdict, remembered: true };
+  const path = resolve(identity);
+  try {
+    await writeRemembered(path, renew(facts, options.replace === true));
+    return { ...verdict, remembered: true };
+  } catch (error) {
+    // The databases may be on another disk than this file. Their servers must start even if this one is full.
+    const message = `the identity was not remembered: ${reasonOf(error)}`;
+    const remedy = `make ${dirname(path)} writable, and free space there`;
+    const finding = { code: "NOT_REMEMBERED", severity: "warn", path, message, remedy } as const;
+    return { ...verdict, findings: [...verdict.findings, finding], remembered: false };
+  }
 }
 
 /** The member with this name; without a name, the one that runs on this machine. */
@@ -240,6 +249,6 @@ async function writeRemembered(path: string, remembered: Remembered): Promise<vo
     await syncFolder(folder);
   } catch (error) {
     await unlink(temporary).catch(() => {});
-    throw ioError(error, path);
+    throw error;
   }
 }

@@ -49,7 +49,7 @@ export const DEBIAN: LayoutProfile = {
     nodeDatabase("/var/lib/openvswitch"),
     tlsDirectory("/etc/ovn"),
     runDirectory("/var/run/ovn"),
-    runDirectory("/var/run/openvswitch", false),
+    runDirectory("/var/run/openvswitch"),
   ],
   values: {},
 };
@@ -73,7 +73,7 @@ export const RPM: LayoutProfile = {
     nodeDatabase("/etc/openvswitch"),
     tlsDirectory("/etc/ovn"),
     runDirectory("/var/run/ovn"),
-    runDirectory("/var/run/openvswitch", false),
+    runDirectory("/var/run/openvswitch"),
   ],
 };
 
@@ -93,7 +93,7 @@ export const UPSTREAM: LayoutProfile = {
     databaseDirectory("/etc/ovn"),
     nodeDatabase("/etc/openvswitch"),
     runDirectory("/var/run/ovn"),
-    runDirectory("/var/run/openvswitch", false),
+    runDirectory("/var/run/openvswitch"),
   ],
 };
 
@@ -127,7 +127,7 @@ export const MICROOVN: LayoutProfile = {
     nodeDatabase(`${SNAP}/data/switch/db`),
     tlsDirectory(`${SNAP}/data/pki`),
     runDirectory(`${SNAP}/run/ovn`),
-    runDirectory(`${SNAP}/run/switch`, false),
+    runDirectory(`${SNAP}/run/switch`),
   ],
 };
 
@@ -164,8 +164,7 @@ export const KOLLA: LayoutProfile = {
     databaseDirectory("/var/lib/docker/volumes/ovn_nb_db/_data"),
     databaseDirectory("/var/lib/docker/volumes/ovn_sb_db/_data"),
     nodeDatabase("/var/lib/docker/volumes/openvswitch_db/_data"),
-    // Until April 2026 only the containers had it.
-    runDirectory("/run/ovn", false),
-    runDirectory("/run/openvswitch", false),
+    runDirectory("/run/ovn"),
+    runDirectory("/run/openvswitch"),
   ],
 };
