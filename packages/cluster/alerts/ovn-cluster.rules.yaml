@@ -234,7 +234,8 @@ groups:
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/packages/cluster/FINDINGS.md#replication-stalled"
       - alert: OvnClusterWriteSlow
         expr: ovn_cluster_probe_seconds > 1
-        for: 5m
+        # Three test writes in a row.
+        for: 11m
         labels:
           severity: warning
           command: ovnha doctor --probe
@@ -302,7 +303,7 @@ groups:
           command: ovnha doctor
         annotations:
           summary: "ovn-northd is stopped or paused on every member"
-          description: "Changes do not reach Southbound, so new ports get no network. Start it: `systemctl start ovn-northd`."
+          description: "Changes do not reach Southbound, so new ports get no network. `ovnha doctor` shows where and how to start it."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/packages/cluster/MONITORING.md#ovn-northd"
       - alert: OvnNorthdNotActive
         expr: count without (member, state) (ovn_northd_state{state=~"standby|silent"}) unless count without (member, state) (ovn_northd_state{state=~"active|unknown"})

@@ -1,9 +1,10 @@
 /** `ovnha metrics`: for Prometheus, once on standard output, or as an exporter. */
 import { type History, type Observation, observe, type Site } from "@ovnha/cluster";
-import { expose, type ProbeSample } from "@ovnha/cluster/metrics";
+import { expose } from "@ovnha/cluster/metrics";
 import type { NoOpTarget } from "@ovnha/operations";
 import type { Command } from "commander";
 import type { CommandContext } from "../command.ts";
+import { PacedProbes } from "../monitor/paced-probes.ts";
 import { Sources } from "../monitor/sources.ts";
 import { addSiteOptions, type SiteFlags } from "../site/options.ts";
 import { resolveSite } from "../site/site.ts";
@@ -31,7 +32,7 @@ const PATIENCE_MS = { listening: 2_000, once: 20_000 };
 export function define(command: Command, { terminal, end }: CommandContext): void {
   addSiteOptions(command)
     .option("--listen <address>", "serve /metrics on :9476 (this machine) or 0.0.0.0:9476")
-    .option("--probe", "also write once; the write changes no data")
+    .option("--probe", "also write, every 5 minutes; no data changes")
     .addHelpText("after", HELP)
     .action(async (flags: Flags) => {
       using exporter = new Exporter(await resolveSite(flags, terminal), flags, terminal);
@@ -55,10 +56,9 @@ class Exporter implements Disposable {
   readonly #flags: Flags;
   readonly #terminal: Terminal;
   readonly #sources: Sources;
+  readonly #probes: PacedProbes;
   #history: History | undefined;
   #previous: Observation | undefined;
-  /** The rows that the probes write to, so that each is searched once. */
-  readonly #targets = new Map<string, NoOpTarget>();
   #current: Promise<string> | undefined;
   #last: { readonly endedMs: number; readonly text: string } | undefined;
 
@@ -67,6 +67,9 @@ class Exporter implements Disposable {
     this.#flags = flags;
     this.#terminal = terminal;
     this.#sources = new Sources(site, terminal);
+    // The rows that the probes write to, so that each is searched once.
+    const targets = new Map<string, NoOpTarget>();
+    this.#probes = new PacedProbes((due) => probeWrites(site, due ?? flags.db, targets));
   }
 
   /** Resolves once a scrape has worked. Members that do not answer are part of a scrape that works. */
@@ -101,21 +104,12 @@ class Exporter implements Disposable {
         previous: this.#previous,
         signal: this.#terminal.signal,
       }),
-      this.#flags.probe === true ? this.#probe() : [],
+      this.#flags.probe === true ? this.#probes.read() : [],
     ]);
     const { history, verdict } = await trackSite(this.#site, this.#terminal.environment, this.#history, observation);
     this.#history = history;
     this.#previous = observation;
     const patienceMs = PATIENCE_MS[this.#flags.listen === undefined ? "once" : "listening"];
     return expose({ observation, verdict, probes, surroundings: await this.#sources.read(observation, patienceMs) });
-  }
-
-  async #probe(): Promise<ProbeSample[]> {
-    const results = await probeWrites(this.#site, this.#flags.db, this.#targets);
-    return results.flatMap((result): ProbeSample[] => {
-      if (result.type === "impossible") return [];
-      if (result.type === "failed") return [{ database: result.database, isCommitted: false }];
-      return [{ database: result.database, isCommitted: true, latencyMs: result.latencyMs }];
-    });
   }
 }

@@ -1,5 +1,5 @@
 /** What `status` and `doctor` report besides the findings: a backup that is too old, and an ovn-northd that does not run. */
-import type { Observation, Site } from "@ovnha/cluster";
+import { type Observation, serverRowOf, type Site } from "@ovnha/cluster";
 import { DATABASE_OF } from "@ovnha/cluster/core";
 import type { SiteFlags } from "../site/options.ts";
 import { quoted, siteArguments } from "../site/site.ts";
@@ -31,16 +31,7 @@ export async function readNotices(site: Site, observation: Observation, flags: S
   ]);
   stop.abort();
   const notices: Notice[] = [];
-  if (northd?.isUp === false) {
-    const states = Object.entries(northd.states).map(([member, state]) => `${member}: ${state}`);
-    const isPaused = Object.values(northd.states).includes("paused");
-    notices.push({
-      code: "northd-down",
-      text: `ovn-northd works on no member (${states.join(", ")}), so changes do not reach Southbound.`,
-      remedy: `${isPaused ? "Resume" : "Start"} it on the members. If it runs on other hosts, write "layout: { northd: false }" into the site file.`,
-      command: isPaused ? "ovn-appctl -t ovn-northd resume" : startCommand(site, flags),
-    });
-  }
+  if (northd?.isUp === false) notices.push(northdNotice(site, observation, northd.states, flags));
   const stale = backups.flatMap(({ database, ageMaxMs, last }) => {
     if (last === undefined) return [`${database} has no good backup in ${site.backups}.`];
     const ageMs = observation.endedMs - last.atMs;
@@ -56,10 +47,32 @@ export async function readNotices(site: Site, observation: Observation, flags: S
   return notices;
 }
 
-/** In a pod, only the start script of the servers knows the options of ovn-northd. */
-function startCommand({ profile, members: [first] }: Site, flags: SiteFlags): string {
-  if (profile.pods === undefined) return "systemctl start ovn-northd";
-  return `ovnha restart ${quoted(first?.name ?? "MEMBER")}${siteArguments(flags)}`;
+/** Returns the notice about an ovn-northd that works on no member. `states` has its state by member. */
+export function northdNotice(
+  site: Site,
+  { databases }: Observation,
+  states: Readonly<Record<string, string>>,
+  flags: SiteFlags,
+): Notice {
+  const list = Object.entries(states).map(([member, state]) => `${member}: ${state}`);
+  const notice = (advice: string, command: string): Notice => ({
+    code: "northd-down",
+    text: `ovn-northd works on no member (${list.join(", ")}), so changes do not reach Southbound.`,
+    remedy: `${advice} If it runs on other hosts, write "layout: { northd: false }" into the site file.`,
+    command,
+  });
+  if (Object.values(states).includes("paused"))
+    return notice("Resume it on the members.", "ovn-appctl -t ovn-northd resume");
+  // The unit of RPM packages also starts the databases. On a member that has lost its files, that creates a second cluster.
+  const down = databases.flatMap(({ members }) => members.filter((seen) => serverRowOf(seen)?.connected !== true));
+  const safe = Object.keys(states).filter((name) => !down.some(({ member }) => member === name));
+  const [first] = safe;
+  if (first === undefined) return notice("Repair the databases first.", `ovnha recover${siteArguments(flags)}`);
+  // In a pod, only the start script of the servers knows the options of ovn-northd.
+  if (site.profile.pods !== undefined)
+    return notice("Restart a member.", `ovnha restart ${quoted(first)}${siteArguments(flags)}`);
+  const only = down.length === 0 ? "" : " only: on other members, the command may also start the databases";
+  return notice(`Start it on ${safe.join(", ")}${only}.`, "systemctl start ovn-northd");
 }
 
 export function printNotices(terminal: Terminal, notices: readonly Notice[]): void {

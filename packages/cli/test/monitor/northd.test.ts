@@ -6,6 +6,7 @@ import { localRunner } from "@ovnha/runner";
 import { ovsdbTransact, realOvs, SCHEMAS, startProcess, startStandalone, waitFor } from "@ovnha/testkit";
 import { expect, onTestFinished, test } from "vitest";
 import { readNorthd } from "../../src/monitor/northd.ts";
+import { northdNotice } from "../../src/monitor/notices.ts";
 import { reachOf } from "../../src/monitor/reach.ts";
 
 test.skipIf(realOvs() === "skip").each(["socket", "commands"])("ovn-northd on an idle database, by %s", async (way) => {
@@ -59,4 +60,19 @@ test.skipIf(realOvs() === "skip").each(["socket", "commands"])("ovn-northd on an
 
   const elsewhere = { ...reach, site: { ...site, profile: { ...site.profile, northd: false } } };
   expect(await readNorthd(elsewhere, observation)).toEqual({ states: {}, progress: { nbCfg: 2, sbCfg: 1 } });
+});
+
+test("the advice to start ovn-northd leaves out members whose databases are down", async () => {
+  await using server = await startStandalone({ schemas: [SCHEMAS.northbound, SCHEMAS.southbound] });
+  const members = [
+    { name: "up", nb: server.remote, sb: server.remote },
+    { name: "wiped", nb: "tcp:127.0.0.1:1", sb: "tcp:127.0.0.1:2" },
+  ];
+  const site = parseSite(JSON.stringify({ profile: "rpm", members }), "site.yaml");
+  const observation = await observe(site);
+  expect(northdNotice(site, observation, { up: "stopped", wiped: "stopped" }, {})).toMatchObject({
+    remedy: expect.stringMatching(/^Start it on up only: /),
+    command: "systemctl start ovn-northd",
+  });
+  expect(northdNotice(site, observation, { wiped: "stopped" }, {}).command).toBe("ovnha recover");
 });

@@ -56,7 +56,7 @@ describe.sequential("commands over time", () => {
       const text = await (await fetch(`${url}/metrics?collect=all`)).text();
       return indexOf(text) > indexOf(texts[0]);
     };
-    // The second look has a probe of its own, and the first one's entry behind it.
+    await ovsdbTransact(both.nb.member(0).unix, NB, [{ op: "insert", table: "Logical_Switch", row: { name: "new" } }]);
     await waitFor(later, { what: "a fresh look" });
 
     expect((await fetch(`${url}/metrics`, { method: "HEAD" })).status).toBe(200);

@@ -1,0 +1,37 @@
+/**
+ * The test writes of the exporter. A server keeps its last 100 transactions for clients that reconnect, also those that change
+ * nothing. A write in each scrape would soon make all clients of a quiet cluster load the whole database after a fail-over.
+ */
+import type { ProbeSample } from "@ovnha/cluster/metrics";
+import type { ProbeResult } from "@ovnha/operations";
+import type { Named } from "../cluster/probes.ts";
+
+const EVERY_MS = 300_000;
+const AFTER_FAILURE_MS = 20_000;
+
+/** Writes once to these databases; undefined means all. */
+type Probe = (databases: readonly string[] | undefined) => Promise<readonly Named<ProbeResult>[]>;
+
+export class PacedProbes {
+  readonly #probe: Probe;
+  readonly #last = new Map<string, { readonly dueMs: number; readonly result: ProbeResult }>();
+
+  constructor(probe: Probe) {
+    this.#probe = probe;
+  }
+
+  /** Writes to the databases that are due, and returns the last result of each database. */
+  async read(): Promise<ProbeSample[]> {
+    const due = [...this.#last].flatMap(([database, { dueMs }]) => (dueMs <= performance.now() ? [database] : []));
+    if (this.#last.size === 0 || due.length > 0)
+      for (const result of await this.#probe(due.length > 0 ? due : undefined)) {
+        const dueMs = performance.now() + (result.type === "failed" ? AFTER_FAILURE_MS : EVERY_MS);
+        this.#last.set(result.database, { dueMs, result });
+      }
+    return [...this.#last].flatMap(([database, { result }]): ProbeSample[] => {
+      if (result.type === "impossible") return [];
+      if (result.type === "failed") return [{ database, isCommitted: false }];
+      return [{ database, isCommitted: true, latencyMs: result.latencyMs }];
+    });
+  }
+}
