@@ -64,7 +64,7 @@ export function northdNotice(
   if (Object.values(states).includes("paused"))
     return notice("Resume it on the members.", "ovn-appctl -t ovn-northd resume");
   // The unit of RPM packages also starts the databases. On a member that has lost its files, that creates a second cluster.
-  const down = databases.flatMap(({ members }) => members.filter((seen) => serverRowOf(seen)?.connected !== true));
+  const down = databases.flatMap(({ members }) => members.filter((seen) => serverRowOf(seen) === undefined));
   const safe = Object.keys(states).filter((name) => !down.some(({ member }) => member === name));
   const [first] = safe;
   if (first === undefined) return notice("Repair the databases first.", `ovnha recover${siteArguments(flags)}`);
