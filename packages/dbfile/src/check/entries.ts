@@ -32,8 +32,8 @@ export class EntryTable {
     this.#terms[at] = term;
     this.#records[at] = record;
     this.#offsets[at] = offset;
-    this.#digests[2 * at] = Number.parseInt(digest.slice(0, 8), 16);
-    this.#digests[2 * at + 1] = Number.parseInt(digest.slice(8, 15), 16) * 2 + (hasData ? 1 : 0);
+    this.#digests[2 * at] = hexNumber(digest, 0, 8);
+    this.#digests[2 * at + 1] = hexNumber(digest, 8, 15) * 2 + (hasData ? 1 : 0);
   }
 
   /** Forgets all from this position on. */
@@ -75,6 +75,17 @@ export class EntryTable {
     this.#records = longer(this.#records, new Float64Array(capacity));
     this.#digests = longer(this.#digests, new Uint32Array(2 * capacity));
   }
+}
+
+/** Reads up to eight digits in lower case, without the strings that `parseInt` needs. */
+function hexNumber(text: string, from: number, to: number): number {
+  let number = 0;
+  for (let at = from; at < to; at++) {
+    const code = text.charCodeAt(at);
+    // The low four bits of "a" are 1, and only letters have bit 6.
+    number = (number << 4) | ((code & 15) + 9 * (code >> 6));
+  }
+  return number;
 }
 
 function longer<T extends Float64Array | Uint32Array>(from: T, to: T): T {

@@ -3,12 +3,14 @@ import { type Json, type JsonObject, OvsdbError } from "@ovnha/ovsdb/core";
 import { decodeHeader, decodeRecord, type Header, type LogRecord, RaftError } from "@ovnha/raft";
 import { DbFileError } from "../error.ts";
 import type { Damage, Magic, RecordPlace } from "./record.ts";
-import type { OutlinedRecord } from "./record-reader.ts";
 import type { DataOutline, MemberSpan, Outline, TransactionOutline } from "../scan/outline.ts";
 import { quickNumber, quickRecord } from "./quick.ts";
 import { decodeText, parseBytes, parseText, plainString } from "../scan/text.ts";
 import type { Span, Window } from "../scan/window.ts";
 import { ANNOTATIONS, dateMs } from "./annotations.ts";
+
+/** A record whose hash is right and whose body is one JSON object. */
+export type OutlinedRecord = { readonly type: "record"; readonly place: RecordPlace; readonly outline: Outline };
 
 /** When, why and how a transaction was written (ovsdb(5)). */
 export type Annotations = {

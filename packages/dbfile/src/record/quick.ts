@@ -6,7 +6,6 @@ import { type Json, ZERO_UUID } from "@ovnha/ovsdb/core";
 import type { LogRecord } from "@ovnha/raft";
 import type { Magic } from "./record.ts";
 import type { MemberSpan, Outline } from "../scan/outline.ts";
-import { asciiText } from "../scan/text.ts";
 
 const SPACE = 0x20;
 const QUOTE = 0x22;
@@ -155,12 +154,16 @@ export function quickNumber(bytes: Uint8Array, from: number, to: number): number
 }
 
 /** Reads a UUID in quotes and in lower case. */
-function quickUuid(bytes: Uint8Array, from: number, to: number): string | undefined {
+export function quickUuid(bytes: Uint8Array, from: number, to: number): string | undefined {
   if (to - from !== 38 || bytes[from] !== QUOTE) return undefined;
   for (let at = 0; at < 36; at++) {
     const byte = bytes[from + 1 + at] as number;
     const isDash = at === 8 || at === 13 || at === 18 || at === 23;
     if (isDash ? byte !== DASH : HEX[byte] !== 1) return undefined;
+    UUID_CODES[at] = byte;
   }
-  return asciiText(bytes, from + 1, to - 1);
+  return String.fromCharCode.apply(undefined, UUID_CODES);
 }
+
+/** A plain array becomes a string several times as fast as a view of bytes does. */
+const UUID_CODES: number[] = Array.from({ length: 36 }, () => 0);

@@ -12,6 +12,8 @@ import { JsonScanner } from "../scan/json-scanner.ts";
 import { type Outline, OutlineVisitor } from "../scan/outline.ts";
 import { asciiText, decodeText } from "../scan/text.ts";
 import { commitOutline, QuickHeader } from "./quick.ts";
+import { QuickEntry } from "./quick-entry.ts";
+import type { LogFileRecord, OutlinedRecord } from "./file-record.ts";
 import { type FindBytes, Skimmer } from "./skim.ts";
 import { isTornTail } from "./torn-tail.ts";
 import { type Readable, type Span, Window } from "../scan/window.ts";
@@ -23,9 +25,6 @@ export interface Hash {
   update(bytes: Uint8Array): unknown;
   digest(encoding: "hex"): string;
 }
-
-/** A record whose hash is right and whose body is one JSON object. */
-export type OutlinedRecord = { readonly type: "record"; readonly place: RecordPlace; readonly outline: Outline };
 
 type DamageWalked = { readonly type: "damage"; readonly damage: Damage };
 
@@ -60,6 +59,7 @@ export class RecordReader {
   #visitor: OutlineVisitor | undefined;
   #magic: Magic | undefined;
   readonly #header = new QuickHeader();
+  readonly #entry = new QuickEntry();
   #offset: number;
   #ordinal: number;
 
@@ -87,30 +87,60 @@ export class RecordReader {
    * `reader.near() ?? (yield* reader.next())`.
    */
   near(): OutlinedRecord | undefined {
-    const magic = this.#magic;
-    const { window } = this;
-    const { start, bytes } = window;
-    const offset = this.#offset;
-    const header = this.#header;
-    if (magic === undefined || offset < start) return undefined;
-    if (!header.read(magic, bytes, offset - start, window.end - start)) return undefined;
-    const { bodyAt, bodyBytes } = header;
-    const bodyOffset = bodyAt + start;
-    const endOffset = bodyOffset + bodyBytes;
-    if (endOffset > window.end || endOffset > this.#end) return undefined;
-    const isSure = this.#options.verify === false;
-    const to = bodyAt + bodyBytes;
-    if (!isSure && !header.promises(this.#options.sha1Hex(bytes.subarray(bodyAt, to)), bytes)) return undefined;
-    const outline = magic === "CLUSTER" ? commitOutline(bytes, bodyAt, to, start) : undefined;
+    const place = this.#nearPlace();
+    if (place === undefined || !this.#hasHash()) return undefined;
+    const { start, bytes } = this.window;
+    const { bodyOffset, endOffset } = place;
+    const from = bodyOffset - start;
+    const to = endOffset - start;
+    const outline = this.#magic === "CLUSTER" ? commitOutline(bytes, from, to, start) : undefined;
     const scanner = this.#prepare();
     if (outline === undefined) {
-      scanner.push(bytes, bodyAt, to, bodyOffset);
+      scanner.push(bytes, from, to, bodyOffset);
       if (!scanner.finish(endOffset) || !scanner.rootIsObject) return undefined;
     }
-    const place = { ordinal: this.#ordinal, offset, bodyOffset, bodyBytes, endOffset };
     this.#offset = endOffset;
     this.#ordinal++;
     return { type: "record", place, outline: outline ?? (this.#visitor as OutlineVisitor).outline() };
+  }
+
+  /**
+   * Returns the next record of a log if it is a short entry with rows, see quick-entry.ts. It is what `decodeOutlined` returns
+   * with `isBrief`. Otherwise call {@link near}.
+   */
+  nearEntry(): LogFileRecord | undefined {
+    const place = this.#nearPlace();
+    if (place === undefined) return undefined;
+    const { start, bytes } = this.window;
+    const entry = this.#entry;
+    const record = entry.read(bytes, place.bodyOffset - start, place.endOffset - start);
+    if (record === undefined || !this.#hasHash()) return undefined;
+    this.#offset = place.endOffset;
+    this.#ordinal++;
+    return { type: "log", place, record, data: entry.dataPlace(start) };
+  }
+
+  /** Reads the header line of the next record. Returns its place if it is complete in the window. */
+  #nearPlace(): RecordPlace | undefined {
+    const magic = this.#magic;
+    const { start, end, bytes } = this.window;
+    const offset = this.#offset;
+    const header = this.#header;
+    if (magic === undefined || offset < start || !header.read(magic, bytes, offset - start, end - start))
+      return undefined;
+    const { bodyAt, bodyBytes } = header;
+    const bodyOffset = bodyAt + start;
+    const endOffset = bodyOffset + bodyBytes;
+    if (endOffset > end || endOffset > this.#end) return undefined;
+    return { ordinal: this.#ordinal, offset, bodyOffset, bodyBytes, endOffset };
+  }
+
+  /** Whether the record of {@link #nearPlace} has the hash in its header line. */
+  #hasHash(): boolean {
+    if (this.#options.verify === false) return true;
+    const { bytes } = this.window;
+    const { bodyAt, bodyBytes } = this.#header;
+    return this.#header.promises(this.#options.sha1Hex(bytes.subarray(bodyAt, bodyAt + bodyBytes)), bytes);
   }
 
   /** Reads the next record. Yields at least once for every window. */

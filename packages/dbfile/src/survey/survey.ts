@@ -192,16 +192,15 @@ function* surveyLog(
   const progress = new Progress(place);
   progress.date(snapshot?.transaction?.dateMs);
   for (;;) {
-    const walked = reader.near() ?? (yield* reader.next());
-    if (walked.type === "damage") progress.damage = walked.damage;
-    if (walked.type !== "record") break;
-    const record = decodeOutlined("CLUSTER", walked, reader.window, true);
+    const walked = reader.nearEntry() ?? reader.near() ?? (yield* reader.next());
+    const record = walked.type === "record" ? decodeOutlined("CLUSTER", walked, reader.window, true) : walked;
+    if (record.type === "damage") progress.damage = record.damage;
     if (record.type === "invalid") progress.refusal = record.error;
     if (record.type !== "log") break;
     progress.refusal = log.take(record);
     if (progress.refusal !== undefined) break;
     progress.date(record.data?.transaction?.dateMs);
-    progress.took(walked.place);
+    progress.took(record.place);
   }
   const result = log.result();
   const lastEid = result.lastEid ?? (yield* findLastEid(again(place, progress.endOffset), result.truncations));

@@ -13,6 +13,7 @@ import {
   type RecordHeader,
 } from "../../record/record.ts";
 import { commitOutline, QuickHeader, quickRecord } from "../../record/quick.ts";
+import { QuickEntry } from "../../record/quick-entry.ts";
 import { JsonScanner } from "../../scan/json-scanner.ts";
 import { OutlineVisitor } from "../../scan/outline.ts";
 import { asciiText } from "../../scan/text.ts";
@@ -53,6 +54,7 @@ class Examination {
   readonly #pace: Pace;
   readonly #sieve = new RecordSieve();
   readonly #header = new QuickHeader();
+  readonly #entry = new QuickEntry();
   readonly #visitor: OutlineVisitor;
   readonly #scanner: JsonScanner;
   readonly #window: Buffer;
@@ -123,6 +125,8 @@ class Examination {
     const bytes = this.#plain;
     const commit = commitOutline(bytes, from, to, 0);
     if (commit !== undefined) return quickRecord(commit, bytes, 0);
+    const entry = this.#entry.read(bytes, from, to, DATA_STAND_IN);
+    if (entry !== undefined) return entry;
     this.#visitor.reset();
     this.#scanner.reset();
     this.#scanner.push(bytes, from, to, from);

@@ -1,6 +1,5 @@
 /** Copies the bodies of records from another file without parsing them. */
 import { createHash } from "node:crypto";
-import { Buffer } from "node:buffer";
 import type { FileHandle } from "node:fs/promises";
 import { DbFileError } from "../../error.ts";
 import { formatRecordHeader, type Magic } from "../record.ts";
@@ -8,6 +7,7 @@ import type { Readable, Span } from "../../scan/window.ts";
 import { sha1Hex } from "../../file/edge/file.ts";
 
 const BUFFER_BYTES = 1 << 20;
+const SPACE = 0x20;
 const LF = 0x0a;
 const ENCODER = new TextEncoder();
 const SHA1_DIGITS = 40;
@@ -18,8 +18,9 @@ export class RecordCopier {
   readonly #file: FileHandle;
   readonly #source: Readable;
   readonly #magic: Magic;
-  #filling: Buffer = Buffer.allocUnsafe(BUFFER_BYTES);
-  #spare: Buffer = Buffer.allocUnsafe(BUFFER_BYTES);
+  readonly #begin: string;
+  #filling = new Uint8Array(BUFFER_BYTES);
+  #spare = new Uint8Array(BUFFER_BYTES);
   #filled = 0;
   /** Where the first byte of the buffer goes. */
   #offset: number;
@@ -32,6 +33,7 @@ export class RecordCopier {
     this.#file = file;
     this.#source = source;
     this.#magic = magic;
+    this.#begin = `OVSDB ${magic} `;
   }
 
   get records(): number {
@@ -49,16 +51,19 @@ export class RecordCopier {
    */
   add(bytes: Uint8Array): boolean {
     const bodyBytes = bytes.length + 1;
-    const begin = `OVSDB ${this.#magic} ${bodyBytes} `;
-    const hashAt = this.#filled + begin.length;
+    const size = String(bodyBytes);
+    const sizeAt = this.#filled + this.#begin.length;
+    const hashAt = sizeAt + size.length + 1;
     const bodyAt = hashAt + SHA1_DIGITS + 1;
     if (bodyAt + bodyBytes > BUFFER_BYTES) return false;
     const filling = this.#filling;
-    filling.write(begin, this.#filled, "latin1");
+    putAscii(this.#begin, filling, this.#filled);
+    putAscii(size, filling, sizeAt);
+    filling[hashAt - 1] = SPACE;
     filling.set(bytes, bodyAt);
     this.#filled = bodyAt + bodyBytes;
     filling[bodyAt - 1] = filling[this.#filled - 1] = LF;
-    filling.write(sha1Hex(filling.subarray(bodyAt, this.#filled)), hashAt, "latin1");
+    putAscii(sha1Hex(filling.subarray(bodyAt, this.#filled)), filling, hashAt);
     this.#records++;
     return true;
   }
@@ -118,6 +123,11 @@ export class RecordCopier {
     this.#offset += this.#filled;
     this.#filled = 0;
   }
+}
+
+/** For a few characters, a loop is faster than a call into Node.js. */
+function putAscii(text: string, into: Uint8Array, at: number): void {
+  for (let part = 0; part < text.length; part++) into[at + part] = text.charCodeAt(part);
 }
 
 async function write(file: FileHandle, bytes: Uint8Array, position: number): Promise<void> {

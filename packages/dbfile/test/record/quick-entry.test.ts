@@ -1,0 +1,57 @@
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { decodeOutlined } from "../../src/record/file-record.ts";
+import { finish } from "../../src/scan/slices.ts";
+import { dbFile, fileBytes } from "../support/memory-file.ts";
+import { eid, HEADER, row } from "../support/samples.ts";
+
+const DATA = `"data":[null,{"Animal":{"${row("1")}":{"_date":["set",[1]]}},"_date":1700000000000,"_comment":"]"}]`;
+const MEMBERS = ['"term":1', '"index":23', `"eid":"${eid(2)}"`, DATA];
+
+/** The second record of a file, by the short way and by the strict way. */
+function read(bytes: Uint8Array): { readonly quick: unknown; readonly strict: unknown } {
+  const [one, other] = [dbFile(bytes).reader(), dbFile(bytes).reader()];
+  for (const reader of [one, other]) finish(reader.next());
+  const walked = finish(other.next());
+  const strict = walked.type === "record" ? decodeOutlined("CLUSTER", walked, other.window, true) : walked;
+  return { quick: one.nearEntry(), strict };
+}
+
+const fileOf = (body: string): Buffer => fileBytes("CLUSTER", [HEADER, { body }]);
+const usual = fc.shuffledSubarray(MEMBERS, { minLength: 4 }).map((members) => `{${members.join()}}`);
+
+test("the short way reads a usual entry, with its members in any order", () => {
+  const property = fc.property(usual, (body) => {
+    const { quick, strict } = read(fileOf(body));
+    expect(quick).toEqual(strict);
+  });
+  fc.assert(property, { numRuns: 50 });
+});
+
+test("the short way says the same as the strict way of a changed entry, or nothing", () => {
+  const text = fc.constantFrom(
+    "",
+    ...'"\\,:[]{}01aA -.',
+    "\\u0061",
+    '"_date":5,',
+    ...MEMBERS.map((each) => `${each},`),
+  );
+  const property = fc.property(usual, fc.nat(250), fc.nat(2), text, (body, place, removed, added) => {
+    const at = place % body.length;
+    const { quick, strict } = read(fileOf(body.slice(0, at) + added + body.slice(at + removed)));
+    if (quick !== undefined) expect(quick).toEqual(strict);
+  });
+  fc.assert(property, { numRuns: 1_000 });
+});
+
+test.each([
+  ["a wrong hash", Buffer.from(fileOf(`{${MEMBERS.join()}}`).toString().replace('"index":23', '"index":24'))],
+  ["a date whose name has an escape", fileOf(`{${MEMBERS.join().replace('"_date":17', '"_d\\u0061te":17')}}`)],
+  ["a member twice", fileOf(`{${MEMBERS.with(1, '"term":1').join()}}`)],
+  [
+    "too deep a value",
+    fileOf(`{${MEMBERS.with(3, `"data":[null,{"":${"[".repeat(998)}${"]".repeat(998)}}]`).join()}}`),
+  ],
+])("the short way leaves %s to the strict way", (_, bytes) => {
+  expect(read(bytes).quick).toBeUndefined();
+});
