@@ -8,7 +8,7 @@ import { memberFiles, SHORT_ENTRIES } from "./support/files.ts";
 import { runChild, timed, type Usage } from "./support/programs.ts";
 import { absent, median, type Row, verdict } from "./support/table.ts";
 
-const ROUNDS = 3;
+const ROUNDS = 5;
 const RIVAL = "ovsdb-tool check-cluster";
 
 export async function run(): Promise<Row[]> {
@@ -18,7 +18,7 @@ export async function run(): Promise<Row[]> {
     const rows = measure(large, "210,000 rows", 0.25);
     for (const path of large) rmSync(path);
     const many = await memberFiles(folder, SCHEMAS.southbound, SHORT_ENTRIES);
-    return [...rows, ...measure(many, `${SHORT_ENTRIES.toLocaleString("en")} short entries`, 1)];
+    return [...rows, ...measure(many, `${SHORT_ENTRIES.toLocaleString("en")} short entries`, 0.4)];
   } finally {
     removeFolder(folder);
   }

@@ -13,7 +13,7 @@ import { clusteredFile, memberFiles, SHORT_ENTRIES } from "./support/files.ts";
 import { timed, type Usage, wallAndCpu } from "./support/programs.ts";
 import { absent, median, type Row, verdict } from "./support/table.ts";
 
-const ROUNDS = 3;
+const ROUNDS = 5;
 const RIVAL = "ovsdb-tool cluster-to-standalone";
 const LARGE_ROWS = 2_600_000;
 
@@ -28,7 +28,7 @@ export async function run(): Promise<Row[]> {
     for (const other of others) rmSync(other);
     return [
       ...conversion(small, folder, "210,000 rows", 0.35),
-      ...conversion(entries, folder, `${SHORT_ENTRIES.toLocaleString("en")} short entries`, 1),
+      ...conversion(entries, folder, `${SHORT_ENTRIES.toLocaleString("en")} short entries`, 0.4),
       ...growth(small, largeFile(folder), folder),
     ];
   } finally {
