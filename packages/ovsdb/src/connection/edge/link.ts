@@ -123,7 +123,7 @@ export class SocketLink implements AcceptedConnection {
       return;
     }
     if (this.#isPaused) socket.pause();
-    socket.on("data", (chunk: Uint8Array) => this.#take(chunk));
+    socket.on("data", (chunk: Uint8Array) => this.receive(chunk, false));
     for (const bytes of this.#early) socket.write(bytes);
     this.#early = [];
     this.#earlyBytes = 0;
@@ -201,24 +201,26 @@ export class SocketLink implements AcceptedConnection {
     return bytes.length;
   }
 
-  #take(chunk: Uint8Array): void {
+  /** For the dialer: bytes have arrived. `isLast`: no more will arrive in this turn of the event loop. */
+  receive(chunk: Uint8Array, isLast: boolean): void {
     if (this.#isShut) return;
     this.#hasHeard = true;
-    for (let start = 0; start < chunk.length; start += PIECE_BYTES)
-      this.#arrived.push(chunk.subarray(start, start + PIECE_BYTES));
+    if (chunk.length <= PIECE_BYTES) this.#arrived.push(chunk);
+    else
+      for (let start = 0; start < chunk.length; start += PIECE_BYTES)
+        this.#arrived.push(chunk.subarray(start, start + PIECE_BYTES));
     this.#events.bytes(chunk.length);
-    if (!this.#isPaused) this.#work();
+    if (!this.#isPaused) this.#work(isLast);
   }
 
   /** Reads messages until none is left or the time slice is used up; then it continues in the next turn. */
-  #work(): void {
-    if (this.#sliceStartMs === undefined) {
-      this.#sliceStartMs = performance.now();
-      // One turn of the event loop can bring many chunks; they share one slice.
-      setImmediate(() => this.#nextTurn());
-    }
+  #work(isLast: boolean): void {
+    const startMs = this.#sliceStartMs ?? performance.now();
+    // One turn of the event loop can bring many chunks; they share one slice.
+    if (!isLast) this.#keepSlice(startMs);
     while (!this.#isShut) {
-      if (this.#isHeld || performance.now() - this.#sliceStartMs > this.#sliceMs) {
+      if (this.#isHeld || performance.now() - startMs > this.#sliceMs) {
+        this.#keepSlice(startMs);
         this.#pause();
         return;
       }
@@ -226,11 +228,18 @@ export class SocketLink implements AcceptedConnection {
     }
   }
 
+  /** Remembers the start of the slice until this turn of the event loop ends. */
+  #keepSlice(startMs: number): void {
+    if (this.#sliceStartMs !== undefined) return;
+    this.#sliceStartMs = startMs;
+    setImmediate(() => this.#nextTurn());
+  }
+
   #nextTurn(): void {
     this.#sliceStartMs = undefined;
     if (!this.#isPaused || this.#isHeld) return;
     this.#isPaused = false;
-    this.#work();
+    this.#work(false);
     if (this.#isPaused) return;
     if (this.#isGone) this.#finish();
     else if (this.#socket?.readableEnded) this.#endSoon();

@@ -35,11 +35,27 @@ export function socketDialer(options: SocketOptions = {}): Dialer {
   };
 }
 
+/**
+ * All plain sockets read into this buffer, and what was read is copied at once. For `data` events, Node.js allocates
+ * 64 KiB for each read and passes it through a stream, which costs more than parsing a small reply.
+ */
+const READ_BUFFER = Buffer.allocUnsafeSlow(64 * 1024);
+
 function openPlain(link: SocketLink, endpoint: Extract<Endpoint, { kind: "tcp" | "unix" | "ssl" }>): void {
+  const onread = {
+    buffer: READ_BUFFER,
+    callback: (count: number): boolean => {
+      const chunk = Buffer.allocUnsafe(count);
+      READ_BUFFER.copy(chunk, 0, 0, count);
+      // Node.js reads again in the same turn only after a read that has filled the buffer.
+      link.receive(chunk, count < READ_BUFFER.length);
+      return true;
+    },
+  };
   const socket =
     endpoint.kind === "unix"
-      ? connectTcp({ path: endpoint.path })
-      : connectTcp({ host: endpoint.host, port: endpoint.port, noDelay: true });
+      ? connectTcp({ path: endpoint.path, onread })
+      : connectTcp({ host: endpoint.host, port: endpoint.port, noDelay: true, onread });
   const onError = (error: Error): void => link.fail(connectError(endpoint, error));
   socket.once("error", onError);
   socket.once("connect", () => {

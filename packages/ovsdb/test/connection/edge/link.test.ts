@@ -77,6 +77,20 @@ describe("a connection", () => {
     expect(perTurn.length).toBeGreaterThan(20);
   });
 
+  test("bytes that wait to be read are not changed by the reads of another connection", async () => {
+    const texts = ["a", "b"].map((letter) => letter.repeat(100));
+    const readers = [];
+    for (const text of texts) {
+      const peer = new Promise<Socket>((resolve) => server.once("connection", resolve));
+      readers.push({ text, ...dialWatched(socketDialer({ limits: { sliceMs: 0.05 } }), endpoint), peer: await peer });
+    }
+    for (const { text, peer } of readers) peer.end(`{"id":null,"method":"n","params":["${text}"]}`.repeat(1_000));
+    for (const { text, watched } of readers) {
+      await watched.closing;
+      expect(numbersOf(watched.messages)).toEqual(Array(1_000).fill(text));
+    }
+  });
+
   test("what came before the end is delivered before the end is", async () => {
     const { watched } = dialWatched(socketDialer({ limits: { sliceMs: 0.01 } }), endpoint);
     (await accepted).end(numbered(5_000));
