@@ -43,6 +43,11 @@ export interface CallCarrier {
 }
 
 const TRIES_MAX = 2;
+/**
+ * Most calls end within milliseconds, and a timer is a large part of their cost. So new calls share one timer of this
+ * length. Only those that have not ended when it fires get timers of their own.
+ */
+const SHARED_TIMER_MS = 500;
 
 type Outcome = { readonly result: Json } | { readonly error: unknown };
 type Call = {
@@ -52,6 +57,10 @@ type Call = {
   readonly onSent: InnerOptions["onSent"];
   readonly holding: InnerOptions["holding"];
   readonly settle: (outcome: Outcome) => void;
+  readonly startedMs: number;
+  readonly timeoutMs: number;
+  /** Cancels the call's own timer; undefined while it has none. */
+  disarm: (() => void) | undefined;
   isSent: boolean;
   sentMs: number;
   triesLeft: number;
@@ -69,6 +78,7 @@ export class Calls {
   readonly #calls = new Map<number, Call>();
   #nextToken = 1;
   #closed: OvsdbError | undefined;
+  #disarmShared: (() => void) | undefined;
 
   /** @param max calls that may wait for a reply. */
   constructor(carrier: CallCarrier, clock: Clock, max: number) {
@@ -96,21 +106,44 @@ export class Calls {
     if (options.whileDown === "reject" && !this.#carrier.isReady()) return Promise.reject(this.#carrier.unavailable());
     const token = this.#nextToken++;
     return new Promise<Json>((resolve, reject) => {
-      const disarm = patientTimer(this.#clock, timeoutMs, () => this.#expire(token, timeoutMs));
       const onAbort = (): void => this.#giveUp(token, "it was aborted", signal?.reason);
       signal?.addEventListener("abort", onAbort, { once: true });
       const settle = (outcome: Outcome): void => {
-        disarm();
+        call.disarm?.();
         signal?.removeEventListener("abort", onAbort);
         this.#calls.delete(token);
         if ("error" in outcome) reject(outcome.error);
         else resolve(outcome.result);
       };
-      const changes = options.changes === true;
-      const call = { method, params, changes, onSent, holding, settle, isSent: false, sentMs: 0, triesLeft: triesMax };
+      const call: Call = {
+        method,
+        params,
+        changes: options.changes === true,
+        onSent,
+        holding,
+        settle,
+        startedMs: this.#clock.nowMs(),
+        timeoutMs,
+        disarm: undefined,
+        isSent: false,
+        sentMs: 0,
+        triesLeft: triesMax,
+      };
       this.#calls.set(token, call);
+      if (timeoutMs > SHARED_TIMER_MS) this.#disarmShared ??= this.#clock.after(SHARED_TIMER_MS, () => this.#armAll());
+      else this.#arm(token, call);
       if (this.#carrier.isReady()) this.#send(token, call);
     });
+  }
+
+  #armAll(): void {
+    this.#disarmShared = undefined;
+    for (const [token, call] of this.#calls) this.#arm(token, call);
+  }
+
+  #arm(token: number, call: Call): void {
+    const leftMs = call.startedMs + call.timeoutMs - this.#clock.nowMs();
+    call.disarm ??= patientTimer(this.#clock, leftMs, () => this.#expire(token, call.timeoutMs));
   }
 
   /** A server can be used: sends the calls that wait, oldest first. */
@@ -163,6 +196,7 @@ export class Calls {
   /** Ends all calls. `why` completes the sentence "transact was sent, but …". */
   close(why: string, error: OvsdbError = new ClosedError(why)): void {
     this.#closed ??= error;
+    this.#disarmShared?.();
     for (const call of [...this.#calls.values()]) call.settle({ error: errorOfLostCall(call, why, error) });
   }
 

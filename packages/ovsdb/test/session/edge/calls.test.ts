@@ -67,6 +67,43 @@ describe.each([
     expect(clock.timers).toBe(0);
   });
 
+  test("each ends at its own limit, whenever it was started", async () => {
+    const { clock, client } = await start();
+    const waits: Record<number, number> = {};
+    const limits = [1_200, 501, 500, 40, 900, 700];
+    for (const timeoutMs of limits) {
+      const startMs = clock.nowMs();
+      client.call(...READ, { timeoutMs }).catch(() => {
+        waits[timeoutMs] = clock.nowMs() - startMs;
+      });
+      await clock.advance(170);
+    }
+    await clock.advance(1_200);
+    expect(waits).toEqual(Object.fromEntries(limits.map((timeoutMs) => [timeoutMs, timeoutMs])));
+    await client.close();
+  });
+
+  test("after the process stood still beyond a long limit, the reply gets another second", async () => {
+    const { clock, client } = await start();
+    let endMs = 0;
+    client.call(...READ, { timeoutMs: 600 }).catch(() => {
+      endMs = clock.nowMs();
+    });
+    await clock.jump(2_000);
+    const wokeMs = clock.nowMs();
+    await clock.advance(1_000);
+    expect(endMs).toBe(wokeMs + 1_000);
+    await client.close();
+  });
+
+  test("leave no timer behind", async () => {
+    const { server, clock, client } = await start();
+    server.onTransact = undefined;
+    await client.call(...WRITE);
+    await client.close();
+    expect(clock.timers).toBe(0);
+  });
+
   test("end with their signal", async () => {
     const { client } = await start();
     const stop = new AbortController();
