@@ -73,13 +73,11 @@ export class OperationEncoder {
         `uuid-name ${JSON.stringify(options.uuidName)} is not an <id>: a letter or _, then letters, digits and _`,
       );
     }
-    return {
-      op: "insert",
-      table,
-      ...(uuid === undefined ? {} : { uuid: uuid as string }),
-      ...(options.uuidName === undefined ? {} : { "uuid-name": options.uuidName }),
-      row: this.insertRow(table, row),
-    };
+    const operation: Operation & Record<string, Json> = { op: "insert", table };
+    if (uuid !== undefined) operation["uuid"] = uuid as string;
+    if (options.uuidName !== undefined) operation["uuid-name"] = options.uuidName;
+    operation["row"] = this.insertRow(table, row);
+    return operation;
   }
 
   /**

@@ -209,8 +209,8 @@ export class TransactionBuilder {
       throw new ValueError(table, undefined, `a transaction has at most ${OPERATIONS_MAX} operations; split it`);
     const operation: LaidOperation = { id: this.#nextId++, role, op, table, json, expectation: more.expectation };
     // An expectation applies right before its operation, because earlier operations may have made the rows.
-    const position = more.before === undefined ? this.operations.length : this.operations.lastIndexOf(more.before);
-    this.operations.splice(position, 0, operation);
+    if (more.before === undefined) this.operations.push(operation);
+    else this.operations.splice(this.operations.lastIndexOf(more.before), 0, operation);
     return operation;
   }
 

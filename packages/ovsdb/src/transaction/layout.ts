@@ -36,9 +36,8 @@ export function nameOperation(operation: LaidOperation, position: number): strin
  * caller's operations in the caller's order.
  */
 export function inWireOrder(operations: readonly LaidOperation[]): LaidOperation[] {
-  const rank: Record<OperationRole, number> = { once: 0, lock: 1, verify: 2, expect: 3, caller: 3 };
-  return operations
-    .map((operation, position) => ({ operation, position }))
-    .sort((a, b) => rank[a.operation.role] - rank[b.operation.role] || a.position - b.position)
-    .map(({ operation }) => operation);
+  // The sort is stable.
+  return operations.toSorted((a, b) => RANK[a.role] - RANK[b.role]);
 }
+
+const RANK: Record<OperationRole, number> = { once: 0, lock: 1, verify: 2, expect: 3, caller: 3 };

@@ -57,7 +57,8 @@ export function guardInserts(operations: LaidOperation[], randomUuid: () => stri
     if (operation.op !== "insert" || operation.table === undefined) continue;
     const given = operation.json["uuid"];
     const uuid = typeof given === "string" ? given : randomUuid();
-    operations[position] = { ...operation, json: { ...operation.json, uuid } };
+    // V8 is slow to add a member to a copy, so `uuid` comes first. One that the caller gave has the same value.
+    operations[position] = { ...operation, json: { uuid, ...operation.json } };
     (typeof given === "string" ? chosen : own).push({ table: operation.table, uuid });
   }
   // All rows are committed together, so a few represent all.

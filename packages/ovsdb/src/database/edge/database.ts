@@ -37,6 +37,7 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
   readonly #locks: Locks;
   readonly #replicas: Replicas;
   readonly #outcomes: Outcomes;
+  readonly #host: TransactHost;
   readonly #clock: Clock;
   readonly #limits: Required<Limits>;
   readonly #typed: S | undefined;
@@ -82,6 +83,7 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
     const open = (leader: OpenOptions): Promise<Database> => openDatabase(this.name, leader);
     const [clock, limits, calls] = [this.#clock, this.#limits, this.#calls];
     this.#outcomes = new Outcomes({ database: this.name, options, clock, limits, dial, driver, calls, open });
+    this.#host = this.#newHost();
     const unavailable = (): UnavailableError | undefined =>
       this.status.state === "ready" ? undefined : this.#unavailable();
     this.#locks = new Locks({ clock: this.#clock, transactMs: this.#limits.transactMs, driver, unavailable });
@@ -164,7 +166,7 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
     const { where = true, columns, signal, timeoutMs } = options;
     const build = (tx: { select: (...given: never[]) => unknown }): unknown =>
       tx.select(...([table, { where, columns }] as never[]));
-    return (await transact(this.#host(), build as never, { signal, timeoutMs })) as readonly RowOf<S, T, C>[];
+    return (await transact(this.#host, build as never, { signal, timeoutMs })) as readonly RowOf<S, T, C>[];
   }
 
   /**
@@ -177,7 +179,7 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
    * `OutcomeUnknownError` if it was sent and the reply is lost.
    */
   async transact<T>(build: (tx: Transaction<S>) => T, options: TransactOptions = {}): Promise<Answered<T>> {
-    return transact(this.#host(), build as never, options) as Promise<Answered<T>>;
+    return transact(this.#host, build as never, options) as Promise<Answered<T>>;
   }
 
   /**
@@ -198,7 +200,7 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
   ): Promise<Answered<T>> {
     const { freshness } = replica;
     if (freshness !== "live" && freshness.ended !== undefined) throw freshness.ended;
-    return edit(this.#host(), replica, change as never, options) as Promise<Answered<T>>;
+    return edit(this.#host, replica, change as never, options) as Promise<Answered<T>>;
   }
 
   /**
@@ -301,7 +303,7 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
     return this.close();
   }
 
-  #host(): TransactHost {
+  #newHost(): TransactHost {
     return {
       database: this.name,
       clock: this.#clock,

@@ -94,8 +94,8 @@ export function noteUnguarded(on: SentOn | undefined): void {
   );
 }
 
-/** Returns the options that a transaction and its reads have in common. */
-export function callOptions(options: TransactOptions): InnerOptions {
+/** Returns the options of the calls that come before a transaction. */
+function callOptions(options: TransactOptions): InnerOptions {
   return { signal: options.signal, whileDown: options.whileDown, holding: options.lock?.signal };
 }
 

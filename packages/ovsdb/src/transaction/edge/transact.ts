@@ -1,7 +1,7 @@
 import { ConflictError, OutcomeUnknownError, type Resolve, ValueError } from "../../error/index.ts";
 import { publishTransaction } from "../../runtime/edge/diagnostics.ts";
 import type { SentOn } from "../../session/edge/life-lock.ts";
-import type { Json, JsonObject } from "../../wire/json.ts";
+import type { Json } from "../../wire/json.ts";
 import { TransactionBuilder } from "../builder.ts";
 import {
   changesData,
@@ -14,12 +14,15 @@ import {
 import { answerOf, unmetExpectation } from "../judge.ts";
 import { inWireOrder, type LaidOperation } from "../layout.ts";
 import { answered, type Answered } from "../symbols.ts";
-import { addGuard, callOptions, DRY_RUN, noteUnguarded } from "./guard.ts";
+import { addGuard, DRY_RUN, noteUnguarded } from "./guard.ts";
 import type { TransactHost, TransactOptions } from "./host.ts";
 import { readGuard, resolveOutcome } from "./resolve.ts";
 
-/** Runs the builder function, sends its operations, and returns its value with the results. */
-export async function transact<T>(
+/**
+ * Runs the builder function, sends its operations, and returns its value with the results. Throws at once what the
+ * builder throws, so call it from an async function.
+ */
+export function transact<T>(
   host: TransactHost,
   build: (tx: TransactionBuilder) => T,
   options: TransactOptions,
@@ -47,8 +50,8 @@ export async function commit<T>(
   options: TransactOptions,
 ): Promise<Answered<T>> {
   builder.close();
-  const own = builder.operations.filter(({ op, role }) => role === "caller" && op !== "comment");
-  if (own.length === 0) return answered(value, () => undefined);
+  const hasWork = builder.operations.some(({ op, role }) => role === "caller" && op !== "comment");
+  if (!hasWork) return answered(value, () => undefined);
   builder.checkReferences();
   const deadlineMs = host.clock.nowMs() + (options.timeoutMs ?? host.transactMs);
   const laid = inWireOrder(builder.operations);
@@ -99,8 +102,10 @@ async function attemptCommit<T>(
 
   let decision = await host
     .call("transact", paramsOf(host, sent, options), leftMs(), {
-      ...callOptions(options),
-      ...(sent.dryRun ? DRY_RUN : {}),
+      signal: options.signal,
+      whileDown: options.whileDown,
+      holding,
+      triesMax: sent.dryRun ? DRY_RUN.triesMax : undefined,
       changes: !sent.dryRun && changesData(operations),
       onSent,
     })
@@ -148,8 +153,10 @@ async function attemptCommit<T>(
 }
 
 function paramsOf(host: TransactHost, { operations, dryRun }: SentTransaction, { comment }: TransactOptions): Json[] {
-  const comments = [host.comment, comment].filter((text) => text !== undefined && text !== "");
-  const extra: JsonObject[] = comments.length > 0 ? [host.encoder().comment(comments.join(": "))] : [];
-  if (dryRun) extra.push({ op: "abort" });
-  return [host.database, ...operations.map(({ json }) => json), ...extra];
+  const params: Json[] = [host.database];
+  for (const { json } of operations) params.push(json);
+  const text = host.comment && comment ? `${host.comment}: ${comment}` : host.comment || comment;
+  if (text) params.push(host.encoder().comment(text));
+  if (dryRun) params.push({ op: "abort" });
+  return params;
 }
