@@ -60,10 +60,7 @@ export function onServerReply(state: SessionState, link: LinkState, result: Json
 export function onServerUpdate(state: SessionState, link: LinkState, updates: Json): void {
   const { rows, row: before } = link;
   applyServerUpdates(rows, updates);
-  const { cid, database } = state.options;
-  const isOurs = (row: ServerRow): boolean =>
-    row.name === database && (cid === undefined || row.cid === cid || row.model !== "clustered");
-  link.row = [...rows.values()].find(isOurs) ?? [...rows.values()].find(({ name }) => name === database);
+  link.row = ourRow(rows, state.options);
   const schema = link.row?.schema;
   // The schema is checked before the server is used, so a bad schema ends only this connection.
   if (schema !== undefined && schema !== before?.schema && schema !== state.schemaText) readSchema(schema);
@@ -72,6 +69,17 @@ export function onServerUpdate(state: SessionState, link: LinkState, updates: Js
   state.linksTouched = true;
   if (link.phase === "greeting") link.phase = "watching";
   link.deadlineMs = Number.POSITIVE_INFINITY;
+}
+
+/** The row of the database. Among several with its name, that of the wanted cluster comes first. */
+function ourRow(rows: LinkState["rows"], { cid, database }: SessionState["options"]): ServerRow | undefined {
+  let other: ServerRow | undefined;
+  for (const row of rows.values()) {
+    if (row.name !== database) continue;
+    if (cid === undefined || row.cid === cid || row.model !== "clustered") return row;
+    other ??= row;
+  }
+  return other;
 }
 
 /** Every transaction of the cluster changes the index. Nothing else has to be decided then. */

@@ -62,7 +62,8 @@ export function applyServerUpdates(rows: Map<string, ServerRow>, updates: Json):
   if (!isJsonObject(updates)) throw malformed("the reply", updates, "an object of tables");
   const table = updates["Database"] ?? {};
   if (!isJsonObject(table)) throw malformed("table Database", table, "an object of rows");
-  for (const [uuid, update] of Object.entries(table)) {
+  for (const uuid of Object.keys(table)) {
+    const update = table[uuid] as Json;
     // `monitor_cond` writes a deletion as null or as {"delete": null}.
     if (update === null || (isJsonObject(update) && update["delete"] !== undefined)) {
       rows.delete(uuid);
@@ -79,10 +80,10 @@ export function applyServerUpdates(rows: Map<string, ServerRow>, updates: Json):
 
 function merge(row: ServerRow, columns: JsonObject): ServerRow {
   const next: Record<string, unknown> = { ...row };
-  for (const name of SERVER_COLUMNS) {
-    const json = columns[name];
-    if (json === undefined) continue;
-    const { expected, accepts, optional } = COLUMNS[name];
+  for (const name of Object.keys(columns)) {
+    if (!Object.hasOwn(COLUMNS, name)) continue;
+    const json = columns[name] as Json;
+    const { expected, accepts, optional } = COLUMNS[name as keyof ServerRow];
     const value = atom(json);
     if (!(value === undefined ? optional === true : accepts(value)))
       throw malformed(`column ${name} of Database`, json, expected);
