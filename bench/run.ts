@@ -13,7 +13,7 @@ const LIMITS: Readonly<Record<string, number>> = {
   framing: 90,
   status: 90,
   simulator: 240,
-  transact: 120,
+  transact: 480,
   failover: 240,
   hostile: 120,
   observe: 90,

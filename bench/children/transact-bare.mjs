@@ -1,25 +1,27 @@
-// Sequential durable transactions over a bare socket.
+// Small transactions over a bare socket. It parses nothing: it only counts the replies.
+import { once } from "node:events";
 import { connect } from "node:net";
+import { measure } from "./transact-measure.mjs";
 
-const [remote, count] = process.argv.slice(2);
-const [, host, port] = /^tcp:(.+):(\d+)$/.exec(remote);
+const END = '"error":null}';
+const [, host, port] = /^tcp:(.+):(\d+)$/.exec(process.argv[2]);
 const socket = connect({ host, port: Number(port), noDelay: true });
+await once(socket, "connect");
+const waiting = [];
 let text = "";
-let done = () => {};
 socket.on("data", (chunk) => {
   text += chunk;
-  if (!text.endsWith('"error":null}')) return;
-  text = "";
-  done();
+  for (let end = text.indexOf(END); end !== -1; end = text.indexOf(END)) {
+    text = text.slice(end + END.length);
+    waiting.shift()();
+  }
 });
-const transact = (id, operations) =>
-  new Promise((resolve) => {
-    done = resolve;
-    socket.write(JSON.stringify({ id, method: "transact", params: ["OVN_Northbound", ...operations] }));
-  });
-const row = (index) => [{ op: "insert", table: "Logical_Switch", row: { name: `bare${index}` } }];
-for (let index = 0; index < 500; index++) await transact(index, row(index));
-const startMs = performance.now();
-for (let index = 0; index < Number(count); index++) await transact(index, row(index));
-console.log(JSON.stringify({ perSecond: (Number(count) * 1000) / (performance.now() - startMs) }));
+await measure(
+  (id) =>
+    new Promise((resolve) => {
+      waiting.push(resolve);
+      const insert = { op: "insert", table: "Logical_Switch", row: { name: `bare${id}` } };
+      socket.write(JSON.stringify({ id, method: "transact", params: ["OVN_Northbound", insert] }));
+    }),
+);
 socket.destroy();
