@@ -2,13 +2,24 @@
  * What is to happen, in order of time and then of insertion: a heap over typed arrays, so that a million events a second
  * leave nothing for the garbage collector. Each place has four children: half the levels of a binary heap, and those four
  * lie side by side in memory.
+ *
+ * Most events are messages and syncs, which are due before nearly all timers. In the heap, each would travel to the top and
+ * send a timer all the way down. They go into a short sorted list instead. The order does not depend on where an event is.
  */
 
 /** More pending events than any sane scenario has: a runaway is an error, not a full memory. */
 const SLOTS_MAX = 1 << 22;
+/** The list takes events that are due within this time after the last popped one, while it has room. */
+const SOON_US = 20_000;
+const SOON_MAX = 32;
 
 export class EventQueue {
-  size = 0;
+  // The list, with the next event at its end. The three arrays are like those of the heap.
+  readonly #soonTimes = new Float64Array(SOON_MAX);
+  readonly #soonOrders = new Float64Array(SOON_MAX);
+  readonly #soonSlots = new Int32Array(SOON_MAX);
+  #soonSize = 0;
+  #heapSize = 0;
   // The heap, place by place: when, the how-manieth push, and the slot that holds the rest.
   #times = new Float64Array(256);
   #orders = new Float64Array(256);
@@ -31,6 +42,10 @@ export class EventQueue {
   readonly #refs: unknown[] = [];
   readonly #ref2s: unknown[] = [];
 
+  get size(): number {
+    return this.#soonSize + this.#heapSize;
+  }
+
   /** `kind`, `a` and `b` are integers of 32 bits. */
   push(timeUs: number, kind: number, a: number, b: number, ref: unknown, ref2: unknown): void {
     const slot = this.#freeCount > 0 ? this.#free[--this.#freeCount]! : this.#newSlot();
@@ -39,19 +54,27 @@ export class EventQueue {
     this.#bs[slot] = b;
     this.#refs[slot] = ref;
     this.#ref2s[slot] = ref2;
-    this.#siftUp(this.size++, timeUs, this.#order++, slot);
+    if (timeUs - this.timeUs < SOON_US && this.#soonSize < SOON_MAX) this.#insertSoon(timeUs, this.#order++, slot);
+    else this.#siftUp(this.#heapSize++, timeUs, this.#order++, slot);
   }
 
   /** The time of the next event; Infinity if there is none. */
   nextUs(): number {
-    return this.size === 0 ? Number.POSITIVE_INFINITY : this.#times[0]!;
+    if (this.#isSoonNext()) return this.#soonTimes[this.#soonSize - 1]!;
+    return this.#heapSize === 0 ? Number.POSITIVE_INFINITY : this.#times[0]!;
   }
 
   /** Takes the next event into `timeUs`, `kind`, `a`, `b`, `ref` and `ref2`; false if there is none. */
   pop(): boolean {
-    if (this.size === 0) return false;
-    const slot = this.#slots[0]!;
-    this.timeUs = this.#times[0]!;
+    let slot: number;
+    if (this.#isSoonNext()) {
+      slot = this.#soonSlots[--this.#soonSize]!;
+      this.timeUs = this.#soonTimes[this.#soonSize]!;
+    } else if (this.#heapSize > 0) {
+      slot = this.#slots[0]!;
+      this.timeUs = this.#times[0]!;
+      if (--this.#heapSize > 0) this.#siftDown(this.#heapSize);
+    } else return false;
     this.kind = this.#kinds[slot]!;
     this.a = this.#as[slot]!;
     this.b = this.#bs[slot]!;
@@ -60,8 +83,31 @@ export class EventQueue {
     this.#refs[slot] = undefined;
     this.#ref2s[slot] = undefined;
     this.#free[this.#freeCount++] = slot;
-    if (--this.size > 0) this.#siftDown(this.size);
     return true;
+  }
+
+  #isSoonNext(): boolean {
+    const last = this.#soonSize - 1;
+    if (last < 0) return false;
+    if (this.#heapSize === 0) return true;
+    const time = this.#soonTimes[last]!;
+    const top = this.#times[0]!;
+    return time < top || (time === top && this.#soonOrders[last]! < this.#orders[0]!);
+  }
+
+  #insertSoon(time: number, order: number, slot: number): void {
+    const times = this.#soonTimes;
+    const orders = this.#soonOrders;
+    const slots = this.#soonSlots;
+    let at = this.#soonSize++;
+    for (; at > 0 && times[at - 1]! <= time; at--) {
+      times[at] = times[at - 1]!;
+      orders[at] = orders[at - 1]!;
+      slots[at] = slots[at - 1]!;
+    }
+    times[at] = time;
+    orders[at] = order;
+    slots[at] = slot;
   }
 
   #newSlot(): number {

@@ -1,12 +1,13 @@
-/** The heap against a sorted list, and ids against the strings that they are. */
+/** The queue against a sorted list, and ids against the strings that they are. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { EventQueue } from "../../src/kernel/queue.ts";
 import { eidOf, interned, uuidOf } from "../../src/world/ids.ts";
 
 test("events come in order of time, and of insertion where times are equal, however pushes and pops are mixed", () => {
-  // A time to push, or nothing: pop.
-  const moves = fc.array(fc.option(fc.nat(20), { nil: undefined }), { maxLength: 1500 });
+  // A time to push, or nothing: pop. Equal times occur in the short list and in the heap, and the list becomes full.
+  const times = fc.nat(20).map((step) => step * 3000);
+  const moves = fc.array(fc.option(times, { nil: undefined, freq: 3 }), { maxLength: 300, size: "max" });
   fc.assert(
     fc.property(moves, (list) => {
       const queue = new EventQueue();
