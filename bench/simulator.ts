@@ -1,7 +1,7 @@
 /**
- * The simulator: idle clusters, events, elections, a sweep, the first answer of the command, and memory. There is no rival on
- * this machine, so the bars are absolute. Rates count processor time and are the best of several rounds, because other programs
- * can only slow a round down.
+ * The simulator: idle clusters, events, elections, a sweep, the first answer of the command, and memory. The bars are absolute.
+ * Events are measured beside a bare event loop and the first answer beside an empty program,
+ * which show the speed of the machine.
  */
 import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
@@ -21,12 +21,36 @@ const alone = (promise: string, ours: string, bar: string, isKept: boolean): Row
   verdict: verdict(isKept),
 });
 
+type Round = { readonly ours: number; readonly bare: number };
+
+/** The row of the medians of rounds in which both ran in turn. */
+function beside(
+  row: Pick<Row, "promise" | "rival" | "bar">,
+  rounds: readonly Round[],
+  text: (value: number) => string,
+  isKept: (ours: number) => boolean,
+): Row {
+  const ours = median(rounds.map((round) => round.ours));
+  const bare = median(rounds.map((round) => round.bare));
+  return {
+    ...row,
+    promise: `simulator: ${row.promise}`,
+    ours: text(ours),
+    theirs: text(bare),
+    ratio: (ours / bare).toFixed(2),
+    verdict: verdict(isKept(ours)),
+  };
+}
+
 export async function run(): Promise<Row[]> {
   const idle = runChild<number[]>("simulate.mjs", ["idle"]);
-  const millions = runChild<number[]>("simulate.mjs", ["events"]).map((rate) => rate / 1e6);
+  const events = runChild<Round[]>("simulate.mjs", ["events"]);
   const electionsS = runChild<number>("simulate.mjs", ["elections"]);
   const sweepS = await sweepSeconds();
-  const coldMs = Array.from({ length: COLD_ROUNDS }, firstAnswerMs);
+  const cold = Array.from({ length: COLD_ROUNDS }, () => ({
+    ours: programMs(OVNHA, "sim", "plan", "--seeds", "1"),
+    bare: programMs("-e", "0"),
+  }));
   const { grown, acked } = memoryOfMonth();
   return [
     alone(
@@ -35,19 +59,19 @@ export async function run(): Promise<Row[]> {
       "≥ 100000× real time",
       Math.max(...idle) >= 1e5,
     ),
-    alone(
-      "events, mixed faults, all checkers",
-      `${Math.max(...millions).toFixed(2)} M/s (median ${median(millions).toFixed(2)})`,
-      "≥ 1.50 M/s",
-      Math.max(...millions) >= 1.5,
+    beside(
+      { promise: "events, mixed faults, all checkers", rival: "bare typed-array loop", bar: "≥ 3 M/s" },
+      events,
+      (rate) => `${(rate / 1e6).toFixed(2)} M/s`,
+      (rate) => rate >= 3e6,
     ),
     alone("10000 elections of five servers", `${electionsS.toFixed(2)} s`, "≤ 5 s", electionsS <= 5),
     alone("1000 seeds of s1, two cores", `${sweepS.toFixed(2)} s`, "≤ 5 s", sweepS <= 5),
-    alone(
-      "first answer of `ovnha sim plan`, one seed",
-      `${Math.min(...coldMs).toFixed(0)} ms (median ${median(coldMs).toFixed(0)})`,
-      "≤ 300 ms",
-      Math.min(...coldMs) <= 300,
+    beside(
+      { promise: "first answer of `ovnha sim plan`, one seed", rival: "`node -e 0`", bar: "≤ 150 ms" },
+      cold,
+      (ms) => `${ms.toFixed(0)} ms`,
+      (ms) => ms <= 150,
     ),
     alone(
       "memory, a month against three days",
@@ -66,11 +90,11 @@ async function sweepSeconds(): Promise<number> {
   return (performance.now() - startMs) / 1000;
 }
 
-/** The whole program, from its start to its end. */
-function firstAnswerMs(): number {
+/** Wall time of Node.js with these arguments, from its start to its end. */
+function programMs(...args: readonly string[]): number {
   const startMs = performance.now();
-  const { stderr, error } = spawnSync(process.execPath, [OVNHA, "sim", "plan", "--seeds", "1"], { encoding: "utf8" });
-  if (error !== undefined || stderr !== "") throw new Error(`ovnha sim plan: ${error?.message ?? stderr}`);
+  const { stderr, error } = spawnSync(process.execPath, args, { encoding: "utf8" });
+  if (error !== undefined || stderr !== "") throw new Error(`node ${args.join(" ")}: ${error?.message ?? stderr}`);
   return performance.now() - startMs;
 }
 

@@ -17,7 +17,34 @@ const timed = (run) => {
   return { ms: (user + system) / 1000, value };
 };
 
-/** Events a second in each round of many seeds of a cluster of five that is cut up and healed all the time (s25). */
+/** The least that a simulator does: takes the next event from a binary heap, and adds one after a random delay. */
+function bareLoop(count) {
+  const pending = 32;
+  const times = Float64Array.from({ length: pending }, (_, i) => i);
+  const members = Int32Array.from({ length: pending }, (_, i) => i % 5);
+  const received = new Int32Array(5);
+  for (let event = 0, random = 1; event < count; event++) {
+    received[members[0]]++;
+    random = (Math.imul(random, 1664525) + 1013904223) | 0;
+    const time = times[0] + 200 + (random >>> 23);
+    let at = 0;
+    for (let child = 1; child < pending; child = 2 * at + 1) {
+      if (child + 1 < pending && times[child + 1] < times[child]) child++;
+      if (times[child] >= time) break;
+      times[at] = times[child];
+      members[at] = members[child];
+      at = child;
+    }
+    times[at] = time;
+    members[at] = (random >>> 8) % 5;
+  }
+  return received.reduce((sum, each) => sum + each);
+}
+
+/**
+ * Events per second in each round: of many seeds of a cluster of five that is cut up and healed all the time (s25), and of
+ * the bare loop.
+ */
 function events() {
   const mixed = findScenario("s25");
   const round = (from, to) => {
@@ -26,10 +53,12 @@ function events() {
     return count;
   };
   round(1, 41);
-  return Array.from({ length: ROUNDS }, () => {
-    const { ms, value } = timed(() => round(100, 160));
-    return (value * 1000) / ms;
-  });
+  bareLoop(1e6);
+  const rate = ({ ms, value }) => (value * 1000) / ms;
+  return Array.from({ length: ROUNDS }, () => ({
+    ours: rate(timed(() => round(100, 160))),
+    bare: rate(timed(() => bareLoop(5e6))),
+  }));
 }
 
 /** How many times faster than real time an idle cluster of three runs. */
