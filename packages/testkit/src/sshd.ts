@@ -54,8 +54,6 @@ export async function startSshd(): Promise<Sshd | undefined> {
     UsePAM: "no",
     // Makes Bash skip the startup files of this user, which can be slow or print text.
     SetEnv: "SHLVL=2",
-    MaxSessions: 50,
-    MaxStartups: 50,
   };
   const text = Object.entries(config).map(([name, value]) => `${name} ${value}\n`);
   writeFileSync(inside("config"), text.join(""));

@@ -84,8 +84,12 @@ function printDiagnosis(terminal: Terminal, diagnosis: Diagnosis, flags: Flags, 
   if (wrong.length === 0 && (verdict.health === "unknown" || notices.length > 0)) return;
   if (wrong.length === 0) print(terminal, `\n${bold("Nothing is wrong")} in ${flags.samples} samples.\n`);
   else if (recovery.problems.length > 0) {
-    const lines =
-      recovery.actions.length > 0 ? recovery.actions : ["this command finds the way out, or names the missing fact"];
+    // No recovery can free a disk.
+    const first = recovery.questions
+      .filter(({ code }) => code === "SPACE")
+      .map(({ text, remedy }) => `${text}: ${remedy}`);
+    const known = [...first, ...recovery.actions];
+    const lines = known.length > 0 ? known : ["this command finds the way out, or names the missing fact"];
     print(terminal, `\n${bold("What to do")}: ${lines.join("; ")}\n`);
     terminal.out(`  ovnha recover${siteArguments(flags)}\n`);
   }

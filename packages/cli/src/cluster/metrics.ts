@@ -1,5 +1,5 @@
 /** `ovnha metrics`: for Prometheus, once on standard output, or as an exporter. */
-import { type History, type Observation, observe, type Site } from "@ovnha/cluster";
+import { type History, type Observation, observe, readSite, type Site } from "@ovnha/cluster";
 import { expose } from "@ovnha/cluster/metrics";
 import type { NoOpTarget } from "@ovnha/operations";
 import type { Command } from "commander";
@@ -52,10 +52,10 @@ function routesOf(exporter: Exporter): Routes {
 }
 
 class Exporter implements Disposable {
-  readonly #site: Site;
+  #site: Site;
   readonly #flags: Flags;
   readonly #terminal: Terminal;
-  readonly #sources: Sources;
+  #sources: Sources;
   readonly #probes: PacedProbes;
   #history: History | undefined;
   #previous: Observation | undefined;
@@ -69,7 +69,7 @@ class Exporter implements Disposable {
     this.#sources = new Sources(site, terminal);
     // The rows that the probes write to, so that each is searched once.
     const targets = new Map<string, NoOpTarget>();
-    this.#probes = new PacedProbes((due) => probeWrites(site, due ?? flags.db, targets));
+    this.#probes = new PacedProbes((due) => probeWrites(this.#site, due ?? flags.db, targets));
   }
 
   /** Resolves once a scrape has worked. Members that do not answer are part of a scrape that works. */
@@ -96,7 +96,18 @@ class Exporter implements Disposable {
     return this.#current;
   }
 
+  /** While the site file is not valid, the last valid one counts. */
+  async #reload(): Promise<void> {
+    const { path, text } = this.#site;
+    const site = path === undefined ? undefined : await readSite(path).catch(() => undefined);
+    if (site === undefined || site.text === text) return;
+    this.#sources.close();
+    this.#site = site;
+    this.#sources = new Sources(site, this.#terminal);
+  }
+
   async #observe(): Promise<string> {
+    await this.#reload();
     const [observation, probes] = await Promise.all([
       observe(this.#site, {
         ...GLANCE,

@@ -100,7 +100,8 @@ function examine(
       reasonForPerson(way, (key) => triesOf(key, facts.actions) === "unfinished") ?? stillListed(way, retired) ?? [],
   );
   const wrong = summarize(ways).problems.join("; ");
-  if (reason !== undefined) return { proposals: [], problem: wrong === "" ? reason : `${wrong}; ${reason}` };
+  if (reason !== undefined)
+    return { proposals: [], problem: wrong.includes(reason) ? wrong : [wrong, reason].filter(Boolean).join("; ") };
   if (wrong === "") return { proposals: proposeHandOvers(site, facts, ways) };
   const all = wantedRepairs(ways).map((wanted) => proposeRepair(site, facts, ways, wanted));
   const proposals = all.filter(({ plan }) => plan.blockers.length === 0);

@@ -81,7 +81,7 @@ export function restartBlockers(
     if (health !== "ok")
       blockers.push({
         code: "NOT_HEALTHY",
-        text: `${database}: ${verdict.findings.map(({ code }) => code).join(", ") || health}`,
+        text: `${database}: ${[...new Set(verdict.findings.map(({ code }) => code))].join(", ") || health}`,
       });
     if (quorum.live - 1 < quorum.needed)
       blockers.push({

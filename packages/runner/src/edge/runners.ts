@@ -1,10 +1,8 @@
-import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { type KubectlOptions, kubectlLine, sharesConnection, type SshOptions, sshLine } from "../command-line.ts";
 import { RunnerError } from "../error.ts";
 import type { Runner, RunResult } from "../types.ts";
 import { execute, type Surroundings } from "./execute.ts";
+import { connectionOf } from "./ssh-connection.ts";
 
 /** Returns a runner for this machine. */
 export function localRunner(surroundings: Surroundings = {}): Runner {
@@ -28,42 +26,17 @@ export function kubectlRunner(options: KubectlOptions): Runner {
 /** Returns a runner for another host. It uses `ssh`, and rejects with `UNREACHABLE` if ssh itself fails (exit code 255). */
 export function sshRunner(options: SshOptions): Runner {
   const name = `ssh ${options.user === undefined ? "" : `${options.user}@`}${options.host}`;
-  // Runners with different keys or options must not share a connection.
-  const folder = sharesConnection(options) ? `${++socketFolders}` : undefined;
   return {
     name,
     async run(command, args, runOptions) {
-      const sockets = folder === undefined ? undefined : socketFolder(folder);
-      const result = await execute(sshLine(options, command, args, sockets), runOptions);
+      const run = (sockets?: string): Promise<RunResult> =>
+        execute(sshLine(options, command, args, sockets), runOptions);
+      const result = await (sharesConnection(options) ? connectionOf(options).use(run, runOptions?.signal) : run());
       if (result.exitCode === 255) throw unreachable(name, command, result);
       return result;
     },
   };
 }
-
-let socketFolders = 0;
-let socketsOf: string | undefined;
-
-/** Makes the folder of a runner. All folders are removed when this process exits; ssh exits some time after its last command. */
-function socketFolder(name: string): string | undefined {
-  try {
-    if (socketsOf === undefined) {
-      const made = mkdtempSync(join(tmpdir(), "ovnha-ssh-"));
-      process.once("exit", () => rmSync(made, { recursive: true, force: true }));
-      socketsOf = made;
-    }
-    const folder = join(socketsOf, name);
-    mkdirSync(folder, { recursive: true, mode: 0o700 });
-    // `%C` has 40 characters, and ssh appends 17 while it connects.
-    return Buffer.byteLength(folder) + 58 < SOCKET_PATH_BYTES_MAX ? folder : undefined;
-  } catch {
-    // Without a folder for sockets, each command opens its own connection.
-    return undefined;
-  }
-}
-
-/** The smallest size of `sun_path` on any system (unix(7)). */
-const SOCKET_PATH_BYTES_MAX = 104;
 
 /** kubectl exits with 1 if it fails, as many programs do. Its error output shows which of the two failed. */
 function refusedByKubectl({ exitCode, stderr }: RunResult): boolean {

@@ -25,6 +25,16 @@ describe.skipIf(sshd === undefined)("over ssh", () => {
     removeFolder(folder);
   });
 
+  test("commands of many runners share one login, also when they begin at the same time", async () => {
+    const target = { ...sshd!.target, connectTimeoutS: 59 };
+    const logins = (): number => sshd!.log().split("Accepted publickey").length;
+    const before = logins();
+    for (let round = 0; round < 2; round++)
+      await Promise.all(Array.from({ length: 8 }, () => sshRunner(target).run("true", [])));
+    // On a slow machine, the commands of the first round may stop waiting for the login.
+    expect(logins() - before).toBeLessThanOrEqual(8);
+  });
+
   test("arguments, names of programs, inputs and outputs arrive as they are", async () => {
     const nasty = [
       "",
