@@ -84,7 +84,11 @@ function publish(version) {
   const { repository } = owner();
   if (repository !== `https://github.com/${process.env.GITHUB_REPOSITORY}`)
     throw new Error(`provenance needs a workflow of ${repository}; start release.yml there, or correct package.json`);
+  // The build runs the programs of many packages, which must not inherit the token.
+  const { NODE_AUTH_TOKEN: token = "" } = process.env;
+  process.env.NODE_AUTH_TOKEN = "";
   assemble(version);
+  process.env.NODE_AUTH_TOKEN = token;
   const waiting = new Map(manifests().map((manifest) => [manifest.name, manifest]));
   const send = (name) => {
     const manifest = waiting.get(name);

@@ -8,6 +8,7 @@ import { rehearsed } from "../change/rehearsed.ts";
 import { SAMPLES, survey } from "../cluster/survey.ts";
 import type { CommandContext } from "../command.ts";
 import { memberNamed } from "../site/members.ts";
+import { siteArguments } from "../site/site.ts";
 import { time } from "../terminal/arguments.ts";
 import { confirm } from "../terminal/confirm.ts";
 import { EXIT } from "../terminal/exit.ts";
@@ -59,6 +60,8 @@ async function run(flags: Flags, terminal: Terminal): Promise<number> {
   }).finally(() => progress.clear());
   if (isJson) printJson(terminal, { plan, drill: record });
   else print(terminal, `${lineOf(record)}\n`);
+  if (record.outcome === "refused" || record.outcome === "failed")
+    terminal.err(`To find the cause: ovnha doctor${siteArguments(flags)}\n`);
   // The signal also closes the clients, which is no failure of the cluster.
   if (signal.aborted) return EXIT.interrupted;
   return Math.max(EXIT_OF[record.outcome], await keep(site, terminal, record));

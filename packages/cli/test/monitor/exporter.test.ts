@@ -45,6 +45,11 @@ test("it is ready, and serves metrics, while the cluster is down, one source han
   // What is unknown has no series.
   expect(text.match(/^ovn_(northd_up|keeper|drill|backup|chassis).*/gm)).toBeNull();
   await waitFor(() => /no metrics about backups: .*missing/.test(terminal.errors()), { what: "the reason" });
+
+  siteFile(folder, { name: "b", nb: "tcp:127.0.0.1:1" });
+  const hasNewMember = async (): Promise<boolean> =>
+    (await (await fetch(`${url}/metrics`)).text()).includes('member="b"');
+  await waitFor(hasNewMember, { what: "the changed site file" });
 });
 
 test("the last good backup is reported, and doctor names the command when it is old or damaged", async () => {

@@ -54,7 +54,10 @@ export function resolveMember(member: MemberFile, site: SiteFile, profile: Layou
       host.kind === "pod" && profile.pods !== undefined
         ? { ...usual, file: `${profile.pods.databaseFolder}/${baseName(usual.file)}` }
         : usual;
-    const changed = { ...base, ...renamed(site[key] ?? {}), ...renamed(own) };
+    const given = { ...renamed(site[key] ?? {}), ...renamed(own) };
+    // The profile's restart would bypass the operator's own stop and start.
+    const { restart: _restart, ...withoutRestart } = base;
+    const changed: DatabaseLayout = { ...(given.stop && given.start ? withoutRestart : base), ...given };
     return {
       ...changed,
       stop: fillCommands(changed.stop, values),

@@ -107,6 +107,13 @@ members:
     );
   });
 
+  test("with its own stop and start does not restart with the command of the profile", () => {
+    const restartOf = (nb: string) =>
+      parse(`members: [{ name: a, address: 10.0.0.1, nb: ${nb} }]`).members[0]?.databases.nb.restart;
+    expect(restartOf("{}")).toBeDefined();
+    expect(restartOf("{ stop: [[halt]], start: [[boot]] }")).toBeUndefined();
+  });
+
   test("has a published JSON Schema that is up to date", () => {
     const made = `${JSON.stringify(z.toJSONSchema(siteSchema, { io: "input", unrepresentable: "any" }), undefined, 2)}\n`;
     const path = new URL("../../site.schema.json", import.meta.url);
