@@ -3,7 +3,7 @@ import { SCHEMAS, startCluster } from "@ovnha/testkit";
 import { runChild } from "./support/programs.ts";
 import { type Row, median, verdict } from "./support/table.ts";
 
-const COUNT = 1_000;
+const COUNT = 500;
 /** After so many transactions, V8 has optimized nearly all code that they use. */
 const WARM_UP = "4000:10";
 const IN_FLIGHT = [1, 10, 100];
