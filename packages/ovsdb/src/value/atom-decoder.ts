@@ -6,6 +6,7 @@ import { ValueSet } from "./collections.ts";
 import { type Place, show } from "./atom-encoder.ts";
 import { IntegerRangeError, ProtocolError } from "../error/index.ts";
 import type { Json } from "../wire/json.ts";
+import { shared } from "../wire/shared-strings.ts";
 import type { AtomType, BaseType } from "../schema/schema.ts";
 import type { AtomValue, IntegerPolicy } from "./value.ts";
 
@@ -35,24 +36,6 @@ export function atomDecoder(place: Place, base: BaseType, policy: IntegerPolicy)
         return strictly(place, "uuid", json);
       };
   }
-}
-
-/** Longer strings are rarely repeated. */
-const SHARED_LENGTH_MAX = 48;
-const SHARED_COUNT_MAX = 16_384;
-const sharedStrings = new Map<string, string>();
-
-/**
- * One copy of a short string instead of one per row: map keys, datapath uuids, stage names. For 200,000 logical flows,
- * this halves the memory of the replica's maps and costs no measurable time. The cache is cleared when it is full.
- */
-function shared(text: string): string {
-  if (text.length > SHARED_LENGTH_MAX) return text;
-  const known = sharedStrings.get(text);
-  if (known !== undefined) return known;
-  if (sharedStrings.size >= SHARED_COUNT_MAX) sharedStrings.clear();
-  sharedStrings.set(text, text);
-  return text;
 }
 
 /** Returns the function that decodes the elements of a set. */

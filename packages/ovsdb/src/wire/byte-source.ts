@@ -3,6 +3,7 @@
  * at the end of a chunk.
  */
 import { ProtocolError } from "../error/index.ts";
+import { ByteCursor } from "./byte-cursor.ts";
 import { beyondLimit, HEAP_COST, type ResolvedLimits, SPACE_BYTES_MAX } from "./frame-limits.ts";
 import type { Json } from "./json.ts";
 import { parseJsonExact } from "./json-parse.ts";
@@ -31,6 +32,7 @@ const CARRY_BYTES_KEPT = 1024 * 1024;
 const CARRY_BYTES_FIRST = 4096;
 const EMPTY = new Uint8Array(0);
 const QUOTE = 0x22;
+const COMMA = 0x2c;
 const BACKSLASH = 0x5c;
 const LETTER_U = 0x75;
 
@@ -117,6 +119,24 @@ export class ByteSource {
     if (depth > this.#limits.depthMax) throw beyondLimit("depthMax", this.#limits, "with a nesting depth beyond");
     this.memory += HEAP_COST.container;
     this.#checkMemory(this.memory);
+  }
+
+  /**
+   * Lets `read` take members of an object, from the byte that `peek` returned, until it returns false. It sees only the
+   * present chunk. `depth` is the deepest that a member can reach in its frame. Returns whether a member was taken.
+   */
+  readMembers(depth: number, read: (cursor: ByteCursor) => boolean): boolean {
+    const { depthMax, memoryMax, splitBytes } = this.#limits;
+    const start = this.#position;
+    // Near a limit, only the general parser reads, so that it reports the limit.
+    const end = Math.min(this.#chunk.length, start + Math.floor(Math.min(splitBytes, memoryMax - this.memory)));
+    if (depth > depthMax || end <= start) return false;
+    const cursor = new ByteCursor(this.#chunk, start, end, this.#decoding.ascii);
+    while (read(cursor)) {
+      this.#consume(cursor.position - this.#position);
+      if (!cursor.skipByte(COMMA)) break;
+    }
+    return this.#position > start;
   }
 
   /**

@@ -12,6 +12,7 @@
  * Below these levels, a value that is larger than `splitBytes` is taken apart in the same way, so that no single parse
  * takes long. Smaller ones are parsed in one piece.
  */
+import type { ByteCursor } from "./byte-cursor.ts";
 import type { ByteSource } from "./byte-source.ts";
 import { ProtocolError } from "../error/index.ts";
 import type { Json, JsonObject } from "./json.ts";
@@ -27,6 +28,15 @@ export type RowContext = {
   readonly head: readonly Json[];
 };
 
+/**
+ * Takes the member `"<uuid>":<row>` at the cursor, and leaves the cursor behind it. It must take only valid JSON that is at
+ * most `ROW_DEPTH_MAX` deep. If it returns false, the row is parsed and offered to the sink as usual.
+ */
+export type RowReader = (cursor: ByteCursor) => boolean;
+
+/** The depth of `{"initial":{"column":["map",[["key",["uuid","…"]]]]}}`. */
+const ROW_DEPTH_MAX = 6;
+
 /** Receives each row of a large message when it is complete. If it returns true, the row is left out of the message. */
 export type RowSink = ((context: RowContext, table: string, uuid: string, rowUpdate: Json) => boolean) & {
   /**
@@ -36,6 +46,8 @@ export type RowSink = ((context: RowContext, table: string, uuid: string, rowUpd
   readonly takesText?: boolean | undefined;
   /** True if the rows are passed on and not kept: then they do not count as memory of the message. */
   readonly passesOn?: boolean | undefined;
+  /** Returns a reader that takes the next rows of the table directly from their bytes, which saves the parsing. */
+  readonly readerOf?: ((context: RowContext, table: string) => RowReader | undefined) | undefined;
 };
 
 const QUOTE = 0x22;
@@ -153,8 +165,23 @@ export class MessageSpine {
     const level = this.#top();
     level.memoryBefore = this.#source.memory;
     level.bytesBefore = this.#source.frameBytes;
+    if (level.holdsRows && this.#readRows()) {
+      this.#expecting = "comma or end";
+      return this.#release(level);
+    }
     this.#source.startValue(this.#levels.length);
     this.#openPiece = "name";
+  }
+
+  /** Returns true if the sink has taken one row or more from their bytes. */
+  #readRows(): boolean {
+    const read = this.#context && this.#sink?.readerOf?.(this.#context, this.#table());
+    return read !== undefined && this.#source.readMembers(this.#levels.length + ROW_DEPTH_MAX, read);
+  }
+
+  /** The name of the table whose rows are being read. */
+  #table(): string {
+    return (this.#levels[this.#levels.length - 2] as Level).key;
   }
 
   #takeName(): void {
@@ -227,8 +254,7 @@ export class MessageSpine {
     const level = this.#top();
     this.#expecting = "comma or end";
     if (level.holdsRows && this.#context !== undefined && this.#sink !== undefined) {
-      const table = (this.#levels[this.#levels.length - 2] as Level).key;
-      if (this.#sink(this.#context, table, level.key, value)) return this.#release(level);
+      if (this.#sink(this.#context, this.#table(), level.key, value)) return this.#release(level);
     }
     add(level, value);
   }
@@ -236,13 +262,12 @@ export class MessageSpine {
   #takeText(text: string): void {
     const level = this.#top();
     this.#expecting = "comma or end";
-    const table = (this.#levels[this.#levels.length - 2] as Level).key;
-    if (this.#context !== undefined && this.#sink?.(this.#context, table, level.key, text) === true)
+    if (this.#context !== undefined && this.#sink?.(this.#context, this.#table(), level.key, text) === true)
       return this.#release(level);
     add(level, parseJsonExact(text));
   }
 
-  /** A row has left the message. */
+  /** Rows have left the message. */
   #release(level: Level): void {
     const bytes = this.#source.frameBytes - level.bytesBefore;
     this.#source.memory = level.memoryBefore + (this.#sink?.passesOn === true ? 0 : bytes);

@@ -67,6 +67,7 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
         onEffect: (effect) => deliver(effect, receivers),
         onRow: (monitor, requestId, head, table, uuid, rowUpdate) =>
           this.#replicas.get(monitor)?.onRow(requestId, head, table, uuid, rowUpdate) ?? false,
+        rowReader: (monitor, requestId, table) => this.#replicas.get(monitor)?.rowReader(requestId, table),
       },
       dial,
       this.#clock,

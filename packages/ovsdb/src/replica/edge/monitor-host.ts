@@ -1,5 +1,6 @@
 import { ClosedError, OvsdbError } from "../../error/index.ts";
 import type { Json } from "../../wire/json.ts";
+import type { RowReader } from "../../wire/message-spine.ts";
 import { InconsistencyError } from "../inconsistency.ts";
 import type { Replica } from "../replica.ts";
 import type { SnapshotFeed } from "../row-feed.ts";
@@ -21,7 +22,7 @@ export class MonitorHost {
   readonly #onInconsistent: (reason: string) => void;
   readonly #onFailure: (error: OvsdbError) => void;
   #specs: readonly TableSpec[] | undefined;
-  #feed: { readonly requestId: number; readonly feed: SnapshotFeed; error: unknown; rows: number } | undefined;
+  #feed: { readonly requestId: number; readonly feed: SnapshotFeed; error: unknown } | undefined;
   #waiters: { readonly resolve: () => void; readonly reject: (error: unknown) => void }[] = [];
   #isEnded = false;
 
@@ -57,17 +58,30 @@ export class MonitorHost {
     if (this.#feed?.requestId !== requestId) {
       this.#feed?.feed.discard();
       const isPlain = typeof rowUpdate === "object" && rowUpdate !== null && "new" in rowUpdate;
-      this.#feed = { requestId, feed: this.#begin(isPlain ? 1 : 2), error: undefined, rows: 0 };
+      this.#feed = { requestId, feed: this.#begin(isPlain ? 1 : 2), error: undefined };
     }
     const streamed = this.#feed;
     if (streamed.error !== undefined) return true;
     try {
       streamed.feed.add(table, uuid, rowUpdate);
-      streamed.rows++;
     } catch (error) {
       streamed.error = error;
     }
     return true;
+  }
+
+  /** Returns a faster way for the further rows of a reply, once {@link onRow} has taken its first one. */
+  rowReader(requestId: number, table: string): RowReader | undefined {
+    const streamed = this.#feed;
+    if (streamed?.requestId !== requestId || streamed.error !== undefined) return undefined;
+    return (cursor) => {
+      try {
+        return streamed.feed.addBytes(table, cursor);
+      } catch (error) {
+        streamed.error = error;
+        return false;
+      }
+    };
   }
 
   onSnapshot(arrived: SnapshotArrived): void {

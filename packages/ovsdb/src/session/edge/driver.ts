@@ -14,7 +14,7 @@ import {
 } from "../index.ts";
 import type { Clock } from "../../runtime/edge/clock.ts";
 import type { Connection, Dialer } from "../../connection/connection.ts";
-import type { RowContext } from "../../wire/message-spine.ts";
+import type { RowContext, RowReader } from "../../wire/message-spine.ts";
 import type { SentOn } from "./life-lock.ts";
 
 /** Receives the effects that do not concern connections and timers. */
@@ -29,6 +29,8 @@ export interface DriverHost {
     uuid: string,
     rowUpdate: Json,
   ): boolean;
+  /** Returns a reader for the next rows of that reply; see `RowSink`. */
+  rowReader(monitor: number, requestId: number, table: string): RowReader | undefined;
 }
 
 const CLOSED_BY_SERVER = new Set(["EOF", "ECONNRESET", "EPIPE"]);
@@ -105,6 +107,11 @@ export class SessionDriver {
       if (typeof context.id !== "number" || !isOurs()) return false;
       const monitor = monitorOfRequest(this.state, link, context.id);
       return monitor !== undefined && this.#host.onRow(monitor, context.id, context.head, table, uuid, rowUpdate);
+    };
+    sink.readerOf = ({ id }: RowContext, table: string): RowReader | undefined => {
+      if (typeof id !== "number" || !isOurs()) return undefined;
+      const monitor = monitorOfRequest(this.state, link, id);
+      return monitor === undefined ? undefined : this.#host.rowReader(monitor, id, table);
     };
     const events = {
       opened: (): void => this.#fromLink(link, { type: "opened", link }),

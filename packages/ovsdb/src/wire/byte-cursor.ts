@@ -1,0 +1,153 @@
+/**
+ * Reads JSON directly from bytes, for a caller that knows what comes next. It knows only the usual forms: no white space,
+ * ASCII, whole numbers. For all other bytes, valid or not, a method returns null or false. The caller then leaves the text
+ * to the general parser, so errors are reported in one place only.
+ */
+import { SHARED_LENGTH_MAX, sharedAscii } from "./shared-strings.ts";
+
+/** Returns the text of bytes below 0x80. */
+export type AsciiDecoder = (bytes: Uint8Array, start: number, end: number) => string;
+
+const QUOTE = 0x22;
+const BACKSLASH = 0x5c;
+const MINUS = 0x2d;
+const ZERO = 0x30;
+/** A double holds every integer of 15 digits. */
+const DIGITS_MAX = 15;
+
+/** The character that a backslash and this byte mean; 0 if there is none, and for `\u`. */
+const ESCAPED = new Uint8Array(256);
+for (const letter of '"\\/bfnrt') ESCAPED[letter.charCodeAt(0)] = (JSON.parse(`"\\${letter}"`) as string).charCodeAt(0);
+
+/** The characters of the string that is being read. Longer strings are left to the general parser. */
+const characters = new Uint8Array(16 * 1024);
+const characterWords = new DataView(characters.buffer);
+
+/** A fixed ASCII text, prepared for {@link ByteCursor.skip}. */
+export class Token {
+  readonly length: number;
+  /** Four bytes each. The last word ends with the text, so it can overlap the one before. */
+  readonly words: Int32Array;
+
+  /** `text` has at least four characters. */
+  constructor(text: string) {
+    const view = new DataView(new TextEncoder().encode(text).buffer);
+    this.length = view.byteLength;
+    this.words = Int32Array.from({ length: Math.ceil(this.length / 4) }, (_none, index) =>
+      view.getInt32(Math.min(4 * index, this.length - 4), true),
+    );
+  }
+}
+
+export class ByteCursor {
+  /** The index of the next byte. After a result of null, it can be anywhere. */
+  position: number;
+  readonly #bytes: Uint8Array;
+  readonly #view: DataView;
+  readonly #end: number;
+  readonly #decode: AsciiDecoder;
+
+  constructor(bytes: Uint8Array, start: number, end: number, decode: AsciiDecoder) {
+    this.position = start;
+    this.#bytes = bytes;
+    this.#view = new DataView(bytes.buffer, bytes.byteOffset, end);
+    this.#end = end;
+    this.#decode = decode;
+  }
+
+  /** Consumes the byte if it comes next. */
+  skipByte(byte: number): boolean {
+    if (this.position >= this.#end || this.#bytes[this.position] !== byte) return false;
+    this.position++;
+    return true;
+  }
+
+  /** Consumes the token if it comes next. */
+  skip({ length, words }: Token): boolean {
+    const start = this.position;
+    if (start + length > this.#end) return false;
+    const view = this.#view;
+    const last = words.length - 1;
+    for (let index = 0; index < last; index++)
+      if (view.getInt32(start + 4 * index, true) !== words[index]) return false;
+    if (view.getInt32(start + length - 4, true) !== words[last]) return false;
+    this.position = start + length;
+    return true;
+  }
+
+  /** Reads the digits of an integer. The caller must check that a separator follows, and not a fraction. */
+  integer(): number | null {
+    const isNegative = this.skipByte(MINUS);
+    const start = this.position;
+    let at = start;
+    let value = 0;
+    for (; at < this.#end; at++) {
+      const digit = (this.#bytes[at] as number) - ZERO;
+      if (digit < 0 || digit > 9) break;
+      value = 10 * value + digit;
+    }
+    const digits = at - start;
+    if (digits === 0 || digits > DIGITS_MAX || (digits > 1 && this.#bytes[start] === ZERO)) return null;
+    this.position = at;
+    return isNegative ? 0 - value : value;
+  }
+
+  /** Reads a string that is not expected again. */
+  string(): string | null {
+    const length = this.#readCharacters();
+    return length === -1 ? null : this.#decode(characters, 0, length);
+  }
+
+  /** Reads a string. A short one that was read before is recognized by its bytes, and is not made again. */
+  sharedString(): string | null {
+    const length = this.#readCharacters();
+    if (length === -1) return null;
+    if (length > SHARED_LENGTH_MAX) return this.#decode(characters, 0, length);
+    return sharedAscii(characters, characterWords, length, this.#decode);
+  }
+
+  /** Copies a string into `characters`, with its escapes resolved. Returns its length, or -1. */
+  #readCharacters(): number {
+    if (!this.skipByte(QUOTE)) return -1;
+    const bytes = this.#bytes;
+    const view = this.#view;
+    let at = this.position;
+    let length = 0;
+    const end = Math.min(this.#end, at + characters.length);
+    // Most bytes of a reply pass through this loop, so it takes four at a time.
+    while (at + 4 <= end) {
+      const word = view.getInt32(at, true);
+      characterWords.setInt32(length, word, true);
+      const special = specialBytes(word);
+      if (special === 0) {
+        at += 4;
+        length += 4;
+        continue;
+      }
+      const plain = (31 - Math.clz32(special & -special)) >> 3;
+      at += plain;
+      length += plain;
+      if (bytes[at] === QUOTE) {
+        this.position = at + 1;
+        return length;
+      }
+      const escaped = bytes[at] === BACKSLASH && at + 1 < end ? (ESCAPED[bytes[at + 1] as number] as number) : 0;
+      if (escaped === 0) return -1;
+      characters[length++] = escaped;
+      at += 2;
+    }
+    return -1;
+  }
+}
+
+/**
+ * Returns 0 if four bytes are all ordinary characters of a string. Otherwise its lowest set bit is in the first byte that
+ * is a quote, a backslash, a control character or not ASCII. Subtracting n from a byte below n sets its top bit, and
+ * "exclusive or" turns the byte that is looked for into 0. The borrow can only mark later bytes wrongly.
+ */
+function specialBytes(word: number): number {
+  const control = word - 0x20202020;
+  const quote = (word ^ 0x22222222) - 0x01010101;
+  const backslash = (word ^ 0x5c5c5c5c) - 0x01010101;
+  return (word | control | quote | backslash) & 0x80808080;
+}
