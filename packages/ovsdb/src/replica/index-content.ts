@@ -8,7 +8,10 @@ import { SortedKeys } from "./sorted-keys.ts";
 
 /** One row is stored bare, a few in an array, many in a set: an index of 200,000 distinct keys has no 200,000 arrays. */
 type Bucket = Uuid | Uuid[] | Set<Uuid>;
-const ARRAY_ROWS_MAX = 16;
+/** Adding to an array is much cheaper than adding to a set, and most buckets never lose a row. */
+const ARRAY_ROWS_MAX = 1024;
+/** A longer array becomes a set when it first loses a row, so that it is searched only once. */
+const SEARCHED_ROWS_MAX = 16;
 
 /**
  * Rows are held by uuid and read from the table, so a row whose key did not change costs an index nothing when it is
@@ -82,8 +85,12 @@ export class IndexContent {
 
   #delete(key: Key, uuid: Uuid): void {
     const hash = hashKey(key);
-    const bucket = this.#buckets.get(hash);
+    let bucket = this.#buckets.get(hash);
     if (bucket === undefined) return;
+    if (Array.isArray(bucket) && bucket.length > SEARCHED_ROWS_MAX) {
+      bucket = new Set(bucket);
+      this.#buckets.set(hash, bucket);
+    }
     if (Array.isArray(bucket)) {
       const index = bucket.indexOf(uuid);
       if (index >= 0) bucket.splice(index, 1);
