@@ -20,7 +20,7 @@ const LIMITS: Readonly<Record<string, number>> = {
   inspect: 90,
   convert: 300,
   check: 240,
-  sync: 300,
+  sync: 540,
   updates: 300,
   backup: 240,
   restore: 180,

@@ -3,8 +3,8 @@ import { runChild, timed, type Usage } from "./support/programs.ts";
 import { followerOf, startSouthbound } from "./support/southbound.ts";
 import { absent, type Row, median, verdict } from "./support/table.ts";
 
-type Ours = { wallMs: number; processCpuMs: number; rssMiB: number; stallMs: number; rows: number };
-type Bare = { wallMs: number; bytes: number };
+type Ours = { wallMs: number; replyMs: number; processCpuMs: number; rssMiB: number; stallMs: number; rows: number };
+type Bare = { wallMs: number; replyMs: number; bytes: number };
 
 /** The C IDL on the same tables with all their columns: `find` keeps a replica of what it searches. */
 export const IDL_FIND: readonly string[] = [
@@ -18,7 +18,7 @@ export const IDL_FIND: readonly string[] = [
   "tunnel_key=32767",
 ];
 
-const ROUNDS = 3;
+const ROUNDS = 5;
 
 export async function run(): Promise<Row[]> {
   await using cluster = await startSouthbound();
@@ -33,6 +33,8 @@ export async function run(): Promise<Row[]> {
   }
   const wallMs = median(ours.map((run) => run.wallMs));
   const bareMs = median(bare.map((run) => run.wallMs));
+  const replyMs = median(ours.map((run) => run.replyMs));
+  const bareReplyMs = median(bare.map((run) => run.replyMs));
   const cpuMs = median(ours.map((run) => run.processCpuMs));
   const rssMiB = median(ours.map((run) => run.rssMiB));
   const stallMs = median(ours.map((run) => run.stallMs));
@@ -43,6 +45,15 @@ export async function run(): Promise<Row[]> {
   const memory = "full sync: peak resident memory";
   return [
     {
+      promise: `full sync (${size}): from the first byte to a ready replica`,
+      rival: "bare socket",
+      ours: seconds(replyMs),
+      theirs: seconds(bareReplyMs),
+      ratio: (replyMs / bareReplyMs).toFixed(2),
+      bar: "≤ 0.6 s",
+      verdict: verdict(replyMs <= 600),
+    },
+    {
       promise: `full sync (${size}): wall time`,
       rival: "bare socket",
       ours: seconds(wallMs),
@@ -52,15 +63,15 @@ export async function run(): Promise<Row[]> {
       verdict: verdict(wallMs <= 1.1 * bareMs),
     },
     idl.length === 0
-      ? absent(cpu, "C IDL (ovn-sbctl)", "≤ 0.60", seconds(cpuMs))
+      ? absent(cpu, "C IDL (ovn-sbctl)", "≤ 0.20", seconds(cpuMs))
       : ((theirs) => ({
           promise: cpu,
           rival: "C IDL (ovn-sbctl)",
           ours: seconds(cpuMs),
           theirs: seconds(theirs),
           ratio: (cpuMs / theirs).toFixed(2),
-          bar: "≤ 0.60",
-          verdict: verdict(cpuMs <= 0.6 * theirs),
+          bar: "≤ 0.20",
+          verdict: verdict(cpuMs <= 0.2 * theirs),
         }))(median(idl.map((run) => run.cpuMs))),
     {
       promise: memory,
@@ -68,8 +79,8 @@ export async function run(): Promise<Row[]> {
       ours: `${rssMiB.toFixed(0)} MiB`,
       theirs: idl.length === 0 ? "not installed" : `${median(idl.map((run) => run.rssMiB)).toFixed(0)} MiB`,
       ratio: idl.length === 0 ? "" : (rssMiB / median(idl.map((run) => run.rssMiB))).toFixed(2),
-      bar: "≤ 450 MB",
-      verdict: verdict(rssMiB * 1.048576 <= 450),
+      bar: "≤ 180 MB",
+      verdict: verdict(rssMiB * 1.048576 <= 180),
     },
     {
       promise: "full sync: longest stall of the event loop",
@@ -77,8 +88,8 @@ export async function run(): Promise<Row[]> {
       ours: `${stallMs.toFixed(0)} ms`,
       theirs: "",
       ratio: "",
-      bar: "≤ 50 ms",
-      verdict: verdict(stallMs <= 50),
+      bar: "≤ 25 ms",
+      verdict: verdict(stallMs <= 25),
     },
   ];
 }

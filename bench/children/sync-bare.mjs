@@ -10,13 +10,15 @@ const call = (id, method, params) =>
     let bytes = 0;
     let tail = "";
     let head = "";
+    let firstByteMs;
     const onData = (chunk) => {
+      firstByteMs ??= performance.now();
       bytes += chunk.length;
       if (head.length < 2 ** 20 && id === 1) head += chunk.toString();
       tail = (tail + chunk.subarray(-32).toString("latin1")).slice(-32);
       if (!tail.endsWith('"error":null}')) return;
       socket.off("data", onData);
-      resolve({ bytes, head });
+      resolve({ bytes, head, firstByteMs });
     };
     socket.on("data", onData);
     socket.write(JSON.stringify({ id, method, params }));
@@ -25,13 +27,14 @@ const { head } = await call(1, "get_schema", ["OVN_Southbound"]);
 const { tables } = JSON.parse(head).result;
 const columns = (table) => Object.keys(tables[table].columns);
 const zero = "00000000-0000-0000-0000-000000000000";
-const { bytes } = await call(2, "monitor_cond_since", [
+const { bytes, firstByteMs } = await call(2, "monitor_cond_since", [
   "OVN_Southbound",
   "bare",
   { Logical_Flow: [{ columns: columns("Logical_Flow") }], Port_Binding: [{ columns: columns("Port_Binding") }] },
   zero,
 ]);
 const wallMs = performance.now() - startMs;
+const replyMs = performance.now() - firstByteMs;
 const { user, system } = process.cpuUsage();
-console.log(JSON.stringify({ wallMs, bytes, cpuMs: (user + system) / 1000 }));
+console.log(JSON.stringify({ wallMs, replyMs, bytes, cpuMs: (user + system) / 1000 }));
 socket.destroy();

@@ -1,18 +1,31 @@
 // A full sync with @ovnha/ovsdb, as a program of its own: prints one line of JSON about itself.
+import { subscribe } from "node:diagnostics_channel";
 import { monitorEventLoopDelay } from "node:perf_hooks";
 import { openDatabase } from "@ovnha/ovsdb";
 
 const [remote] = process.argv.slice(2);
+let socket;
+subscribe("net.client.socket", (opened) => {
+  socket = opened.socket;
+});
 const delays = monitorEventLoopDelay({ resolution: 1 });
 delays.enable();
 const cpuBefore = process.cpuUsage();
 const startMs = performance.now();
 const db = await openDatabase("OVN_Southbound", { remote, server: "any" });
+// The last time at which the reply had not begun; up to 10 ms too early. Other messages are far below 16 KiB.
+const bytesBefore = socket.bytesRead;
+let quietMs = performance.now();
+const watch = setInterval(() => {
+  if (socket.bytesRead < bytesBefore + 16_384) quietMs = performance.now();
+}, 10);
 const sb = await db.replicate({
   Logical_Flow: { indexes: [{ column: "logical_datapath" }] },
   Port_Binding: true,
 });
 const wallMs = performance.now() - startMs;
+const replyMs = performance.now() - quietMs;
+clearInterval(watch);
 const { user, system } = process.cpuUsage(cpuBefore);
 delays.disable();
 const whole = process.cpuUsage();
@@ -20,6 +33,7 @@ const lookup = sb.Port_Binding.byIndex.logical_port("namespace0.pod-0")?._uuid !
 console.log(
   JSON.stringify({
     wallMs,
+    replyMs,
     cpuMs: (user + system) / 1000,
     processCpuMs: (whole.user + whole.system) / 1000,
     rssMiB: process.resourceUsage().maxRSS / 1024,
