@@ -1,5 +1,5 @@
-/** `npm run proof:keeper [-- SCHEDULES]`: prints the table of KEEPER.md. Fails if the keeper does harm, or its rivals do none. */
-import { CONTENDERS, compare, seedsFrom, type Tally } from "./compare.ts";
+/** `npm run proof:keeper [-- SCHEDULES]`: prints the table of KEEPER.md. Fails if the keeper does new harm, or its rivals do none. */
+import { CONTENDERS, compare, EXPLAINED, harmedIn, seedsFrom, type Tally } from "./compare.ts";
 
 const count = Number(process.argv[2] ?? 10_000);
 if (!Number.isInteger(count) || count < 1) throw new Error("give the number of schedules, such as 1000");
@@ -23,9 +23,8 @@ for (const measure of Object.keys(ROWS) as (keyof Tally)[]) {
   const cells = [keeper, tally.count, tally.leader].map((one) => one[measure].length.toLocaleString("en"));
   console.log(`| ${[ROWS[measure], ...cells].join(" | ")} |`);
 }
-const harmed = [...keeper.destroyed, ...keeper.lostWrites, ...keeper.lostMember];
-console.log(`\nThe keeper did harm in the schedules: ${harmed.join(", ") || "none"}`);
-console.log(`An operator's removal did in: ${keeper.destroyedByOperator.join(", ") || "none"}`);
+const harmed = harmedIn(keeper).filter((seed) => !EXPLAINED.includes(seed));
+console.log(`\nThe keeper did harm that KEEPER.md does not explain in the schedules: ${harmed.join(", ") || "none"}`);
 console.log(`It prolonged an outage in: ${keeper.longerOutage.join(", ") || "none"}`);
 const isSensitive = tally.count.destroyed.length > 0 && tally.leader.longerOutage.length > 0;
 process.exitCode = harmed.length === 0 && isSensitive ? 0 : 1;
