@@ -23,13 +23,15 @@ const ROUNDS = 5;
 export async function run(): Promise<Row[]> {
   await using cluster = await startSouthbound();
   const remote = await followerOf(cluster);
+  // Over TCP, `ovn-sbctl` gives up if the server is silent for 10 s while it makes the reply. A Unix socket has no probe.
+  const unix = cluster.members.find((member) => member.remote === remote)?.unix;
   const ours: Ours[] = [];
   const bare: Bare[] = [];
   const idl: Usage[] = [];
   for (let round = 0; round < ROUNDS; round++) {
     bare.push(runChild<Bare>("sync-bare.mjs", [remote]));
     ours.push(runChild<Ours>("sync-ours.mjs", [remote]));
-    idl.push(...timed("ovn-sbctl", ["--no-leader-only", `--db=${remote}`, ...IDL_FIND]));
+    idl.push(...timed("ovn-sbctl", ["--no-leader-only", `--db=${unix}`, ...IDL_FIND]));
   }
   const wallMs = median(ours.map((run) => run.wallMs));
   const bareMs = median(bare.map((run) => run.wallMs));
