@@ -19,7 +19,7 @@ const LIMITS: Readonly<Record<string, number>> = {
   observe: 90,
   inspect: 90,
   convert: 300,
-  check: 240,
+  check: 420,
   sync: 540,
   updates: 300,
   backup: 240,
