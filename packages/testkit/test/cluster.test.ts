@@ -42,13 +42,18 @@ describe("a cluster of three", () => {
   });
 
   test("hands the leadership over on a graceful exit", async () => {
+    // The leader may name any member as its successor, and one that has just been thawed can lack entries.
+    await put(cluster.member(await cluster.waitForLeader()).remote, "for all");
+    for (const { unix } of cluster.members)
+      await waitFor(async () => (await told(unix)).includes("for all"), { what: "the note on every member" });
     const leader = await cluster.waitForLeader();
     await cluster.member(leader).exitGracefully();
     expect(cluster.member(leader).isRunning).toBe(false);
     const next = await cluster.waitForLeader();
-    // Older ones don't say why.
-    if (ovsHas("2.15.0")) expect(await cluster.status(next)).toContain("reason: leadership_transfer");
+    const status = await cluster.status(next);
     await cluster.startAll();
+    // Older ones don't say why.
+    if (ovsHas("2.15.0")) expect(status).toContain("reason: leadership_transfer");
   });
 
   test("a wiped member joins anew, as another", async () => {

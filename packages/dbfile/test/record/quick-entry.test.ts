@@ -47,6 +47,7 @@ test("the short way says the same as the strict way of a changed entry, or nothi
 test.each([
   ["a wrong hash", Buffer.from(fileOf(`{${MEMBERS.join()}}`).toString().replace('"index":23', '"index":24'))],
   ["a date whose name has an escape", fileOf(`{${MEMBERS.join().replace('"_date":17', '"_d\\u0061te":17')}}`)],
+  ["an id without its closing quote", fileOf(`{${MEMBERS.join().replace(`${eid(2)}"`, `${eid(2)}:`)}}`)],
   ["a member twice", fileOf(`{${MEMBERS.with(1, '"term":1').join()}}`)],
   [
     "too deep a value",

@@ -31,7 +31,7 @@ export class Token {
 
   /** `text` has at least four characters. */
   constructor(text: string) {
-    const view = new DataView(new TextEncoder().encode(text).buffer);
+    const view = new DataView(Uint8Array.from(text, (character) => character.charCodeAt(0)).buffer);
     this.length = view.byteLength;
     this.words = Int32Array.from({ length: Math.ceil(this.length / 4) }, (_none, index) =>
       view.getInt32(Math.min(4 * index, this.length - 4), true),
