@@ -15,8 +15,8 @@ import { Repeats } from "./fingerprint.ts";
 import { RowReader } from "./row-reader.ts";
 import { TableKeys } from "./table-keys.ts";
 
-/** A row is checked in one step, and must fit into the window. This is enough for 80,000 references. */
-const WINDOW_BYTES = 1 << 22;
+/** A row must fit into the window: about 11,000 references. It is checked in one step, so a larger one would stall the event loop. */
+const WINDOW_BYTES = 1 << 19;
 /** Far below the limit of the full check. */
 const NAME_BYTES_MAX = 256;
 /** Enough for the name of a table, or for an annotation. */
