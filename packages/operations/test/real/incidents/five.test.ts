@@ -1,5 +1,6 @@
-import { isTooSlow } from "@ovnha/testkit";
+import { isTooSlow, waitFor } from "@ovnha/testkit";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import type { RecoveryPlan } from "../../../src/index.ts";
 import { actsOf, kickedBy } from "../../recovery/sample.ts";
 import { type Lab, startLab } from "./lab.ts";
 
@@ -37,7 +38,10 @@ describe.skipIf(isTooSlow()).sequential("incidents of a cluster of five, seen an
     }
     const { quorum } = (await lab.untilGhosts(2)).verdict;
     expect(quorum).toMatchObject({ state: "yes", configured: 7, needed: 4, live: 5, ghosts: 2 });
-    const plan = await lab.plan();
+    // An id that was heard a moment ago is not removed: its silence has to last first.
+    const planBoth = (): Promise<RecoveryPlan | undefined> =>
+      lab.plan().then((found) => (kickedBy(found).length === 2 ? found : undefined));
+    const plan = await waitFor(planBoth, { what: "both ghosts to be silent", deadlineMs: 60_000 });
     expect(kickedBy(plan).toSorted()).toEqual(ghosts.toSorted());
     expect(actsOf(plan)).toHaveLength(2);
     await lab.recover(plan);

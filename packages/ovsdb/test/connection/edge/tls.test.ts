@@ -193,10 +193,12 @@ describe("the protocol", () => {
     peer.write('{"id":null,"method":"hello","params":[]}');
     await watched.count(1);
     connection.send(request(1, "transact", ["x".repeat(20_000_000)]));
-    expect(socketsFrom(localPort)).toBe(1);
+    // Connections to other servers can have the same local port.
+    const open = socketsFrom(localPort);
+    expect(open).toBeGreaterThan(0);
     connection.close();
     await watched.closing;
-    expect(socketsFrom(localPort)).toBe(0);
+    expect(socketsFrom(localPort)).toBeLessThan(open);
     peer.destroy();
     server.close();
   });
