@@ -37,11 +37,15 @@ jobs:
       - uses: actions/checkout@v5
         with: { persist-credentials: false }
       - uses: actions/setup-node@v5
-        with: { node-version: 24, package-manager-cache: false, registry-url: "https://registry.npmjs.org" }
+        with: { node-version: 24, package-manager-cache: false }
       - if: ${{ !inputs.publish }}
         run: npm run release
       - if: ${{ inputs.publish }}
-        run: npm run release -- --publish
+        run: |
+          # The setting names the variable, so the token is never written to a file.
+          registry="$(npm config get registry)"
+          npm config set "${registry#*:}:_authToken=\${NODE_AUTH_TOKEN}"
+          npm run release -- --publish
         env:
           # Needed until this workflow is a trusted publisher of all packages.
           NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }}
