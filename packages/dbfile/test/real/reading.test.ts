@@ -183,7 +183,7 @@ describe("files of random histories", () => {
           const records = await ask(`records made of ${basename(file)}`, async () => {
             expect((await ovsdbTool("cluster-to-standalone", theirs, file)).code).toBe(0);
             expect(bodies(ours)).toEqual(bodies(theirs));
-            // Releases that do not begin anew at a conversion may make a file that they themselves cannot read.
+            // Older releases ignore a conversion of the schema, so they may write a file that they cannot read.
             expect(await toolReading(ours)).toEqual(await toolReading(theirs));
             if (!bodies(ours).includes("converted"))
               expect(readFileSync(ours)).toHaveLength(readFileSync(theirs).length);
