@@ -8,9 +8,7 @@ import { type LogEntry, type Uuid, ZERO_UUID } from "../node/values.ts";
 
 /** Writes a record. Returns false if the disk refuses it. */
 export function write(node: RaftNode, fx: Effects, record: Exclude<LogRecord, EntryRecord>): boolean {
-  if (!node.writable) return false;
-  fx.write(record);
-  return true;
+  return node.writable && fx.write(record) !== false;
 }
 
 /** Marks the server as failed. Its sessions are closed, and only a restart helps. */
@@ -37,8 +35,7 @@ export function setTerm(node: RaftNode, fx: Effects, term: number, vote: Uuid): 
 export function writeEntry(node: RaftNode, fx: Effects, entry: LogEntry): boolean {
   const index = logEnd(node);
   node.log.push(entry);
-  if (node.writable) fx.append(index, entry);
-  return node.writable;
+  return node.writable && fx.append(index, entry) !== false;
 }
 
 /** Requests a sync of the log up to `index`. */

@@ -38,7 +38,6 @@ export function storeSnapshot(node: RaftNode, fx: Effects, data: Json): void {
   if (node.failed) throw new RaftError("REFUSED", "cannot store a snapshot following failure");
   const newStart = node.lastApplied + 1;
   if (newStart <= node.logStart) throw new RaftError("REFUSED", "not storing a duplicate snapshot");
-  if (!node.writable) throw new RaftError("REFUSED", "the disk refuses the snapshot");
   const snapshot: LogEntry = {
     term: termAt(node, newStart - 1),
     data,
@@ -47,20 +46,22 @@ export function storeSnapshot(node: RaftNode, fx: Effects, data: Json): void {
     election_timer: node.electionTimerMs,
   };
   const kept = node.log.slice(newStart - node.logStart);
-  replaceFile(node, fx, newStart, snapshot, kept);
+  if (!replaceFile(node, fx, newStart, snapshot, kept)) throw new RaftError("REFUSED", "the disk refuses the snapshot");
   node.logSynced = logEnd(node) - 1;
   node.snapshot = snapshot;
   node.log = kept;
   node.logStart = newStart;
 }
 
+/** Returns false if the disk refuses the new file. */
 function replaceFile(
   node: RaftNode,
   fx: Effects,
   newStart: number,
   snapshot: LogEntry,
   kept: readonly LogEntry[],
-): void {
+): boolean {
+  if (!node.writable) return false;
   const header: MemberHeader = {
     server_id: node.sid,
     cluster_id: node.cid,
@@ -81,7 +82,7 @@ function replaceFile(
   );
   if (node.commitIndex >= newStart)
     records.push({ type: "commit_index", commit_index: node.commitIndex, comment: undefined });
-  fx.replace(header, records);
+  return fx.replace(header, records) !== false;
 }
 
 export function sendSnapshot(node: RaftNode, fx: Effects, peer: Peer, comment: string | undefined): void {
@@ -110,10 +111,7 @@ export function handleInstallRequest(node: RaftNode, fx: Effects, request: Insta
   resetElectionTimer(node);
   const newStart = request.last_index + 1;
   // A snapshot within our log has nothing new. Each server compacts its own log.
-  if (newStart >= logEnd(node)) {
-    if (!node.writable) return;
-    install(node, fx, request, newStart);
-  }
+  if (newStart >= logEnd(node) && !install(node, fx, request, newStart)) return;
   send(node, fx, {
     type: "install_snapshot_reply",
     from: node.sid,
@@ -126,7 +124,8 @@ export function handleInstallRequest(node: RaftNode, fx: Effects, request: Insta
   });
 }
 
-function install(node: RaftNode, fx: Effects, request: InstallSnapshotRequest, newStart: number): void {
+/** Returns false if the disk refuses the snapshot. */
+function install(node: RaftNode, fx: Effects, request: InstallSnapshotRequest, newStart: number): boolean {
   const snapshot: LogEntry = {
     term: request.last_term,
     data: request.data,
@@ -135,7 +134,7 @@ function install(node: RaftNode, fx: Effects, request: InstallSnapshotRequest, n
     election_timer: request.election_timer,
   };
   // No entry of the old log follows the new snapshot.
-  replaceFile(node, fx, newStart, snapshot, []);
+  if (!replaceFile(node, fx, newStart, snapshot, [])) return false;
   node.snapshot = snapshot;
   node.log = [];
   node.logStart = newStart;
@@ -145,6 +144,7 @@ function install(node: RaftNode, fx: Effects, request: InstallSnapshotRequest, n
   adoptConfiguration(node, fx);
   adoptElectionTimer(node);
   fx.note({ type: "snapshot_installed", index: newStart - 1 });
+  return true;
 }
 
 export function handleInstallReply(node: RaftNode, fx: Effects, reply: InstallSnapshotReply): void {

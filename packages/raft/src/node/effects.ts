@@ -37,6 +37,10 @@ export type CrashPoint =
   /** Not a failure test: a new leader without committed entries has truncated this log below its commit index. */
   | "assertion commit_index < log_end";
 
+/** False if the disk has refused a write. The file must then be as before. A caller that writes later returns nothing. */
+// biome-ignore lint/suspicious/noConfusingVoidType: it is the return type of functions
+type Stored = boolean | void;
+
 /**
  * Receives the effects of a step, in order. None may call the step function before the step has returned. Sessions are the
  * numbers above 0 of `session_up`.
@@ -49,13 +53,13 @@ export interface Effects {
   /** Reset a session. Queued messages are lost. Dial it again if it was dialled. */
   reset(session: number): void;
   /** Append an entry to the file, as `entryRecord` returns it. */
-  append(index: number, entry: LogEntry): void;
+  append(index: number, entry: LogEntry): Stored;
   /** Append any other record to the file. */
-  write(record: Exclude<LogRecord, EntryRecord>): void;
+  write(record: Exclude<LogRecord, EntryRecord>): Stored;
   /** Sync everything that was written so far. Then send the input `synced` with this ticket or a later one. */
   sync(ticket: number): void;
   /** Replace the file durably, before the next effect. */
-  replace(header: Header, records: readonly LogRecord[]): void;
+  replace(header: Header, records: readonly LogRecord[]): Stored;
   /** Apply a committed entry, or the snapshot, to the database. */
   apply(index: number, entry: LogEntry, isSnapshot: boolean): void;
   /** A command of this server has ended. `index` is the index of its entry, or 0 if it was not committed. */
@@ -93,17 +97,19 @@ export class EffectList implements Effects {
   reset(session: number): void {
     this.list.push({ type: "reset", session });
   }
-  append(index: number, entry: LogEntry): void {
-    this.list.push({ type: "write", record: entryRecord(index, entry) });
+  append(index: number, entry: LogEntry): boolean {
+    return this.write(entryRecord(index, entry));
   }
-  write(record: LogRecord): void {
+  write(record: LogRecord): boolean {
     this.list.push({ type: "write", record });
+    return true;
   }
   sync(ticket: number): void {
     this.list.push({ type: "sync", ticket });
   }
-  replace(header: Header, records: readonly LogRecord[]): void {
+  replace(header: Header, records: readonly LogRecord[]): boolean {
     this.list.push({ type: "replace", header, records });
+    return true;
   }
   apply(index: number, entry: LogEntry, isSnapshot: boolean): void {
     this.list.push({ type: "apply", index, entry, isSnapshot });

@@ -54,7 +54,7 @@ describe.concurrent("the lab", { timeout: 180_000 }, () => {
     await logs(lab, "m2", /log_fsync.*Unreasonably long/);
   });
 
-  test.skipIf(!isReal || !canMake("full-disk"))("fills a disk", async () => {
+  test.skipIf(!canMake("full-disk"))("fills a disk", async () => {
     await using lab = await startLab({ databases: ["nb"], disks: true });
     await fault(lab, "full-disk", "m3");
     const name = await lab.write();

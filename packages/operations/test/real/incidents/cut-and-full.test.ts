@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { canNetns, ovsHas, realOvs, SCHEMAS, waitFor } from "@ovnha/testkit";
+import { canNetns, ovsHas, SCHEMAS, waitFor } from "@ovnha/testkit";
 import { startNetnsCluster, type NetnsCluster } from "@ovnha/testkit/netns";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 
@@ -55,8 +55,7 @@ describe.skipIf(!canMount).sequential("cut links", () => {
   });
 });
 
-// An embedded member ends if a write to its file fails.
-describe.skipIf(!canMount || realOvs() === "skip").sequential("a full disk", () => {
+describe.skipIf(!canMount).sequential("a full disk", () => {
   let lab: Lab;
   const mounts: string[] = [];
 

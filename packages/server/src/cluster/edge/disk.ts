@@ -5,6 +5,7 @@ import type { DiskImage, LogRecord } from "@ovnha/raft";
 export interface OpenFile extends Disposable {
   /** The content when it was opened. */
   readonly image: DiskImage;
+  /** If this or `replace` throws, the content is as before, or the file takes no more records. */
   write(record: LogRecord): void;
   /** Calls back once everything written so far is on the disk. */
   sync(done: (error?: Error) => void): void;

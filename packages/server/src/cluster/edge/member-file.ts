@@ -9,17 +9,18 @@ import {
   readFileSync,
   realpathSync,
   renameSync,
-  writeFileSync,
+  rmSync,
 } from "node:fs";
 import { dirname } from "node:path";
 import { parseRecordHeader } from "@ovnha/dbfile/core";
 import { type Json, parseJsonExact, stringifyJson } from "@ovnha/ovsdb/core";
 import { decodeHeader, decodeRecord, type DiskImage, encodeHeader, encodeRecord, type LogRecord } from "@ovnha/raft";
 import { lockFile } from "../../file/edge/lock.ts";
-import { createAnew, recordBytes, sha1Hex, syncFolder, warnTorn } from "../../file/edge/record.ts";
+import { createAnew, sha1Hex, syncFolder, warnTorn, writeRecord } from "../../file/edge/record.ts";
 import type { Disk, OpenFile } from "./disk.ts";
 
-const bytesOf = (json: Json): Uint8Array => recordBytes("CLUSTER", stringifyJson(json));
+const write = (file: number, json: Json, offset: number): number =>
+  writeRecord(file, "CLUSTER", stringifyJson(json), offset);
 
 /** The file at `path`, which ovsdb-server and ovsdb-tool can use while the member is stopped. */
 export function fileDisk(path: string): Disk {
@@ -27,7 +28,8 @@ export function fileDisk(path: string): Disk {
     read: () => readImage(path).image,
     async store(image) {
       using _lock = await lockFile(path, { isOwn: true });
-      writeImage(path, image);
+      closeSync(writeImage(path, image).file);
+      syncFolder(dirname(path));
     },
     async open() {
       // A compaction must replace the file, not a symbolic link to it.
@@ -67,18 +69,21 @@ function readImage(path: string): { readonly image: DiskImage; readonly end: num
   return { image: { header: decodeHeader(first), records: log.map((record) => decodeRecord(record)) }, end };
 }
 
-/** A new file takes the name of the old one, durably. */
-function writeImage(path: string, { header, records }: DiskImage): void {
-  const content = Buffer.concat([encodeHeader(header), ...records.map(encodeRecord)].map(bytesOf));
-  const file = createAnew(`${path}.tmp`);
+/** A new file takes the name of the old one, and stays open. If this throws, the old one is as before. */
+function writeImage(path: string, { header, records }: DiskImage): { readonly file: number; readonly end: number } {
+  const temporary = `${path}.tmp`;
+  const file = createAnew(temporary);
   try {
-    writeFileSync(file, content);
+    let end = write(file, encodeHeader(header), 0);
+    for (const record of records) end = write(file, encodeRecord(record), end);
     fsyncSync(file);
-  } finally {
+    renameSync(temporary, path);
+    return { file, end };
+  } catch (error) {
     closeSync(file);
+    rmSync(temporary, { force: true });
+    throw error;
   }
-  renameSync(`${path}.tmp`, path);
-  syncFolder(dirname(path));
 }
 
 class MemberFile implements OpenFile {
@@ -90,25 +95,40 @@ class MemberFile implements OpenFile {
   #syncing: number | undefined;
   #waiting: ((error?: Error) => void)[] = [];
   #isClosed = false;
-  /** Where an incomplete last record begins. It stays until the first write, so a file that is refused is not changed. */
-  #tornAt: number | undefined;
+  /** The bytes of the file that count. */
+  #end: number;
+  /** Whether an incomplete record follows them. It stays until the first write, so a file that is refused is not changed. */
+  #isTorn: boolean;
+  /** Why no record can be made durable any more. */
+  #broken: Error | undefined;
 
   constructor(path: string, lock: Disposable) {
     const { image, end } = readImage(path);
     this.image = image;
     this.#path = path;
     this.#lock = lock;
-    this.#descriptor = openSync(path, "a");
+    this.#descriptor = openSync(path, "r+");
     const { size } = fstatSync(this.#descriptor);
-    if (size === end) return;
-    this.#tornAt = end;
-    warnTorn(path, size - end);
+    this.#end = end;
+    this.#isTorn = size > end;
+    if (this.#isTorn) warnTorn(path, size - end);
   }
 
   write(record: LogRecord): void {
-    if (this.#tornAt !== undefined) ftruncateSync(this.#descriptor, this.#tornAt);
-    this.#tornAt = undefined;
-    writeFileSync(this.#descriptor, bytesOf(encodeRecord(record)));
+    if (this.#broken !== undefined) throw this.#broken;
+    if (this.#isTorn) this.#truncate();
+    try {
+      this.#end = write(this.#descriptor, encodeRecord(record), this.#end);
+    } catch (error) {
+      this.#isTorn = true;
+      this.#truncate();
+      throw error;
+    }
+  }
+
+  #truncate(): void {
+    ftruncateSync(this.#descriptor, this.#end);
+    this.#isTorn = false;
   }
 
   /** One sync runs at a time, and serves all callers that waited for it. */
@@ -130,11 +150,16 @@ class MemberFile implements OpenFile {
   }
 
   replace(image: DiskImage): void {
-    writeImage(this.#path, image);
-    const next = openSync(this.#path, "a");
+    const { file, end } = writeImage(this.#path, image);
     this.#close();
-    this.#descriptor = next;
-    this.#tornAt = undefined;
+    [this.#descriptor, this.#end, this.#isTorn] = [file, end, false];
+    try {
+      syncFolder(dirname(this.#path));
+    } catch (error) {
+      // A power cut could bring the old file back, so nothing may rest on the new one.
+      this.#broken = error as Error;
+      throw error;
+    }
   }
 
   #close(): void {

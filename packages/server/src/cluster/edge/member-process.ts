@@ -1,6 +1,6 @@
 /** One run of an embedded member, from its start to its end: what a process of ovsdb-server is to a real member. */
 import type { Clock, TlsSource } from "@ovnha/ovsdb/transport";
-import { type Effects, isConnected, type Profile, type RaftNode, snapshotGain } from "@ovnha/raft";
+import { type Effects, isConnected, type Profile, RaftError, type RaftNode, snapshotGain } from "@ovnha/raft";
 import { Clients } from "../../session/edge/clients.ts";
 import { type ClientListener, listenFor } from "../../session/edge/listener.ts";
 import { DatabaseServer } from "../../session/server.ts";
@@ -19,8 +19,11 @@ import type { Wire } from "./wire.ts";
 
 /** A member compacts when its log has more entries than this, and more than the database has rows. */
 const SNAPSHOT_ENTRIES = 1_000;
+/** Wait after the disk has refused a snapshot, in ms. */
+const COMPACT_RETRY_MS = 60_000;
 /** Addresses on which clients connect. */
 const REMOTES_MAX = 64;
+const NO_SPACE = "No space left on device";
 
 export interface ProcessOptions {
   readonly paths: MemberPaths | undefined;
@@ -47,6 +50,7 @@ export class MemberProcess implements Controlled {
   readonly #remotes = new Map<string, ClientListener>();
   readonly #listeners: AsyncDisposable[] = [];
   #hasDatabase = true;
+  #compactAfterMs = Number.NEGATIVE_INFINITY;
 
   /** Owns `file` unless it throws. @throws RaftError if ovsdb-server would refuse the file. */
   constructor(file: OpenFile, log: LogFile, options: ProcessOptions) {
@@ -65,6 +69,8 @@ export class MemberProcess implements Controlled {
         if (line !== undefined) log.write("raft", ...line);
       },
       warn: (text) => log.write("raft", "WARN", text),
+      refused: (error) =>
+        this.#logRefusal((error as NodeJS.ErrnoException).code === "ENOSPC" ? NO_SPACE : error.message),
       crash: (reason) => {
         log.write("raft", "EMER", reason);
         this.kill();
@@ -114,10 +120,21 @@ export class MemberProcess implements Controlled {
     if (this.#hasDatabase) this.#replicated.publish(node, clock.nowMs());
     const gain = snapshotGain(node);
     const isWorking = isConnected(node) && node.writable && this.storageError === undefined;
-    if (gain > SNAPSHOT_ENTRIES && gain > this.#replicated.rows && isWorking) this.#snapshot();
+    if (gain > SNAPSHOT_ENTRIES && gain > this.#replicated.rows && isWorking) this.#compactByItself();
     this.#server.transactions.retry(clock.nowMs());
     this.#clients.pump();
     changed();
+  }
+
+  #compactByItself(): void {
+    if (this.nowMs < this.#compactAfterMs) return;
+    try {
+      this.#snapshot();
+    } catch (error) {
+      if (!(error instanceof RaftError)) throw error;
+      this.#compactAfterMs = this.nowMs + COMPACT_RETRY_MS;
+      this.#log.write("ovsdb_server", "WARN", `${this.node.name}: cannot compact: ${error.message}`);
+    }
   }
 
   #snapshot(): void {
@@ -232,9 +249,13 @@ export class MemberProcess implements Controlled {
 
   setDiskFull(isFull: boolean): void {
     this.life.run(() => {
-      if (isFull) this.#log.write("ovsdb_log", "WARN", "write failed (No space left on device)");
+      if (isFull) this.#logRefusal(NO_SPACE);
       this.#raft.step({ type: "disk", writable: !isFull });
     });
+  }
+
+  #logRefusal(reason: string): void {
+    this.#log.write("ovsdb_log", "WARN", `write failed (${reason})`);
   }
 
   pause(): void {

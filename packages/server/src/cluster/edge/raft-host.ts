@@ -6,7 +6,6 @@ import {
   type CommandStatus,
   deadlineMs,
   type Effect,
-  EffectList,
   type Effects,
   type Input,
   type Json,
@@ -23,6 +22,7 @@ import { flawOf } from "../screen.ts";
 import type { OpenFile } from "./disk.ts";
 import type { Life } from "./life.ts";
 import { Peers } from "./peers.ts";
+import { WritingEffects } from "./writing-effects.ts";
 
 /** Wait before a failed proposal is made again, in ms. The reason, such as a lost leader, lasts a while. */
 const RETRY_MS = 10;
@@ -38,6 +38,8 @@ export interface RaftHostOptions {
   readonly settled: () => void;
   readonly note: (note: Note) => void;
   readonly warn: (text: string) => void;
+  /** The disk has refused a write. The node goes on as ovsdb-server does. */
+  readonly refused: (error: Error) => void;
   /** ovsdb-server would end here. The callee ends `life`. */
   readonly crash: (reason: string) => void;
 }
@@ -46,7 +48,7 @@ export class RaftHost {
   readonly node: RaftNode;
   readonly peers: Peers;
   readonly #options: RaftHostOptions;
-  readonly #effects = new EffectList();
+  readonly #effects: WritingEffects;
   readonly #proposals = new Map<string, (isCommitted: boolean) => void>();
   /** Own proposals that are committed, and not yet applied here. */
   #committed: { readonly index: number; readonly done: (isCommitted: boolean) => void }[] = [];
@@ -56,10 +58,11 @@ export class RaftHost {
   #isSettled = false;
   #timer: { readonly atMs: number; readonly cancel: () => void } | undefined;
 
-  /** Reads the log. Nothing happens before {@link tick}. @throws RaftError if ovsdb-server would refuse the file. */
+  /** Reads the log. Nothing is sent before {@link tick}. @throws RaftError if ovsdb-server would refuse the file. */
   constructor(options: RaftHostOptions) {
     const { life, file, profile, dial, warn } = options;
     this.#options = options;
+    this.#effects = new WritingEffects(file, () => life.isOver, options.refused);
     this.node = openNode(file.image, { profile, seed: life.clock.seed(), nowMs: this.#nowMs }, this.#effects);
     this.peers = new Peers({
       ...{ life, dial, warn },
@@ -166,10 +169,10 @@ export class RaftHost {
         return this.peers.undial(effect.address);
       case "reset":
         return this.peers.reset(effect.session);
+      // These two are never in the list.
       case "write":
-        return this.#store(() => file.write(effect.record));
       case "replace":
-        return this.#store(() => file.replace(effect));
+        return;
       case "sync":
         return file.sync((error) =>
           life.run(() => (error ? crash(error.message) : this.#arrive({ type: "synced", ticket: effect.ticket }))),
@@ -184,15 +187,6 @@ export class RaftHost {
         return note(effect.note);
       default:
         return effect satisfies never;
-    }
-  }
-
-  /** The node counts on the write, so it must not go on without it. */
-  #store(write: () => void): void {
-    try {
-      write();
-    } catch (error) {
-      this.#options.crash(`write failed (${(error as Error).message})`);
     }
   }
 

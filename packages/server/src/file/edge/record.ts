@@ -1,6 +1,6 @@
 /** What standalone files and the files of members have in common (ovsdb(5)). */
 import { hash } from "node:crypto";
-import { closeSync, fsyncSync, openSync, rmSync } from "node:fs";
+import { closeSync, fsyncSync, openSync, rmSync, writeSync } from "node:fs";
 import { formatRecordHeader, type Magic } from "@ovnha/dbfile/core";
 
 /** The mode of a new file, as with ovsdb-tool. */
@@ -10,10 +10,16 @@ export function sha1Hex(content: string | Uint8Array): string {
   return hash("sha1", content, "hex");
 }
 
-/** A whole record. For short records, `Buffer` is several times as fast as the `TextEncoder` of `formatRecord`. */
-export function recordBytes(magic: Magic, json: string): Uint8Array {
+/** Writes a record at `offset`, and returns the offset behind it. If this throws, a part of the record may be in the file. */
+export function writeRecord(file: number, magic: Magic, json: string, offset: number): number {
   const body = `${json}\n`;
-  return Buffer.from(formatRecordHeader({ magic, bodyBytes: Buffer.byteLength(body), sha1: sha1Hex(body) }) + body);
+  const bodyBytes = Buffer.byteLength(body);
+  const header = formatRecordHeader({ magic, bodyBytes, sha1: sha1Hex(body) });
+  const text = header + body;
+  const bytes = header.length + bodyBytes;
+  let done = writeSync(file, text, offset);
+  while (done < bytes) done += writeSync(file, Buffer.from(text), done, bytes - done, offset + done);
+  return offset + bytes;
 }
 
 /** Opens a new file in the place of whatever has this name. A symbolic link is removed, not followed. */

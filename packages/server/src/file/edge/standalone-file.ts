@@ -9,7 +9,6 @@ import {
   realpathSync,
   renameSync,
   rmSync,
-  writeSync,
 } from "node:fs";
 import { dirname } from "node:path";
 import { createStandalone, DbFileError, type FileRow, openDbFile } from "@ovnha/dbfile";
@@ -21,7 +20,7 @@ import { contentOf, recordText } from "../../transaction/log-record.ts";
 import type { Transaction } from "../../transaction/transaction.ts";
 import { type InitialContent, loadDatabase, readDatabase } from "./load.ts";
 import { lockFile } from "./lock.ts";
-import { createAnew, recordBytes, syncFolder, warnTorn } from "./record.ts";
+import { createAnew, syncFolder, warnTorn, writeRecord } from "./record.ts";
 
 /** A file is compacted when it has this size, and has doubled since it was opened or compacted. */
 export const COMPACT_BYTES: number = 10 * 1024 * 1024;
@@ -111,7 +110,7 @@ export class StandaloneFile implements Store, Disposable {
         ftruncateSync(file, this.#end);
         this.#mayBeTorn = false;
       }
-      const end = record === undefined ? this.#end : write(file, record, this.#end);
+      const end = record === undefined ? this.#end : writeRecord(file, "JSON", record, this.#end);
       if (transaction.isDurable) fdatasyncSync(file);
       this.#end = end;
     } catch (error) {
@@ -131,8 +130,8 @@ export class StandaloneFile implements Store, Disposable {
     let file: number | undefined;
     const error = attempt(() => {
       file = createAnew(temporary);
-      const start = write(file, stringifyJson(database.schemaJson), 0);
-      const end = write(file, stringifyJson(contentOf(database, dateMs)), start);
+      const start = writeRecord(file, "JSON", stringifyJson(database.schemaJson), 0);
+      const end = writeRecord(file, "JSON", stringifyJson(contentOf(database, dateMs)), start);
       fsyncSync(file);
       renameSync(temporary, this.#path);
       [file, this.#file, this.#end] = [this.#file, file, end];
@@ -154,13 +153,6 @@ export class StandaloneFile implements Store, Disposable {
     this.#file = undefined;
     this.#lock[Symbol.dispose]();
   }
-}
-
-/** Returns the offset behind the record. */
-function write(file: number, json: string, offset: number): number {
-  const bytes = recordBytes("JSON", json);
-  for (let done = 0; done < bytes.length; ) done += writeSync(file, bytes, done, bytes.length - done, offset + done);
-  return offset + bytes.length;
 }
 
 /** Returns what `work` throws. */
