@@ -56,6 +56,12 @@ export class Datum {
 
   /** Adds the elements whose keys are new. A key that is there keeps its value. */
   union(more: Datum): Datum {
+    if (more.keys.length === 1 && this.values === undefined) {
+      // The usual case, such as one more port of a switch: the engine copies the others at once.
+      const key = more.keys[0] as Atom;
+      const found = this.find(key);
+      return found >= 0 ? this : new Datum(this.keys.toSpliced(-1 - found, 0, key), undefined);
+    }
     const keys: Atom[] = [];
     const values: Atom[] | undefined = this.values === undefined ? undefined : [];
     let own = 0;

@@ -79,8 +79,9 @@ export function execute(database: Database, operations: readonly Json[], options
   const symbols: Symbols = { uuids: new Map(), newUuid: options.newUuid };
   const execution: Execution = { options, database, transaction, symbols, selectedBytes: 0 };
   const results: Json[] = [];
-  for (const [at, operation] of operations.entries()) {
-    const result = executeOne(execution, new Members(operation, `ovsdb operation ${at + 1} of ${operations.length}`));
+  for (let at = 0; at < operations.length; at++) {
+    const members = new Members(operations[at] as Json, `ovsdb operation ${at + 1} of ${operations.length}`);
+    const result = executeOne(execution, members);
     if (!(result instanceof Error)) {
       results.push(result);
       continue;
@@ -160,7 +161,7 @@ function insert(execution: Execution, members: Members): JsonObject {
   const row = table.newRow(uuid ?? execution.options.newUuid());
   readInto(row, given(json), table, symbols);
   // A default value may break a constraint; a value with several elements cannot be a default and was checked.
-  for (const { position, type } of table.columns) {
+  for (const { position, type } of table.required) {
     const datum = row.fields[position] as Datum;
     if (datum.keys.length === 1) checkDatum(datum, type);
   }

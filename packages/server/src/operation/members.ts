@@ -32,13 +32,18 @@ export function isObject(json: Json | undefined): json is JsonObject {
 export class Members {
   readonly #json: JsonObject | undefined;
   readonly #what: string;
-  readonly #used: string[] = [];
+  readonly #names: readonly string[];
+  /** Beside the names; undefined once a member is taken. */
+  readonly #values: (Json | undefined)[];
+  #taken = 0;
   #error: OperationError | undefined;
 
   /** `what` names the object in errors, such as "ovsdb operation 1 of 2". */
   constructor(json: Json, what: string) {
     this.#json = isObject(json) ? json : undefined;
     this.#what = what;
+    this.#names = Object.keys(this.#json ?? {});
+    this.#values = Object.values(this.#json ?? {});
     if (this.#json === undefined) this.fail("Object expected.");
   }
 
@@ -47,10 +52,12 @@ export class Members {
   }
 
   optional<K extends keyof Kinds>(name: string, kind: K): Kinds[K] | undefined {
-    const value = this.#json !== undefined && Object.hasOwn(this.#json, name) ? this.#json[name] : undefined;
-    if (value === undefined) return undefined;
+    const at = this.#names.indexOf(name);
+    if (at < 0) return undefined;
+    const value = this.#values[at] as Json;
     if (IS[kind](value)) {
-      this.#used.push(name);
+      this.#values[at] = undefined;
+      this.#taken++;
       return value as Kinds[K];
     }
     this.fail(`Type mismatch for member '${name}'.`);
@@ -58,9 +65,10 @@ export class Members {
   }
 
   required<K extends keyof Kinds>(name: string, kind: K): Kinds[K] | undefined {
-    if (this.#json !== undefined && !Object.hasOwn(this.#json, name))
-      this.fail(`Required '${name}' member is missing.`);
-    return this.optional(name, kind);
+    const value = this.optional(name, kind);
+    // After a wrong type, that error stays.
+    if (value === undefined) this.fail(`Required '${name}' member is missing.`);
+    return value;
   }
 
   /** An error that quotes the whole object. */
@@ -75,9 +83,8 @@ export class Members {
 
   /** The first error, members that were not taken included. */
   finish(): OperationError | undefined {
-    if (this.#error !== undefined || this.#json === undefined) return this.#error;
-    const [name, ...more] = Object.keys(this.#json).filter((each) => !this.#used.includes(each));
-    if (name === undefined) return undefined;
+    if (this.#error !== undefined || this.#taken === this.#names.length) return this.#error;
+    const [name, ...more] = this.#names.filter((_, at) => this.#values[at] !== undefined);
     this.fail(
       more.length === 0
         ? `Member '${name}' is present but not allowed here.`

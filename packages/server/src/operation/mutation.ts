@@ -51,7 +51,7 @@ function parseMutation(json: Json, table: Table, symbols: Symbols): Mutation {
 }
 
 function parseElements(json: Json, type: ColumnType, mutator: "insert" | "delete", symbols: Symbols): Datum {
-  if (mutator === "insert") return parseDatum(json, { ...type, min: 0 }, symbols);
+  if (mutator === "insert") return parseDatum(json, type.min === 0 ? type : { ...type, min: 0 }, symbols);
   const { value, ...rest } = type;
   const any = { ...rest, min: 0, max: Number.POSITIVE_INFINITY } as const;
   if (value === undefined) return parseDatum(json, any, symbols);

@@ -10,11 +10,11 @@ import { isObject } from "./members.ts";
 /** Writes the given columns into a row, and returns them. @throws OperationError */
 export function readInto(row: Row, json: Json, table: Table, symbols?: Symbols): Column[] {
   if (!isObject(json)) throw syntaxError(json, "row must be JSON object");
-  return Object.entries(json).map(([name, value]) => {
+  return Object.keys(json).map((name) => {
     const column = table.byName.get(name);
     if (column === undefined)
       throw syntaxError(json, `No column ${name} in table ${table.schema.name}.`, "unknown column");
-    row.fields[column.position] = parseDatum(value, column.type, symbols);
+    row.fields[column.position] = parseDatum(json[name] as Json, column.type, symbols);
     return column;
   });
 }

@@ -18,7 +18,7 @@ export class Database {
         for (const [part, { refTable, refType }] of partsOf(column.type)) {
           const target = refTable === undefined ? undefined : this.tables.get(refTable);
           if (target !== undefined)
-            table.references.push({ column, part, table: target, isStrong: refType === "strong" });
+            table.references[refType === "strong" ? "strong" : "weak"].push({ column, part, table: target });
         }
   }
 

@@ -21,7 +21,11 @@ export class Row {
 
 /** The size of a row as ovsdb-server counts it: keys and values of all columns. 0 without a row. */
 export function atomsOf(row: Row | undefined): number {
+  if (row === undefined) return 0;
   let atoms = 0;
-  if (row !== undefined) for (const { keys, values } of row.fields) atoms += keys.length + (values?.length ?? 0);
+  for (let at = 0; at < row.fields.length; at++) {
+    const { keys, values } = row.fields[at] as Datum;
+    atoms += values === undefined ? keys.length : 2 * keys.length;
+  }
   return atoms;
 }

@@ -1,7 +1,7 @@
 /** One table: its columns by position, its rows, its indexes, and the rows that refer to it weakly. */
 import { type BaseType, type ColumnType, type Datum, findColumn, type TableSchema } from "@ovnha/ovsdb/core";
-import { defaultDatum } from "../value/datum.ts";
-import { Row } from "./row.ts";
+import { defaultDatum, isScalar } from "../value/datum.ts";
+import { Row, UUID, VERSION } from "./row.ts";
 
 export interface Column {
   readonly name: string;
@@ -17,7 +17,6 @@ export interface Reference {
   readonly column: Column;
   readonly part: "keys" | "values";
   readonly table: Table;
-  readonly isStrong: boolean;
 }
 
 /** What a transaction does to one row. */
@@ -42,11 +41,15 @@ export interface TableIndex {
 export class Table {
   readonly schema: TableSchema;
   readonly columns: readonly Column[];
+  /** The columns that are in the log. */
+  readonly stored: readonly Column[];
+  /** The columns of the schema that cannot be empty. */
+  readonly required: readonly Column[];
   readonly byName: ReadonlyMap<string, Column>;
   readonly rows: Map<string, Row> = new Map();
   readonly indexes: readonly TableIndex[];
   /** Filled in by the database, which knows all tables. */
-  readonly references: Reference[] = [];
+  readonly references: Readonly<Record<"strong" | "weak", Reference[]>> = { strong: [], weak: [] };
   /** By the uuid of a row here: rows elsewhere that refer to it weakly. */
   readonly weakReferrers: Map<string, Map<Table, Set<string>>> = new Map();
   /** What the transaction under way does to this table, by uuid. */
@@ -60,6 +63,8 @@ export class Table {
       const { type, mutable, ephemeral } = findColumn(schema, name) as NonNullable<ReturnType<typeof findColumn>>;
       return { name, position, type, isMutable: mutable, isPersistent: !ephemeral };
     });
+    this.stored = this.columns.filter(({ position, isPersistent }) => isPersistent && position !== UUID);
+    this.required = this.columns.filter(({ position, type }) => position > VERSION && type.min > 0);
     this.#defaults = this.columns.map(({ type }) => defaultDatum(type));
     this.byName = new Map(this.columns.map((column) => [column.name, column]));
     this.indexes = schema.indexes.map((columns) => ({
@@ -86,6 +91,11 @@ export function partsOf({ key, value }: ColumnType): readonly (readonly ["keys" 
 
 /** Indexed values as one text: equal exactly if all columns are equal. */
 export function indexKey({ columns }: Pick<TableIndex, "columns">, row: Pick<Row, "fields">): string {
+  if (columns.length === 1) {
+    // A single name is its own key: it takes no more memory, and its hash is known.
+    const { position, type } = columns[0] as Column;
+    if (isScalar(type)) return String((row.fields[position] as Datum).keys[0]);
+  }
   let text = "";
   for (const { position } of columns) {
     const { keys, values } = row.fields[position] as Datum;

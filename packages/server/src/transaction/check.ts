@@ -11,7 +11,7 @@ import { dropWeakReferences } from "./weak-references.ts";
 /** @throws OperationError; the caller then aborts the transaction. */
 export function checkTransaction(transaction: Transaction): void {
   for (const change of transaction.changes) change.changed = changedColumns(change);
-  transaction.drop(({ changed }) => changed !== "all" && changed.size === 0);
+  transaction.dropUnchanged();
   if (transaction.changes.length === 0) return;
   checkStrongReferences(transaction);
   collectGarbage(transaction);
@@ -27,12 +27,13 @@ function changedColumns({ before, after }: Change): ReadonlySet<number> | "all" 
   if (before === undefined || after === undefined) return "all";
   const changed = new Set<number>();
   for (let i = 0; i < before.fields.length; i++)
-    if (!(before.fields[i] as Datum).equals(after.fields[i] as Datum)) changed.add(i);
+    if (before.fields[i] !== after.fields[i] && !(before.fields[i] as Datum).equals(after.fields[i] as Datum))
+      changed.add(i);
   return changed;
 }
 
 function checkRowCounts({ changes }: Transaction): void {
-  for (const table of new Set(changes.map((change) => change.table))) {
+  for (const { table } of changes) {
     const { name, maxRows } = table.schema;
     if (table.rows.size > maxRows)
       throw constraintViolation(

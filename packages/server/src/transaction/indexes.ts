@@ -20,21 +20,19 @@ export function removeFrom(index: TableIndex, row: Row): void {
  * @throws OperationError "constraint violation" naming both rows.
  */
 export function checkIndexes(changes: readonly Change[]): void {
-  const taken = new Map<TableIndex, Map<string, Row>>();
+  let taken: Map<TableIndex, Map<string, Row>> | undefined;
   for (const { table, after } of changes) {
     if (after === undefined) continue;
     for (const index of table.indexes) {
       const key = indexKey(index, after);
-      let own = taken.get(index);
-      if (own === undefined) {
-        own = new Map();
-        taken.set(index, own);
-      }
       const before = index.rows.get(key);
       const other =
-        own.get(key) ?? (before !== undefined && table.changes?.has(before.uuid) !== true ? before : undefined);
+        taken?.get(index)?.get(key) ??
+        (before !== undefined && table.changes?.has(before.uuid) !== true ? before : undefined);
       if (other !== undefined) throw duplicate(table, index, other, after);
-      own.set(key, after);
+      if (table.changes?.size === 1) continue;
+      taken ??= new Map();
+      taken.set(index, (taken.get(index) ?? new Map<string, Row>()).set(key, after));
     }
   }
 }

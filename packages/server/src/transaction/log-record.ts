@@ -46,10 +46,10 @@ function changesLimitedSet({ table, changed }: Change): boolean {
 function rowText({ table, before, after, changed }: Change, isDifference: boolean): string | undefined {
   if (after === undefined) return before === undefined ? undefined : "null";
   let text = "";
-  for (const column of table.columns) {
-    const { name, position, type } = column;
+  for (let at = 0; at < table.stored.length; at++) {
+    const { name, position, type } = table.stored[at] as Column;
     const datum = after.fields[position] as Datum;
-    if (!isStored(column) || (changed === "all" ? isDefault(datum, type) : !changed.has(position))) continue;
+    if (changed === "all" ? isDefault(datum, type) : !changed.has(position)) continue;
     const stored =
       before === undefined || !isDifference ? datum : difference(before.fields[position] as Datum, datum, type);
     text += `${text === "" ? "" : ","}"${name}":${datumToText(stored, type)}`;
@@ -57,21 +57,16 @@ function rowText({ table, before, after, changed }: Change, isDifference: boolea
   return text === "" && before !== undefined ? undefined : `{${text}}`;
 }
 
-function isStored({ position, isPersistent }: Column): boolean {
-  return isPersistent && position !== UUID;
-}
-
 /** All rows of a database as one record, as snapshots have it. */
 export function contentOf(database: Database, dateMs: number, comment?: string): JsonObject {
   const tables: Record<string, JsonObject> = {};
   for (const [name, table] of database.tables) {
     if (table.rows.size === 0) continue;
-    const columns = table.columns.filter(isStored);
     const rows: Record<string, Json> = {};
     for (const row of table.rows.values())
       rows[row.uuid] = rowToJson(
         row,
-        columns.filter(({ position, type }) => !isDefault(row.fields[position] as Datum, type)),
+        table.stored.filter(({ position, type }) => !isDefault(row.fields[position] as Datum, type)),
       );
     tables[name] = rows;
   }

@@ -3,6 +3,7 @@ import type { Atom } from "@ovnha/ovsdb/core";
 import { OperationError } from "../error.ts";
 import type { Row } from "../table/row.ts";
 import type { Change, Reference } from "../table/table.ts";
+import { commonEnd, commonStart } from "../value/datum.ts";
 import type { Transaction } from "./transaction.ts";
 
 function violation(details: string): OperationError {
@@ -22,26 +23,19 @@ export function checkStrongReferences(transaction: Transaction): void {
   // References can pull further rows in, at the end of the list; those have no changes of their own.
   for (let i = 0; i < transaction.changes.length; i++) {
     const change = transaction.changes[i] as Change;
-    for (const reference of change.table.references) {
-      if (!reference.isStrong || !isChanged(change, reference)) continue;
-      const [gone, added] = withoutCommon(targets(change.before, reference), targets(change.after, reference));
-      for (const atom of gone) count(transaction, change, reference, atom as string, -1);
-      for (const atom of added) count(transaction, change, reference, atom as string, 1);
+    for (const reference of change.table.references.strong) {
+      if (!isChanged(change, reference)) continue;
+      const old = targets(change.before, reference);
+      const now = targets(change.after, reference);
+      const start = commonStart(old, now);
+      const end = commonEnd(old, now, start);
+      for (let at = start; at < old.length - end; at++) count(transaction, change, reference, old[at] as string, -1);
+      for (let at = start; at < now.length - end; at++) count(transaction, change, reference, now[at] as string, 1);
     }
   }
   for (const { table, uuid, after, references } of transaction.changes)
     if (after === undefined && references > 0)
       throw violation(`cannot delete ${table.schema.name} row ${uuid} because of ${references} remaining reference(s)`);
-}
-
-/** Removes the atoms with which both begin and end: adding one port to a switch must not visit all its ports. */
-function withoutCommon(a: readonly Atom[], b: readonly Atom[]): readonly [readonly Atom[], readonly Atom[]] {
-  const shorter = Math.min(a.length, b.length);
-  let start = 0;
-  while (start < shorter && a[start] === b[start]) start++;
-  let end = 0;
-  while (start + end < shorter && a[a.length - 1 - end] === b[b.length - 1 - end]) end++;
-  return [a.slice(start, a.length - end), b.slice(start, b.length - end)];
 }
 
 function count(transaction: Transaction, { table, uuid }: Change, reference: Reference, to: string, by: 1 | -1): void {
@@ -64,8 +58,7 @@ export function collectGarbage(transaction: Transaction): void {
     change.after = undefined;
     change.changed = "all";
     table.rows.delete(change.uuid);
-    for (const reference of table.references) {
-      if (!reference.isStrong) continue;
+    for (const reference of table.references.strong) {
       for (const atom of targets(after, reference)) {
         const target = atom === change.uuid ? undefined : transaction.changeOf(reference.table, atom as string);
         if (target === undefined) continue;

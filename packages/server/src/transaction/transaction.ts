@@ -6,6 +6,8 @@ import type { Change, Table } from "../table/table.ts";
 import { addTo, removeFrom } from "./indexes.ts";
 import { updateWeakReferrers } from "./weak-referrers.ts";
 
+const NONE: ReadonlySet<number> = new Set();
+
 export class Transaction {
   readonly database: Database;
   /** Grows while the checks of a commit run, since they pull in rows that the transaction did not touch. */
@@ -48,10 +50,10 @@ export class Transaction {
   /** The row that the transaction may write into: a copy, from the first change on. */
   modify(table: Table, row: Row): Row {
     if (table.changes?.get(row.uuid) !== undefined) return row;
-    const copy = new Row(row.uuid, [...row.fields], row.references);
+    const copy = new Row(row.uuid, row.fields.slice(), row.references);
     table.rows.set(row.uuid, copy);
     const { uuid, references } = row;
-    this.#add({ table, uuid, before: row, after: copy, references, changed: new Set() });
+    this.#add({ table, uuid, before: row, after: copy, references, changed: NONE });
     return copy;
   }
 
@@ -64,7 +66,7 @@ export class Transaction {
       return;
     }
     change.after = undefined;
-    // The uuid of a row that the transaction has inserted is free again. `drop` removes the change from the list.
+    // The uuid of a row that the transaction has inserted is free again. `dropUnchanged` removes the change from the list.
     if (change.before === undefined) table.changes?.delete(row.uuid);
   }
 
@@ -79,16 +81,18 @@ export class Transaction {
   }
 
   /** Removes changes that change nothing, and puts the rows back as they were. */
-  drop(isDropped: (change: Change) => boolean): void {
-    const kept = this.changes.filter((change) => {
-      if (change.before === undefined && change.after === undefined) return false;
-      if (!isDropped(change)) return true;
-      change.table.changes?.delete(change.uuid);
-      if (change.before !== undefined) change.table.rows.set(change.uuid, change.before);
-      return false;
-    });
-    this.changes.length = 0;
-    for (const change of kept) this.changes.push(change);
+  dropUnchanged(): void {
+    let kept = 0;
+    for (const change of this.changes) {
+      const { table, uuid, before, after, changed } = change;
+      if (before === undefined && after === undefined) continue;
+      if (changed === "all" || changed.size > 0) this.changes[kept++] = change;
+      else {
+        table.changes?.delete(uuid);
+        if (before !== undefined) table.rows.set(uuid, before);
+      }
+    }
+    if (kept < this.changes.length) this.changes.length = kept;
   }
 
   /** Takes everything back. */
@@ -111,11 +115,11 @@ export class Transaction {
       if (before !== undefined) for (const index of table.indexes) removeFrom(index, before);
       if (after !== undefined) after.references = references;
       this.database.atoms += atomsOf(after) - atomsOf(before);
+      updateWeakReferrers(change);
     }
     // After all removals: two rows may have exchanged their values.
     for (const { table, after } of this.changes)
       if (after !== undefined) for (const index of table.indexes) addTo(index, after);
-    for (const change of this.changes) updateWeakReferrers(change);
     this.#end();
   }
 }

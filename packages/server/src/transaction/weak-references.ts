@@ -21,10 +21,10 @@ export function dropWeakReferences(transaction: Transaction): void {
 
 function dropFrom(change: Change, row: Row): void {
   const { table } = change;
-  for (const { column, isStrong } of table.references) {
+  for (const { column } of table.references.weak) {
     const datum = row.fields[column.position] as Datum;
-    if (isStrong || datum.keys.length === 0) continue;
-    const references = table.references.filter((each) => each.column === column && !each.isStrong);
+    if (datum.keys.length === 0) continue;
+    const references = table.references.weak.filter((each) => each.column === column);
     const left = datum.filter((at) =>
       references.every((each) => each.table.rows.has(datum[each.part]?.[at] as string)),
     );

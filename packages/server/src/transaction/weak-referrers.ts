@@ -4,10 +4,13 @@ import type { Change, Reference, Table } from "../table/table.ts";
 
 /** Follows one change of a committed transaction. */
 export function updateWeakReferrers({ table, uuid, before, after }: Change): void {
-  const isChanged = ({ isStrong, column: { position } }: Reference): boolean =>
-    !isStrong && before?.fields[position] !== after?.fields[position];
-  if (!table.references.some(isChanged)) return;
-  const references = table.references.filter(({ isStrong }) => !isStrong);
+  const references = table.references.weak;
+  const isChanged = ({ column: { position } }: Reference): boolean => {
+    const old = before?.fields[position];
+    const now = after?.fields[position];
+    return old !== now && (old?.keys.length ?? 0) + (now?.keys.length ?? 0) > 0;
+  };
+  if (!references.some(isChanged)) return;
   for (const reference of references) {
     const old = before?.fields[reference.column.position];
     const now = after?.fields[reference.column.position];

@@ -60,6 +60,22 @@ export function isComposite(type: ColumnType): boolean {
   return type.max > 1;
 }
 
+/** The number of atoms with which both begin. Adding one port to a switch must not do work for each of its ports. */
+export function commonStart(a: readonly Atom[], b: readonly Atom[]): number {
+  const most = Math.min(a.length, b.length);
+  let count = 0;
+  while (count < most && a[count] === b[count]) count++;
+  return count;
+}
+
+/** The number of atoms with which both end, without the first `start` ones. */
+export function commonEnd(a: readonly Atom[], b: readonly Atom[], start: number): number {
+  const most = Math.min(a.length, b.length) - start;
+  let count = 0;
+  while (count < most && a[a.length - 1 - count] === b[b.length - 1 - count]) count++;
+  return count;
+}
+
 /**
  * What turns `before` into `after` (ovsdb-server(7), `<row-update2>`): elements that only one of them has, and keys with another
  * value. The same function applies a difference: `difference(before, difference(before, after))` is `after`.
@@ -72,12 +88,18 @@ export function difference(before: Datum, after: Datum, type: ColumnType): Datum
     keys.push(from.keys[at] as Atom);
     values?.push(from.values?.[at] as Atom);
   };
-  let [i, j] = [0, 0];
-  while (i < before.keys.length || j < after.keys.length) {
+  // Pairs with the same key can still differ.
+  const start = values === undefined ? commonStart(before.keys, after.keys) : 0;
+  const end = values === undefined ? commonEnd(before.keys, after.keys, start) : 0;
+  const beforeEnd = before.keys.length - end;
+  const afterEnd = after.keys.length - end;
+  let i = start;
+  let j = start;
+  while (i < beforeEnd || j < afterEnd) {
     const order =
-      i >= before.keys.length
+      i >= beforeEnd
         ? 1
-        : j >= after.keys.length
+        : j >= afterEnd
           ? -1
           : before.keys[i] === after.keys[j]
             ? 0

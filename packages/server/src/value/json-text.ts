@@ -5,7 +5,7 @@ import { atomText } from "./atom-text.ts";
 /** @param json must not have cycles; its depth is limited by the parser of requests. */
 export function sortedJson(json: Json): string {
   if (json === null || typeof json === "boolean" || typeof json === "string") return JSON.stringify(json);
-  if (typeof json === "bigint") return String(json);
+  if (typeof json === "bigint" || Number.isSafeInteger(json)) return String(json);
   if (typeof json === "number")
     return Number.isInteger(json) && Math.abs(json) < 2 ** 63 ? String(BigInt(json)) : atomText("real", json);
   if (Array.isArray(json)) return `[${(json as readonly Json[]).map(sortedJson).join(",")}]`;

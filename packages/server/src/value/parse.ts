@@ -54,9 +54,11 @@ export function isInteger(json: Json | undefined): json is number | bigint {
   return typeof json === "number" && Number.isInteger(json) && json >= -(2 ** 63) && json < 2 ** 63;
 }
 
+const UNREADABLE = /[\0\p{Surrogate}]/u;
+
 /** A string that ovsdb-server can read. One with a NUL or half a surrogate pair would end every client that monitors its row. */
 export function isString(json: Json): json is string {
-  return typeof json === "string" && !json.includes("\0") && !/\p{Surrogate}/u.test(json);
+  return typeof json === "string" && !UNREADABLE.test(json);
 }
 
 function parseAtomUnchecked(json: Json, { type }: BaseType, symbols: Symbols | undefined): Atom {
@@ -108,7 +110,8 @@ export function parseDatum(json: Json, type: ColumnType, symbols?: Symbols): Dat
   // Arrays that grow would keep room for 16 more elements in every row.
   const keys = new Array<Atom>(elements.length);
   const values = new Array<Atom>(value === undefined ? 0 : elements.length);
-  for (const [at, element] of elements.entries()) {
+  for (let at = 0; at < elements.length; at++) {
+    const element = elements[at] as Json;
     if (value === undefined) {
       keys[at] = parseAtom(element, key, symbols);
       continue;

@@ -145,7 +145,8 @@ export class Clients implements Disposable {
   #pumpSoon(): void {
     if (this.#isPumpDue) return;
     this.#isPumpDue = true;
-    queueMicrotask(() => {
+    // `queueMicrotask` would make an async resource for each request.
+    void Promise.resolve().then(() => {
       this.#isPumpDue = false;
       this.pump();
     });
