@@ -42,6 +42,15 @@ test("clients of a read-only address read what others write", async () => {
   expect(await switchNames({ remote: readOnly })).toEqual(["sw0"]);
 });
 
+test("the server dials a client that listens later, and again after the connection has ended", async () => {
+  const path = join(temporaryFolder(), "client.sock");
+  await using server = await startServer({ schema: LAB, rows, listen: [], dial: [`unix:${path}`] });
+  expect(await switchNames({ remote: `punix:${path}` })).toEqual(["sw0"]);
+  expect(await switchNames({ remote: `punix:${path}` })).toEqual(["sw0"]);
+  expect(server.remotes).toEqual([]);
+  await expect(startServer({ schema: LAB, dial: ["ptcp:6640"] })).rejects.toThrow("is not an address to dial");
+});
+
 test.skipIf(spawnSync("openssl", ["version"]).status !== 0)(
   "TLS serves clients of its authority and no others",
   async () => {

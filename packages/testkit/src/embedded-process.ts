@@ -72,13 +72,16 @@ export class EmbeddedProcess implements Process {
 
   async #start(): Promise<void> {
     const { databases } = this.#options;
-    const listen = [`punix:${this.socket}`, ...this.#options.listen];
+    const remotes = [`punix:${this.socket}`, ...this.#options.listen];
+    const dial = remotes.filter((remote) => /^(tcp|ssl|unix):/.test(remote));
+    const listen = remotes.filter((remote) => !dial.includes(remote));
     const tls = this.#options.tls && filesTls(this.#options.tls);
     const file = databases.find((path) => readFileSync(path, "latin1").startsWith("OVSDB CLUSTER"));
     this.#isPaused = false;
     if (file === undefined)
-      this.#server = await startServer({ databases: databases.map((file) => ({ file })), listen, tls });
+      this.#server = await startServer({ databases: databases.map((file) => ({ file })), listen, dial, tls });
     else if (databases.length > 1) throw needsOvs("a member with further databases");
+    else if (dial.length > 0) throw needsOvs("a member that dials its clients");
     else {
       const paths = { file, control: this.control, log: this.#log };
       this.#member = await startMember({ ...paths, listen, tls, version: EMBEDDED_VERSION });

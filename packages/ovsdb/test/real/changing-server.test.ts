@@ -123,10 +123,10 @@ describe("a real server that changes", () => {
     },
   );
 
-  it.skipIf(realOvs() === "skip")("dials in to a passive remote", async () => {
+  it("dials in to a passive remote", async () => {
     const port = await freePort();
     const opening = openDatabase(Lab, { remote: `ptcp:${port}:127.0.0.1` });
-    await using server = await startStandalone({ schemas: [LAB], extraArgs: [`--remote=tcp:127.0.0.1:${port}`] });
+    await using server = await startStandalone({ schemas: [LAB], remotes: [`tcp:127.0.0.1:${port}`] });
     await using db = await opening;
     await db.transact((tx) => {
       tx.insert("Host", { name: "dialled in" });

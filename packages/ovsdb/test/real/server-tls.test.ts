@@ -228,25 +228,22 @@ describe("TLS", () => {
     expect(await db.listDatabases()).toContain("Lab");
   });
 
-  test.skipIf(realOvs() === "skip")(
-    "text from memory does as well as files, and a server may dial in over TLS",
-    async () => {
-      const { readFile } = await import("node:fs/promises");
-      const read = (path: string): Promise<string> => readFile(path, "utf8");
-      const tls = memoryTls({ ca: await read(own.ca), cert: await read(server.cert), key: await read(server.key) });
-      const port = await freePort();
-      const opening = openDatabase("Lab", { remote: `pssl:${port}:127.0.0.1`, tls });
-      opening.catch(() => {});
-      await using _running = await startStandalone({
-        schemas: [LAB],
-        listen: "unix",
-        tls: { ca: own.ca, ...ann },
-        extraArgs: [`--remote=ssl:127.0.0.1:${port}`],
-      });
-      await using db = await opening;
-      expect(await db.listDatabases()).toContain("Lab");
-    },
-  );
+  test("text from memory does as well as files, and a server may dial in over TLS", async () => {
+    const { readFile } = await import("node:fs/promises");
+    const read = (path: string): Promise<string> => readFile(path, "utf8");
+    const tls = memoryTls({ ca: await read(own.ca), cert: await read(server.cert), key: await read(server.key) });
+    const port = await freePort();
+    const opening = openDatabase("Lab", { remote: `pssl:${port}:127.0.0.1`, tls });
+    opening.catch(() => {});
+    await using _running = await startStandalone({
+      schemas: [LAB],
+      listen: "unix",
+      tls: { ca: own.ca, ...ann },
+      remotes: [`ssl:127.0.0.1:${port}`],
+    });
+    await using db = await opening;
+    expect(await db.listDatabases()).toContain("Lab");
+  });
 });
 
 describe.skipIf(realOvs() === "skip")("role-based access control", () => {

@@ -5,6 +5,7 @@ import { type InitialContent, loadDatabase, readSchema } from "../file/edge/load
 import { openStandalone } from "../file/edge/standalone-file.ts";
 import { checkNames } from "../options.ts";
 import { Clients, type Fault } from "../session/edge/clients.ts";
+import { dialFor } from "../session/edge/dialer.ts";
 import { type ClientListener, listenFor } from "../session/edge/listener.ts";
 import { memoryTransport } from "../session/edge/memory.ts";
 import { DatabaseServer } from "../session/server.ts";
@@ -33,7 +34,9 @@ export interface StartServerOptions extends ServedDatabase {
   readonly databases?: readonly ServedDatabase[] | undefined;
   /** Where clients connect. With `[]`, they need `transport`. Default: a free port of 127.0.0.1. */
   readonly listen?: ListenAddress | readonly ListenAddress[] | undefined;
-  /** Certificate, key and authority for `pssl:`. */
+  /** Clients that listen, such as `tcp:127.0.0.1:6640`. The server connects to each, and again a second after a failure. Default: none. */
+  readonly dial?: readonly string[] | undefined;
+  /** Certificate, key and authority for `pssl:` and `ssl:`. */
   readonly tls?: TlsSource | undefined;
   /**
    * A client that is silent for so many ms gets an `echo`, and is dropped after the same time again. 0: never. Default: 5,000,
@@ -77,9 +80,9 @@ export interface RunningServer extends AsyncDisposable {
  * if an address is taken.
  */
 export async function startServer(options: StartServerOptions): Promise<RunningServer> {
-  checkNames(options, [...DATABASE_OPTIONS, "databases", "listen", "tls", "probeMs"]);
+  checkNames(options, [...DATABASE_OPTIONS, "databases", "listen", "dial", "tls", "probeMs"]);
   for (const each of options.databases ?? []) checkNames(each, DATABASE_OPTIONS);
-  const { databases = [], listen = "ptcp:0:127.0.0.1", tls, probeMs } = options;
+  const { databases = [], listen = "ptcp:0:127.0.0.1", dial = [], tls, probeMs } = options;
   if (probeMs !== undefined && !(probeMs >= 0)) throw new RangeError(`probeMs must be 0 or more, not ${probeMs}`);
   const publish = ({ database }: Served, nowMs: number): void =>
     status.update(database.name, { model: "standalone", connected: true, leader: true, database }, nowMs);
@@ -88,9 +91,11 @@ export async function startServer(options: StartServerOptions): Promise<RunningS
   const clients = new Clients(server, { probeMs });
   const files: Disposable[] = [];
   const listeners: ClientListener[] = [];
+  const dialers: Disposable[] = [];
   let isStopped = false;
   const stop = async (): Promise<void> => {
     isStopped = true;
+    for (const dialer of dialers) dialer[Symbol.dispose]();
     await Promise.all(listeners.map((listener) => listener[Symbol.asyncDispose]()));
     clients[Symbol.dispose]();
     for (const file of files) file[Symbol.dispose]();
@@ -103,6 +108,7 @@ export async function startServer(options: StartServerOptions): Promise<RunningS
       const { address, isReadOnly } = typeof each === "string" ? { address: each, isReadOnly: false } : each;
       listeners.push(await listenFor(clients, address, { tls, isReadOnly }));
     }
+    for (const address of dial) dialers.push(dialFor(clients, address, tls));
   } catch (error) {
     await stop();
     throw error;
