@@ -1,16 +1,23 @@
-/** An embedded member as a process, or the creation of its file: those uses of ovsdb-server and ovsdb-tool that scripts here have. */
+/** An embedded server as a process, or a tool for a member's file: those uses of ovsdb-server and ovsdb-tool that scripts here have. */
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { parseArgs } from "node:util";
-import { createCluster, joinCluster } from "@ovnha/dbfile";
+import { createCluster, inspect, joinCluster } from "@ovnha/dbfile";
 import { parseJsonExact } from "@ovnha/ovsdb/core";
-import { startMember } from "@ovnha/server";
+import { startMember, startServer } from "@ovnha/server";
 import { EMBEDDED_VERSION } from "./environment.ts";
 
 const [verb, path = "", source = "", localAddress = "", ...remotes] = process.argv.slice(2);
-if (verb === "create-cluster")
-  await createCluster({ path, localAddress, schema: parseJsonExact(readFileSync(source, "utf8")) });
-else if (verb === "join-cluster") await joinCluster({ path, name: source, localAddress, remotes });
+const begins = (file: string, text: string): boolean => readFileSync(file, "latin1").startsWith(text);
+
+if (verb === "--version") console.log(`embedded (Open vSwitch) ${EMBEDDED_VERSION}`);
+else if (verb === "list-commands") console.log("  create-cluster\n  db-is-clustered\n  db-name\n  join-cluster");
+else if (verb === "db-is-clustered") process.exitCode = begins(path, "OVSDB CLUSTER") ? 0 : 2;
+else if (verb === "db-name") console.log((await inspect(path)).name);
+else if (verb === "create-cluster") {
+  const content = begins(source, "OVSDB ") ? { source } : { schema: parseJsonExact(readFileSync(source, "utf8")) };
+  await createCluster({ path, localAddress, ...content });
+} else if (verb === "join-cluster") await joinCluster({ path, name: source, localAddress, remotes });
 else await serve(process.argv.slice(2));
 
 async function serve(args: readonly string[]): Promise<void> {
@@ -25,10 +32,11 @@ async function serve(args: readonly string[]): Promise<void> {
     },
   });
   const [file, ...further] = positionals;
-  if (file === undefined || further.length > 0) throw new Error("an embedded member needs exactly one database file");
+  if (file === undefined || further.length > 0) throw new Error("an embedded server needs exactly one database file");
   const { remote = [], unixctl, pidfile, "log-file": log } = values;
 
-  await startMember({ file: resolve(file), control: unixctl, log, listen: remote, version: EMBEDDED_VERSION });
+  if (begins(file, "OVSDB JSON")) await startServer({ file, listen: remote });
+  else await startMember({ file: resolve(file), control: unixctl, log, listen: remote, version: EMBEDDED_VERSION });
   if (pidfile !== undefined) {
     writeFileSync(pidfile, `${process.pid}\n`);
     process.on("exit", () => rmSync(pidfile, { force: true }));

@@ -6,7 +6,7 @@ import { temporaryFolder } from "./processes.ts";
 
 let path: Promise<string> | undefined;
 
-/** Returns a value for PATH. Without Open vSwitch, its `ovsdb-server` runs an embedded member, and its `ovsdb-tool` creates the file. */
+/** Returns a value for PATH. Without Open vSwitch, its `ovsdb-server` runs an embedded server, and its `ovsdb-tool` creates a member's file. */
 export function serverPath(): Promise<string> {
   path ??= makePath(process.env["PATH"] ?? "");
   return path;
@@ -21,7 +21,9 @@ async function makePath(usual: string): Promise<string> {
   const node = join(folder, "as", "ovsdb-server");
   mkdirSync(dirname(node));
   symlinkSync(process.execPath, node);
-  const command = `'${node}' '${await bundle(new URL("embedded-main.ts", import.meta.url), folder)}' "$@"`;
+  const main = await bundle(new URL("embedded-main.ts", import.meta.url), folder);
+  // They take its first argument that is a path for its database.
+  const command = `'${node}' '--import=${main}' --eval=0 embedded "$@"`;
   const script = `#!/bin/sh
 case " $* " in
 *" --detach "*) (setsid ${command} &) | grep -qx ready ;;

@@ -3,6 +3,7 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createConnection } from "node:net";
 import { userInfo } from "node:os";
 import { join } from "node:path";
+import { clientPath } from "./client-path.ts";
 import { freePort, removeFolder, runCommand, startProcess, temporaryFolder } from "./processes.ts";
 import { waitFor } from "./wait-for.ts";
 
@@ -52,8 +53,8 @@ export async function startSshd(): Promise<Sshd | undefined> {
     KbdInteractiveAuthentication: "no",
     PermitRootLogin: "prohibit-password",
     UsePAM: "no",
-    // Makes Bash skip the startup files of this user, which can be slow or print text.
-    SetEnv: "SHLVL=2",
+    // SHLVL makes Bash skip the startup files of this user, which can be slow or print text.
+    SetEnv: `SHLVL=2 "PATH=${clientPath()}"`,
   };
   const text = Object.entries(config).map(([name, value]) => `${name} ${value}\n`);
   writeFileSync(inside("config"), text.join(""));

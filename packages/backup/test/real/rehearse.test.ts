@@ -1,9 +1,11 @@
 import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { realOvs, startCluster, startStandalone, temporaryFolder } from "@ovnha/testkit";
+import { startCluster, startStandalone, temporaryFolder } from "@ovnha/testkit";
+import { usePath } from "@ovnha/testkit/client-path";
+import { serverPath } from "@ovnha/testkit/server-path";
 import { fillLab, LAB_SCHEMA, namesIn } from "@ovnha/testkit/lab-database";
 
-import { describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, test } from "vitest";
 import { rehearse, type TakenBackup, takeBackup } from "../../src/index.ts";
 
 async function backupOf(remote: string, gzip = false): Promise<TakenBackup> {
@@ -11,7 +13,9 @@ async function backupOf(remote: string, gzip = false): Promise<TakenBackup> {
   return backups[0] as TakenBackup;
 }
 
-describe.skipIf(realOvs() === "skip")("a rehearsed restore", () => {
+describe("a rehearsed restore", () => {
+  beforeAll(async () => usePath(await serverPath())[Symbol.dispose]);
+
   test("of a cluster's backup goes through a new cluster, and every row comes back", async () => {
     await using cluster = await startCluster({ schema: LAB_SCHEMA, members: 1 });
     await fillLab(cluster.remote);

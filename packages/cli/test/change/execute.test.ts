@@ -1,4 +1,5 @@
-import { rawCall, realOvs, waitFor } from "@ovnha/testkit";
+import { rawCall, waitFor } from "@ovnha/testkit";
+import { pace } from "@ovnha/testkit/lab/pace";
 import { type OvnClusters, startOvnClusters } from "@ovnha/testkit/ovn-clusters";
 import { type ServiceCommands, startServiceCommands } from "@ovnha/testkit/service-commands";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -8,13 +9,14 @@ import { type Ran, runWith } from "../support/terminal.ts";
 
 const [NB, SB] = ["OVN_Northbound", "OVN_Southbound"];
 
-describe.skipIf(realOvs() === "skip").sequential("commands that change a cluster", () => {
+describe.sequential("commands that change a cluster", () => {
   let both: OvnClusters;
   let hands: ServiceCommands;
   let file: string;
 
   beforeAll(async () => {
-    both = await startOvnClusters();
+    // Rehearsals compute in this process. Members in it would elect meanwhile, and the next plan would be refused.
+    both = await startOvnClusters({ asProcesses: true });
     hands = await startServiceCommands(both.nb.dir, { [NB]: both.nb, [SB]: both.sb });
     file = writeSite(both, hands);
   });
@@ -30,7 +32,7 @@ describe.skipIf(realOvs() === "skip").sequential("commands that change a cluster
     const acknowledged: string[] = [];
     const stop = new AbortController();
     const writing = (async () => {
-      for (let number = 0; !stop.signal.aborted; number++) {
+      for (let number = 0; !stop.signal.aborted && (await pace(10)); number++) {
         const row = { name: `w${number}` };
         const { unix } = both.sb.member(number % 3);
         const insert = { op: "insert", table: "RBAC_Role", row };

@@ -2,12 +2,11 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
-import { type OvsdbCluster, realOvs, SCHEMAS, startCluster, waitFor } from "@ovnha/testkit";
+import { type OvsdbCluster, SCHEMAS, startCluster, waitFor } from "@ovnha/testkit";
+import { ovnhaProgram } from "@ovnha/testkit/lab";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 
-const BIN = fileURLToPath(new URL("../../src/ovnha.ts", import.meta.url));
-const TSX = import.meta.resolve("tsx");
+const PROGRAM = await ovnhaProgram();
 const CTRL_C = "\u0003";
 
 class Session {
@@ -16,7 +15,7 @@ class Session {
   text = "";
 
   constructor(args: readonly string[]) {
-    const words = [process.execPath, "--conditions=ovnha-source", "--import", TSX, BIN, ...args];
+    const words = [process.execPath, PROGRAM, ...args];
     const line = words.map((word) => `'${word}'`).join(" ");
     this.#child = spawn("script", ["-qec", `stty cols 100 rows 30; exec ${line}`, "/dev/null"]);
     this.#child.stdout?.on("data", (bytes) => {
@@ -38,7 +37,7 @@ class Session {
   }
 }
 
-describe.skipIf(realOvs() === "skip").sequential("on a terminal", () => {
+describe.sequential("on a terminal", () => {
   let cluster: OvsdbCluster;
 
   /** Stands in for the service manager, and restarts nothing: each start of it is a line of `begun`, with its process id. */

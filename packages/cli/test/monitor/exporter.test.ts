@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { closeSync, constants, openSync, readdirSync, readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { ovsdbTransact, realOvs, SCHEMAS, startStandalone, temporaryFolder, waitFor } from "@ovnha/testkit";
+import { ovsdbTransact, SCHEMAS, startStandalone, temporaryFolder, waitFor } from "@ovnha/testkit";
 import { makePki } from "@ovnha/testkit/pki";
 import { expect, onTestFinished, test } from "vitest";
 import { runOvnha } from "../../src/program.ts";
@@ -88,49 +88,46 @@ test("the last good backup is reported, and doctor names the command when it is 
   expect(await notices()).toEqual(none);
 });
 
-test.skipIf(realOvs() === "skip")(
-  "stale chassis are counted, and certificates are read from files and servers",
-  async () => {
-    const { server: tls, client, expired } = await makePki(temporaryFolder());
-    await using server = await startStandalone({ schemas: [SCHEMAS.southbound], listen: "ssl", tls });
-    const chassis = (name: string, hostname: string, nb_cfg: number, nb_cfg_timestamp: number): object[] => [
-      { op: "insert", table: "Encap", "uuid-name": `e${name}`, row: { type: "geneve", ip: name } },
-      {
-        op: "insert",
-        table: "Chassis",
-        "uuid-name": name,
-        row: { name, hostname, encaps: ["named-uuid", `e${name}`] },
-      },
-      {
-        op: "insert",
-        table: "Chassis_Private",
-        row: { name, chassis: ["named-uuid", name], nb_cfg, nb_cfg_timestamp },
-      },
-    ];
-    await ovsdbTransact(server.unix, "OVN_Southbound", [
-      { op: "insert", table: "SB_Global", row: { nb_cfg: 9 } },
-      ...chassis("idle", "one", 9, 1),
-      ...chassis("following", "two", 8, Date.now()),
-      ...chassis("replaced", "two", 3, 1),
-      ...["left", "also_left"].map((name) => ({ op: "insert", table: "Chassis_Private", row: { name } })),
-    ]);
-    const chain = join(server.dir, "chain.pem");
-    writeFileSync(chain, [client.cert, expired.cert].map((path) => readFileSync(path, "utf8")).join(""));
-    const site = siteFile(
-      server.dir,
-      { sb: server.remote },
-      { tls: { ca: client.ca, certificate: chain, key: client.key } },
-    );
-    expect(await series(site, "ovn_chassis_")).toEqual({
-      rows: 3,
-      'stale{reason="behind"}': 1,
-      'stale{reason="duplicate"}': 1,
-      'stale{reason="orphan"}': 2,
-    });
-    expect(await series(site, "ovn_certificate_expiry_timestamp_seconds")).toEqual({
-      [`{certificate="${client.ca}"}`]: expect.any(Number),
-      [`{certificate="${chain}"}`]: Date.parse("2021-01-01T00:00:00Z") / 1_000,
-      [`{certificate="${server.remote}"}`]: Date.parse("2099-12-31T23:59:59Z") / 1_000,
-    });
-  },
-);
+test("stale chassis are counted, and certificates are read from files and servers", async () => {
+  const { server: tls, client, expired } = await makePki(temporaryFolder());
+  await using server = await startStandalone({ schemas: [SCHEMAS.southbound], listen: "ssl", tls });
+  const chassis = (name: string, hostname: string, nb_cfg: number, nb_cfg_timestamp: number): object[] => [
+    { op: "insert", table: "Encap", "uuid-name": `e${name}`, row: { type: "geneve", ip: name } },
+    {
+      op: "insert",
+      table: "Chassis",
+      "uuid-name": name,
+      row: { name, hostname, encaps: ["named-uuid", `e${name}`] },
+    },
+    {
+      op: "insert",
+      table: "Chassis_Private",
+      row: { name, chassis: ["named-uuid", name], nb_cfg, nb_cfg_timestamp },
+    },
+  ];
+  await ovsdbTransact(server.unix, "OVN_Southbound", [
+    { op: "insert", table: "SB_Global", row: { nb_cfg: 9 } },
+    ...chassis("idle", "one", 9, 1),
+    ...chassis("following", "two", 8, Date.now()),
+    ...chassis("replaced", "two", 3, 1),
+    ...["left", "also_left"].map((name) => ({ op: "insert", table: "Chassis_Private", row: { name } })),
+  ]);
+  const chain = join(server.dir, "chain.pem");
+  writeFileSync(chain, [client.cert, expired.cert].map((path) => readFileSync(path, "utf8")).join(""));
+  const site = siteFile(
+    server.dir,
+    { sb: server.remote },
+    { tls: { ca: client.ca, certificate: chain, key: client.key } },
+  );
+  expect(await series(site, "ovn_chassis_")).toEqual({
+    rows: 3,
+    'stale{reason="behind"}': 1,
+    'stale{reason="duplicate"}': 1,
+    'stale{reason="orphan"}': 2,
+  });
+  expect(await series(site, "ovn_certificate_expiry_timestamp_seconds")).toEqual({
+    [`{certificate="${client.ca}"}`]: expect.any(Number),
+    [`{certificate="${chain}"}`]: Date.parse("2021-01-01T00:00:00Z") / 1_000,
+    [`{certificate="${server.remote}"}`]: Date.parse("2099-12-31T23:59:59Z") / 1_000,
+  });
+});

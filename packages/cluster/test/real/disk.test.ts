@@ -2,13 +2,13 @@
 import { appendFileSync, copyFileSync, renameSync, rmSync, statSync } from "node:fs";
 import { dirname } from "node:path";
 import { localRunner, type Runner } from "@ovnha/runner";
-import { realOvs, runCommand, SCHEMAS, startCluster } from "@ovnha/testkit";
+import { ovsdbTransact, SCHEMAS, startCluster } from "@ovnha/testkit";
 import { expect, it } from "vitest";
 import { readDisk } from "../../src/disk/edge/read-disk.ts";
 import { watch } from "../../src/index.ts";
 
-it.skipIf(realOvs() === "skip")("follows a server and its file, and transfers only what was appended", async () => {
-  await using cluster = await startCluster({ members: 1, schema: SCHEMAS.northbound });
+it("follows a server and its file, and transfers only what was appended", async () => {
+  await using cluster = await startCluster({ members: 1, schema: SCHEMAS.northbound, asProcesses: true });
   const [server, path] = [cluster.member(0), cluster.file(0)];
   let sentBytes = 0;
   const runner: Runner = {
@@ -23,7 +23,8 @@ it.skipIf(realOvs() === "skip")("follows a server and its file, and transfers on
   };
   const read = (file = path) =>
     readDisk({ member: "a", control: `${server.dir}/ctl`, runner, path: file }, { timeoutMs: 60_000 });
-  const add = (name: string) => runCommand("ovn-nbctl", [`--db=${server.unix}`, "ls-add", name]);
+  const add = (name: string) =>
+    ovsdbTransact(server.unix, cluster.database, [{ op: "insert", table: "Logical_Switch", row: { name } }]);
   await add("x".repeat(50_000));
   const first = await read();
   expect(first).toMatchObject({ process: "running", isOpenFile: true, file: { serverId: await cluster.sid(0) } });
@@ -55,8 +56,8 @@ it.skipIf(realOvs() === "skip")("follows a server and its file, and transfers on
   expect(await read()).toEqual({ process: "stopped" });
 });
 
-it.skipIf(realOvs() === "skip")("a watch notices a file that is deleted later", async () => {
-  await using cluster = await startCluster({ members: 1, schema: SCHEMAS.northbound });
+it("a watch notices a file that is deleted later", async () => {
+  await using cluster = await startCluster({ members: 1, schema: SCHEMAS.northbound, asProcesses: true });
   const nb = { control: `${cluster.member(0).dir}/ctl`, file: cluster.file(0) };
   const members = [{ name: "a", nb, host: { runner: localRunner() } }];
   for await (const { observation } of watch({ members, extras: ["disk"], pollMs: 60, everyMs: 60 })) {

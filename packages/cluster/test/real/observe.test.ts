@@ -1,6 +1,7 @@
 import { filesTls } from "@ovnha/ovsdb";
 import { localRunner } from "@ovnha/runner";
-import { ovsHas, realOvs, removeFolder, SCHEMAS, startStandalone, temporaryFolder } from "@ovnha/testkit";
+import { ovsHas, removeFolder, SCHEMAS, startStandalone, temporaryFolder } from "@ovnha/testkit";
+import { clientPath, usePath } from "@ovnha/testkit/client-path";
 import { type OvnClusters, startOvnClusters } from "@ovnha/testkit/ovn-clusters";
 import { makePki } from "@ovnha/testkit/pki";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -81,33 +82,31 @@ describe.sequential("observing real clusters of both databases", () => {
     }
   });
 
-  it.skipIf(realOvs() === "skip")(
-    "has control sockets alone, remotes alone, and all of it through a runner",
-    async () => {
-      const controls = both.members.map(({ name, nb }) => ({ name, nb: { control: nb?.control } }));
-      const remotes = both.members.map(({ name, nb }) => ({ name, nb: { remote: nb?.remote } }));
-      const there = both.members.map(({ name, nb }, index) => ({
-        name,
-        nb: { control: nb?.control, remote: both.nb.member(index).unix, logFile: nb?.logFile },
-        runner: localRunner(),
-      }));
-      const [byControl, byRemote, byRunner] = await Promise.all([
-        observe({ members: controls }),
-        observe({ members: remotes, databases: ["nb"] }),
-        observe({ members: there, extras: ["log"], logBytesMax: 300 }),
-      ]);
-      for (const index of [0, 1, 2]) {
-        expect(memberIn(byControl, NB, index).server).toBeUndefined();
-        expect(statusOf(memberIn(byControl, NB, index))?.name).toBe(NB);
-        expect(memberIn(byRemote, NB, index).status).toBeUndefined();
-        expect(serverRowOf(memberIn(byRemote, NB, index))?.connected).toBe(true);
-        const far = memberIn(byRunner, NB, index);
-        expect(serverRowOf(far)).toEqual(serverRowOf(memberIn(byRemote, NB, index)));
-        expect(statusOf(far)?.serverId).toEqual(statusOf(memberIn(byControl, NB, index))?.serverId);
-        expect(far.logText).toMatch(/^20/);
-      }
-    },
-  );
+  it("has control sockets alone, remotes alone, and all of it through a runner", async () => {
+    using _ = usePath(clientPath());
+    const controls = both.members.map(({ name, nb }) => ({ name, nb: { control: nb?.control } }));
+    const remotes = both.members.map(({ name, nb }) => ({ name, nb: { remote: nb?.remote } }));
+    const there = both.members.map(({ name, nb }, index) => ({
+      name,
+      nb: { control: nb?.control, remote: both.nb.member(index).unix, logFile: nb?.logFile },
+      runner: localRunner(),
+    }));
+    const [byControl, byRemote, byRunner] = await Promise.all([
+      observe({ members: controls }),
+      observe({ members: remotes, databases: ["nb"] }),
+      observe({ members: there, extras: ["log"], logBytesMax: 300 }),
+    ]);
+    for (const index of [0, 1, 2]) {
+      expect(memberIn(byControl, NB, index).server).toBeUndefined();
+      expect(statusOf(memberIn(byControl, NB, index))?.name).toBe(NB);
+      expect(memberIn(byRemote, NB, index).status).toBeUndefined();
+      expect(serverRowOf(memberIn(byRemote, NB, index))?.connected).toBe(true);
+      const far = memberIn(byRunner, NB, index);
+      expect(serverRowOf(far)).toEqual(serverRowOf(memberIn(byRemote, NB, index)));
+      expect(statusOf(far)?.serverId).toEqual(statusOf(memberIn(byControl, NB, index))?.serverId);
+      expect(far.logText).toMatch(/^20/);
+    }
+  });
 
   it("waits for a frozen member no longer than the limit, and has all the others", async () => {
     const frozen = both.nb.member(1);

@@ -12,6 +12,7 @@ import {
   startStandalone,
   waitFor,
 } from "@ovnha/testkit";
+import { clientPath } from "@ovnha/testkit/client-path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Control, parseClusterStatus, unixctl, unixctlThrough } from "../../src/index.ts";
 
@@ -30,11 +31,11 @@ describe("control sockets of real servers", () => {
 
   for (const way of ["socket", "runner"] as const) {
     const open = (index: number): Control =>
-      way === "socket" ? unixctl(path(index)) : unixctlThrough(localRunner(), path(index));
-    // A runner calls ovs-appctl.
-    const itHere = it.skipIf(way === "runner" && realOvs() === "skip");
+      way === "socket"
+        ? unixctl(path(index))
+        : unixctlThrough(localRunner(), path(index), { appctl: ["env", `PATH=${clientPath()}`, "ovs-appctl"] });
 
-    itHere(`reads through the ${way}`, async () => {
+    it(`reads through the ${way}`, async () => {
       const leader = await cluster.waitForLeader();
       const control = open(leader);
       const answer = await control.status(DB);
@@ -55,7 +56,7 @@ describe("control sockets of real servers", () => {
       expect(json).toEqual({ type: "text", text: await cluster.sid(leader) });
     });
 
-    itHere(`has what the server refuses as codes through the ${way}`, async () => {
+    it(`has what the server refuses as codes through the ${way}`, async () => {
       const leader = await cluster.waitForLeader();
       const control = open(leader);
       expect(await control.status("Nowhere")).toEqual({ type: "unknown-cluster" });
@@ -74,7 +75,7 @@ describe("control sockets of real servers", () => {
       await waitFor(isDone, { what: "nothing new to compact" });
     });
 
-    itHere(`gives up on a frozen server through the ${way}, and says so`, async () => {
+    it(`gives up on a frozen server through the ${way}, and says so`, async () => {
       const follower = (await cluster.followers())[0] as number;
       const member = cluster.member(follower);
       const control = open(follower);
@@ -92,7 +93,7 @@ describe("control sockets of real servers", () => {
       await cluster.waitConnected();
     });
 
-    itHere(`changes the timer through the ${way}`, async () => {
+    it(`changes the timer through the ${way}`, async () => {
       const leader = await cluster.waitForLeader();
       const control = open(leader);
       const timer = async (): Promise<number | undefined> => {

@@ -17,6 +17,7 @@ import {
   temporaryFolder,
   waitFor,
 } from "@ovnha/testkit";
+import { clientPath, usePath } from "@ovnha/testkit/client-path";
 import { startLab } from "@ovnha/testkit/lab";
 import { serverPath } from "@ovnha/testkit/server-path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -73,8 +74,8 @@ describe.sequential("the proof", { timeout: 120_000 }, () => {
 
   it.for([{}, far])(
     "writes to empty databases, leaves no row, and does not wait for an ovn-northd that never ran",
-    async (how, { skip }) => {
-      if (how === far && isBare) skip("no ovsdb-client");
+    async (how) => {
+      using _ = how === far ? usePath(clientPath()) : undefined;
       const before = await indexOf("sb");
       expect((await runSteps(site, proofSteps(site, usual), how)).notes).toEqual([
         "OVN_Northbound: one leader, 1 member in, a write was committed",

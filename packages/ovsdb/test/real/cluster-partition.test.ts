@@ -1,18 +1,10 @@
-import {
-  canNetns,
-  type CuttingProxy,
-  type OvsdbCluster,
-  realOvs,
-  startCluster,
-  startProxy,
-  waitFor,
-} from "@ovnha/testkit";
+import { canNetns, type CuttingProxy, type OvsdbCluster, startCluster, startProxy, waitFor } from "@ovnha/testkit";
 import { type NetnsCluster, startNetnsCluster } from "@ovnha/testkit/netns";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { type LifecycleEvent, openDatabase, UnavailableError } from "../../src/index.ts";
 import { expectNoStrayRejections, QUICK, startWork, Work } from "./cluster-work.ts";
 
-const cannotIsolate = realOvs() === "skip" || !canNetns();
+const cannotIsolate = !canNetns();
 
 describe.skipIf(cannotIsolate)("members in network namespaces, under three writers and a follower", () => {
   let cluster: NetnsCluster;

@@ -4,14 +4,9 @@ import { once } from "node:events";
 import { copyFileSync, mkdirSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import {
-  type OvsdbCluster,
-  ovsdbTransact,
-  realOvs,
-  startCluster,
-  startStandalone,
-  temporaryFolder,
-} from "@ovnha/testkit";
+import { type OvsdbCluster, ovsdbTransact, startCluster, startStandalone, temporaryFolder } from "@ovnha/testkit";
+import { usePath } from "@ovnha/testkit/client-path";
+import { serverPath } from "@ovnha/testkit/server-path";
 import { fakeMember } from "@ovnha/testkit/fake-member";
 import { fillLab, LAB_SCHEMA, namesIn, persistentRows, rowsOfFile } from "@ovnha/testkit/lab-database";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -34,7 +29,8 @@ describe("ovnha backup", () => {
   });
   afterAll(() => cluster?.[Symbol.asyncDispose]());
 
-  test.skipIf(realOvs() === "skip")("takes, lists, verifies, rehearses, rotates", async () => {
+  test("takes, lists, verifies, rehearses, rotates", async () => {
+    using _ = usePath(await serverPath());
     const taken = await run("backup", "take", "--into", folder, ...site, "--gzip", "--json");
     expect({ ...taken, out: "" }).toEqual({ code: 0, out: "", err: "" });
     const { version, backups, warnings, problems } = parsed(taken.out);

@@ -25,8 +25,8 @@ const serverOf = (cluster: OvsdbCluster, index: number) => {
 };
 
 /** Starts a cluster that this machine has seen healthy once. */
-async function start() {
-  const cluster = await startCluster({ members: 3, schema: SCHEMAS.northbound });
+async function start({ asProcesses = false } = {}) {
+  const cluster = await startCluster({ members: 3, schema: SCHEMAS.northbound, asProcesses });
   const path = join(cluster.dir, "site.json");
   const name = (servers: readonly object[]): void => {
     const members = servers.map((nb, index) => ({ name: `m${index}`, nb, sb: false }));
@@ -62,27 +62,24 @@ async function start() {
 }
 
 describe("files and identities", { timeout: 180_000 }, () => {
-  // Open files are looked for in processes that are named ovsdb-server.
-  it.skipIf(realOvs() === "skip")(
-    "a file that is deleted or overwritten under its server is found, and the remedy brings it back",
-    async () => {
-      await using lab = await start();
-      const { cluster, follower } = lab;
-      const [server, file] = [cluster.member(follower), cluster.file(follower)];
-      const old = readFileSync(file);
-      await lab.change(addSwitch("a"));
-      writeFileSync(file, old);
-      // An election appends behind a hole, which is damage.
-      const codes = (await lab.findings(["doctor", "--samples", "2"])).map(({ code }) => code);
-      expect(codes.join(" ")).toMatch(/file-not-open|file-damaged/);
-      rmSync(file);
-      expect(await lab.found("file-not-open")).toMatchObject({ severity: "critical", members: [`m${follower}`] });
-      await server.appctl("ovsdb-server/compact");
-      expect(await lab.found("file-not-open")).toBeUndefined();
-      await server.restart();
-      await lab.healthy();
-    },
-  );
+  it("a file that is deleted or overwritten under its server is found, and the remedy brings it back", async () => {
+    // Open files are looked for in processes that are named ovsdb-server.
+    await using lab = await start({ asProcesses: true });
+    const { cluster, follower } = lab;
+    const [server, file] = [cluster.member(follower), cluster.file(follower)];
+    const old = readFileSync(file);
+    await lab.change(addSwitch("a"));
+    writeFileSync(file, old);
+    // An election appends behind a hole, which is damage.
+    const codes = (await lab.findings(["doctor", "--samples", "2"])).map(({ code }) => code);
+    expect(codes.join(" ")).toMatch(/file-not-open|file-damaged/);
+    rmSync(file);
+    expect(await lab.found("file-not-open")).toMatchObject({ severity: "critical", members: [`m${follower}`] });
+    await server.appctl("ovsdb-server/compact");
+    expect(await lab.found("file-not-open")).toBeUndefined();
+    await server.restart();
+    await lab.healthy();
+  });
 
   it.skipIf(realOvs() === "skip")(
     "an old, missing, cloned or standalone file is found before the server starts",

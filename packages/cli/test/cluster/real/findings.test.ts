@@ -4,6 +4,7 @@ import { connect } from "node:net";
 import { accessesOf, assess, type DatabaseVerdict, observe, type Verdict } from "@ovnha/cluster";
 import { localRunner } from "@ovnha/runner";
 import { isTooSlow, rawCall, realOvs, waitFor } from "@ovnha/testkit";
+import { clientPath, usePath } from "@ovnha/testkit/client-path";
 import { canMake, fault, type Lab, type LabServer, startLab } from "@ovnha/testkit/lab";
 import { describe, expect, it } from "vitest";
 import { parsed, run } from "../../support/terminal.ts";
@@ -49,27 +50,25 @@ describe.skipIf(isTooSlow())("findings about real servers", () => {
     expect(verdict.quorum.state).not.toBe("yes");
   });
 
-  it.skipIf(realOvs() === "skip")(
-    "a frozen member stays hung when the queue of its control socket is full",
-    async () => {
-      await using lab = await startLab({ databases: ["nb"] });
-      const frozen = await follower(lab);
-      await fault(lab, "hung", frozen.host.name);
-      const isRefused = (): Promise<boolean> =>
-        new Promise((resolve) => {
-          const socket = connect(`${frozen.run}.ctl`, () => socket.destroy());
-          socket.on("error", () => {}).on("close", resolve);
-        });
-      for (let calls = 0; !(await isRefused()); calls++) expect(calls).toBeLessThan(5_000);
-      for (const runner of [undefined, localRunner()]) {
-        const members = accessesOf(lab.site).map(({ name, nb }) => ({ name, runner, nb: { control: nb?.control } }));
-        const own = members.filter(({ name }) => name === frozen.host.name);
-        const seen = await observe({ members: own, previous: await observe({ members: own }) });
-        expect(seen.databases[0]?.members).toMatchObject([{ timeouts: 2, status: { error: { code: "TIMEOUT" } } }]);
-        await shows("peer-hung", async () => assess(await observe({ members })).databases[0]!);
-      }
-    },
-  );
+  it("a frozen member stays hung when the queue of its control socket is full", async () => {
+    using _ = usePath(clientPath());
+    await using lab = await startLab({ databases: ["nb"] });
+    const frozen = await follower(lab);
+    await fault(lab, "hung", frozen.host.name);
+    const isRefused = (): Promise<boolean> =>
+      new Promise((resolve) => {
+        const socket = connect(`${frozen.run}.ctl`, () => socket.destroy());
+        socket.on("error", () => {}).on("close", resolve);
+      });
+    for (let calls = 0; !(await isRefused()); calls++) expect(calls).toBeLessThan(5_000);
+    for (const runner of [undefined, localRunner()]) {
+      const members = accessesOf(lab.site).map(({ name, nb }) => ({ name, runner, nb: { control: nb?.control } }));
+      const own = members.filter(({ name }) => name === frozen.host.name);
+      const seen = await observe({ members: own, previous: await observe({ members: own }) });
+      expect(seen.databases[0]?.members).toMatchObject([{ timeouts: 2, status: { error: { code: "TIMEOUT" } } }]);
+      await shows("peer-hung", async () => assess(await observe({ members })).databases[0]!);
+    }
+  });
 
   it.skipIf(realOvs() === "skip")("a slow disk is named", async ({ skip }) => {
     if (!canMake("slow-disk")) return skip("no C compiler");

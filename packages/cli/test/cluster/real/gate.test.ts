@@ -3,7 +3,8 @@ import { readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from "no
 import { dirname, join } from "node:path";
 import { execute, type Plan, planRestart } from "@ovnha/operations";
 import { observe } from "@ovnha/cluster";
-import { isTooSlow, realOvs } from "@ovnha/testkit";
+import { isTooSlow } from "@ovnha/testkit";
+import { clientPath, usePath } from "@ovnha/testkit/client-path";
 import { type Lab, startLab } from "@ovnha/testkit/lab";
 import { describe, expect, test } from "vitest";
 import { otherOperation } from "../../support/other-operation.ts";
@@ -119,7 +120,8 @@ describe.skipIf(isTooSlow()).sequential("the gate", { timeout: 180_000 }, () => 
   });
 
   // In a pod, ovs-appctl asks the server.
-  test.skipIf(realOvs() === "skip")("waits for the pods of the node that restarted last", async () => {
+  test("waits for the pods of the node that restarted last", async () => {
+    using _ = usePath(clientPath());
     await using lab = await startLab({ databases: ["nb"] });
     const kubectl = join(lab.folder, "kubectl");
     const script = `#!/bin/sh

@@ -3,7 +3,8 @@ import { spawn } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { realOvs, waitFor } from "@ovnha/testkit";
+import { waitFor } from "@ovnha/testkit";
+import { clientPath, usePath } from "@ovnha/testkit/client-path";
 import { type OvnClusters, startOvnClusters } from "@ovnha/testkit/ovn-clusters";
 
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -50,7 +51,8 @@ describe.sequential("real clusters", () => {
   });
 
   // In a pod, ovsdb-client and ovs-appctl ask the server.
-  it.skipIf(realOvs() === "skip")("status through kubectl", async () => {
+  it("status through kubectl", async () => {
+    using _ = usePath(clientPath());
     // Stands in for a cluster of pods: what follows "--" runs here.
     const kubectl = join(both.nb.dir, "kubectl");
     writeFileSync(kubectl, '#!/bin/sh\nwhile [ "$1" != -- ]; do shift; done\nshift\nexec "$@"\n', { mode: 0o755 });

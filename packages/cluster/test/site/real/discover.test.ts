@@ -1,7 +1,8 @@
 import { chmodSync, writeFileSync } from "node:fs";
 import { hostname } from "node:os";
 import { join } from "node:path";
-import { realOvs, removeFolder, temporaryFolder } from "@ovnha/testkit";
+import { removeFolder, temporaryFolder } from "@ovnha/testkit";
+import { clientPath, usePath } from "@ovnha/testkit/client-path";
 import { type OvnClusters, startOvnClusters } from "@ovnha/testkit/ovn-clusters";
 import { startSshd } from "@ovnha/testkit/sshd";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -22,7 +23,7 @@ describe.sequential("finding the members of real clusters", () => {
   let both: OvnClusters;
   let folder: string;
   beforeAll(async () => {
-    both = await startOvnClusters();
+    both = await startOvnClusters({ asProcesses: true });
     folder = temporaryFolder();
   });
   afterAll(async () => {
@@ -66,7 +67,7 @@ describe.sequential("finding the members of real clusters", () => {
     expect(databases[0]?.members.map((member) => member.status)).toEqual([undefined, undefined, undefined]);
   });
 
-  it.skipIf(realOvs() === "skip")("finds all members from the control socket of one", async () => {
+  it("finds all members from the control socket of one", async () => {
     const control = join(both.nb.member(1).dir, "ctl");
     const { text, missing } = await discoverSite({ control });
     expect(missing).toEqual([]);
@@ -80,7 +81,7 @@ describe.sequential("finding the members of real clusters", () => {
     expect(site.expected).toEqual({ members: 3 });
   });
 
-  it.skipIf(realOvs() === "skip")("finds them over ssh", async ({ skip }) => {
+  it("finds them over ssh", async ({ skip }) => {
     await using sshd = await startSshd();
     if (sshd === undefined) return skip("no sshd");
     const { text } = await discoverSite({ ssh: sshd.target, control: join(both.sb.member(0).dir, "ctl") });
@@ -91,7 +92,8 @@ describe.sequential("finding the members of real clusters", () => {
     expect(databases[0]?.members.map((member) => statusOf(member)?.servers?.length)).toEqual([3]);
   });
 
-  it.skipIf(realOvs() === "skip")("finds them from a pod, and keeps to the pod of each node", async () => {
+  it("finds them from a pod, and keeps to the pod of each node", async () => {
+    using _ = usePath(clientPath());
     // It answers as kubectl does, and runs the commands for the pod here.
     const kubectl = join(folder, "kubectl");
     const pod = (name: string, node: string, address: string): object => ({

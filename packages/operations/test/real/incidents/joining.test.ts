@@ -1,4 +1,4 @@
-import { isTooSlow, realOvs } from "@ovnha/testkit";
+import { isTooSlow, ovsdbTransact } from "@ovnha/testkit";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { joinsOf, kickedBy } from "../../recovery/sample.ts";
 import { type Lab, NB, SB, startLab } from "./lab.ts";
@@ -44,21 +44,21 @@ describe.skipIf(isTooSlow()).sequential("incidents of joining, seen and healed",
     }
   }, 120_000);
 
-  it.skipIf(realOvs() === "skip")(
-    "C3: a server catches up for ever, over a connection that trickles; it gets a new join file",
-    async () => {
-      const [index = 0] = await lab.cluster().followers();
-      const leader = await lab.cluster().waitForLeader();
-      await lab.kick(index);
-      await using link = await startSlowLink(await lab.raftAddress(leader));
-      await lab.loseFile(index, [link.remote]);
-      await lab.cluster().member(index).start();
-      const { finding } = await lab.until("catchup-stuck");
-      expect(finding).toMatchObject({ severity: "warning", remedy: { isDestructive: false } });
-      expect(finding.members[0]).toContain(await lab.raftAddress(index));
-      const plan = await lab.recovery([`[sb] replace ${lab.name(index)}`]);
-      await lab.recover(plan);
-    },
-    120_000,
-  );
+  it("C3: a server catches up for ever, over a connection that trickles; it gets a new join file", async () => {
+    const [index = 0] = await lab.cluster().followers();
+    const leader = await lab.cluster().waitForLeader();
+    // The link needs a minute for this row, however small the schema is.
+    await ovsdbTransact(lab.cluster().member(leader).unix, SB, [
+      { op: "insert", table: "RBAC_Role", row: { name: "x".repeat(24_000) } },
+    ]);
+    await lab.kick(index);
+    await using link = await startSlowLink(await lab.raftAddress(leader));
+    await lab.loseFile(index, [link.remote]);
+    await lab.cluster().member(index).start();
+    const { finding } = await lab.until("catchup-stuck");
+    expect(finding).toMatchObject({ severity: "warning", remedy: { isDestructive: false } });
+    expect(finding.members[0]).toContain(await lab.raftAddress(index));
+    const plan = await lab.recovery([`[sb] replace ${lab.name(index)}`]);
+    await lab.recover(plan);
+  }, 120_000);
 });

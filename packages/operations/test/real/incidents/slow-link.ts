@@ -2,7 +2,7 @@
 import { connect, createServer, type Socket } from "node:net";
 import { freePort } from "@ovnha/testkit";
 
-/** 400 bytes a second: an empty database's snapshot, with its schema, takes a minute. */
+/** 400 bytes a second. */
 const PIECE_BYTES = 40;
 const PIECE_MS = 100;
 
