@@ -148,6 +148,18 @@ describe("a check of the folders of a member", () => {
     await expect(checkMember(member, inspector, { site, remember: true })).rejects.toMatchObject({ code: "ARGUMENT" });
   });
 
+  test("a host without ovsdb-tool is an error, and its file is not called damaged", async () => {
+    const { site } = await scene();
+    const [member] = site.members;
+    const inspector = remoteInspector(localRunner(), [
+      { ...member!.databases.nb, toolPrefix: ["env", "PATH=/nowhere"] },
+    ]);
+    await expect(checkMember(member!, inspector, { site })).rejects.toMatchObject({
+      code: "NO_TOOL",
+      message: expect.stringContaining("ovsdb-tool"),
+    });
+  });
+
   test("gives the tool in a container the path that the container sees", async () => {
     const [member] = parseSite("{ profile: kolla, members: [{ name: a }] }", "site.yaml").members;
     const asked: string[] = [];

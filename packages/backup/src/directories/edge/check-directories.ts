@@ -49,7 +49,7 @@ const IDENTITY_CODES: ReadonlySet<string> = new Set(["WIPED", "WENT_BACK", "IDEN
  * and have the right owner, mode and free space. The database files must belong to the member that was remembered.
  * It changes nothing, except with `remember`.
  *
- * @throws BackupError `IDENTITY` if the remembered identity cannot be read, `ARGUMENT`, `IO`, `ABORTED`
+ * @throws BackupError `IDENTITY` if the remembered identity cannot be read, `NO_TOOL`, `ARGUMENT`, `IO`, `ABORTED`
  */
 export async function checkDirectories(options: CheckDirectoriesOptions): Promise<CheckedDirectories> {
   const { site, signal } = options;
@@ -203,6 +203,8 @@ async function inspectFile(inspector: Inspector, path: string, mounts: readonly 
     const file = { ...identity, path, sizeBytes, modifiedMs, inode, fileSystem };
     return { state: "present", file, uid, mode, damage };
   } catch (error) {
+    // A program that is missing says nothing about the file.
+    if (error instanceof BackupError && error.code === "NO_TOOL") throw error;
     return { state: "damaged", path, reason: reasonOf(error) };
   }
 }

@@ -5,6 +5,7 @@ import { inspect } from "@ovnha/dbfile";
 import { ZERO_UUID } from "@ovnha/ovsdb/core";
 import type { Runner } from "@ovnha/runner";
 import type { FileIdentity } from "../identity.ts";
+import { BackupError } from "../../error.ts";
 import { Host } from "../../host/edge/host.ts";
 
 export interface Stat {
@@ -122,6 +123,11 @@ export function remoteInspector(runner: Runner, servers: readonly DatabaseLayout
   const host = new Host(runner.name, runner, signal);
   const must = async (...command: readonly string[]): Promise<string> => {
     const { exitCode, stdout, stderr } = await host.run(command);
+    // env(1) reports a program that does not exist with the exit code 127.
+    if (exitCode === 127)
+      throw new BackupError("NO_TOOL", `${runner.name}: ${stderr.trim()}`, {
+        remedy: "install the program there, or run the check on that host",
+      });
     if (exitCode !== 0) throw new Error(`${runner.name}: ${stderr.trim() || `${command[0]} ended with ${exitCode}`}`);
     return stdout;
   };
