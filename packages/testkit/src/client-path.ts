@@ -21,8 +21,7 @@ export function standInFolder(): string {
 }
 
 /** Returns a value for PATH. Without Open vSwitch, it has the stand-ins. */
-export function clientPath(): string {
-  const usual = process.env["PATH"] ?? "";
+export function clientPath(usual: string = process.env["PATH"] ?? ""): string {
   return realOvs() === "present" ? usual : `${standInFolder()}${delimiter}${usual}`;
 }
 

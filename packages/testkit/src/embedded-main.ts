@@ -7,18 +7,35 @@ import { parseJsonExact } from "@ovnha/ovsdb/core";
 import { startMember, startServer } from "@ovnha/server";
 import { EMBEDDED_VERSION } from "./environment.ts";
 
-const [verb, path = "", source = "", localAddress = "", ...remotes] = process.argv.slice(2);
+const [verb = "", path = "", source = "", localAddress = "", ...remotes] = process.argv.slice(2);
 const begins = (file: string, text: string): boolean => readFileSync(file, "latin1").startsWith(text);
 
 if (verb === "--version") console.log(`embedded (Open vSwitch) ${EMBEDDED_VERSION}`);
 else if (verb === "list-commands") console.log("  create-cluster\n  db-is-clustered\n  db-name\n  join-cluster");
 else if (verb === "db-is-clustered") process.exitCode = begins(path, "OVSDB CLUSTER") ? 0 : 2;
-else if (verb === "db-name") console.log((await inspect(path)).name);
+else if (verb.startsWith("db-")) console.log(await fact(verb, path));
 else if (verb === "create-cluster") {
   const content = begins(source, "OVSDB ") ? { source } : { schema: parseJsonExact(readFileSync(source, "utf8")) };
   await createCluster({ path, localAddress, ...content });
 } else if (verb === "join-cluster") await joinCluster({ path, name: source, localAddress, remotes });
-else await serve(process.argv.slice(2));
+else await serve(process.argv.slice(2)).catch(refuse);
+
+/** Whoever has started a server looks for the reason in its last line. */
+function refuse(error: Error): never {
+  console.error(`ovsdb-server: ${error.message}`);
+  process.exit(1);
+}
+
+async function fact(command: string, file: string): Promise<string> {
+  const facts = await inspect(file);
+  const { clusterId, serverId, localAddress } =
+    facts.format === "standalone" ? ({} as Record<string, undefined>) : facts;
+  const text = { "db-name": facts.name, "db-cid": clusterId, "db-sid": serverId, "db-local-address": localAddress }[
+    command
+  ];
+  if (text === undefined) throw new Error(`${file} has no answer to ${command}`);
+  return text;
+}
 
 async function serve(args: readonly string[]): Promise<void> {
   const { values, positionals } = parseArgs({

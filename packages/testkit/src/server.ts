@@ -6,6 +6,7 @@ import { EmbeddedProcess, type Process } from "./embedded-process.ts";
 import { realOvs } from "./environment.ts";
 import { createFile } from "./ovsdb-tool.ts";
 import { freePort, removeFolder, temporaryFolder } from "./processes.ts";
+import { serverPath } from "./server-path.ts";
 
 export type TlsFiles = { readonly ca: string; readonly cert: string; readonly key: string };
 
@@ -153,6 +154,8 @@ export type StandaloneOptions = {
   readonly listen?: "tcp" | "ssl" | "unix";
   readonly tls?: TlsFiles;
   readonly extraArgs?: readonly string[];
+  /** An embedded server runs as a process too. It has one database then, and no TLS. */
+  readonly asProcess?: boolean;
 };
 
 /** Starts a server of standalone databases, or a relay, or both. */
@@ -168,9 +171,10 @@ export async function startStandalone(options: StandaloneOptions): Promise<Ovsdb
     }
     databases.push(...databaseFiles);
     if (relayOf !== undefined) databases.push(`relay:${relayOf.database}:${relayOf.remotes}`);
+    const place = options.asProcess === true ? { prefix: ["env", `PATH=${await serverPath()}`] } : {};
     const server = await retryTaken(async () => {
       const listeners = listen === "unix" ? [] : [`p${listen}:${await freePort()}:127.0.0.1`];
-      return new OvsdbServer({ dir, databases, listen: [...listeners, ...remotes], extraArgs, tls }).start();
+      return new OvsdbServer({ dir, databases, listen: [...listeners, ...remotes], extraArgs, tls, ...place }).start();
     });
     return options.dir === undefined ? server.ownFolder() : server;
   } catch (error) {

@@ -5,6 +5,7 @@ import { userInfo } from "node:os";
 import { join } from "node:path";
 import { clientPath } from "./client-path.ts";
 import { freePort, removeFolder, runCommand, startProcess, temporaryFolder } from "./processes.ts";
+import { serverPath } from "./server-path.ts";
 import { waitFor } from "./wait-for.ts";
 
 /** sshd must be started with its absolute path. */
@@ -54,7 +55,7 @@ export async function startSshd(): Promise<Sshd | undefined> {
     PermitRootLogin: "prohibit-password",
     UsePAM: "no",
     // SHLVL makes Bash skip the startup files of this user, which can be slow or print text.
-    SetEnv: `SHLVL=2 "PATH=${clientPath()}"`,
+    SetEnv: `SHLVL=2 "PATH=${clientPath(await serverPath())}"`,
   };
   const text = Object.entries(config).map(([name, value]) => `${name} ${value}\n`);
   writeFileSync(inside("config"), text.join(""));

@@ -43,8 +43,9 @@ test("ovs-appctl: an answer, a refusal, no socket, and a frozen server", async (
   await expectSame("ovs-appctl", "-t DIR/ctl --timeout=1 version").finally(() => cluster.member(0).resume());
 });
 
-test("ovsdb-client: a transaction, a query, and no socket", async () => {
+test("ovsdb-client: a transaction, a query, the databases, and no socket", async () => {
   await expectSame("ovsdb-client", `--timeout=60 transact unix:DIR/db.sock ${SELECT}`);
   await expectSame("ovsdb-client", `query unix:DIR/db.sock ${SELECT} --no-leader-only`);
+  await expectSame("ovsdb-client", "list-dbs unix:DIR/db.sock");
   await expectSame("ovsdb-client", `transact unix:DIR/none ${SELECT}`);
 });

@@ -21,6 +21,7 @@ import {
   temporaryFolder,
   waitFor,
 } from "../src/index.ts";
+import { clientPath, usePath } from "../src/client-path.ts";
 import { makePki, type Pki } from "../src/pki.ts";
 import { startRbac } from "../src/rbac.ts";
 import { NOTES, put, told } from "./notes.ts";
@@ -94,10 +95,10 @@ describe("a standalone server", () => {
     await expect(rawCall(remote, "list_dbs", [])).rejects.toThrow("ECONNREFUSED");
   });
 
-  test.skipIf(realOvs() === "skip")("that cannot start says why at once", async () => {
-    const wrong = startStandalone({ schemas: [NOTES], extraArgs: ["--no-such-option"] });
+  test("that cannot start says why at once", async () => {
+    const wrong = startStandalone({ schemas: [NOTES], extraArgs: ["--no-such-option"], asProcess: true });
     await expect(wrong).rejects.toThrow("no-such-option");
-    await expect(startStandalone({})).rejects.toThrow("needs a database");
+    await expect(startStandalone({ asProcess: true })).rejects.toThrow("needs a database");
     await expect(startStandalone({ schemas: [{ name: "Bad" }] })).rejects.toThrow("tables");
   });
 
@@ -131,7 +132,8 @@ describe("certificates", () => {
   });
   afterAll(() => removeFolder(dir));
 
-  test.skipIf(realOvs() === "skip")("the good ones pass, the expired and the stranger's do not", async () => {
+  test("the good ones pass, the expired and the stranger's do not", async () => {
+    using _ = usePath(clientPath());
     await using server = await startStandalone({ schemas: [NOTES], listen: "ssl", tls: pki.server });
     expect(await ovsdbClient(["list-dbs", server.remote], { tls: pki.client })).toContain("Notes");
     for (const bad of [pki.expired, { ...pki.stranger, ca: pki.client.ca }]) {

@@ -3,14 +3,14 @@ import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Runner, sshRunner } from "@ovnha/runner";
-import { dumpRows, realOvs, removeFolder, runCommand, SCHEMAS, temporaryFolder } from "@ovnha/testkit";
+import { dumpRows, removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { type Sshd, startSshd } from "@ovnha/testkit/sshd";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { checkDirectories, ovsdbTool } from "@ovnha/backup";
 import { parseSite } from "@ovnha/cluster";
 import { run } from "../../support/terminal.ts";
 import { writeLabSite } from "./commands.ts";
-import { DATABASE, type ServiceCluster, startServiceCluster } from "@ovnha/testkit/service-cluster";
+import { createSource, DATABASE, type ServiceCluster, startServiceCluster } from "@ovnha/testkit/service-cluster";
 
 const sshd: Sshd | undefined = await startSshd();
 
@@ -111,13 +111,11 @@ describe.skipIf(sshd === undefined)("over ssh", () => {
     await expect(running).rejects.toMatchObject({ code: "CANCELED" });
   });
 
-  describe.skipIf(realOvs() === "skip")("with servers", () => {
+  describe("with servers", () => {
     const source = join(folder, "source.db");
     let lab: ServiceCluster;
     beforeAll(async () => {
-      await runCommand("ovsdb-tool", ["create", source, SCHEMAS.northbound]);
-      const insert = { op: "insert", table: "Logical_Switch", row: { name: "it's $(x)" } };
-      await runCommand("ovsdb-tool", ["transact", source, JSON.stringify([DATABASE, insert])]);
+      await createSource(source, "it's $(x)");
       lab = await startServiceCluster(source);
     }, 60_000);
     afterAll(() => lab?.[Symbol.asyncDispose]());
