@@ -20,7 +20,7 @@ else if (verb === "create-cluster") {
 } else if (verb === "join-cluster") await joinCluster({ path, name: source, localAddress, remotes });
 else await serve(process.argv.slice(2)).catch(refuse);
 
-/** Whoever has started a server looks for the reason in its last line. */
+/** The program that has started a server looks for the reason in its last line. */
 function refuse(error: Error): never {
   console.error(`ovsdb-server: ${error.message}`);
   process.exit(1);
