@@ -4,9 +4,10 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { type LifecycleEvent, openDatabase, UnavailableError } from "../../src/index.ts";
 import { expectNoStrayRejections, QUICK, startWork, Work } from "./cluster-work.ts";
 
-const cannotIsolate = !canNetns();
+/** A leader that is cut off takes writes for another second, so the gaps let none of them escape the fault. */
+const PACED = { gapMs: 50 };
 
-describe.skipIf(cannotIsolate)("members in network namespaces, under three writers and a follower", () => {
+describe.skipIf(!canNetns())("members in network namespaces, under three writers and a follower", () => {
   let cluster: NetnsCluster;
   beforeAll(async () => {
     cluster = await startNetnsCluster({ schema: Work.literal, database: "Work" });
@@ -15,7 +16,7 @@ describe.skipIf(cannotIsolate)("members in network namespaces, under three write
   afterEach(expectNoStrayRejections);
 
   test("the leader loses the others and keeps its clients: they leave it, and it comes back with nothing of its own", async () => {
-    await using work = await startWork(cluster);
+    await using work = await startWork(cluster, PACED);
     await work.progress();
     const leader = await cluster.waitForLeader();
     await cluster.isolate(leader);
@@ -27,7 +28,7 @@ describe.skipIf(cannotIsolate)("members in network namespaces, under three write
   });
 
   test("a follower loses the others: nobody notices, and it catches up", async () => {
-    await using work = await startWork(cluster);
+    await using work = await startWork(cluster, PACED);
     const away = ((await cluster.waitForLeader()) + 1) % 3;
     await cluster.isolate(away);
     await work.progress();
@@ -37,7 +38,7 @@ describe.skipIf(cannotIsolate)("members in network namespaces, under three write
   });
 
   test("every member is alone: writes end within their limit and say that nothing was sent, or that nobody knows", async () => {
-    await using work = await startWork(cluster);
+    await using work = await startWork(cluster, PACED);
     await work.progress();
     for (const index of [0, 1, 2]) await cluster.isolate(index);
     await waitFor(async () => (await cluster.leader()) === undefined, { what: "nobody to lead" });

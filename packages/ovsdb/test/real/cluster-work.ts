@@ -1,5 +1,6 @@
 /** Writers that keep account of what they were told, and a follower; after a fault, the books are held against the leader. */
 import { dumpRows, type OvsdbCluster, type RawJson, rawCall, waitFor } from "@ovnha/testkit";
+import { pace } from "@ovnha/testkit/lab/pace";
 import { expect } from "vitest";
 import {
   ConflictError,
@@ -66,12 +67,13 @@ class Writer implements AsyncDisposable {
     this.#counters = replica;
   }
 
-  run(): void {
+  run(gapMs: number | undefined): void {
     this.#running = (async () => {
       for (let step = 0; !this.#stop; step++) {
         const kind = KINDS[step % KINDS.length] as Kind;
         const name = kind === "delete" ? this.#items[0]?.name : `${this.#name}-${step}`;
         if (name !== undefined) await this.#write(kind, name);
+        if (gapMs !== undefined) await pace(gapMs);
       }
     })();
   }
@@ -276,6 +278,8 @@ async function everything(db: Database<typeof Work>) {
 
 export type WorkforceOptions = {
   readonly writers?: number;
+  /** Between the writes of each writer. Default: none, so that a sudden fault meets a write that is under way. */
+  readonly gapMs?: number;
   readonly remote?: string;
   readonly options?: Omit<OpenOptions, "remote">;
 };
@@ -283,7 +287,7 @@ export type WorkforceOptions = {
 /** Empties the tables, and starts writers and a follower. */
 export async function startWork(
   cluster: OvsdbCluster,
-  { writers = 3, remote = cluster.remote, options = QUICK }: WorkforceOptions = {},
+  { writers = 3, gapMs, remote = cluster.remote, options = QUICK }: WorkforceOptions = {},
 ): Promise<Workforce> {
   const names = Array.from({ length: writers }, (_none, index) => `w${index}`);
   const leader = cluster.member(await cluster.waitForLeader());
@@ -302,7 +306,7 @@ export async function startWork(
       return new Writer(name, db, await counters(db));
     }),
   );
-  for (const writer of staff) writer.run();
+  for (const writer of staff) writer.run(gapMs);
   return new Workforce(cluster, follower, replica, staff);
 }
 
