@@ -28,11 +28,13 @@ function refuse(error: Error): never {
 
 async function fact(command: string, file: string): Promise<string> {
   const facts = await inspect(file);
-  const { clusterId, serverId, localAddress } =
-    facts.format === "standalone" ? ({} as Record<string, undefined>) : facts;
-  const text = { "db-name": facts.name, "db-cid": clusterId, "db-sid": serverId, "db-local-address": localAddress }[
-    command
-  ];
+  const member = facts.format === "standalone" ? undefined : facts;
+  const text = {
+    "db-name": facts.name,
+    "db-cid": member?.clusterId,
+    "db-sid": member?.serverId,
+    "db-local-address": member?.localAddress,
+  }[command];
   if (text === undefined) throw new Error(`${file} has no answer to ${command}`);
   return text;
 }

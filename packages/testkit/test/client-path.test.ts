@@ -7,7 +7,7 @@ import { type OvsdbCluster, startCluster } from "../src/index.ts";
 import { openRecording } from "../src/recording.ts";
 import { NOTES } from "./notes.ts";
 
-const recorded = openRecording(new URL("client-answers.json", import.meta.url));
+const recorded = openRecording(new URL("fixtures/client-answers.json", import.meta.url));
 const SELECT = JSON.stringify([
   "_Server",
   { op: "select", table: "Database", where: [["name", "==", "Notes"]], columns: ["model"] },
