@@ -12,18 +12,19 @@ export class Hopeless extends Error {
 }
 
 const LIMIT_MS = 60_000;
+const PAUSE_MS = { min: 5, max: 200 } as const;
 
 /**
- * Calls `condition` until it returns something other than `undefined`, `null` and `false`: every 5 ms at first, every 50 ms later.
- * If it throws, it is called again, unless the error is {@link Hopeless}.
+ * Calls `condition` until it returns something other than `undefined`, `null` and `false`: every 5 ms at first, and less often the
+ * longer it waits, because a look at a cluster can start a dozen processes. If it throws, it is called again, unless the error is {@link Hopeless}.
  */
 export async function waitFor<T>(
   condition: () => T | Promise<T>,
   { deadlineMs = LIMIT_MS, what }: WaitOptions,
 ): Promise<NonNullable<T>> {
-  const endMs = Date.now() + deadlineMs;
+  const startMs = Date.now();
   let last: unknown;
-  for (let pauseMs = 5; ; pauseMs = Math.min(50, pauseMs * 2)) {
+  for (;;) {
     try {
       const answer = await condition();
       if (answer !== undefined && answer !== null && answer !== false) return answer as NonNullable<T>;
@@ -32,7 +33,9 @@ export async function waitFor<T>(
       if (error instanceof Hopeless) throw error;
       last = error;
     }
-    if (Date.now() > endMs) throw new Error(`waited ${deadlineMs} ms for ${what}`, { cause: last });
+    const waitedMs = Date.now() - startMs;
+    if (waitedMs > deadlineMs) throw new Error(`waited ${deadlineMs} ms for ${what}`, { cause: last });
+    const pauseMs = Math.min(PAUSE_MS.max, PAUSE_MS.min + waitedMs / 4);
     await new Promise((resolve) => setTimeout(resolve, pauseMs));
   }
 }
