@@ -28,6 +28,7 @@ export default defineConfig({
   ssr: { resolve: { conditions: ["ovnha-source", "node", "import", "module", "default"] } },
   test: {
     include: ["packages/*/test/**/*.test.ts", "packages/*.test.ts", "examples/test/**/*.test.ts"],
+    globalSetup: [".house/bundles.mjs"],
     setupFiles: [".house/seed.mjs", ".house/state.mjs"],
     testTimeout: 60_000,
     hookTimeout: 60_000,

@@ -1,6 +1,7 @@
 /** Where tests find `ovsdb-server` if a member must be a process: behind a service manager, or in a network namespace. */
 import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
+import { bundle } from "./bundle.ts";
 import { realOvs } from "./environment.ts";
 import { temporaryFolder } from "./processes.ts";
 
@@ -15,13 +16,11 @@ export function serverPath(): Promise<string> {
 async function makePath(usual: string): Promise<string> {
   if (realOvs() === "present") return usual;
   const folder = temporaryFolder();
-  // The bundler takes long to load, and few tests need it.
-  const { bundle } = await import("./bundle.ts");
   // Tools know the process of a server by its name.
   const node = join(folder, "as", "ovsdb-server");
   mkdirSync(dirname(node));
   symlinkSync(process.execPath, node);
-  const main = await bundle(new URL("embedded-main.ts", import.meta.url), folder);
+  const main = await bundle(new URL("embedded-main.ts", import.meta.url));
   // They take its first argument that is a path for its database.
   const command = `'${node}' '--import=${main}' --eval=0 embedded "$@"`;
   const script = `#!/bin/sh

@@ -1,8 +1,8 @@
 /** Whatever lies in the folder of the backups: each function answers, or throws a BackupError, and ends. */
-import { copyFileSync, mkdirSync, readFileSync, renameSync, symlinkSync, writeFileSync } from "node:fs";
+import { copyFileSync, rmSync, mkdirSync, readFileSync, renameSync, symlinkSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { runCommand, temporaryFolder } from "@ovnha/testkit";
+import { temporaryFolder } from "@ovnha/testkit";
 import { damagedBytes, makeHostileFiles } from "@ovnha/testkit/hostile-files";
 import { namesIn } from "@ovnha/testkit/lab-database";
 import { writeMember } from "@ovnha/testkit/member-files";
@@ -50,12 +50,12 @@ describe("a hostile folder", () => {
     for (const { name, path } of await makeHostileFiles(join(folder, "manifests"), Buffer.from("OVSDB JSON {}"))) {
       for (const suffix of [".manifest.json", ".verified.json"]) {
         const at = `${copy}${suffix}`;
-        await runCommand("rm", ["-rf", at]);
+        rmSync(at, { recursive: true, force: true });
         symlinkSync(path, at);
         expect((await listBackups(own)).backups, name).toEqual([]);
         await ask(verifyBackup(copy), name);
         expect((await rotate({ folder: own, policy: { last: 0 } })).remove, name).toEqual([]);
-        await runCommand("rm", ["-rf", at]);
+        rmSync(at, { recursive: true, force: true });
       }
     }
   });

@@ -4,13 +4,12 @@ import { once } from "node:events";
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { bundle } from "@ovnha/testkit/bundle";
+import { ovnhaProgram } from "@ovnha/testkit/lab/ovnha";
 import { afterAll, expect, it } from "vitest";
 
 const folder = mkdtempSync(join(tmpdir(), "ovnha-process-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
-// One file starts in a tenth of the time that the sources need.
-const NODE_ARGS = [await bundle(new URL("../../src/ovnha.ts", import.meta.url), folder)];
+const NODE_ARGS = [await ovnhaProgram()];
 const OVNHA = [process.execPath, ...NODE_ARGS].map((word) => `'${word}'`).join(" ");
 const TARGET = "--nb tcp:127.0.0.1:1";
 

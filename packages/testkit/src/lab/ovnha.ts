@@ -1,7 +1,7 @@
 /** Runs the command `ovnha` on a lab, as a process of its own. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { temporaryFolder } from "../processes.ts";
+import { bundle } from "../bundle.ts";
 import type { Lab } from "./lab.ts";
 
 export type Ran = {
@@ -13,13 +13,10 @@ export type Ran = {
 };
 
 const LIMIT_MS = 300_000;
-let program: Promise<string> | undefined;
 
 /** Returns the path of `ovnha`. The sources are bundled once, so that each run starts as fast as the published program. */
 export function ovnhaProgram(): Promise<string> {
-  const source = new URL("../../../cli/src/ovnha.ts", import.meta.url);
-  program ??= import("../bundle.ts").then(({ bundle }) => bundle(source, temporaryFolder()));
-  return program;
+  return bundle(new URL("../../../cli/src/ovnha.ts", import.meta.url));
 }
 
 /** Runs `ovnha ARGS --site FILE`. It receives SIGKILL after 5 minutes, or when `kill` aborts. */

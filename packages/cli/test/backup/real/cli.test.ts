@@ -3,12 +3,12 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { copyFileSync, mkdirSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { type OvsdbCluster, ovsdbTransact, startCluster, startStandalone, temporaryFolder } from "@ovnha/testkit";
 import { usePath } from "@ovnha/testkit/client-path";
 import { serverPath } from "@ovnha/testkit/server-path";
 import { fakeMember } from "@ovnha/testkit/fake-member";
 import { fillLab, LAB_SCHEMA, namesIn, persistentRows, rowsOfFile } from "@ovnha/testkit/lab-database";
+import { ovnhaProgram } from "@ovnha/testkit/lab/ovnha";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parsed, run } from "../../support/terminal.ts";
 import { writeSiteOf } from "./commands.ts";
@@ -154,8 +154,7 @@ describe("ovnha backup", () => {
       const into = temporaryFolder();
       await using silent = await fakeMember({ model: "standalone", leader: true });
       const quiet = writeSiteOf(join(temporaryFolder(), "site.json"), { Lab: [silent.remote] });
-      const program = fileURLToPath(new URL("../../../src/ovnha.ts", import.meta.url));
-      const args = ["--conditions=ovnha-source", "--import", import.meta.resolve("tsx"), program, "backup", "take"];
+      const args = [await ovnhaProgram(), "backup", "take"];
       const child = spawn(process.execPath, [...args, "--into", into, "--site", quiet], {
         stdio: ["ignore", "pipe", "pipe"],
       });

@@ -9,7 +9,7 @@ import { rawCall, type RawJson, SCHEMAS, serverRow, waitFor } from "@ovnha/testk
 import { makeSouthbound } from "@ovnha/testkit/southbound";
 import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/core";
 import { listBackups } from "@ovnha/backup";
-import { bundle } from "@ovnha/testkit/bundle";
+import { ovnhaProgram } from "@ovnha/testkit/lab/ovnha";
 import { type ServiceCluster, SERVICE, startServiceCluster } from "@ovnha/testkit/service-cluster";
 
 const MEGA = 1e6;
@@ -44,7 +44,7 @@ export class Live implements AsyncDisposable {
 
   /** Starts three members for each database, of so many megabytes, and two clients that insert and delete rows. */
   static async start(folder: string, keys: readonly DatabaseKey[], megabytes: number): Promise<Live> {
-    const program = await bundle(new URL("../../../src/ovnha.ts", import.meta.url), folder);
+    const program = await ovnhaProgram();
     const labs = new Map<DatabaseKey, ServiceCluster>();
     const clients: Client[] = [];
     for (const key of keys) {

@@ -2,17 +2,15 @@
 import { spawn } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { waitFor } from "@ovnha/testkit";
 import { clientPath, usePath } from "@ovnha/testkit/client-path";
+import { ovnhaProgram } from "@ovnha/testkit/lab/ovnha";
 import { type OvnClusters, startOvnClusters } from "@ovnha/testkit/ovn-clusters";
 
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { runOvnha } from "../../../src/program.ts";
 import { writeSite } from "../../support/site-file.ts";
 import { fakeTerminal, parsed, run, runWith } from "../../support/terminal.ts";
-
-const OVNHA = fileURLToPath(new URL("../../../src/ovnha.ts", import.meta.url));
 
 describe.sequential("real clusters", () => {
   let both: OvnClusters;
@@ -106,16 +104,9 @@ describe.sequential("real clusters", () => {
   });
 
   it("watch ends when it is interrupted, and when the reader of its output goes away", async () => {
-    const start = (): ReturnType<typeof spawn> =>
-      spawn(
-        process.execPath,
-        ["--conditions=ovnha-source", "--import", "tsx", OVNHA, "watch", ...site, "--interval", "200ms", "--json"],
-        {
-          stdio: ["ignore", "pipe", "inherit"],
-        },
-      );
+    const args = [await ovnhaProgram(), "watch", ...site, "--interval", "200ms", "--json"];
     for (const end of ["SIGINT", "closed output"] as const) {
-      const child = start();
+      const child = spawn(process.execPath, args, { stdio: ["ignore", "pipe", "inherit"] });
       let output = "";
       child.stdout?.on("data", (bytes) => {
         output += String(bytes);

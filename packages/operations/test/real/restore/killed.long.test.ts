@@ -55,7 +55,7 @@ describe.skipIf(realOvs() === "skip")("a restore that is killed", () => {
     await using oracle = await startStandalone({ databaseFiles: [copy], listen: "unix" });
     wanted = bare(await dumpRows(oracle.remote, DATABASE));
     expect(wanted.get("Logical_Switch")?.size).toBe(20);
-    executor = await bundle(new URL("executor.ts", import.meta.url), folder);
+    executor = await bundle(new URL("executor.ts", import.meta.url));
   });
   afterAll(() => removeFolder(folder));
 
