@@ -51,7 +51,7 @@ export class World {
       durationMs: 0,
     });
     // Files are moved with the rights of an ordinary user, and none exists yet when a command would make it.
-    if (args.includes("id")) return answer("1000\n");
+    if (args.some((word) => word.startsWith("id -u "))) return answer("1000\n");
     if (args.includes("stat")) return answer("", 1);
     const isMove = args[1] === HOST_SCRIPT;
     this.commands.push(`${at}: ${(isMove ? ["mv", ...args.slice(4, 6)] : [program, ...args]).join(" ")}`);

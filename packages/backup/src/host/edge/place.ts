@@ -31,14 +31,17 @@ const ROOT = { uids: new Set([0]), gids: new Set([0]) };
  */
 const ENTER = 'cd -- "$1" && shift && exec "$@"';
 
+/** Prints the user's id, and a line for each path. It is one command, because each command can be a round trip to the host. */
+const LOOK = 'id -u && exec stat -c "%f|%u|%g" -- "$@"';
+
 /** @throws BackupError `IO` if the folder cannot be used safely; `NOT_FOUND` if it does not exist. */
 export async function placeOf(host: HostCommands, folder: string): Promise<Place> {
-  const { stdout: self } = await host.run(["id", "-u"]);
-  // A user other than root cannot change to another user.
-  if (self.trim() !== "0") return { folder, prefix: [], seen: undefined };
   let path = folder;
   for (let links = 0; links < LINKS_MAX; links++) {
-    const verdict = checkPath(await lookAt(host, path), ROOT);
+    const parts = await lookAt(host, path);
+    // A user other than root cannot change to another user.
+    if (parts === undefined) return { folder, prefix: [], seen: undefined };
+    const verdict = checkPath(parts, ROOT);
     switch (verdict.kind) {
       case "trusted":
         return { folder, prefix: [], seen: undefined };
@@ -64,10 +67,12 @@ export async function placeOf(host: HostCommands, folder: string): Promise<Place
   throw host.error("IO", folder, `${folder} has too many levels of symbolic links`);
 }
 
-async function lookAt(host: HostCommands, path: string): Promise<PathPart[]> {
+/** Undefined: the commands of this host do not run as root. */
+async function lookAt(host: HostCommands, path: string): Promise<PathPart[] | undefined> {
   const parts = pathParts(path);
-  const { stdout, stderr } = await host.run(["stat", "-c", "%f|%u|%g", "--", ...parts]);
-  const lines = stdout.split("\n").slice(0, -1);
+  const { stdout, stderr } = await host.run(["sh", "-c", LOOK, "ovnha", ...parts]);
+  const [self, ...lines] = stdout.split("\n").slice(0, -1);
+  if (self !== "0") return undefined;
   const found = lines.map((line, index): PathPart => {
     const [mode = "0", uid = "", gid = ""] = line.split("|");
     return { path: parts[index] ?? "", mode: Number.parseInt(mode, 16), uid: Number(uid), gid: Number(gid) };
