@@ -1,6 +1,6 @@
 import { type OvsdbCluster, startCluster } from "@ovnha/testkit";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import { expectNoStrayRejections, startWork, Work } from "./cluster-work.ts";
+import { expectNoStrayRejections, startWork, Work, type Workforce } from "./cluster-work.ts";
 
 describe("a cluster of three under three writers and a follower", () => {
   let cluster: OvsdbCluster;
@@ -17,14 +17,14 @@ describe("a cluster of three under three writers and a follower", () => {
 
   /** Does harm, lets work go on under it, mends, lets work go on, and holds the books against the leader. */
   async function story(
-    harm: (leader: number) => Promise<void> | void,
+    harm: (leader: number, work: Workforce) => Promise<void> | void,
     mend: (leader: number) => Promise<void> | void,
   ): Promise<void> {
     await cluster.waitConnected();
     await using work = await startWork(cluster);
     await work.progress();
     const leader = await cluster.waitForLeader();
-    await harm(leader);
+    await harm(leader, work);
     await work.progress();
     await mend(leader);
     await work.progress();
@@ -53,8 +53,9 @@ describe("a cluster of three under three writers and a follower", () => {
 
   test("all members are restarted, one after another", () =>
     story(
-      async () => {
+      async (_leader, work) => {
         for (const member of cluster.members) {
+          await work.progress();
           await member.restart();
           await cluster.waitConnected();
         }

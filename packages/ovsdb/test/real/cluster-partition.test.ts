@@ -4,9 +4,6 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { type LifecycleEvent, openDatabase, UnavailableError } from "../../src/index.ts";
 import { expectNoStrayRejections, QUICK, startWork, Work } from "./cluster-work.ts";
 
-/** A leader that is cut off takes writes for another second, so the gaps let none of them escape the fault. */
-const PACED = { gapMs: 50 };
-
 describe.skipIf(!canNetns())("members in network namespaces, under three writers and a follower", () => {
   let cluster: NetnsCluster;
   beforeAll(async () => {
@@ -16,7 +13,7 @@ describe.skipIf(!canNetns())("members in network namespaces, under three writers
   afterEach(expectNoStrayRejections);
 
   test("the leader loses the others and keeps its clients: they leave it, and it comes back with nothing of its own", async () => {
-    await using work = await startWork(cluster, PACED);
+    await using work = await startWork(cluster);
     await work.progress();
     const leader = await cluster.waitForLeader();
     await cluster.isolate(leader);
@@ -28,7 +25,7 @@ describe.skipIf(!canNetns())("members in network namespaces, under three writers
   });
 
   test("a follower loses the others: nobody notices, and it catches up", async () => {
-    await using work = await startWork(cluster, PACED);
+    await using work = await startWork(cluster);
     const away = ((await cluster.waitForLeader()) + 1) % 3;
     await cluster.isolate(away);
     await work.progress();
@@ -38,7 +35,7 @@ describe.skipIf(!canNetns())("members in network namespaces, under three writers
   });
 
   test("every member is alone: writes end within their limit and say that nothing was sent, or that nobody knows", async () => {
-    await using work = await startWork(cluster, PACED);
+    await using work = await startWork(cluster);
     await work.progress();
     for (const index of [0, 1, 2]) await cluster.isolate(index);
     await waitFor(async () => (await cluster.leader()) === undefined, { what: "nobody to lead" });

@@ -35,6 +35,13 @@ export const QUICK: Omit<OpenOptions, "remote"> = {
   limits: { connectMs: 2_000 },
 };
 
+/** While a test waits for something else, writers leave the processor to the servers. */
+const GAP_MS = 100;
+const WRITES_BEYOND = 24;
+
+/** Enough for an election or two. A frozen server is not waited for any longer, because the test waits for this writer. */
+const RESOLVE_MS = 6_000;
+
 const SHARED = "shared";
 const TABLES = ["Item", "Named", "Counter"] as const;
 
@@ -57,6 +64,7 @@ class Writer implements AsyncDisposable {
   readonly #counters: Awaited<ReturnType<typeof counters>>;
   #running: Promise<void> | undefined;
   #stop = false;
+  #hurriesUntil = 0;
   /** Items of its own that are there for certain. */
   readonly #items: { readonly name: string; readonly uuid: Uuid<"Item"> }[] = [];
   readonly #later: (() => Promise<boolean>)[] = [];
@@ -67,13 +75,18 @@ class Writer implements AsyncDisposable {
     this.#counters = replica;
   }
 
-  run(gapMs: number | undefined): void {
+  /** Lets it write without gaps for so many more writes, and some beyond, so that a fault just after them meets a write. */
+  hurry(writes: number): void {
+    this.#hurriesUntil = this.committed + writes + WRITES_BEYOND;
+  }
+
+  run(): void {
     this.#running = (async () => {
       for (let step = 0; !this.#stop; step++) {
         const kind = KINDS[step % KINDS.length] as Kind;
         const name = kind === "delete" ? this.#items[0]?.name : `${this.#name}-${step}`;
         if (name !== undefined) await this.#write(kind, name);
-        if (gapMs !== undefined) await pace(gapMs);
+        if (this.committed >= this.#hurriesUntil) await pace(GAP_MS);
       }
     })();
   }
@@ -152,7 +165,10 @@ class Writer implements AsyncDisposable {
       return;
     }
     const isTold = tell(
-      await waitFor(() => resolve(), { what: "an answer about an unknown outcome", deadlineMs: 60_000 }),
+      await waitFor(() => resolve({ timeoutMs: RESOLVE_MS }), {
+        what: "an answer about an unknown outcome",
+        deadlineMs: 60_000,
+      }),
     );
     if (!isTold && entry.kind === "once") this.#later.push(async () => tell(await resolve()));
   }
@@ -196,10 +212,16 @@ export class Workforce implements AsyncDisposable {
   /** Until each writer has had so many more writes confirmed. */
   async progress(each = 8): Promise<void> {
     const start = this.#writers.map(({ committed }) => committed);
+    this.#hurry(each);
     await waitFor(() => this.#writers.every(({ committed }, index) => committed >= (start[index] ?? 0) + each), {
       what: `${each} more writes of each writer`,
       deadlineMs: 60_000,
     });
+    this.#hurry(0);
+  }
+
+  #hurry(writes: number): void {
+    for (const writer of this.#writers) writer.hurry(writes);
   }
 
   /**
@@ -209,6 +231,7 @@ export class Workforce implements AsyncDisposable {
   async endure(length: number): Promise<void> {
     const total = (): number => this.#writers.reduce((sum, { committed }) => sum + committed, 0);
     const [writes, dials] = [total() + 25 * length, this.follower.status.attempts + length];
+    this.#hurry(25 * length);
     await waitFor(() => total() >= writes || this.follower.status.attempts >= dials, {
       what: "writes, or attempts to connect, under a fault",
       deadlineMs: 60_000,
@@ -278,8 +301,6 @@ async function everything(db: Database<typeof Work>) {
 
 export type WorkforceOptions = {
   readonly writers?: number;
-  /** Between the writes of each writer. Default: none, so that a sudden fault meets a write that is under way. */
-  readonly gapMs?: number;
   readonly remote?: string;
   readonly options?: Omit<OpenOptions, "remote">;
 };
@@ -287,7 +308,7 @@ export type WorkforceOptions = {
 /** Empties the tables, and starts writers and a follower. */
 export async function startWork(
   cluster: OvsdbCluster,
-  { writers = 3, gapMs, remote = cluster.remote, options = QUICK }: WorkforceOptions = {},
+  { writers = 3, remote = cluster.remote, options = QUICK }: WorkforceOptions = {},
 ): Promise<Workforce> {
   const names = Array.from({ length: writers }, (_none, index) => `w${index}`);
   const leader = cluster.member(await cluster.waitForLeader());
@@ -306,7 +327,7 @@ export async function startWork(
       return new Writer(name, db, await counters(db));
     }),
   );
-  for (const writer of staff) writer.run(gapMs);
+  for (const writer of staff) writer.run();
   return new Workforce(cluster, follower, replica, staff);
 }
 
