@@ -60,7 +60,7 @@ describe.skipIf(!canMount).sequential("a full disk", () => {
   const mounts: string[] = [];
 
   beforeAll(async () => {
-    lab = await startLab();
+    lab = await startLab(3, [SB]);
   }, 60_000);
   afterAll(async () => {
     await Promise.all(

@@ -2,13 +2,13 @@ import { isTooSlow, waitFor } from "@ovnha/testkit";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import type { RecoveryPlan } from "../../../src/index.ts";
 import { actsOf, kickedBy } from "../../recovery/sample.ts";
-import { type Lab, startLab } from "./lab.ts";
+import { type Lab, SB, startLab } from "./lab.ts";
 
 describe.skipIf(isTooSlow()).sequential("incidents of a cluster of five, seen and healed", () => {
   let lab: Lab;
 
   beforeAll(async () => {
-    lab = await startLab(5);
+    lab = await startLab(5, [SB]);
   }, 60_000);
   afterEach(() => lab.forget(), 120_000);
   afterAll(() => lab?.[Symbol.asyncDispose]());

@@ -330,12 +330,12 @@ export class Lab implements AsyncDisposable {
   }
 }
 
-export async function startLab(size = 3): Promise<Lab> {
-  const [nb, sb] = await Promise.all([
-    startCluster({ members: size, schema: SCHEMAS.northbound }),
-    startCluster({ members: size, schema: SCHEMAS.southbound }),
-  ]);
-  const lab = new Lab({ [NB]: nb, [SB]: sb }, size);
+export async function startLab(size = 3, databases: readonly string[] = [NB, SB]): Promise<Lab> {
+  const start = async (database: string): Promise<[string, OvsdbCluster]> => [
+    database,
+    await startCluster({ members: size, schema: database === NB ? SCHEMAS.northbound : SCHEMAS.southbound }),
+  ];
+  const lab = new Lab(Object.fromEntries(await Promise.all(databases.map(start))), size);
   await lab.untilWell();
   return lab;
 }

@@ -8,7 +8,7 @@ describe.skipIf(isTooSlow()).sequential("incidents of leaving and removal, seen 
   let lab: Lab;
 
   beforeAll(async () => {
-    lab = await startLab();
+    lab = await startLab(3, [SB]);
   }, 120_000);
   afterEach(() => lab.forget(), 120_000);
   afterAll(() => lab?.[Symbol.asyncDispose]());

@@ -8,7 +8,7 @@ describe.skipIf(isTooSlow())("a quorum that is lost for good", () => {
   let lab: Lab;
 
   beforeAll(async () => {
-    lab = await startLab(5);
+    lab = await startLab(5, [SB]);
   }, 120_000);
   afterAll(() => lab?.[Symbol.asyncDispose]());
 

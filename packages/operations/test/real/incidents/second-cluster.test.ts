@@ -2,13 +2,13 @@ import { rmSync } from "node:fs";
 import { createFirstFile, isTooSlow, SCHEMAS } from "@ovnha/testkit";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { joinsOf, kickedBy } from "../../recovery/sample.ts";
-import { type Lab, startLab } from "./lab.ts";
+import { type Lab, SB, startLab } from "./lab.ts";
 
 describe.skipIf(isTooSlow()).sequential("members of five that lose their files and come back wrong", () => {
   let lab: Lab;
 
   beforeAll(async () => {
-    lab = await startLab(5);
+    lab = await startLab(5, [SB]);
   }, 120_000);
   afterEach(() => lab.forget(), 120_000);
   afterAll(() => lab?.[Symbol.asyncDispose]());
