@@ -64,8 +64,9 @@ export class ServiceCommands implements AsyncDisposable {
   }
 }
 
+/** Not `fetch`, which takes longer to load than Node.js takes to start. */
 const GET =
-  "fetch(process.argv[1]).then(async (r) => { process.stderr.write(await r.text()); process.exitCode = r.ok ? 0 : 1; })";
+  "http.get(process.argv[1], { agent: false }, (r) => { r.pipe(process.stderr); process.exitCode = r.statusCode === 200 ? 0 : 1; })";
 
 /** Starts to serve commands for these clusters, by the name of their database. The program is written to `dir`. */
 export async function startServiceCommands(
