@@ -18,21 +18,33 @@ describe.sequential("commands that change a cluster", () => {
     // Rehearsals compute in this process. Members in it would elect meanwhile, and the next plan would be refused.
     both = await startOvnClusters({ asProcesses: true });
     hands = await startServiceCommands(both.nb.dir, { [NB]: both.nb, [SB]: both.sb });
-    file = writeSite(both, hands);
   });
   afterAll(async () => {
     await hands?.[Symbol.asyncDispose]();
     await both?.[Symbol.asyncDispose]();
   });
 
+  /** Each test is about one database, and has the files of that one examined. */
+  const examine = (key: "nb" | "sb"): void => {
+    file = writeSite(both, { hands, files: [key] });
+  };
   const run = (args: readonly string[], answer?: (question: string) => boolean): Promise<Ran> =>
     runWith(answer === undefined ? {} : { answer }, ...args, "--site", file);
 
   it("restart: every member once, leaders last, and no acknowledged write is lost", async () => {
+    examine("sb");
     const acknowledged: string[] = [];
+    // Writes are dense while a server goes down and comes back, because that is when one could be lost.
+    let denseWrites = 0;
+    hands.before = async ({ database }) => {
+      if (database !== SB) return;
+      const wanted = acknowledged.length + 7;
+      denseWrites = 60;
+      await waitFor(() => acknowledged.length >= wanted, { what: "writes before the restart" });
+    };
     const stop = new AbortController();
     const writing = (async () => {
-      for (let number = 0; !stop.signal.aborted && (await pace(10)); number++) {
+      for (let number = 0; !stop.signal.aborted && (await pace(denseWrites-- > 0 ? 10 : 250)); number++) {
         const row = { name: `w${number}` };
         const { unix } = both.sb.member(number % 3);
         const insert = { op: "insert", table: "RBAC_Role", row };
@@ -43,6 +55,7 @@ describe.sequential("commands that change a cluster", () => {
       }
     })();
     const { code, err } = await run(["restart", "--settle", "1s", "--yes"]);
+    hands.before = undefined;
     stop.abort();
     await writing;
     expect({ code, err }).toMatchObject({ code: 0 });
@@ -57,6 +70,7 @@ describe.sequential("commands that change a cluster", () => {
   }, 60_000);
 
   it("asks once; without a yes, without a terminal, or while another operation runs, nothing is done", async () => {
+    examine("nb");
     hands.calls.length = 0;
     const asked: string[] = [];
     const restart = ["restart", "--settle", "1s"];
@@ -77,6 +91,7 @@ describe.sequential("commands that change a cluster", () => {
   }, 60_000);
 
   it("kick and leave: done step by step", async () => {
+    examine("nb");
     const [dead = 0, other = 0] = await both.nb.followers();
     const sid = await both.nb.sid(dead);
     await both.nb.member(dead).kill("SIGKILL");
@@ -94,6 +109,7 @@ describe.sequential("commands that change a cluster", () => {
   }, 60_000);
 
   it("recovery without a quorum: the dead are started", async () => {
+    examine("sb");
     hands.calls.length = 0;
     const [one = 0, two = 0] = await both.sb.followers();
     await Promise.all([both.sb.member(one).kill("SIGKILL"), both.sb.member(two).kill("SIGKILL")]);

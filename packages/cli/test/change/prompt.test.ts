@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { type OvsdbCluster, SCHEMAS, startCluster, waitFor } from "@ovnha/testkit";
 import { ovnhaProgram } from "@ovnha/testkit/lab";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { withoutFiles } from "../support/site-file.ts";
 
 const PROGRAM = await ovnhaProgram();
 const CTRL_C = "\u0003";
@@ -59,7 +60,7 @@ describe.sequential("on a terminal", () => {
       sb: false,
     }));
     const file = join(cluster.dir, `${name}.json`);
-    writeFileSync(file, JSON.stringify({ members }), { mode: 0o600 });
+    writeFileSync(file, JSON.stringify({ ...withoutFiles(cluster.dir), members }), { mode: 0o600 });
     writeFileSync(join(cluster.dir, "begun"), "");
     return ["--site", file];
   };

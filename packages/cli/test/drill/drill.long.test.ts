@@ -23,7 +23,7 @@ describe.sequential("a drill", { timeout: 180_000 }, () => {
     // A busy machine must not cause elections.
     both = await startOvnClusters({ electionTimerMs: 4_000 });
     hands = await startServiceCommands(both.nb.dir, { [NB]: both.nb, [SB]: both.sb });
-    file = writeSite(both, hands);
+    file = writeSite(both, { hands });
     site = await readSite(file);
   }, 120_000);
   afterAll(async () => {

@@ -1,4 +1,4 @@
-/** The gate on real servers. Every test has clusters of its own. */
+/** The gate on real servers. Tests that destroy nothing share their clusters. */
 import { readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { execute, type Plan, planRestart } from "@ovnha/operations";
@@ -6,7 +6,7 @@ import { observe } from "@ovnha/cluster";
 import { isTooSlow } from "@ovnha/testkit";
 import { clientPath, usePath } from "@ovnha/testkit/client-path";
 import { type Lab, startLab } from "@ovnha/testkit/lab";
-import { describe, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { otherOperation } from "../../support/other-operation.ts";
 import { parsed, type Ran, run } from "../../support/terminal.ts";
 
@@ -49,51 +49,116 @@ function editSite(lab: Lab, fields: object, ofMembers: object): void {
   );
 }
 
+function reset(lab: Lab): void {
+  lab.writeSite();
+  for (const file of claims(lab)) rmSync(file);
+}
+
 describe.skipIf(isTooSlow()).sequential("the gate", { timeout: 180_000 }, () => {
-  test("opens for one of two operators, and for the next when both servers of that member are back", async () => {
-    await using lab = await startLab();
-    const racing = ["m2", "m3"].map(async (name) => ({
-      name,
-      ...(await gate(lab, name, "--hold", "--wait")),
-    }));
-    const { name } = await Promise.race(racing);
-    const held = `the gate is held for "${name}"`;
-    await expect(execute(await restartOf(lab, "m1"), { site: lab.site })).rejects.toMatchObject({ code: "LOCKED" });
-    await lab.server(name, "nb").service("restart");
-    await lab.writeToAll("nb");
-    await shutBy(lab, "m1", held);
-    expect((await gate(lab, "m1", "--", "true")).code).toBe(125);
-    await lab.server(name, "sb").service("restart");
-    expect(await Promise.all(racing)).toMatchObject([{ code: 0 }, { code: 0 }]);
-    expect(flat(await gate(lab, name, "--release"))).toContain("is not held for");
-    expect([(await gate(lab, "--release")).code, claims(lab).length]).toEqual([1, 3]);
-    expect([(await gate(lab, "--release", "--yes")).code, claims(lab)]).toEqual([0, []]);
+  describe("of two databases", () => {
+    let lab: Lab;
+    beforeAll(async () => {
+      lab = await startLab();
+    }, 180_000);
+    afterEach(() => reset(lab));
+    afterAll(() => lab?.[Symbol.asyncDispose]());
+
+    test("judges both databases before a reboot, whatever --db says", async () => {
+      const ran = await run("gate", "m2", "--db", "nb", "--site", lab.path, "--", "true");
+      expect([ran.code, flat(ran)]).toEqual([125, expect.stringContaining("a reboot takes OVN_Southbound down too")]);
+    });
+
+    test("needs control sockets, and both databases of a host", async () => {
+      const blind = await run(
+        "gate",
+        "--json",
+        "--nb",
+        lab
+          .servers("nb")
+          .map(({ remote }) => remote)
+          .join(),
+      );
+      expect({ code: blind.code, ...parsed(blind.out) }).toMatchObject({ code: 3, reasons: [{ code: "NO_STATUS" }] });
+      editSite(lab, {}, { sb: false });
+      await expectRestartToWait(lab, "m2", "OVN_Southbound: m2 also has a server");
+    });
+
+    test("opens for one of two operators, and for the next when both servers of that member are back", async () => {
+      const racing = ["m2", "m3"].map(async (name) => ({
+        name,
+        ...(await gate(lab, name, "--hold", "--wait")),
+      }));
+      const { name } = await Promise.race(racing);
+      const held = `the gate is held for "${name}"`;
+      await expect(execute(await restartOf(lab, "m1"), { site: lab.site })).rejects.toMatchObject({ code: "LOCKED" });
+      await lab.server(name, "nb").service("restart");
+      await lab.writeToAll("nb");
+      await shutBy(lab, "m1", held);
+      expect((await gate(lab, "m1", "--", "true")).code).toBe(125);
+      await lab.server(name, "sb").service("restart");
+      expect(await Promise.all(racing)).toMatchObject([{ code: 0 }, { code: 0 }]);
+      expect(flat(await gate(lab, name, "--release"))).toContain("is not held for");
+      expect([(await gate(lab, "--release")).code, claims(lab).length]).toEqual([1, 3]);
+      expect([(await gate(lab, "--release", "--yes")).code, claims(lab)]).toEqual([0, []]);
+    });
   });
 
-  test("stays held after a command that has not stopped the member yet, until the time is over", async () => {
-    await using lab = await startLab({ databases: ["nb"] });
-    const ran = await gate(lab, "m2", "--wait", "--", "sh", "-c", "exit 7");
-    expect(ran).toMatchObject({ code: 7, out: "", err: expect.stringContaining("ovnha gate m2 --release") });
-    await shutBy(lab, "m3", 'held for "m2"');
-    for (const file of claims(lab)) utimesSync(file, 0, Date.now() / 1_000 - 1_000);
-    expect(flat(await gate(lab, "m3", "--wait", "--", "/no/such/program"))).toContain("was not started");
-    expect(claims(lab)).toEqual([]);
-  });
+  describe("of one database", () => {
+    let lab: Lab;
+    beforeAll(async () => {
+      lab = await startLab({ databases: ["nb"] });
+    }, 180_000);
+    afterEach(() => reset(lab));
+    afterAll(() => lab?.[Symbol.asyncDispose]());
 
-  test("judges both databases before a reboot, whatever --db says", async () => {
-    await using lab = await startLab();
-    const ran = await run("gate", "m2", "--db", "nb", "--site", lab.path, "--", "true");
-    expect([ran.code, flat(ran)]).toEqual([125, expect.stringContaining("a reboot takes OVN_Southbound down too")]);
-  });
+    test("stays held after a command that has not stopped the member yet, until the time is over", async () => {
+      const ran = await gate(lab, "m2", "--wait", "--", "sh", "-c", "exit 7");
+      expect(ran).toMatchObject({ code: 7, out: "", err: expect.stringContaining("ovnha gate m2 --release") });
+      await shutBy(lab, "m3", 'held for "m2"');
+      for (const file of claims(lab)) utimesSync(file, 0, Date.now() / 1_000 - 1_000);
+      expect(flat(await gate(lab, "m3", "--wait", "--", "/no/such/program"))).toContain("was not started");
+      expect(claims(lab)).toEqual([]);
+    });
 
-  test("is no longer held when a command outlasts the limit", async () => {
-    await using lab = await startLab({ databases: ["nb"] });
-    const folder = dirname(lab.server("m2").file);
-    const untilReleased = `while ls "${folder}"/ovnha-claim* >/dev/null 2>&1; do sleep 0.1; done`;
-    const pass = async (): Promise<string> =>
-      flat(await gate(lab, "m2", "--limit", "1s", "--", "sh", "-c", untilReleased));
-    await expect.poll(pass, { timeout: 60_000 }).toContain("the gate is no longer held");
-    expect(claims(lab)).toEqual([]);
+    test("is no longer held when a command outlasts the limit", async () => {
+      const folder = dirname(lab.server("m2").file);
+      const untilReleased = `while ls "${folder}"/ovnha-claim* >/dev/null 2>&1; do sleep 0.1; done`;
+      const pass = async (): Promise<string> =>
+        flat(await gate(lab, "m2", "--limit", "1s", "--", "sh", "-c", untilReleased));
+      await expect.poll(pass, { timeout: 60_000 }).toContain("the gate is no longer held");
+      expect(claims(lab)).toEqual([]);
+    });
+
+    // In a pod, ovs-appctl asks the server.
+    test("waits for the pods of the node that restarted last", async () => {
+      using _ = usePath(clientPath());
+      const kubectl = join(lab.folder, "kubectl");
+      const script = `#!/bin/sh
+case "$*" in
+*" exec "*|exec*) while [ "$1" != -- ]; do shift; done; shift; exec "$@" ;;
+*--output=name*) echo pod/central ;;
+*--all-namespaces*nodeName=m3*) cat "$0.json" ;;
+*) exit 1 ;;
+esac`;
+      writeFileSync(kubectl, script, { mode: 0o700 });
+      const setReady = (status: string): void => {
+        const web = {
+          metadata: { name: "web" },
+          status: { phase: "Running", conditions: [{ type: "Ready", status }] },
+        };
+        const own = { metadata: { name: "ovnha-gate-6d5f-x2x7k" }, status: { phase: "Running" } };
+        writeFileSync(
+          `${kubectl}.json`,
+          JSON.stringify({ items: [web, own, { metadata: { name: "job" }, status: { phase: "Succeeded" } }] }),
+        );
+      };
+      for (const name of ["m1", "m2"]) utimesSync(`${lab.server(name).run}.ctl`, 0, 0);
+      editSite(lab, { profile: "kube-ovn" }, { pod: { kubectl } });
+      setReady("False");
+      await shutBy(lab, "m2", "PODS_NOT_READY: pod web on node m3 is not ready");
+      setReady("True");
+      expect(await gate(lab, "m2", "--wait", "--hold")).toMatchObject({ code: 0 });
+    });
   });
 
   test("is shut, also for a restart, if the folder of a running server was deleted", async () => {
@@ -101,51 +166,6 @@ describe.skipIf(isTooSlow()).sequential("the gate", { timeout: 180_000 }, () => 
     rmSync(dirname(lab.server("m2").file), { recursive: true });
     await shutBy(lab, "m2", "m2 has no database file");
     await expectRestartToWait(lab, "m2", "m2 has no database file");
-  });
-
-  test("needs control sockets, and both databases of a host", async () => {
-    await using lab = await startLab();
-    const blind = await run(
-      "gate",
-      "--json",
-      "--nb",
-      lab
-        .servers("nb")
-        .map(({ remote }) => remote)
-        .join(),
-    );
-    expect({ code: blind.code, ...parsed(blind.out) }).toMatchObject({ code: 3, reasons: [{ code: "NO_STATUS" }] });
-    editSite(lab, {}, { sb: false });
-    await expectRestartToWait(lab, "m2", "OVN_Southbound: m2 also has a server");
-  });
-
-  // In a pod, ovs-appctl asks the server.
-  test("waits for the pods of the node that restarted last", async () => {
-    using _ = usePath(clientPath());
-    await using lab = await startLab({ databases: ["nb"] });
-    const kubectl = join(lab.folder, "kubectl");
-    const script = `#!/bin/sh
-case "$*" in
-*" exec "*|exec*) while [ "$1" != -- ]; do shift; done; shift; exec "$@" ;;
-*--output=name*) echo pod/central ;;
-*--all-namespaces*nodeName=m3*) cat "$0.json" ;;
-*) exit 1 ;;
-esac`;
-    writeFileSync(kubectl, script, { mode: 0o700 });
-    const setReady = (status: string): void => {
-      const web = { metadata: { name: "web" }, status: { phase: "Running", conditions: [{ type: "Ready", status }] } };
-      const own = { metadata: { name: "ovnha-gate-6d5f-x2x7k" }, status: { phase: "Running" } };
-      writeFileSync(
-        `${kubectl}.json`,
-        JSON.stringify({ items: [web, own, { metadata: { name: "job" }, status: { phase: "Succeeded" } }] }),
-      );
-    };
-    for (const name of ["m1", "m2"]) utimesSync(`${lab.server(name).run}.ctl`, 0, 0);
-    editSite(lab, { profile: "kube-ovn" }, { pod: { kubectl } });
-    setReady("False");
-    await shutBy(lab, "m2", "PODS_NOT_READY: pod web on node m3 is not ready");
-    setReady("True");
-    expect(await gate(lab, "m2", "--wait", "--hold")).toMatchObject({ code: 0 });
   });
 
   test("status, doctor and recover name a running restore, and give no advice against it", async () => {

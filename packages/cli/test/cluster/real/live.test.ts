@@ -15,21 +15,23 @@ const NB = "OVN_Northbound";
 
 describe.sequential("commands over time", () => {
   let both: OvnClusters;
+  /** A site without database files: the commands here look often. */
   let file: string;
   let dir: string;
 
   beforeAll(async () => {
     both = await startOvnClusters({ asProcesses: true });
     ({ dir } = both.nb);
-    file = writeSite(both);
+    file = writeSite(both, { files: [] });
   });
   afterAll(() => both?.[Symbol.asyncDispose]());
 
   const run = (...args: readonly string[]): Promise<Ran> => runAny(...args, "--site", file);
+  const runWithFiles = (...args: readonly string[]): Promise<Ran> => runAny(...args, "--site", writeSite(both));
 
-  async function startExporter(): Promise<{ terminal: FakeTerminal; ended: Promise<number>; url: string }> {
+  async function startExporter(site = file): Promise<{ terminal: FakeTerminal; ended: Promise<number>; url: string }> {
     const terminal = fakeTerminal();
-    const args = ["metrics", "--site", file, "--listen", "127.0.0.1:0", "--probe"];
+    const args = ["metrics", "--site", site, "--listen", "127.0.0.1:0", "--probe"];
     const ended = runOvnha(args, terminal);
     const url = await waitFor(() => /serving metrics on (\S+)\/metrics/.exec(terminal.errors())?.[1], {
       what: "it to listen",
@@ -39,7 +41,7 @@ describe.sequential("commands over time", () => {
 
   it("metrics --listen: serves until Ctrl-C, one look for those who ask at once", async () => {
     await ovsdbTransact(both.nb.member(0).unix, NB, [{ op: "insert", table: "Logical_Switch", row: { name: "sw" } }]);
-    const { terminal, ended, url } = await startExporter();
+    const { terminal, ended, url } = await startExporter(writeSite(both));
     const scrapes = await Promise.all([1, 2, 3].map(() => fetch(`${url}/metrics`)));
     expect(scrapes.map(({ status }) => status)).toEqual([200, 200, 200]);
     expect(scrapes[0]?.headers.get("content-type")).toBe("text/plain; version=0.0.4; charset=utf-8");
@@ -80,7 +82,7 @@ describe.sequential("commands over time", () => {
 
   it("gate: 0 while all is well, for one and for anybody", async () => {
     const [anybody, one, json] = await Promise.all([
-      run("gate", "--no-reboot", "--settle", "1s"),
+      runWithFiles("gate", "--no-reboot", "--settle", "1s"),
       run("gate", "node1", "--no-reboot", "--settle", "1s"),
       run("gate", "node2", "--no-reboot", "--settle", "1s", "--json"),
     ]);
@@ -131,9 +133,9 @@ describe.sequential("commands over time", () => {
     await waitFor(async () => (await confirmed()) && (sightings()[0] ?? 0) >= 2, { what: "it to be believed" });
     const [gate, text, markdown, json] = await Promise.all([
       run("gate", "node1", "--settle", "1s"),
-      run("runbook"),
-      run("runbook", "--markdown"),
-      run("runbook", "--json"),
+      runWithFiles("runbook"),
+      runWithFiles("runbook", "--markdown"),
+      runWithFiles("runbook", "--json"),
     ]);
     expect(gate.code).toBe(1);
     expect(gate.out).toMatch(
@@ -183,13 +185,13 @@ describe.sequential("commands over time", () => {
     await createJoiningFile(path, NB, address, ["tcp:127.0.0.1:1"]);
     await both.nb.member(2).start();
     const doctor = ["doctor", "--samples", "1", "--db", "nb", "--history", history];
-    expect((await run(...doctor)).out).toContain("warning joining: ");
+    expect((await runWithFiles(...doctor)).out).toContain("warning joining: ");
     // As if that had been a minute ago: in a minute's time it would be the same.
     const remembered = JSON.parse(readFileSync(history, "utf8"));
     for (const seen of Object.values(remembered.databases[NB].findings) as { firstMs: number }[])
       seen.firstMs -= 60_000;
     writeFileSync(history, JSON.stringify(remembered));
-    expect((await run(...doctor)).out).toMatch(/warning joining-stuck: [\s\S]*for 6\d s, in 2 observations/);
+    expect((await runWithFiles(...doctor)).out).toMatch(/warning joining-stuck: [\s\S]*for 6\d s, in 2 observations/);
 
     await both.nb.member(1).kill("SIGKILL");
     const down = async (): Promise<boolean> => (await run("status", "--db", "nb")).code === 2;

@@ -15,10 +15,13 @@ import { fakeTerminal, parsed, run, runWith } from "../../support/terminal.ts";
 describe.sequential("real clusters", () => {
   let both: OvnClusters;
   let site: string[];
+  /** The same site, for repeated looks that are not about files. */
+  let servers: string[];
 
   beforeAll(async () => {
     both = await startOvnClusters({ asProcesses: true });
     site = ["--site", writeSite(both)];
+    servers = ["--site", writeSite(both, { files: [] })];
   });
   afterAll(async () => {
     await both?.[Symbol.asyncDispose]();
@@ -34,7 +37,7 @@ describe.sequential("real clusters", () => {
     ]);
     expect(lines.filter((line) => / node\d +(leader|follower) +member /.test(line))).toHaveLength(6);
     expect(out).not.toContain("What to do");
-    const coloured = await runWith({ isTerminal: true }, "status", ...site);
+    const coloured = await runWith({ isTerminal: true }, "status", ...servers);
     expect(coloured.out).toContain("\u001B[32m");
   });
 
@@ -71,7 +74,7 @@ describe.sequential("real clusters", () => {
     const [doctor, metrics, runbook, restart] = await Promise.all([
       run("doctor", "--content", ...site),
       run("metrics", ...site),
-      run("runbook", "--markdown", ...site),
+      run("runbook", "--markdown", ...servers),
       run("restart", "--dry-run", ...site),
     ]);
     expect(doctor).toMatchObject({ code: 0, err: "" });
@@ -85,7 +88,7 @@ describe.sequential("real clusters", () => {
 
   it("watch: a live screen on a terminal, and a line for each event elsewhere", async () => {
     const [live, lines, json] = [fakeTerminal({ isTerminal: true }), fakeTerminal(), fakeTerminal()];
-    const watch = ["watch", ...site, "--interval", "200ms"];
+    const watch = ["watch", ...servers, "--interval", "200ms"];
     const ends = [runOvnha(watch, live), runOvnha(watch, lines), runOvnha([...watch, "--json"], json)];
     await waitFor(() => live.screens.length > 0 && lines.text() !== "" && json.text() !== "", {
       what: "the first output",
@@ -104,7 +107,7 @@ describe.sequential("real clusters", () => {
   });
 
   it("watch ends when it is interrupted, and when the reader of its output goes away", async () => {
-    const args = [await ovnhaProgram(), "watch", ...site, "--interval", "200ms", "--json"];
+    const args = [await ovnhaProgram(), "watch", ...site, "--interval", "1s", "--json"];
     for (const end of ["SIGINT", "closed output"] as const) {
       const child = spawn(process.execPath, args, { stdio: ["ignore", "pipe", "inherit"] });
       let output = "";
@@ -126,7 +129,7 @@ describe.sequential("real clusters", () => {
 
   it("a member that is gone is a warning, and a lost quorum is critical", async () => {
     await both.nb.member(2).kill();
-    const status = (): ReturnType<typeof run> => run("status", ...site);
+    const status = (): ReturnType<typeof run> => run("status", ...servers);
     await waitFor(
       async () => {
         const { code, out } = await status();
@@ -138,10 +141,10 @@ describe.sequential("real clusters", () => {
     );
     const [doctor, gate, metrics, recover, restart] = await Promise.all([
       run("doctor", ...site),
-      run("gate", ...site),
-      run("metrics", ...site),
+      run("gate", ...servers),
+      run("metrics", ...servers),
       run("recover", "--json", "--dry-run", ...site),
-      run("restart", "--dry-run", ...site),
+      run("restart", "--dry-run", ...servers),
     ]);
     expect(doctor.code).toBe(1);
     expect(doctor.out).toMatch(/\n {2}ovnha recover --site \S+\n$/);
