@@ -34,10 +34,15 @@ const entries: readonly Entry[] = packages.flatMap((name) => {
 });
 
 // Names and comments need neither the library's types nor those of other packages.
-const program = ts.createProgram({
-  rootNames: entries.map(({ path }) => path),
-  options: { noLib: true, types: [], allowImportingTsExtensions: true, noEmit: true, module: ts.ModuleKind.ESNext },
-});
+const options = {
+  noLib: true,
+  types: [],
+  allowImportingTsExtensions: true,
+  noEmit: true,
+  module: ts.ModuleKind.ESNext,
+};
+const host = { ...ts.createCompilerHost(options), jsDocParsingMode: ts.JSDocParsingMode.ParseNone };
+const program = ts.createProgram({ rootNames: entries.map(({ path }) => path), options, host });
 const checker = program.getTypeChecker();
 
 interface Exported {
@@ -98,5 +103,7 @@ function isFunction(declaration: ts.Declaration): boolean {
 }
 
 function hasComment(declaration: ts.Declaration): boolean {
-  return ts.getJSDocCommentsAndTags(declaration).length > 0;
+  const statement = ts.isVariableDeclaration(declaration) ? declaration.parent.parent : declaration;
+  const { text } = declaration.getSourceFile();
+  return ts.getLeadingCommentRanges(text, statement.pos)?.some(({ pos }) => text.startsWith("/**", pos)) === true;
 }

@@ -74,6 +74,8 @@ interface Links {
 interface Source extends Links {
   readonly text: string;
   readonly tree: ts.SourceFile;
+  /** All nodes of the tree, in the order of the text. */
+  readonly nodes: readonly ts.Node[];
 }
 
 /** Every broken rule: first those between files, then those of each file. */
@@ -93,8 +95,20 @@ export function findComplaints(files: Files): Complaint[] {
 
 function readSource(path: string, text: string): Source {
   const options = { languageVersion: ts.ScriptTarget.Latest, jsDocParsingMode: ts.JSDocParsingMode.ParseNone };
-  const tree = ts.createSourceFile(path, text, options, true);
-  return { path, text, place: placeOf(path), tree, imports: findImports(tree) };
+  const tree = ts.createSourceFile(path, text, options);
+  const nodes: ts.Node[] = [];
+  // One walk for all rules. It also sets the parents, for which the parser would make a slower one.
+  let parent: ts.Node = tree;
+  const collect = (node: ts.Node): void => {
+    const above = parent;
+    (node as { parent: ts.Node }).parent = above;
+    nodes.push(node);
+    parent = node;
+    ts.forEachChild(node, collect);
+    parent = above;
+  };
+  ts.forEachChild(tree, collect);
+  return { path, text, place: placeOf(path), tree, nodes, imports: findImports(tree, nodes) };
 }
 
 function placeOf(path: string): Place {
@@ -114,14 +128,14 @@ function visit(node: ts.Node, look: (node: ts.Node) => void): void {
 }
 
 /** Import and export declarations, `import()`, `require()` and `import("…").Type`. */
-function findImports(tree: ts.SourceFile): Import[] {
+function findImports(tree: ts.SourceFile, nodes: readonly ts.Node[]): Import[] {
   const found: Import[] = [];
-  visit(tree, (node) => {
+  for (const node of nodes) {
     const target = importTarget(node);
     if (target !== undefined && ts.isStringLiteralLike(target)) {
       found.push({ specifier: target.text, line: lineOf(tree, target.getStart(tree)) });
     }
-  });
+  }
   return found;
 }
 
@@ -216,7 +230,7 @@ function isEdge(path: string): boolean {
 
 function checkPurity(source: Source): Complaint[] {
   if (!isPure(source)) return [];
-  const { path, tree, imports } = source;
+  const { path, tree, nodes, imports } = source;
   const complaints: Complaint[] = [];
   const complain = (line: number, what: string): unknown =>
     complaints.push({ rule: "purity", path, line, message: `${what} belongs in a folder named edge` });
@@ -226,10 +240,10 @@ function checkPurity(source: Source): Complaint[] {
     if (specifier.startsWith(".") && !isIndex && isEdge(resolve(path, specifier)))
       complain(line, `a file that imports ${specifier}`);
   }
-  visit(tree, (node) => {
+  for (const node of nodes) {
     const what = impureUse(node);
     if (what !== undefined) complain(lineOf(tree, node.getStart(tree)), what);
-  });
+  }
   return complaints;
 }
 
@@ -246,7 +260,7 @@ function isNodeModule(specifier: string): boolean {
 function impureUse(node: ts.Node): string | undefined {
   if (ts.isNewExpression(node) && node.expression.getText() === "Date" && (node.arguments?.length ?? 0) === 0)
     return "new Date()";
-  if (ts.isCallExpression(node) && node.expression.getText() === "Date") return "Date()";
+  if (ts.isCallExpression(node) && ts.isIdentifier(node.expression) && node.expression.text === "Date") return "Date()";
   if (ts.isPropertyAccessExpression(node) || ts.isQualifiedName(node)) {
     // getText() is slow on long expressions, so the name of the member is compared first.
     if (!IMPURE_NAMES.has((ts.isQualifiedName(node) ? node.right : node.name).text)) return undefined;
@@ -304,7 +318,7 @@ function isTest({ path, place }: Source): boolean {
 }
 
 function checkTests(source: Source): Complaint[] {
-  const { path, tree, imports } = source;
+  const { path, tree, nodes, imports } = source;
   const complaints: Complaint[] = [];
   const complain = (line: number, message: string): unknown => complaints.push({ rule: "tests", path, line, message });
   const isConfig = /(^|\/)vitest\.config\.ts$/.test(path);
@@ -312,12 +326,12 @@ function checkTests(source: Source): Complaint[] {
   for (const { specifier, line } of imports) {
     if (/^(node:)?timers\/promises$/.test(specifier)) complain(line, "a test waits for an event, not for time");
   }
-  visit(tree, (node) => {
-    const line = lineOf(tree, node.getStart(tree));
-    if (isOnly(node)) complain(line, "only() leaves the other tests out");
-    if (isRetry(node, isConfig)) complain(line, "a test that needs a second try hides a fault");
-    if (isSleep(node)) complain(line, "a test waits for an event, not for time");
-  });
+  for (const node of nodes) {
+    const line = (): number => lineOf(tree, node.getStart(tree));
+    if (isOnly(node)) complain(line(), "only() leaves the other tests out");
+    if (isRetry(node, isConfig)) complain(line(), "a test that needs a second try hides a fault");
+    if (isSleep(node)) complain(line(), "a test waits for an event, not for time");
+  }
   return complaints;
 }
 
@@ -387,18 +401,18 @@ function checkSuppressions({ path, tree, text }: Source): Complaint[] {
 }
 
 /** Packages print through `writer` of the command line, which makes control characters visible. */
-function checkOutput({ path, place, tree }: Source): Complaint[] {
+function checkOutput({ path, place, tree, nodes }: Source): Complaint[] {
   if (place.kind !== "src" || place.package === "testkit" || path.startsWith("packages/cli/src/terminal/")) return [];
   const complaints: Complaint[] = [];
-  visit(tree, (node) => {
-    if (!ts.isPropertyAccessExpression(node)) return;
+  for (const node of nodes) {
+    if (!ts.isPropertyAccessExpression(node)) continue;
     const { expression, name } = node;
     const target = ts.isPropertyAccessExpression(expression) ? expression.name : expression;
-    if (!ts.isIdentifier(target)) return;
+    if (!ts.isIdentifier(target)) continue;
     const writes = name.text === "write" && (target.text === "stdout" || target.text === "stderr");
-    if (!writes && target.text !== "console") return;
+    if (!writes && target.text !== "console") continue;
     const message = `${target.text}.${name.text} prints control characters; print with writer() of packages/cli/src/terminal`;
     complaints.push({ rule: "output", path, line: lineOf(tree, node.getStart(tree)), message });
-  });
+  }
   return complaints;
 }

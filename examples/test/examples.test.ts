@@ -21,9 +21,17 @@ describe("an example", () => {
   });
 
   it("prints its usage with --help", async () => {
-    const { status, out } = await run("follow-leader", ["--help"]);
-    expect(out).toContain("npm run example:follow-leader");
-    expect(status).toBe(0);
+    const { argv } = process;
+    using printed = vi.spyOn(console, "log").mockImplementation(() => {});
+    try {
+      process.argv = [process.execPath, "follow-leader", "--help"];
+      // The query makes it another module than the one that the tests below load.
+      await import(`${folder}follow-leader.ts?help`);
+    } finally {
+      process.argv = argv;
+    }
+    expect(printed.mock.calls.join("\n")).toContain("npm run example:follow-leader");
+    expect(process.exitCode ?? 0).toBe(0);
   });
 
   it("runs on a cluster of its own", async () => {

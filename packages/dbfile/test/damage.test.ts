@@ -7,7 +7,7 @@ import { dbFile, fileBytes, sha1 } from "./support/memory-file.ts";
 import { SCHEMA } from "./support/samples.ts";
 
 // The long version damages every byte.
-testDamage(5);
+testDamage(13);
 
 describe("kinds of damage", () => {
   const good = fileBytes("JSON", [SCHEMA]);

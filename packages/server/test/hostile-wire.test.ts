@@ -6,6 +6,7 @@ import { anyFaults, wrongValuesIn } from "@ovnha/testkit/faults";
 import { type Fault, faultySender } from "@ovnha/testkit/faulty-server";
 import { temporaryFolder } from "@ovnha/testkit/processes";
 import type { RawJson } from "@ovnha/testkit/raw-client";
+import { sampleSize } from "@ovnha/testkit/sample-size";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { startServer } from "../src/index.ts";
@@ -90,7 +91,7 @@ test("texts that are not messages, halves of messages, and random faults", () =>
       fc.asyncProperty(anyFaults, fc.array(fc.constantFrom(...wrongRequests), { maxLength: 2 }), (faults, more) =>
         attack(remote, [...faults, ...more]),
       ),
-      { numRuns: 150 },
+      { numRuns: sampleSize(150) },
     ),
   ));
 

@@ -1,5 +1,6 @@
 /** Clients that send anything: the server answers an error, changes nothing, and serves the next request. */
 import type { Json } from "@ovnha/ovsdb/core";
+import { sampleSize } from "@ovnha/testkit/sample-size";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { messagesOf, OwnPeer } from "./support/peer.ts";
@@ -108,6 +109,6 @@ test("no request ends the server", () => {
       server.receive(session, { id: "last", method: "echo", params: ["alive"] }, 99);
       expect(session.outbox).toEqual([{ type: "result", id: "last", result: ["alive"] }]);
     }),
-    { numRuns: 500 },
+    { numRuns: sampleSize(500) },
   );
 });

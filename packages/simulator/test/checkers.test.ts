@@ -1,5 +1,6 @@
 /** Each checker catches a bug that is planted for it. */
 import { currentEid, ZERO_UUID } from "@ovnha/raft";
+import { sampleSize } from "@ovnha/testkit/sample-size";
 import { describe, expect, test } from "vitest";
 import { CHECKERS, type CheckerName } from "../src/check/check.ts";
 import { findScenario, parseScenario, type Run, simulate } from "../src/index.ts";
@@ -211,7 +212,7 @@ test("a vote that a restart forgets breaks the rule of one vote a term", () => {
 });
 
 test("without a bug the same schedule is clean", () => {
-  for (let seed = 1; seed <= 50; seed++) expect(names(simulate(CALM, { seed }))).toEqual(new Set());
+  for (let seed = 1; seed <= sampleSize(50); seed++) expect(names(simulate(CALM, { seed }))).toEqual(new Set());
 });
 
 test("old disks put back under a frozen leader: what was acknowledged is lost, its server aborts, and does not start again", () => {

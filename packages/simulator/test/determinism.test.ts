@@ -1,10 +1,11 @@
 /** A run is a function of (profile, scenario, seed), and what is looked at changes nothing. */
+import { sampleSize } from "@ovnha/testkit/sample-size";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { findScenario, shippedScenarios, simulate } from "../src/index.ts";
 
 test("the same seed gives the same trace, whatever is traced; another seed another one", () => {
-  for (const name of ["s1", "s6", "s18", "s25"]) {
+  for (const name of ["s1", "s18", "s6", "s25"].slice(0, sampleSize(4, 2))) {
     const scenario = findScenario(name);
     const hashes = (["none", "story", "full"] as const).map(
       (trace) => simulate(scenario, { seed: 5, trace }).traceHash,
@@ -62,6 +63,6 @@ test("a step that does nothing changes nothing but itself", () => {
         expect(b?.traceHash).toBe(a?.traceHash);
       },
     ),
-    { numRuns: 6 },
+    { numRuns: sampleSize(6) },
   );
 });

@@ -1,10 +1,13 @@
 /** Two databases on the same hosts: the same faults, chance of their own, and a service that needs both. */
+import { sampleSize } from "@ovnha/testkit/sample-size";
 import { describe, expect, test } from "vitest";
 import { findScenario, parseScenario, report, ScenarioError, simulate, timeline } from "../src/index.ts";
 import { withSettings } from "../src/search/diff.ts";
 import { scenarioOf, union } from "../src/run/groups.ts";
 
 const BOTH = findScenario("s21");
+/** Its faults are over after 46 s. */
+const FIRST_MINUTE = { ...BOTH, forMs: 60_000 };
 const alone = (i: number): ReturnType<typeof simulate> =>
   simulate(scenarioOf(BOTH, BOTH.groups[i]!), { seed: 4 + i * 1_000_003 });
 
@@ -15,13 +18,12 @@ test("each group is the world that it would be alone, and the outages are the un
   expect(run.members.map(({ name }) => name)).toEqual(["nb-m1", "nb-m2", "nb-m3", "sb-m1", "sb-m2", "sb-m3"]);
   expect(run.leader).toBe(`nb-${nb.leader}, sb-${sb.leader}`);
   expect(run.longestOutageUs).toBeGreaterThanOrEqual(Math.max(nb.longestOutageUs, sb.longestOutageUs));
-  // The dumb twin of the union: every millisecond is looked at.
+  // The dumb twin of the union: every millisecond is marked.
   const downMs = (runs: readonly (typeof nb)[]): number => {
-    let count = 0;
-    for (let ms = 0; ms < 300_000; ms++)
-      if (runs.some(({ outages }) => outages.some(({ fromUs, toUs }) => fromUs <= ms * 1000 && ms * 1000 < toUs)))
-        count++;
-    return count;
+    const isDown = new Uint8Array(300_000);
+    for (const { fromUs, toUs } of runs.flatMap(({ outages }) => outages))
+      isDown.fill(1, Math.ceil(fromUs / 1000), Math.ceil(toUs / 1000));
+    return isDown.reduce((count, one) => count + one, 0);
   };
   expect(Math.abs(run.unavailableUs / 1000 - downMs([nb, sb]))).toBeLessThan(300);
   const faults = run.trace.filter(({ type }) => type === "fault");
@@ -30,7 +32,7 @@ test("each group is the world that it would be alone, and the outages are the un
 });
 
 test("the same again for the same seed, and another for another", () => {
-  const hash = (seed: number): string => simulate(BOTH, { seed, trace: "none" }).traceHash;
+  const hash = (seed: number): string => simulate(FIRST_MINUTE, { seed, trace: "none" }).traceHash;
   expect(hash(1)).toBe(hash(1));
   expect(hash(1)).toMatch(/^[0-9a-f]{16}$/);
   expect(hash(2)).not.toBe(hash(1));
@@ -90,7 +92,7 @@ test("outages that touch are one, and heal when the last does", () => {
 });
 
 test("pictures have a lane for each member of each group", () => {
-  const run = simulate(BOTH, { seed: 1, trace: "full" });
+  const run = simulate({ ...BOTH, forMs: sampleSize(BOTH.forMs) }, { seed: 1, trace: "full" });
   expect(
     timeline(run, 40)
       .slice(0, 6)

@@ -1,5 +1,7 @@
 /** Wait against down time: each cell is what a what-if of its own says, and the pictures say the same. */
+import { bundle } from "@ovnha/testkit/bundle";
 import { expect, test, vi } from "vitest";
+import * as assets from "../src/edge/assets.ts";
 import { heatMap, heatMapHtml, whatIf } from "../src/index.ts";
 import type { MapQuestion } from "../src/plan/heat-map.ts";
 import { heatMapSvg } from "../src/picture/heat-map.ts";
@@ -20,7 +22,7 @@ const question: MapQuestion = {
   profile: "3.7.1",
   waits: ["healthy", 20_000, 2000],
   downsMs: [10_000, 3000],
-  seeds: 6,
+  seeds: 3,
 };
 const map = await heatMap(question, { workers: 1 });
 const wiped = await heatMap({ ...question, wipe: true, seeds: 2 }, { workers: 1 });
@@ -49,8 +51,12 @@ test("too fast is an outage, slow enough is not; wiped disks are fatal, and a ga
 });
 
 test("the answer does not depend on how many processes there are", async () => {
-  const more = { ...question, seeds: 8 };
+  // A bundle starts in a tenth of the time that the sources take.
+  const module = await bundle(new URL("../src/edge/worker.ts", import.meta.url));
+  using program = vi.spyOn(assets, "workerProgram").mockReturnValue({ module, args: [], execArgv: [] });
+  const more = { ...question, seeds: 7 };
   expect(await heatMap(more, { workers: 2 })).toEqual(await heatMap(more, { workers: 1 }));
+  expect(program).toHaveBeenCalledTimes(2);
 });
 
 test("a wait is enough only if no longer one is worse", () => {

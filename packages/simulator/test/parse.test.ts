@@ -1,4 +1,5 @@
 /** What is wrong in a scenario is told with its place; what is right is read as it is meant. */
+import { sampleSize } from "@ovnha/testkit/sample-size";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { parseScenario, ScenarioError } from "../src/index.ts";
@@ -108,7 +109,7 @@ test("any text is a scenario or a ScenarioError", () => {
         }
       },
     ),
-    { numRuns: 500 },
+    { numRuns: sampleSize(500) },
   );
 });
 

@@ -1,8 +1,9 @@
 /** What changed between releases shows in the same schedule. */
+import { sampleSize } from "@ovnha/testkit/sample-size";
 import { expect, test } from "vitest";
 import { findScenario, parseScenario, simulate } from "../src/index.ts";
 
-const SEEDS = Array.from({ length: 12 }, (_, i) => i + 1);
+const SEEDS = Array.from({ length: sampleSize(12, 6) }, (_, i) => i + 1);
 const changes = (scenario: ReturnType<typeof findScenario>, profile: string): number[] =>
   SEEDS.map((seed) => simulate(scenario, { seed, profile, trace: "none" }).leaderChanges);
 const mean = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0) / values.length;

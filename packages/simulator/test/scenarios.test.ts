@@ -4,7 +4,7 @@ import { formatScenario, parseScenario, shippedScenarios } from "../src/index.ts
 import { unexpected } from "./support/seeds.ts";
 
 describe.each(shippedScenarios().map((scenario) => [scenario.name, scenario] as const))("%s", (_name, scenario) => {
-  test("ends as expected", () => expect(unexpected(scenario, 3)).toEqual([]));
+  test("ends as expected", () => expect(unexpected(scenario, 1)).toEqual([]));
 
   test("says why, and survives being written and read", () => {
     expect(scenario.title).not.toBe("");

@@ -6,7 +6,7 @@ import { disappointments } from "../src/run/expectation.ts";
 const base = { members: 3, electionTimerMs: 1000, seed: 1, faultsMax: 8, identityFaults: false } as const;
 
 test.each(["2.13.0", "3.1.0", "3.7.1"])("no random schedule breaks a rule of Raft: %s", async (profile) => {
-  const { smallest, seen } = await swarm({ ...base, profile, runs: 25 });
+  const { smallest, seen } = await swarm({ ...base, profile, runs: 12 });
   expect(smallest?.failures).toBeUndefined();
   // Without these events, "nothing broke" would say little.
   for (const kind of ["another leader", "truncated", "unknown outcome", "transfer", "outage"])

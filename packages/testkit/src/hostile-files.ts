@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { linkSync, mkdirSync, symlinkSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { gzipSync } from "node:zlib";
+import { constants, gzipSync } from "node:zlib";
 import fc from "fast-check";
 import { runCommand } from "./processes.ts";
 
@@ -16,24 +16,28 @@ export function databaseRecord(magic: string, body: string): Buffer {
 }
 
 /** Bodies that try to exhaust the memory, the stack or the time of a reader. */
-const BODIES: { readonly [name: string]: () => string } = {
-  "deep arrays": () => `{"T":${"[".repeat(200_000)}${"]".repeat(200_000)}}`,
-  "deep objects": () => `${'{"a":'.repeat(200_000)}1${"}".repeat(200_000)}`,
-  "an integer of a million digits": () =>
-    `{"T":{"a0000000-0000-4000-8000-000000000001":{"n":${"9".repeat(1_000_000)}}}}`,
-  "a million decimals": () => `{"T":{"a0000000-0000-4000-8000-000000000001":{"r":0.${"0".repeat(1_000_000)}1}}}`,
+const BODIES: { readonly [name: string]: (size: number) => string } = {
+  "deep arrays": (size) => `{"T":${"[".repeat(size / 5)}${"]".repeat(size / 5)}}`,
+  "deep objects": (size) => `${'{"a":'.repeat(size / 5)}1${"}".repeat(size / 5)}`,
+  "an integer of very many digits": (size) =>
+    `{"T":{"a0000000-0000-4000-8000-000000000001":{"n":${"9".repeat(size)}}}}`,
+  "very many decimals": (size) => `{"T":{"a0000000-0000-4000-8000-000000000001":{"r":0.${"0".repeat(size)}1}}}`,
   "a huge exponent": () => '{"T":{"a0000000-0000-4000-8000-000000000001":{"r":1e999999999}}}',
-  "many empty objects": () => `{"T":[${"{},".repeat(100_000)}{}]}`,
+  "many empty objects": (size) => `{"T":[${"{},".repeat(size / 10)}{}]}`,
   "many tables": () => `{${Array.from({ length: 70_000 }, (_none, table) => `"t${table}":{}`).join()}}`,
-  "one row again and again": () => `{"T":{${'"a0000000-0000-4000-8000-000000000001":{},'.repeat(10_000)}"x":{}}}`,
+  "one row again and again": (size) =>
+    `{"T":{${'"a0000000-0000-4000-8000-000000000001":{},'.repeat(size / 100)}"x":{}}}`,
   "a prototype": () => '{"__proto__":{"x":1},"T":{"__proto__":{}},"constructor":{"prototype":{}}}',
   "half a surrogate pair": () => '{"T":{"a0000000-0000-4000-8000-000000000001":{"s":"\\ud800"}},"_comment":"\\u0000"}',
   nothing: () => "",
   "white space": () => " ".repeat(100_000),
 };
 
-/** Creates one file of each kind in `folder`. `sample`: a valid database file, which some of the files start with. */
-export async function makeHostileFiles(folder: string, sample: Buffer): Promise<HostileFile[]> {
+/**
+ * Creates one file of each kind in `folder`. `sample`: a valid database file, which some of the files start with.
+ * `size`: about the bytes of a huge record.
+ */
+export async function makeHostileFiles(folder: string, sample: Buffer, size = 1_000_000): Promise<HostileFile[]> {
   mkdirSync(folder, { recursive: true });
   const made: HostileFile[] = [];
   const at = (name: string): string => {
@@ -45,8 +49,8 @@ export async function makeHostileFiles(folder: string, sample: Buffer): Promise<
   const write = (name: string, ...parts: readonly (Buffer | string)[]): void =>
     writeFileSync(at(name), Buffer.concat(parts.map((part) => Buffer.from(part))));
   for (const [name, body] of Object.entries(BODIES)) {
-    write(`first record: ${name}`, databaseRecord(magic, body()));
-    write(`second record: ${name}`, sample, databaseRecord(magic, body()));
+    write(`first record: ${name}`, databaseRecord(magic, body(size)));
+    write(`second record: ${name}`, sample, databaseRecord(magic, body(size)));
   }
   write("an empty file");
   write("another kind of file", "SQLite format 3\0", Buffer.alloc(10_000));
@@ -55,7 +59,7 @@ export async function makeHostileFiles(folder: string, sample: Buffer): Promise<
   write("a length beyond all numbers", sample, `OVSDB ${magic} ${"9".repeat(60)} ${"0".repeat(40)}\n`);
   write("every record twice", sample, sample);
   write("bytes of a letter that begins records", sample, "OVSDB X", Buffer.alloc(3_000_000, "OV"));
-  write("a compressed bomb", gzipSync(Buffer.alloc(50_000_000), { level: 9 }));
+  write("a compressed bomb", gzipSync(Buffer.alloc(50_000_000), { strategy: constants.Z_RLE }));
   const sparse = at("a sparse file of a terabyte");
   writeFileSync(sparse, sample);
   truncateSync(sparse, 2 ** 40);

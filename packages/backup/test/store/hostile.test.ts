@@ -6,6 +6,7 @@ import { temporaryFolder } from "@ovnha/testkit";
 import { damagedBytes, makeHostileFiles } from "@ovnha/testkit/hostile-files";
 import { namesIn } from "@ovnha/testkit/lab-database";
 import { writeMember } from "@ovnha/testkit/member-files";
+import { sampleSize } from "@ovnha/testkit/sample-size";
 import fc from "fast-check";
 import { beforeAll, describe, expect, test } from "vitest";
 import { BackupError, listBackups, rotate, takeBackup, verifyBackup } from "../../src/index.ts";
@@ -31,7 +32,7 @@ describe("a hostile folder", () => {
 
   test("every hostile file as a backup, compressed or not, and as the source of one", async () => {
     const [scratch, into] = [temporaryFolder(), temporaryFolder()];
-    for (const { name, path } of await makeHostileFiles(join(folder, "files"), sample)) {
+    for (const { name, path } of await makeHostileFiles(join(folder, "files"), sample, sampleSize(1_000_000))) {
       const report = await ask(verifyBackup(path, { scratch, bytesMax: 2 ** 24 }), name);
       if (!/every record twice|^second record: a prototype|half a surrogate/.test(name))
         expect(report?.ok, name).not.toBe(true);
@@ -47,7 +48,11 @@ describe("a hostile folder", () => {
     const own = temporaryFolder();
     const copy = join(own, basename(backup));
     copyFileSync(backup, copy);
-    for (const { name, path } of await makeHostileFiles(join(folder, "manifests"), Buffer.from("OVSDB JSON {}"))) {
+    for (const { name, path } of await makeHostileFiles(
+      join(folder, "manifests"),
+      Buffer.from("OVSDB JSON {}"),
+      sampleSize(1_000_000),
+    )) {
       for (const suffix of [".manifest.json", ".verified.json"]) {
         const at = `${copy}${suffix}`;
         rmSync(at, { recursive: true, force: true });
@@ -70,7 +75,7 @@ describe("a hostile folder", () => {
         writeFileSync(path, isPacked ? gzipSync(bytes) : bytes);
         expect((await verifyBackup(path)).ok).toBe(false);
       }),
-      { numRuns: 60 },
+      { numRuns: sampleSize(60) },
     );
   });
 
@@ -85,7 +90,7 @@ describe("a hostile folder", () => {
         const { backups, broken } = await listBackups(own);
         expect(backups.length + broken.length).toBe(1);
       }),
-      { numRuns: 100 },
+      { numRuns: sampleSize(100) },
     );
   });
 

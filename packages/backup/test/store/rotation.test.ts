@@ -1,3 +1,4 @@
+import { sampleSize } from "@ovnha/testkit/sample-size";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { planRotation, type RotationBackup, type RotationPolicy, type RotationSet } from "../../src/store/rotation.ts";
@@ -120,7 +121,7 @@ describe("a rotation", () => {
         expect(freedBytes).toBe(remove.reduce((sum, { bytes }) => sum + bytes, 0));
         expect(keep.every(({ reasons }) => reasons.length > 0)).toBe(true);
       }),
-      { numRuns: 1_000 },
+      { numRuns: sampleSize(1_000) },
     );
   });
 
@@ -150,7 +151,7 @@ describe("a rotation", () => {
         const kept = new Set(keptIds([...all, wrong], rules));
         for (const id of keptIds(all, rules)) expect(kept).toContain(id);
       }),
-      { numRuns: 1_000 },
+      { numRuns: sampleSize(1_000) },
     );
   });
 

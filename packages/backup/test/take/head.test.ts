@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { sampleSize } from "@ovnha/testkit/sample-size";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { headRoom, standaloneHead } from "../../src/take/head.ts";
@@ -39,7 +40,7 @@ describe("the head of a standalone file", () => {
   });
 
   test("fits where the number of digits changes, on both sides of every power of ten", () => {
-    for (const power of [100, 1_000, 10_000, 100_000])
+    for (const power of [100, 1_000, 10_000, 100_000].slice(0, sampleSize(4, 3)))
       for (let size = power - 80; size < power + 20; size++)
         for (const length of [1, 9, 10, 99, 100, 99_999, 100_000])
           check(JSON.stringify({ name: "x".repeat(Math.max(0, size - 11)) }), Buffer.alloc(length, "a"));

@@ -5,6 +5,7 @@ import { gunzipSync, gzipSync } from "node:zlib";
 import { parseJsonExact, stringifyJson } from "@ovnha/ovsdb/core";
 import { temporaryFolder } from "@ovnha/testkit";
 import { namesIn, writeLab } from "@ovnha/testkit/lab-database";
+import { sampleSize } from "@ovnha/testkit/sample-size";
 import { beforeAll, describe, expect, test } from "vitest";
 import { type Manifest, type TakenBackup, takeBackup, verifyBackup } from "../../src/index.ts";
 
@@ -102,7 +103,7 @@ describe("verifying a backup", () => {
     for (const backup of [plain, packed]) {
       const { path } = copied(backup);
       const good = readFileSync(backup.path);
-      const step = Math.ceil(good.length / 60);
+      const step = Math.ceil(good.length / sampleSize(60));
       for (let at = 0; at < good.length; at += step) {
         const flipped = Buffer.from(good);
         flipped[at] = (flipped[at] as number) ^ 4;

@@ -15,8 +15,9 @@ test.each([
   [["sweep", "--seeds", "1000000"], /nothing broke.* in \d+ random schedules/],
   [["run", "s1", "--compare", "3.1.0"], /pairs/],
   [
-    ["plan", "--wait", "5s,9s", "--down", "2s", "--seeds", "10000"],
-    /\nenough[\s\S]*interrupted: this is the result of \d+ of 20000/,
+    // So few runs start no workers; the long test interrupts those.
+    ["plan", "--wait", "5s,9s", "--down", "2s", "--seeds", "15"],
+    /\nenough[\s\S]*interrupted: this is the result of \d of 30/,
   ],
   [["sweep", "--every-state", "states=20000000,depth=100"], /\d+ states.*interrupted/],
 ])("sim %s", async (args, text) => {

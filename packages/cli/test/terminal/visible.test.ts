@@ -1,3 +1,4 @@
+import { anyText } from "@ovnha/testkit/any-text";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { visible, visibleLine, writer } from "../../src/terminal/output.ts";
@@ -31,10 +32,7 @@ test("JSON stays JSON", () => {
 });
 
 test("whatever the text, nothing that controls a terminal is written but tabs, newlines and colours", () => {
-  const piece = fc.oneof(
-    fc.string({ unit: "binary" }),
-    fc.constantFrom(ESC, "[", "0", "8", "m", "2K", "\r", "\n", "\u009B", `${ESC}[31m`),
-  );
+  const piece = fc.oneof(anyText(), fc.constantFrom(ESC, "[", "0", "8", "m", "2K", "\r", "\n", "\u009B", `${ESC}[31m`));
   fc.assert(
     fc.property(fc.array(piece), (pieces) => {
       const written: string[] = [];

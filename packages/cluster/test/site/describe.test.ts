@@ -1,3 +1,4 @@
+import { sampleSize } from "@ovnha/testkit/sample-size";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { describeSite, type FoundServer, type FoundSite } from "../../src/site/describe.ts";
@@ -86,6 +87,7 @@ expected: { members: 3 }
           }
         }
       }),
+      { numRuns: sampleSize(100) },
     );
   });
 

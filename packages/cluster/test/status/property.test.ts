@@ -1,3 +1,5 @@
+import { anyText } from "@ovnha/testkit/any-text";
+import { sampleSize } from "@ovnha/testkit/sample-size";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { ClusterError, formatClusterStatus, parseClusterStatus, readStatusAnswer } from "../../src/core.ts";
@@ -25,7 +27,7 @@ describe("properties of cluster/status", () => {
       fc.property(anyStatus, (status) => {
         expect(parseClusterStatus(formatClusterStatus(status))).toEqual(status);
       }),
-      { numRuns: 600 },
+      { numRuns: sampleSize(600) },
     );
   });
 
@@ -43,7 +45,7 @@ describe("properties of cluster/status", () => {
         }
         expect(parseClusterStatus(text)).toEqual(odd);
       }),
-      { numRuns: 600 },
+      { numRuns: sampleSize(600) },
     );
   });
 
@@ -59,7 +61,7 @@ describe("properties of cluster/status", () => {
     const text = fc.array(piece, { maxLength: 40 }).map((parts) => parts.join("\n"));
     const seen = { status: 0, refused: 0 };
     fc.assert(
-      fc.property(fc.oneof(text, fc.string({ unit: "binary" })), (given) => {
+      fc.property(fc.oneof(text, anyText()), (given) => {
         seen[readOrRefuse(given)]++;
       }),
       { numRuns: 1_500 },
@@ -78,7 +80,7 @@ describe("properties of cluster/status", () => {
         const status = parseClusterStatus(given);
         expect(parseClusterStatus(formatClusterStatus(status))).toEqual(status);
       }),
-      { numRuns: 600 },
+      { numRuns: sampleSize(600) },
     );
   });
 
@@ -94,7 +96,7 @@ describe("properties of cluster/status", () => {
           expect({ ...read, unknownLines: [] }).toEqual(status);
         },
       ),
-      { numRuns: 300 },
+      { numRuns: sampleSize(300) },
     );
   });
 

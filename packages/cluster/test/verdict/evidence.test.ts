@@ -1,5 +1,6 @@
 /** Evidence has a time, and a remedy fits the cause. */
 import { addressOf, AT_MS, changeRow, noAnswer, rowsOnly, SampleCluster, shortOf } from "@ovnha/testkit/sample-cluster";
+import { sampleSize } from "@ovnha/testkit/sample-size";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { assess, type Finding, type History, type Observation, parseClusterStatus, track } from "../../src/index.ts";
@@ -88,7 +89,7 @@ describe("answers of different ages", () => {
         });
         expect(codes(alarmsOf(observations).flat())).toEqual([]);
       }),
-      { numRuns: 50 },
+      { numRuns: sampleSize(50) },
     );
   });
 
@@ -171,6 +172,7 @@ describe("slow members", () => {
             expect([proposedMs > timerMs, proposedMs <= 10_000, under(proposedMs)]).toEqual([true, true, []]);
         },
       ),
+      { numRuns: sampleSize(100) },
     );
   });
 
@@ -259,6 +261,7 @@ describe("partial views", () => {
         expect(health).not.toBe("critical");
         if (way[0] !== "asked" || built.members.length < (isExpected ? way.length : 3)) expect(health).toBe("unknown");
       }),
+      { numRuns: sampleSize(100) },
     );
   });
 

@@ -1,4 +1,5 @@
 /** What is left of a record when its rows are dropped does not depend on how its bytes come. */
+import { sampleSize } from "@ovnha/testkit/sample-size";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { RecordSieve } from "../../src/check/record-sieve.ts";
@@ -68,7 +69,7 @@ describe("RecordSieve", () => {
         expect(result).toEqual({ value: siftByParsing(text) });
       },
     );
-    fc.assert(property, { numRuns: 1_000 });
+    fc.assert(property, { numRuns: sampleSize(1_000) });
   });
 
   test("every cut of the planted records in two gives the same", () => {

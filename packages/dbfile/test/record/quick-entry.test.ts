@@ -1,3 +1,4 @@
+import { sampleSize } from "@ovnha/testkit/sample-size";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { decodeOutlined } from "../../src/record/file-record.ts";
@@ -25,7 +26,7 @@ test("the short way reads a usual entry, with its members in any order", () => {
     const { quick, strict } = read(fileOf(body));
     expect(quick).toEqual(strict);
   });
-  fc.assert(property, { numRuns: 50 });
+  fc.assert(property, { numRuns: sampleSize(50) });
 });
 
 test("the short way says the same as the strict way of a changed entry, or nothing", () => {
@@ -41,7 +42,7 @@ test("the short way says the same as the strict way of a changed entry, or nothi
     const { quick, strict } = read(fileOf(body.slice(0, at) + added + body.slice(at + removed)));
     if (quick !== undefined) expect(quick).toEqual(strict);
   });
-  fc.assert(property, { numRuns: 1_000 });
+  fc.assert(property, { numRuns: sampleSize(1_000) });
 });
 
 test.each([

@@ -1,3 +1,4 @@
+import { sampleSize } from "@ovnha/testkit/sample-size";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { decodeOutlined, type FileRecord } from "../../src/record/file-record.ts";
@@ -54,7 +55,7 @@ describe("the short ways", () => {
         const read = (isQuick: boolean): FileRecord[] => readAll(dbFile(bytes, windowBytes).reader(), isQuick);
         expect(read(true)).toEqual(read(false));
       }),
-      { numRuns: 2000 },
+      { numRuns: sampleSize(2000) },
     );
   });
 

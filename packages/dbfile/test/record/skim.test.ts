@@ -1,3 +1,4 @@
+import { sampleSize } from "@ovnha/testkit/sample-size";
 import { describe, expect, test } from "vitest";
 import fc from "fast-check";
 import type { Json } from "@ovnha/ovsdb/core";
@@ -67,7 +68,7 @@ describe("inspecting without a look at the rows", () => {
         expect(await inspect(dbFile(bytes, windowBytes))).toEqual(await inspect(walked));
       },
     );
-    await fc.assert(property, { numRuns: 400 });
+    await fc.assert(property, { numRuns: sampleSize(400) });
   });
 
   test("the samples, in windows of every size", async () => {

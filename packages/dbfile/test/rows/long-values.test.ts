@@ -8,6 +8,7 @@ import {
   stringifyJson,
   type Value,
 } from "@ovnha/ovsdb/core";
+import { sampleSize } from "@ovnha/testkit/sample-size";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { checkContent, type ContentFault, DatabaseContent } from "../../src/core.ts";
@@ -62,7 +63,7 @@ describe("long values", () => {
         expect(codec.equal(codec.decode(result), expected)).toBe(true);
         expect(codec.equal(finish(decodeInSlices(codec, result)), expected)).toBe(true);
       }),
-      { numRuns: 40 },
+      { numRuns: sampleSize(40) },
     );
   });
 
@@ -85,7 +86,11 @@ describe("long texts", () => {
 
   test("are parsed in steps to what JSON.parse gives, and compared in steps", () => {
     const property = fc.property(object, fc.array(json, { minLength: 1, maxLength: 5 }), (members, elements) => {
-      const many = Array.from({ length: SLICE_BYTES }, (_none, at) => elements[at % elements.length] as Json);
+      const bytesEach = (stringifyJson(elements).length - 1) / elements.length;
+      const many = Array.from(
+        { length: Math.ceil((2.5 * SLICE_BYTES) / bytesEach) },
+        (_none, at) => elements[at % elements.length] as Json,
+      );
       const value = { ...members, ü: ["set", many] };
       const text = stringifyJson(value);
       const bytes = new TextEncoder().encode(text);
@@ -97,7 +102,7 @@ describe("long texts", () => {
       expect([...rowPieces(value)].join("")).toBe(text);
       expect([...textPieces(bytes)].join("")).toBe(text);
     });
-    fc.assert(property, { numRuns: 10 });
+    fc.assert(property, { numRuns: sampleSize(10) });
   });
 
   test("that are not UTF-8 are refused, and text of any characters is not", () => {

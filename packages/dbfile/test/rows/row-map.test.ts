@@ -1,3 +1,4 @@
+import { sampleSize } from "@ovnha/testkit/sample-size";
 import { describe, expect, test } from "vitest";
 import fc from "fast-check";
 import { Budget } from "../../src/budget.ts";
@@ -35,6 +36,7 @@ describe("RowMap", () => {
         for (let uuid = 0; uuid <= 40; uuid++) expect(text(map.getText(uuidOf(uuid)))).toBe(twin.get(uuidOf(uuid)));
         expect(map.bytes).toBe([...twin.values()].reduce((sum, value) => sum + value.length, 0));
       }),
+      { numRuns: sampleSize(100) },
     );
   });
 
@@ -86,6 +88,7 @@ describe("uuids", () => {
         const [a, b, c, d] = words(uuid.toUpperCase()) as unknown as [number, number, number, number];
         expect(uuidText(a, b, c, d)).toBe(uuid);
       }),
+      { numRuns: sampleSize(100) },
     );
   });
 

@@ -1,3 +1,4 @@
+import { sampleSize } from "@ovnha/testkit/sample-size";
 import { describe, expect, test } from "vitest";
 import fc from "fast-check";
 import { DEPTH_MAX, JsonScanner, type JsonVisitor } from "../../src/scan/json-scanner.ts";
@@ -104,7 +105,7 @@ describe("JsonScanner", () => {
         const cuts = places.map((place) => place % (bytes.length + 1));
         expect(scan(bytes, cuts, depth).ok).toBe(isJsonByDefinition(bytes));
       }),
-      { numRuns: 3000 },
+      { numRuns: sampleSize(3000) },
     );
   });
 
@@ -114,7 +115,7 @@ describe("JsonScanner", () => {
         const cuts = places.map((place) => place % (bytes.length + 1));
         expect(scan(bytes, cuts, depth)).toEqual(scan(bytes, [], depth));
       }),
-      { numRuns: 2000 },
+      { numRuns: sampleSize(2000) },
     );
   });
 
@@ -141,7 +142,7 @@ describe("JsonScanner", () => {
         }
         expect(text).toBe(json);
       }),
-      { numRuns: 1000 },
+      { numRuns: sampleSize(1000) },
     );
   });
 

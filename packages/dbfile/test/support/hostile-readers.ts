@@ -43,7 +43,7 @@ const READERS: { readonly [name: string]: (path: string, target: string) => Prom
   createCluster: (path, target) => createCluster({ path: target, source: path, localAddress: LOCAL }),
 };
 
-/** `isShort` leaves out the huge records of a clustered file, which take longer than all other files together. */
+/** `isShort` makes the huge records smaller and leaves out those of a clustered file, which take longer than all others. */
 export function testHostileFiles(isShort: boolean): void {
   const folder = temporaryFolder();
   const made = temporaryFolder();
@@ -75,7 +75,7 @@ export function testHostileFiles(isShort: boolean): void {
     const own = join(folder, what);
     let files: Awaited<ReturnType<typeof makeHostileFiles>>;
     beforeAll(async () => {
-      files = await makeHostileFiles(own, sample);
+      files = await makeHostileFiles(own, sample, isShort ? 100_000 : undefined);
     });
 
     test("of every kind", async () => {
@@ -90,7 +90,7 @@ export function testHostileFiles(isShort: boolean): void {
           writeFileSync(path, bytes);
           await readAll(path, "damaged");
         }),
-        { numRuns: isShort ? 30 : 300 },
+        { numRuns: isShort ? 15 : 300 },
       );
     });
   });

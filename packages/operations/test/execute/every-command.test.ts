@@ -3,6 +3,7 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, write
 import { join } from "node:path";
 import { createCluster, inspect, joinCluster, replay } from "@ovnha/dbfile";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
+import { sampleSize } from "@ovnha/testkit/sample-size";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { findProfile, HERE, type LayoutProfile, type Site } from "@ovnha/cluster/core";
 import {
@@ -28,7 +29,10 @@ const NAMES = ["a", "b'$(x)", "c\n"] as const;
 const ID = "00000000";
 
 /** Odd, so that every kind of command is met at one member or another: steps repeat from member to member. */
-const STRIDES = { each: { forth: 3, back: 7 }, together: { forth: 5, back: 9 } } as const;
+const STRIDES = {
+  each: { forth: sampleSize(3, 7), back: sampleSize(7, 13) },
+  together: { forth: sampleSize(5, 11), back: sampleSize(9, 17) },
+};
 
 /** `each`: servers one by one, from a backup that lies here. `together`: as Kube-OVN, from the first member's own file. */
 type Kind = "each" | "together";

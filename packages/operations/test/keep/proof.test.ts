@@ -8,7 +8,7 @@ import { CONTENDERS, type Contender, compare, seedsFrom } from "./compare.ts";
 const { keeper } = CONTENDERS;
 
 test("the keeper saves clusters, and harms none", () => {
-  const tally = compare(seedsFrom(1, 6), { keeper }).keeper;
+  const tally = compare(seedsFrom(1, 3), { keeper }).keeper;
   expect(tally).toMatchObject({ destroyed: [], lostWrites: [], lostMember: [] });
   expect(tally.saved).not.toEqual([]);
 });

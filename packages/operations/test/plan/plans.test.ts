@@ -1,3 +1,4 @@
+import { sampleSize } from "@ovnha/testkit/sample-size";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { assess, majorityOf, type Observation, toleranceOf } from "@ovnha/cluster/core";
@@ -39,6 +40,7 @@ describe("the arithmetic", () => {
         while (live - (left + 1) >= needed) left++;
         expect(toleranceOf(live, configured)).toBe(left);
       }),
+      { numRuns: sampleSize(100) },
     );
   });
 
@@ -50,7 +52,7 @@ describe("the arithmetic", () => {
         if (live === 0) return;
         expect(quorum).toMatchObject({ configured: size, live, state: live * 2 > size ? "yes" : "no" });
       }),
-      { numRuns: 200 },
+      { numRuns: sampleSize(200) },
     );
   });
 
@@ -66,7 +68,7 @@ describe("the arithmetic", () => {
         if (down.length === 0 && size >= 3 && size % 2 === 1)
           expect(verdict).toMatchObject({ isOpen: true, reasons: [] });
       }),
-      { numRuns: 200 },
+      { numRuns: sampleSize(200) },
     );
   });
 
@@ -79,6 +81,7 @@ describe("the arithmetic", () => {
         for (const [index, rung] of rungs.entries()) expect(rung).toBeLessThanOrEqual(2 * (rungs[index - 1] ?? rung));
         expect(rungs.length).toBeLessThan(16);
       }),
+      { numRuns: sampleSize(100) },
     );
   });
 });
@@ -175,7 +178,7 @@ describe("plans", () => {
         const seen = built(size, down).observation();
         expect(planRollingRestart(seen)).toEqual(planRollingRestart(seen));
       }),
-      { numRuns: 50 },
+      { numRuns: sampleSize(50) },
     );
   });
 

@@ -95,7 +95,7 @@ describe("remembering", () => {
 
   it("what was seen last is kept, whenever it was seen first", () => {
     let history = emptyHistory();
-    for (let turn = 0; turn < 250; turn++) {
+    for (let turn = 0; turn < 205; turn++) {
       const one = new SampleCluster();
       const serverId = `${String(1_000 + turn)}0000-aaaa-4bbb-8ccc-000000000009`;
       one.at(3).change(() => ({

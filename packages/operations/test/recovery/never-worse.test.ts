@@ -1,4 +1,5 @@
 /** Situations in which the obvious recovery loses data or a quorum. */
+import { sampleSize } from "@ovnha/testkit/sample-size";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { assess, emptyHistory, type FileFacts, type Observation, track } from "@ovnha/cluster/core";
@@ -215,6 +216,7 @@ describe("a recovery", () => {
         expect(plan.isDone).toBe(!up.includes(false));
         expect(plan).toEqual(recoveryOf(one.observation()));
       }),
+      { numRuns: sampleSize(100) },
     );
   });
 

@@ -1,4 +1,5 @@
 /** The plans of `recover` pass the rehearsal, whichever two faults come together. */
+import { sampleSize } from "@ovnha/testkit/sample-size";
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { outcomeOfPair, type Pair, pairs } from "./pairs.ts";
@@ -73,5 +74,5 @@ it("finds no harm in the plan for a random pair of faults", () =>
     fc.asyncProperty(pairs, async (pair) => {
       expect(await outcomeOfPair(pair, 4)).toMatch(/^(passed|asks|stuck)$/);
     }),
-    { numRuns: 30, seed: 1 },
+    { numRuns: sampleSize(30), seed: 1 },
   ));

@@ -1,4 +1,5 @@
 /** What the planners allow passes the rehearsal: a false refusal would block an operator in an outage. */
+import { sampleSize } from "@ovnha/testkit/sample-size";
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { planKick } from "../../src/recipes/kick.ts";
@@ -40,7 +41,7 @@ it("passes the kick of a server that is gone", () =>
         expect(await outcomeOf(planKick(site, seen, idOf(n), { database }), site, seen, FEW)).toBe("passed");
       },
     ),
-    { numRuns: 8, seed: 1 },
+    { numRuns: sampleSize(8, 3), seed: 1 },
   ));
 
 it("passes the replacement of a broken member", () =>
@@ -60,7 +61,7 @@ it("passes the replacement of a broken member", () =>
         ).toBe("passed");
       },
     ),
-    { numRuns: 8, seed: 1 },
+    { numRuns: sampleSize(8, 3), seed: 1 },
   ));
 
 it("passes the joining of a new member", async () => {

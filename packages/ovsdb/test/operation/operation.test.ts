@@ -1,3 +1,4 @@
+import { sampleSize } from "@ovnha/testkit/sample-size";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { ValueError } from "../../src/error/index.ts";
@@ -262,7 +263,7 @@ describe("the same verdict as ovsdb-server", () => {
     const refusals = { condition: 0, mutation: 0 };
     for (const [index, type] of types.entries()) {
       const column = `c${index}`;
-      for (const [round, value] of fc.sample(nearValue(type), { numRuns: 6, seed: index }).entries()) {
+      for (const [round, value] of fc.sample(nearValue(type), { numRuns: sampleSize(6), seed: index }).entries()) {
         for (const relation of RELATIONS) {
           const isTaken = !(await isRefused(server, {
             op: "select",

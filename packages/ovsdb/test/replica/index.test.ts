@@ -1,3 +1,4 @@
+import { sampleSize } from "@ovnha/testkit/sample-size";
 import fc from "fast-check";
 import { describe, expect, test, vi } from "vitest";
 import { ValueError } from "../../src/error/index.ts";
@@ -105,13 +106,16 @@ const anySteps = fc.array(step, { minLength: 1, maxLength: 6 });
 
 describe("an index", () => {
   test("of every shape holds what a scan finds, whenever it was made, after every step", () => {
-    fc.assert(fc.property(anySteps, fc.nat({ max: 3 }), fc.boolean(), checkAll), { numRuns: CASES });
+    fc.assert(fc.property(anySteps, fc.nat({ max: 3 }), fc.boolean(), checkAll), { numRuns: sampleSize(CASES) });
   });
 
   test("planted bug: an old key that is not removed is caught", () => {
     const bug = vi.spyOn(IndexContent.prototype, "delete").mockImplementation(() => {});
     expect(() =>
-      fc.assert(fc.property(anySteps, fc.constant(0), fc.constant(false), checkAll), { numRuns: CASES }),
+      fc.assert(fc.property(anySteps, fc.constant(0), fc.constant(false), checkAll), {
+        numRuns: CASES,
+        endOnFailure: true,
+      }),
     ).toThrow();
     bug.mockRestore();
   });
@@ -119,7 +123,10 @@ describe("an index", () => {
   test("planted bug: a key that changes without a move is caught", () => {
     const bug = vi.spyOn(IndexContent.prototype, "replace").mockImplementation(() => {});
     expect(() =>
-      fc.assert(fc.property(anySteps, fc.constant(0), fc.constant(false), checkAll), { numRuns: CASES }),
+      fc.assert(fc.property(anySteps, fc.constant(0), fc.constant(false), checkAll), {
+        numRuns: CASES,
+        endOnFailure: true,
+      }),
     ).toThrow();
     bug.mockRestore();
   });
@@ -254,7 +261,7 @@ describe("an ordered index", () => {
         const expected = rangeByDefinition(replica.table("Port").rows(), (row) => [row.tag], wrapped);
         expect((index.range(range as never) as Row[]).map((row) => [String(row.tag)])).toEqual(expected);
       }),
-      { numRuns: CASES },
+      { numRuns: sampleSize(CASES) },
     );
   });
 
@@ -268,7 +275,7 @@ describe("an ordered index", () => {
         const found = index.range(range as never) as Row[];
         expect(found.map((row) => [String(row.network), String(row.tag)])).toEqual(expected);
       }),
-      { numRuns: CASES },
+      { numRuns: sampleSize(CASES) },
     );
   });
 
@@ -305,7 +312,7 @@ describe("an ordered index", () => {
           );
         },
       ),
-      { numRuns: 20 },
+      { numRuns: sampleSize(20) },
     );
   });
 

@@ -1,3 +1,4 @@
+import { sampleSize } from "@ovnha/testkit/sample-size";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { ClosedError, OvsdbError, ValueError } from "../../src/error/index.ts";
@@ -89,7 +90,7 @@ describe("an update that contradicts the replica", () => {
           );
         },
       ),
-      { numRuns: CASES },
+      { numRuns: sampleSize(CASES) },
     );
   });
 
@@ -159,7 +160,7 @@ describe("a feed", () => {
           expect(new Set(batch.tables.Port?.deleted.map((row) => row._uuid))).toEqual(new Set(gone));
         },
       ),
-      { numRuns: CASES },
+      { numRuns: sampleSize(CASES) },
     );
   });
 

@@ -1,3 +1,4 @@
+import { sampleSize } from "@ovnha/testkit/sample-size";
 import fc from "fast-check";
 import { describe, expect, test, vi } from "vitest";
 import { LimitError } from "../../src/error/index.ts";
@@ -137,8 +138,9 @@ async function foldsBatches(story: Story, overflow: "coalesce" | "error"): Promi
   known.expectEqual(replica.table("Port").rows());
 }
 
-const holds = (check: (story: Story) => Promise<void>): Promise<void> =>
-  fc.assert(fc.asyncProperty(story, check), { numRuns: CASES });
+const holds = (check: (story: Story) => Promise<void>, how: fc.Parameters<[Story]> = {}): Promise<void> =>
+  fc.assert(fc.asyncProperty(story, check), { numRuns: sampleSize(CASES), ...how });
+const UNTIL_CAUGHT = { numRuns: CASES, endOnFailure: true };
 
 describe("folding a stream onto nothing gives exactly the replica, at any speed of reading", () => {
   test("changes, coalesced", () => holds((story) => foldsChanges(story)));
@@ -175,7 +177,7 @@ describe("planted bugs are caught", () => {
         note.call(this, earlier.before, earlier.kind === "delete" ? undefined : earlier.row, false);
       note.call(this, before, after, initial);
     });
-    await expect(holds((story) => foldsChanges(story))).rejects.toThrow();
+    await expect(holds((story) => foldsChanges(story), UNTIL_CAUGHT)).rejects.toThrow();
     bug.mockRestore();
   });
 
@@ -189,13 +191,13 @@ describe("planted bugs are caught", () => {
     ) {
       if (after !== undefined || this.size === 0) note.call(this, before, after, initial);
     });
-    await expect(holds((story) => foldsChanges(story))).rejects.toThrow();
+    await expect(holds((story) => foldsChanges(story), UNTIL_CAUGHT)).rejects.toThrow();
     bug.mockRestore();
   });
 
   test("rows that a reload no longer has are not told", async () => {
     const bug = vi.spyOn(SnapshotFeed.prototype, "settle").mockReturnValue(true);
-    await expect(holds((story) => foldsBatches(story, "coalesce"))).rejects.toThrow();
+    await expect(holds((story) => foldsBatches(story, "coalesce"), UNTIL_CAUGHT)).rejects.toThrow();
     bug.mockRestore();
   });
 });

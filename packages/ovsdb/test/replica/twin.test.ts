@@ -1,3 +1,4 @@
+import { sampleSize } from "@ovnha/testkit/sample-size";
 import fc from "fast-check";
 import { describe, expect, test, vi } from "vitest";
 import type { Json } from "../../src/wire/json.ts";
@@ -25,7 +26,7 @@ describe("the replica and its twin", () => {
           expect(diffAgainst(replica, selected(now))).toEqual([]);
         }
       }),
-      { numRuns: CASES },
+      { numRuns: sampleSize(CASES) },
     );
   });
 
@@ -41,7 +42,7 @@ describe("the replica and its twin", () => {
       for (const one of taken) now = take(replica, now, one);
       expect(contentOf(replica)).toEqual(now);
     };
-    expect(() => fc.assert(fc.property(steps, follows), { numRuns: CASES })).toThrow();
+    expect(() => fc.assert(fc.property(steps, follows), { numRuns: CASES, endOnFailure: true })).toThrow();
     bug.mockRestore();
   });
 
@@ -62,7 +63,7 @@ describe("the replica and its twin", () => {
           }
         },
       ),
-      { numRuns: CASES },
+      { numRuns: sampleSize(CASES) },
     );
   });
 
@@ -84,7 +85,7 @@ describe("the replica and its twin", () => {
         const found = diffAgainst(replica, selected(server)).map(({ kind, table, uuid }) => `${kind} ${table} ${uuid}`);
         expect(new Set(found)).toEqual(expected);
       }),
-      { numRuns: CASES },
+      { numRuns: sampleSize(CASES) },
     );
   });
 });

@@ -1,4 +1,5 @@
 /** Which server is taken, kept, left and refused, told on a fake clock. */
+import { sampleSize } from "@ovnha/testkit/sample-size";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { deadlineMs } from "../../src/session/index.ts";
@@ -217,7 +218,7 @@ describe("whatever happens, in any order", () => {
         );
         expect(ends.sort((a, b) => a - b)).toEqual(Array.from({ length: tokens }, (_none, index) => index + 1));
       }),
-      { numRuns: 400 },
+      { numRuns: sampleSize(400) },
     );
   });
 

@@ -1,4 +1,5 @@
 /** Random column types, and values that fit them or nearly do. */
+import { anyText } from "@ovnha/testkit/any-text";
 import fc from "fast-check";
 import type { Json } from "../../src/wire/json.ts";
 import {
@@ -20,10 +21,7 @@ const real: fc.Arbitrary<number> = fc
   .oneof(fc.integer({ min: -5, max: 5 }), fc.double({ noNaN: true, min: -1e300, max: 1e300 }))
   .map((value) => (Math.abs(value) < 1e-300 ? 0 : Number(value.toPrecision(15)) + 0));
 const string: fc.Arbitrary<string> = fc
-  .oneof(
-    fc.constantFrom("", "a", "b", "true", "set", "map", "uuid", "ü", "😀"),
-    fc.string({ unit: "binary", maxLength: 8 }),
-  )
+  .oneof(fc.constantFrom("", "a", "b", "true", "set", "map", "uuid", "ü", "😀"), anyText(8))
   .map((text) => text.replaceAll("\u0000", "0"));
 
 export function atom(type: AtomType): fc.Arbitrary<AtomValue> {

@@ -1,4 +1,5 @@
 /** What an edit reads, sends and verifies, without a server. */
+import { sampleSize } from "@ovnha/testkit/sample-size";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { OperationEncoder } from "../../src/operation/encoder.ts";
@@ -34,7 +35,7 @@ test("reads include the writes that the edit has made before", () => {
       const table = filledReplica(before).table("Port") as unknown as ReadableTable;
       runProgram(new EditBuilder(encoder), table, program, twinOf(table));
     }),
-    { numRuns: 300 },
+    { numRuns: sampleSize(300) },
   );
 });
 

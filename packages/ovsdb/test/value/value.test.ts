@@ -1,3 +1,4 @@
+import { sampleSize } from "@ovnha/testkit/sample-size";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { parseColumnType } from "../../src/schema/column-type.ts";
@@ -237,7 +238,7 @@ test("every value survives the wire", () => {
       expect(codec.decode(codec.encode(value))).toEqual(value);
       expect(codec.decode(wire(type, value))).toEqual(value);
     }),
-    { numRuns: 2000 },
+    { numRuns: sampleSize(2000) },
   );
 });
 
@@ -269,7 +270,7 @@ describe("applyDiff", () => {
         expect(codec.equal(result, b)).toBe(true);
         expect(wire(type, a)).toEqual(before);
       }),
-      { numRuns: 3000 },
+      { numRuns: sampleSize(3000) },
     );
   });
 
@@ -352,8 +353,8 @@ describe("against ovsdb-server", () => {
       const name = `T${index}`;
       const codec = columnCodec(name, column(type), "auto");
       const values = [
-        ...fc.sample(fittingValue(type), { numRuns: 8, seed: index }),
-        ...fc.sample(nearValue(type), { numRuns: 8, seed: index }),
+        ...fc.sample(fittingValue(type), { numRuns: sampleSize(8, 3), seed: index }),
+        ...fc.sample(nearValue(type), { numRuns: sampleSize(8, 3), seed: index }),
       ];
       for (const value of values) {
         const [insert, select] = (await server.call("transact", [

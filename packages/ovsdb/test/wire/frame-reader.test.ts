@@ -1,3 +1,6 @@
+import { deepStrictEqual } from "node:assert";
+import { anyText } from "@ovnha/testkit/any-text";
+import { sampleSize } from "@ovnha/testkit/sample-size";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { FrameReader } from "../../src/wire/frame-reader.ts";
@@ -31,7 +34,7 @@ describe("messages as ovsdb-server sends them", () => {
   ];
   test.each(runs)("%s: every cut in two gives the same messages", (_name, limits) => {
     for (let cut = 0; cut <= stream.length; cut++) {
-      expect(readAll([stream.subarray(0, cut), stream.subarray(cut)], limits)).toEqual(expected);
+      deepStrictEqual(readAll([stream.subarray(0, cut), stream.subarray(cut)], limits), expected);
     }
   });
 
@@ -202,7 +205,7 @@ describe("rows", () => {
 describe("against JSON.parse", () => {
   /** The exact parser refuses NUL characters, as ovsdb-server does. */
   const string = (maxLength: number): fc.Arbitrary<string> =>
-    fc.string({ unit: "binary", maxLength }).map((text) => text.replaceAll("\0", "0"));
+    anyText(maxLength).map((text) => text.replaceAll("\0", "0"));
   const member = fc.oneof(
     { weight: 3, arbitrary: fc.constantFrom("result", "params", "rows", "id", "method", "u", "__proto__", "1") },
     string(4),
@@ -256,7 +259,7 @@ describe("against JSON.parse", () => {
         const read = readAll(cut(bytesOf(texts.join("")), lengths), { splitBytes });
         expect(read.map(plain)).toEqual(texts.map((source) => plain(JSON.parse(source) as Json)));
       }),
-      { numRuns: 500 },
+      { numRuns: sampleSize(500) },
     );
   });
 
@@ -270,7 +273,7 @@ describe("against JSON.parse", () => {
         });
         expect(offered).toEqual(offersOf(JSON.parse(source) as JsonObject).map(plain));
       }),
-      { numRuns: 500 },
+      { numRuns: sampleSize(500) },
     );
   });
 });

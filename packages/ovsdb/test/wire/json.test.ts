@@ -1,3 +1,4 @@
+import { sampleSize } from "@ovnha/testkit/sample-size";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { OvsdbSyntaxError } from "../../src/error/index.ts";
@@ -129,7 +130,7 @@ describe("parseJsonExact", () => {
           refused++;
         }
       }),
-      { numRuns: 2_000 },
+      { numRuns: sampleSize(2_000) },
     );
     expect(refused).toBeGreaterThan(0);
     expect(Object.keys(Object.prototype)).toEqual([]);
@@ -144,7 +145,7 @@ describe("parseJsonExact", () => {
         const doubles = JSON.parse(stringifyJson(exact)) as unknown;
         expect(doubles).toEqual(positive(JSON.parse(text)));
       }),
-      { numRuns: 500 },
+      { numRuns: sampleSize(500) },
     );
   });
 

@@ -2,6 +2,7 @@ import { chmodSync, createReadStream, existsSync, mkdtempSync, readFileSync, rmS
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { waitFor } from "@ovnha/testkit";
+import { bundle } from "@ovnha/testkit/bundle";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { execute } from "../../src/edge/execute.ts";
 import { kubectlRunner, localRunner, sshRunner } from "../../src/edge/runners.ts";
@@ -178,11 +179,11 @@ describe("the local runner", () => {
     }, 60_000);
 
     /** What becomes of a process that runs this script, in which `here` is the runner. */
-    const runHere = (script: string): Promise<RunResult> => {
-      const source = new URL("../../src/index.ts", import.meta.url).href;
+    const runHere = async (script: string): Promise<RunResult> => {
+      const source = await bundle(new URL("../../src/index.ts", import.meta.url));
       const head = `import { existsSync, writeFileSync } from "node:fs"; import { localRunner } from ${JSON.stringify(source)};
         const here = localRunner();\n`;
-      const args = ["--import", import.meta.resolve("tsx"), "--input-type=module", "-e", head + script];
+      const args = ["--input-type=module", "-e", head + script];
       return here.run(process.execPath, args, { timeoutMs: 60_000 });
     };
     const BESIDE = 'here.run("sleep", ["600"]).catch(() => {});';

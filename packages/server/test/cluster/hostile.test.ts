@@ -12,6 +12,7 @@ import {
   profileOf,
 } from "@ovnha/raft";
 import { dialRemote, rawCall, removeFolder, temporaryFolder } from "@ovnha/testkit";
+import { sampleSize } from "@ovnha/testkit/sample-size";
 import fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
 import { memoryDisk } from "../../src/cluster/edge/disk.ts";
@@ -134,7 +135,7 @@ test("no Raft message ends a member, or makes it write a message or a file that 
   });
   const refusal = { term: 1, log_end: 1, prev_log_index: 1, prev_log_term: 1, n_entries: 0, result: "inconsistency" };
   const refusals = [0, 1].map((): [string, string, typeof refusal] => ["append_reply", PEER, refusal]);
-  await fc.assert(property, { numRuns: 50, examples: [["3.1.0", true, refusals]] });
+  await fc.assert(property, { numRuns: sampleSize(50), examples: [["3.1.0", true, refusals]] });
 });
 
 test("an entry that does not fit the database is reported, and the rows before it stay", async () => {

@@ -2,6 +2,7 @@
  * The log is the witness of linearizability: each acknowledged write is an entry, and a write that begins after another has
  * ended has the greater index. A search over all orders (Wing and Gong) must agree, on histories of runs and of chance.
  */
+import { sampleSize } from "@ovnha/testkit/sample-size";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { findScenario, type Run, type Scenario, simulate } from "../../src/index.ts";
@@ -70,7 +71,7 @@ test("on small histories of chance", () => {
         verdicts.add(byTheLog(ops));
       },
     ),
-    { numRuns: 2000 },
+    { numRuns: sampleSize(2000) },
   );
   expect(verdicts).toEqual(new Set([true, false]));
 });

@@ -1,4 +1,5 @@
 /** The queue against a sorted list, and ids against the strings that they are. */
+import { sampleSize } from "@ovnha/testkit/sample-size";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { EventQueue } from "../../src/kernel/queue.ts";
@@ -28,6 +29,7 @@ test("events come in order of time, and of insertion where times are equal, howe
         expect(queue.size).toBe(twin.length);
       });
     }),
+    { numRuns: sampleSize(100) },
   );
 });
 
@@ -47,5 +49,6 @@ test("an entry id is the same whether it is kept for the next run or made anew",
     fc.property(fc.string(), (text) => {
       expect(interned(text)).toBe(text);
     }),
+    { numRuns: sampleSize(100) },
   );
 });

@@ -210,12 +210,12 @@ name: f
 cluster: { members: 5, timer: 1s }
 models: { latency: { dist: constant, ms: 1 }, fsync: { dist: constant, ms: 2 } }
 clients: [{ kind: writer, rate: 1/m }]
-schedule: [{ at: 10s, stop: m1, how: kill }]
-run: { for: 30s }
+schedule: [{ at: 4s, stop: m1, how: kill }]
+run: { for: 10s }
 `);
   const times = Array.from({ length: 400 }, (_, i) => {
     // The death comes at any moment between two heartbeats.
-    const ms = 10_000 + ((i * 37) % 1000);
+    const ms = 4_000 + ((i * 37) % 1000);
     const steps = scenario.steps.map((step) => ({ ...step, at: { ms } }));
     const { trace } = simulate({ ...scenario, steps } as typeof scenario, { seed: i + 1 });
     const lead = trace.find((event) => event.type === "role" && event.role === "leader" && event.atUs > ms * 1000);

@@ -179,7 +179,7 @@ describe("an observation", () => {
     const live = liveCluster(observation(true));
     expect(live).toMatchObject({ database: "OVN_Northbound", members: 3, ghosts: 0, inactive: [] });
     expect(live.withoutStatus).toEqual([{ id: "dddd", isAlive: true, why: "it answers clients" }]);
-    const advice = await planWait({ ...live, seeds: 3, downMs: 1000, how: "exit" });
+    const advice = await planWait({ ...live, seeds: 3, downMs: 1000, how: "exit", findsWait: false });
     expect(advice.meetsTarget).toBe(true);
     expect(advice.steps.map(({ member }) => member)).toEqual(["m2", "m3", "m1"]);
     expect(advice.steps[0]?.commands[0]).toContain("on m2 (bbbb at tcp:10.0.0.2:6643): ovs-appctl -t /var/run/ovn/");

@@ -1,4 +1,5 @@
 /** The planner refuses what is fatal and proposes what is not; the adviser's rate is what chance and the simulator say. */
+import { sampleSize } from "@ovnha/testkit/sample-size";
 import { describe, expect, test } from "vitest";
 import { advise, parseScenario, planWait, ScenarioError, simulate, whatIf } from "../../src/index.ts";
 import { runSeed } from "../../src/search/sweep.ts";
@@ -12,12 +13,12 @@ const MASTERS = {
   how: "kill",
   downMs: 500,
   profile: "3.7.1",
-  seeds: 6,
+  seeds: sampleSize(6, 3),
 } as const;
 
 describe("planWait", () => {
   test("refuses s5, disks wiped in turn, and proposes s6, the kick after each", async () => {
-    const found = await planWait({ ...MASTERS, wipe: true, wait: "joined" });
+    const found = await planWait({ ...MASTERS, wipe: true, wait: "joined", findsWait: false });
     expect(found.asked).toMatchObject({ word: "fatal", fatalShare: 1 });
     expect(found.fatalStep).toBe(3);
     expect(found.why).toContain("its old id stays configured");
@@ -36,7 +37,7 @@ describe("planWait", () => {
     expect(found.instead?.wait).toBe("healthy");
     // What is proposed holds for seeds that were not tried.
     const scenario = whatIf({ ...MASTERS, downMs: 6000, wipe: false, kick: false, wait: found.smallestWaitMs! });
-    for (let seed = 7; seed < 25; seed++)
+    for (let seed = 7; seed < sampleSize(25, 12); seed++)
       expect(runSeed(scenario, seed).longestOutageMs).toBeLessThanOrEqual(found.targetMs);
   });
 
@@ -82,11 +83,12 @@ describe("advise", () => {
   test.each([700, 1000, 1300])("and what the simulator says: a leader frozen for %d ms", (stallMs) => {
     const n = 150;
     let elected = 0;
+    const scenario = parseScenario(
+      `version: 1\nname: f\ncluster: { members: 3, timer: 1s }\nclients: [{ kind: writer, rate: 1/m }]\nschedule: [{ at: 4s, pause: m1, for: ${stallMs}ms }]\nrun: { for: 9s }\n`,
+    );
     for (let seed = 1; seed <= n; seed++) {
-      const scenario = parseScenario(
-        `version: 1\nname: f\ncluster: { members: 3, timer: 1s }\nclients: [{ kind: writer, rate: 1/m }]\nschedule: [{ at: ${10_000 + ((seed * 37) % 1000)}ms, pause: m1, for: ${stallMs}ms }]\nrun: { for: 15s }\n`,
-      );
-      if (simulate(scenario, { seed, trace: "none" }).leaderChanges > 0) elected++;
+      const steps = scenario.steps.map((step) => ({ ...step, at: { ms: 4_000 + ((seed * 37) % 1000) } }));
+      if (simulate({ ...scenario, steps }, { seed, trace: "none" }).leaderChanges > 0) elected++;
     }
     const p = falseElection(1000, 3, 0.5, stallMs);
     expect(Math.abs(elected / n - p)).toBeLessThan(3 * Math.sqrt((p * (1 - p) + 0.01) / n) + 0.03);
