@@ -5,9 +5,11 @@ import { type ServiceCommands, startServiceCommands } from "@ovnha/testkit/servi
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { otherOperation } from "../support/other-operation.ts";
 import { writeSite } from "../support/site-file.ts";
-import { type Ran, runWith } from "../support/terminal.ts";
+import { type FakeOptions, type Ran, runWith } from "../support/terminal.ts";
 
 const [NB, SB] = ["OVN_Northbound", "OVN_Southbound"];
+/** For a plan that is rehearsed at length when it is carried out. */
+const BRIEF = { variationsMax: 1 };
 
 describe.sequential("commands that change a cluster", () => {
   let both: OvnClusters;
@@ -28,8 +30,8 @@ describe.sequential("commands that change a cluster", () => {
   const examine = (key: "nb" | "sb"): void => {
     file = writeSite(both, { hands, files: [key] });
   };
-  const run = (args: readonly string[], answer?: (question: string) => boolean): Promise<Ran> =>
-    runWith(answer === undefined ? {} : { answer }, ...args, "--site", file);
+  const run = (args: readonly string[], options: FakeOptions = {}): Promise<Ran> =>
+    runWith(options, ...args, "--site", file);
 
   it("restart: every member once, leaders last, and no acknowledged write is lost", async () => {
     examine("sb");
@@ -74,15 +76,15 @@ describe.sequential("commands that change a cluster", () => {
     hands.calls.length = 0;
     const asked: string[] = [];
     const restart = ["restart", "--settle", "1s"];
-    const declined = await run(restart, (question) => asked.push(question) === 0);
+    const declined = await run(restart, { ...BRIEF, answer: (question) => asked.push(question) === 0 });
     expect(declined).toMatchObject({ code: 1, err: expect.stringContaining("Nothing was changed.") });
     expect(declined.out).toContain("node0");
     expect(asked).toEqual(["Carry out this plan?"]);
     using _other = otherOperation(both.nb.file(0));
     const [silent, dry, locked] = await Promise.all([
-      run(restart),
-      run([...restart, "--dry-run", "--yes"]),
-      run([...restart, "--yes"]),
+      run(restart, BRIEF),
+      run([...restart, "--dry-run", "--yes"], BRIEF),
+      run([...restart, "--yes"], BRIEF),
     ]);
     expect(silent).toMatchObject({ code: 1, err: expect.stringContaining("add --yes") });
     expect(dry).toMatchObject({ code: 0, err: "" });
@@ -95,7 +97,8 @@ describe.sequential("commands that change a cluster", () => {
     const [dead = 0, other = 0] = await both.nb.followers();
     const sid = await both.nb.sid(dead);
     await both.nb.member(dead).kill("SIGKILL");
-    const quiet = async (): Promise<boolean> => (await run(["kick", "nb", `node${dead}`, "--dry-run"])).code === 0;
+    const quiet = async (): Promise<boolean> =>
+      (await run(["kick", "nb", `node${dead}`, "--dry-run"], BRIEF)).code === 0;
     await waitFor(quiet, { what: "all members to miss it", deadlineMs: 30_000 });
     const kick = await run(["kick", "nb", `node${dead}`, "--yes"]);
     expect({ code: kick.code, err: kick.err, out: kick.out }).toMatchObject({ code: 0 });

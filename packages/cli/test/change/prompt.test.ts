@@ -3,11 +3,11 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type OvsdbCluster, SCHEMAS, startCluster, waitFor } from "@ovnha/testkit";
-import { ovnhaProgram } from "@ovnha/testkit/lab";
+import { bundle } from "@ovnha/testkit/bundle";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { withoutFiles } from "../support/site-file.ts";
 
-const PROGRAM = await ovnhaProgram();
+const PROGRAM = await bundle(new URL("brief-ovnha.ts", import.meta.url));
 const CTRL_C = "\u0003";
 
 class Session {

@@ -20,6 +20,8 @@ export type FakeOptions = {
   readonly environment?: Record<string, string>;
   /** Answers the questions. Without it, there is no terminal to ask on. */
   readonly answer?: (question: string) => boolean | Promise<boolean>;
+  /** Of a rehearsal. Default: 20. */
+  readonly variationsMax?: number;
   /** Called whenever a command shows progress. */
   readonly onProgress?: (abort: () => void) => void;
 };
@@ -48,7 +50,7 @@ export function fakeTerminal(options: FakeOptions = {}): FakeTerminal {
     environment: { ...NO_SITE, XDG_STATE_HOME: process.env["XDG_STATE_HOME"], ...options.environment },
     ask: answer === undefined ? undefined : async (question) => answer(question),
     progress: { show: () => options.onProgress?.(() => controller.abort()), clear: () => {} },
-    variationsMax: 20,
+    variationsMax: options.variationsMax ?? 20,
     openScreen: async (given = {}): Promise<Screen> => {
       keys = given;
       return {
