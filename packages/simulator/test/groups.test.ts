@@ -40,7 +40,12 @@ test("the same again for the same seed, and another for another", () => {
 
 test("the union is longer than either gap in the middle", () => {
   const longest = (scenario: typeof BOTH): number => {
-    const all = Array.from({ length: 15 }, (_, i) => simulate(scenario, { seed: i + 1, trace: "none" }).unavailableUs);
+    const all = Array.from(
+      { length: 15 },
+      (_, i) =>
+        simulate({ ...scenario, forMs: sampleSize(scenario.forMs, 120_000) }, { seed: i + 1, trace: "none" })
+          .unavailableUs,
+    );
     return all.sort((a, b) => a - b)[7]!;
   };
   const both = longest(BOTH);

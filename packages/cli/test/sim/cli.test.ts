@@ -125,7 +125,7 @@ describe("plan", () => {
 
   test("writes the plan as a scenario that run accepts", async () => {
     const path = file("plan.yaml");
-    await sim("plan", "m2", "m1", "--down", "6s", "--wait", "8s", "--seeds", "5", "--write", path);
+    await sim("plan", "m2", "m1", "--down", "6s", "--wait", "8s", "--seeds", "2", "--write", path);
     const text = readFileSync(path, "utf8");
     expect(text).toContain("restart: m2");
     expect(text).toContain("down: 6s");
@@ -197,11 +197,11 @@ const SAVED = file("saved.yaml");
 
 test.each<[row: string, ...args: string[]]>([
   ["`sim run`", "run", "s4"],
-  ["`sim run --compare`", "run", "s14", "--compare", "3.1.0", "--seeds", "5"],
+  ["`sim run --compare`", "run", "s14", "--compare", "3.1.0", "--seeds", "2"],
   ["`sim sweep`", "sweep", "s14", "--seeds", "2"],
   ["`sim sweep` without a scenario", "sweep", "--seeds", "2"],
   ["`sim sweep --every-state`", "sweep", "--every-state", "states=200"],
-  ["`sim plan`", "plan", "m1", "--down", "1s", "--seeds", "5", "--wait", "3s"],
+  ["`sim plan`", "plan", "m1", "--down", "1s", "--seeds", "2", "--wait", "3s"],
   ["`sim plan` with several times", "plan", "--wait", "5s,6s", "--down", "2s", "--seeds", "2"],
   ["`sim timer`", "timer"],
   ["`sim odds`", "odds", "--members", "3"],

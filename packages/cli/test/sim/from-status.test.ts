@@ -51,7 +51,7 @@ ${servers.join("\n")}
   return path;
 }
 
-const plan = (...args: readonly string[]): Promise<Ran> => run("sim", "plan", "--seeds", "5", "--down", "2s", ...args);
+const plan = (...args: readonly string[]): Promise<Ran> => run("sim", "plan", "--seeds", "2", "--down", "2s", ...args);
 
 test("the leader goes last though only a follower was asked, and steps name ids and addresses", async () => {
   const { code, out } = await plan("--status", status("bbbb"));

@@ -20,8 +20,11 @@ const bad = (): number => {
   throw new Error("no seed loses a write");
 };
 
+let shrunk: ReturnType<typeof shrink> | undefined;
+const smallest = (): ReturnType<typeof shrink> => (shrunk ??= shrink(NOISY, bad()));
+
 test("what is not needed goes, and the failure stays", async () => {
-  const small = (await shrink(NOISY, bad()))!;
+  const small = (await smallest())!;
   expect(small.failures).toContain("lost-writes");
   expect(small.scenario.steps.length).toBeLessThanOrEqual(8);
   expect(small.scenario.steps.some(({ action }) => action.do === "burst")).toBe(false);
@@ -52,7 +55,7 @@ test("a loss that is expected is no failure, and what leads to it is found when 
 });
 
 test("after a change of the code the file still finds it: by its own seed, by another, or it says that it is gone", async () => {
-  const small = (await shrink(NOISY, bad()))!;
+  const small = (await smallest())!;
   const found = small.scenario.found!;
   const moved = { ...small.scenario, found: { ...found, traceHash: "0000000000000000" } };
   expect((await replayFinding(moved)).outcome).toBe("moved");
