@@ -54,11 +54,6 @@ export function realOvs(): "present" | "skip" {
   return "skip";
 }
 
-/** Skips tests that pass on embedded servers too, but for which a run without Open vSwitch has no time. */
-export function isTooSlow(): boolean {
-  return realOvs() === "skip";
-}
-
 let netns: boolean | undefined;
 
 /** Whether this process may create network namespaces, and bridges and links between them. */

@@ -2,7 +2,7 @@
  * `@ovnha/testkit`: servers and clusters for tests. This entry has what most tests need.
  * Everything else has an entry of its own, such as `@ovnha/testkit/netns`.
  */
-export { canNetns, isTooSlow, ovsHas, ovsVersion, realOvs, SCHEMAS } from "./environment.ts";
+export { canNetns, ovsHas, ovsVersion, realOvs, SCHEMAS } from "./environment.ts";
 export { atExit, freePort, removeFolder, runCommand, startProcess, temporaryFolder } from "./processes.ts";
 export { Hopeless, waitFor, type WaitOptions } from "./wait-for.ts";
 export { dialRemote, dumpRows, rawCall, type RawJson, serverRow, type ServerDatabaseRow } from "./raw-client.ts";

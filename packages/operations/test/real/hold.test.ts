@@ -1,13 +1,12 @@
 /** When a hold of the gate ends, on real servers. */
 import { observe } from "@ovnha/cluster";
-import { isTooSlow } from "@ovnha/testkit";
 import { startLab } from "@ovnha/testkit/lab";
 import { expect, test } from "vitest";
 import { holdOf } from "../../src/lock/edge/hold.ts";
 import { protect } from "../../src/lock/edge/protect.ts";
 import { operationsUnderWay } from "../../src/lock/edge/under-way.ts";
 
-test.skipIf(isTooSlow())("a hold outlasts an upgrade that restarts the servers before the reboot", async () => {
+test("a hold outlasts an upgrade that restarts the servers before the reboot", async () => {
   await using lab = await startLab({ databases: ["nb"] });
   const { site } = lab;
   const lock = await protect(site, { kind: "gate" }, { isRescue: false, voters: {}, onNote: () => {} });

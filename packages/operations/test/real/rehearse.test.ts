@@ -1,13 +1,12 @@
 /** Real statuses and files are loaded into a rehearsal, and real servers do what it has predicted. */
 import { observe } from "@ovnha/cluster";
-import { isTooSlow } from "@ovnha/testkit";
 import { fault, startLab, writesOn } from "@ovnha/testkit/lab";
 import { expect, it } from "vitest";
 import { makePlan } from "../../src/plan/plan.ts";
 import { step } from "../../src/plan/step.ts";
 import { NB, outcomeOf } from "../rehearse/states.ts";
 
-it.skipIf(isTooSlow())("predicts that two old files elect each other and lose writes", async () => {
+it("predicts that two old files elect each other and lose writes", async () => {
   await using lab = await startLab({ databases: ["nb"] });
   const outcome = async (type: "start" | "restart", ...members: string[]): Promise<string> => {
     const seen = await observe(lab.site, { databases: [NB], extras: ["disk", "version"] });

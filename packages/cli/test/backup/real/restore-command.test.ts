@@ -3,7 +3,7 @@ import { randomUUID } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { takeBackup } from "@ovnha/backup";
-import { dumpRows, isTooSlow, ovsdbTransact, removeFolder, serverRow, temporaryFolder } from "@ovnha/testkit";
+import { dumpRows, ovsdbTransact, removeFolder, serverRow, temporaryFolder } from "@ovnha/testkit";
 import { readSite } from "@ovnha/cluster";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { recordClusterId } from "../../../src/cluster/memory.ts";
@@ -11,7 +11,7 @@ import { parsed, run } from "../../support/terminal.ts";
 import { writeLabSite } from "./commands.ts";
 import { createSource, DATABASE, type ServiceCluster, startServiceCluster } from "@ovnha/testkit/service-cluster";
 
-describe.skipIf(isTooSlow())("ovnha restore", { timeout: 120_000 }, () => {
+describe("ovnha restore", { timeout: 120_000 }, () => {
   const folder = temporaryFolder();
   const source = join(folder, "source.db");
   /** One cluster for all tests: it is lost, restored, loses a member, and at last does not start. */

@@ -3,7 +3,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { connect } from "node:net";
 import { accessesOf, assess, type DatabaseVerdict, observe, type Verdict } from "@ovnha/cluster";
 import { localRunner } from "@ovnha/runner";
-import { isTooSlow, rawCall, realOvs, waitFor } from "@ovnha/testkit";
+import { rawCall, realOvs, waitFor } from "@ovnha/testkit";
 import { clientPath, usePath } from "@ovnha/testkit/client-path";
 import { canMake, fault, type Lab, type LabServer, startLab } from "@ovnha/testkit/lab";
 import { describe, expect, it } from "vitest";
@@ -28,7 +28,7 @@ async function follower(lab: Lab): Promise<LabServer> {
   return lab.servers("nb").find((server) => server !== leader)!;
 }
 
-describe.skipIf(isTooSlow())("findings about real servers", () => {
+describe("findings about real servers", () => {
   it("one client address leaves the health unknown, and one control socket finds all members", async () => {
     await using lab = await startLab({ databases: ["nb"] });
     for (const { remote } of lab.servers("nb")) expect((await status("--nb", remote)).health).toBe("unknown");

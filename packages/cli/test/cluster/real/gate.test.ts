@@ -3,7 +3,6 @@ import { readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from "no
 import { dirname, join } from "node:path";
 import { execute, type Plan, planRestart } from "@ovnha/operations";
 import { observe } from "@ovnha/cluster";
-import { isTooSlow } from "@ovnha/testkit";
 import { clientPath, usePath } from "@ovnha/testkit/client-path";
 import { type Lab, startLab } from "@ovnha/testkit/lab";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
@@ -54,7 +53,7 @@ function reset(lab: Lab): void {
   for (const file of claims(lab)) rmSync(file);
 }
 
-describe.skipIf(isTooSlow()).sequential("the gate", { timeout: 180_000 }, () => {
+describe.sequential("the gate", { timeout: 180_000 }, () => {
   describe("of two databases", () => {
     let lab: Lab;
     beforeAll(async () => {

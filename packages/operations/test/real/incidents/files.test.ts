@@ -1,11 +1,10 @@
 import { copyFileSync, renameSync } from "node:fs";
-import { isTooSlow } from "@ovnha/testkit";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { kickedBy, takenBy } from "../../recovery/sample.ts";
 import { damage } from "./damage.ts";
 import { type Lab, NB, SB, startLab } from "./lab.ts";
 
-describe.skipIf(isTooSlow()).sequential("incidents of files, seen before the server is started again", () => {
+describe.sequential("incidents of files, seen before the server is started again", () => {
   let lab: Lab;
 
   beforeAll(async () => {

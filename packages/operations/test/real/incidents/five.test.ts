@@ -1,10 +1,10 @@
-import { isTooSlow, waitFor } from "@ovnha/testkit";
+import { waitFor } from "@ovnha/testkit";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import type { RecoveryPlan } from "../../../src/index.ts";
 import { actsOf, kickedBy } from "../../recovery/sample.ts";
 import { type Lab, SB, startLab } from "./lab.ts";
 
-describe.skipIf(isTooSlow()).sequential("incidents of a cluster of five, seen and healed", () => {
+describe.sequential("incidents of a cluster of five, seen and healed", () => {
   let lab: Lab;
 
   beforeAll(async () => {

@@ -1,10 +1,10 @@
-import { isTooSlow, ovsdbTransact } from "@ovnha/testkit";
+import { ovsdbTransact } from "@ovnha/testkit";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { joinsOf, kickedBy } from "../../recovery/sample.ts";
 import { type Lab, NB, SB, startLab } from "./lab.ts";
 import { startSlowLink } from "./slow-link.ts";
 
-describe.skipIf(isTooSlow()).sequential("incidents of joining, seen and healed", () => {
+describe.sequential("incidents of joining, seen and healed", () => {
   let lab: Lab;
 
   beforeAll(async () => {

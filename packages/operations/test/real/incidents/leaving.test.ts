@@ -1,10 +1,9 @@
-import { isTooSlow } from "@ovnha/testkit";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { actsOf, kickedBy, takenBy } from "../../recovery/sample.ts";
 import { gate, planElectionTimer, planKick, planLeave } from "../../support/planned.ts";
 import { type Lab, SB, startLab } from "./lab.ts";
 
-describe.skipIf(isTooSlow()).sequential("incidents of leaving and removal, seen and healed", () => {
+describe.sequential("incidents of leaving and removal, seen and healed", () => {
   let lab: Lab;
 
   beforeAll(async () => {

@@ -1,10 +1,10 @@
 import { renameSync } from "node:fs";
-import { dumpRows, isTooSlow } from "@ovnha/testkit";
+import { dumpRows } from "@ovnha/testkit";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { damage } from "./damage.ts";
 import { type Lab, SB, startLab } from "./lab.ts";
 
-describe.skipIf(isTooSlow())("a quorum that is lost for good", () => {
+describe("a quorum that is lost for good", () => {
   let lab: Lab;
 
   beforeAll(async () => {

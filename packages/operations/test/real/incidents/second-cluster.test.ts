@@ -1,10 +1,10 @@
 import { rmSync } from "node:fs";
-import { createFirstFile, isTooSlow, SCHEMAS } from "@ovnha/testkit";
+import { createFirstFile, SCHEMAS } from "@ovnha/testkit";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { joinsOf, kickedBy } from "../../recovery/sample.ts";
 import { type Lab, SB, startLab } from "./lab.ts";
 
-describe.skipIf(isTooSlow()).sequential("members of five that lose their files and come back wrong", () => {
+describe.sequential("members of five that lose their files and come back wrong", () => {
   let lab: Lab;
 
   beforeAll(async () => {

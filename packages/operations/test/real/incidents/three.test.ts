@@ -1,11 +1,11 @@
 import { renameSync } from "node:fs";
-import { createFirstFile, isTooSlow, SCHEMAS } from "@ovnha/testkit";
+import { createFirstFile, SCHEMAS } from "@ovnha/testkit";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { actsOf, kickedBy, takenBy } from "../../recovery/sample.ts";
 import { planElectionTimer } from "../../support/planned.ts";
 import { type Lab, NB, SB, startLab } from "./lab.ts";
 
-describe.skipIf(isTooSlow()).sequential("incidents of a cluster of three, seen and healed", () => {
+describe.sequential("incidents of a cluster of three, seen and healed", () => {
   let lab: Lab;
 
   beforeAll(async () => {

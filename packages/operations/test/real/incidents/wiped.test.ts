@@ -1,5 +1,4 @@
 import { existsSync, renameSync } from "node:fs";
-import { isTooSlow } from "@ovnha/testkit";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { guardsOf, kickedBy } from "../../recovery/sample.ts";
 import { renderPlan } from "../../../src/index.ts";
@@ -8,7 +7,7 @@ import { type Lab, NB, SB, startLab } from "./lab.ts";
 const DATABASES = [NB, SB] as const;
 const BOTH = { databases: ["nb", "sb"] } as const;
 
-describe.skipIf(isTooSlow()).sequential("a member whose folder is empty after a reboot, in both databases", () => {
+describe.sequential("a member whose folder is empty after a reboot, in both databases", () => {
   let lab: Lab;
 
   beforeAll(async () => {
