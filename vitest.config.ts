@@ -38,7 +38,7 @@ export default defineConfig({
     // Node.js has no such proxy around CommonJS packages, and it makes every call to them slow.
     deps: { interopDefault: false },
     // Tests of embedded clusters mostly wait for timers, and others can compute meanwhile. Real servers need the cores themselves.
-    maxWorkers: ovsVersion() === undefined ? 4 : 2,
+    maxWorkers: ovsVersion() === undefined ? 5 : 2,
     sequence: { sequencer: ServersFirst },
     reporters: ["default"],
   },

@@ -55,7 +55,7 @@ export function runCommand(command: string, args: readonly string[], timeoutMs =
  */
 const PORTS = { from: 20_000, to: 32_000 } as const;
 /** At least `maxWorkers` of vitest.config.ts. */
-const WORKERS = 4;
+const WORKERS = 5;
 const given = new Set<number>();
 
 /**
