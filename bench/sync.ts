@@ -3,7 +3,16 @@ import { runChild, timed, type Usage } from "./support/programs.ts";
 import { followerOf, startSouthbound } from "./support/southbound.ts";
 import { absent, type Row, median, verdict } from "./support/table.ts";
 
-type Ours = { wallMs: number; replyMs: number; processCpuMs: number; rssMiB: number; stallMs: number; rows: number };
+type Ours = {
+  wallMs: number;
+  replyMs: number;
+  processCpuMs: number;
+  rssMiB: number;
+  stallMs: number;
+  readMs: number;
+  readRssMiB: number;
+  rows: number;
+};
 type Bare = { wallMs: number; replyMs: number; bytes: number };
 
 /** The C IDL on the same tables with all their columns: `find` keeps a replica of what it searches. */
@@ -40,6 +49,7 @@ export async function run(): Promise<Row[]> {
   const cpuMs = median(ours.map((run) => run.processCpuMs));
   const rssMiB = median(ours.map((run) => run.rssMiB));
   const stallMs = median(ours.map((run) => run.stallMs));
+  const allMs = median(ours.map((run) => run.replyMs + run.readMs));
   const mib = (bare[0]?.bytes ?? 0) / 2 ** 20;
   const seconds = (ms: number): string => `${(ms / 1000).toFixed(2)} s`;
   const size = `${ours[0]?.rows} rows, ${mib.toFixed(0)} MiB`;
@@ -92,6 +102,15 @@ export async function run(): Promise<Row[]> {
       ratio: "",
       bar: "≤ 25 ms",
       verdict: verdict(stallMs <= 25),
+    },
+    {
+      promise: "full sync: from the first byte until `changes()` has given every row",
+      rival: "—",
+      ours: `${seconds(allMs)} (peak ${median(ours.map((run) => run.readRssMiB)).toFixed(0)} MiB)`,
+      theirs: "",
+      ratio: "",
+      bar: "≤ 2.7 s",
+      verdict: verdict(allMs <= 2_700),
     },
   ];
 }

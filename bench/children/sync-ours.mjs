@@ -29,14 +29,24 @@ clearInterval(watch);
 const { user, system } = process.cpuUsage(cpuBefore);
 delays.disable();
 const whole = process.cpuUsage();
+const rssMiB = process.resourceUsage().maxRSS / 1024;
 const lookup = sb.Port_Binding.byIndex.logical_port("namespace0.pod-0")?._uuid !== undefined;
+// Rows are made when they are first read, so this is the rest of the work for a program that reads all of them.
+const readStartMs = performance.now();
+for (const table of [sb.Logical_Flow, sb.Port_Binding]) {
+  let left = table.size;
+  for await (const _change of table.changes()) if (--left === 0) break;
+}
+const readMs = performance.now() - readStartMs;
 console.log(
   JSON.stringify({
     wallMs,
     replyMs,
     cpuMs: (user + system) / 1000,
     processCpuMs: (whole.user + whole.system) / 1000,
-    rssMiB: process.resourceUsage().maxRSS / 1024,
+    rssMiB,
+    readMs,
+    readRssMiB: process.resourceUsage().maxRSS / 1024,
     stallMs: delays.max / 1e6,
     rows: sb.Logical_Flow.size + sb.Port_Binding.size,
     lookup,

@@ -1,5 +1,6 @@
 /** The batches of all tables. */
 import { LimitError } from "../error/index.ts";
+import { unpacked } from "../value/packed-row.ts";
 import { Batch, type BatchCause, TableChanges } from "./batch.ts";
 import type { Hub, Subscription } from "./hub.ts";
 import { PendingTable } from "./pending.ts";
@@ -25,9 +26,9 @@ class MergedBatches {
         this.#tables.set(table, pending);
       }
       pending.columns = columns;
-      for (const row of inserted) pending.note(undefined, row, false);
+      for (const row of inserted) pending.note(undefined, unpacked(row), false);
       for (const { before, row } of updated) pending.note(before, row, false);
-      for (const row of deleted) pending.note(row, undefined, false);
+      for (const row of deleted) pending.note(unpacked(row), undefined, false);
     }
     if (WEIGHT[batch.cause] > WEIGHT[this.#cause]) this.#cause = batch.cause;
     this.#version = batch.version;
@@ -114,7 +115,7 @@ export class BatchStream extends PullStream<Batch> {
 function contentOf(stores: Iterable<TableStore>, version: number): Batch {
   const lists = Array.from(stores, (store) => {
     const list = new TableChanges(store.spec.name, store.spec.columns);
-    for (const row of store.values()) list.inserted.push(row);
+    for (const row of store.list()) list.note(undefined, row);
     return list;
   });
   return new Batch("snapshot", lists, version);

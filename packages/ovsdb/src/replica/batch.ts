@@ -1,6 +1,8 @@
 /** The changes of one server update or one snapshot. */
+import { type StoredRow, unpacked } from "../value/packed-row.ts";
 import type { Row } from "../value/row-codec.ts";
 import { type Change, RowChange, type UpdateChange } from "./change.ts";
+import { TableRows } from "./table-rows.ts";
 
 /**
  * - "snapshot": the first content of the replica.
@@ -20,13 +22,13 @@ export type TableBatch<R = Row> = {
   readonly deleted: readonly R[];
 };
 
-/** A table's changes as the replica collects them. */
+/** A table's changes as the replica collects them. Inserted and deleted rows may still be packed. */
 export class TableChanges {
   readonly table: string;
   readonly columns: readonly string[];
-  readonly inserted: Row[] = [];
   readonly updated: RowChange[] = [];
-  readonly deleted: Row[] = [];
+  readonly deleted: StoredRow[] = [];
+  #inserted: StoredRow[] | TableRows = [];
 
   constructor(table: string, columns: readonly string[]) {
     this.table = table;
@@ -34,14 +36,51 @@ export class TableChanges {
   }
 
   get count(): number {
-    return this.inserted.length + this.updated.length + this.deleted.length;
+    const inserted = this.#inserted instanceof TableRows ? this.#inserted.size : this.#inserted.length;
+    return inserted + this.updated.length + this.deleted.length;
+  }
+
+  get inserted(): StoredRow[] {
+    this.listNow();
+    return this.#inserted as StoredRow[];
+  }
+
+  /** See {@link noteAll}. */
+  listNow(): void {
+    if (this.#inserted instanceof TableRows) this.#inserted = this.#inserted.list();
+  }
+
+  /**
+   * All rows of a table that was empty are inserted. They are not listed yet, because a first snapshot rarely has a listener.
+   * Call {@link listNow} before the table changes again if the list is needed after that.
+   */
+  noteAll(rows: TableRows): void {
+    this.#inserted = rows;
   }
 
   /** Adds the change of one row. `before` or `after` is undefined if the row did not exist then. */
-  note(before: Row | undefined, after: Row | undefined): void {
-    if (before === undefined) this.inserted.push(after as Row);
+  note(before: StoredRow | undefined, after: StoredRow | undefined): void {
+    if (before === undefined) this.inserted.push(after as StoredRow);
     else if (after === undefined) this.deleted.push(before);
-    else this.updated.push(new RowChange("update", this.table, after, before, this.columns));
+    else this.updated.push(new RowChange("update", this.table, unpacked(after), unpacked(before), this.columns));
+  }
+
+  /** Returns the lists for a program. Each is unpacked when it is first read. */
+  toBatch(): TableBatch {
+    const changes = this;
+    let insertedRows: Row[] | undefined;
+    let deletedRows: Row[] | undefined;
+    return {
+      get inserted() {
+        insertedRows ??= changes.inserted.map(unpacked);
+        return insertedRows;
+      },
+      updated: this.updated as UpdateChange<Row>[],
+      get deleted() {
+        deletedRows ??= changes.deleted.map(unpacked);
+        return deletedRows;
+      },
+    };
   }
 }
 
@@ -64,9 +103,9 @@ export class Batch<T = Record<string, Row>> {
     this.version = version;
     this.steps = steps;
     this.#lists = lists.filter((list) => list.count > 0);
-    const tables: Record<string, TableChanges> = Object.create(null);
-    for (const list of this.#lists) tables[list.table] = list;
-    this.tables = tables as unknown as Batch<T>["tables"];
+    const tables: Record<string, TableBatch> = Object.create(null);
+    for (const list of this.#lists) tables[list.table] = list.toBatch();
+    this.tables = tables as Batch<T>["tables"];
   }
 
   /** Count of changes in all tables. */
@@ -92,7 +131,7 @@ function* changesOf(cause: BatchCause, lists: readonly TableChanges[]): Generato
 /** Returns the changes of one table: inserted, updated, deleted. */
 export function* changesOfTable(cause: BatchCause, list: TableChanges): Generator<RowChange> {
   const kind = cause === "snapshot" ? "initial" : "insert";
-  for (const row of list.inserted) yield new RowChange(kind, list.table, row, undefined, list.columns);
+  for (const row of list.inserted) yield new RowChange(kind, list.table, unpacked(row), undefined, list.columns);
   yield* list.updated;
-  for (const row of list.deleted) yield new RowChange("delete", list.table, row, undefined, list.columns);
+  for (const row of list.deleted) yield new RowChange("delete", list.table, unpacked(row), undefined, list.columns);
 }

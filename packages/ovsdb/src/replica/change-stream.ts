@@ -1,5 +1,6 @@
 /** The changes of one table, row by row. */
 import { LimitError } from "../error/index.ts";
+import { type StoredRow, unpacked } from "../value/packed-row.ts";
 import type { Row } from "../value/row-codec.ts";
 import type { Batch, TableChanges } from "./batch.ts";
 import { RowChange } from "./change.ts";
@@ -26,7 +27,7 @@ export class ChangeStream extends PullStream<RowChange> {
   /** Only for overflow "error"; read from `#head` on. */
   #queue: RowChange[] | undefined;
   #head = 0;
-  #initial: Iterator<Row> | undefined;
+  #initial: Iterator<StoredRow> | undefined;
   #subscription: Subscription | undefined;
 
   constructor(store: TableStore, hub: Hub, options: ChangesOptions) {
@@ -40,7 +41,7 @@ export class ChangeStream extends PullStream<RowChange> {
     this.#pending = new PendingTable(this.#table, this.#columns);
     if (options.overflow === "error") this.#queue = [];
     if (!this.isOpen) return;
-    if (options.initial !== false) this.#initial = [...store.values()].values();
+    if (options.initial !== false) this.#initial = store.list().values();
     this.#subscription = hub.onTable(this.#table, (changes, batch) =>
       this.#receive(changes, batch, options.initial !== false),
     );
@@ -49,8 +50,9 @@ export class ChangeStream extends PullStream<RowChange> {
 
   protected override take(): RowChange | undefined {
     while (this.#initial !== undefined) {
-      const { value: row, done } = this.#initial.next();
-      if (done === true) this.#initial = undefined;
+      const { value, done } = this.#initial.next();
+      const row = done === true ? undefined : unpacked(value);
+      if (row === undefined) this.#initial = undefined;
       else if (this.#where === undefined || this.#where(row))
         return new RowChange("initial", this.#table, row, undefined, this.#columns);
     }
@@ -79,9 +81,9 @@ export class ChangeStream extends PullStream<RowChange> {
     if (first && !initial) return;
     try {
       if (first && this.#initial === undefined && this.#waiting === 0) this.#initial = changes.inserted.values();
-      else for (const row of changes.inserted) this.#note(undefined, row, first);
+      else for (const row of changes.inserted) this.#note(undefined, unpacked(row), first);
       for (const { before, row } of changes.updated) this.#note(before, row, false);
-      for (const row of changes.deleted) this.#note(row, undefined, false);
+      for (const row of changes.deleted) this.#note(unpacked(row), undefined, false);
     } catch (error) {
       this.fail(error);
     }

@@ -71,6 +71,8 @@ export class Hub {
 
   /** A listener added during the delivery receives the next batch first; a removed one receives nothing more. */
   publish(batch: Batch): void {
+    // A listener may keep the batch, so its rows are listed now.
+    if (this.#tableListeners.size + this.#batchListeners.size > 0) for (const changes of batch.lists) changes.listNow();
     for (const changes of batch.lists) {
       const listeners = this.#tableListeners.get(changes.table);
       if (listeners === undefined) continue;

@@ -41,6 +41,8 @@ export type KeyReader = {
   /** True if both rows have the same keys, found without building them where that is cheap. */
   readonly sameKeys: (one: Row, other: Row) => boolean;
   readonly options: IndexOptions;
+  /** The columns that are read. Undefined: a function may read any. */
+  readonly columns: readonly string[] | undefined;
 };
 
 /**
@@ -55,7 +57,8 @@ export function compileIndex(
   definition: IndexDefinition,
   report: (error: unknown) => void,
 ): KeyReader {
-  const options: IndexOptions = definition;
+  const read: string[] = [];
+  const common = { options: definition, columns: read };
   const checked = (column: string, need?: "map" | "many"): string => {
     const type = findColumn(table, column)?.type;
     if (type === undefined || (column !== "_uuid" && !columns.includes(column))) {
@@ -66,22 +69,23 @@ export function compileIndex(
     if (need === "many" && type.value === undefined && type.max <= 1) {
       throw new ValueError(table.name, column, "an index by each member needs a set or map column");
     }
+    read.push(column);
     return column;
   };
-  if ("each" in definition) return { ...byEach(checked(definition.each, "many")), options };
+  if ("each" in definition) return { ...byEach(checked(definition.each, "many")), ...common };
   if ("columns" in definition) {
     const [only, ...more] = definition.columns.map((column) => checked(column));
     if (only === undefined) throw new ValueError(table.name, undefined, "an index needs at least one column");
-    return { ...(more.length === 0 ? byColumn(only) : byColumns([only, ...more])), options };
+    return { ...(more.length === 0 ? byColumn(only) : byColumns([only, ...more])), ...common };
   }
   if ("column" in definition) {
-    if (!("key" in definition)) return { ...byColumn(checked(definition.column)), options };
-    return { ...byMapKey(checked(definition.column, "map"), definition.key), options };
+    if (!("key" in definition)) return { ...byColumn(checked(definition.column)), ...common };
+    return { ...byMapKey(checked(definition.column, "map"), definition.key), ...common };
   }
-  return { ...byFunction(definition.key, report), options };
+  return { ...byFunction(definition.key, report), options: definition, columns: undefined };
 }
 
-type Reading = Omit<KeyReader, "options">;
+type Reading = Omit<KeyReader, "options" | "columns">;
 
 function byColumn(column: string): Reading {
   const keyOf = (row: Row): Key => keyPart(row[column]);

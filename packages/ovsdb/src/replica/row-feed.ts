@@ -1,12 +1,12 @@
 /** Adds rows to a replica: a whole snapshot, or an update. The rows become visible in one step. */
 import { ClosedError, OvsdbError } from "../error/index.ts";
-import type { ByteCursor } from "../wire/byte-cursor.ts";
+import type { RowReader } from "../wire/message-spine.ts";
 import type { Json } from "../wire/json.ts";
 import type { Uuid } from "../value/uuid.ts";
 import type { Row } from "../value/row-codec.ts";
 import { type Batch, type BatchCause, TableChanges } from "./batch.ts";
 import { InconsistencyError } from "./inconsistency.ts";
-import { type MonitorVersion, readInitialRow, readRowUpdate, rowsOfTables, type WireRowUpdate } from "./row-update.ts";
+import { beforeColumns, type MonitorVersion, readRowUpdate, rowsOfTables, type WireRowUpdate } from "./row-update.ts";
 import { sameColumns, sameValue } from "./same-value.ts";
 import type { RowStep, TableStore } from "./table-store.ts";
 
@@ -108,25 +108,15 @@ export class SnapshotFeed extends RowFeed {
       throw new OvsdbError("PROTOCOL", `${store.spec.name}: a snapshot must not have "${update.kind}" rows`, {
         origin: "remote",
       });
-    addOnce(store, store.spec.codec.decodeFull(uuid, update.columns));
+    if (!store.addToShadow(store.spec.codec.decodeFull(uuid, update.columns)))
+      throw new InconsistencyError("row-twice", store.spec.name, uuid);
   }
 
-  /**
-   * Takes the row at the cursor, with its uuid. Returns false if it must be parsed and given to {@link add} instead.
-   *
-   * @throws InconsistencyError if the snapshot has the row already. That discards the feed.
-   */
-  addBytes(table: string, cursor: ByteCursor): boolean {
+  /** Returns a reader that takes rows of a table from their bytes. What it refuses must be parsed and given to {@link add}. */
+  readerOf(table: string): RowReader | undefined {
     const store = this.target.stores.get(table);
-    if (store === undefined || !this.isOpen) return false;
-    try {
-      const row = readInitialRow(this.version, store.spec.codec, cursor);
-      if (row !== null) addOnce(store, row);
-      return row !== null;
-    } catch (error) {
-      this.discard();
-      throw error;
-    }
+    const between = beforeColumns(this.version);
+    return store && ((cursor) => this.isOpen && store.packToShadow(cursor, between));
   }
 
   /**
@@ -146,10 +136,6 @@ export class SnapshotFeed extends RowFeed {
   protected override drop(): void {
     for (const store of this.target.stores.values()) store.dropShadow();
   }
-}
-
-function addOnce(store: TableStore, row: Row): void {
-  if (!store.addToShadow(row)) throw new InconsistencyError("row-twice", store.spec.name, row._uuid);
 }
 
 /** An update of the rows that are there. Every row is checked against the replica and decoded before one is changed. */

@@ -1,7 +1,6 @@
 /** The row updates of the three monitor versions, read into one shape. */
 import { OvsdbError } from "../error/index.ts";
-import type { Row, RowCodec } from "../value/row-codec.ts";
-import { type ByteCursor, Token } from "../wire/byte-cursor.ts";
+import { Token } from "../wire/byte-cursor.ts";
 import { isJsonObject, type Json, type JsonObject } from "../wire/json.ts";
 
 /** 1: `update` (RFC 7047 §4.1.6). 2: `update2`, 3: `update3` (ovsdb-server(7) §4.1.12 to 4.1.15); 2 and 3 have the same rows. */
@@ -39,14 +38,10 @@ export function readRowUpdate(version: MonitorVersion, table: string, update: Js
 
 const NEW = new Token(':{"new":');
 const INITIAL = new Token(':{"initial":');
-const CLOSE_BRACE = 0x7d;
 
-/** Reads `"<uuid>":{"initial":<row>}` of a snapshot from its bytes. Returns null as {@link RowCodec.readFull} does. */
-export function readInitialRow(version: MonitorVersion, codec: RowCodec, cursor: ByteCursor): Row | null {
-  const uuid = cursor.string();
-  if (uuid === null || !cursor.skip(version === 1 ? NEW : INITIAL)) return null;
-  const row = codec.readFull(uuid, cursor);
-  return row !== null && cursor.skipByte(CLOSE_BRACE) ? row : null;
+/** Returns the text between the uuid and the columns of a row in a snapshot. */
+export function beforeColumns(version: MonitorVersion): Token {
+  return version === 1 ? NEW : INITIAL;
 }
 
 /** Every row of a whole `<table-updates>` object. @throws OvsdbError `PROTOCOL` if it is not one. */

@@ -1,11 +1,11 @@
 /** An index of a table. The object stays the same when the table changes or is loaded again. */
 import { ValueError } from "../error/index.ts";
-import type { Uuid } from "../value/uuid.ts";
 import type { Row } from "../value/row-codec.ts";
 import type { Value } from "../value/value.ts";
 import { IndexContent } from "./index-content.ts";
 import type { KeyReader } from "./index-definition.ts";
 import { compareParts, isCompound, type Key, type KeyPart, keyPart } from "./key.ts";
+import type { RowRef, TableRows } from "./table-rows.ts";
 
 /** A key to look up: a value for one column, a list of values for a compound key. Sets and maps are matched whole. */
 export type KeyLike = Value | readonly Value[];
@@ -45,11 +45,12 @@ export interface UniqueIndex<R = Row, K = KeyLike> extends Omit<MultiIndex<R, K>
 
 export class TableIndex {
   readonly #reader: KeyReader;
-  readonly #row: (uuid: Uuid) => Row | undefined;
+  readonly #row: (ref: RowRef) => Row | undefined;
+  readonly #keys: Record<string, Value> = {};
   #live: IndexContent;
   #shadow: IndexContent | undefined;
 
-  constructor(reader: KeyReader, row: (uuid: Uuid) => Row | undefined) {
+  constructor(reader: KeyReader, row: (ref: RowRef) => Row | undefined) {
     this.#reader = reader;
     this.#row = row;
     this.#live = new IndexContent(reader);
@@ -61,10 +62,9 @@ export class TableIndex {
 
   get(key: KeyLike): Row | undefined | readonly Row[] {
     const wanted = normalKey(key);
-    if (this.#reader.options.unique !== true)
-      return Array.from(this.#live.all(wanted), (uuid) => this.#row(uuid) as Row);
-    const uuid = this.#live.first(wanted);
-    return uuid === undefined ? undefined : this.#row(uuid);
+    if (this.#reader.options.unique !== true) return Array.from(this.#live.all(wanted), (ref) => this.#row(ref) as Row);
+    const ref = this.#live.first(wanted);
+    return ref === undefined ? undefined : this.#row(ref);
   }
 
   has(key: KeyLike): boolean {
@@ -101,16 +101,29 @@ export class TableIndex {
   }
 
   /** For the table: one row appeared (no `before`), went (no `after`) or was replaced. */
-  change(before: Row | undefined, after: Row | undefined): void {
-    if (after === undefined) this.#live.delete(before as Row);
-    else if (before === undefined) this.#live.add(after);
-    else this.#live.replace(before, after);
+  change(ref: RowRef, before: Row | undefined, after: Row | undefined): void {
+    if (after === undefined) this.#live.delete(before as Row, ref);
+    else if (before === undefined) this.#live.add(after, ref);
+    else this.#live.replace(before, after, ref);
+  }
+
+  /** For the table: a row that was there before the index. */
+  add(rows: TableRows, ref: RowRef): void {
+    this.#live.add(this.#keysOf(rows, ref), ref);
   }
 
   /** For the table: content for the snapshot being built, to be swapped in with it. */
-  addToShadow(row: Row): void {
+  addToShadow(rows: TableRows, ref: RowRef): void {
     this.#shadow ??= new IndexContent(this.#reader);
-    this.#shadow.add(row);
+    this.#shadow.add(this.#keysOf(rows, ref), ref);
+  }
+
+  /** Returns the columns that the keys need, so that the row can stay packed. The next call overwrites them. */
+  #keysOf(rows: TableRows, ref: RowRef): Row {
+    const { columns } = this.#reader;
+    if (columns === undefined) return rows.row(ref) as Row;
+    for (const column of columns) this.#keys[column] = rows.column(ref, column);
+    return this.#keys as Row;
   }
 
   /** For the table: the shadow becomes the visible index. */
@@ -135,8 +148,8 @@ export class TableIndex {
     if (limit <= 0) return found;
     for (const parts of keys) {
       if (!inside(parts)) break;
-      for (const uuid of this.#live.all(parts.length === 1 ? parts[0] : parts)) {
-        found.push(this.#row(uuid) as Row);
+      for (const ref of this.#live.all(parts.length === 1 ? parts[0] : parts)) {
+        found.push(this.#row(ref) as Row);
         if (found.length === limit) return found;
       }
     }

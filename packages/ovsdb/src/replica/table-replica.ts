@@ -3,6 +3,7 @@ import { matcherOf } from "../datum/local.ts";
 import { ValueError } from "../error/index.ts";
 import { encodeCondition } from "../operation/condition.ts";
 import { isUuid, type Uuid } from "../value/uuid.ts";
+import { unpacked } from "../value/packed-row.ts";
 import type { Row } from "../value/row-codec.ts";
 import type { Value } from "../value/value.ts";
 import { changesOfTable } from "./batch.ts";
@@ -216,7 +217,7 @@ export class TableReplica<R = Row, I = unknown, W = never> implements Iterable<R
         this.#hub.onTable(this.name, ({ inserted, updated }) =>
           settle(
             () =>
-              (inserted as R[]).find(predicate) ??
+              (inserted.map(unpacked) as R[]).find(predicate) ??
               (updated.find(({ row }) => predicate(row as R))?.row as R | undefined),
           ),
         ),

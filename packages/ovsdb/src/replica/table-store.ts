@@ -1,11 +1,14 @@
 /** The rows of one table and their indexes, and a second set of both while a snapshot arrives. */
 import type { TableSchema } from "../schema/schema.ts";
 import type { Uuid } from "../value/uuid.ts";
+import { PackedRow, RowPacker, type RowSlab, type StoredRow, unpacked } from "../value/packed-row.ts";
+import type { ByteCursor, Token } from "../wire/byte-cursor.ts";
 import type { Row, RowCodec } from "../value/row-codec.ts";
 import { TableChanges } from "./batch.ts";
 import { compileIndex, type IndexDefinition, sameDefinition } from "./index-definition.ts";
 import { sameColumns } from "./same-value.ts";
 import { TableIndex } from "./table-index.ts";
+import { type RowRef, TableRows } from "./table-rows.ts";
 
 /** A table to replicate. */
 export type TableSpec = {
@@ -25,16 +28,17 @@ export type TableSpec = {
 export type RowStep = { readonly before: Row | undefined; readonly after: Row | undefined };
 
 type Shadow = {
-  readonly rows: Map<Uuid, Row>;
+  readonly rows: TableRows;
   readonly changes: TableChanges;
   kept: number;
-  scan: Iterator<Row> | undefined;
+  scan: Iterator<RowRef> | undefined;
+  packer: RowPacker | undefined;
   scanned: boolean;
 };
 
 export class TableStore {
   #spec: TableSpec;
-  #rows = new Map<Uuid, Row>();
+  #rows = new TableRows();
   #shadow: Shadow | undefined;
   readonly #indexes: { readonly definition: IndexDefinition; readonly index: TableIndex }[] = [];
   readonly #report: (error: unknown) => void;
@@ -65,23 +69,30 @@ export class TableStore {
     return this.#rows.values();
   }
 
+  /** Returns the rows of this moment, without unpacking them. */
+  list(): StoredRow[] {
+    return this.#rows.list();
+  }
+
   /** The index of that definition; made, and filled from all rows at once, if there is none yet. */
   index(definition: IndexDefinition): TableIndex {
     const known = this.#indexes.find((entry) => sameDefinition(entry.definition, definition));
     if (known !== undefined) return known.index;
     const reader = compileIndex(this.#spec.schema, this.#spec.columns, definition, this.#report);
-    const index = new TableIndex(reader, (uuid) => this.#rows.get(uuid));
-    for (const row of this.#rows.values()) index.change(undefined, row);
-    if (this.#shadow !== undefined) for (const row of this.#shadow.rows.values()) index.addToShadow(row);
+    const index = new TableIndex(reader, (ref) => this.#rows.row(ref));
+    for (const ref of this.#rows.refs()) index.add(this.#rows, ref);
+    const coming = this.#shadow?.rows;
+    if (coming !== undefined) for (const ref of coming.refs()) index.addToShadow(coming, ref);
     this.#indexes.push({ definition, index });
     return index;
   }
 
   /** One row of an update whose consistency has been checked. */
-  apply(uuid: Uuid, step: RowStep): void {
-    if (step.after === undefined) this.#rows.delete(uuid);
-    else this.#rows.set(uuid, step.after);
-    for (const { index } of this.#indexes) index.change(step.before, step.after);
+  apply(uuid: Uuid, { before, after }: RowStep): void {
+    const ref = before === undefined ? uuid : (this.#rows.find(uuid) as RowRef);
+    if (after === undefined) this.#rows.delete(ref);
+    else this.#rows.set(ref, after);
+    for (const { index } of this.#indexes) index.change(ref, before, after);
   }
 
   /**
@@ -94,20 +105,45 @@ export class TableStore {
       this.#addIndexes();
     }
     const changes = new TableChanges(this.#spec.name, this.#spec.columns);
-    this.#shadow = { rows: new Map(), changes, kept: 0, scan: undefined, scanned: false };
+    this.#shadow = { rows: new TableRows(), changes, kept: 0, scan: undefined, packer: undefined, scanned: false };
   }
 
-  /** False if the shadow has the row already. A row equal to the live one keeps that object. */
+  /** False if the shadow has the row already. */
   addToShadow(row: Row): boolean {
     const shadow = this.#shadow as Shadow;
-    const before = this.#rows.get(row._uuid);
-    const after = before !== undefined && sameColumns(before, row, this.#spec.columns) ? before : row;
-    const count = shadow.rows.size;
-    if (shadow.rows.set(row._uuid, after).size === count) return false;
-    if (before !== undefined) shadow.kept++;
-    if (before !== after) shadow.changes.note(before, after);
-    for (const { index } of this.#indexes) index.addToShadow(after);
+    if (!shadow.rows.add(row._uuid, row)) return false;
+    this.#added(shadow, row._uuid);
     return true;
+  }
+
+  /** Takes the row at the cursor; see {@link RowPacker.pack}. False if it must be parsed and given to {@link addToShadow}. */
+  packToShadow(cursor: ByteCursor, between: Token): boolean {
+    const shadow = this.#shadow as Shadow;
+    shadow.packer ??= new RowPacker(this.#spec.codec);
+    const start = shadow.packer.pack(cursor, between);
+    const number = start === -1 ? -1 : shadow.rows.addPacked(shadow.packer.slab as RowSlab, start);
+    if (number !== -1) this.#added(shadow, number);
+    return number !== -1;
+  }
+
+  #added(shadow: Shadow, ref: RowRef): void {
+    if (this.size > 0) this.#compare(shadow, ref);
+    for (const { index } of this.#indexes) index.addToShadow(shadow.rows, ref);
+  }
+
+  /** A row equal to the live one keeps that object. */
+  #compare(shadow: Shadow, ref: RowRef): void {
+    const after = shadow.rows.stored(ref);
+    const old = this.#rows.find(after._uuid);
+    const before = old === undefined ? undefined : this.#rows.stored(old);
+    if (before !== undefined) shadow.kept++;
+    if (before !== undefined && this.#isSame(before, after)) shadow.rows.set(ref, before);
+    else shadow.changes.note(before, after);
+  }
+
+  #isSame(one: StoredRow, other: StoredRow): boolean {
+    if (one instanceof PackedRow && other instanceof PackedRow && one.hasBytesOf(other)) return true;
+    return sameColumns(unpacked(one), unpacked(other), this.#spec.columns);
   }
 
   /** Looks for rows that the snapshot no longer has, at most so many at a time. True when all have been looked at. */
@@ -115,11 +151,12 @@ export class TableStore {
     const shadow = this.#shadow as Shadow;
     if (shadow.scanned) return true;
     if (shadow.kept < this.#rows.size) {
-      shadow.scan ??= this.#rows.values();
+      shadow.scan ??= this.#rows.refs();
       for (let count = 0; count < rowsMax; count++) {
-        const { value: row, done } = shadow.scan.next();
+        const { value: ref, done } = shadow.scan.next();
         if (done === true) break;
-        if (!shadow.rows.has(row._uuid)) shadow.changes.note(row, undefined);
+        const row = this.#rows.stored(ref);
+        if (shadow.rows.find(row._uuid) === undefined) shadow.changes.note(row, undefined);
         if (count === rowsMax - 1) return false;
       }
     }
@@ -130,6 +167,7 @@ export class TableStore {
   /** Makes the new rows visible in one step. */
   swapShadow(): TableChanges {
     const shadow = this.#shadow as Shadow;
+    if (this.size === 0) shadow.changes.noteAll(shadow.rows);
     this.#rows = shadow.rows;
     for (const { index } of this.#indexes) index.swap();
     this.#shadow = undefined;

@@ -1,21 +1,14 @@
 /** Rows: immutable objects, all of one table with one hidden class. */
 import { ValueError } from "../error/index.ts";
-import type { ByteCursor } from "../wire/byte-cursor.ts";
 import type { Json, JsonObject } from "../wire/json.ts";
 import { findColumn, type TableSchema } from "../schema/schema.ts";
 import type { Uuid } from "./uuid.ts";
 import type { ColumnCodec, IntegerPolicy, Value } from "./value.ts";
-import { CellReader } from "./cell-reader.ts";
 import { columnCodec } from "./column-codec.ts";
 
 /** A row as a replica or a select holds it. Never changed: a change makes a new object. */
 export type Row = { readonly _uuid: Uuid; readonly [column: string]: Value };
 type MutableRow = Record<string, Value>;
-
-const COLON = 0x3a;
-const COMMA = 0x2c;
-const OPEN_BRACE = 0x7b;
-const CLOSE_BRACE = 0x7d;
 
 /** Decodes, differences and encodes rows of one table, restricted to some columns. */
 export class RowCodec {
@@ -26,10 +19,6 @@ export class RowCodec {
   readonly #list: readonly ColumnCodec[];
   /** All columns at their defaults; every row starts as its copy, which is what gives all rows the same hidden class. */
   readonly #blank: MutableRow;
-  /** Made when they are first needed, which is only for a large snapshot. */
-  #readers: ReadonlyMap<string, CellReader> | undefined;
-  /** The column with which the last row began. */
-  #firstReader: CellReader | undefined;
 
   /** @throws ValueError for a column that the table does not have. `_uuid` is always there and need not be named. */
   constructor(table: TableSchema, columns: readonly string[], policy: (column: string) => IntegerPolicy) {
@@ -53,47 +42,21 @@ export class RowCodec {
     return this.#codecs.get(column);
   }
 
-  /** A row of `initial`, `insert` or a select: columns that are not there have their default. */
-  decodeFull(uuid: Uuid, json: JsonObject): Row {
+  /** Returns a new row with all columns at their defaults, to be filled in. */
+  blank(uuid: Uuid): MutableRow {
     const row = { ...this.#blank };
     row["_uuid"] = uuid;
+    return row;
+  }
+
+  /** A row of `initial`, `insert` or a select: columns that are not there have their default. */
+  decodeFull(uuid: Uuid, json: JsonObject): Row {
+    const row = this.blank(uuid);
     for (const codec of this.#list) {
       const cell = json[codec.column.name];
       if (cell !== undefined) row[codec.column.name] = codec.decode(cell);
     }
     return row as Row;
-  }
-
-  /**
-   * Does what {@link decodeFull} does, directly from the bytes of the JSON object. Returns null if they are unusual, wrong
-   * or incomplete; then `decodeFull` must decide.
-   */
-  readFull(uuid: Uuid, cursor: ByteCursor): Row | null {
-    if (!cursor.skipByte(OPEN_BRACE)) return null;
-    const row = { ...this.#blank };
-    row["_uuid"] = uuid;
-    if (cursor.skipByte(CLOSE_BRACE)) return row as Row;
-    let previous: CellReader | undefined;
-    do {
-      let reader = previous === undefined ? this.#firstReader : previous.next;
-      if (reader === undefined || !cursor.skip(reader.label)) {
-        reader = this.#readLabel(cursor);
-        if (reader === undefined) return null;
-        if (previous === undefined) this.#firstReader = reader;
-        else previous.next = reader;
-      }
-      const value = reader.read(cursor);
-      if (value === null) return null;
-      row[reader.name] = value;
-      previous = reader;
-    } while (cursor.skipByte(COMMA));
-    return cursor.skipByte(CLOSE_BRACE) ? (row as Row) : null;
-  }
-
-  #readLabel(cursor: ByteCursor): CellReader | undefined {
-    this.#readers ??= new Map(this.#list.map((codec) => [codec.column.name, new CellReader(codec)]));
-    const name = cursor.sharedString();
-    return name !== null && cursor.skipByte(COLON) ? this.#readers.get(name) : undefined;
   }
 
   /** The row after a `modify` of update2 or update3. Columns that this codec does not hold are passed over. */

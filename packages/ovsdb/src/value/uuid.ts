@@ -54,3 +54,6 @@ export function randomUuid(chance: Uint8Array): Uuid {
   bytes[8] = ((bytes[8] ?? 0) & 0x3f) | 0x80;
   return formatUuid(bytes);
 }
+
+/** Characters of a uuid. */
+export const UUID_LENGTH = 36;

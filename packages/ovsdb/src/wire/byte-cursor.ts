@@ -3,10 +3,7 @@
  * ASCII, whole numbers. For all other bytes, valid or not, a method returns null or false. The caller then leaves the text
  * to the general parser, so errors are reported in one place only.
  */
-import { SHARED_LENGTH_MAX, sharedAscii } from "./shared-strings.ts";
-
-/** Returns the text of bytes below 0x80. */
-export type AsciiDecoder = (bytes: Uint8Array, start: number, end: number) => string;
+import { type AsciiDecoder, LENGTH_BYTES, type Slab } from "./slab.ts";
 
 const QUOTE = 0x22;
 const BACKSLASH = 0x5c;
@@ -18,10 +15,6 @@ const DIGITS_MAX = 15;
 /** The character that a backslash and this byte mean; 0 if there is none, and for `\u`. */
 const ESCAPED = new Uint8Array(256);
 for (const letter of '"\\/bfnrt') ESCAPED[letter.charCodeAt(0)] = (JSON.parse(`"\\${letter}"`) as string).charCodeAt(0);
-
-/** The characters of the string that is being read. Longer strings are left to the general parser. */
-const characters = new Uint8Array(16 * 1024);
-const characterWords = new DataView(characters.buffer);
 
 /** A fixed ASCII text, prepared for {@link ByteCursor.skip}. */
 export class Token {
@@ -42,17 +35,17 @@ export class Token {
 export class ByteCursor {
   /** The index of the next byte. After a result of null, it can be anywhere. */
   position: number;
+  readonly decode: AsciiDecoder;
   readonly #bytes: Uint8Array;
   readonly #view: DataView;
   readonly #end: number;
-  readonly #decode: AsciiDecoder;
 
   constructor(bytes: Uint8Array, start: number, end: number, decode: AsciiDecoder) {
     this.position = start;
     this.#bytes = bytes;
     this.#view = new DataView(bytes.buffer, bytes.byteOffset, end);
     this.#end = end;
-    this.#decode = decode;
+    this.decode = decode;
   }
 
   /** Consumes the byte if it comes next. */
@@ -92,51 +85,41 @@ export class ByteCursor {
     return isNegative ? 0 - value : value;
   }
 
-  /** Reads a string that is not expected again. */
-  string(): string | null {
-    const length = this.#readCharacters();
-    return length === -1 ? null : this.#decode(characters, 0, length);
-  }
-
-  /** Reads a string. A short one that was read before is recognized by its bytes, and is not made again. */
-  sharedString(): string | null {
-    const length = this.#readCharacters();
-    if (length === -1) return null;
-    if (length > SHARED_LENGTH_MAX) return this.#decode(characters, 0, length);
-    return sharedAscii(characters, characterWords, length, this.#decode);
-  }
-
-  /** Copies a string into `characters`, with its escapes resolved. Returns its length, or -1. */
-  #readCharacters(): number {
-    if (!this.skipByte(QUOTE)) return -1;
+  /** Appends a string to a slab, with its length before it and its escapes resolved. */
+  copyString(slab: Slab): boolean {
+    if (!this.skipByte(QUOTE)) return false;
     const bytes = this.#bytes;
     const view = this.#view;
+    const target = slab.view;
+    const first = slab.end + LENGTH_BYTES;
     let at = this.position;
-    let length = 0;
-    const end = Math.min(this.#end, at + characters.length);
+    let to = first;
+    const end = Math.min(this.#end, at + slab.limit - first);
     // Most bytes of a reply pass through this loop, so it takes four at a time.
     while (at + 4 <= end) {
       const word = view.getInt32(at, true);
-      characterWords.setInt32(length, word, true);
+      target.setInt32(to, word, true);
       const special = specialBytes(word);
       if (special === 0) {
         at += 4;
-        length += 4;
+        to += 4;
         continue;
       }
       const plain = (31 - Math.clz32(special & -special)) >> 3;
       at += plain;
-      length += plain;
+      to += plain;
       if (bytes[at] === QUOTE) {
         this.position = at + 1;
-        return length;
+        target.setUint16(slab.end, to - first, true);
+        slab.end = to;
+        return true;
       }
       const escaped = bytes[at] === BACKSLASH && at + 1 < end ? (ESCAPED[bytes[at + 1] as number] as number) : 0;
-      if (escaped === 0) return -1;
-      characters[length++] = escaped;
+      if (escaped === 0) return false;
+      target.setUint8(to++, escaped);
       at += 2;
     }
-    return -1;
+    return false;
   }
 }
 

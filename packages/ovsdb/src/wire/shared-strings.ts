@@ -26,25 +26,30 @@ const SLOT_WORDS = SHARED_LENGTH_MAX / 4 + 1;
 type Slots = { readonly hashes: Int32Array; readonly words: Int32Array; readonly texts: string[] };
 /** Made at the first large reply, because it takes 2 MB. */
 let slots: Slots | undefined;
+/** The words of the string that is looked up. */
+const wanted = new Int32Array(SLOT_WORDS);
 
 /**
- * Returns the {@link shared} string of the first `length` bytes, without decoding them if they are known. The bytes are
- * ASCII without NUL, and at most `SHARED_LENGTH_MAX`. `view` shows the same bytes; the four after them are overwritten.
+ * Returns the {@link shared} string of `length` bytes, without decoding them if they are known. The bytes are ASCII without
+ * NUL, and at most `SHARED_LENGTH_MAX`. `view` shows the same bytes, and at least four more.
  */
 export function sharedAscii(
   bytes: Uint8Array,
   view: DataView,
+  start: number,
   length: number,
   decode: (bytes: Uint8Array, start: number, end: number) => string,
 ): string {
   slots ??= emptySlots();
   const { hashes, words, texts } = slots;
   // With a NUL at their end, two strings are equal if their words are.
-  view.setInt32(length, 0, true);
   const count = (length >> 2) + 1;
   let hash = 0;
   for (let index = 0; index < count; index++) {
-    hash = Math.imul(hash ^ view.getInt32(4 * index, true), 0x9e3779b1);
+    const mask = index < count - 1 ? -1 : (1 << (8 * (length & 3))) - 1;
+    const word = view.getInt32(start + 4 * index, true) & mask;
+    wanted[index] = word;
+    hash = Math.imul(hash ^ word, 0x9e3779b1);
     hash ^= hash >>> 15;
   }
   const first = (hash >>> (32 - GROUP_BITS)) * GROUP_SLOTS;
@@ -52,17 +57,17 @@ export function sharedAscii(
   for (let slot = first; slot < first + GROUP_SLOTS; slot++) {
     if (hashes[slot] === hash) {
       let index = 0;
-      while (index < count && words[slot * SLOT_WORDS + index] === view.getInt32(4 * index, true)) index++;
+      while (index < count && words[slot * SLOT_WORDS + index] === wanted[index]) index++;
       if (index === count) return texts[slot] as string;
     } else if (hashes[slot] === 0) {
       victim = slot;
       break;
     }
   }
-  const text = shared(decode(bytes, 0, length));
+  const text = shared(decode(bytes, start, start + length));
   hashes[victim] = hash;
   texts[victim] = text;
-  for (let index = 0; index < count; index++) words[victim * SLOT_WORDS + index] = view.getInt32(4 * index, true);
+  for (let index = 0; index < count; index++) words[victim * SLOT_WORDS + index] = wanted[index] as number;
   return text;
 }
 

@@ -329,12 +329,13 @@ describe("an ordered index", () => {
 
 test.each([2, 17, 1024, 1030])("a key with %i rows keeps the others while they are removed one by one", (count) => {
   const keyOf = (): string => "key";
-  const index = new IndexContent({ keyOf, keysOf: undefined, sameKeys: () => true, options: {} });
+  const index = new IndexContent({ keyOf, keysOf: undefined, sameKeys: () => true, columns: undefined, options: {} });
   const uuids = Array.from({ length: count }, (_none, number) => `row${number}`);
-  for (const _uuid of uuids) index.add({ _uuid });
+  for (const _uuid of uuids) index.add({ _uuid }, _uuid);
   while (uuids.length > 0) {
     expect([...index.all("key")].join()).toBe(uuids.join());
-    index.delete({ _uuid: uuids.splice(uuids.length >> 1, 1)[0] as string });
+    const [_uuid = ""] = uuids.splice(uuids.length >> 1, 1);
+    index.delete({ _uuid }, _uuid);
   }
   expect(index.size).toBe(0);
 });

@@ -35,7 +35,7 @@ const SLICE_MS = 8;
  */
 export const MEMORY_MAX: number = Math.floor(getHeapStatistics().heap_size_limit / 2);
 /** The reader gets pieces of at most this size, because it scans all it has until a message is complete. */
-const PIECE_BYTES = 16 * 1024;
+const PIECE_BYTES = 64 * 1024;
 
 const latin1Slice = (
   Buffer.prototype as unknown as { latin1Slice: (this: Uint8Array, start: number, end: number) => string }
@@ -199,6 +199,11 @@ export class SocketLink implements AcceptedConnection {
       this.#earlyBytes += bytes.length;
     } else if (!this.#socket.writableEnded) this.#socket.write(bytes);
     return bytes.length;
+  }
+
+  /** For the dialer: true if the bytes that have arrived were all read, so that their buffer can be used again. */
+  get isDrained(): boolean {
+    return !this.#isPaused && !this.#isShut;
   }
 
   /** For the dialer: bytes have arrived. `isLast`: no more will arrive in this turn of the event loop. */

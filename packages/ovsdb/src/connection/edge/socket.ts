@@ -35,20 +35,24 @@ export function socketDialer(options: SocketOptions = {}): Dialer {
   };
 }
 
-/**
- * All plain sockets read into this buffer, and what was read is copied at once. For `data` events, Node.js allocates
- * 64 KiB for each read and passes it through a stream, which costs more than parsing a small reply.
- */
-const READ_BUFFER = Buffer.allocUnsafeSlow(64 * 1024);
+const READ_BYTES = 64 * 1024;
 
 function openPlain(link: SocketLink, endpoint: Extract<Endpoint, { kind: "tcp" | "unix" | "ssl" }>): void {
+  // For `data` events, Node.js allocates 64 KiB for each read and passes it through a stream, which costs more than parsing a small reply.
+  let buffer = Buffer.allocUnsafeSlow(READ_BYTES);
   const onread = {
-    buffer: READ_BUFFER,
+    // Node.js asks for it after each read.
+    buffer: () => buffer,
     callback: (count: number): boolean => {
-      const chunk = Buffer.allocUnsafe(count);
-      READ_BUFFER.copy(chunk, 0, 0, count);
-      // Node.js reads again in the same turn only after a read that has filled the buffer.
-      link.receive(chunk, count < READ_BUFFER.length);
+      try {
+        // Node.js reads again in the same turn only after a read that has filled the buffer.
+        link.receive(buffer.subarray(0, count), count < READ_BYTES);
+      } catch (error) {
+        // After an exception, Node.js keeps the buffer, and would overwrite bytes that are not read yet.
+        link.close(connectError(endpoint, error as Error));
+        throw error;
+      }
+      if (!link.isDrained) buffer = Buffer.allocUnsafeSlow(READ_BYTES);
       return true;
     },
   };

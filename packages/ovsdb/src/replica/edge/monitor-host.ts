@@ -74,14 +74,7 @@ export class MonitorHost {
   rowReader(requestId: number, table: string): RowReader | undefined {
     const streamed = this.#feed;
     if (streamed?.requestId !== requestId || streamed.error !== undefined) return undefined;
-    return (cursor) => {
-      try {
-        return streamed.feed.addBytes(table, cursor);
-      } catch (error) {
-        streamed.error = error;
-        return false;
-      }
-    };
+    return streamed.feed.readerOf(table);
   }
 
   onSnapshot(arrived: SnapshotArrived): void {

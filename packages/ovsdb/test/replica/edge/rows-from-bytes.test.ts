@@ -11,6 +11,7 @@ import { standardDecoding } from "../../../src/wire/byte-source.ts";
 import type { ReaderLimits } from "../../../src/wire/frame-limits.ts";
 import { type Json, type JsonObject, stringifyJson } from "../../../src/wire/json.ts";
 import type { RowContext } from "../../../src/wire/message-spine.ts";
+import { Slab } from "../../../src/wire/slab.ts";
 import { column, columnType, nearValue, wire } from "../../support/arbitrary.ts";
 import { bytesOf, readAll } from "../../support/frames.ts";
 
@@ -51,9 +52,13 @@ function load({ types, chunks, policy = "auto", version = 2, limits }: Case, rea
     report(error);
   }
   // As lists, so that the order of columns and elements counts too.
-  const rows = Array.from(replica.table("T"), (row) =>
-    Object.entries(row).map(([name, value]) => [name, value, typeof value === "object" ? [...value] : []]),
-  );
+  const rows = replica
+    .table("T")
+    .rows()
+    .sort((one, other) => (one._uuid < other._uuid ? -1 : 1))
+    .map((row) =>
+      Object.entries(row).map(([name, value]) => [name, value, typeof value === "object" ? [...value] : []]),
+    );
   return { outcome: { rows, errors }, parsed };
 }
 
@@ -63,11 +68,13 @@ function expectSame(given: Case): ReturnType<typeof load> {
   return fast;
 }
 
+const uuidOf = (index: number): string => `00000000-0000-4000-8000-${String(index).padStart(12, "0")}`;
+
 /** Makes each reply large enough to be read row by row. */
 const PADDING = "x".repeat(400);
 
 function replyOf(rows: readonly string[], version: 1 | 2 = 2): Uint8Array {
-  const members = rows.map((row, index) => `"row${index}":{"${version === 1 ? "new" : "initial"}":${row}}`);
+  const members = rows.map((row, index) => `"${uuidOf(index)}":{"${version === 1 ? "new" : "initial"}":${row}}`);
   return bytesOf(`{"id":1,"result":{"T":{${members.join(",")}}},"error":null,"padding":"${PADDING}"}`);
 }
 
@@ -125,6 +132,10 @@ describe("rows from bytes", () => {
     '{"b":null}',
     '{"set":["set",[1,1]]}',
     `{"map":["map",[["k",${UUID}],["k",${UUID}]]]}`,
+    '{"set":["set",[2,1]]}',
+    '{"set":["set",[1,2,1]]}',
+    `{"map":["map",[["kl",${UUID}],["k",${UUID}],["kl",${UUID}]]]}`,
+    '{"i":1,"i":["set",[]]}',
     '{"other":1}',
     '{},"modify":{}',
   ])("treats %s as the parser does", (row) => {
@@ -134,7 +145,7 @@ describe("rows from bytes", () => {
   it("keeps the limits of depth and memory", () => {
     const chunks = [replyOf(["{}", ...Array<string>(100).fill(USUAL[1] as string)])];
     const errorsWith = (limits: ReaderLimits) => expectSame({ types: TYPES, chunks, limits }).outcome.errors;
-    expect(errorsWith({ depthMax: 9, memoryMax: 30_000 })).toEqual([]);
+    expect(errorsWith({ depthMax: 9, memoryMax: 33_000 })).toEqual([]);
     expect(errorsWith({ depthMax: 8 })).toEqual([expect.stringContaining("depthMax")]);
     expect(errorsWith({ memoryMax: 15_000 })).toEqual([expect.stringContaining("memoryMax")]);
   });
@@ -159,7 +170,9 @@ describe("rows from bytes", () => {
     const bytes = bytesOf(`${texts.map((text) => `"${text}"`).join("")}    `);
     for (let round = 0; round < 2; round++) {
       const cursor = new ByteCursor(bytes, 0, bytes.length, standardDecoding().ascii);
-      expect(texts.filter((text) => cursor.sharedString() !== text)).toEqual([]);
+      const slab = new Slab(2 * bytes.length, cursor.decode);
+      const starts = texts.map(() => [slab.end, cursor.copyString(slab)][0] as number);
+      expect(texts.filter((text, at) => slab.sharedString(starts[at] as number) !== text)).toEqual([]);
     }
   });
 });

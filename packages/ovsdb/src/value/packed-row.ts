@@ -1,0 +1,175 @@
+/**
+ * The rows of a large snapshot wait as checked bytes until they are first read. Making their strings, sets and maps takes most
+ * of the time of a sync and half of its memory, and many programs read only a few rows.
+ *
+ * In a slab, a row is its uuid, a list of cells, and `END`. A cell is the number of its column, its length, and its atoms.
+ */
+import type { ByteCursor, Token } from "../wire/byte-cursor.ts";
+import { LENGTH_BYTES, Slab } from "../wire/slab.ts";
+import { CellPacker } from "./cell-packer.ts";
+import type { Row, RowCodec } from "./row-codec.ts";
+import { UUID_LENGTH, type Uuid } from "./uuid.ts";
+import type { ColumnCodec, Value } from "./value.ts";
+
+const COLON = 0x3a;
+const COMMA = 0x2c;
+const OPEN_BRACE = 0x7b;
+const CLOSE_BRACE = 0x7d;
+
+/** No column has this number: further columns are left to the general parser. */
+const END = 0xff;
+const UUID_BYTES = LENGTH_BYTES + UUID_LENGTH;
+const CELL_HEAD_BYTES = 1 + LENGTH_BYTES;
+/** Larger rows are left to the general parser. */
+const ROW_BYTES_MAX = 16 * 1024;
+/** A slab is freed when its last row has been read or deleted. */
+const SLAB_BYTES = 256 * 1024;
+
+/** A row as a table keeps it. Only {@link unpacked} rows reach the program. */
+export type StoredRow = Row | PackedRow;
+
+/** Returns the row itself: always the same object. */
+export function unpacked(stored: StoredRow): Row {
+  return stored instanceof PackedRow ? stored.row : stored;
+}
+
+/** A slab with rows of one table. */
+export class RowSlab extends Slab {
+  readonly codec: RowCodec;
+  readonly #cells: readonly CellPacker[];
+
+  constructor(codec: RowCodec, cells: readonly CellPacker[], cursor: ByteCursor) {
+    super(SLAB_BYTES, cursor.decode);
+    this.codec = codec;
+    this.#cells = cells;
+  }
+
+  unpack(start: number): Row {
+    const row = this.codec.blank(this.string(start));
+    for (let at = start + UUID_BYTES; this.bytes[at] !== END; at = this.#after(at)) {
+      const cell = this.#cellAt(at);
+      row[cell.name] = cell.unpack(this, at + CELL_HEAD_BYTES, this.#after(at));
+    }
+    return row as Row;
+  }
+
+  /** Returns the value of one column, and makes no other. */
+  column(start: number, name: string): Value {
+    if (name === "_uuid") return this.string(start);
+    let found = -1;
+    for (let at = start + UUID_BYTES; this.bytes[at] !== END; at = this.#after(at))
+      if (this.#cellAt(at).name === name) found = at;
+    if (found === -1) return this.codec.codec(name)?.defaultValue;
+    return this.#cellAt(found).unpack(this, found + CELL_HEAD_BYTES, this.#after(found));
+  }
+
+  /** Returns the index of the `END` of a row. */
+  endOf(start: number): number {
+    let at = start + UUID_BYTES;
+    while (this.bytes[at] !== END) at = this.#after(at);
+    return at;
+  }
+
+  #cellAt(at: number): CellPacker {
+    return this.#cells[this.bytes[at] as number] as CellPacker;
+  }
+
+  #after(at: number): number {
+    return at + CELL_HEAD_BYTES + this.lengthAt(at + 1);
+  }
+}
+
+/** Refers to a row that may still be packed, so that a list and its table give the same object for it. */
+export class PackedRow {
+  #content: RowSlab | Row;
+  readonly #start: number;
+
+  constructor(slab: RowSlab, start: number) {
+    this.#content = slab;
+    this.#start = start;
+  }
+
+  get _uuid(): Uuid {
+    return this.column("_uuid") as Uuid;
+  }
+
+  get row(): Row {
+    if (this.#content instanceof RowSlab) this.#content = this.#content.unpack(this.#start);
+    return this.#content;
+  }
+
+  /** Returns the value of one column. The row stays packed. */
+  column(name: string): Value {
+    return this.#content instanceof RowSlab ? this.#content.column(this.#start, name) : this.#content[name];
+  }
+
+  /** True if both are still packed, and equal. False does not mean that the rows differ. */
+  hasBytesOf(other: PackedRow): boolean {
+    const own = this.#content;
+    const theirs = other.#content;
+    if (!(own instanceof RowSlab && theirs instanceof RowSlab) || own.codec !== theirs.codec) return false;
+    const shift = other.#start - this.#start;
+    for (let at = own.endOf(this.#start); at >= this.#start; at--)
+      if (own.bytes[at] !== theirs.bytes[at + shift]) return false;
+    return true;
+  }
+}
+
+/** Packs the rows of one table and one snapshot. */
+export class RowPacker {
+  readonly #codec: RowCodec;
+  readonly #cells: readonly CellPacker[];
+  readonly #named: ReadonlyMap<string, CellPacker>;
+  /** The column with which the last row began. */
+  #first: CellPacker | undefined;
+  /** Has the last row. */
+  slab: RowSlab | undefined;
+
+  constructor(codec: RowCodec) {
+    this.#codec = codec;
+    this.#cells = codec.columns.slice(0, END).map((name, at) => new CellPacker(codec.codec(name) as ColumnCodec, at));
+    this.#named = new Map(this.#cells.map((cell) => [cell.name, cell]));
+  }
+
+  /**
+   * Takes `"<uuid>"`, `between`, a JSON object with the columns, and `}`. Returns where the row starts in {@link slab}; it equals
+   * that of `RowCodec.decodeFull`. Returns -1 if the bytes are unusual, wrong or incomplete; then `decodeFull` must decide.
+   */
+  pack(cursor: ByteCursor, between: Token): number {
+    if (this.slab === undefined || this.slab.end + ROW_BYTES_MAX > SLAB_BYTES)
+      this.slab = new RowSlab(this.#codec, this.#cells, cursor);
+    const { slab } = this;
+    const start = slab.end;
+    slab.limit = start + ROW_BYTES_MAX;
+    const hasUuid = cursor.copyString(slab) && slab.end === start + UUID_BYTES;
+    if (hasUuid && cursor.skip(between) && this.#packCells(cursor, slab) && cursor.skipByte(CLOSE_BRACE)) {
+      slab.bytes[slab.end++] = END;
+      return start;
+    }
+    slab.end = start;
+    return -1;
+  }
+
+  #packCells(cursor: ByteCursor, slab: Slab): boolean {
+    if (!cursor.skipByte(OPEN_BRACE)) return false;
+    if (cursor.skipByte(CLOSE_BRACE)) return true;
+    let previous: CellPacker | undefined;
+    do {
+      const head = slab.end;
+      if (head >= slab.limit) return false;
+      let cell = previous === undefined ? this.#first : previous.next;
+      if (cell === undefined || !cursor.skip(cell.label)) {
+        cell = cursor.copyString(slab) && cursor.skipByte(COLON) ? this.#named.get(slab.sharedString(head)) : undefined;
+        if (cell === undefined) return false;
+        if (previous === undefined) this.#first = cell;
+        else previous.next = cell;
+      }
+      slab.end = head + CELL_HEAD_BYTES;
+      if (!cell.pack(cursor, slab)) return false;
+      slab.bytes[head] = cell.number;
+      slab.view.setUint16(head + 1, slab.end - head - CELL_HEAD_BYTES, true);
+      previous = cell;
+    } while (cursor.skipByte(COMMA));
+    return cursor.skipByte(CLOSE_BRACE);
+  }
+}

@@ -1,0 +1,201 @@
+/** A replica whose snapshots stay packed, against the twin that decodes every row at once. A program cannot tell them apart. */
+import fc from "fast-check";
+import { describe, expect, it, vi } from "vitest";
+import type { Batch } from "../../src/replica/batch.ts";
+import type { IndexDefinition } from "../../src/replica/index-definition.ts";
+import { Replica } from "../../src/replica/replica.ts";
+import { hashOfText } from "../../src/replica/uuid-hashes.ts";
+import type { TableSchema } from "../../src/schema/schema.ts";
+import { RowSlab } from "../../src/value/packed-row.ts";
+import { type Row, RowCodec } from "../../src/value/row-codec.ts";
+import { ByteCursor } from "../../src/wire/byte-cursor.ts";
+import { standardDecoding } from "../../src/wire/byte-source.ts";
+import type { JsonObject } from "../../src/wire/json.ts";
+import { column } from "../support/arbitrary.ts";
+import { bytesOf } from "../support/frames.ts";
+
+const schema: TableSchema = {
+  name: "T",
+  columns: new Map([
+    ["name", column({ key: { type: "string" }, min: 1, max: 1 }, "name")],
+    ["tags", column({ key: { type: "integer" }, min: 0, max: Number.POSITIVE_INFINITY }, "tags")],
+  ]),
+  maxRows: Number.POSITIVE_INFINITY,
+  isRoot: true,
+  indexes: [],
+};
+const columns = ["name", "tags"];
+const INDEXES: readonly IndexDefinition[] = [
+  { column: "name" },
+  { each: "tags" },
+  { columns: ["name", "_uuid"] },
+  { key: (row) => (row["tags"] as Set<number>).size },
+];
+const { ascii } = standardDecoding();
+
+const uuidOf = (index: number): string => `00000000-0000-4000-8000-${String(index).padStart(12, "0")}`;
+
+function newReplica(indexes: readonly IndexDefinition[] = []): Replica {
+  return new Replica([{ name: "T", schema, columns, indexes, codec: new RowCodec(schema, columns, () => "auto") }]);
+}
+
+type Sent = readonly [uuid: string, columns: JsonObject, mayPack: boolean];
+
+/** Loads a snapshot, and returns how many rows were packed. */
+function load(replica: Replica, rows: readonly Sent[]): number {
+  const feed = replica.beginSnapshot(2);
+  const read = feed.readerOf("T");
+  let packed = 0;
+  for (const [uuid, initial, mayPack] of rows) {
+    const bytes = bytesOf(`"${uuid}":${JSON.stringify({ initial })}    `);
+    if (mayPack && read?.(new ByteCursor(bytes, 0, bytes.length, ascii))) packed++;
+    else feed.add("T", uuid, { initial });
+  }
+  feed.commit();
+  return packed;
+}
+
+/** Returns the first two uuids that have the same hash. */
+function collision(): string[] {
+  const seen = new Map<number, string>();
+  for (let index = 0; ; index++) {
+    const uuid = `${(Math.imul(index, 0x2545f491) >>> 0).toString(16).padStart(8, "0")}${uuidOf(index).slice(8)}`;
+    const other = seen.get(hashOfText(uuid));
+    if (other !== undefined) return [other, uuid];
+    seen.set(hashOfText(uuid), uuid);
+  }
+}
+
+const UUIDS = [...collision(), uuidOf(1), uuidOf(2), uuidOf(3), "short"];
+const uuid = fc.constantFrom(...UUIDS);
+const cells = fc.record(
+  { name: fc.constantFrom("", "a", "ü"), tags: fc.subarray([1, 2]).map((tags) => ["set", tags]) },
+  { requiredKeys: [], noNullPrototype: true },
+) as fc.Arbitrary<JsonObject>;
+const sent = fc.tuple(uuid, cells, fc.constantFrom(true, true, true, false));
+const step = fc.oneof(
+  fc.record({ snapshot: fc.uniqueArray(sent, { selector: ([id]) => id }) }),
+  fc.record({ write: uuid, cells }),
+  fc.record({ remove: uuid }),
+  fc.record({ read: uuid }),
+  fc.record({ index: fc.constantFrom(...INDEXES) }),
+  fc.record({ listen: fc.constant(true) }),
+);
+type Step = typeof step extends fc.Arbitrary<infer S> ? S : never;
+
+const byUuid = (rows: Iterable<Row>): Row[] => [...rows].sort((one, other) => (one._uuid < other._uuid ? -1 : 1));
+
+/** Returns what a program sees. Each row has the number of its object, so equal results also have the same identities. */
+function play(steps: readonly Step[], packs: boolean): unknown[] {
+  const replica = newReplica(INDEXES.slice(0, 1));
+  const table = replica.table("T");
+  const seen: (() => Iterable<Row>)[] = [];
+  const note = (rows: readonly (Row | undefined)[]): void => void seen.push(() => rows.flatMap((row) => row ?? []));
+  // Batches are read only in the end, when the table has changed.
+  const keep = ({ tables: { T } }: Batch): void => {
+    seen.push(() => T?.inserted ?? []);
+    seen.push(() => T?.deleted ?? []);
+    seen.push(() => T?.updated.map(({ row }) => row) ?? []);
+  };
+  const sizes: number[] = [];
+  for (const one of steps) {
+    if ("snapshot" in one)
+      load(
+        replica,
+        one.snapshot.map(([id, row, mayPack]) => [id, row, packs && mayPack]),
+      );
+    else if ("listen" in one) replica.onBatch(keep);
+    else if ("index" in one) {
+      const index = table.index(one.index as { column: string });
+      for (const key of ["", "a", 1, ["a", uuidOf(1)]]) note(index.get(key as never));
+    } else {
+      const id = "read" in one ? one.read : "write" in one ? one.write : one.remove;
+      const row = id === "short" ? table.find((each) => each._uuid === id) : table.get(id);
+      note([row]);
+      if ("write" in one) replica.applyUpdate(2, { T: { [id]: { [row ? "modify" : "insert"]: one.cells } } });
+      if ("remove" in one && row) replica.applyUpdate(2, { T: { [id]: { delete: null } } });
+    }
+    sizes.push(table.size, table.version);
+  }
+  note(table.rows());
+  const objects = new Map<Row, number>();
+  const numbered = (row: Row): unknown => [objects.get(row) ?? objects.set(row, objects.size).size - 1, row];
+  return [sizes, ...seen.map((rows) => byUuid(rows()).map(numbered))];
+}
+
+describe("packed rows", () => {
+  it("look the same as decoded ones, through snapshots, updates, indexes and batches", () => {
+    fc.assert(
+      fc.property(fc.array(step, { maxLength: 16, size: "max" }), (steps) => {
+        expect(play(steps, true)).toEqual(play(steps, false));
+      }),
+      { numRuns: 400 },
+    );
+  });
+
+  it.each([
+    [true, true],
+    [true, false],
+    [false, true],
+  ])("are refused if a snapshot has them twice (packed: %s, %s)", (first, second) => {
+    const [one = "", other = ""] = UUIDS;
+    for (const before of [[], [[other, {}, true]], [[other, {}, false]]] as Sent[][])
+      expect(() => load(newReplica(), [...before, [one, {}, first], [one, {}, second]])).toThrow(/twice/);
+  });
+
+  it("fill many slabs, and are unpacked only when they are read, also after a resync", async () => {
+    const rows = Array.from(
+      { length: 3_000 },
+      (_none, at): Sent => [uuidOf(at), { name: `${at}`.repeat(at % 200) }, true],
+    );
+    const replica = newReplica(INDEXES.slice(0, 3));
+    using unpack = vi.spyOn(RowSlab.prototype, "unpack");
+    expect([load(replica, rows), load(replica, rows.slice(1_000))]).toEqual([3_000, 2_000]);
+    await using changes = replica.table("T").changes();
+    expect((await changes.next()).value?.row).toBe(replica.table("T").get(uuidOf(1_000)));
+    expect(unpack).toHaveBeenCalledTimes(1);
+    const names = replica
+      .table("T")
+      .rows()
+      .map((row) => row["name"]);
+    expect(names).toEqual(rows.slice(1_000).map(([, { name }]) => name));
+  });
+
+  it("stay in the batch of their snapshot when the table changes", () => {
+    const replica = newReplica();
+    const batches: Batch[] = [];
+    replica.onBatch((batch) => batches.push(batch));
+    load(replica, [[uuidOf(1), { name: "first" }, true]]);
+    replica.applyUpdate(2, { T: { [uuidOf(1)]: { delete: null } } });
+    expect(batches[0]?.tables["T"]?.inserted).toMatchObject([{ name: "first" }]);
+  });
+
+  it("are visited once by a loop during which the table changes", () => {
+    const replica = newReplica();
+    load(
+      replica,
+      [1, 2, 3].map((at) => [uuidOf(at), { name: `old${at}` }, true]),
+    );
+    const names = Array.from(replica.table("T"), ({ _uuid, name }) => {
+      const renamed = { modify: { name: "new" } };
+      const changes = {
+        [_uuid]: renamed,
+        [uuidOf(2)]: { delete: null },
+        [uuidOf(3)]: renamed,
+        [uuidOf(4)]: { insert: {} },
+      };
+      if (name === "old1") replica.applyUpdate(2, { T: changes });
+      return name;
+    });
+    expect(names).toEqual(["old1", "new", ""]);
+  });
+
+  it("are decoded instead when a server chooses uuids that would make searches long", () => {
+    const rows: Sent[] = [];
+    for (let at = 0; rows.length < 400; at++)
+      if ((hashOfText(uuidOf(at)) & 1023) === 0) rows.push([uuidOf(at), {}, true]);
+    const replica = newReplica();
+    expect(load(replica, rows)).toBeLessThan(300);
+    expect(rows.filter(([id]) => replica.table("T").get(id)?._uuid !== id)).toEqual([]);
+  });
+});
