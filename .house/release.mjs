@@ -61,8 +61,11 @@ function assemble(version) {
   writeFileSync(join(folder, "SHA256SUMS"), sums.join(""));
 }
 
-function tag(version) {
+function tag(version, present) {
   if (git("tag", "--list", `v${version}`) !== "") throw new Error(`the tag v${version} exists; choose another version`);
+  const [wished, reached] = [version, present].map((text) => text.split("-")[0]);
+  if (wished.localeCompare(reached, "en", { numeric: true }) < 0)
+    throw new Error(`${version} is below the present version ${present}; choose a higher one`);
   try {
     prepare(version);
     must("npm", "run", "--silent", "format");
@@ -110,7 +113,7 @@ try {
     throw new Error("there are uncommitted changes; commit or remove them");
   if (wish === undefined) assemble(version);
   else if (wish === "--publish") publish(version);
-  else tag(wish);
+  else tag(wish, version);
 } catch (error) {
   console.error(`release: ${error.message}`);
   process.exitCode = 1;

@@ -82,6 +82,7 @@ describe.sequential("npm run release", { timeout: 120_000 }, () => {
     ]);
     expect(read("release/sbom.cdx.json")).not.toContain("ovnha-release-");
     expect(sh("node .house/release.mjs 0.2.0")).toMatch(/^1 .*the tag v0.2.0 exists/);
+    expect(sh("node .house/release.mjs 0.1.10")).toMatch(/^1 .*below the present version 0.2.0/);
   });
 
   test("the changelog lists the commits since the last release", () => {
