@@ -1,6 +1,5 @@
 /** The batches of all tables. */
 import { LimitError } from "../error/index.ts";
-import { unpacked } from "../value/packed-row.ts";
 import { Batch, type BatchCause, TableChanges } from "./batch.ts";
 import type { Hub, Subscription } from "./hub.ts";
 import { PendingTable } from "./pending.ts";
@@ -26,9 +25,9 @@ class MergedBatches {
         this.#tables.set(table, pending);
       }
       pending.columns = columns;
-      for (const row of inserted) pending.note(undefined, unpacked(row), false);
+      for (const row of inserted) pending.note(undefined, row, false);
       for (const { before, row } of updated) pending.note(before, row, false);
-      for (const row of deleted) pending.note(unpacked(row), undefined, false);
+      for (const row of deleted) pending.note(row, undefined, false);
     }
     if (WEIGHT[batch.cause] > WEIGHT[this.#cause]) this.#cause = batch.cause;
     this.#version = batch.version;

@@ -1,7 +1,7 @@
 /** The changes of one server update or one snapshot. */
-import { type StoredRow, unpacked } from "../value/packed-row.ts";
+import { PackedRow, type StoredRow, unpacked } from "../value/packed-row.ts";
 import type { Row } from "../value/row-codec.ts";
-import { type Change, RowChange, type UpdateChange } from "./change.ts";
+import { type Change, type ChangeKind, RowChange, type UpdateChange } from "./change.ts";
 import { TableRows } from "./table-rows.ts";
 
 /**
@@ -65,8 +65,13 @@ export class TableChanges {
     else this.updated.push(new RowChange("update", this.table, unpacked(after), unpacked(before), this.columns));
   }
 
-  /** Returns the lists for a program. Each is unpacked when it is first read. */
+  /** Returns the lists for a program. One that has packed rows is unpacked when it is first read. */
   toBatch(): TableBatch {
+    const { updated, deleted } = this;
+    const inserted = this.#inserted;
+    // An object with getters is slow to make, and `console.log` does not show its rows.
+    if (Array.isArray(inserted) && !inserted.some(isPacked) && !deleted.some(isPacked))
+      return { inserted, updated, deleted } as TableBatch;
     const changes = this;
     let insertedRows: Row[] | undefined;
     let deletedRows: Row[] | undefined;
@@ -75,13 +80,17 @@ export class TableChanges {
         insertedRows ??= changes.inserted.map(unpacked);
         return insertedRows;
       },
-      updated: this.updated as UpdateChange<Row>[],
+      updated: updated as UpdateChange<Row>[],
       get deleted() {
         deletedRows ??= changes.deleted.map(unpacked);
         return deletedRows;
       },
     };
   }
+}
+
+function isPacked(row: StoredRow): boolean {
+  return row instanceof PackedRow;
 }
 
 /**
@@ -128,10 +137,16 @@ function* changesOf(cause: BatchCause, lists: readonly TableChanges[]): Generato
   for (const list of lists) yield* changesOfTable(cause, list);
 }
 
-/** Returns the changes of one table: inserted, updated, deleted. */
-export function* changesOfTable(cause: BatchCause, list: TableChanges): Generator<RowChange> {
+/** Returns the changes of one table: inserted, updated, deleted. Rows of other kinds than the wanted one stay packed. */
+export function* changesOfTable(
+  cause: BatchCause,
+  list: TableChanges,
+  wanted: ChangeKind | "change" = "change",
+): Generator<RowChange> {
   const kind = cause === "snapshot" ? "initial" : "insert";
-  for (const row of list.inserted) yield new RowChange(kind, list.table, unpacked(row), undefined, list.columns);
-  yield* list.updated;
-  for (const row of list.deleted) yield new RowChange("delete", list.table, unpacked(row), undefined, list.columns);
+  if (wanted === "change" || wanted === kind)
+    for (const row of list.inserted) yield new RowChange(kind, list.table, unpacked(row), undefined, list.columns);
+  if (wanted === "change" || wanted === "update") yield* list.updated;
+  if (wanted === "change" || wanted === "delete")
+    for (const row of list.deleted) yield new RowChange("delete", list.table, unpacked(row), undefined, list.columns);
 }

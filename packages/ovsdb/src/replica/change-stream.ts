@@ -55,6 +55,7 @@ export class ChangeStream extends PullStream<RowChange> {
       if (row === undefined) this.#initial = undefined;
       else if (this.#where === undefined || this.#where(row))
         return new RowChange("initial", this.#table, row, undefined, this.#columns);
+      else if (this.skip()) return undefined;
     }
     if (this.#queue === undefined) return this.#pending.take();
     const change = this.#queue[this.#head];
@@ -81,9 +82,9 @@ export class ChangeStream extends PullStream<RowChange> {
     if (first && !initial) return;
     try {
       if (first && this.#initial === undefined && this.#waiting === 0) this.#initial = changes.inserted.values();
-      else for (const row of changes.inserted) this.#note(undefined, unpacked(row), first);
+      else for (const row of changes.inserted) this.#note(undefined, row, first);
       for (const { before, row } of changes.updated) this.#note(before, row, false);
-      for (const row of changes.deleted) this.#note(unpacked(row), undefined, false);
+      for (const row of changes.deleted) this.#note(row, undefined, false);
     } catch (error) {
       this.fail(error);
     }
@@ -94,20 +95,20 @@ export class ChangeStream extends PullStream<RowChange> {
     return this.#queue === undefined ? this.#pending.size : this.#queue.length - this.#head;
   }
 
-  #note(oldRow: Row | undefined, newRow: Row | undefined, initial: boolean): void {
+  #note(oldRow: StoredRow | undefined, newRow: StoredRow | undefined, initial: boolean): void {
     const where = this.#where;
-    const before = oldRow !== undefined && (where === undefined || where(oldRow)) ? oldRow : undefined;
-    const after = newRow !== undefined && (where === undefined || where(newRow)) ? newRow : undefined;
+    const before = oldRow !== undefined && (where === undefined || where(unpacked(oldRow))) ? oldRow : undefined;
+    const after = newRow !== undefined && (where === undefined || where(unpacked(newRow))) ? newRow : undefined;
     if (before === undefined && after === undefined) return;
-    if (before !== undefined && after !== undefined && sameColumns(before, after, this.#columns)) return;
+    if (before !== undefined && after !== undefined && sameColumns(unpacked(before), unpacked(after), this.#columns))
+      return;
     if (this.#queue === undefined) {
       this.#pending.note(before, after, initial);
       return;
     }
     const kind = after === undefined ? "delete" : before !== undefined ? "update" : initial ? "initial" : "insert";
-    this.#queue.push(
-      new RowChange(kind, this.#table, (after ?? before) as Row, kind === "update" ? before : undefined, this.#columns),
-    );
+    const row = unpacked((after ?? before) as StoredRow);
+    this.#queue.push(new RowChange(kind, this.#table, row, after && before && unpacked(before), this.#columns));
     if (this.#waiting > this.#limit) {
       throw new LimitError(
         "limit",

@@ -1,12 +1,12 @@
 /** Changes that a reader has not read yet, at most one for each row. This bounds the backlog of a slow reader. */
 import type { Uuid } from "../value/uuid.ts";
-import type { Row } from "../value/row-codec.ts";
+import { type StoredRow, unpacked } from "../value/packed-row.ts";
 import { TableChanges } from "./batch.ts";
 import { RowChange } from "./change.ts";
 import { sameColumns } from "./same-value.ts";
 
 /** `before`: the row as the reader last knew it. `after`: as it is. Undefined: not there. */
-type PendingRow = { readonly before: Row | undefined; after: Row | undefined; readonly initial: boolean };
+type PendingRow = { readonly before: StoredRow | undefined; after: StoredRow | undefined; readonly initial: boolean };
 
 /**
  * A pending change is the difference between the row that the reader knows and the present row. So an insert and its
@@ -32,8 +32,8 @@ export class PendingTable {
     return this.#rows.size;
   }
 
-  note(before: Row | undefined, after: Row | undefined, initial: boolean): void {
-    const uuid = ((after ?? before) as Row)._uuid;
+  note(before: StoredRow | undefined, after: StoredRow | undefined, initial: boolean): void {
+    const uuid = ((after ?? before) as StoredRow)._uuid;
     const pending = this.#rows.get(uuid);
     if (pending === undefined) {
       this.#rows.set(uuid, { before, after, initial });
@@ -42,7 +42,9 @@ export class PendingTable {
     pending.after = after;
     const known = pending.before;
     const undone =
-      known === undefined || after === undefined ? known === after : sameColumns(known, after, this.columns);
+      known === undefined || after === undefined
+        ? known === after
+        : sameColumns(unpacked(known), unpacked(after), this.columns);
     if (undone) this.#rows.delete(uuid);
   }
 
@@ -56,10 +58,11 @@ export class PendingTable {
       return this.take();
     }
     const { before, after, initial } = value;
-    this.#rows.delete(((after ?? before) as Row)._uuid);
-    if (after === undefined) return new RowChange("delete", this.#table, before as Row, undefined, this.columns);
-    if (before !== undefined) return new RowChange("update", this.#table, after, before, this.columns);
-    return new RowChange(initial ? "initial" : "insert", this.#table, after, undefined, this.columns);
+    const row = unpacked((after ?? before) as StoredRow);
+    this.#rows.delete(row._uuid);
+    if (after === undefined) return new RowChange("delete", this.#table, row, undefined, this.columns);
+    if (before !== undefined) return new RowChange("update", this.#table, row, unpacked(before), this.columns);
+    return new RowChange(initial ? "initial" : "insert", this.#table, row, undefined, this.columns);
   }
 
   clear(): void {

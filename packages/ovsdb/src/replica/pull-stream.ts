@@ -49,16 +49,26 @@ export abstract class PullStream<T> implements AsyncIterableIterator<T> {
   protected abstract release(): void;
 
   next(): Promise<IteratorResult<T, undefined>> {
+    this.#pauseIfDue();
     if (this.#turn !== undefined) return this.#turn.then(() => this.next());
-    if (this.#sinceTurn >= ITEMS_PER_TURN_MAX && this.#breathe !== undefined && this.#state !== "ended") {
-      this.#turn = this.#breathe().then(() => {
-        this.#turn = undefined;
-        this.#sinceTurn = 0;
-      });
-      return this.next();
-    }
     return new Promise((resolve, reject) => {
       this.#waiters.push({ resolve, reject });
+      this.wake();
+    });
+  }
+
+  /** Counts an item that `take` leaves out. If the result is true, `take` returns undefined, and is called again after a pause. */
+  protected skip(): boolean {
+    this.#sinceTurn++;
+    this.#pauseIfDue();
+    return this.#turn !== undefined;
+  }
+
+  #pauseIfDue(): void {
+    if (this.#sinceTurn < ITEMS_PER_TURN_MAX || this.#state === "ended") return;
+    this.#turn ??= this.#breathe?.().then(() => {
+      this.#turn = undefined;
+      this.#sinceTurn = 0;
       this.wake();
     });
   }
@@ -77,7 +87,8 @@ export abstract class PullStream<T> implements AsyncIterableIterator<T> {
         if (item !== undefined) {
           this.#sinceTurn++;
           this.#waiters.shift()?.resolve({ done: false, value: item });
-        } else if (this.#state === "open") {
+        } else if (this.#turn !== undefined) return;
+        else if (this.#state === "open") {
           this.#sinceTurn = 0;
           return;
         } else this.#end();

@@ -121,9 +121,7 @@ export class TableIndex {
   /** Returns the columns that the keys need, so that the row can stay packed. The next call overwrites them. */
   #keysOf(rows: TableRows, ref: RowRef): Row {
     const { columns } = this.#reader;
-    if (columns === undefined) return rows.row(ref) as Row;
-    for (const column of columns) this.#keys[column] = rows.column(ref, column);
-    return this.#keys as Row;
+    return columns === undefined ? (rows.row(ref) as Row) : rows.columns(ref, columns, this.#keys);
   }
 
   /** For the table: the shadow becomes the visible index. */

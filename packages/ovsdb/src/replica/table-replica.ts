@@ -112,7 +112,7 @@ export class TableReplica<R = Row, I = unknown, W = never> implements Iterable<R
 
   /** Returns all rows at this moment, as a new array. */
   rows(): R[] {
-    return [...this.#store.values()] as R[];
+    return this.#store.rows() as R[];
   }
 
   /**
@@ -120,8 +120,7 @@ export class TableReplica<R = Row, I = unknown, W = never> implements Iterable<R
    * lookups, use {@link index}.
    */
   find(test: ((row: R) => boolean) | W): R | undefined {
-    const predicate = this.#predicateOf(test);
-    for (const row of this) if (predicate(row)) return row;
+    for (const row of this.#matching(test)) return row;
     return undefined;
   }
 
@@ -132,22 +131,21 @@ export class TableReplica<R = Row, I = unknown, W = never> implements Iterable<R
    * @throws ValueError if the condition does not fit the table, or names a column that is not replicated.
    */
   filter(test: ((row: R) => boolean) | W): R[] {
-    const predicate = this.#predicateOf(test);
-    const found: R[] = [];
-    for (const row of this) if (predicate(row)) found.push(row);
-    return found;
+    return [...this.#matching(test)];
   }
 
-  #predicateOf(test: unknown): (row: unknown) => boolean {
-    if (typeof test === "function") return test as (row: unknown) => boolean;
+  *#matching(test: unknown): Generator<R> {
+    if (typeof test === "function") {
+      for (const row of this) if (test(row)) yield row;
+      return;
+    }
     const { schema, columns } = this.#store.spec;
     const clauses = encodeCondition(schema, test);
-    for (const clause of clauses) {
-      const column = Array.isArray(clause) ? (clause[0] as string) : "_uuid";
+    const read = clauses.flatMap((clause) => (Array.isArray(clause) ? [clause[0] as string] : []));
+    for (const column of read)
       if (column !== "_uuid" && !columns.includes(column))
         throw new ValueError(this.name, column, "is not replicated; add it to the columns of the replica");
-    }
-    return matcherOf(schema, clauses) as (row: unknown) => boolean;
+    yield* this.#store.select(read, matcherOf(schema, clauses)) as Generator<R>;
   }
 
   /**
@@ -193,8 +191,7 @@ export class TableReplica<R = Row, I = unknown, W = never> implements Iterable<R
   ): Subscription {
     const call = listener as unknown as (row: Row, change: unknown) => void;
     return this.#hub.onTable(this.name, (changes, batch) => {
-      for (const change of changesOfTable(batch.cause, changes)) {
-        if (kind !== "change" && change.kind !== kind) continue;
+      for (const change of changesOfTable(batch.cause, changes, kind)) {
         try {
           call(change.row, change);
         } catch (error) {
@@ -215,11 +212,12 @@ export class TableReplica<R = Row, I = unknown, W = never> implements Iterable<R
       () => this.find(predicate),
       (settle) =>
         this.#hub.onTable(this.name, ({ inserted, updated }) =>
-          settle(
-            () =>
-              (inserted.map(unpacked) as R[]).find(predicate) ??
-              (updated.find(({ row }) => predicate(row as R))?.row as R | undefined),
-          ),
+          settle(() => {
+            const found =
+              inserted.find((row) => predicate(unpacked(row) as R)) ??
+              updated.find(({ row }) => predicate(row as R))?.row;
+            return found && (unpacked(found) as R);
+          }),
         ),
       options,
     );

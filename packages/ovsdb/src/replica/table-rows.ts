@@ -61,12 +61,12 @@ export class TableRows {
     if (this.#numberedCount === 0 || typeof uuid !== "string" || uuid.length !== UUID_LENGTH) return undefined;
     const number = this.#hashes.get(hashOfText(uuid));
     if (number === -1 || this.#numbered[number] === undefined) return undefined;
-    return this.column(number, "_uuid") === uuid ? number : undefined;
+    return this.#column(number, "_uuid") === uuid ? number : undefined;
   }
 
   /** Returns the row: always the same object. */
   row(ref: RowRef): Row | undefined {
-    const entry = typeof ref === "number" ? this.#numbered[ref] : this.#others.get(ref);
+    const entry = this.#entry(ref);
     if (entry === undefined) return undefined;
     if (typeof ref !== "number") return unpacked(entry as StoredRow);
     const row = entry instanceof RowSlab ? entry.unpack(this.#starts[ref] as number) : unpacked(entry);
@@ -83,9 +83,20 @@ export class TableRows {
     return stored;
   }
 
-  /** Returns one column of a row without unpacking the others. */
-  column(ref: RowRef, name: string): Value {
-    const entry = typeof ref === "number" ? this.#numbered[ref] : this.#others.get(ref);
+  /** Returns an object with at least these columns of a row, so that the row can stay packed. It may be `scratch`, filled. */
+  columns(ref: RowRef, names: readonly string[], scratch: Record<string, Value>): Row {
+    const entry = this.#entry(ref);
+    if (!(entry instanceof RowSlab || entry instanceof PackedRow)) return entry as Row;
+    for (const name of names) scratch[name] = this.#column(ref, name);
+    return scratch as Row;
+  }
+
+  #entry(ref: RowRef): RowSlab | StoredRow | undefined {
+    return typeof ref === "number" ? this.#numbered[ref] : this.#others.get(ref);
+  }
+
+  #column(ref: RowRef, name: string): Value {
+    const entry = this.#entry(ref);
     if (entry instanceof RowSlab) return entry.column(this.#starts[ref as number] as number, name);
     return entry instanceof PackedRow ? entry.column(name) : entry?.[name];
   }
@@ -120,10 +131,22 @@ export class TableRows {
 
   /** Returns the rows of this moment, without unpacking them. */
   list(): StoredRow[] {
-    const rows: StoredRow[] = [];
+    return this.#map(
+      (number) => this.stored(number),
+      (stored) => stored,
+    );
+  }
+
+  /** Returns the rows of this moment. It is several times faster than spreading {@link values}. */
+  rows(): Row[] {
+    return this.#map((number) => this.row(number) as Row, unpacked);
+  }
+
+  #map<T>(numbered: (number: number) => T, other: (stored: StoredRow) => T): T[] {
+    const found: T[] = [];
     for (let number = 0; number < this.#numbered.length; number++)
-      if (this.#numbered[number] !== undefined) rows.push(this.stored(number));
-    for (const stored of this.#others.values()) rows.push(stored);
-    return rows;
+      if (this.#numbered[number] !== undefined) found.push(numbered(number));
+    for (const stored of this.#others.values()) found.push(other(stored));
+    return found;
   }
 }

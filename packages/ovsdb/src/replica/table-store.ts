@@ -30,7 +30,8 @@ export type RowStep = { readonly before: Row | undefined; readonly after: Row | 
 type Shadow = {
   readonly rows: TableRows;
   readonly changes: TableChanges;
-  kept: number;
+  /** The live rows that the snapshot has too. */
+  readonly kept: Set<RowRef>;
   scan: Iterator<RowRef> | undefined;
   packer: RowPacker | undefined;
   scanned: boolean;
@@ -69,6 +70,17 @@ export class TableStore {
     return this.#rows.values();
   }
 
+  rows(): Row[] {
+    return this.#rows.rows();
+  }
+
+  /** Returns the rows that pass a test which reads only these columns. The other rows stay packed. */
+  *select(columns: readonly string[], test: (row: Row) => boolean): Generator<Row> {
+    const rows = this.#rows;
+    const scratch = {};
+    for (const ref of rows.refs()) if (test(rows.columns(ref, columns, scratch))) yield rows.row(ref) as Row;
+  }
+
   /** Returns the rows of this moment, without unpacking them. */
   list(): StoredRow[] {
     return this.#rows.list();
@@ -105,7 +117,14 @@ export class TableStore {
       this.#addIndexes();
     }
     const changes = new TableChanges(this.#spec.name, this.#spec.columns);
-    this.#shadow = { rows: new TableRows(), changes, kept: 0, scan: undefined, packer: undefined, scanned: false };
+    this.#shadow = {
+      rows: new TableRows(),
+      changes,
+      kept: new Set(),
+      scan: undefined,
+      packer: undefined,
+      scanned: false,
+    };
   }
 
   /** False if the shadow has the row already. */
@@ -131,14 +150,17 @@ export class TableStore {
     for (const { index } of this.#indexes) index.addToShadow(shadow.rows, ref);
   }
 
-  /** A row equal to the live one keeps that object. */
+  /**
+   * A row equal to the live one keeps that object. Any other is unpacked: it would keep a whole slab of equal rows in memory,
+   * and so each resync could add the size of the table.
+   */
   #compare(shadow: Shadow, ref: RowRef): void {
     const after = shadow.rows.stored(ref);
     const old = this.#rows.find(after._uuid);
     const before = old === undefined ? undefined : this.#rows.stored(old);
-    if (before !== undefined) shadow.kept++;
+    if (old !== undefined) shadow.kept.add(old);
     if (before !== undefined && this.#isSame(before, after)) shadow.rows.set(ref, before);
-    else shadow.changes.note(before, after);
+    else shadow.changes.note(before, shadow.rows.row(ref));
   }
 
   #isSame(one: StoredRow, other: StoredRow): boolean {
@@ -150,13 +172,12 @@ export class TableStore {
   settleShadow(rowsMax: number): boolean {
     const shadow = this.#shadow as Shadow;
     if (shadow.scanned) return true;
-    if (shadow.kept < this.#rows.size) {
+    if (shadow.kept.size < this.#rows.size) {
       shadow.scan ??= this.#rows.refs();
       for (let count = 0; count < rowsMax; count++) {
         const { value: ref, done } = shadow.scan.next();
         if (done === true) break;
-        const row = this.#rows.stored(ref);
-        if (shadow.rows.find(row._uuid) === undefined) shadow.changes.note(row, undefined);
+        if (!shadow.kept.has(ref)) shadow.changes.note(this.#rows.stored(ref), undefined);
         if (count === rowsMax - 1) return false;
       }
     }

@@ -37,6 +37,7 @@ export class UuidHashes {
   #count = 0;
   /** The most steps that any pair is away from that place. */
   #reach = 0;
+  #isClosed = false;
 
   /** Returns the number of a hash, or -1. */
   get(hash: number): number {
@@ -49,16 +50,16 @@ export class UuidHashes {
     return -1;
   }
 
-  /** Returns false if the hash is there already, and for all hashes once searches have become long. */
+  /** Returns false if the hash is there already, and for all hashes once one has found no place nearby. */
   add(hash: number, number: number): boolean {
-    if (this.#reach > STEPS_MAX || !this.#put(hash, number)) return false;
+    if (this.#isClosed || !this.#put(hash, number, STEPS_MAX)) return false;
     if (4 * ++this.#count > this.#pairs.length) this.#grow();
     return true;
   }
 
-  #put(hash: number, number: number): boolean {
+  #put(hash: number, number: number, stepsMax: number): boolean {
     const pairs = this.#pairs;
-    for (let step = 0; ; step++) {
+    for (let step = 0; step <= stepsMax; step++) {
       const at = ((hash + step) << 1) & (pairs.length - 1);
       if (pairs[at] === hash) return false;
       if (pairs[at] !== FREE) continue;
@@ -67,12 +68,14 @@ export class UuidHashes {
       this.#reach = Math.max(this.#reach, step);
       return true;
     }
+    this.#isClosed = true;
+    return false;
   }
 
   #grow(): void {
     const old = this.#pairs;
     this.#pairs = new Int32Array(2 * old.length);
     for (let at = 0; at < old.length; at += 2)
-      if (old[at] !== FREE) this.#put(old[at] as number, old[at + 1] as number);
+      if (old[at] !== FREE) this.#put(old[at] as number, old[at + 1] as number, old.length);
   }
 }

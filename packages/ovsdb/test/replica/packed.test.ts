@@ -3,8 +3,8 @@ import fc from "fast-check";
 import { describe, expect, it, vi } from "vitest";
 import type { Batch } from "../../src/replica/batch.ts";
 import type { IndexDefinition } from "../../src/replica/index-definition.ts";
-import { Replica } from "../../src/replica/replica.ts";
-import { hashOfText } from "../../src/replica/uuid-hashes.ts";
+import { Replica, type ReplicaOptions } from "../../src/replica/replica.ts";
+import { hashOfText, UuidHashes } from "../../src/replica/uuid-hashes.ts";
 import type { TableSchema } from "../../src/schema/schema.ts";
 import { RowSlab } from "../../src/value/packed-row.ts";
 import { type Row, RowCodec } from "../../src/value/row-codec.ts";
@@ -35,8 +35,11 @@ const { ascii } = standardDecoding();
 
 const uuidOf = (index: number): string => `00000000-0000-4000-8000-${String(index).padStart(12, "0")}`;
 
-function newReplica(indexes: readonly IndexDefinition[] = []): Replica {
-  return new Replica([{ name: "T", schema, columns, indexes, codec: new RowCodec(schema, columns, () => "auto") }]);
+function newReplica(indexes: readonly IndexDefinition[] = [], options: ReplicaOptions = {}): Replica {
+  return new Replica(
+    [{ name: "T", schema, columns, indexes, codec: new RowCodec(schema, columns, () => "auto") }],
+    options,
+  );
 }
 
 type Sent = readonly [uuid: string, columns: JsonObject, mayPack: boolean];
@@ -188,6 +191,98 @@ describe("packed rows", () => {
       return name;
     });
     expect(names).toEqual(["old1", "new", ""]);
+  });
+
+  const named = (count: number): Sent[] =>
+    Array.from({ length: count }, (_none, at) => [uuidOf(at), { name: `n${at}` }, true]);
+
+  it("keep no slab of a resync in memory", () => {
+    const replica = newReplica();
+    load(replica, named(3));
+    load(replica, named(4));
+    using unpack = vi.spyOn(RowSlab.prototype, "unpack");
+    expect(replica.table("T").rows()).toHaveLength(4);
+    expect(new Set(unpack.mock.contexts).size).toBe(1);
+  });
+
+  it("stay packed if a condition, a listener or `until` does not need them", async () => {
+    const replica = newReplica();
+    const table = replica.table("T");
+    table.on("update", () => {});
+    table.on("delete", () => {});
+    const first = table.until(() => true);
+    using unpack = vi.spyOn(RowSlab.prototype, "unpack");
+    load(replica, named(9));
+    expect(await first).toBe(table.get(uuidOf(0)));
+    expect(table.filter([["name", "==", "n5"]] as never)).toEqual([table.get(uuidOf(5))]);
+    expect(table.find([["name", "==", "n7"]] as never)).toBe(table.get(uuidOf(7)));
+    expect(unpack).toHaveBeenCalledTimes(3);
+  });
+
+  it("stay packed in the backlog of a stream", async () => {
+    const replica = newReplica();
+    await using changes = replica.table("T").changes();
+    await using _batches = replica.batches();
+    using unpack = vi.spyOn(RowSlab.prototype, "unpack");
+    load(replica, named(9));
+    await using deletes = replica.table("T").changes({ initial: false });
+    load(replica, named(5));
+    load(replica, named(1));
+    expect(unpack).not.toHaveBeenCalled();
+    expect((await changes.next()).value).toMatchObject({ kind: "initial", row: { name: "n0" } });
+    expect((await deletes.next()).value).toMatchObject({ kind: "delete", row: { name: "n5" } });
+  });
+
+  it.each([false, true])("are unpacked in parts by a stream that leaves them out (closed: %s)", async (isClosed) => {
+    using unpack = vi.spyOn(RowSlab.prototype, "unpack");
+    const counts: number[] = [];
+    const replica = newReplica([], { breathe: async () => void counts.push(unpack.mock.calls.length) });
+    load(replica, named(600));
+    await using changes = replica.table("T").changes({ where: (row) => row["name"] === "n599" });
+    const next = changes.next();
+    if (isClosed) replica.close();
+    expect((await next).value?.uuid).toBe(uuidOf(599));
+    expect(counts.slice(0, 1)).toEqual([256]);
+  });
+
+  it("leave the batch of an update a plain value, which `console.log` shows", () => {
+    const replica = newReplica();
+    load(replica, named(1));
+    const { tables } = replica.applyUpdate(2, { T: { [uuidOf(0)]: { delete: null } } });
+    expect(Object.getOwnPropertyDescriptor(tables["T"], "deleted")?.value).toMatchObject([{ name: "n0" }]);
+  });
+
+  it("get no number behind a long run of hashes, which every later search would walk", () => {
+    const hashes = new UuidHashes();
+    for (let hash = 1; hash <= 1_000; hash++) hashes.add(hash, hash);
+    expect([hashes.add(2 ** 20 + 1, 0), hashes.add(1_500, 0), hashes.get(1_000)]).toEqual([false, false, 1_000]);
+  });
+
+  it("are the same on both sides of the limit of their size", () => {
+    const names = Array.from({ length: 64 }, (_none, at) => "x".repeat(16 * 1024 - 96 + at));
+    const rows = names.map((name, at): Sent => [uuidOf(at), { name, tags: ["set", [1, 2]] }, true]);
+    const [packed, twin] = [newReplica(), newReplica()];
+    expect(load(packed, rows)).toSatisfy((count: number) => count > 16 && count < rows.length);
+    load(
+      twin,
+      rows.map(([id, row]) => [id, row, false]),
+    );
+    expect(byUuid(packed.table("T"))).toEqual(byUuid(twin.table("T")));
+  });
+
+  it("have only the first 255 columns; a row with a later one is decoded", () => {
+    const names = Array.from({ length: 300 }, (_none, at) => `c${at}`);
+    const typed = names.map((name) => [name, column({ key: { type: "integer" }, min: 1, max: 1 }, name)] as const);
+    const wide = { ...schema, columns: new Map(typed) };
+    const codec = new RowCodec(wide, names, () => "auto");
+    const replica = new Replica([{ name: "T", schema: wide, columns: names, codec }]);
+    expect(
+      load(
+        replica,
+        names.map((name, at) => [uuidOf(at), { [name]: 7 }, true]),
+      ),
+    ).toBe(255);
+    expect(names.filter((name, at) => replica.table("T").get(uuidOf(at))?.[name] !== 7)).toEqual([]);
   });
 
   it("are decoded instead when a server chooses uuids that would make searches long", () => {
