@@ -6,9 +6,11 @@ import { makeSouthbound } from "@ovnha/testkit/southbound";
 
 import { memberFiles, SHORT_ENTRIES } from "./support/files.ts";
 import { runChild, timed, type Usage } from "./support/programs.ts";
-import { absent, median, type Row, verdict } from "./support/table.ts";
+import type { Row } from "./support/table.ts";
+import { memoryRow, timeRow } from "./support/usage-rows.ts";
 
 const ROUNDS = 5;
+const MEGABYTES_MAX = 250;
 const RIVAL = "ovsdb-tool check-cluster";
 
 export async function run(): Promise<Row[]> {
@@ -36,31 +38,6 @@ function measure(paths: readonly string[], of: string, most: number): Row[] {
     theirs.push(...timed("ovsdb-tool", ["check-cluster", ...paths]));
   }
   const size = `3 × ${(statSync(paths[0] ?? "").size / 1e6).toFixed(0)} MB, ${of}`;
-  const promise = `check of three members' files (${size}): wall time of the whole program`;
-  const wallMs = median(ours.map((usage) => usage.wallMs));
-  const seconds = (ms: number): string => `${(ms / 1000).toFixed(2)} s`;
-  if (theirs.length === 0) return [absent(promise, RIVAL, `≤ ${most}`, seconds(wallMs))];
-  const rivalMs = median(theirs.map((usage) => usage.wallMs));
-  const rssMiB = median(ours.map((usage) => usage.rssMiB));
-  const rivalMiB = median(theirs.map((usage) => usage.rssMiB));
-  return [
-    {
-      promise,
-      rival: RIVAL,
-      ours: seconds(wallMs),
-      theirs: seconds(rivalMs),
-      ratio: (wallMs / rivalMs).toFixed(2),
-      bar: `≤ ${most}`,
-      verdict: verdict(wallMs <= most * rivalMs),
-    },
-    {
-      promise: `check of three members' files (${of}): peak resident memory`,
-      rival: RIVAL,
-      ours: `${rssMiB.toFixed(0)} MiB`,
-      theirs: `${rivalMiB.toFixed(0)} MiB`,
-      ratio: (rssMiB / rivalMiB).toFixed(2),
-      bar: "≤ 250 MB",
-      verdict: verdict(rssMiB * 1.048576 <= 250),
-    },
-  ];
+  const contest = { promise: `check of three members' files (${size})`, rival: RIVAL, ours, theirs };
+  return [timeRow(contest, `≤ ${most}`, (ms, rivalMs) => ms <= most * rivalMs), memoryRow(contest, MEGABYTES_MAX)];
 }

@@ -10,15 +10,14 @@ import { removeFolder, SCHEMAS, temporaryFolder } from "@ovnha/testkit";
 import { makeSouthbound } from "@ovnha/testkit/southbound";
 
 import { clusteredFile, memberFiles, SHORT_ENTRIES } from "./support/files.ts";
-import { timed, type Usage, wallAndCpu } from "./support/programs.ts";
-import { absent, median, type Row, verdict } from "./support/table.ts";
+import { timed, type Usage } from "./support/programs.ts";
+import type { Row } from "./support/table.ts";
+import { memoryRow, timeRow } from "./support/usage-rows.ts";
 
 const ROUNDS = 5;
 const RIVAL = "ovsdb-tool cluster-to-standalone";
 const LARGE_ROWS = 2_600_000;
-
-const wall = (runs: readonly Usage[]): number => median(runs.map(({ wallMs }) => wallMs));
-const resident = (runs: readonly Usage[]): number => Math.max(...runs.map(({ rssMiB }) => rssMiB * 1.048576));
+const MEGABYTES_MAX = 120;
 
 export async function run(): Promise<Row[]> {
   const folder = temporaryFolder();
@@ -112,27 +111,8 @@ function conversion(source: string, folder: string, of: string, most: number): R
     ours.push(...convert(source, folder, "ours"));
   }
   const promise = `cluster to standalone (${(statSync(source).size / 1e6).toFixed(0)} MB, ${of})`;
-  if (theirs.length === 0) return [absent(promise, RIVAL, `≤ ${most}`, wallAndCpu(ours))];
-  return [
-    {
-      promise,
-      rival: RIVAL,
-      ours: wallAndCpu(ours),
-      theirs: wallAndCpu(theirs),
-      ratio: (wall(ours) / wall(theirs)).toFixed(2),
-      bar: `≤ ${most}`,
-      verdict: verdict(wall(ours) <= most * wall(theirs)),
-    },
-    {
-      promise: `${promise}: peak resident memory`,
-      rival: RIVAL,
-      ours: `${resident(ours).toFixed(0)} MB`,
-      theirs: `${resident(theirs).toFixed(0)} MB`,
-      ratio: (resident(ours) / resident(theirs)).toFixed(2),
-      bar: "≤ 120 MB",
-      verdict: verdict(resident(ours) <= 120),
-    },
-  ];
+  const contest = { promise, rival: RIVAL, ours, theirs };
+  return [timeRow(contest, `≤ ${most}`, (ms, rivalMs) => ms <= most * rivalMs), memoryRow(contest, MEGABYTES_MAX)];
 }
 
 /** Memory must stay the same, and time must not grow faster than the file. */
@@ -140,25 +120,10 @@ function growth(small: string, large: string, folder: string): Row[] {
   const [few, many] = [convert(small, folder, "ours"), convert(large, folder, "ours")];
   const times = statSync(large).size / statSync(small).size;
   const promise = `cluster to standalone (${(statSync(large).size / 1e9).toFixed(2)} GB)`;
-  const rival = `itself, ${times.toFixed(1)} times smaller`;
+  const contest = { promise, rival: `itself, ${times.toFixed(1)} times smaller`, ours: many, theirs: few };
+  const most = 1.2 * times;
   return [
-    {
-      promise: `${promise}: peak resident memory`,
-      rival,
-      ours: `${resident(many).toFixed(0)} MB`,
-      theirs: `${resident(few).toFixed(0)} MB`,
-      ratio: (resident(many) / resident(few)).toFixed(2),
-      bar: "≤ 120 MB",
-      verdict: verdict(resident(many) <= 120),
-    },
-    {
-      promise: `${promise}: time`,
-      rival,
-      ours: wallAndCpu(many),
-      theirs: wallAndCpu(few),
-      ratio: (wall(many) / wall(few)).toFixed(2),
-      bar: `≤ ${(1.2 * times).toFixed(1)} (linear, and a fifth)`,
-      verdict: verdict(wall(many) <= 1.2 * times * wall(few)),
-    },
+    timeRow(contest, `≤ ${most.toFixed(1)} (linear, and a fifth)`, (ms, smallMs) => ms <= most * smallMs),
+    memoryRow(contest, MEGABYTES_MAX),
   ];
 }

@@ -9,12 +9,14 @@ import { totalRows } from "@ovnha/backup/core";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { makeSouthbound } from "@ovnha/testkit/southbound";
 import { makeNorthbound } from "./support/northbound.ts";
-import { OVNHA, timed, type Usage, wallAndCpu } from "./support/programs.ts";
-import { median, type Row, verdict } from "./support/table.ts";
+import { OVNHA, timed } from "./support/programs.ts";
+import type { Row } from "./support/table.ts";
+import { memoryRow, timeRow } from "./support/usage-rows.ts";
 
 const MEGABYTES = Number(process.env["MEGABYTES"] ?? 1_000);
 const ROUNDS = 5;
-const RIVAL = "ovsdb-tool query";
+/** One run needs most of a minute and many gigabytes, and the bars do not depend on it. */
+const RIVAL = "ovsdb-tool query, one round";
 const WALL_MS_MAX = 20_000;
 const MEGABYTES_MAX = 300;
 
@@ -38,35 +40,11 @@ async function measure(database: string, file: string, into: string): Promise<Ro
   const [backup] = (await takeBackup({ databases: [{ database, file }], into })).backups;
   rmSync(file);
   if (backup === undefined) throw new Error(`${into} has no backup`);
-  const ours: Usage[] = [];
-  const theirs: Usage[] = [];
-  for (let round = 0; round < ROUNDS; round++) {
-    ours.push(...timed(process.execPath, [OVNHA, "backup", "verify", backup.path]));
-    theirs.push(...timed("ovsdb-tool", ["query", backup.path, JSON.stringify([database])]));
-  }
-  if (ours.length < ROUNDS || theirs.length < ROUNDS) throw new Error(`a check of ${backup.path} has failed`);
+  const verify = [OVNHA, "backup", "verify", backup.path];
+  const ours = Array.from({ length: ROUNDS }, () => timed(process.execPath, verify)).flat();
+  const theirs = timed("ovsdb-tool", ["query", backup.path, JSON.stringify([database])]);
+  rmSync(into, { recursive: true });
   const size = `${(backup.manifest.file.bytes / 1e6).toFixed(0)} MB, ${totalRows(backup.manifest)} rows`;
-  const promise = `ovnha backup verify (${database}, ${size})`;
-  const wall = (runs: readonly Usage[]): number => median(runs.map(({ wallMs }) => wallMs));
-  const resident = (runs: readonly Usage[]): number => Math.max(...runs.map(({ rssMiB }) => rssMiB * 1.048576));
-  return [
-    {
-      promise,
-      rival: RIVAL,
-      ours: wallAndCpu(ours),
-      theirs: wallAndCpu(theirs),
-      ratio: (wall(ours) / wall(theirs)).toFixed(2),
-      bar: `≤ ${WALL_MS_MAX / 1000} s`,
-      verdict: verdict(wall(ours) <= WALL_MS_MAX),
-    },
-    {
-      promise: `${promise}: peak resident memory`,
-      rival: RIVAL,
-      ours: `${resident(ours).toFixed(0)} MB`,
-      theirs: `${resident(theirs).toFixed(0)} MB`,
-      ratio: (resident(ours) / resident(theirs)).toFixed(2),
-      bar: `≤ ${MEGABYTES_MAX} MB`,
-      verdict: verdict(resident(ours) <= MEGABYTES_MAX),
-    },
-  ];
+  const contest = { promise: `ovnha backup verify (${database}, ${size})`, rival: RIVAL, ours, theirs };
+  return [timeRow(contest, `≤ ${WALL_MS_MAX / 1000} s`, (ms) => ms <= WALL_MS_MAX), memoryRow(contest, MEGABYTES_MAX)];
 }

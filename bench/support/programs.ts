@@ -21,20 +21,17 @@ export function runChild<Answer>(file: string, args: readonly string[]): Answer 
 
 export type Usage = { readonly wallMs: number; readonly cpuMs: number; readonly rssMiB: number };
 
-/** Runs a command under time(1). Returns nothing if it is not installed or fails; the reason is printed. */
+/** Runs a command under time(1). Returns nothing if it is not installed, and throws if it fails. */
 export function timed(command: string, args: readonly string[]): Usage[] {
-  const { stderr, error } = spawnSync("/usr/bin/time", ["-f", "\n@ %e %U %S %M", command, ...args], {
+  const { stderr, status, error } = spawnSync("/usr/bin/time", ["-f", "\n@ %e %U %S %M", command, ...args], {
     encoding: "utf8",
     maxBuffer: 2 ** 30,
   });
   if (error !== undefined) throw new Error("time(1) is not installed: apt-get install time", { cause: error });
-  if (/cannot run .*No such file/.test(stderr)) return [];
+  if (status === 127 && /cannot run .*No such file/.test(stderr)) return [];
   const [, wall, user, system, kib] = /@ ([\d.]+) ([\d.]+) ([\d.]+) (\d+)/.exec(stderr) ?? [];
-  if (wall === undefined) throw new Error(`${command}: ${stderr}`);
-  if (/^Command exited with non-zero status/m.test(stderr)) {
-    console.error(`${command} ${args.join(" ")} failed:\n${stderr}`);
-    return [];
-  }
+  // time(1) ends with the status of the command, or with 128 and the signal that ended the command.
+  if (status !== 0 || wall === undefined) throw new Error(`${command} ${args.join(" ")} failed:\n${stderr}`);
   return [{ wallMs: Number(wall) * 1000, cpuMs: (Number(user) + Number(system)) * 1000, rssMiB: Number(kib) / 1024 }];
 }
 
