@@ -134,7 +134,8 @@ class TableCheck {
     const { column, place, target, isStrong } = reference;
     for (const to of referredUuids(value, place)) {
       if (this.#content.tables.get(target)?.has(to) === true) {
-        if (isStrong) this.#referred.get(target)?.set(to, true);
+        // A reference of a row to itself does not keep the row. ovsdb-server compares only the UUIDs.
+        if (isStrong && to !== uuid) this.#referred.get(target)?.set(to, true);
         continue;
       }
       const message = `${this.#table.name} ${uuid}: ${column} refers to ${target} ${to}, which does not exist`;

@@ -103,7 +103,10 @@ export class ContentRules {
   ): void {
     const into = this.#table(target);
     const list = isStrong ? into.strong : isFatal ? into.fatalWeak : into.weak;
-    for (const to of referredUuids(value, place)) if (!list.has(to)) list.set(to, { table: from.name, uuid, column });
+    for (const to of referredUuids(value, place)) {
+      // A reference of a row to itself does not keep the row.
+      if (!list.has(to) && (to !== uuid || into !== from)) list.set(to, { table: from.name, uuid, column });
+    }
   }
 
   /**

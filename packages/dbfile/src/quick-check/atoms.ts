@@ -3,7 +3,7 @@ import type { ColumnSchema } from "@ovnha/ovsdb/core";
 import { readUuid, UUID_CHARS } from "../rows/uuid-bytes.ts";
 import { PLAIN } from "../scan/string-scanner.ts";
 import { decodeRowText, decodeText } from "../scan/text.ts";
-import { bytesOf, CANDIDATES_MAX, type Cursor } from "./cursor.ts";
+import { bytesOf, type Cursor } from "./cursor.ts";
 import { Fingerprint } from "./fingerprint.ts";
 
 const QUOTE = 0x22;
@@ -38,9 +38,7 @@ export class AtomRule {
     this.type = base.type;
     this.min = base.minInteger ?? base.minLength ?? Number.NEGATIVE_INFINITY;
     this.max = base.maxInteger ?? base.maxLength ?? Number.POSITIVE_INFINITY;
-    this.choices = base.enum
-      ?.slice(0, CANDIDATES_MAX)
-      .map((atom) => bytesOf(typeof atom === "string" ? JSON.stringify(atom) : String(atom)));
+    this.choices = base.enum?.map((atom) => bytesOf(typeof atom === "string" ? JSON.stringify(atom) : String(atom)));
   }
 }
 

@@ -17,6 +17,8 @@ export type Shared = {
   readonly cursor: Cursor;
   readonly atoms: AtomReader;
   readonly seen: Repeats;
+  /** Of the row that is being read. */
+  readonly rowUuid: Uint32Array;
   readonly tables: ReadonlyMap<string, TableKeys>;
 };
 
@@ -39,8 +41,9 @@ export class ColumnReader {
   readonly #isIndexed: boolean;
   readonly #element = new Fingerprint();
   readonly #seen: Repeats;
+  readonly #rowUuid: Uint32Array;
 
-  constructor(column: ColumnSchema, isIndexed: boolean, { cursor, atoms, seen, tables }: Shared) {
+  constructor(column: ColumnSchema, isIndexed: boolean, { cursor, atoms, seen, rowUuid, tables }: Shared) {
     const { key, value, min, max } = column.type;
     const references = columnReferences(column);
     const side = (base: typeof key, place: ColumnReference["place"]): Side => {
@@ -53,6 +56,7 @@ export class ColumnReader {
     this.#cursor = cursor;
     this.#atoms = atoms;
     this.#seen = seen;
+    this.#rowUuid = rowUuid;
     this.#key = side(key, "key");
     this.#value = value === undefined ? undefined : side(value, "value");
     this.#min = min;
@@ -97,7 +101,13 @@ export class ColumnReader {
 
   #readAtom({ rule, target, isStrong }: Side, withFingerprint: boolean): boolean {
     if (!this.#atoms.read(rule, withFingerprint)) return false;
-    target?.refer(this.#atoms.uuid, isStrong);
+    const { uuid } = this.#atoms;
+    // A reference of a row to itself does not keep the row.
+    target?.refer(uuid, isStrong && !isSameUuid(uuid, this.#rowUuid));
     return true;
   }
+}
+
+function isSameUuid(a: Uint32Array, b: Uint32Array): boolean {
+  return a[0] === b[0] && a[1] === b[1] && a[2] === b[2] && a[3] === b[3];
 }

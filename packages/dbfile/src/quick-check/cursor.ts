@@ -7,9 +7,8 @@ import type { Readable } from "../scan/window.ts";
 const ENCODER = new TextEncoder();
 /** Zeros behind the window. No token contains one, so no loop needs to know where the window ends. */
 const PADDING_BYTES = 64;
-
-/** Names and allowed values are tried one after the other. Those behind this many are left to the full check. */
-export const CANDIDATES_MAX = 256;
+/** Enough for the name of a table, or for an annotation. */
+const FIRST_WINDOW_BYTES = 1 << 16;
 
 export const bytesOf = (text: string): Uint8Array => ENCODER.encode(text);
 
@@ -20,10 +19,12 @@ export class Cursor {
   readonly #source: Readable;
   /** The offset of `bytes[0]` in the file. */
   #start = 0;
+  #windowBytes: number;
 
-  constructor(source: Readable, windowBytes: number) {
+  constructor(source: Readable, windowBytesMax: number) {
     this.#source = source;
-    this.bytes = new Uint8Array(Math.min(windowBytes, source.sizeBytes) + PADDING_BYTES);
+    this.bytes = new Uint8Array(Math.min(windowBytesMax, source.sizeBytes) + PADDING_BYTES);
+    this.#windowBytes = Math.min(FIRST_WINDOW_BYTES, this.bytes.length - PADDING_BYTES);
   }
 
   /** The offset of the next byte in the file. */
@@ -33,14 +34,17 @@ export class Cursor {
 
   /** Lets the window begin at an offset, and continues there. */
   moveTo(offset: number): void {
-    this.bytes.fill(0, this.#source.readAt(offset, this.bytes.subarray(0, -PADDING_BYTES)));
+    const end = this.#source.readAt(offset, this.bytes.subarray(0, this.#windowBytes));
+    this.bytes.fill(0, end, end + PADDING_BYTES);
     this.#start = offset;
     this.at = 0;
   }
 
-  /** Moves the window if it ends within this many bytes. */
-  need(bytes: number): void {
-    if (this.at + bytes > this.bytes.length - PADDING_BYTES) this.moveTo(this.offset);
+  /** Doubles the window for all later moves. Returns false if it has its largest size already. */
+  widen(): boolean {
+    const before = this.#windowBytes;
+    this.#windowBytes = Math.min(2 * before, this.bytes.length - PADDING_BYTES);
+    return this.#windowBytes > before;
   }
 
   /** Passes a byte, if it comes next. */

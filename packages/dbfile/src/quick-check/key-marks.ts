@@ -10,6 +10,9 @@ const LOAD_MAX = 0.8;
 const GROWTH = 1.4;
 /** Slots that a search may read. Only keys that were made to share a hash need more. */
 const PROBES_MAX = 2_000;
+/** A shard may have this many keys, and this part of all keys. Only keys that were made to share a shard need more. */
+const SHARD_KEYS_MAX = 1_000;
+const SHARD_PART_MAX = 1 / 16;
 
 /** A slot without marks is free. */
 type Shard = { readonly keys: Uint32Array; readonly marks: Uint8Array; size: number };
@@ -18,6 +21,7 @@ export class KeyMarks {
   readonly #words: number;
   readonly #budget: Budget;
   readonly #shards: (Shard | undefined)[] = new Array(1 << SHARD_BITS).fill(undefined);
+  #size = 0;
 
   /** `words`: the length of each key. */
   constructor(words: number, budget: Budget) {
@@ -34,7 +38,9 @@ export class KeyMarks {
       shard = this.#grown(shard);
       this.#shards[number] = shard;
     }
-    return this.#put(shard, hash, key, 0, marks);
+    const before = this.#put(shard, hash, key, 0, marks);
+    if (before === 0) this.#size++;
+    return before;
   }
 
   #put(shard: Shard, hash: number, from: Uint32Array, at: number, added: number): number {
@@ -54,10 +60,11 @@ export class KeyMarks {
       }
       if (++slot === marks.length) slot = 0;
     }
-    throw new DbFileError("LIMIT", "too many keys have the same hash; the file was made to slow down readers");
+    throw crowded();
   }
 
   #grown(old: Shard | undefined): Shard {
+    if (old !== undefined && old.size > SHARD_KEYS_MAX + this.#size * SHARD_PART_MAX) throw crowded();
     const words = this.#words;
     const oldSlots = old?.marks.length ?? 0;
     const slots = Math.max(FIRST_SLOTS, Math.ceil(oldSlots * GROWTH));
@@ -70,4 +77,8 @@ export class KeyMarks {
     }
     return shard;
   }
+}
+
+function crowded(): DbFileError {
+  return new DbFileError("LIMIT", "too many keys have the same hash; the file was made to slow down readers");
 }

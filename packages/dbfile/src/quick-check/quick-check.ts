@@ -10,17 +10,14 @@ import { SLICE_BYTES } from "../scan/slices.ts";
 import type { Readable, Span } from "../scan/window.ts";
 import { AtomReader, AtomRule } from "./atoms.ts";
 import type { Shared } from "./column-reader.ts";
-import { bytesOf, CANDIDATES_MAX, Cursor } from "./cursor.ts";
+import { bytesOf, Cursor } from "./cursor.ts";
 import { Repeats } from "./fingerprint.ts";
 import { RowReader } from "./row-reader.ts";
 import { TableKeys } from "./table-keys.ts";
+import { isUsualSchema } from "./usual-schema.ts";
 
 /** A row must fit into the window: about 11,000 references. It is checked in one step, so a larger one would stall the event loop. */
 const WINDOW_BYTES = 1 << 19;
-/** Far below the limit of the full check. */
-const NAME_BYTES_MAX = 256;
-/** Enough for the name of a table, or for an annotation. */
-const MEMBER_BYTES = 1 << 16;
 const COMMA = 0x2c;
 const OPEN_OBJECT = 0x7b;
 const CLOSE_OBJECT = 0x7d;
@@ -48,23 +45,23 @@ export function* countSoundRows(
   budget: Budget,
   windowBytes: number = WINDOW_BYTES,
 ): Generator<undefined, ReadonlyMap<string, number> | undefined> {
+  if (!isUsualSchema(schema)) return undefined;
   const cursor = new Cursor(source, windowBytes);
   const tables = new Map([...schema.tables].map(([name, table]) => [name, new TableKeys(table, budget)]));
-  const shared: Shared = { cursor, atoms: new AtomReader(cursor), seen: new Repeats(), tables };
-  const members = [...schema.tables.values()]
-    .slice(0, CANDIDATES_MAX)
-    .map((table) => ({ label: bytesOf(`"${table.name}":{`), table }));
+  const atoms = new AtomReader(cursor);
+  const shared: Shared = { cursor, atoms, seen: new Repeats(), rowUuid: new Uint32Array(4), tables };
+  const members = [...schema.tables.values()].map((table) => ({ label: bytesOf(`"${table.name}":{`), table }));
   // Each member may come once.
-  const left = new Set<Member>([...ANNOTATIONS, ...members.filter(({ label }) => label.length <= NAME_BYTES_MAX)]);
+  const left = new Set<Member>([...ANNOTATIONS, ...members]);
   cursor.moveTo(body.start);
   for (let separator = OPEN_OBJECT; ; separator = COMMA) {
     yield undefined;
-    cursor.need(Math.min(MEMBER_BYTES, windowBytes));
+    cursor.moveTo(cursor.offset);
     if (separator === COMMA && cursor.skipAll(END)) break;
     const member = cursor.skip(separator) ? [...left].find(({ label }) => cursor.skipAll(label)) : undefined;
     if (member === undefined) return undefined;
     left.delete(member);
-    if (member.rule !== undefined && !shared.atoms.read(member.rule, false)) return undefined;
+    if (member.rule !== undefined && !atoms.read(member.rule, false)) return undefined;
     if (member.table !== undefined && !(yield* readRows(cursor, new RowReader(member.table, shared, budget))))
       return undefined;
   }
@@ -86,8 +83,10 @@ function* readRows(cursor: Cursor, rows: RowReader): Generator<undefined, boolea
       yield undefined;
     }
     let found = next();
-    if (found === undefined) {
-      // Usually the window has ended inside the row.
+    // Usually the window has ended inside the row. It grows in steps, so that each attempt has few new references to note,
+    // and code that is not compiled yet does not get a long row at once.
+    for (let isMoved = false; found === undefined && (!isMoved || cursor.widen()); isMoved = true) {
+      yield undefined;
       cursor.moveTo(offset);
       found = next();
     }

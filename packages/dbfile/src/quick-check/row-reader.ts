@@ -2,7 +2,6 @@
 import type { TableSchema } from "@ovnha/ovsdb/core";
 import type { Budget } from "../budget.ts";
 import { ColumnReader, type Shared } from "./column-reader.ts";
-import { CANDIDATES_MAX } from "./cursor.ts";
 import { Fingerprint } from "./fingerprint.ts";
 import { KeyMarks } from "./key-marks.ts";
 import type { TableKeys } from "./table-keys.ts";
@@ -29,7 +28,6 @@ export class RowReader {
   readonly #required: readonly Column[];
   readonly #indexes: readonly Index[];
   readonly #begin: Pick<Column, "next"> = { next: undefined };
-  readonly #uuid = new Uint32Array(4);
   readonly #fingerprint = new Fingerprint();
   readonly #indexKey = new Uint32Array(2);
   #attempt = 0;
@@ -41,8 +39,8 @@ export class RowReader {
       columns.set(name, { reader: new ColumnReader(column, indexed.has(name), shared), attempt: 0, next: undefined });
     this.#shared = shared;
     this.#keys = shared.tables.get(schema.name) as TableKeys;
-    this.#columns = [...columns.values()].slice(0, CANDIDATES_MAX);
-    this.#required = [...columns.values()].filter(({ reader }) => reader.isRequired);
+    this.#columns = [...columns.values()];
+    this.#required = this.#columns.filter(({ reader }) => reader.isRequired);
     this.#indexes = schema.indexes.map((names) => ({
       columns: names.flatMap((name) => columns.get(name) ?? []),
       seen: new KeyMarks(2, budget),
@@ -51,10 +49,10 @@ export class RowReader {
 
   /** Passes `"uuid":{…}`, if its columns are valid. It may be called again for the same row. */
   read(): boolean {
-    const { cursor, atoms } = this.#shared;
+    const { cursor, atoms, rowUuid } = this.#shared;
     const attempt = ++this.#attempt;
     if (!atoms.readUuid() || !cursor.skip(COLON) || !cursor.skip(OPEN_OBJECT)) return false;
-    for (let word = 0; word < 4; word++) this.#uuid[word] = atoms.uuid[word] as number;
+    for (let word = 0; word < 4; word++) rowUuid[word] = atoms.uuid[word] as number;
     let before = this.#begin;
     while (!cursor.skip(CLOSE_OBJECT)) {
       if (before !== this.#begin && !cursor.skip(COMMA)) return false;
@@ -83,6 +81,6 @@ export class RowReader {
       this.#indexKey[1] = fingerprint.low;
       if (seen.mark(this.#indexKey, 1) !== 0) return false;
     }
-    return this.#keys.add(this.#uuid);
+    return this.#keys.add(this.#shared.rowUuid);
   }
 }

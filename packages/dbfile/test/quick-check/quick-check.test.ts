@@ -1,4 +1,5 @@
 /** The quick check against its simple twin: `replay` and `checkContent`. */
+import type { Json } from "@ovnha/ovsdb/core";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { Budget } from "../../src/budget.ts";
@@ -7,6 +8,7 @@ import { checkContent } from "../../src/core.ts";
 import { DbFileError, quickCheck, replay } from "../../src/index.ts";
 import { KeyMarks } from "../../src/quick-check/key-marks.ts";
 import { countSoundRows } from "../../src/quick-check/quick-check.ts";
+import { hashWords } from "../../src/rows/uuid-bytes.ts";
 import { finish } from "../../src/scan/slices.ts";
 import { dbFile, fileBytes, memoryFile, sha1 } from "../support/memory-file.ts";
 
@@ -33,7 +35,7 @@ const SCHEMA = {
         peer: { type: { key: to("Port", "weak"), min: 0, max: 1 } },
       },
     },
-    Port: { columns: { owner: { type: { key: to("Switch") } } } },
+    Port: { columns: { owner: { type: { key: to("Switch") } }, next: { type: { key: to("Port"), ...many } } } },
   },
 };
 
@@ -44,9 +46,9 @@ const PORTS = ["a", "b", "c"].map((digit) => `"${id(digit)}":{"owner":${ref("1")
 const SOUND = `{"Switch":{"${id("1")}":{${FIRST}},"${id("2")}":{}},"Port":{${PORTS}},"_date":1700000000000,"_comment":"a"}`;
 
 /** The body is in bytes, so that it can be invalid UTF-8. */
-function fileOf(text: string | Buffer): Buffer {
+function fileOf(text: string | Buffer, schema: Json = SCHEMA): Buffer {
   const body = Buffer.concat([Buffer.from(text), Buffer.from("\n")]);
-  return Buffer.concat([fileBytes("JSON", [SCHEMA]), Buffer.from(`OVSDB JSON ${body.length} ${sha1(body)}\n`), body]);
+  return Buffer.concat([fileBytes("JSON", [schema]), Buffer.from(`OVSDB JSON ${body.length} ${sha1(body)}\n`), body]);
 }
 
 const quick = async (bytes: Buffer) => (await quickCheck(dbFile(bytes)))?.rows;
@@ -70,6 +72,7 @@ const COUNTS = new Map([
 ]);
 const second = (columns: string): string => SOUND.replace(`"${id("2")}":{}`, `"${id("2")}":{${columns}}`);
 const third = (columns: string): string => SOUND.replace(":{}", `:{},"${id("3")}":{${columns}}`);
+const SELF = SOUND.replace(`"${id("c")}":{`, `$&"next":${ref("c")},`);
 const strings = (count: number): string => Array.from({ length: count }, (_, at) => `"${at}"`).join();
 
 describe("both checks", () => {
@@ -81,6 +84,7 @@ describe("both checks", () => {
       "an index that differs in one value of a map",
       second('"key":7,"tags":["set",["x","y"]],"options":["map",[["k","\\u0001"],["l","v"]]]'),
     ],
+    ["a row that another row and the row itself refer to", SELF],
     ["a long set", second(`"tags":["set",[${strings(100)}]]`)],
   ])("accept %s", async (_, body) => {
     expect([await quick(fileOf(body)), await full(fileOf(body))]).toEqual([COUNTS, COUNTS]);
@@ -125,9 +129,18 @@ describe("both checks", () => {
     ["a reference to a row of another table", second(`"ports":${ref("1")}`)],
     ["a reference that has its default", SOUND.replace(`"owner":${ref("1")}`, "")],
     ["a row with only a weak reference to it", SOUND.replace(`${ref("a")},`, "")],
+    ["a row that only the row itself refers to", SELF.replace(`[1,${ref("c")}]`, "")],
     ["text behind the transaction", `${SOUND}\n{}`],
   ])("refuse %s", async (_, body) => {
     expect([await quick(fileOf(body)), await full(fileOf(body))]).toEqual([undefined, undefined]);
+  });
+
+  test("refuse NUL in a schema that is too long to be scanned with its hash", async () => {
+    const [sound, changed] = ["", "\u0000"].map((end) =>
+      fileOf(SOUND, { ...SCHEMA, cksum: "1".repeat(200_000) + end }),
+    );
+    expect([await quick(sound as Buffer), await full(sound as Buffer)]).toEqual([COUNTS, COUNTS]);
+    expect([await quick(changed as Buffer), await full(changed as Buffer)]).toEqual([undefined, undefined]);
   });
 
   test("refuse a wrong hash, a torn end, and a later transaction with a fault", async () => {
@@ -162,6 +175,23 @@ test("the quick check accepts no changed file that the full check refuses", asyn
   expect(accepted).toBeGreaterThan(0);
 });
 
+describe("a schema that makes each row costly is left to the full check", () => {
+  const names = (count: number): string[] => Array.from({ length: count }, (_, at) => `n${at}`);
+  const each = (count: number, value: Json): Json => Object.fromEntries(names(count).map((name) => [name, value]));
+  const columns = (count: number): Json => each(count, { type: "string" });
+  const choices = (count: number): Json => ({ type: "string", enum: ["set", names(count)] });
+  test.each<[string, number, (count: number) => Json]>([
+    ["tables", 256, (count) => each(count, { columns: columns(1) })],
+    ["columns", 64, (count) => ({ T: { columns: columns(count) } })],
+    ["indexes", 16, (count) => ({ T: { columns: columns(count), indexes: names(count).map((name) => [name]) } })],
+    ["allowed values", 64, (count) => ({ T: { columns: { c: { type: { key: "string", value: choices(count) } } } } })],
+  ])("%s: at most %i", async (_, most, tables) => {
+    const check = (count: number) => quick(fileOf('{"_date":1}', { name: "Test", tables: tables(count) }));
+    expect(await check(most)).toBeDefined();
+    expect(await check(most + 1)).toBeUndefined();
+  });
+});
+
 test("a window may end anywhere, but must hold a whole row", () => {
   const bytes = Buffer.from(`${SOUND}\n`);
   const count = (windowBytes: number) =>
@@ -174,10 +204,37 @@ test("a window may end anywhere, but must hold a whole row", () => {
     expect(count(windowBytes)).toEqual(COUNTS);
 });
 
+test("a long row is read in growing steps, up to 512 KiB", () => {
+  const check = (length: number) => {
+    const bytes = Buffer.from(`${second(`"tags":"${"x".repeat(length)}"`)}\n`);
+    const file = memoryFile(bytes);
+    const reads: number[] = [];
+    const readAt = (offset: number, into: Uint8Array): number => {
+      reads.push(into.length / 1024);
+      return file.readAt(offset, into);
+    };
+    const body = { start: 0, end: bytes.length };
+    const rows = finish(countSoundRows(readSchema(SCHEMA), { ...file, readAt }, body, new Budget()));
+    return { rows, kibibytes: [...new Set(reads)] };
+  };
+  expect(check(524_000).rows).toEqual(COUNTS);
+  expect(check(525_000)).toEqual({ rows: undefined, kibibytes: [64, 128, 256, 512] });
+});
+
 test("keys keep their marks while the tables grow, up to the limit of memory", () => {
   const fill = (marks: KeyMarks, mark: number): Set<number> =>
     new Set(Array.from({ length: 20_000 }, (_, at) => marks.mark(Uint32Array.of(at % 100, at / 100), mark)));
   const marks = new KeyMarks(2, new Budget());
   expect([fill(marks, 1), fill(marks, 2), fill(marks, 1)]).toEqual([new Set([0]), new Set([1]), new Set([3])]);
   expect(() => fill(new KeyMarks(2, new Budget(100_000)), 1)).toThrow(/more memory/);
+});
+
+test("keys that were made to share a shard are refused before it grows large", () => {
+  const marks = new KeyMarks(1, new Budget());
+  const key = new Uint32Array(1);
+  const fill = (): void => {
+    for (let word = 0; word < 256 * 3_000; word++)
+      if ((hashWords(key.fill(word), 0, 1) & 255) === 0) marks.mark(key, 1);
+  };
+  expect(fill).toThrow(/made to slow down readers/);
 });

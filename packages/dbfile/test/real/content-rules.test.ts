@@ -148,6 +148,15 @@ describe("rows that break a rule together", () => {
     expect(leftOut).toMatchObject({ rows: 1, weakReferences: 0, examples: [expect.stringContaining("table Animal")] });
   });
 
+  test("a reference of a row to itself does not keep the row, for Open vSwitch too", async () => {
+    const next = { type: { key: { type: "uuid", refTable: "Cage" } } };
+    const tables = { Guard: { isRoot: true, columns: { name: { type: "string" } } }, Cage: { columns: { next } } };
+    const rows: FileRow[] = [{ table: "Cage", uuid: id("c", 0), columns: { next: ref("c", 0) } }];
+    const made = await createStandalone({ path: path(), schema: { ...SCHEMA, tables }, rows });
+    expect(made.leftOut?.rows).toBe(1);
+    expect(await recorded("rows with a reference to itself", async () => size(await toolRows(made.path)))).toBe(0);
+  });
+
   test("an index of sets: none and the empty text are two values, for Open vSwitch too", async () => {
     const words = { type: { key: "string", min: 0, max: "unlimited" } };
     const tables = { Cage: { isRoot: true, indexes: [["words"]], columns: { words } } };

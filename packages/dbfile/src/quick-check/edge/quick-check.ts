@@ -13,7 +13,8 @@ import { countSoundRows } from "../quick-check.ts";
  * would report. It does not keep the rows: memory is about 30 bytes for each row, and 15 more for each index.
  *
  * Returns the schema and the number of rows in each table. Returns undefined if the file has a fault, several transactions, a
- * row of more than 512 KiB, a real number, or JSON that servers do not write. Then use `replay` and `checkContent`.
+ * row of more than 512 KiB, a real number, a schema far larger than those of OVN, or JSON that servers do not write. Then use
+ * `replay` and `checkContent`.
  *
  * @throws DbFileError `NOT_FOUND`, `IO`, `ABORTED`
  */
@@ -26,6 +27,8 @@ export async function quickCheck(
       // This checks the hashes. The syntax of the rows is checked with their values.
       const { format, records, damage, refusal, place, endOffset } = await file.skim(options);
       if (format !== "standalone" || records !== 2 || damage !== undefined || refusal !== undefined) return undefined;
+      // The syntax of a long schema was skipped too, and `JSON.parse` accepts more than ovsdb-server does.
+      if ((await runPaced(file.reader().next(), options.signal)).type !== "record") return undefined;
       const schema = readSchema(file.json({ start: place.bodyOffset, end: place.endOffset }));
       const start = place.endOffset;
       const header = parseRecordHeader(file.bytes({ start, end: Math.min(start + HEADER_LINE_BYTES_MAX, endOffset) }));
