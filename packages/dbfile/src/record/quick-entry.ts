@@ -4,135 +4,108 @@
  */
 import { type Json, ZERO_UUID } from "@ovnha/ovsdb/core";
 import type { EntryRecord } from "@ovnha/raft";
-import { DEPTH_MAX, JsonScanner, type JsonVisitor } from "../scan/json-scanner.ts";
+import type { Window } from "../scan/window.ts";
 import { dateMs } from "./annotations.ts";
+import { ENTRY_PATTERN } from "./entry-pattern.ts";
 import type { DataPlace } from "./file-record.ts";
-import { quickNumber, quickUuid } from "./quick.ts";
+import { quickNumber } from "./quick.ts";
 
-/** Too short to be nested too deep, although the scanner sees only the transaction. */
-const BODY_BYTES_MAX = 2 * DEPTH_MAX;
-const ENCODER = new TextEncoder();
-const TERM = ENCODER.encode('"term":');
-const INDEX = ENCODER.encode('"index":');
-const EID = ENCODER.encode('"eid":');
-const DATA = ENCODER.encode('"data":[null,');
-const DATE = ENCODER.encode('"_date"');
-const QUOTED_UUID_BYTES = 38;
+/** Returns one character for each byte of `[from, to)`. The caller passes it in, because only the system does this quickly. */
+export type Latin1Text = (bytes: Uint8Array, from: number, to: number) => string;
+
+/** Bytes that become text at once. Longer texts are more work for the garbage collector. */
+const TEXT_BYTES = 1 << 14;
+/** For longer entries, the outline costs little. */
+const BODY_BYTES_MAX = 1 << 13;
+const UUID_CHARS = 36;
 const NO_TABLES: readonly never[] = [];
 const LF = 0x0a;
 const COMMA = 0x2c;
 const CLOSE_ARRAY = 0x5d;
-const OPEN_OBJECT = 0x7b;
-const CLOSE_OBJECT = 0x7d;
+/** The first letters of the names. */
+const [T, I, E] = [0x74, 0x69, 0x65];
 
-/** One object is used for all entries. */
+/** One object is used for all entries of a file. */
 export class QuickEntry {
-  /** The place of the transaction in the bytes that were given. */
+  readonly #latin1Text: Latin1Text;
+  /** A part of the file, and its offset. */
+  #text = "";
+  #textStart = 0;
+  /** The place of the last transaction in the file, and the digits of its date. */
   #start = 0;
   #end = 0;
-  readonly #date = new DateFinder();
-  readonly #scanner = new JsonScanner(this.#date);
+  #date = "";
 
-  /** Returns the place of the last entry's data, without tables and comment. `position` is that of `bytes[0]`. */
-  dataPlace(position: number): DataPlace {
-    const span = { start: position + this.#start, end: position + this.#end };
+  constructor(latin1Text: Latin1Text) {
+    this.#latin1Text = latin1Text;
+  }
+
+  /** Returns the place of the last entry's data, without tables and comment. */
+  dataPlace(): DataPlace {
+    const span = { start: this.#start, end: this.#end };
     return {
       span: { start: span.start - "[null,".length, end: span.end + 1 },
       schema: undefined,
-      transaction: { span, dateMs: dateMs(this.#date.date), tables: NO_TABLES, comment: undefined, isDiff: false },
+      transaction: { span, dateMs: dateMs(numberOf(this.#date)), tables: NO_TABLES, comment: undefined, isDiff: false },
     };
   }
 
-  /** Returns the entry in the body `[from, to)`, with `dataStandIn` as its data. Undefined if other code has to read it. */
-  read(bytes: Uint8Array, from: number, to: number, dataStandIn?: Json): EntryRecord | undefined {
+  /**
+   * Returns the entry in the body `window.bytes[from, to)`, with `dataStandIn` as its data. Undefined if other code has to read
+   * it.
+   */
+  read(window: WindowBytes, from: number, to: number, dataStandIn?: Json): EntryRecord | undefined {
+    const { bytes, start } = window;
+    if (to - from > BODY_BYTES_MAX || bytes[to - 1] !== LF || !this.#matches(window, from, to)) return undefined;
+    // The syntax is right, so the first letter of a name is enough.
     const last = to - 2;
-    if (to - from > BODY_BYTES_MAX || bytes[last] !== CLOSE_OBJECT || bytes[last + 1] !== LF) return undefined;
     let term = 0;
     let index = 0;
-    let eid: string | undefined;
-    let hasData = false;
-    let at = from;
-    // Four members, none of which is missing at the end: so each comes once.
-    for (let member = 0; member < 4; member++) {
-      if (at >= last || bytes[at++] !== (member === 0 ? OPEN_OBJECT : COMMA)) return undefined;
-      const name = at;
-      if (isAt(bytes, name, TERM)) {
-        at = endOfNumber(bytes, name + TERM.length, last);
-        term = quickNumber(bytes, name + TERM.length, at);
-      } else if (isAt(bytes, name, INDEX)) {
-        at = endOfNumber(bytes, name + INDEX.length, last);
-        index = quickNumber(bytes, name + INDEX.length, at);
-      } else if (isAt(bytes, name, EID)) {
-        at += EID.length + QUOTED_UUID_BYTES;
-        eid = quickUuid(bytes, name + EID.length, at);
-      } else if (isAt(bytes, name, DATA) && this.#readTransaction(bytes, name + DATA.length, last)) {
-        at = this.#end + 1;
-        hasData = true;
-      } else return undefined;
+    let eid = ZERO_UUID as string;
+    for (let at = from + 1; at < last; at++) {
+      const letter = bytes[at + 1];
+      if (letter === T || letter === I) {
+        const first = at + (letter === T ? '"term":'.length : '"index":'.length);
+        at = first;
+        while (at < last && bytes[at] !== COMMA) at++;
+        if (letter === T) term = quickNumber(bytes, first, at);
+        else index = quickNumber(bytes, first, at);
+      } else if (letter === E) {
+        const first = start - this.#textStart + at + '"eid":"'.length;
+        eid = this.#text.slice(first, first + UUID_CHARS);
+        at += '"eid":""'.length + UUID_CHARS;
+      } else {
+        this.#start = start + at + '"data":[null,'.length;
+        // The other members have no bracket, so the last one ends the data.
+        let end = last - 1;
+        while (end > at && bytes[end] !== CLOSE_ARRAY) end--;
+        this.#end = start + end;
+        at = end + 1;
+      }
     }
-    if (at !== last || term === 0 || index === 0 || !hasData || eid === undefined || eid === ZERO_UUID)
-      return undefined;
+    if (term === 0 || index === 0 || eid === ZERO_UUID) return undefined;
     const data = dataStandIn;
     return { type: "entry", term, index, data, eid, servers: undefined, election_timer: 0, comment: undefined };
   }
 
-  #readTransaction(bytes: Uint8Array, start: number, last: number): boolean {
-    // The other members have no bracket, so the last one ends the data.
-    let end = last;
-    while (end > start && bytes[end] !== CLOSE_ARRAY) end--;
-    if (bytes[start] !== OPEN_OBJECT || bytes[end - 1] !== CLOSE_OBJECT) return false;
-    this.#start = start;
-    this.#end = end;
-    this.#date.reset(bytes);
-    this.#scanner.reset();
-    return this.#scanner.push(bytes, start, end, start) && this.#scanner.finish(end) && this.#date.isUsual;
+  #matches({ bytes, start, end }: WindowBytes, from: number, to: number): boolean {
+    if (start + from < this.#textStart || start + to > this.#textStart + this.#text.length) {
+      this.#text = this.#latin1Text(bytes, from, Math.min(from + TEXT_BYTES, end - start));
+      this.#textStart = start + from;
+    }
+    const shift = start - this.#textStart;
+    ENTRY_PATTERN.lastIndex = from + shift;
+    const date = ENTRY_PATTERN.exec(this.#text)?.[1];
+    this.#date = date ?? "";
+    return date !== undefined && ENTRY_PATTERN.lastIndex === to + shift;
   }
 }
 
-/** Finds the date among the members of a transaction. */
-class DateFinder implements JsonVisitor {
-  date: number | undefined;
-  /** False if a name has escapes, or the date is not a plain number. */
-  isUsual = true;
-  #bytes: Uint8Array = DATE;
-  #isRoot = true;
-  #isDate = false;
+type WindowBytes = Pick<Window, "bytes" | "start" | "end">;
 
-  reset(bytes: Uint8Array): void {
-    this.#bytes = bytes;
-    this.date = undefined;
-    this.isUsual = this.#isRoot = true;
-  }
-
-  open(): boolean {
-    const isRoot = this.#isRoot;
-    this.#isRoot = false;
-    return isRoot;
-  }
-
-  key(start: number, _end: number, isPlain: boolean): void {
-    this.isUsual &&= isPlain;
-    this.#isDate = isAt(this.#bytes, start, DATE);
-  }
-
-  value(start: number, end: number): void {
-    if (!this.#isDate) return;
-    this.date = quickNumber(this.#bytes, start, end);
-    this.isUsual &&= this.date !== 0;
-  }
-
-  close(): void {
-    // The end is known already.
-  }
-}
-
-function isAt(bytes: Uint8Array, at: number, wanted: Uint8Array): boolean {
-  for (let part = 0; part < wanted.length; part++) if (bytes[at + part] !== wanted[part]) return false;
-  return true;
-}
-
-function endOfNumber(bytes: Uint8Array, from: number, last: number): number {
-  let at = from;
-  while (at < last && bytes[at] !== COMMA) at++;
-  return at;
+/** Faster than `Number`, which leaves compiled code for numbers above 32 bits. */
+function numberOf(digits: string): number {
+  let number = 0;
+  for (let at = 0; at < digits.length; at++) number = number * 10 + (digits.charCodeAt(at) & 15);
+  return number;
 }

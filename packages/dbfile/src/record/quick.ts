@@ -154,7 +154,7 @@ export function quickNumber(bytes: Uint8Array, from: number, to: number): number
 }
 
 /** Reads a UUID in quotes and in lower case. */
-export function quickUuid(bytes: Uint8Array, from: number, to: number): string | undefined {
+function quickUuid(bytes: Uint8Array, from: number, to: number): string | undefined {
   if (to - from !== 38 || bytes[from] !== QUOTE || bytes[to - 1] !== QUOTE) return undefined;
   for (let at = 0; at < 36; at++) {
     const byte = bytes[from + 1 + at] as number;

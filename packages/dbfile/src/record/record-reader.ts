@@ -12,7 +12,7 @@ import { JsonScanner } from "../scan/json-scanner.ts";
 import { type Outline, OutlineVisitor } from "../scan/outline.ts";
 import { asciiText, decodeText } from "../scan/text.ts";
 import { commitOutline, QuickHeader } from "./quick.ts";
-import { QuickEntry } from "./quick-entry.ts";
+import { type Latin1Text, QuickEntry } from "./quick-entry.ts";
 import type { LogFileRecord, OutlinedRecord } from "./file-record.ts";
 import { type FindBytes, Skimmer } from "./skim.ts";
 import { isTornTail } from "./torn-tail.ts";
@@ -34,6 +34,7 @@ export type WalkOptions = {
   readonly newHash: () => Hash;
   /** The hash of short bytes, 40 digits in lower case. */
   readonly sha1Hex: (bytes: Uint8Array) => string;
+  readonly latin1Text: Latin1Text;
   /** The first record's magic, if a former walk has found it; with `offset` and `ordinal` of where to go on. */
   readonly magic?: Magic | undefined;
   readonly offset?: number | undefined;
@@ -59,13 +60,14 @@ export class RecordReader {
   #visitor: OutlineVisitor | undefined;
   #magic: Magic | undefined;
   readonly #header = new QuickHeader();
-  readonly #entry = new QuickEntry();
+  readonly #entry: QuickEntry;
   #offset: number;
   #ordinal: number;
 
   constructor(source: Readable, options: WalkOptions) {
     this.#source = source;
     this.#options = options;
+    this.#entry = new QuickEntry(options.latin1Text);
     this.window = new Window(
       source,
       Math.min(options.windowBytes ?? WINDOW_BYTES, Math.max(source.sizeBytes, HEADER_LINE_BYTES_MAX)),
@@ -111,13 +113,13 @@ export class RecordReader {
   nearEntry(): LogFileRecord | undefined {
     const place = this.#nearPlace();
     if (place === undefined) return undefined;
-    const { start, bytes } = this.window;
+    const { start } = this.window;
     const entry = this.#entry;
-    const record = entry.read(bytes, place.bodyOffset - start, place.endOffset - start);
+    const record = entry.read(this.window, place.bodyOffset - start, place.endOffset - start);
     if (record === undefined || !this.#hasHash()) return undefined;
     this.#offset = place.endOffset;
     this.#ordinal++;
-    return { type: "log", place, record, data: entry.dataPlace(start) };
+    return { type: "log", place, record, data: entry.dataPlace() };
   }
 
   /** Reads the header line of the next record. Returns its place if it is complete in the window. */

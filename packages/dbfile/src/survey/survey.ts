@@ -220,6 +220,10 @@ function* findLastEid(reader: RecordReader, truncations: Truncations): Generator
   }
 }
 
+function refuse({ ordinal, offset }: RecordPlace, what: string): DbFileError {
+  return new DbFileError("BAD_RECORD", `record ${ordinal} at offset ${offset} ${what}`, { offset });
+}
+
 /** Of one term, election timer or schema, and of one member. */
 const SETTING_BYTES = 100;
 
@@ -267,21 +271,18 @@ export class LogState {
 
   /** Applies a record. Returns an error if ovsdb-server refuses it. */
   take({ place, record, data }: LogFileRecord): DbFileError | undefined {
-    const refuse = (what: string): DbFileError =>
-      new DbFileError("BAD_RECORD", `record ${place.ordinal} at offset ${place.offset} ${what}`, {
-        offset: place.offset,
-      });
     if ("term" in record && record.term > this.#term) {
       this.#term = record.term;
       this.#vote = undefined;
     }
     switch (record.type) {
       case "entry":
-        return this.#takeEntry(record, place, data, refuse);
+        return this.#takeEntry(record, place, data);
       case "vote":
-        if (record.term < this.#term) return refuse(`votes in term ${record.term}, but the term is ${this.#term}`);
+        if (record.term < this.#term)
+          return refuse(place, `votes in term ${record.term}, but the term is ${this.#term}`);
         if (this.#vote !== undefined && this.#vote !== record.vote)
-          return refuse(`votes for ${record.vote} in term ${record.term}, but the vote went to ${this.#vote}`);
+          return refuse(place, `votes for ${record.vote} in term ${record.term}, but the vote went to ${this.#vote}`);
         this.#vote = record.vote;
         return undefined;
       case "leader":
@@ -289,9 +290,9 @@ export class LogState {
         return undefined;
       case "commit_index":
         if (record.commit_index < this.#commitIndex)
-          return refuse(`takes the commit index back from ${this.#commitIndex} to ${record.commit_index}`);
+          return refuse(place, `takes the commit index back from ${this.#commitIndex} to ${record.commit_index}`);
         if (record.commit_index >= this.#logEnd)
-          return refuse(`commits index ${record.commit_index}, but the log ends at ${this.#logEnd - 1}`);
+          return refuse(place, `commits index ${record.commit_index}, but the log ends at ${this.#logEnd - 1}`);
         this.#commitIndex = record.commit_index;
         this.#forget();
         return undefined;
@@ -303,18 +304,13 @@ export class LogState {
     }
   }
 
-  #takeEntry(
-    record: EntryRecord,
-    place: RecordPlace,
-    data: DataPlace | undefined,
-    refuse: (what: string) => DbFileError,
-  ): DbFileError | undefined {
+  #takeEntry(record: EntryRecord, place: RecordPlace, data: DataPlace | undefined): DbFileError | undefined {
     const { index, term } = record;
     if (index <= this.#header.prev_index)
-      return refuse(`has index ${index}, but the snapshot holds all up to ${this.#header.prev_index}`);
+      return refuse(place, `has index ${index}, but the snapshot holds all up to ${this.#header.prev_index}`);
     if (index < this.#commitIndex)
-      return refuse(`overwrites index ${index}, but the entries up to ${this.#commitIndex} are committed`);
-    if (index > this.#logEnd) return refuse(`has index ${index} where ${this.#logEnd} is next`);
+      return refuse(place, `overwrites index ${index}, but the entries up to ${this.#commitIndex} are committed`);
+    if (index > this.#logEnd) return refuse(place, `has index ${index} where ${this.#logEnd} is next`);
     if (index < this.#logEnd) {
       this.#overwritten += this.#logEnd - index;
       this.#truncations.add(place.ordinal, index);
@@ -322,7 +318,7 @@ export class LogState {
       for (const list of this.#allLists) while (list.length > 1 && (list.at(-1)?.index ?? 0) >= index) list.pop();
     }
     const before = this.#terms.at(-1)?.value ?? 0;
-    if (term < before) return refuse(`has term ${term}, less than the entry before it (${before})`);
+    if (term < before) return refuse(place, `has term ${term}, less than the entry before it (${before})`);
     this.#logEnd = index + 1;
     if (record.eid !== ZERO_UUID) this.#lastEid = record.eid;
     if (term !== before) this.#set(this.#terms, index, term, place);

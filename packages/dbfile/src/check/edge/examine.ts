@@ -18,7 +18,7 @@ import { JsonScanner } from "../../scan/json-scanner.ts";
 import { OutlineVisitor } from "../../scan/outline.ts";
 import { asciiText } from "../../scan/text.ts";
 import { isTornTail } from "../../record/torn-tail.ts";
-import { openReadableFile, type ReadableFile, sha1Hex } from "../../file/edge/file.ts";
+import { latin1Text, openReadableFile, type ReadableFile, sha1Hex } from "../../file/edge/file.ts";
 import { newBudget } from "../../file/edge/memory.ts";
 import { Pace, runPaced } from "../../file/edge/pace.ts";
 
@@ -54,7 +54,7 @@ class Examination {
   readonly #pace: Pace;
   readonly #sieve = new RecordSieve();
   readonly #header = new QuickHeader();
-  readonly #entry = new QuickEntry();
+  readonly #entry = new QuickEntry(latin1Text);
   readonly #visitor: OutlineVisitor;
   readonly #scanner: JsonScanner;
   readonly #window: Buffer;
@@ -125,7 +125,7 @@ class Examination {
     const bytes = this.#plain;
     const commit = commitOutline(bytes, from, to, 0);
     if (commit !== undefined) return quickRecord(commit, bytes, 0);
-    const entry = this.#entry.read(bytes, from, to, DATA_STAND_IN);
+    const entry = this.#entry.read({ bytes, start: this.#start, end: this.#end }, from, to, DATA_STAND_IN);
     if (entry !== undefined) return entry;
     this.#visitor.reset();
     this.#scanner.reset();

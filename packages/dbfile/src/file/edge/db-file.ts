@@ -6,9 +6,9 @@ import { parseBytes } from "../../scan/text.ts";
 import { type Span, Window } from "../../scan/window.ts";
 import type { Json } from "@ovnha/ovsdb/core";
 import type { Magic } from "../../record/record.ts";
-import { RecordReader, type Walked, WINDOW_BYTES } from "../../record/record-reader.ts";
+import { RecordReader, type Walked, type WalkOptions, WINDOW_BYTES } from "../../record/record-reader.ts";
 import { type Survey, survey } from "../../survey/survey.ts";
-import { openReadableFile, type ReadableFile, sha1Hex } from "./file.ts";
+import { latin1Text, openReadableFile, type ReadableFile, sha1Hex } from "./file.ts";
 import { newBudget } from "./memory.ts";
 import { Pace, runPaced } from "./pace.ts";
 
@@ -23,7 +23,12 @@ const SKIM_WINDOW_BYTES = 1 << 17;
 /** A path, or an open file. Functions close only the files that they have opened. */
 export type DbFileOrPath = DbFile | string;
 
-export const newHash = (): ReturnType<typeof createHash> => createHash("sha1");
+/** What a `RecordReader` needs from Node.js. */
+export const SYSTEM: Pick<WalkOptions, "newHash" | "sha1Hex" | "latin1Text"> = {
+  newHash: () => createHash("sha1"),
+  sha1Hex,
+  latin1Text,
+};
 
 const findBytes = (haystack: Uint8Array, needle: Uint8Array): number =>
   Buffer.from(haystack.buffer, haystack.byteOffset, haystack.byteLength).indexOf(needle);
@@ -57,7 +62,7 @@ export class DbFile implements Disposable {
 
   /** Returns a reader that starts at the first record, and checks all hashes and JSON. */
   reader(): RecordReader {
-    return new RecordReader(this.file, { newHash, sha1Hex, windowBytes: this.#windowBytes, budget: this.#budget });
+    return new RecordReader(this.file, { ...SYSTEM, windowBytes: this.#windowBytes, budget: this.#budget });
   }
 
   /** Returns a reader from the second record to the end of the survey. It does not check hashes again. */
@@ -79,8 +84,7 @@ export class DbFile implements Disposable {
   #again(magic: Magic, offset: number, endOffset: number): RecordReader {
     const windowBytes = this.#windowBytes;
     return new RecordReader(this.file, {
-      newHash,
-      sha1Hex,
+      ...SYSTEM,
       windowBytes,
       budget: this.#budget,
       verify: false,
@@ -114,8 +118,7 @@ export class DbFile implements Disposable {
   async skim(options: OpenFileOptions = {}): Promise<Survey> {
     if (this.#survey !== undefined) return this.#survey;
     const reader = new RecordReader(this.file, {
-      newHash,
-      sha1Hex,
+      ...SYSTEM,
       windowBytes: Math.min(this.#windowBytes, SKIM_WINDOW_BYTES),
       skim: findBytes,
       budget: this.#budget,

@@ -64,6 +64,11 @@ export function sha1Hex(bytes: Uint8Array): string {
   return oneShot?.("sha1", bytes, "hex") ?? crypto.createHash("sha1").update(bytes).digest("hex");
 }
 
+/** Returns one character for each byte of `[from, to)`. */
+export function latin1Text(bytes: Uint8Array, from: number, to: number): string {
+  return Buffer.from(bytes.buffer, bytes.byteOffset + from, to - from).toString("latin1");
+}
+
 function attempt<T>(path: string, what: string, act: () => T): T {
   try {
     return act();

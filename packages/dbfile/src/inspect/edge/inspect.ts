@@ -2,13 +2,12 @@
 import { describe, type Inspection } from "../inspect.ts";
 import { isJsonObject } from "../../scan/text.ts";
 import type { Span } from "../../scan/window.ts";
-import { sha1Hex } from "../../file/edge/file.ts";
 import { newBudget } from "../../file/edge/memory.ts";
 import { runPaced } from "../../file/edge/pace.ts";
 import { RecordReader } from "../../record/record-reader.ts";
 import { surveyAppended } from "../../survey/appended.ts";
 import type { ClusterSurvey, Survey } from "../../survey/survey.ts";
-import { type DbFile, type DbFileOrPath, newHash, type OpenFileOptions, withDbFile } from "../../file/edge/db-file.ts";
+import { type DbFile, type DbFileOrPath, type OpenFileOptions, SYSTEM, withDbFile } from "../../file/edge/db-file.ts";
 
 /** The surveys behind the results that can be continued. */
 const surveys = new WeakMap<Inspection, ClusterSurvey>();
@@ -51,7 +50,7 @@ export async function inspectAppended(
     into.set(part);
     return part.length;
   };
-  const options = { newHash, sha1Hex, budget: newBudget(), magic: "CLUSTER", offset, ordinal } as const;
+  const options = { ...SYSTEM, budget: newBudget(), magic: "CLUSTER", offset, ordinal } as const;
   const survey = await runPaced(surveyAppended(past, new RecordReader({ sizeBytes, readAt }, options)), signal);
   if (survey === undefined) return undefined;
   const { path, modifiedMs, name, schemaVersion, schemaCksum } = before;
