@@ -1,5 +1,6 @@
 /** Reads the `_Server` database of each server, chooses the server to use, and moves when another one must be used. */
 import { ProtocolError } from "../error/index.ts";
+import { type IndexUpdate, SERVER_MONITOR } from "../wire/commit-messages.ts";
 import { type Json, stringifyJson } from "../wire/json.ts";
 import { parseJsonExact } from "../wire/json-parse.ts";
 import type { DatabaseSchema } from "../schema/schema.ts";
@@ -18,8 +19,6 @@ import {
 } from "./server-row.ts";
 import { catchUpMs } from "./time.ts";
 import type { LinkState, SessionState } from "./types.ts";
-
-const SERVER_MONITOR: Json = ["ovnha", "_Server"];
 
 /** Sends the first requests on a new connection. */
 export function greet(state: SessionState, link: LinkState, nowMs: number): void {
@@ -71,6 +70,17 @@ export function onServerUpdate(state: SessionState, link: LinkState, updates: Js
   link.deadlineMs = Number.POSITIVE_INFINITY;
 }
 
+/** A short way through {@link onServerUpdate} for the update that each commit causes. Returns false if it does not apply. */
+export function onIndexUpdate(state: SessionState, link: LinkState, { row, index }: IndexUpdate): boolean {
+  const { rows, row: before } = link;
+  if (link.phase !== "active" || before?.index === undefined || index < before.index) return false;
+  if (rows.get(row) !== before || ourRow(rows, state.options) !== before) return false;
+  link.row = { ...before, index };
+  rows.set(row, link.row);
+  noteProgress(state, link);
+  return true;
+}
+
 /** The row of the database. Among several with its name, that of the wanted cluster comes first. */
 function ourRow(rows: LinkState["rows"], { cid, database }: SessionState["options"]): ServerRow | undefined {
   let other: ServerRow | undefined;
@@ -114,7 +124,7 @@ export function onLegacySchema(link: LinkState, schema: Json): void {
 
 /** Returns whether a monitor id belongs to the monitor of `_Server`. */
 export function isServerMonitor(id: Json | undefined): boolean {
-  return Array.isArray(id) && id[0] === "ovnha" && id[1] === "_Server";
+  return Array.isArray(id) && id[0] === SERVER_MONITOR[0] && id[1] === SERVER_MONITOR[1];
 }
 
 function verdictOn(state: SessionState, link: LinkState): RowVerdict {

@@ -1,5 +1,6 @@
 /** The session machine. It takes inputs and returns effects. */
 import { ClosedError, errorFromResult, OvsdbError, ProtocolError } from "../error/index.ts";
+import { IndexUpdate } from "../wire/commit-messages.ts";
 import { type Json, stringifyJson } from "../wire/json.ts";
 import {
   echoReply,
@@ -17,6 +18,7 @@ import {
   isServerMonitor,
   onServerMonitorCanceled,
   judgeLinks,
+  onIndexUpdate,
   onLegacySchema,
   onSchemaChecked,
   onServerMonitorError,
@@ -334,6 +336,7 @@ function onError(state: SessionState, link: LinkState, pending: Pending, error: 
 }
 
 function onNotification(state: SessionState, link: LinkState, message: NotificationObject): void {
+  if (message instanceof IndexUpdate && onIndexUpdate(state, link, message)) return;
   const params = paramsOf(message);
   switch (message.method) {
     case "update":

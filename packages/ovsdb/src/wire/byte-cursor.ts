@@ -16,6 +16,10 @@ const DIGITS_MAX = 15;
 const ESCAPED = new Uint8Array(256);
 for (const letter of '"\\/bfnrt') ESCAPED[letter.charCodeAt(0)] = (JSON.parse(`"\\${letter}"`) as string).charCodeAt(0);
 
+const UUID_BYTES = 36;
+const IN_UUID = new Uint8Array(256);
+for (const character of "0123456789abcdef-") IN_UUID[character.charCodeAt(0)] = 1;
+
 /** A fixed ASCII text, prepared for {@link ByteCursor.skip}. */
 export class Token {
   readonly length: number;
@@ -83,6 +87,17 @@ export class ByteCursor {
     if (digits === 0 || digits > DIGITS_MAX || (digits > 1 && this.#bytes[start] === ZERO)) return null;
     this.position = at;
     return isNegative ? 0 - value : value;
+  }
+
+  /** Reads a string of 36 lower-case hexadecimal digits and hyphens. It does not check where the hyphens are. */
+  uuid(): string | null {
+    const bytes = this.#bytes;
+    const start = this.position + 1;
+    const end = start + UUID_BYTES;
+    if (end >= this.#end || bytes[start - 1] !== QUOTE || bytes[end] !== QUOTE) return null;
+    for (let at = start; at < end; at++) if (IN_UUID[bytes[at] as number] === 0) return null;
+    this.position = end + 1;
+    return this.decode(bytes, start, end);
   }
 
   /** Appends a string to a slab, with its length before it and its escapes resolved. */

@@ -129,14 +129,25 @@ export class ByteSource {
     const { depthMax, memoryMax, splitBytes } = this.#limits;
     const start = this.#position;
     // Near a limit, only the general parser reads, so that it reports the limit.
-    const end = Math.min(this.#chunk.length, start + Math.floor(Math.min(splitBytes, memoryMax - this.memory)));
-    if (depth > depthMax || end <= start) return false;
-    const cursor = new ByteCursor(this.#chunk, start, end, this.#decoding.ascii);
+    const bytesMax = Math.floor(Math.min(splitBytes, memoryMax - this.memory));
+    if (depth > depthMax || bytesMax <= 0) return false;
+    const cursor = this.cursor(bytesMax);
     while (read(cursor)) {
-      this.#consume(cursor.position - this.#position);
+      this.follow(cursor);
       if (!cursor.skipByte(COMMA)) break;
     }
     return this.#position > start;
+  }
+
+  /** Returns a cursor on at most `bytesMax` bytes of the present chunk, from the byte that `peek` returned. */
+  cursor(bytesMax: number): ByteCursor {
+    const end = Math.min(this.#chunk.length, this.#position + bytesMax);
+    return new ByteCursor(this.#chunk, this.#position, end, this.#decoding.ascii);
+  }
+
+  /** Consumes the bytes that a {@link cursor} has passed. */
+  follow(cursor: ByteCursor): void {
+    this.#consume(cursor.position - this.#position);
   }
 
   /**

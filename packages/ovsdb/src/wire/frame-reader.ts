@@ -4,12 +4,17 @@
  * chunks, and a large message is parsed row by row while it arrives.
  */
 import { ByteSource, type TextDecoding, standardDecoding } from "./byte-source.ts";
+import { CommitMessages } from "./commit-messages.ts";
 import { ProtocolError } from "../error/index.ts";
-import { type ReaderLimits, type ResolvedLimits, resolveLimits } from "./frame-limits.ts";
+import { HEAP_COST, type ReaderLimits, type ResolvedLimits, resolveLimits } from "./frame-limits.ts";
 import type { JsonObject } from "./json.ts";
+import type { JsonRpcMessage } from "./message.ts";
 import { MessageSpine, type RowSink } from "./message-spine.ts";
 
 const OPEN_BRACE = 0x7b;
+/** The size and the depth that a message of {@link FrameReader.nextOfCommit} can have. */
+const COMMIT_BYTES_MAX = 4096;
+const COMMIT_DEPTH_MAX = 6;
 
 /**
  * Bytes in, messages out. `push` only stores; `next` does the work, so push and drain in pieces of about 16 KiB to
@@ -22,6 +27,8 @@ export class FrameReader {
   readonly #limits: ResolvedLimits;
   readonly #sink: RowSink | undefined;
   readonly #source: ByteSource;
+  /** Undefined if such a message could reach a limit: only the general parser reports limits. */
+  readonly #commits: CommitMessages | undefined;
   #state: "idle" | "whole" | "split" | "failed" = "idle";
   #spine: MessageSpine | undefined;
   #failure: unknown;
@@ -32,6 +39,9 @@ export class FrameReader {
     this.#limits = resolveLimits(limits);
     this.#sink = sink;
     this.#source = new ByteSource(this.#limits, decoding);
+    const { depthMax, memoryMax, splitBytes } = this.#limits;
+    const bytesMax = Math.min(splitBytes, memoryMax / HEAP_COST.container);
+    if (depthMax >= COMMIT_DEPTH_MAX && bytesMax >= COMMIT_BYTES_MAX) this.#commits = new CommitMessages();
   }
 
   /** Size in bytes of the message that `next` returned last. */
@@ -80,6 +90,24 @@ export class FrameReader {
       this.#spine = undefined;
       throw failure;
     }
+  }
+
+  /**
+   * A faster way to the next message, if it has arrived whole and is one of {@link CommitMessages}. Otherwise it returns
+   * undefined and consumes only white space; call `next` then.
+   *
+   * @throws ProtocolError for too much white space.
+   */
+  nextOfCommit(): JsonRpcMessage | undefined {
+    const source = this.#source;
+    if (this.#state !== "idle" || this.#commits === undefined || source.peek() !== OPEN_BRACE) return undefined;
+    const cursor = source.cursor(COMMIT_BYTES_MAX);
+    const message = this.#commits.read(cursor);
+    if (message === undefined) return undefined;
+    source.startFrame();
+    source.follow(cursor);
+    this.#frameBytes = source.frameBytes;
+    return message;
   }
 
   #advance(): JsonObject | undefined {

@@ -261,7 +261,8 @@ export class SocketLink implements AcceptedConnection {
   #readOne(): boolean {
     let message: JsonRpcMessage | undefined;
     try {
-      const value = this.#reader.next();
+      if (this.#unanswered > 0) message = this.#reader.nextOfCommit();
+      const value = message === undefined ? this.#reader.next() : undefined;
       if (value !== undefined) message = decodeMessage(value as Json);
     } catch (error) {
       const place = formatEndpoint(this.endpoint);
