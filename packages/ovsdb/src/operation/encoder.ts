@@ -278,11 +278,11 @@ export class OperationEncoder {
     const schema = this.table(table);
     const encoders = this.#encodersOf(schema);
     const json: Record<string, Json> = {};
-    for (const [name, value] of Object.entries(row)) {
+    for (const name of Object.keys(row)) {
       if (name === "_uuid" && use === "insert") continue;
       const column = columnOf(schema, name);
       if (use !== "compare") checkWritable(schema, column, use);
-      json[name] = (encoders.get(name) as (value: unknown) => Json)(value);
+      json[name] = (encoders.get(name) as (value: unknown) => Json)((row as Record<string, unknown>)[name]);
     }
     return json;
   }

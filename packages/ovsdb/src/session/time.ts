@@ -73,7 +73,7 @@ export function catchUpMs(link: LinkState): number {
 /** When a leader that owes a reply receives an `echo`, and when the client connects to the other members. */
 function questionMs(state: SessionState, link: LinkState): number {
   if (link.isSilent || link.row?.model !== "clustered" || !link.row.leader) return NEVER;
-  const [oldest] = state.calls.values();
+  const oldest = state.calls.values().next().value;
   const dueSinceMs = oldest?.sentMs ?? link.probeSentMs;
   if (dueSinceMs === undefined) return NEVER;
   return Math.max(link.heardMs, dueSinceMs) + link.patience * (link.isQuestioned ? SILENT_AFTER_MS : ECHO_AFTER_MS);
@@ -98,7 +98,7 @@ export function noteSignOfLife(state: SessionState, link: LinkState): void {
 /** When a server that is not silent, but answers nothing, receives an `echo`, and when it is given up. */
 function answerMs(state: SessionState, link: LinkState): number {
   if (state.options.probeMs === 0 || isLoading(state, link)) return NEVER;
-  const [sentMs] = link.owed.values();
+  const sentMs = link.owed.values().next().value;
   if (sentMs === undefined) return link.answeredMs + ANSWER_MS / 2;
   return Math.max(sentMs, link.progressMs) + ANSWER_MS;
 }

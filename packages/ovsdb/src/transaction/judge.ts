@@ -19,13 +19,10 @@ export type Verdict =
  * operations before it look as if they had succeeded: one error anywhere means that nothing was done.
  */
 export function judgeReply(operations: readonly LaidOperation[], reply: Json): Verdict {
-  const unclear = (why: string): Verdict => ({
-    type: "unclear",
-    error: new ProtocolError(`the reply to transact is malformed: ${why}`),
-  });
   if (!Array.isArray(reply)) return unclear(`it is ${reply === null ? "null" : `a ${typeof reply}`}, not an array`);
   const results = reply as readonly Json[];
-  for (const [position, result] of results.entries()) {
+  for (let position = 0; position < results.length; position++) {
+    const result = results[position];
     if (!isJsonObject(result) || result["error"] === undefined || result["error"] === null) continue;
     const failed = operations[position];
     const place = { index: position, op: failed?.op, table: failed?.table };
@@ -34,13 +31,18 @@ export function judgeReply(operations: readonly LaidOperation[], reply: Json): V
   if (results.length < operations.length)
     return unclear(`it has ${results.length} results for ${operations.length} operations and no error`);
   const byId = new Map<number, JsonObject>();
-  for (const [position, operation] of operations.entries()) {
+  for (let position = 0; position < operations.length; position++) {
+    const operation = operations[position] as LaidOperation;
     const result = results[position];
     if (!isJsonObject(result) || !ANSWERS[operation.op]?.(result))
       return unclear(`the result of ${nameOperation(operation, position)} is missing or has another form`);
     byId.set(operation.id, result);
   }
   return { type: "committed", results: byId };
+}
+
+function unclear(why: string): Verdict {
+  return { type: "unclear", error: new ProtocolError(`the reply to transact is malformed: ${why}`) };
 }
 
 const isEmpty = (): boolean => true;
@@ -65,7 +67,8 @@ export function unmetExpectation(
   operations: readonly LaidOperation[],
   results: ReadonlyMap<number, JsonObject>,
 ): ExpectationError | undefined {
-  for (const [index, operation] of operations.entries()) {
+  for (let index = 0; index < operations.length; index++) {
+    const operation = operations[index] as LaidOperation;
     if (operation.role !== "caller" || operation.expectation === undefined) continue;
     const count = results.get(operation.id)?.["count"];
     if (typeof count !== "number" || expectationHolds(operation.expectation, count)) continue;

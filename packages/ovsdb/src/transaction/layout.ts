@@ -35,7 +35,8 @@ export function nameOperation(operation: LaidOperation, position: number): strin
  * one. Then what can fail, so that nothing is computed in vain: the lock's `assert` and verifications. Then the
  * caller's operations in the caller's order.
  */
-export function inWireOrder(operations: readonly LaidOperation[]): LaidOperation[] {
+export function inWireOrder(operations: readonly LaidOperation[]): readonly LaidOperation[] {
+  if (operations.every(({ role }) => role === "caller")) return operations;
   // The sort is stable.
   return operations.toSorted((a, b) => RANK[a.role] - RANK[b.role]);
 }

@@ -53,13 +53,18 @@ const ARITHMETIC = new Set<Json | undefined>(["+=", "-=", "*=", "/=", "%="]);
 export function guardInserts(operations: LaidOperation[], randomUuid: () => string): InsertGuard | undefined {
   const own: { table: string; uuid: string }[] = [];
   const chosen: { table: string; uuid: string }[] = [];
-  for (const [position, operation] of operations.entries()) {
-    if (operation.op !== "insert" || operation.table === undefined) continue;
-    const given = operation.json["uuid"];
-    const uuid = typeof given === "string" ? given : randomUuid();
-    // V8 is slow to add a member to a copy, so `uuid` comes first. One that the caller gave has the same value.
-    operations[position] = { ...operation, json: { uuid, ...operation.json } };
-    (typeof given === "string" ? chosen : own).push({ table: operation.table, uuid });
+  for (let position = 0; position < operations.length; position++) {
+    const { id, role, op, table, json, expectation } = operations[position] as LaidOperation;
+    if (op !== "insert" || table === undefined) continue;
+    if (typeof json["uuid"] === "string") {
+      chosen.push({ table, uuid: json["uuid"] });
+      continue;
+    }
+    const uuid = randomUuid();
+    // All members of an insert (RFC 7047 §5.2.1), by name: V8 is slow to add a member to a copy. An undefined one is not sent.
+    const guarded = { uuid, op, table, "uuid-name": json["uuid-name"], row: json["row"] } as JsonObject;
+    operations[position] = { id, role, op, table, json: guarded, expectation };
+    own.push({ table, uuid });
   }
   // All rows are committed together, so a few represent all.
   const rows = (own.length > 0 ? own : chosen).slice(0, ASKED_ROWS_MAX);

@@ -29,6 +29,7 @@ export type LinkLimits = ReaderLimits & {
 };
 
 const SEND_QUEUE_BYTES_MAX = 256 * 1024 * 1024;
+const SHORT_TEXT_MAX = 4096;
 const SLICE_MS = 8;
 /**
  * Half of the heap limit of this process, so that a message that is too large ends a connection and not the process.
@@ -53,6 +54,8 @@ export class SocketLink implements AcceptedConnection {
   readonly #events: ConnectionEvents;
   readonly #reader: FrameReader;
   readonly #sendQueueBytesMax: number;
+  /** A text of this length is within that limit: a character takes at most three bytes. */
+  readonly #shortTextMax: number;
   readonly #sliceMs: number;
   /** Cancels the connection attempt. */
   #abandon: (() => void) | undefined;
@@ -91,6 +94,7 @@ export class SocketLink implements AcceptedConnection {
       utf8,
     });
     this.#sendQueueBytesMax = limits.sendQueueBytesMax ?? SEND_QUEUE_BYTES_MAX;
+    this.#shortTextMax = Math.min(SHORT_TEXT_MAX, this.#sendQueueBytesMax / 3);
     this.#sliceMs = limits.sliceMs ?? SLICE_MS;
   }
 
@@ -141,8 +145,9 @@ export class SocketLink implements AcceptedConnection {
   send(message: JsonRpcMessage): void {
     if (this.#isShut) return;
     if (message instanceof RequestObject) this.#unanswered++;
-    const bytes = this.#write(encodeMessage(message));
-    if (frameChannel.hasSubscribers && bytes > 0) publishFrame("out", this.endpoint, bytes, message);
+    const text = encodeMessage(message);
+    if (this.#write(text) && frameChannel.hasSubscribers)
+      publishFrame("out", this.endpoint, Buffer.byteLength(text), message);
   }
 
   write(part: string | Uint8Array, done: () => void): void {
@@ -183,7 +188,14 @@ export class SocketLink implements AcceptedConnection {
     setImmediate(() => this.#report());
   }
 
-  #write(text: string): number {
+  /** Returns false if too much waits. */
+  #write(text: string): boolean {
+    const socket = this.#socket;
+    // A short text needs no buffer if nothing waits before it. Others do, because Node.js counts a waiting text in characters.
+    if (text.length <= this.#shortTextMax && socket?.writableLength === 0 && !socket.writableEnded) {
+      socket.write(text);
+      return true;
+    }
     const bytes = Buffer.from(text);
     if (this.backlogBytes + bytes.length > this.#sendQueueBytesMax) {
       const waiting = `${this.backlogBytes} bytes wait to be written to ${formatEndpoint(this.endpoint)} and ${bytes.length} more came`;
@@ -192,13 +204,13 @@ export class SocketLink implements AcceptedConnection {
           origin: "transport",
         }),
       );
-      return 0;
+      return false;
     }
-    if (this.#socket === undefined) {
+    if (socket === undefined) {
       this.#early.push(bytes);
       this.#earlyBytes += bytes.length;
-    } else if (!this.#socket.writableEnded) this.#socket.write(bytes);
-    return bytes.length;
+    } else if (!socket.writableEnded) socket.write(bytes);
+    return true;
   }
 
   /** For the dialer: true if the bytes that have arrived were all read, so that their buffer can be used again. */

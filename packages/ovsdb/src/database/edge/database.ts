@@ -180,7 +180,8 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
    * `OutcomeUnknownError` if it was sent and the reply is lost.
    */
   async transact<T>(build: (tx: Transaction<S>) => T, options: TransactOptions = {}): Promise<Answered<T>> {
-    return transact(this.#host, build as never, options) as Promise<Answered<T>>;
+    // With `await`, the result needs fewer turns of the microtask queue.
+    return (await transact(this.#host, build as never, options)) as Answered<T>;
   }
 
   /**

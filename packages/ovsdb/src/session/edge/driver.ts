@@ -44,6 +44,7 @@ export class SessionDriver {
   readonly #connections = new Map<number, Connection>();
   readonly #inputs: Input[] = [];
   #sentOn: SentOn | undefined;
+  #sentOnLink: number | undefined;
   #stepping = false;
   #disarm: (() => void) | undefined;
   #armedMs = Number.POSITIVE_INFINITY;
@@ -74,9 +75,11 @@ export class SessionDriver {
   get sentOn(): SentOn | undefined {
     const link = this.state.active === undefined ? undefined : this.state.links.get(this.state.active);
     if (link === undefined) return undefined;
-    const lock = lifeLock(this.state, link.id);
-    if (this.#sentOn?.lock !== lock)
+    if (this.#sentOnLink !== link.id) {
+      const lock = lifeLock(this.state, link.id);
       this.#sentOn = { lock, endpoint: link.at.name, serverId: link.row?.sid, clusterId: link.row?.cid };
+      this.#sentOnLink = link.id;
+    }
     return this.#sentOn;
   }
 
@@ -121,7 +124,7 @@ export class SessionDriver {
       closed: (error: Extract<Input, { type: "lost" }>["error"]): void => {
         if (!this.#connections.delete(link)) return;
         const isClosedByServer = error === undefined || CLOSED_BY_SERVER.has((error as TransportError).reason ?? "");
-        if (isClosedByServer && this.#sentOn?.lock === lifeLock(this.state, link)) this.#sentOn.isClosedByServer = true;
+        if (isClosedByServer && this.#sentOn !== undefined && this.#sentOnLink === link) this.#sentOn.isClosedByServer = true;
         this.feed({ type: "lost", link, error });
       },
     };

@@ -1,5 +1,5 @@
 import { ConflictError, OutcomeUnknownError, type Resolve, ValueError } from "../../error/index.ts";
-import { publishTransaction } from "../../runtime/edge/diagnostics.ts";
+import { publishTransaction, transactionChannel } from "../../runtime/edge/diagnostics.ts";
 import type { SentOn } from "../../session/edge/life-lock.ts";
 import type { Json } from "../../wire/json.ts";
 import { TransactionBuilder } from "../builder.ts";
@@ -58,7 +58,7 @@ export async function commit<T>(
   // The rows that an edit has read are outdated then, so only the whole edit can run again.
   const attempts = laid.some(({ role }) => role === "verify") ? 1 : GUARD_ATTEMPTS;
   for (let attempt = 1; ; attempt++) {
-    const outcome = await attemptCommit(host, [...laid], value, options, deadlineMs);
+    const outcome = await attemptCommit(host, laid.slice(), value, options, deadlineMs);
     if ("value" in outcome) return outcome.value;
     if (outcome.type === "unguarded") continue;
     if (attempt >= attempts || host.clock.nowMs() >= deadlineMs)
@@ -90,6 +90,7 @@ async function attemptCommit<T>(
   const sent: SentTransaction = { operations, guard, dryRun: options.dryRun === true };
   const startedMs = host.clock.nowMs();
   const publish = (outcome: "committed" | "failed" | "unknown"): void => {
+    if (!transactionChannel.hasSubscribers) return;
     const durationMs = host.clock.nowMs() - startedMs;
     publishTransaction({ database: host.database, operations: operations.length, durationMs, outcome });
   };
