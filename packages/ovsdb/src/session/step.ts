@@ -358,7 +358,7 @@ function onNotification(state: SessionState, link: LinkState, message: Notificat
     case "stolen":
       return onLockNotification(state, message.method, params[0]);
     default:
-      state.out.push({ type: "notification", method: message.method, params: [...params] });
+      state.out.push({ type: "notification", method: message.method, params });
   }
 }
 

@@ -18,7 +18,7 @@ const COMMIT_DEPTH_MAX = 6;
 
 /**
  * Bytes in, messages out. `push` only stores; `next` does the work, so push and drain in pieces of about 16 KiB to
- * bound how long one call takes. A chunk belongs to the reader until `next` has returned undefined: don't reuse it.
+ * bound how long one call takes. A chunk belongs to the reader until `next` has needed more bytes: don't reuse it.
  *
  * Text must be UTF-8: other bytes are refused rather than replaced, because a replaced character would be a value that
  * no client wrote. An integer of 16 digits or more is read exactly (`parseJsonExact`), at a cost for its own row only.
@@ -34,6 +34,7 @@ export class FrameReader {
   #failure: unknown;
   #frameBytes = 0;
   #hasReturned = false;
+  #isPaused = false;
 
   constructor(limits: ReaderLimits = {}, sink?: RowSink, decoding: TextDecoding = standardDecoding()) {
     this.#limits = resolveLimits(limits);
@@ -64,20 +65,28 @@ export class FrameReader {
     return this.#state === "idle" && this.#source.peek() === -1;
   }
 
+  /** True if the last call of `next` has reached its `stepsMax`, and must be repeated. */
+  get isPaused(): boolean {
+    return this.#isPaused;
+  }
+
   push(chunk: Uint8Array): void {
     this.#source.push(chunk);
   }
 
   /**
-   * The next complete message; undefined if bytes are needed.
+   * The next complete message; undefined if bytes are needed. In a large message, it also returns undefined after
+   * `stepsMax` values and separators; see {@link isPaused}.
    *
    * @throws ProtocolError for bytes that are not a stream of JSON objects in UTF-8, LimitError for a message beyond a
    * limit. After either, the stream can't be read on: every further call throws the same error.
    */
-  next(): JsonObject | undefined {
+  next(stepsMax: number = Number.POSITIVE_INFINITY): JsonObject | undefined {
     if (this.#state === "failed") throw this.#failure;
     try {
-      const message = this.#advance();
+      const progress = this.#advance(stepsMax);
+      this.#isPaused = progress === "paused";
+      const message = progress === "paused" ? undefined : progress;
       this.#hasReturned = message !== undefined;
       if (message === undefined) return undefined;
       this.#frameBytes = this.#source.frameBytes;
@@ -110,7 +119,7 @@ export class FrameReader {
     return message;
   }
 
-  #advance(): JsonObject | undefined {
+  #advance(stepsMax: number): JsonObject | "paused" | undefined {
     const source = this.#source;
     if (this.#state === "idle") {
       const byte = source.peek();
@@ -129,7 +138,7 @@ export class FrameReader {
       this.#spine = new MessageSpine(source, this.#sink, this.#limits.splitBytes);
       this.#state = "split";
     }
-    return this.#spine?.advance();
+    return this.#spine?.advance(stepsMax);
   }
 }
 

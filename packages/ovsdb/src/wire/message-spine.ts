@@ -97,10 +97,11 @@ export class MessageSpine {
     this.#takesText = sink?.takesText === true;
   }
 
-  /** Reads on; returns the message once it is complete, undefined if bytes are needed. */
-  advance(): JsonObject | undefined {
+  /** Reads on; returns the message once it is complete, undefined if bytes are needed, "paused" after `stepsMax` steps. */
+  advance(stepsMax: number): JsonObject | "paused" | undefined {
     const source = this.#source;
-    while (this.#root === undefined) {
+    for (let steps = 0; this.#root === undefined; steps++) {
+      if (steps >= stepsMax) return "paused";
       if (this.#openPiece !== undefined) {
         const progress = source.scanValue(
           this.#openPiece === "container" ? this.#splitBytes : Number.POSITIVE_INFINITY,

@@ -37,6 +37,8 @@ const SLICE_MS = 8;
 export const MEMORY_MAX: number = Math.floor(getHeapStatistics().heap_size_limit / 2);
 /** The reader gets pieces of at most this size, because it scans all it has until a message is complete. */
 const PIECE_BYTES = 64 * 1024;
+/** A piece can hold 30,000 tiny values, which take several slices of time. So the clock is read after this many steps. */
+const STEPS_MAX = 1024;
 
 const latin1Slice = (
   Buffer.prototype as unknown as { latin1Slice: (this: Uint8Array, start: number, end: number) => string }
@@ -274,7 +276,7 @@ export class SocketLink implements AcceptedConnection {
     let message: JsonRpcMessage | undefined;
     try {
       if (this.#unanswered > 0) message = this.#reader.nextOfCommit();
-      const value = message === undefined ? this.#reader.next() : undefined;
+      const value = message === undefined ? this.#reader.next(STEPS_MAX) : undefined;
       if (value !== undefined) message = decodeMessage(value as Json);
     } catch (error) {
       const place = formatEndpoint(this.endpoint);
@@ -292,6 +294,7 @@ export class SocketLink implements AcceptedConnection {
       this.#events.message(message, bytes);
       return true;
     }
+    if (this.#reader.isPaused) return true;
     const piece = this.#arrived.shift();
     if (piece === undefined) return false;
     this.#reader.push(piece);
