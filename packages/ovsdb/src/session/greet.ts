@@ -17,6 +17,7 @@ import {
   SERVER_COLUMNS,
   type ServerRow,
 } from "./server-row.ts";
+import { withIndex } from "./status.ts";
 import { catchUpMs } from "./time.ts";
 import type { LinkState, SessionState } from "./types.ts";
 
@@ -75,7 +76,9 @@ export function onIndexUpdate(state: SessionState, link: LinkState, { row, index
   const { rows, row: before } = link;
   if (link.phase !== "active" || before?.index === undefined || index < before.index) return false;
   if (rows.get(row) !== before || ourRow(rows, state.options) !== before) return false;
-  link.row = { ...before, index };
+  // By name, because V8 is several times slower with `...before`.
+  const { name, model, connected, leader, schema, cid, sid } = before;
+  link.row = { name, model, connected, leader, schema, cid, sid, index };
   rows.set(row, link.row);
   noteProgress(state, link);
   return true;
@@ -236,7 +239,7 @@ function noteProgress(state: SessionState, link: LinkState): void {
       minIndex: Math.max(state.cluster?.cid === cid ? state.cluster.minIndex : 0, row.index ?? 0),
     };
     if (row.index !== undefined && state.status.index !== row.index && state.status.state === "ready")
-      state.status = { ...state.status, index: row.index };
+      state.status = withIndex(state.status, row.index);
   }
   if (row?.schema === undefined || row.schema === link.rowSchema || link.schemaPending) return;
   // After a conversion, `get_schema` can report the new schema earlier than this row. So only a change of the row

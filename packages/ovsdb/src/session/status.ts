@@ -35,6 +35,14 @@ export function reportStatus(state: SessionState, nowMs: number): void {
   state.out.push({ type: "status", status: state.status });
 }
 
+/** Returns the status with another log index. Each commit needs that, and V8 is several times slower with `...status`. */
+export function withIndex(status: SessionStatus, index: number): SessionStatus {
+  const { state, endpoint, serverId, clusterId, sinceMs, reasons, attempts, staleRefusals } = status;
+  if (endpoint === undefined || serverId === undefined || clusterId === undefined) return { ...status, index };
+  const next = { state, endpoint, serverId, clusterId, index, sinceMs, reasons, attempts, staleRefusals };
+  return next satisfies Required<SessionStatus>;
+}
+
 function nameState(state: SessionState): SessionStatus["state"] {
   if (state.closed) return "closed";
   const link = activeLink(state);

@@ -41,7 +41,9 @@ export class ByteSource {
   readonly #decoding: TextDecoding;
   readonly #scanner = new ValueScanner();
   #queue: Uint8Array[] = [];
+  /** The chunks that wait are from this index to `#queueEnd`. The array keeps its length, which saves an allocation for each chunk. */
   #queueHead = 0;
+  #queueEnd = 0;
   #queueBytes = 0;
   #chunk: Uint8Array = EMPTY;
   #position = 0;
@@ -82,7 +84,7 @@ export class ByteSource {
 
   push(chunk: Uint8Array): void {
     if (chunk.length === 0) return;
-    this.#queue.push(chunk);
+    this.#queue[this.#queueEnd++] = chunk;
     this.#queueBytes += chunk.length;
   }
 
@@ -334,7 +336,7 @@ export class ByteSource {
   }
 
   #nextChunk(): boolean {
-    if (this.#queueHead === this.#queue.length) {
+    if (this.#queueHead === this.#queueEnd) {
       this.#chunk = EMPTY;
       this.#position = 0;
       this.#valueStart = 0;
@@ -345,8 +347,8 @@ export class ByteSource {
     this.#queueBytes -= this.#chunk.length;
     this.#position = 0;
     this.#valueStart = 0;
-    if (this.#queueHead === this.#queue.length) {
-      this.#queue.length = 0;
+    if (this.#queueHead === this.#queueEnd) {
+      this.#queueEnd = 0;
       this.#queueHead = 0;
     }
     return true;
@@ -355,7 +357,7 @@ export class ByteSource {
   #pushFront(chunk: Uint8Array): void {
     this.#queueBytes += chunk.length;
     if (this.#queueHead > 0) this.#queue[--this.#queueHead] = chunk;
-    else this.#queue.unshift(chunk);
+    else this.#queue = [chunk, ...this.#queue.slice(0, this.#queueEnd++)];
   }
 }
 

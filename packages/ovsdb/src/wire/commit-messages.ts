@@ -9,16 +9,24 @@ import { type JsonRpcMessage, NotificationObject, success } from "./message.ts";
 /** The id of the client's monitor of `_Server`. */
 export const SERVER_MONITOR: readonly string[] = Object.freeze(["ovnha", "_Server"]);
 
+/** The compiler lets a getter replace `params` only if the base class does not declare it. */
+const Notification: new (method: string) => Omit<NotificationObject, "params"> = NotificationObject;
+
 /** An update of that monitor that changes only the log index of one database. */
-export class IndexUpdate extends NotificationObject {
+export class IndexUpdate extends Notification {
   /** The uuid of the database's row. */
   readonly row: string;
   readonly index: number;
 
   constructor(row: string, index: number) {
-    super("update2", [SERVER_MONITOR, { Database: { [row]: { modify: { index } } } }]);
+    super("update2");
     this.row = row;
     this.index = index;
+  }
+
+  /** Made on demand, because the session seldom needs it. */
+  get params(): object[] {
+    return [SERVER_MONITOR, { Database: { [this.row]: { modify: { index: this.index } } } }];
   }
 }
 

@@ -72,14 +72,14 @@ export function encodeMessage(message: JsonRpcMessage): string {
   }
   if (message instanceof ErrorObject)
     return `{"id":${json(message.id)},"result":null,"error":${json(errorValue(message))}}`;
-  const id = message instanceof RequestObject ? json(message.id) : "null";
+  const id = message instanceof RequestObject ? (message.id ?? null) : null;
   const params = message.params ?? [];
   if (!Array.isArray(params)) {
     throw new ProtocolError(`params of ${message.method} must be an array: ovsdb-server hangs up on anything else`, {
       origin: "local",
     });
   }
-  return `{"id":${id},"method":${json(message.method)},"params":${json(params)}}`;
+  return json({ id, method: message.method, params });
 }
 
 /**

@@ -290,3 +290,14 @@ test("the memory of a message counts from its first bytes until the reader goes 
   expect(memoryAfter("1]}")).toBeGreaterThan(500_000);
   expect(memoryAfter("")).toBe(0);
 });
+
+test.each([1, 2, 7])("a large message that pauses after %i steps is the same", (stepsMax) => {
+  const message = { id: null, method: "x", params: Array.from({ length: 50 }, (_none, index) => ({ index })) };
+  const reader = new FrameReader({ splitBytes: 20 });
+  reader.push(bytesOf(JSON.stringify(message)));
+  let pauses = 0;
+  let read = reader.next(stepsMax);
+  for (; reader.isPaused; pauses++) read = reader.next(stepsMax);
+  expect(read).toEqual(message);
+  expect(pauses).toBeGreaterThan(100 / stepsMax);
+});

@@ -124,7 +124,8 @@ export class SessionDriver {
       closed: (error: Extract<Input, { type: "lost" }>["error"]): void => {
         if (!this.#connections.delete(link)) return;
         const isClosedByServer = error === undefined || CLOSED_BY_SERVER.has((error as TransportError).reason ?? "");
-        if (isClosedByServer && this.#sentOn !== undefined && this.#sentOnLink === link) this.#sentOn.isClosedByServer = true;
+        if (isClosedByServer && this.#sentOn !== undefined && this.#sentOnLink === link)
+          this.#sentOn.isClosedByServer = true;
         this.feed({ type: "lost", link, error });
       },
     };

@@ -72,6 +72,7 @@ async function addWaitGuard(
 
 /** The guard comes first: see `inWireOrder`. */
 function addWaits(operations: LaidOperation[], waits: readonly JsonObject[]): void {
+  if (waits.length === 0) return;
   const laid = waits.map(
     (json, position): LaidOperation => ({
       id: -1 - position,
