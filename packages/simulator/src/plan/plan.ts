@@ -1,7 +1,8 @@
 /** How to restart the members of a cluster: what the plan in question leads to, and what to do instead. */
-import { runSeed, summarize, type Sweep } from "../search/sweep.ts";
+import { summarize, type Sweep } from "../search/sweep.ts";
 import { completePlan, type CompletePlan, type RestartPlan, whatIf } from "./what-if.ts";
 import { type Inactive, spareOf } from "./live.ts";
+import { runUntilSettled } from "./settle.ts";
 import { type PlanStep, stepsOf } from "./steps.ts";
 import { type PlanWord, planWordOf } from "./word.ts";
 
@@ -148,7 +149,7 @@ async function trySeeds(question: Plan, base: Base, seeds: number = question.see
   const scenario = whatIf({ ...question, ...base });
   const results = [];
   for (let seed = 1; seed <= seeds && (seed === 1 || question.signal?.aborted !== true); seed++) {
-    results.push(runSeed(scenario, seed));
+    results.push(runUntilSettled(scenario, seed));
     await question.breathe?.();
   }
   return summarize(scenario, results);
@@ -176,7 +177,7 @@ async function smallestWait(question: Plan, base: Base, targetMs: number): Promi
     for (let seed = from; seed < from + count; seed++) {
       if (question.signal?.aborted === true) return false;
       await question.breathe?.();
-      const { word, longestOutageMs } = runSeed(scenario, seed);
+      const { word, longestOutageMs } = runUntilSettled(scenario, seed);
       if (word === "permanent" || word === "violation" || longestOutageMs > targetMs) return false;
     }
     return true;

@@ -3,6 +3,7 @@ import { disappointments, outageDisappointments, quantile } from "../run/expecta
 import type { Scenario } from "../scenario/scenario.ts";
 import type { VerdictWord } from "../scenario/types.ts";
 import { simulate } from "../run/simulate.ts";
+import type { Run } from "../run/trace.ts";
 
 /** The result of one seed. */
 export type SeedResult = {
@@ -46,9 +47,13 @@ export type Sweep = {
 
 /** Runs one seed without a trace. */
 export function runSeed(scenario: Scenario, seed: number, profile?: string): SeedResult {
-  const run = simulate(scenario, { seed, profile, trace: "none" });
+  return resultOf(scenario, simulate(scenario, { seed, profile, trace: "none" }));
+}
+
+/** Returns what a sweep keeps of a run. */
+export function resultOf(scenario: Scenario, run: Run): SeedResult {
   return {
-    seed,
+    seed: run.seed,
     word: run.verdict.word,
     text: run.verdict.text,
     recovery: run.verdict.recovery,

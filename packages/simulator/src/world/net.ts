@@ -12,7 +12,7 @@ import type { Host } from "./host.ts";
 import { type Dialer, type Endpoint, Link, sizeOf } from "./link.ts";
 
 const REDIAL_FIRST_MS = 1000;
-const REDIAL_MAX_MS = 8000;
+export const REDIAL_MAX_MS = 8000;
 /** Linux sends a lost segment again 0.21 s, 0.42 s, 0.84 s, … after it was first sent, and then every 120 s. */
 const RETRANSMIT_US = 210_000;
 const RETRANSMIT_MAX_US = 120_000_000;

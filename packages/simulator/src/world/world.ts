@@ -40,6 +40,8 @@ export class World {
   elections = 0;
   leaderChanges = 0;
   gaveUp = false;
+  /** Calls of `later` that are still to come: steps of the schedule, and the ends of their effects. */
+  scripts = 0;
   readonly checkpoints: Checkpoint[] = [];
   /** The members that steps with a name have hit, and what ends the effect of each step. */
   readonly named: Map<string, { readonly hosts: readonly Host<Server>[]; readonly end: () => void }> = new Map();
@@ -144,6 +146,7 @@ export class World {
           this.net.onRetransmit(ref as Link, a as 0 | 1);
           break;
         case EVENT.script:
+          this.scripts--;
           (ref as () => void)();
           break;
         case EVENT.invoke:
@@ -162,6 +165,7 @@ export class World {
   }
 
   later(ms: number, run: () => void): void {
+    this.scripts++;
     this.queue.push(this.nowUs + Math.round(ms * 1000), EVENT.script, 0, 0, run, undefined);
   }
 
