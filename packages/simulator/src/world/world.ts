@@ -117,18 +117,17 @@ export class World {
   /** Everything until and at `endUs`. */
   run(endUs: number): void {
     const { queue, trace } = this;
-    while (queue.nextUs() <= endUs) {
-      queue.pop();
-      this.nowUs = queue.timeUs;
-      trace.nowUs = queue.timeUs;
+    for (let event = queue.pop(endUs); event !== undefined; event = queue.pop(endUs)) {
+      const { timeUs, kind, a, b, ref } = event;
+      this.nowUs = timeUs;
+      trace.nowUs = timeUs;
       this.events++;
-      const { kind, a, b, ref } = queue;
       switch (kind) {
         case EVENT.timer:
-          (ref as Server).onTimer(queue.timeUs);
+          (ref as Server).onTimer(timeUs);
           break;
         case EVENT.deliver:
-          this.net.onDeliver(ref as Link, a as 0 | 1, b === 1, queue.ref2 as Parameters<Net["onDeliver"]>[3]);
+          this.net.onDeliver(ref as Link, a as 0 | 1, b === 1, event.ref2 as Parameters<Net["onDeliver"]>[3]);
           break;
         case EVENT.synced:
           (ref as Server).onSynced();

@@ -21,10 +21,10 @@ test("events come in order of time, and of insertion where times are equal, howe
         } else {
           const next = twin.shift();
           expect(queue.nextUs()).toBe(next?.time ?? Number.POSITIVE_INFINITY);
-          expect(queue.pop()).toBe(next !== undefined);
+          expect(queue.pop(queue.nextUs() - 1)).toBeUndefined();
           if (next === undefined) return;
-          const { order: at } = next;
-          expect([queue.timeUs, queue.a, queue.b, queue.ref]).toEqual([next.time, at, 0 - at, `ref ${at}`]);
+          const { time: timeUs, order: at } = next;
+          expect(queue.pop(timeUs)).toMatchObject({ timeUs, a: at, b: 0 - at, ref: `ref ${at}` });
         }
         expect(queue.size).toBe(twin.length);
       });
@@ -33,14 +33,14 @@ test("events come in order of time, and of insertion where times are equal, howe
   );
 });
 
-test("more events than there was room for at first keep their order", () => {
+test("thousands of events keep their order", () => {
   const queue = new EventQueue();
   for (let i = 0; i < 5000; i++) queue.push((i * 7919) % 5000, 0, i, 0, undefined, undefined);
   for (let time = 0; time < 5000; time++) {
-    expect(queue.pop()).toBe(true);
-    expect([queue.timeUs, (queue.a * 7919) % 5000]).toEqual([time, time]);
+    const { timeUs, a } = queue.pop(5000)!;
+    expect([timeUs, (a * 7919) % 5000]).toEqual([time, time]);
   }
-  expect(queue.pop()).toBe(false);
+  expect(queue.pop(5000)).toBeUndefined();
 });
 
 test("an entry id is the same whether it is kept for the next run or made anew", () => {
