@@ -92,8 +92,10 @@ async function sweepSeconds(): Promise<number> {
 
 /** Wall time of Node.js with these arguments, from its start to its end. */
 function programMs(...args: readonly string[]): number {
+  // With this variable, Node.js reads all certificates before it runs any program.
+  const env = { ...process.env, NODE_EXTRA_CA_CERTS: undefined };
   const startMs = performance.now();
-  const { stderr, error } = spawnSync(process.execPath, args, { encoding: "utf8" });
+  const { stderr, error } = spawnSync(process.execPath, args, { encoding: "utf8", env });
   if (error !== undefined || stderr !== "") throw new Error(`node ${args.join(" ")}: ${error?.message ?? stderr}`);
   return performance.now() - startMs;
 }
