@@ -11,7 +11,8 @@ const LONG_BYTES = 8_000;
 /** `longMegabytes`: additional rows with one long string each, for which a server needs far less memory. */
 export async function makeNorthbound(path: string, megabytes: number, longMegabytes = 0): Promise<void> {
   const schema = JSON.parse(readFileSync(SCHEMAS.northbound, "utf8"));
-  await createStandalone({ path, schema, rows: northboundRows(megabytes * 1e6, longMegabytes * 1e6) });
+  // Checking references and indexes would take most of the time and memory. The program that is measured checks them.
+  await createStandalone({ path, schema, rows: northboundRows(megabytes * 1e6, longMegabytes * 1e6), check: "none" });
 }
 
 /** Row uuids are computed, because those of a large database would need much memory. */
@@ -19,8 +20,8 @@ function uuid(table: number, index: number): string {
   return `${index.toString(16).padStart(8, "0")}-0000-4000-800${table}-000000000000`;
 }
 
-/** Rows of one table follow each other, as the file needs it. */
-function* northboundRows(bytes: number, longBytes: number): Generator<FileRow> {
+/** Rows of one table follow each other, as the file needs it. Asynchronous, so that their uuids are not kept. */
+async function* northboundRows(bytes: number, longBytes: number): AsyncGenerator<FileRow> {
   for (let index = 0; index < longBytes / LONG_BYTES; index++) {
     const external_ids = ["map", [["policy", "".padEnd(LONG_BYTES, `${uuid(5, index)} `)]]];
     yield { table: "Port_Group", uuid: uuid(5, index), columns: { name: `group${index}`, external_ids } };
