@@ -1,12 +1,13 @@
 import { readFileSync } from "node:fs";
+import type { OpenedInfo } from "../../src/connection/connection.ts";
+
+const hex = (port = 0): string => port.toString(16).toUpperCase().padStart(4, "0");
 
 /**
- * TCP connections from this local port that the kernel still holds, closed ones with undelivered data among them
- * (proc_net_tcp(5)). Linux only.
+ * Whether the kernel still holds this TCP connection, also if it is closed and has undelivered data (proc_net_tcp(5)). While other
+ * programs open and close sockets, the list can miss a line, so only `true` is certain. Linux only.
  */
-export function socketsFrom(localPort: number): number {
-  const port = localPort.toString(16).toUpperCase().padStart(4, "0");
-  return ["/proc/net/tcp", "/proc/net/tcp6"]
-    .flatMap((file) => readFileSync(file, "utf8").split("\n"))
-    .filter((line) => new RegExp(`^ *\\d+: [0-9A-F]+:${port} `).test(line)).length;
+export function isHeldByKernel({ localPort, remotePort }: OpenedInfo): boolean {
+  const line = new RegExp(`^ *\\d+: [0-9A-F]+:${hex(localPort)} [0-9A-F]+:${hex(remotePort)} `, "m");
+  return ["/proc/net/tcp", "/proc/net/tcp6"].some((file) => line.test(readFileSync(file, "utf8")));
 }

@@ -1,12 +1,13 @@
 import { channel } from "node:diagnostics_channel";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
+import { waitFor } from "@ovnha/testkit";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { LimitError, ProtocolError, TransportError } from "../../../src/error/index.ts";
 import { type FrameEvent, frameChannel } from "../../../src/runtime/edge/diagnostics.ts";
 import { socketDialer } from "../../../src/connection/edge/socket.ts";
 import { echoReply, type NotificationObject, notification, paramsOf, request } from "../../../src/wire/message.ts";
 import type { Endpoint } from "../../../src/connection/remote.ts";
-import { socketsFrom } from "../../support/kernel-sockets.ts";
+import { isHeldByKernel } from "../../support/kernel-sockets.ts";
 import { dialWatched } from "../../support/link-events.ts";
 
 let server: Server;
@@ -174,12 +175,12 @@ describe("a connection", () => {
   test.runIf(process.platform === "linux")("after closing, the kernel delivers nothing more", async () => {
     const { connection, watched } = dialWatched(socketDialer(), endpoint);
     (await accepted).pause();
-    const { localPort = 0 } = await watched.opening;
+    const opened = await watched.opening;
     connection.send(request(1, "transact", ["x".repeat(20_000_000)]));
-    expect(socketsFrom(localPort)).toBe(1);
+    await waitFor(() => isHeldByKernel(opened), { what: "the kernel to list the connection" });
     connection.close();
     await watched.closing;
-    expect(socketsFrom(localPort)).toBe(0);
+    expect(isHeldByKernel(opened)).toBe(false);
   });
 
   test("a reset is told as one", async () => {

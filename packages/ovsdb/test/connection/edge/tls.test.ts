@@ -12,6 +12,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type AddressInfo, createServer } from "node:net";
 import { createServer as createTlsServer, type TlsOptions as NodeTlsOptions, type TLSSocket } from "node:tls";
+import { waitFor } from "@ovnha/testkit";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { warningChannel } from "../../../src/runtime/edge/diagnostics.ts";
 import { socketDialer } from "../../../src/connection/edge/socket.ts";
@@ -19,7 +20,7 @@ import { filesTls, memoryTls, type TlsSource } from "../../../src/connection/edg
 import { TlsError } from "../../../src/error/index.ts";
 import { request } from "../../../src/wire/message.ts";
 import type { Endpoint } from "../../../src/connection/remote.ts";
-import { socketsFrom } from "../../support/kernel-sockets.ts";
+import { isHeldByKernel } from "../../support/kernel-sockets.ts";
 import { dialWatched, type Watched } from "../../support/link-events.ts";
 import { Authority, type KeyPair } from "../../support/pki.ts";
 
@@ -188,17 +189,15 @@ describe("the protocol", () => {
       port,
     });
     const peer = (await met).on("error", () => {}).pause();
-    const { localPort = 0 } = await watched.opening;
+    const opened = await watched.opening;
     // Unread data, such as the session tickets of TLS 1.3, would make the kernel reset the connection in any case.
     peer.write('{"id":null,"method":"hello","params":[]}');
     await watched.count(1);
     connection.send(request(1, "transact", ["x".repeat(20_000_000)]));
-    // Connections to other servers can have the same local port.
-    const open = socketsFrom(localPort);
-    expect(open).toBeGreaterThan(0);
+    await waitFor(() => isHeldByKernel(opened), { what: "the kernel to list the connection" });
     connection.close();
     await watched.closing;
-    expect(socketsFrom(localPort)).toBeLessThan(open);
+    expect(isHeldByKernel(opened)).toBe(false);
     peer.destroy();
     server.close();
   });
