@@ -102,7 +102,7 @@ export class FrameReader {
   }
 
   /**
-   * A faster way to the next message, if it has arrived whole and is one of {@link CommitMessages}. Otherwise it returns
+   * A faster way to the next message, if it has arrived whole and is one of `CommitMessages`. Otherwise it returns
    * undefined and consumes only white space; call `next` then.
    *
    * @throws ProtocolError for too much white space.
