@@ -1,4 +1,5 @@
 import { dumpRows, type OvsdbCluster, startCluster, startProxy, waitFor } from "@ovnha/testkit";
+import { sampleSize } from "@ovnha/testkit/sample-size";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { type Database, NotOwnerError, openDatabase, OutcomeUnknownError, UnavailableError } from "../../src/index.ts";
 import { countHandles, expectNoNewHandles, expectNoStrayRejections, QUICK, Work } from "./cluster-work.ts";
@@ -13,17 +14,18 @@ describe("a client of a cluster of three", () => {
 
   const open = (remote = cluster.remote): Promise<Database<typeof Work>> => openDatabase(Work, { remote, ...QUICK });
 
-  test("reads its own writes: a thousand times the replica shows the row as soon as the promise resolves", async () => {
+  test("reads its own writes: every time the replica shows the row as soon as the promise resolves", async () => {
     await using db = await open();
     const replica = await db.replicate({ Named: { indexes: [{ name: "name", columns: ["name"], unique: true }] } });
     const unseen: string[] = [];
-    for (let count = 0; count < 1_000; count++) {
+    const writes = sampleSize(1_000);
+    for (let count = 0; count < writes; count++) {
       const name = `own-${count}`;
       const uuid = await db.transact((tx) => tx.insert("Named", { name }));
       if (replica.Named.byIndex.name(name)?._uuid !== uuid) unseen.push(name);
     }
     expect(unseen).toEqual([]);
-    expect(replica.Named.size).toBe(1_000);
+    expect(replica.Named.size).toBe(writes);
   }, 300_000);
 
   test("synced() shows what another client committed before", async () => {

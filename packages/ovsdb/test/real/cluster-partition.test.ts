@@ -4,7 +4,8 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { type LifecycleEvent, openDatabase, UnavailableError } from "../../src/index.ts";
 import { expectNoStrayRejections, QUICK, startWork, Work } from "./cluster-work.ts";
 
-describe.skipIf(!canNetns())("members in network namespaces, under three writers and a follower", () => {
+// These two clusters mostly wait for timers, so they do that side by side.
+describe.skipIf(!canNetns()).concurrent("members in network namespaces, under three writers and a follower", () => {
   let cluster: NetnsCluster;
   beforeAll(async () => {
     cluster = await startNetnsCluster({ schema: Work.literal, database: "Work" });
@@ -12,7 +13,7 @@ describe.skipIf(!canNetns())("members in network namespaces, under three writers
   afterAll(() => cluster?.[Symbol.asyncDispose]());
   afterEach(expectNoStrayRejections);
 
-  test("the leader loses the others and keeps its clients: they leave it, and it comes back with nothing of its own", async () => {
+  test.sequential("the leader loses the others and keeps its clients: they leave it, and it comes back with nothing of its own", async () => {
     await using work = await startWork(cluster);
     await work.progress();
     const leader = await cluster.waitForLeader();
@@ -24,7 +25,7 @@ describe.skipIf(!canNetns())("members in network namespaces, under three writers
     await work.audit();
   });
 
-  test("a follower loses the others: nobody notices, and it catches up", async () => {
+  test.sequential("a follower loses the others: nobody notices, and it catches up", async () => {
     await using work = await startWork(cluster);
     const away = ((await cluster.waitForLeader()) + 1) % 3;
     await cluster.isolate(away);
@@ -34,7 +35,7 @@ describe.skipIf(!canNetns())("members in network namespaces, under three writers
     await work.audit();
   });
 
-  test("every member is alone: writes end within their limit and say that nothing was sent, or that nobody knows", async () => {
+  test.sequential("every member is alone: writes end within their limit and say that nothing was sent, or that nobody knows", async () => {
     await using work = await startWork(cluster);
     await work.progress();
     for (const index of [0, 1, 2]) await cluster.isolate(index);
@@ -51,7 +52,7 @@ describe.skipIf(!canNetns())("members in network namespaces, under three writers
   });
 });
 
-describe("client links through proxies, under three writers and a follower", () => {
+describe.concurrent("client links through proxies, under three writers and a follower", () => {
   let cluster: OvsdbCluster;
   let proxies: CuttingProxy[];
   beforeAll(async () => {
@@ -66,7 +67,7 @@ describe("client links through proxies, under three writers and a follower", () 
 
   const remotes = (): string => proxies.map(({ remote }) => remote).join(",");
 
-  test("the links are reset again and again while everybody writes", async () => {
+  test.sequential("the links are reset again and again while everybody writes", async () => {
     await using work = await startWork(cluster, { remote: remotes() });
     for (let round = 0; round < 10; round++) {
       for (const proxy of proxies) proxy.cut();
@@ -76,7 +77,7 @@ describe("client links through proxies, under three writers and a follower", () 
     await work.audit();
   });
 
-  test("the links to the leader fall silent, though it leads on: what was under way is found out once they work again", async () => {
+  test.sequential("the links to the leader fall silent, though it leads on: what was under way is found out once they work again", async () => {
     await using work = await startWork(cluster, { remote: remotes() });
     await work.progress();
     const leader = await cluster.waitForLeader();
@@ -87,7 +88,7 @@ describe("client links through proxies, under three writers and a follower", () 
     await work.audit();
   });
 
-  test("all servers refuse for seconds: dials stay few, and work goes on after", async () => {
+  test.sequential("all servers refuse for seconds: dials stay few, and work goes on after", async () => {
     await using work = await startWork(cluster, { remote: remotes() });
     await work.progress();
     const before = proxies.reduce((sum, { connections }) => sum + connections, 0);

@@ -65,6 +65,7 @@ class Writer implements AsyncDisposable {
   #running: Promise<void> | undefined;
   #stop = false;
   #hurriesUntil = 0;
+  #endGap = (): void => {};
   /** Items of its own that are there for certain. */
   readonly #items: { readonly name: string; readonly uuid: Uuid<"Item"> }[] = [];
   readonly #later: (() => Promise<boolean>)[] = [];
@@ -75,9 +76,10 @@ class Writer implements AsyncDisposable {
     this.#counters = replica;
   }
 
-  /** Lets it write without gaps for so many more writes, and some beyond, so that a fault just after them meets a write. */
+  /** Lets it write without gaps for so many more writes. */
   hurry(writes: number): void {
-    this.#hurriesUntil = this.committed + writes + WRITES_BEYOND;
+    this.#hurriesUntil = this.committed + writes;
+    this.#endGap();
   }
 
   run(): void {
@@ -86,13 +88,21 @@ class Writer implements AsyncDisposable {
         const kind = KINDS[step % KINDS.length] as Kind;
         const name = kind === "delete" ? this.#items[0]?.name : `${this.#name}-${step}`;
         if (name !== undefined) await this.#write(kind, name);
-        if (this.committed >= this.#hurriesUntil) await pace(GAP_MS);
+        if (this.committed >= this.#hurriesUntil) await this.#gap();
       }
     })();
   }
 
+  #gap(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#endGap = resolve;
+      void pace(GAP_MS).then(() => resolve());
+    });
+  }
+
   async stop(): Promise<void> {
     this.#stop = true;
+    this.#endGap();
     await this.#running;
   }
 
@@ -209,15 +219,21 @@ export class Workforce implements AsyncDisposable {
     ];
   }
 
-  /** Until each writer has had so many more writes confirmed. */
+  /** Until each writer has had so many more writes confirmed. Then all write without gaps, so that a fault meets a write. */
   async progress(each = 8): Promise<void> {
+    // Those that are through soon do not hurry on while another one still looks for a server.
+    await this.#confirmed(each - 1, 0);
+    await this.#confirmed(1, WRITES_BEYOND);
+    this.#hurry(WRITES_BEYOND);
+  }
+
+  async #confirmed(each: number, beyond: number): Promise<void> {
     const start = this.#writers.map(({ committed }) => committed);
-    this.#hurry(each);
+    this.#hurry(each + beyond);
     await waitFor(() => this.#writers.every(({ committed }, index) => committed >= (start[index] ?? 0) + each), {
       what: `${each} more writes of each writer`,
       deadlineMs: 60_000,
     });
-    this.#hurry(0);
   }
 
   #hurry(writes: number): void {
@@ -231,7 +247,7 @@ export class Workforce implements AsyncDisposable {
   async endure(length: number): Promise<void> {
     const total = (): number => this.#writers.reduce((sum, { committed }) => sum + committed, 0);
     const [writes, dials] = [total() + 25 * length, this.follower.status.attempts + length];
-    this.#hurry(25 * length);
+    this.#hurry(25 * length + WRITES_BEYOND);
     await waitFor(() => total() >= writes || this.follower.status.attempts >= dials, {
       what: "writes, or attempts to connect, under a fault",
       deadlineMs: 60_000,
