@@ -4,6 +4,8 @@ export type WaitOptions = {
   readonly deadlineMs?: number;
   /** The condition in words, for the error. */
   readonly what: string;
+  /** For a costly condition: the pause before the next call in ms, from the time that has passed. */
+  readonly pauseMs?: (waitedMs: number) => number;
 };
 
 /** Thrown by a condition that can no longer become true. The wait ends at once with this error. */
@@ -12,15 +14,15 @@ export class Hopeless extends Error {
 }
 
 const LIMIT_MS = 60_000;
-const PAUSE_MS = { min: 5, max: 200 } as const;
+const usualPauseMs = (waitedMs: number): number => Math.min(200, 5 + waitedMs / 4);
 
 /**
  * Calls `condition` until it returns something other than `undefined`, `null` and `false`: every 5 ms at first, and less often the
- * longer it waits, because a look at a cluster can start a dozen processes. If it throws, it is called again, unless the error is {@link Hopeless}.
+ * longer it waits. If it throws, it is called again, unless the error is {@link Hopeless}.
  */
 export async function waitFor<T>(
   condition: () => T | Promise<T>,
-  { deadlineMs = LIMIT_MS, what }: WaitOptions,
+  { deadlineMs = LIMIT_MS, what, pauseMs = usualPauseMs }: WaitOptions,
 ): Promise<NonNullable<T>> {
   const startMs = Date.now();
   let last: unknown;
@@ -35,7 +37,6 @@ export async function waitFor<T>(
     }
     const waitedMs = Date.now() - startMs;
     if (waitedMs > deadlineMs) throw new Error(`waited ${deadlineMs} ms for ${what}`, { cause: last });
-    const pauseMs = Math.min(PAUSE_MS.max, PAUSE_MS.min + waitedMs / 4);
-    await new Promise((resolve) => setTimeout(resolve, pauseMs));
+    await new Promise((resolve) => setTimeout(resolve, pauseMs(waitedMs)));
   }
 }

@@ -151,7 +151,7 @@ function placesIn(plan: Plan): Set<string> {
 }
 
 /** The databases that the plan changes, and those that its conditions are about. */
-function databasesIn(plan: Plan): string[] {
+export function databasesIn(plan: Plan): string[] {
   const checks = plan.steps.flatMap(({ before, after }) => [...before, ...after]);
   const observed = checks.flatMap((check) => (check.kind === "observed" ? [check.condition.database] : []));
   return [...new Set([...plan.databases, ...observed])];

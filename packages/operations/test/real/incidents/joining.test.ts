@@ -1,19 +1,13 @@
 import { ovsdbTransact } from "@ovnha/testkit";
-import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { joinsOf, kickedBy } from "../../recovery/sample.ts";
-import { type Lab, NB, SB, startLab } from "./lab.ts";
+import { NB, SB, startLab } from "./lab.ts";
 import { startSlowLink } from "./slow-link.ts";
 
-describe.sequential("incidents of joining, seen and healed", () => {
-  let lab: Lab;
-
-  beforeAll(async () => {
-    lab = await startLab();
-  }, 120_000);
-  afterEach(() => lab.forget(), 120_000);
-  afterAll(() => lab?.[Symbol.asyncDispose]());
-
+// A join is stuck only after ten seconds, so the tests wait side by side.
+describe.concurrent("incidents of joining, seen and healed", () => {
   it("C1: a server joins at a client port, or at no port at all; its join file is created again", async () => {
+    await using lab = await startLab();
     const [index = 0] = await lab.cluster().followers();
     const member = lab.name(index);
     const leader = await lab.cluster().waitForLeader();
@@ -42,9 +36,11 @@ describe.sequential("incidents of joining, seen and healed", () => {
       expect(joinsOf(plan)).toMatchObject([{ remotes: members }]);
       await lab.recover(plan);
     }
+    await lab.forget();
   }, 120_000);
 
   it("C3: a server catches up for ever, over a connection that trickles; it gets a new join file", async () => {
+    await using lab = await startLab(3, [SB]);
     const [index = 0] = await lab.cluster().followers();
     const leader = await lab.cluster().waitForLeader();
     // The link needs a minute for this row, however small the schema is.
@@ -60,5 +56,6 @@ describe.sequential("incidents of joining, seen and healed", () => {
     expect(finding.members[0]).toContain(await lab.raftAddress(index));
     const plan = await lab.recovery([`[sb] replace ${lab.name(index)}`]);
     await lab.recover(plan);
+    await lab.forget();
   }, 120_000);
 });

@@ -37,6 +37,7 @@ import {
   surveyRecovery,
   surveyRestore,
 } from "../../../src/index.ts";
+import { databasesIn } from "../../../src/execute/edge/execute.ts";
 
 export const [NB, SB] = ["OVN_Northbound", "OVN_Southbound"] as const;
 
@@ -50,6 +51,12 @@ const result = (exitCode: number, stderr = ""): RunResult => ({
 
 /** With the address of a network namespace, a member would count as another machine. */
 const ifLoopback = (address = ""): string | undefined => (address.includes(":127.") ? address : undefined);
+
+/** A finding is confirmed this long after its first sighting, at the earliest. */
+const CONFIRM_MS = 900;
+
+/** A look asks every server three questions, and may start a process for each. */
+const betweenLooksMs = (waitedMs: number): number => Math.min(700, 100 + waitedMs / 3);
 
 type RecoveryOptions = {
   readonly databases?: readonly DatabaseKey[];
@@ -66,6 +73,7 @@ export class Lab implements AsyncDisposable {
   withDisks = false;
   /** By file. They outlive the files, as in a site file. */
   readonly #addresses = new Map<string, string | undefined>();
+  #site: Site | undefined;
 
   constructor(clusters: Readonly<Record<string, OvsdbCluster>>, size: number) {
     this.clusters = clusters;
@@ -103,7 +111,10 @@ export class Lab implements AsyncDisposable {
 
   /** The testkit starts and stops the servers in place of a service manager. */
   get site(): Site {
-    return this.siteWith((verb, database) => [verb === "restart" ? ["lab-restart"] : [`lab-${verb}`, database]]);
+    this.#site ??= this.siteWith((verb, database) => [
+      verb === "restart" ? ["lab-restart"] : [`lab-${verb}`, database],
+    ]);
+    return this.#site;
   }
 
   siteWith(commands: (verb: "start" | "stop" | "restart", database: string) => string[][]): Site {
@@ -155,7 +166,7 @@ export class Lab implements AsyncDisposable {
     };
   }
 
-  look(withDisks: boolean = this.withDisks, databases?: readonly DatabaseKey[]): Promise<Observation> {
+  look(withDisks: boolean = this.withDisks, databases?: readonly string[]): Promise<Observation> {
     return observe(this.site, {
       databases,
       timeoutMs: 600,
@@ -189,36 +200,43 @@ export class Lab implements AsyncDisposable {
     });
   }
 
-  /** A new incident is not judged by what the ones before left in the memory. */
+  /** A new incident is not judged by what the ones before left in the memory: their restarts would count as flapping links. */
   async forget(): Promise<void> {
     this.withDisks = false;
     this.history = emptyHistory();
     await this.untilWell();
   }
 
-  async judge(): Promise<{ observation: Observation; verdict: Verdict }> {
-    const observation = await this.look();
+  async judge(databases?: readonly string[]): Promise<{ observation: Observation; verdict: Verdict }> {
+    const observation = await this.look(this.withDisks, databases);
     const { history, verdict } = track(this.history, observation, { expected: this.expected });
     this.history = history;
     return { observation, verdict };
   }
 
-  /** Looks until the finding is confirmed. */
-  until(
-    code: FindingCode,
-    database: string = SB,
-  ): Promise<{ finding: Finding; verdict: DatabaseVerdict; observation: Observation }> {
+  /** Looks until the finding is confirmed: once at all databases, so that their findings age together, and then at this one. */
+  until(code: FindingCode, database: string = SB): Promise<{ finding: Finding; verdict: DatabaseVerdict }> {
     let seen: readonly string[] = [];
+    let databases: readonly string[] | undefined;
+    let confirmableInMs = 0;
     return waitFor(
       async () => {
-        const { observation, verdict } = await this.judge();
+        const { verdict } = await this.judge(databases);
+        databases = [database];
         const one = verdict.databases.find((each) => each.database === database);
         seen =
           one?.findings.map((finding) => `${finding.code} ${finding.members.join("+")} ${finding.sightings}`) ?? [];
-        const finding = one?.findings.find((each) => each.code === code && each.isConfirmed);
-        return one !== undefined && finding !== undefined ? { finding, verdict: one, observation } : undefined;
+        const sighted = one?.findings.filter((each) => each.code === code) ?? [];
+        const finding = sighted.find(({ isConfirmed }) => isConfirmed);
+        confirmableInMs =
+          sighted[0] === undefined ? 0 : Math.min(CONFIRM_MS, sighted[0].sinceMs + CONFIRM_MS - Date.now());
+        return one !== undefined && finding !== undefined ? { finding, verdict: one } : undefined;
       },
-      { what: `${code} in ${database}`, deadlineMs: 60_000 },
+      {
+        what: `${code} in ${database}`,
+        deadlineMs: 60_000,
+        pauseMs: (waitedMs) => (confirmableInMs > 0 ? confirmableInMs : betweenLooksMs(waitedMs)),
+      },
     ).catch((error: unknown) => {
       throw new Error(`${(error as Error).message}; seen: ${seen.join(", ")}`);
     });
@@ -230,7 +248,7 @@ export class Lab implements AsyncDisposable {
       const found = await this.until("duplicate-address");
       return found.verdict.quorum.ghosts === count ? found : undefined;
     };
-    return waitFor(look, { what: `${count} ghosts` });
+    return waitFor(look, { what: `${count} ghosts`, pauseMs: betweenLooksMs });
   }
 
   /** Until nothing is wrong in any database, in two looks. */
@@ -266,7 +284,7 @@ export class Lab implements AsyncDisposable {
         await this.judge();
         return undefined;
       },
-      { what: `the plan "${actions.join()}"`, deadlineMs: 30_000 },
+      { what: `the plan "${actions.join()}"`, deadlineMs: 30_000, pauseMs: () => CONFIRM_MS },
     ).catch((error: unknown) => {
       throw new Error(`${(error as Error).message}; seen: ${seen}`);
     });
@@ -283,7 +301,8 @@ export class Lab implements AsyncDisposable {
   /** Carries out a recovery. No ovn-northd runs here. */
   async recover(recovery: RecoveryPlan): Promise<void> {
     const plan = { ...recovery, steps: recovery.steps.filter(({ id }) => id !== "prove.northd") };
-    const end = await this.execute({ plan }, { observe: (withDisks?: boolean) => this.look(withDisks === true) });
+    const look = (withDisks = false): Promise<Observation> => this.look(withDisks, databasesIn(plan));
+    const end = await this.execute({ plan }, { observe: look });
     if (end.outcome !== "done") throw new Error(`not recovered: ${JSON.stringify(end)}`);
   }
 
@@ -299,10 +318,10 @@ export class Lab implements AsyncDisposable {
     return execute(plan, {
       site: this.site,
       runners: this.runners,
-      observe: () => this.look(),
+      observe: () => this.look(this.withDisks, databasesIn(plan)),
       expected: this.expected,
       history: this.history,
-      pollMs: 100,
+      pollMs: 200,
       ...more,
     });
   }

@@ -1,9 +1,13 @@
 import { rawCall, waitFor } from "@ovnha/testkit";
+import { pace } from "@ovnha/testkit/lab/pace";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { acquireOperationLock } from "../../../src/lock/edge/lock.ts";
 import { compareContent, gate, probeWrite } from "../../../src/index.ts";
 import { planRollingRestart } from "../../support/planned.ts";
 import { type Lab, NB, SB, startLab } from "./lab.ts";
+
+/** Leaves the processor to the servers. */
+const GAP_MS = 20;
 
 /** Writes through all members, one write after another, and keeps what was acknowledged and the longest time without. */
 class Writer {
@@ -19,6 +23,7 @@ class Writer {
   async #run(lab: Lab, tag: string): Promise<void> {
     let lastMs = performance.now();
     for (let number = 0; !this.#isStopped; number++) {
+      await pace(GAP_MS);
       const name = `${tag}-${number}`;
       // Each write goes to the next member, with a guard that makes a second application impossible.
       const server = lab.cluster().member(number % lab.size);
@@ -162,6 +167,6 @@ describe.sequential("a rolling restart of a loaded cluster", () => {
     console.log(
       `without the gate: ${writer.acknowledged.length} writes, longest pause ${Math.round(writer.longestMs)} ms`,
     );
-    await lab.untilWell();
+    await lab.forget();
   }, 60_000);
 });

@@ -11,7 +11,7 @@ describe.sequential("incidents of a cluster of three, seen and healed", () => {
   beforeAll(async () => {
     lab = await startLab();
   }, 60_000);
-  afterEach(() => lab.untilWell());
+  afterEach(() => lab.forget());
   afterAll(() => lab?.[Symbol.asyncDispose]());
 
   it("A1: a member dies; it is started with its file", async () => {
@@ -144,7 +144,6 @@ describe.sequential("incidents of a cluster of three, seen and healed", () => {
     expect(plan.steps).toHaveLength(2);
     expect(await lab.execute(plan)).toMatchObject({ outcome: "done" });
     expect((await lab.cluster().status(0)).match(/Election timer: (\d+)/)?.[1]).toBe("1000");
-    lab.history = { version: 1, databases: {} };
   });
 
   it("leaves the other database alone throughout", async () => {
