@@ -1,8 +1,9 @@
 /** What the packages export: few names, each with one meaning, and every function with a doc comment. */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join, relative } from "node:path";
-import ts from "typescript";
+import type { CompilerHost, Declaration } from "typescript";
 import { expect, test } from "vitest";
+import { ts } from "./compiler.ts";
 
 /** The most names that a main entry may have. These limits only go down. */
 const NAMES_MAX: Readonly<Record<string, number>> = { ovsdb: 60, cluster: 60, dbfile: 60, raft: 76 };
@@ -41,13 +42,25 @@ const options = {
   noEmit: true,
   module: ts.ModuleKind.ESNext,
 };
-const host = { ...ts.createCompilerHost(options), jsDocParsingMode: ts.JSDocParsingMode.ParseNone };
+const host: CompilerHost = {
+  ...ts.createCompilerHost(options),
+  jsDocParsingMode: ts.JSDocParsingMode.ParseNone,
+  // Nor do they need the files that are only imported, unless `export { name };` passes one of their names on.
+  resolveModuleNameLiterals: (literals, path, _project, _options, { statements }) => {
+    const passesOn = statements.some((each) => ts.isExportDeclaration(each) && each.moduleSpecifier === undefined);
+    return literals.map(({ parent, text }) =>
+      passesOn || ts.isExportDeclaration(parent)
+        ? ts.resolveModuleName(text, path, options, host)
+        : { resolvedModule: undefined },
+    );
+  },
+};
 const program = ts.createProgram({ rootNames: entries.map(({ path }) => path), options, host });
 const checker = program.getTypeChecker();
 
 interface Exported {
   readonly name: string;
-  readonly declarations: readonly ts.Declaration[];
+  readonly declarations: readonly Declaration[];
 }
 
 function exportsOf({ path }: Entry): Exported[] {
@@ -62,7 +75,7 @@ function exportsOf({ path }: Entry): Exported[] {
 
 const exported = new Map(entries.map((entry) => [entry, exportsOf(entry)]));
 
-function placeOf(declaration: ts.Declaration): string {
+function placeOf(declaration: Declaration): string {
   const source = declaration.getSourceFile();
   return `${relative(folder, source.fileName)}:${source.getLineAndCharacterOfPosition(declaration.getStart()).line + 1}`;
 }
@@ -96,13 +109,13 @@ test.each(packages)("every function that %s exports has a doc comment", (name) =
   expect([...new Set(bare)].join("\n")).toBe("");
 });
 
-function isFunction(declaration: ts.Declaration): boolean {
+function isFunction(declaration: Declaration): boolean {
   if (ts.isFunctionDeclaration(declaration)) return true;
   const value = ts.isVariableDeclaration(declaration) ? declaration.initializer : undefined;
   return value !== undefined && (ts.isArrowFunction(value) || ts.isFunctionExpression(value));
 }
 
-function hasComment(declaration: ts.Declaration): boolean {
+function hasComment(declaration: Declaration): boolean {
   const statement = ts.isVariableDeclaration(declaration) ? declaration.parent.parent : declaration;
   const { text } = declaration.getSourceFile();
   return ts.getLeadingCommentRanges(text, statement.pos)?.some(({ pos }) => text.startsWith("/**", pos)) === true;

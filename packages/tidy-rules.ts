@@ -3,7 +3,8 @@
  * It reads syntax trees, not text, so that a word in a comment or in a string is never taken for a use.
  */
 import { posix } from "node:path";
-import ts from "typescript";
+import type { Identifier, Node, PropertyAssignment, SourceFile } from "typescript";
+import { ts } from "./compiler.ts";
 
 /** Path from the top folder, with forward slashes, to the text of the file. */
 export type Files = ReadonlyMap<string, string>;
@@ -73,9 +74,10 @@ interface Links {
 
 interface Source extends Links {
   readonly text: string;
-  readonly tree: ts.SourceFile;
+  /** Ends where no rule can be broken any more. */
+  readonly tree: SourceFile;
   /** All nodes of the tree, in the order of the text. */
-  readonly nodes: readonly ts.Node[];
+  readonly nodes: readonly Node[];
 }
 
 /** Every broken rule: first those between files, then those of each file. */
@@ -93,22 +95,37 @@ export function findComplaints(files: Files): Complaint[] {
   return [...checkCycles(graph), ...[...graph.values()].flatMap((links) => checkCore(links, graph)), ...complaints];
 }
 
+/** Every node that breaks a rule has one of these words. Without its words here, the planted violations of a rule fail. */
+const SUSPECT =
+  /\b(import|require|from\s*["']|setTimeout|setInterval|console|stdout|stderr)|\.\s*only\b|\b(only|retry)\s*:|@ts-/g;
+const SUSPECT_IF_PURE = new RegExp(`${SUSPECT.source}|\\b(Date|${[...IMPURE_NAMES].join("|")})\\b`, "g");
+
+/** The text up to the first statement at the top level that follows all suspect words. In most files, that is the imports. */
+function suspectPart(text: string, words: RegExp): string {
+  const last = [...text.matchAll(words)].at(-1)?.index;
+  if (last === undefined) return "";
+  const length = text.slice(last).search(/;\n\n\S/);
+  return length === -1 ? text : text.slice(0, last + length + 1);
+}
+
 function readSource(path: string, text: string): Source {
+  const place = placeOf(path);
+  const part = suspectPart(text, isPure({ path, place }) ? SUSPECT_IF_PURE : SUSPECT);
   const options = { languageVersion: ts.ScriptTarget.Latest, jsDocParsingMode: ts.JSDocParsingMode.ParseNone };
-  const tree = ts.createSourceFile(path, text, options);
-  const nodes: ts.Node[] = [];
+  const tree = ts.createSourceFile(path, part, options);
+  const nodes: Node[] = [];
   // One walk for all rules. It also sets the parents, for which the parser would make a slower one.
-  let parent: ts.Node = tree;
-  const collect = (node: ts.Node): void => {
+  let parent: Node = tree;
+  const collect = (node: Node): void => {
     const above = parent;
-    (node as { parent: ts.Node }).parent = above;
+    (node as { parent: Node }).parent = above;
     nodes.push(node);
     parent = node;
     ts.forEachChild(node, collect);
     parent = above;
   };
   ts.forEachChild(tree, collect);
-  return { path, text, place: placeOf(path), tree, nodes, imports: findImports(tree, nodes) };
+  return { path, text, place, tree, nodes, imports: findImports(tree, nodes) };
 }
 
 function placeOf(path: string): Place {
@@ -118,17 +135,17 @@ function placeOf(path: string): Place {
   return folder === "src" || folder === "test" ? { kind: folder, package: name } : { kind: "top" };
 }
 
-function lineOf(tree: ts.SourceFile, position: number): number {
+function lineOf(tree: SourceFile, position: number): number {
   return tree.getLineAndCharacterOfPosition(position).line + 1;
 }
 
-function visit(node: ts.Node, look: (node: ts.Node) => void): void {
+function visit(node: Node, look: (node: Node) => void): void {
   look(node);
   ts.forEachChild(node, (child) => visit(child, look));
 }
 
 /** Import and export declarations, `import()`, `require()` and `import("…").Type`. */
-function findImports(tree: ts.SourceFile, nodes: readonly ts.Node[]): Import[] {
+function findImports(tree: SourceFile, nodes: readonly Node[]): Import[] {
   const found: Import[] = [];
   for (const node of nodes) {
     const target = importTarget(node);
@@ -139,7 +156,7 @@ function findImports(tree: ts.SourceFile, nodes: readonly ts.Node[]): Import[] {
   return found;
 }
 
-function importTarget(node: ts.Node): ts.Node | undefined {
+function importTarget(node: Node): Node | undefined {
   if (ts.isImportDeclaration(node) || ts.isExportDeclaration(node)) return node.moduleSpecifier;
   if (ts.isExternalModuleReference(node)) return node.expression;
   if (ts.isImportTypeNode(node) && ts.isLiteralTypeNode(node.argument)) return node.argument.literal;
@@ -220,7 +237,7 @@ function checkCycles(sources: ReadonlyMap<string, Links>): Complaint[] {
 }
 
 /** A file that may name neither time nor chance nor the outside world. */
-function isPure({ path, place }: Source): boolean {
+function isPure({ path, place }: Pick<Source, "path" | "place">): boolean {
   return place.kind === "src" && !ALL_EDGE.has(place.package) && !isEdge(path);
 }
 
@@ -257,7 +274,7 @@ function isNodeModule(specifier: string): boolean {
   return specifier.startsWith("node:") || NODE_MODULES.has(specifier.split("/")[0] ?? "");
 }
 
-function impureUse(node: ts.Node): string | undefined {
+function impureUse(node: Node): string | undefined {
   if (ts.isNewExpression(node) && node.expression.getText() === "Date" && (node.arguments?.length ?? 0) === 0)
     return "new Date()";
   if (ts.isCallExpression(node) && ts.isIdentifier(node.expression) && node.expression.text === "Date") return "Date()";
@@ -275,14 +292,14 @@ function impureUse(node: ts.Node): string | undefined {
 }
 
 /** Whether an identifier stands for a value or a type in scope, and is not the name of a member or a declaration. */
-function isReference(node: ts.Identifier): boolean {
+function isReference(node: Identifier): boolean {
   const { parent } = node;
   if (ts.isPropertyAccessExpression(parent)) return parent.expression === node;
   if (ts.isQualifiedName(parent)) return parent.left === node;
   if (ts.isShorthandPropertyAssignment(parent)) return true;
   if (ts.isBindingElement(parent)) return parent.initializer === node;
   if (ts.isImportSpecifier(parent) || ts.isExportSpecifier(parent)) return false;
-  return (parent as { readonly name?: ts.Node }).name !== node;
+  return (parent as { readonly name?: Node }).name !== node;
 }
 
 /** `core.ts` and all it reaches: no `node:`, no edge. */
@@ -336,29 +353,29 @@ function checkTests(source: Source): Complaint[] {
 }
 
 /** The leftmost name of `test.concurrent.each(…)`. */
-function rootName(node: ts.Node): string {
+function rootName(node: Node): string {
   if (ts.isPropertyAccessExpression(node) || ts.isCallExpression(node)) return rootName(node.expression);
   return ts.isTaggedTemplateExpression(node) ? rootName(node.tag) : node.getText();
 }
 
-function isOnly(node: ts.Node): boolean {
+function isOnly(node: Node): boolean {
   if (ts.isPropertyAssignment(node) && node.name.getText() === "only") return isTestOption(node);
   return ts.isPropertyAccessExpression(node) && node.name.text === "only" && TEST_FUNCTIONS.has(rootName(node));
 }
 
-function isRetry(node: ts.Node, isConfig: boolean): boolean {
+function isRetry(node: Node, isConfig: boolean): boolean {
   if (!ts.isPropertyAssignment(node) || node.name.getText() !== "retry") return false;
   return isConfig || isTestOption(node);
 }
 
 /** Whether a property belongs to the options given to `test` or `describe` themselves. */
-function isTestOption(node: ts.PropertyAssignment): boolean {
+function isTestOption(node: PropertyAssignment): boolean {
   const call = node.parent.parent;
   return ts.isCallExpression(call) && TEST_FUNCTIONS.has(rootName(call.expression));
 }
 
 /** `new Promise((resolve) => setTimeout(resolve, …))`, however the call of `resolve` is wrapped. */
-function isSleep(node: ts.Node): boolean {
+function isSleep(node: Node): boolean {
   if (!ts.isNewExpression(node) || node.expression.getText() !== "Promise") return false;
   const executor = node.arguments?.[0];
   if (executor === undefined || !(ts.isArrowFunction(executor) || ts.isFunctionExpression(executor))) return false;
@@ -374,7 +391,7 @@ function isSleep(node: ts.Node): boolean {
 }
 
 /** Whether a function does nothing but call `name`. */
-function callsOnly(node: ts.Node, name: string | undefined): boolean {
+function callsOnly(node: Node, name: string | undefined): boolean {
   if (!ts.isArrowFunction(node) && !ts.isFunctionExpression(node)) return false;
   const [only, ...more] = ts.isBlock(node.body) ? node.body.statements : [node.body];
   const call = only !== undefined && ts.isExpressionStatement(only) ? only.expression : only;
@@ -385,7 +402,7 @@ function checkSuppressions({ path, tree, text }: Source): Complaint[] {
   if (!/@ts-(ignore|nocheck)\b/.test(text)) return [];
   const complaints: Complaint[] = [];
   // Comments are between the tokens; the text of a token, such as a string, is not searched.
-  const look = (node: ts.Node): void => {
+  const look = (node: Node): void => {
     if (node.kind >= ts.SyntaxKind.FirstJSDocNode && node.kind <= ts.SyntaxKind.LastJSDocNode) return;
     const children = node.getChildren(tree);
     for (const child of children) look(child);

@@ -157,6 +157,12 @@ describe("a planted violation is caught", () => {
     expect(broken({ [path]: text }).map((line) => line.split(":")[0])).toEqual([`${rule} ${path}`]);
   });
 
+  test.each(planted)("among other statements: %s, %s: %s", (rule, path, text) => {
+    const others = "const one = 1;\n\nfunction two() {\n  f();\n\n  g();\n}\n\n";
+    const found = broken({ [path]: `${others}${text}\n\n${others}` });
+    expect(found.map((line) => line.split(":")[0])).toEqual([`${rule} ${path}`]);
+  });
+
   test("the core reaches node and the edge through other files", () => {
     const files = {
       "packages/ovsdb/src/core.ts": 'export * from "./a.ts";',

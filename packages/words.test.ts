@@ -2,8 +2,9 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import ts from "typescript";
+import type { Node, TextRange } from "typescript";
 import { expect, test } from "vitest";
+import { ts } from "./compiler.ts";
 
 /** Each has a plain replacement: name the server, the client or the operator; write "again", "by default". */
 const FORBIDDEN = /\b(nobody|somebody|everybody|whoever|whom|anew|unless[\s*]+told)\b/gi;
@@ -21,10 +22,10 @@ function findWords(path: string, text: string): string[] {
 }
 
 /** Where strings and doc comments are. Names and ordinary comments are left out. */
-function readablePlaces(text: string): ts.TextRange[] {
+function readablePlaces(text: string): TextRange[] {
   const tree = ts.createSourceFile("", text, ts.ScriptTarget.Latest, true);
-  const places: ts.TextRange[] = [];
-  const visit = (node: ts.Node): void => {
+  const places: TextRange[] = [];
+  const visit = (node: Node): void => {
     const comments = ts.getLeadingCommentRanges(text, node.pos) ?? [];
     places.push(...comments.filter(({ pos }) => text.startsWith("/**", pos)));
     if (ts.isStringLiteralLike(node) || ts.isTemplateHead(node) || ts.isTemplateMiddleOrTemplateTail(node))
