@@ -22,8 +22,8 @@ const UUID_BYTES = LENGTH_BYTES + UUID_LENGTH;
 const CELL_HEAD_BYTES = 1 + LENGTH_BYTES;
 /** Larger rows are left to the general parser. */
 const ROW_BYTES_MAX = 16 * 1024;
-/** A slab is freed when its last row has been read or deleted. */
-const SLAB_BYTES = 256 * 1024;
+/** A slab is freed when its last row has been read or deleted. Each is twice as large as the one before, up to this size. */
+const SLAB_BYTES_MAX = 256 * 1024;
 
 /** A row as a table keeps it. Only {@link unpacked} rows reach the program. */
 export type StoredRow = Row | PackedRow;
@@ -38,8 +38,8 @@ export class RowSlab extends Slab {
   readonly codec: RowCodec;
   readonly #cells: readonly CellPacker[];
 
-  constructor(codec: RowCodec, cells: readonly CellPacker[], cursor: ByteCursor) {
-    super(SLAB_BYTES, cursor.decode);
+  constructor(size: number, codec: RowCodec, cells: readonly CellPacker[], cursor: ByteCursor) {
+    super(size, cursor.decode);
     this.codec = codec;
     this.#cells = cells;
   }
@@ -122,6 +122,7 @@ export class RowPacker {
   readonly #named: ReadonlyMap<string, CellPacker>;
   /** The column with which the last row began. */
   #first: CellPacker | undefined;
+  #slabBytes = ROW_BYTES_MAX;
   /** Has the last row. */
   slab: RowSlab | undefined;
 
@@ -136,8 +137,10 @@ export class RowPacker {
    * that of `RowCodec.decodeFull`. Returns -1 if the bytes are unusual, wrong or incomplete; then `decodeFull` must decide.
    */
   pack(cursor: ByteCursor, between: Token): number {
-    if (this.slab === undefined || this.slab.end + ROW_BYTES_MAX > SLAB_BYTES)
-      this.slab = new RowSlab(this.#codec, this.#cells, cursor);
+    if (this.slab === undefined || this.slab.end + ROW_BYTES_MAX > this.#slabBytes) {
+      this.#slabBytes = Math.min(2 * this.#slabBytes, SLAB_BYTES_MAX);
+      this.slab = new RowSlab(this.#slabBytes, this.#codec, this.#cells, cursor);
+    }
     const { slab } = this;
     const start = slab.end;
     slab.limit = start + ROW_BYTES_MAX;

@@ -84,7 +84,7 @@ describe("text", () => {
     const bytes = bytesOf(JSON.stringify(message));
     for (let cut = 1; cut < bytes.length; cut++) {
       for (const splitBytes of [1, 1000])
-        expect(readAll([bytes.subarray(0, cut), bytes.subarray(cut)], { splitBytes })).toEqual([message]);
+        deepStrictEqual(readAll([bytes.subarray(0, cut), bytes.subarray(cut)], { splitBytes }), [message]);
     }
   });
 

@@ -1,4 +1,5 @@
 /** Rows that are read directly from their bytes, against the twin that parses each row and then decodes it. */
+import { deepStrictEqual } from "node:assert";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { MonitorHost } from "../../../src/replica/edge/monitor-host.ts";
@@ -64,7 +65,7 @@ function load({ types, chunks, policy = "auto", version = 2, limits }: Case, rea
 
 function expectSame(given: Case): ReturnType<typeof load> {
   const fast = load(given, true);
-  expect(fast.outcome).toStrictEqual(load(given, false).outcome);
+  deepStrictEqual(fast.outcome, load(given, false).outcome);
   return fast;
 }
 
