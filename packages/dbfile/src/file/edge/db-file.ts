@@ -19,6 +19,8 @@ export type SurveyOptions = OpenFileOptions & { readonly places?: boolean | unde
 
 /** Small enough for the processor's cache, because the same bytes are read three times. */
 const SKIM_WINDOW_BYTES = 1 << 17;
+/** For one log record, which is usually short. */
+const RECORD_WINDOW_BYTES = 1 << 15;
 
 /** A path, or an open file. Functions close only the files that they have opened. */
 export type DbFileOrPath = DbFile | string;
@@ -72,7 +74,7 @@ export class DbFile implements Disposable {
 
   /** Returns the log record at `offset`, which a survey has found complete. */
   recordAt(offset: number): FileRecord | undefined {
-    const reader = this.#again("CLUSTER", offset, this.sizeBytes);
+    const reader = this.#again("CLUSTER", offset, this.sizeBytes, Math.min(this.#windowBytes, RECORD_WINDOW_BYTES));
     const work = reader.next();
     for (let step = work.next(); ; step = work.next()) {
       if (step.done !== true) continue;
@@ -81,8 +83,7 @@ export class DbFile implements Disposable {
     }
   }
 
-  #again(magic: Magic, offset: number, endOffset: number): RecordReader {
-    const windowBytes = this.#windowBytes;
+  #again(magic: Magic, offset: number, endOffset: number, windowBytes: number = this.#windowBytes): RecordReader {
     return new RecordReader(this.file, {
       ...SYSTEM,
       windowBytes,
