@@ -9,9 +9,12 @@ import { withoutHarmfulStarts } from "./harmful-starts.ts";
 import type { Finding } from "./types.ts";
 import { evidenceMs } from "../findings/times.ts";
 
+const DEFINITIONS = Object.values(FINDINGS);
+
 /** Returns all findings, the worst first. */
 export function findAll(context: Context): Finding[] {
-  const found = Object.values(FINDINGS).flatMap((definition) => findOne(definition, context));
+  const found: Finding[] = [];
+  for (const definition of DEFINITIONS) for (const finding of findOne(definition, context)) found.push(finding);
   return withoutHarmfulStarts(found).sort(
     (one, other) => compareSeverity(weightOf(one), weightOf(other)) || rankOf(one.code) - rankOf(other.code),
   );
@@ -26,8 +29,10 @@ function isAboutSize(code: FindingCode): boolean {
 }
 
 function findOne(definition: FindingDefinition<FindingCode>, context: Context): Finding[] {
+  const [logged, checked] = [findInLogs(definition, context), definition.check?.(context) ?? []];
+  if (logged.length === 0 && checked.length === 0) return [];
   const subjects = new Map<string, Subject>();
-  for (const subject of [...findInLogs(definition, context), ...(definition.check?.(context) ?? [])]) {
+  for (const subject of [...logged, ...checked]) {
     const key = findingKey(definition.code, subject.members);
     const before = subjects.get(key);
     subjects.set(key, before === undefined ? subject : merged(before, subject));
