@@ -28,7 +28,7 @@ test("each group is the world that it would be alone, and the outages are the un
   expect(Math.abs(run.unavailableUs / 1000 - downMs([nb, sb]))).toBeLessThan(300);
   const faults = run.trace.filter(({ type }) => type === "fault");
   expect(faults).toHaveLength(nb.trace.filter(({ type }) => type === "fault").length);
-  for (let i = 1; i < run.trace.length; i++) expect(run.trace[i]!.atUs).toBeGreaterThanOrEqual(run.trace[i - 1]!.atUs);
+  expect(run.trace.filter(({ atUs }, i) => atUs < (run.trace[i - 1]?.atUs ?? atUs))).toEqual([]);
 });
 
 test("the same again for the same seed, and another for another", () => {

@@ -52,19 +52,19 @@ test("the sequence diagram is one that mermaid reads", () => {
     expect(line).toMatch(/^ {2}(participant m\d|m\d->>m\d: [a-z_]+( t\d+)?|Note over m\d: [^;#<>{}]+)$/);
 });
 
-function chromium(): string | undefined {
-  return ["chromium", "chromium-browser", "google-chrome"].find(
-    (name) => spawnSync(name, ["--version"]).error === undefined,
-  );
-}
+const CHROMIUM = ["chromium", "chromium-browser", "google-chrome"].find(
+  (name) => spawnSync(name, ["--version"]).error === undefined,
+);
+
+const hashOf = (script: string): string => createHash("sha256").update(script).digest("base64");
 
 /** The page after its script has run, and after `more` has. */
 function opened(html: string, more: string): string {
   const folder = mkdtempSync(join(tmpdir(), "quorum-html-"));
   try {
     const file = join(folder, "report.html");
-    // The page allows its own script alone: what a test adds runs only without that rule.
-    const open = more === "" ? html : html.replace(/<meta http-equiv="Content-Security-Policy"[^>]*>/, "");
+    // The page allows its own script alone: that rule stays, and gets one more script.
+    const open = html.replace("script-src ", `script-src 'sha256-${hashOf(more)}' `);
     writeFileSync(file, open.replace("</body>", `<script>${more}</script></body>`));
     const args = [
       "--headless",
@@ -74,7 +74,7 @@ function opened(html: string, more: string): string {
       `--user-data-dir=${folder}/profile`,
       `file://${file}`,
     ];
-    return execFileSync(chromium() ?? "", args, {
+    return execFileSync(CHROMIUM ?? "", args, {
       encoding: "utf8",
       timeout: 50_000,
       stdio: ["ignore", "pipe", "ignore"],
@@ -96,7 +96,7 @@ const MOVES = `
 const seen=[],key=name=>document.dispatchEvent(new KeyboardEvent("keydown",{key:name,bubbles:true}));
 const go=at=>{slider.value=at;slider.oninput()};
 const look=()=>seen.push({clock:clock.textContent,members:[...body.rows].map(({cells})=>cells[0].textContent+" "+cells[1].textContent),past:document.querySelectorAll("#story .past").length,lanes:near.querySelectorAll(".name").length});
-go(0);look();go(15000000);look();go(0);key("n");key("n");look();key("p");look();
+look();go(0);look();go(15000000);look();go(0);key("n");key("n");look();key("p");look();
 const pre=document.createElement("pre");pre.id="seen";pre.textContent=JSON.stringify(seen);document.body.append(pre);
 `;
 
@@ -111,7 +111,7 @@ describe("the report", () => {
   });
 
   test("allows no script but its own, and escapes the names of members", () => {
-    const hash = createHash("sha256").update(HTML_SCRIPT).digest("base64");
+    const hash = hashOf(HTML_SCRIPT);
     expect(html).toContain(`default-src 'none'; style-src 'unsafe-inline'; script-src 'sha256-${hash}'`);
     const evil = '"><img src=x onerror=alert(1)>';
     const renamed = JSON.parse(JSON.stringify(run).replaceAll('"m2"', JSON.stringify(evil))) as typeof run;
@@ -139,14 +139,14 @@ describe("the report", () => {
     expect(page).toContain('<a href="2.html">2. well done</a>');
   });
 
-  test.skipIf(chromium() === undefined && process.env["OVNHA_REQUIRE_OVS"] !== "1")(
+  test.skipIf(CHROMIUM === undefined && process.env["OVNHA_REQUIRE_OVS"] !== "1")(
     "opens in a browser; the slider shows any moment",
     () => {
-      // It opens at the first fault.
-      expect(opened(html, "")).toContain("10.000 s");
       const page = opened(html, MOVES);
       const seen = JSON.parse(/<pre id="seen">(.*?)<\/pre>/.exec(page)?.[1] ?? "[]") as readonly Seen[];
-      const [atStart, between, next, back] = seen;
+      const [first, atStart, between, next, back] = seen;
+      // It opens at the first fault.
+      expect(first?.clock).toBe("10.000 s");
       expect(atStart?.members[0]).toBe("m1 leader");
       expect(between).toMatchObject({ clock: "15.000 s", members: ["m1 down", "m2 down", "m3 down"], lanes: 3 });
       expect(between?.past).toBeGreaterThan(5);

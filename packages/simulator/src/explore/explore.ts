@@ -1,6 +1,7 @@
 /** Visits every state of a small cluster, breadth first, so that a counterexample is as short as possible. */
-import { profileOf, type RaftNode } from "@ovnha/raft";
-import { apply, inWords, isDeaf, keyOf, type Move, movesOf, type Place, type Scope, startPlace } from "./model.ts";
+import { profileOf } from "@ovnha/raft";
+import { apply, inWords, keyOf, type Move, movesOf, type Place, type Scope, startPlace } from "./model.ts";
+import { type PlaceKey, PlaceKeys } from "./place-keys.ts";
 
 export type ExploreOptions = {
   /** Default 3. */
@@ -34,6 +35,7 @@ export type Exploration = {
 
 type Trail = {
   readonly place: Place;
+  readonly key: PlaceKey;
   readonly move: Move | undefined;
   readonly before: Trail | undefined;
   readonly depth: number;
@@ -68,10 +70,10 @@ export function* exploreSteps(options: ExploreOptions = {}): Generator<void, Exp
   const known = new Set<string>();
   let isComplete = true;
   let deepest = 0;
-  let wave: Trail[] = [
-    { place: startPlace(scope, { writes, crashes, wipes }), move: undefined, before: undefined, depth: 0 },
-  ];
-  known.add(keyOfPlace(wave[0]!.place));
+  const keys = new PlaceKeys();
+  const start = startPlace(scope, { writes, crashes, wipes });
+  let wave: Trail[] = [{ place: start, key: keys.of(start), move: undefined, before: undefined, depth: 0 }];
+  known.add(wave[0]!.key.text);
   while (wave.length > 0) {
     const next: Trail[] = [];
     for (const [i, trail] of wave.entries()) {
@@ -84,12 +86,12 @@ export function* exploreSteps(options: ExploreOptions = {}): Generator<void, Exp
       for (const move of movesOf(trail.place, scope)) {
         const place = apply(trail.place, scope, move);
         if (place.queues.some((queue) => queue.length > scope.queueMax)) continue;
-        const key = keyOfPlace(place);
-        if (known.has(key)) continue;
+        const key = keys.of(place, trail);
+        if (known.has(key.text)) continue;
         if (known.size >= states)
           return { states: known.size, depth: deepest, isComplete: false, seen, counterexample: undefined };
-        known.add(key);
-        const reached: Trail = { place, move, before: trail, depth: trail.depth + 1 };
+        known.add(key.text);
+        const reached: Trail = { place, key, move, before: trail, depth: trail.depth + 1 };
         deepest = reached.depth;
         witness(trail.place, place, seen);
         const broken = check(place);
@@ -176,46 +178,4 @@ function witness(before: Place, after: Place, seen: Record<string, number>): voi
     const was = before.nodes[i];
     if (node !== undefined && was !== undefined && node.log.length < was.log.length) count("truncation");
   });
-}
-
-/** Everything that what comes next depends on; clocks and counters of chance are not of it. */
-function keyOfPlace({ nodes, disks, queues, left, leaders, committed }: Place): string {
-  const node = (each: RaftNode | undefined, i: number): unknown => {
-    if (each === undefined) return disks[i]!.records.map(({ comment: _comment, ...record }) => record);
-    const peers = each.servers.map(({ sid, nextIndex, matchIndex, phase, replied, vote }) => [
-      sid.slice(0, 4),
-      nextIndex,
-      matchIndex,
-      phase,
-      replied,
-      vote.slice(0, 4),
-    ]);
-    const log = each.log.map((entry) => [keyOf(entry), entry.servers === undefined ? 0 : 1]);
-    const flags = [
-      each.joining,
-      each.candidateRetrying,
-      each.hadLeader,
-      each.everHadLeader,
-      each.prevotePassed,
-      isDeaf(each),
-    ];
-    const commands = each.commands.map(({ eid, index }) => [eid.slice(-4), index]);
-    const phase = each.role === "leader" ? each.electionTimeoutMs <= each.pingTimeoutMs : 0;
-    return [
-      each.role,
-      each.term,
-      each.vote,
-      each.leader,
-      each.commitIndex,
-      each.votes,
-      each.logStart,
-      peers,
-      log,
-      flags,
-      commands,
-      phase,
-    ];
-  };
-  const said = queues.map((queue) => queue.map(({ comment: _comment, ...message }) => message));
-  return JSON.stringify([nodes.map(node), said, left, leaders, committed]);
 }

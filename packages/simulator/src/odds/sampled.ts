@@ -115,7 +115,9 @@ export function sampledOverlap(down: Delay, waitMs: number, restarts: number, sa
 }
 
 function timeouts(servers: number, chance: Stream): number[] {
-  return Array.from({ length: servers }, () => chance.unit() * RANGE_MS);
+  const drawn: number[] = [];
+  for (let i = 0; i < servers; i++) drawn.push(chance.unit() * RANGE_MS);
+  return drawn;
 }
 
 /** Only servers that are not candidates when the first one asks can vote for it. */

@@ -137,6 +137,9 @@ export function falseElectionsPerDay(timerMs: number, members: number, latencyMs
 export function falseElection(timerMs: number, members: number, latencyMs: number, stallMs: number): number {
   const followers = members - 1;
   const beatMs = timerMs / 3;
+  // Most stalls are too short for any follower, or too long for all.
+  if (beatMs + stallMs + latencyMs <= timerMs) return 0;
+  if (followers > 0 && stallMs + latencyMs >= timerMs + RANGE_MS) return 1;
   const cells = 64;
   let total = 0;
   for (let i = 0; i < cells; i++) {

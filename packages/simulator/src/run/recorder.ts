@@ -32,24 +32,28 @@ export class Recorder {
   }
 
   add(event: NewEvent): void {
-    if (this.level === "none") return;
-    if (this.events.length >= this.#limit) {
-      this.isFull = true;
-      return;
-    }
-    this.events.push({ atUs: this.nowUs - this.zeroUs, ...event } as TraceEvent);
+    if (this.#hasRoom()) this.events.push({ atUs: this.nowUs - this.zeroUs, ...event } as TraceEvent);
+  }
+
+  #hasRoom(): boolean {
+    if (this.level === "none") return false;
+    if (this.events.length >= this.#limit) this.isFull = true;
+    return this.events.length < this.#limit;
   }
 
   commit(host: { readonly index: number; readonly name: string }, index: number): void {
     this.hash.add(host.index, index);
-    if (this.level !== "none") this.add({ type: "commit", member: host.name, index });
+    // Commits and messages are most of all events, and `add` would copy each.
+    if (this.#hasRoom()) this.events.push({ atUs: this.nowUs - this.zeroUs, type: "commit", member: host.name, index });
   }
 
   /** For level `full`. */
   message(from: string, to: string, message: Message, delayUs: number): void {
     const isHeartbeat = message.type === "append_request" && message.comment === "heartbeat";
     const name = isHeartbeat ? "heartbeat" : message.type;
-    this.add({ type: "message", from, to, message: name, term: termOf(message), delayUs });
+    const atUs = this.nowUs - this.zeroUs;
+    if (this.#hasRoom())
+      this.events.push({ atUs, type: "message", from, to, message: name, term: termOf(message), delayUs });
   }
 
   violation(checker: string, text: string): void {

@@ -1,4 +1,5 @@
 /** The closed forms say what the tables of the design say, what chance says, and what the simulator says. */
+import { sampleSize } from "@ovnha/testkit/sample-size";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { odds, parseScenario, ScenarioError, simulate } from "../../src/index.ts";
@@ -213,7 +214,7 @@ clients: [{ kind: writer, rate: 1/m }]
 schedule: [{ at: 4s, stop: m1, how: kill }]
 run: { for: 10s }
 `);
-  const times = Array.from({ length: 400 }, (_, i) => {
+  const times = Array.from({ length: sampleSize(400) }, (_, i) => {
     // The death comes at any moment between two heartbeats.
     const ms = 4_000 + ((i * 37) % 1000);
     const steps = scenario.steps.map((step) => ({ ...step, at: { ms } }));
