@@ -99,7 +99,7 @@ test("a request without an end closes its connection before it has filled the me
   withServer(async (remote) => {
     using client = new RawClient(remote);
     const { socket } = client;
-    const piece = Buffer.from("[[[[]]]],".repeat(10_000));
+    const piece = Buffer.from(`[${"{},".repeat(999)}{}],`.repeat(30));
     const pour = (): void => {
       while (!socket.destroyed && socket.bytesWritten < REQUEST_BYTES_MAX && socket.write(piece));
     };

@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { linkSync, mkdirSync, symlinkSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { constants, gzipSync } from "node:zlib";
+import { gzipSync } from "node:zlib";
 import fc from "fast-check";
 import { runCommand } from "./processes.ts";
 
@@ -59,7 +59,7 @@ export async function makeHostileFiles(folder: string, sample: Buffer, size = 1_
   write("a length beyond all numbers", sample, `OVSDB ${magic} ${"9".repeat(60)} ${"0".repeat(40)}\n`);
   write("every record twice", sample, sample);
   write("bytes of a letter that begins records", sample, "OVSDB X", Buffer.alloc(3_000_000, "OV"));
-  write("a compressed bomb", gzipSync(Buffer.alloc(50_000_000), { strategy: constants.Z_RLE }));
+  write("a compressed bomb", ...Array<Buffer>(50).fill(gzipSync(Buffer.alloc(1_000_000))));
   const sparse = at("a sparse file of a terabyte");
   writeFileSync(sparse, sample);
   truncateSync(sparse, 2 ** 40);

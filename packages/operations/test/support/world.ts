@@ -39,7 +39,7 @@ export class World {
   /** For `execute`, with an operation lock that is never lost. */
   get options(): ExecuteOptions {
     const lock = { signal: new AbortController().signal };
-    return { site: SITE, runners: this.runners, observe: this.observe, lock, pollMs: 1 };
+    return { site: SITE, runners: this.runners, observe: this.observe, lock, pollMs: 10 };
   }
 
   async #run(at: string, program: string, args: readonly string[], options: RunOptions = {}): Promise<RunResult> {
