@@ -75,7 +75,9 @@ test("every wrong value in every request", () =>
       effect.kind === "value" && effect.path[0] === 2 && effect.path.length > 1;
     for (const fault of wrongRequests.filter((each) => each.about === "transact" && !isInParams(each)))
       await attack(remote, [fault]);
-    for (const fault of wrongRequests.filter(isInParams)) {
+    // The short test puts every third wrong value at each place, and others at the next place.
+    const stride = sampleSize(1, 3);
+    for (const fault of wrongRequests.filter(isInParams).filter((_fault, at) => at % stride === 0)) {
       const send = faultySender(client.socket, [fault]);
       for (const [method, request] of DIALOGUE) send(method, request);
       send("", { id: "cancel", method: "monitor_cancel", params: ["four"] });

@@ -82,7 +82,7 @@ function contended(isPlanted: boolean): Run {
           );
       }
     },
-    { ...CALM, clients, steps: [], forMs: 5000 },
+    { ...CALM, clients, steps: [], forMs: sampleSize(5000) },
   );
 }
 

@@ -5,7 +5,7 @@ import { decideKeeper } from "../../src/keep/policy.ts";
 import { keeperAgent } from "./agent.ts";
 import { CONTENDERS, type Contender, compare, seedsFrom } from "./compare.ts";
 
-const { keeper } = CONTENDERS;
+const { keeper, count, leader } = CONTENDERS;
 
 test("the keeper saves clusters, and harms none", () => {
   const tally = compare(seedsFrom(1, 3), { keeper }).keeper;
@@ -14,14 +14,14 @@ test("the keeper saves clusters, and harms none", () => {
 });
 
 test("the checker of kube-ovn 6363 destroys a cluster, and loses writes", () => {
-  const tally = compare([5, 9], CONTENDERS);
+  const tally = compare([5, 9], { keeper, count });
   expect(tally.count.destroyed).not.toEqual([]);
   expect(tally.count.lostWrites).not.toEqual([]);
   expect(tally.keeper).toMatchObject({ destroyed: [], lostWrites: [] });
 });
 
 test("the checker before kube-ovn 7138 prolongs an outage", () => {
-  const tally = compare([25], CONTENDERS);
+  const tally = compare([25], { keeper, leader });
   expect(tally.leader.longerOutage).not.toEqual([]);
   expect(tally.keeper.longerOutage).toEqual([]);
 });

@@ -1,4 +1,5 @@
 /** A replica whose snapshots stay packed, against the twin that decodes every row at once. A program cannot tell them apart. */
+import { sampleSize } from "@ovnha/testkit/sample-size";
 import fc from "fast-check";
 import { describe, expect, it, vi } from "vitest";
 import type { Batch } from "../../src/replica/batch.ts";
@@ -132,7 +133,7 @@ describe("packed rows", () => {
       fc.property(fc.array(step, { maxLength: 16, size: "max" }), (steps) => {
         expect(play(steps, true)).toEqual(play(steps, false));
       }),
-      { numRuns: 400 },
+      { numRuns: sampleSize(400) },
     );
   });
 

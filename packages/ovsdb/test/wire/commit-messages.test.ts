@@ -1,4 +1,5 @@
 /** The short ways for the two messages of a commit, against the general ones. */
+import { sampleSize } from "@ovnha/testkit/sample-size";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { IndexUpdate } from "../../src/wire/commit-messages.ts";
@@ -75,7 +76,7 @@ test("any such messages, also damaged, cut or near a limit, are read as the gene
       const chunks = [bytes.subarray(0, cut % bytes.length), bytes.subarray(cut % bytes.length)];
       expect(read(chunks, given, true).log).toEqual(read(chunks, given, false).log);
     }),
-    { numRuns: 2_000 },
+    { numRuns: sampleSize(2_000) },
   );
 });
 

@@ -1,5 +1,6 @@
 /** Rows that are read directly from their bytes, against the twin that parses each row and then decodes it. */
 import { deepStrictEqual } from "node:assert";
+import { sampleSize } from "@ovnha/testkit/sample-size";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { MonitorHost } from "../../../src/replica/edge/monitor-host.ts";
@@ -110,16 +111,16 @@ describe("rows from bytes", () => {
     }
   });
 
-  it.each(["", "\x1f", '"', ",", "0", "k", "\\", "\x80"])(
-    "gives the same result with %j in place of any byte",
-    (wrong) => {
-      const bytes = replyOf(USUAL);
-      for (let at = 0; at < bytes.length - PADDING.length; at++) {
-        const changed = Buffer.concat([bytes.subarray(0, at), Buffer.from(wrong, "latin1"), bytes.subarray(at + 1)]);
-        expectSame({ types: TYPES, chunks: [changed] });
-      }
-    },
-  );
+  const WRONG = ["", "\x1f", '"', ",", "0", "k", "\\", "\x80"];
+  it.each(WRONG)("gives the same result with %j in place of any byte", (wrong) => {
+    const bytes = replyOf(USUAL);
+    // The short test, too, changes every byte: each into two or three of the wrong ones.
+    const stride = sampleSize(1, 3);
+    for (let at = WRONG.indexOf(wrong) % stride; at < bytes.length - PADDING.length; at += stride) {
+      const changed = Buffer.concat([bytes.subarray(0, at), Buffer.from(wrong, "latin1"), bytes.subarray(at + 1)]);
+      expectSame({ types: TYPES, chunks: [changed] });
+    }
+  });
 
   it.each([
     '{"i":-0}',
