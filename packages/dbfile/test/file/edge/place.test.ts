@@ -1,24 +1,13 @@
 /** Names of new files: on file systems without hard links, and when the folder or the disk refuses. */
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
-import * as fs from "node:fs/promises";
+import fs from "node:fs/promises";
+import { syncBuiltinESMExports } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { placeNew } from "../../../src/file/edge/place.ts";
 
-vi.mock("node:fs/promises", async (load) => {
-  const real = await load<typeof fs>();
-  return {
-    ...real,
-    link: vi.fn(real.link),
-    open: vi.fn(real.open),
-    rename: vi.fn(real.rename),
-    unlink: vi.fn(real.unlink),
-  };
-});
-
-// Other test files may have loaded place.ts with the real functions.
-vi.resetModules();
-const { placeNew } = await import("../../../src/file/edge/place.ts");
+const { open } = fs;
 
 const refuses =
   (code: string): (() => Promise<never>) =>
@@ -30,9 +19,13 @@ let target: string;
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), "ovnha-"));
   target = join(folder, "new.db");
+  // `vi.mock` would make this worker load and compile all modules again for the files after this one.
+  for (const name of ["link", "open", "rename", "unlink"] as const) vi.spyOn(fs, name);
+  syncBuiltinESMExports();
 });
 afterEach(() => {
-  vi.resetAllMocks();
+  vi.restoreAllMocks();
+  syncBuiltinESMExports();
   rmSync(folder, { recursive: true, force: true });
 });
 
@@ -70,11 +63,11 @@ test("without hard links, a failed renaming leaves no empty file", async () => {
 test("a second name that cannot be removed does no harm", async () => {
   vi.mocked(fs.unlink).mockImplementation(refuses("EPERM"));
   await place();
+  expect(fs.unlink).toHaveBeenCalled();
   expect(readFileSync(target, "utf8")).toBe("whole");
 });
 
 test("a folder that cannot be synced leaves no file", async () => {
-  const { open } = await vi.importActual<typeof fs>("node:fs/promises");
   vi.mocked(fs.open).mockImplementation(async (...args: Parameters<typeof open>) => {
     const handle = await open(...args);
     if (args[0] === folder) handle.sync = refuses("EIO");
