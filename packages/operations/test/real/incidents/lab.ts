@@ -52,8 +52,8 @@ const result = (exitCode: number, stderr = ""): RunResult => ({
 /** With the address of a network namespace, a member would count as another machine. */
 const ifLoopback = (address = ""): string | undefined => (address.includes(":127.") ? address : undefined);
 
-/** A finding is confirmed this long after its first sighting, at the earliest. */
-const CONFIRM_MS = 900;
+/** From the first sighting of a finding to the look that can confirm it. By then a dead server is silent for an election timer. */
+const CONFIRM_MS = 1_100;
 
 /** A look asks every server three questions, and may start a process for each. */
 const betweenLooksMs = (waitedMs: number): number => Math.min(700, 100 + waitedMs / 3);
@@ -243,9 +243,9 @@ export class Lab implements AsyncDisposable {
   }
 
   /** An id that was heard a moment ago counts as live: its silence has to last first. */
-  untilGhosts(count: number): ReturnType<Lab["until"]> {
+  untilGhosts(count: number, code: FindingCode = "duplicate-address"): ReturnType<Lab["until"]> {
     const look = async () => {
-      const found = await this.until("duplicate-address");
+      const found = await this.until(code);
       return found.verdict.quorum.ghosts === count ? found : undefined;
     };
     return waitFor(look, { what: `${count} ghosts`, pauseMs: betweenLooksMs });

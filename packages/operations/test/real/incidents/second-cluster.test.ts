@@ -20,7 +20,7 @@ describe.sequential("members of five that lose their files and come back wrong",
     // ovsdb-tool wants a remote that is not its own; a host that has no name for it yet looks the same.
     await lab.loseFile(index, ["tcp:127.0.0.1:1"]);
     await lab.cluster().member(index).start();
-    const { finding, verdict } = await lab.until("remotes-unreachable");
+    const { finding, verdict } = await lab.untilGhosts(1, "remotes-unreachable");
     expect(finding).toMatchObject({ members: [lab.name(index)], remedy: { isDestructive: false } });
     expect(verdict.quorum).toMatchObject({ state: "yes", configured: 5, live: 4, ghosts: 1 });
     const plan = await lab.recovery([`[sb] replace ${lab.name(index)}`]);
