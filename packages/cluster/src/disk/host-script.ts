@@ -2,7 +2,7 @@
 
 /**
  * Arguments: the database file, and the control socket. Prints lines that begin with a word; see `readHostReport`.
- * The number of programs that it starts does not grow with the number of servers on the host.
+ * It starts three programs if a server has the file open, and otherwise a dozen, however many servers the host has.
  */
 export const REPORT_SCRIPT: string = `
 LC_ALL=C QUOTING_STYLE=literal; export LC_ALL QUOTING_STYLE
@@ -20,10 +20,6 @@ case $real in *[[:cntrl:]]*) die 'it leads to a path with control characters' ;;
 name=\${real##*/} folder=\${real%/*}
 lock=$folder/.$name.~lock~
 printf 'real %s\\n' "$real"
-if found=$(stat -L -c '%d:%i %f %s %Y %z' -- "$file" 2>&1); then echo "file $found"
-else case $found in *'No such file or directory') found=none ;; *) die "$found" ;; esac; fi
-exec 2>/dev/null
-stat -f -c 'space %a %S %T' -- "$folder/"
 
 lines=
 set --
@@ -38,7 +34,20 @@ for process in /proc/[0-9]*; do
       case $word in /*/"$name") [ -e "$word" ] || echo hidden ;; "$name" | */"$name") echo hidden ;; esac
     done
   fi
-done
+done 2>/dev/null
+holder=
+for descriptor; do [ "$descriptor" -ef "$file" ] && holder=$descriptor && break; done
+
+if found=$(stat -L -c '%d:%i %f %s %Y %z' -- "$file" 2>&1); then echo "file $found"
+else case $found in *'No such file or directory') found=none ;; *) die "$found" ;; esac; fi
+exec 2>/dev/null
+stat -f -c 'space %a %S %T' -- "$folder/"
+# A server had the file open before and after stat(1), so the rest would add nothing.
+if [ "$found" != none ] && [ "$holder" -ef "$file" ]; then
+  printf 'open %s %s\\nend\\n' "\${found%% *}" "$holder"
+  exit
+fi
+
 tag() { while IFS= read -r line; do printf '%s %s\\n' "$1" "$line"; done; }
 command -v grep > /dev/null && command -v ls > /dev/null && [ $# -lt 50000 ] && [ -r /proc/1/comm ] || echo hidden
 if locked=$(stat -L -c %d:%i -- "$lock"); then
