@@ -8,19 +8,22 @@ import { temporaryFolder } from "./processes.ts";
 const SHARED = process.env["OVNHA_BUNDLES"];
 const bundles = new Map<string, Promise<string>>();
 
-/** Returns the path of the JavaScript file. It is made once, so sources must have different file names. */
-export function bundle(source: URL): Promise<string> {
-  const made = bundles.get(source.href) ?? findOrBuild(fileURLToPath(source), SHARED ?? temporaryFolder());
+type Format = "esm" | "cjs";
+const SUFFIXES = { esm: ".mjs", cjs: ".cjs" } as const;
+
+/** Returns the path of the JavaScript file. It is made once, so sources must have different file names, and one format each. */
+export function bundle(source: URL, format: Format = "esm"): Promise<string> {
+  const made = bundles.get(source.href) ?? findOrBuild(fileURLToPath(source), format, SHARED ?? temporaryFolder());
   bundles.set(source.href, made);
   return made;
 }
 
-async function findOrBuild(source: string, shared: string): Promise<string> {
-  const name = `${basename(source, ".ts")}.mjs`;
+async function findOrBuild(source: string, format: Format, shared: string): Promise<string> {
+  const name = `${basename(source, ".ts")}${SUFFIXES[format]}`;
   const link = join(shared, name);
   if (existsSync(link)) return realpathSync(link);
   const folder = mkdtempSync(join(shared, "bundle-"));
-  await build(source, folder);
+  await build(source, format, folder);
   try {
     symlinkSync(join(folder, name), link);
   } catch (error) {
@@ -30,7 +33,7 @@ async function findOrBuild(source: string, shared: string): Promise<string> {
   return join(folder, name);
 }
 
-async function build(source: string, folder: string): Promise<void> {
+async function build(source: string, format: Format, folder: string): Promise<void> {
   // The bundler takes long to load, and few tests need it.
   const tsup = await import("tsup");
   await tsup.build({
@@ -38,11 +41,14 @@ async function build(source: string, folder: string): Promise<void> {
     silent: true,
     entry: [source],
     outDir: folder,
-    format: ["esm"],
+    format,
     target: "node20",
     noExternal: [/.*/],
-    outExtension: () => ({ js: ".mjs" }),
-    banner: { js: 'import{createRequire as __r}from"node:module";const require=__r(import.meta.url);' },
+    outExtension: () => ({ js: SUFFIXES[format] }),
+    shims: format === "cjs",
+    banner: {
+      js: format === "cjs" ? "" : 'import{createRequire as __r}from"node:module";const require=__r(import.meta.url);',
+    },
     esbuildOptions: (options) => {
       options.conditions = ["ovnha-source"];
     },

@@ -7,18 +7,22 @@ import { parseJsonExact } from "@ovnha/ovsdb/core";
 import { startMember, startServer } from "@ovnha/server";
 import { EMBEDDED_VERSION } from "./environment.ts";
 
-const [verb = "", path = "", source = "", localAddress = "", ...remotes] = process.argv.slice(2);
 const begins = (file: string, text: string): boolean => readFileSync(file, "latin1").startsWith(text);
 
-if (verb === "--version") console.log(`embedded (Open vSwitch) ${EMBEDDED_VERSION}`);
-else if (verb === "list-commands") console.log("  create-cluster\n  db-is-clustered\n  db-name\n  join-cluster");
-else if (verb === "db-is-clustered") process.exitCode = begins(path, "OVSDB CLUSTER") ? 0 : 2;
-else if (verb.startsWith("db-")) console.log(await fact(verb, path));
-else if (verb === "create-cluster") {
-  const content = begins(source, "OVSDB ") ? { source } : { schema: parseJsonExact(readFileSync(source, "utf8")) };
-  await createCluster({ path, localAddress, ...content });
-} else if (verb === "join-cluster") await joinCluster({ path, name: source, localAddress, remotes });
-else await serve(process.argv.slice(2)).catch(refuse);
+void main(process.argv.slice(2));
+
+async function main(args: readonly string[]): Promise<void> {
+  const [verb = "", path = "", source = "", localAddress = "", ...remotes] = args;
+  if (verb === "--version") console.log(`embedded (Open vSwitch) ${EMBEDDED_VERSION}`);
+  else if (verb === "list-commands") console.log("  create-cluster\n  db-is-clustered\n  db-name\n  join-cluster");
+  else if (verb === "db-is-clustered") process.exitCode = begins(path, "OVSDB CLUSTER") ? 0 : 2;
+  else if (verb.startsWith("db-")) console.log(await fact(verb, path));
+  else if (verb === "create-cluster") {
+    const content = begins(source, "OVSDB ") ? { source } : { schema: parseJsonExact(readFileSync(source, "utf8")) };
+    await createCluster({ path, localAddress, ...content });
+  } else if (verb === "join-cluster") await joinCluster({ path, name: source, localAddress, remotes });
+  else await serve(args).catch(refuse);
+}
 
 /** The program that has started a server looks for the reason in its last line. */
 function refuse(error: Error): never {

@@ -1,9 +1,12 @@
 /** Where tests find `ovsdb-server` if a member must be a process: behind a service manager, or in a network namespace. */
 import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
+import { fileURLToPath } from "node:url";
 import { bundle } from "./bundle.ts";
 import { realOvs } from "./environment.ts";
 import { temporaryFolder } from "./processes.ts";
+
+const RUN_CACHED = fileURLToPath(new URL("run-cached.cjs", import.meta.url));
 
 let path: Promise<string> | undefined;
 
@@ -20,16 +23,17 @@ async function makePath(usual: string): Promise<string> {
   const node = join(folder, "as", "ovsdb-server");
   mkdirSync(dirname(node));
   symlinkSync(process.execPath, node);
-  const main = await bundle(new URL("embedded-main.ts", import.meta.url));
+  const main = await bundle(new URL("embedded-main.ts", import.meta.url), "cjs");
   // They take its first argument that is a path for its database.
-  const command = `'${node}' '--import=${main}' --eval=0 embedded "$@"`;
-  const script = `#!/bin/sh
+  const command = `'${node}' '--require=${RUN_CACHED}' --eval=0 embedded "$@"`;
+  const head = `#!/bin/sh\nexport OVNHA_MAIN='${main}'`;
+  const script = `${head}
 case " $* " in
 *" --detach "*) (setsid ${command} &) | grep -qx ready ;;
 *) exec ${command} ;;
 esac
 `;
   writeFileSync(join(folder, "ovsdb-server"), script, { mode: 0o755 });
-  writeFileSync(join(folder, "ovsdb-tool"), `#!/bin/sh\nexec ${command}\n`, { mode: 0o755 });
+  writeFileSync(join(folder, "ovsdb-tool"), `${head}\nexec ${command}\n`, { mode: 0o755 });
   return `${folder}${delimiter}${usual}`;
 }

@@ -4,6 +4,7 @@ import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { userInfo } from "node:os";
 import { join } from "node:path";
 import { parseSite, type Site } from "@ovnha/cluster";
+import { createFirstFile, createJoiningFile } from "../ovsdb-tool.ts";
 import { startProcess } from "../processes.ts";
 import { serverPath } from "../server-path.ts";
 import type { SiteDatabase } from "../site.ts";
@@ -162,6 +163,13 @@ export function oldFileOf({ host, key }: LabServer): string {
   return join(host.home, `${key}.old`);
 }
 
+/** unit.sh would make the same files. Without Open vSwitch, it would start Node.js for each. */
+async function createFiles([first, ...others]: readonly LabServer[]): Promise<void> {
+  if (first === undefined) return;
+  await createFirstFile(first.file, first.schema, first.address);
+  for (const { file, database, address } of others) await createJoiningFile(file, database, address, [first.address]);
+}
+
 /** Starts healthy clusters. Any number of labs can run side by side. */
 export async function startLab(options: LabOptions = {}): Promise<Lab> {
   const lab = new Lab(await reservePlace(), options);
@@ -170,6 +178,7 @@ export async function startLab(options: LabOptions = {}): Promise<Lab> {
     for (const member of options.disks === true ? lab.members : [])
       if (!mountDisk(join(lab.folder, member, "state"))) throw new Error("cannot mount a disk; run the lab as root");
     for (const key of lab.keys) {
+      await createFiles(lab.servers(key));
       // A single member cannot lose its leadership in the middle of this transaction.
       await lab.server("m1", key).join();
       await (await lab.leader(key)).transact(firstRows(key, options.switches ?? 3), 60_000);
