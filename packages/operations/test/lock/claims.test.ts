@@ -10,6 +10,7 @@ import { openJournal } from "../../src/execute/edge/journal-file.ts";
 import { initialState, type PlanState } from "../../src/execute/machine.ts";
 import { type Plan, planRestore, releaseClaims } from "../../src/index.ts";
 import { type Claim, claimFolders, LIFE_MS, parseCopies, stateOf } from "../../src/lock/claim.ts";
+import { listFolders } from "../../src/lock/edge/folder.ts";
 import { protect, type Protection, type ProtectOptions } from "../../src/lock/edge/protect.ts";
 import { newToken } from "../../src/lock/edge/token.ts";
 import { isHalfDone } from "../../src/lock/unfinished.ts";
@@ -68,6 +69,15 @@ describe.skipIf(process.platform !== "linux").sequential("the operation lock", (
       expect([files().length, await lock.isHeld(), notes]).toEqual([3, true, []]);
     }
     expect(files()).toEqual([]);
+  });
+
+  test("is found at a glance, which takes one command on a host without a claim", async () => {
+    plant("");
+    const commands = NAMES.map(() => vi.fn(localRunner().run));
+    const runners = Object.fromEntries(NAMES.map((name, at) => [name, { name: "ssh", run: commands[at] ?? DOWN.run }]));
+    const found = await listFolders(siteOf(), { runners: { ...runners, [NAMES[2]]: DOWN } }, "glance");
+    expect(found.map(({ copies, failure }) => failure?.message ?? copies.length)).toEqual([1, 0, "no route to host"]);
+    expect(commands[1]).toHaveBeenCalledTimes(1);
   });
 
   test("goes to one of several that find an expired claim at once", async () => {

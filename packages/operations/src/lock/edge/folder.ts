@@ -10,6 +10,9 @@ import { type Claim, claimFolders, type Copy, parseCopies } from "../claim.ts";
 export const COMMAND_MS = 10_000;
 const OUTPUT_BYTES_MAX: number = 256 * 1024;
 
+/** Prints `none` if the folder can be read and no path begins with the prefix. It opens no file, so it is safe with the rights of root. */
+const GLANCE = '[ -r "$1" ] && [ -x "$1" ] && for file in "$2"*; do [ "$file" = "$2*" ] || exit; done && echo none';
+
 /** No method rejects: a host that fails has `failure` set, and no copies. Calls run one after the other. */
 export class ClaimFolder {
   readonly member: string;
@@ -44,6 +47,16 @@ export class ClaimFolder {
 
   async list(): Promise<void> {
     await this.#call([]);
+  }
+
+  /** Like {@link list}, with one command instead of up to four if there is no claim. It does not find out whether one could be written. */
+  async glance(): Promise<void> {
+    try {
+      const { stdout } = await this.#host.exec(["sh", "-c", GLANCE, "ovnha", this.#path, this.#file("")], {});
+      if (stdout !== "none\n") await this.list();
+    } catch (error) {
+      this.failure = error as Error;
+    }
   }
 
   async write(token: string, claim: Claim): Promise<void> {
@@ -99,6 +112,7 @@ export interface ListOptions {
 export async function listFolders(
   site: Site,
   { runners, signal, timeoutMs = COMMAND_MS }: ListOptions,
+  how: "list" | "glance" = "list",
 ): Promise<ClaimFolder[]> {
   const { host } = placesOf(site, runners, undefined);
   const folders = site.members.flatMap((member) =>
@@ -108,7 +122,7 @@ export async function listFolders(
     for (const folder of folders) folder.close();
   };
   signal?.addEventListener("abort", close);
-  if (!signal?.aborted) await Promise.all(folders.map((folder) => folder.list()));
+  if (!signal?.aborted) await Promise.all(folders.map((folder) => folder[how]()));
   signal?.removeEventListener("abort", close);
   if (signal?.aborted) throw new ClusterError("ABORTED", "the operation was interrupted");
   return folders;

@@ -29,7 +29,7 @@ const QUICK_MS = 3_000;
 
 /** Returns the operations that have a claim on the cluster. Changes nothing. Hosts that do not answer in time are left out. */
 export async function operationsUnderWay(site: Site, timeoutMs: number = QUICK_MS): Promise<UnderWay[]> {
-  return (await rivalsIn(await listFolders(site, { timeoutMs }), site, undefined)).map(shown);
+  return (await rivalsIn(await listFolders(site, { timeoutMs }, "glance"), site, undefined)).map(shown);
 }
 
 /**
