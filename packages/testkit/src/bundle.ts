@@ -23,7 +23,7 @@ async function findOrBuild(source: string, format: Format, shared: string): Prom
   const link = join(shared, name);
   if (existsSync(link)) return realpathSync(link);
   const folder = mkdtempSync(join(shared, "bundle-"));
-  await build(source, format, folder);
+  await build(source, format, join(folder, name));
   try {
     symlinkSync(join(folder, name), link);
   } catch (error) {
@@ -33,24 +33,14 @@ async function findOrBuild(source: string, format: Format, shared: string): Prom
   return join(folder, name);
 }
 
-async function build(source: string, format: Format, folder: string): Promise<void> {
-  // The bundler takes long to load, and few tests need it.
-  const tsup = await import("tsup");
-  await tsup.build({
-    config: false,
-    silent: true,
-    entry: [source],
-    outDir: folder,
-    format,
-    target: "node20",
-    noExternal: [/.*/],
-    outExtension: () => ({ js: SUFFIXES[format] }),
-    shims: format === "cjs",
-    banner: {
-      js: format === "cjs" ? "" : 'import{createRequire as __r}from"node:module";const require=__r(import.meta.url);',
-    },
-    esbuildOptions: (options) => {
-      options.conditions = ["ovnha-source"];
-    },
+async function build(input: string, format: Format, file: string): Promise<void> {
+  // Few tests need the bundler.
+  const rolldown = await import("rolldown");
+  await rolldown.build({
+    input,
+    platform: "node",
+    resolve: { conditionNames: ["ovnha-source", "node", "default"] },
+    transform: { target: "node20" },
+    output: { file, format, strict: true, dynamicImportInCjs: false, codeSplitting: false, comments: false },
   });
 }
