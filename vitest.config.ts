@@ -1,18 +1,7 @@
-import { defineConfig, type Plugin } from "vitest/config";
+import { defineConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
+import { compiledSources } from "./.house/compiled-sources.ts";
 import { ovsVersion } from "./packages/testkit/src/environment.ts";
-
-/**
- * Vitest turns every use of an import into a lookup in an object that V8 keeps as a hash table. V8 gives an object fixed
- * properties when it enumerates a child of it, and can then inline the lookups. Simulations take a third less time.
- */
-const inlineImports: Plugin = {
-  name: "inline-imports",
-  transform: (code, id) =>
-    /\/packages\/.*\.ts$/.test(id)
-      ? { code: `${code}\nfor (const _ in Object.create(__vite_ssr_exports__));`, map: null }
-      : undefined,
-};
 
 /** Starts the files that wait for servers first. At the end, nothing else would use the cores meanwhile. */
 class ServersFirst extends BaseSequencer {
@@ -23,7 +12,7 @@ class ServersFirst extends BaseSequencer {
 }
 
 export default defineConfig({
-  plugins: [inlineImports],
+  plugins: [compiledSources()],
   resolve: { conditions: ["ovnha-source"] },
   ssr: { resolve: { conditions: ["ovnha-source", "node", "import", "module", "default"] } },
   test: {

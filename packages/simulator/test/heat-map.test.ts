@@ -1,7 +1,8 @@
 /** Wait against down time: each cell is what a what-if of its own says, and the pictures say the same. */
+import processes from "node:child_process";
+import { syncBuiltinESMExports } from "node:module";
 import { bundle } from "@ovnha/testkit/bundle";
-import { expect, test, vi } from "vitest";
-import * as assets from "../src/edge/assets.ts";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { heatMap, heatMapHtml, whatIf } from "../src/index.ts";
 import type { MapQuestion } from "../src/plan/heat-map.ts";
 import { heatMapSvg } from "../src/picture/heat-map.ts";
@@ -53,7 +54,15 @@ test("too fast is an outage, slow enough is not; wiped disks are fatal, and a ga
 test("the answer does not depend on how many processes there are", async () => {
   // A bundle starts in a tenth of the time that the sources take.
   const module = await bundle(new URL("../src/edge/worker.ts", import.meta.url));
-  using program = vi.spyOn(assets, "workerProgram").mockReturnValue({ module, args: [], execArgv: [] });
+  const { fork } = processes;
+  const program = vi
+    .spyOn(processes, "fork")
+    .mockImplementation((_module, args, options) => fork(module, args, { ...options, execArgv: [] }));
+  syncBuiltinESMExports();
+  onTestFinished(() => {
+    program.mockRestore();
+    syncBuiltinESMExports();
+  });
   const more = { ...question, seeds: 7 };
   expect(await heatMap(more, { workers: 2 })).toEqual(await heatMap(more, { workers: 1 }));
   expect(program).toHaveBeenCalledTimes(2);
