@@ -46,9 +46,9 @@ while [ $# -gt 0 ]; do
   move)
     if [ -n "$3" ] && ! there "$3"; then echo skipped
     elif there "$1"; then
-      ! there "$2" || die ${IN_THE_WAY} "both $1 and $2 exist, and no file is overwritten"
-      mv -n -- "$1" "$2" || exit 1
-      ! there "$1" || die ${IN_THE_WAY} "$1 was not moved: $2 exists"
+      # Members on one host can share a file, and move it at the same moment.
+      there "$2" || mv -n -- "$1" "$2" || { there "$2" && ! there "$1"; } || exit 1
+      ! there "$1" || die ${IN_THE_WAY} "both $1 and $2 exist, and no file is overwritten"
       folder_of "$1"; from=$folder; folder_of "$2"
       flush "$from" "$folder"
       echo moved
