@@ -12,6 +12,12 @@ type Coverage = {
  * built-in functions do not count, but what they call does. (`detailed` would let the optimizer hide calls.)
  */
 export function countWork(run: () => void): number {
+  // V8 misses calls of functions that an earlier test has left half warm, or marked for the optimizer. One run uses that up.
+  countOnce(run);
+  return countOnce(run);
+}
+
+function countOnce(run: () => void): number {
   const session = new Session();
   session.connect();
   try {
