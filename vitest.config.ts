@@ -3,6 +3,20 @@ import { BaseSequencer, type TestSpecification } from "vitest/node";
 import { compiledSources } from "./.house/compiled-sources.ts";
 import { ovsVersion } from "./packages/testkit/src/environment.ts";
 
+/**
+ * Most code of a test runs for a short time, in each of several workers, and optimizing it took a quarter of their processor time.
+ * So V8 optimizes later and inlines less. Other releases of Node.js have other flags, and refuse unknown ones.
+ */
+const V8_FLAGS = process.versions.node.startsWith("20.")
+  ? [
+      "--interrupt-budget=300000",
+      "--max-inlined-bytecode-size-cumulative=300",
+      "--no-turbo-loop-peeling",
+      "--no-flush-bytecode",
+      "--single-threaded-gc",
+    ]
+  : [];
+
 /** Starts the files that wait for servers first. At the end, nothing else would use the cores meanwhile. */
 class ServersFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
@@ -22,6 +36,7 @@ export default defineConfig({
     testTimeout: 60_000,
     hookTimeout: 60_000,
     pool: "forks",
+    execArgv: V8_FLAGS,
     // Test files of one worker share their modules: loading them again for every file takes longer than most tests.
     isolate: false,
     // Node.js has no such proxy around CommonJS packages, and it makes every call to them slow.

@@ -1,15 +1,28 @@
-// npm test: checks the types, then runs every test except the long ones (*.long.test.ts).
+// npm test: checks the types, and runs every test except the long ones (*.long.test.ts).
 // npm run test:long: runs the long tests only. Further arguments go to vitest.
-import { bin, run, setup } from "./setup.mjs";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { constants, setPriority } from "node:os";
+import { bin, root, run, setup } from "./setup.mjs";
+
+/** Uses the moments in which the tests wait. Resolves to the exit status. */
+async function checkTypes() {
+  const child = spawn(bin("tsc"), ["--noEmit", "-p", "tsconfig.json"], {
+    cwd: root,
+    stdio: ["ignore", "inherit", "inherit"],
+  });
+  if (child.pid !== undefined) setPriority(child.pid, constants.priority.PRIORITY_LOW);
+  const [status] = await once(child, "exit");
+  if (status !== 0) console.error("The types are wrong; the errors are above the results of the tests.");
+  return status ?? 1;
+}
 
 const args = process.argv.slice(2);
 const long = args[0] === "--long";
 setup();
-if (!long) {
-  const types = run(bin("tsc"), ["--noEmit", "-p", "tsconfig.json"]);
-  if (types !== 0) process.exit(types);
-}
+const types = long ? 0 : checkTypes();
 const excluded = long ? "**/!(*.long).test.ts" : "**/*.long.test.ts";
 // A long test has a limit of its own, or this one, which a slow machine does not reach.
 const limits = long ? ["--testTimeout=600000", "--hookTimeout=600000"] : [];
-process.exit(run(bin("vitest"), ["run", "--exclude", excluded, ...limits, ...(long ? args.slice(1) : args)]));
+const tests = run(bin("vitest"), ["run", "--exclude", excluded, ...limits, ...(long ? args.slice(1) : args)]);
+process.exit((await types) || tests);
