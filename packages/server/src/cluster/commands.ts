@@ -18,6 +18,8 @@ export interface Controlled {
   readonly node: RaftNode;
   /** False once the member has left its cluster. */
   readonly hasDatabase: boolean;
+  /** The names of the standalone databases beside it. */
+  readonly addedDatabases: readonly string[];
   readonly storageError: string | undefined;
   readonly remotes: readonly string[];
   readonly nowMs: number;
@@ -26,7 +28,9 @@ export interface Controlled {
   readonly received: Counter;
   act<T>(action: (node: RaftNode, nowMs: number, effects: Effects) => T): T;
   memory(): Readonly<Record<string, number>>;
-  compact(): void;
+  addDatabase(path: string): Promise<void>;
+  removeDatabase(added: string): void;
+  compact(name: string): void;
   setBacklogBytes(bytes: number): void;
   addRemote(remote: string): Promise<void>;
   removeRemote(remote: string): Promise<void>;
@@ -47,7 +51,11 @@ const RECEIVED = "unixctl_received";
 
 const refused = (text: string): ControlAnswer => ({ ok: false, text });
 const lines = (all: readonly string[]): string => all.join("\n");
-const databasesOf = ({ hasDatabase, node }: Controlled): string[] => [...(hasDatabase ? [node.name] : []), "_Server"];
+const storedOf = ({ hasDatabase, node, addedDatabases }: Controlled): string[] => [
+  ...addedDatabases,
+  ...(hasDatabase ? [node.name] : []),
+];
+const databasesOf = (target: Controlled): string[] => [...storedOf(target), "_Server"];
 
 /** A command whose first argument names the cluster. */
 function ofCluster(usage: string, run: Command["run"]): Command {
@@ -102,19 +110,22 @@ const COMMANDS: Readonly<Record<string, Command>> = {
         .flatMap(([name, count]) => (count === 0 && name !== "monitors" ? [] : [`${name}:${count}`]))
         .join(" "),
   },
+  "ovsdb-server/add-db": { usage: "DB", run: (target, [path = ""]) => target.addDatabase(path) },
   "ovsdb-server/add-remote": { usage: "REMOTE", run: (target, [remote = ""]) => target.addRemote(remote) },
   "ovsdb-server/compact": {
     usage: "[DB]",
-    run: (target, [name = target.node.name]) => {
-      if (name.startsWith("_")) return refused("cannot compact built-in databases");
-      return databasesOf(target).includes(name) ? target.compact() : refused("no database by that name");
+    run: (target, [name]) => {
+      if (name?.startsWith("_") === true) return refused("cannot compact built-in databases");
+      const chosen = storedOf(target).filter((each) => name === undefined || each === name);
+      for (const each of chosen) target.compact(each);
+      return chosen.length > 0 ? "" : refused("no database by that name");
     },
   },
   "ovsdb-server/get-db-storage-status": {
     usage: "DB",
     run: (target, [name = ""]) =>
       databasesOf(target).includes(name)
-        ? `status: ${(name !== "_Server" && target.storageError) || "ok"}`
+        ? `status: ${(name === target.node.name && target.storageError) || "ok"}`
         : refused("Failed to find the database."),
   },
   "ovsdb-server/list-dbs": { usage: "", run: (target) => lines(databasesOf(target).sort()) },
@@ -125,6 +136,15 @@ const COMMANDS: Readonly<Record<string, Command>> = {
     run: (_target, [value]) => (value === "on" || value === "off" ? "" : refused("invalid argument")),
   },
   "ovsdb-server/reconnect": { usage: "", run: (target) => target.reconnect() },
+  "ovsdb-server/remove-db": {
+    usage: "DB",
+    run: (target, [name = ""]) => {
+      if (target.addedDatabases.includes(name)) return target.removeDatabase(name);
+      if (name === "_Server") return refused("Cannot remove reserved database.");
+      if (!databasesOf(target).includes(name)) return refused("Failed to find the database.");
+      return refused(`an embedded member cannot run without ${name}; stop it with "exit"`);
+    },
+  },
   "ovsdb-server/remove-remote": {
     usage: "REMOTE",
     run: (target, [remote = ""]) =>

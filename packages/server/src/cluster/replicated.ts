@@ -3,7 +3,7 @@ import { type Json, parseSchema } from "@ovnha/ovsdb/core";
 import { isConnected, type LogEntry, type RaftNode, ZERO_UUID } from "@ovnha/raft";
 import type { ClusterLog, Served } from "../session/served.ts";
 import type { DatabaseServer } from "../session/server.ts";
-import { ServerDatabase } from "../session/server-database.ts";
+import type { ServerDatabase } from "../session/server-database.ts";
 import { Database } from "../table/database.ts";
 import { convert } from "../transaction/convert.ts";
 import { contentOf, readRecord } from "../transaction/log-record.ts";
@@ -18,13 +18,13 @@ export class Replicated {
   #published: readonly unknown[] = [];
   #stuck: { readonly index: number; readonly reason: string } | undefined;
 
-  constructor(name: string, server: DatabaseServer, log: ClusterLog, newUuid: () => string) {
+  constructor(name: string, server: DatabaseServer, status: ServerDatabase, log: ClusterLog, newUuid: () => string) {
     this.#name = name;
     this.#server = server;
     server.joining.add(name);
     this.#log = { ...log, mayPropose: () => this.#stuck === undefined && log.mayPropose() };
     this.#newUuid = newUuid;
-    this.#status = new ServerDatabase(server, newUuid);
+    this.#status = status;
   }
 
   /** Undefined until a member that joins has received the database. */

@@ -3,7 +3,7 @@ import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
 import { assess, type Control, observe, parseSite, unixctl } from "@ovnha/cluster";
-import { checkCluster, lockState } from "@ovnha/dbfile";
+import { checkCluster, createStandalone, lockState } from "@ovnha/dbfile";
 import { openDatabase } from "@ovnha/ovsdb";
 import { rawCall, removeFolder, temporaryFolder, waitFor } from "@ovnha/testkit";
 import { afterEach, beforeEach, expect, test } from "vitest";
@@ -88,6 +88,59 @@ test.each([
   await member.stop();
   await expect(member.start()).rejects.toThrow("has left the cluster");
 });
+
+test("a standalone database is added, written, converted, compacted and removed, and its file keeps the rows", async () => {
+  const [first, second] = [cluster.member(1), cluster.member(2)];
+  const [control, path, local] = [controlOf(first), `${folder}/local.db`, { ...schema, name: "Local" }];
+  await createStandalone({ path, schema: local });
+  await using server = await openDatabase("_Server", { remote: first.remote });
+  const described = async (): Promise<unknown> => server.select("Database", { where: { name: "Local" } });
+  await control.addDatabase(path);
+  expect(await control.listDatabases()).toEqual(["Local", NAME, "_Server"]);
+  await rawCall(first.remote, "transact", ["Local", { op: "insert", table: "Item", row: { name: "kept" } }]);
+  await rawCall(first.remote, "convert", ["Local", { ...local, version: "2.0.0" }]);
+  expect(await described()).toMatchObject([{ model: "standalone", schema: expect.stringContaining("2.0.0") }]);
+  await rawCall(first.remote, "transact", ["Local", { op: "insert", table: "Item", row: { name: "kept" } }]);
+  expect(await control.compact("Local")).toBe(true);
+  expect(readFileSync(path, "utf8").match(/^OVSDB JSON/gm)).toHaveLength(2);
+
+  await control.removeDatabase("Local");
+  expect([await control.listDatabases(), await described()]).toEqual([[NAME, "_Server"], []]);
+  await expect(rawCall(first.remote, "transact", ["Local"])).rejects.toThrow("unknown database");
+  await controlOf(second).addDatabase(path);
+  const select = { op: "select", table: "Item", where: [], columns: ["_uuid", "name"] };
+  const rows = [{ name: "kept" }, { name: "kept" }];
+  expect(await rawCall(second.remote, "transact", ["Local", select])).toMatchObject([{ rows }]);
+  await second.kill();
+  await control.addDatabase(path);
+});
+
+test("add-db refuses what it cannot serve, and keeps no lock on it", async () => {
+  const control = controlOf(cluster.member(0));
+  const [twin, held] = [`${folder}/twin.db`, `${folder}/held.db`];
+  await createStandalone({ path: twin, schema });
+  await createStandalone({ path: held, schema: { ...schema, name: "Held" } });
+  await controlOf(cluster.member(1)).addDatabase(held);
+  await cluster.member(2).kill();
+  for (const [path, reason] of [
+    [`${folder}/none`, "No such file or directory"],
+    [folder, "Not a regular file"],
+    [held, "is locked by another server"],
+    [fileOf(cluster.member(2)), "start another member"],
+    [twin, "duplicate database name"],
+  ] as const)
+    await expect(control.addDatabase(path)).rejects.toThrow(reason);
+  expect((await lockState(twin)).state).not.toBe("held");
+  await cluster.member(2).start();
+});
+
+test.each([
+  ["_Server", "Cannot remove reserved database."],
+  ["Other", "Failed to find the database."],
+  [NAME, 'stop it with "exit"'],
+])("remove-db refuses %s", (name, reason) =>
+  expect(controlOf(cluster.member(0)).removeDatabase(name)).rejects.toThrow(reason),
+);
 
 test("vlog/set decides which lines are logged, and coverage counts the commands", async () => {
   const member = cluster.member(0);

@@ -4,12 +4,14 @@ import { type Effects, isConnected, type Profile, RaftError, type RaftNode, snap
 import { Clients } from "../../session/edge/clients.ts";
 import { type ClientListener, listenFor } from "../../session/edge/listener.ts";
 import { DatabaseServer } from "../../session/server.ts";
+import { ServerDatabase } from "../../session/server-database.ts";
 import type { Controlled } from "../commands.ts";
 import { Counter } from "../coverage.ts";
 import type { LogLevels } from "../log-levels.ts";
 import { noteText } from "../note-text.ts";
 import { Replicated } from "../replicated.ts";
 import type { Loss, MemberPaths } from "../types.ts";
+import { AddedDatabases } from "./added-databases.ts";
 import { openControlSocket } from "./control-socket.ts";
 import type { OpenFile } from "./disk.ts";
 import { Life } from "./life.ts";
@@ -47,6 +49,7 @@ export class MemberProcess implements Controlled {
   readonly #server: DatabaseServer;
   readonly #clients: Clients;
   readonly #replicated: Replicated;
+  readonly #added: AddedDatabases;
   readonly #remotes = new Map<string, ClientListener>();
   readonly #listeners: AsyncDisposable[] = [];
   #hasDatabase = true;
@@ -77,11 +80,18 @@ export class MemberProcess implements Controlled {
       },
     });
     this.#raft = raft;
-    this.#server = new DatabaseServer({ newUuid, epochMs: clock.wallMs() - clock.nowMs() });
+    this.#server = new DatabaseServer({
+      newUuid,
+      epochMs: clock.wallMs() - clock.nowMs(),
+      onConverted: (served) => this.#added.publish(served),
+    });
+    const status = new ServerDatabase(this.#server, newUuid);
+    this.#added = new AddedDatabases(this.#server, status, this.life);
     this.#clients = new Clients(this.#server, { clock });
     this.#replicated = new Replicated(
       raft.node.name,
       this.#server,
+      status,
       { mayPropose: () => raft.mayPropose(), propose: (schema, record, done) => raft.propose([schema, record], done) },
       newUuid,
     );
@@ -172,6 +182,10 @@ export class MemberProcess implements Controlled {
     return this.#hasDatabase;
   }
 
+  get addedDatabases(): readonly string[] {
+    return this.#added.names;
+  }
+
   get storageError(): string | undefined {
     return this.#replicated.error;
   }
@@ -205,10 +219,21 @@ export class MemberProcess implements Controlled {
     };
   }
 
-  compact(): void {
-    this.#log.write("ovsdb_server", "INFO", `compacting ${this.node.name} database by user request`);
+  async addDatabase(path: string): Promise<void> {
+    await this.#added.add(path);
+    this.#clients.pump();
+  }
+
+  removeDatabase(name: string): void {
+    this.#added.remove(name);
+    this.#clients.pump();
+  }
+
+  compact(name: string): void {
+    this.#log.write("ovsdb_server", "INFO", `compacting ${name} database by user request`);
     try {
-      this.#snapshot();
+      if (this.#added.names.includes(name)) this.#added.compact(name);
+      else this.#snapshot();
     } catch (error) {
       throw new Error(`ovsdb error: ${(error as Error).message}`, { cause: error });
     }
@@ -285,6 +310,7 @@ export class MemberProcess implements Controlled {
     this.life.end();
     this.#clients[Symbol.dispose]();
     for (const listener of this.#listeners) void listener[Symbol.asyncDispose]();
+    this.#added[Symbol.dispose]();
     this.#file[Symbol.dispose]();
     this.#options.changed();
   }
