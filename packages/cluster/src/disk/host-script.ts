@@ -60,7 +60,9 @@ if [ -n "$lines" ]; then
   grep -lzxF -e "--unixctl=$control" $lines | tag controlled
 fi
 if [ $# -gt 0 ]; then
-  ls -lnq "$@" | grep -F "/.$name.~lock~" | tag link
+  # BusyBox has no -q, and never prints control characters.
+  ls -dq / > /dev/null && long=-lnq || long=-ln
+  ls $long "$@" | grep -F "/.$name.~lock~" | tag link
   stat -L -c 'open %d:%i %n' "$@" | grep -F -e " \${found%% *} " -e " \${locked:-none} "
 fi
 # The first pid namespace, which sees all processes, always has this number (PROC_PID_INIT_INO).

@@ -11,14 +11,18 @@ it("follows a server and its file, and transfers only what was appended", async 
   await using cluster = await startCluster({ members: 1, schema: SCHEMAS.northbound, asProcesses: true });
   const [server, path] = [cluster.member(0), cluster.file(0)];
   let sentBytes = 0;
+  let functions = "";
   const runner: Runner = {
     name: "ssh",
-    run(command, args, { onStdout, ...options } = {}) {
+    run(command, [flag = "", script = "", ...args], { onStdout, ...options } = {}) {
       const count = (chunk: Uint8Array): void => {
         sentBytes += chunk.length;
         onStdout?.(chunk);
       };
-      return localRunner().run(command, args, { ...options, onStdout: onStdout && count });
+      return localRunner().run(command, [flag, `${functions}${script}`, ...args], {
+        ...options,
+        onStdout: onStdout && count,
+      });
     },
   };
   const read = (file = path) =>
@@ -51,6 +55,9 @@ it("follows a server and its file, and transfers only what was appended", async 
   renameSync(dirname(path), `${dirname(path)}.moved`);
   expect(await read()).toEqual({ process: "running", isOpenFile: false });
   rmSync(`${dirname(path)}.moved`, { recursive: true });
+  expect(await read()).toEqual({ process: "running", isOpenFile: false });
+  // As with BusyBox.
+  functions = 'ls() { case $1 in -*q*) return 1 ;; esac; command ls "$@"; }\n';
   expect(await read()).toEqual({ process: "running", isOpenFile: false });
   await server.kill();
   expect(await read()).toEqual({ process: "stopped" });
