@@ -59,19 +59,20 @@ async function compile(): Promise<string> {
   return dir;
 }
 
-/** Returns the plugin. It does nothing in watch mode, where vitest must see which source a test imports. */
+/** Returns the plugin. It does nothing if vitest must see which source a test imports: for `watch`, `related` and `--changed`. */
 export function compiledSources(): Plugin {
-  let isWatching = false;
+  let needsImports = false;
   let folder: Promise<string> | undefined;
   return {
     name: "compiled-sources",
     enforce: "pre",
     config: () => ({ test: { server: { deps: { external: [new RegExp(`/${PREFIX}`)] } } } }),
     configureVitest({ vitest }) {
-      isWatching = vitest.config.watch;
+      const { watch, related, changed } = vitest.config;
+      needsImports = watch || related !== undefined || Boolean(changed);
     },
     async resolveId(name, importer, options) {
-      if (isWatching || !(name.startsWith("@ovnha/") || name.includes("/src/"))) return undefined;
+      if (needsImports || !(name.startsWith("@ovnha/") || name.includes("/src/"))) return undefined;
       const found = await this.resolve(name, importer, options);
       if (found === null || !isSource(found.id)) return found;
       folder ??= compile();

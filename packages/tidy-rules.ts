@@ -97,7 +97,7 @@ export function findComplaints(files: Files): Complaint[] {
 
 /** Every node that breaks a rule has one of these words. Without its words here, the planted violations of a rule fail. */
 const SUSPECT =
-  /\b(import|require|from\s*["']|setTimeout|setInterval|console|stdout|stderr)|\.\s*only\b|\b(only|retry)\s*:|@ts-/g;
+  /\b(import|require|from\s*["'/]|setTimeout|setInterval|console|stdout|stderr)|\.\s*only\b|\b(only|retry)\s*[:/]|@ts-/g;
 const SUSPECT_IF_PURE = new RegExp(`${SUSPECT.source}|\\b(Date|${[...IMPURE_NAMES].join("|")})\\b`, "g");
 
 /** The text up to the first statement at the top level that follows all suspect words. In most files, that is the imports. */

@@ -129,6 +129,7 @@ const planted: readonly Plant[] = [
   ["tests", TEST, 'it.only.each([1])("a", () => {});'],
   ["tests", TEST, 'it("a", { only: true }, () => {});'],
   ["tests", TEST, 'test("a", { retry: 2 }, () => {});'],
+  ["tests", TEST, 'test("a", { retry /* twice */: 2 }, () => {});'],
   ["tests", "vitest.config.ts", "export default { test: { retry: 1 } };"],
   ["tests", TEST, "await new Promise((resolve) => setTimeout(resolve, 100));"],
   ["tests", TEST, "await new Promise<void>((done) => { setTimeout(() => done(), 5); });"],

@@ -1,12 +1,9 @@
 /** Where tests find `ovsdb-server` if a member must be a process: behind a service manager, or in a network namespace. */
-import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { bundle } from "./bundle.ts";
 import { realOvs } from "./environment.ts";
 import { temporaryFolder } from "./processes.ts";
-
-const RUN_CACHED = fileURLToPath(new URL("run-cached.cjs", import.meta.url));
 
 let path: Promise<string> | undefined;
 
@@ -24,8 +21,11 @@ async function makePath(usual: string): Promise<string> {
   mkdirSync(dirname(node));
   symlinkSync(process.execPath, node);
   const main = await bundle(new URL("embedded-main.ts", import.meta.url), "cjs");
-  // They take its first argument that is a path for its database.
-  const command = `'${node}' '--require=${RUN_CACHED}' --eval=0 embedded "$@"`;
+  // The path of this project may have characters that the shell would read.
+  const cached = join(folder, "run-cached.cjs");
+  copyFileSync(new URL("run-cached.cjs", import.meta.url), cached);
+  // Tools take its first argument that is a path for its database.
+  const command = `'${node}' '--require=${cached}' --eval=0 embedded "$@"`;
   const head = `#!/bin/sh\nexport OVNHA_MAIN='${main}'`;
   const script = `${head}
 case " $* " in
