@@ -109,10 +109,16 @@ async function feed(child: ChildProcess, input: RunOptions["input"], fail: (erro
   }
   let isFromSource = false;
   async function* chunks(source: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+    // If the pipe closes, its error is thrown at `yield`.
+    let isReading = true;
     try {
-      yield* source;
+      for await (const chunk of source) {
+        isReading = false;
+        yield chunk;
+        isReading = true;
+      }
     } catch (error) {
-      isFromSource = true;
+      isFromSource = isReading;
       throw error;
     }
   }

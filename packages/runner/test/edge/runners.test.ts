@@ -62,6 +62,14 @@ describe("the local runner", () => {
     expect(await here.run("true", [], { input: "x".repeat(4_000_000) })).toMatchObject({ exitCode: 0 });
   });
 
+  it("reports how a program has ended that leaves a stream unread, and not the closed pipe", async () => {
+    async function* endless(): AsyncGenerator<Uint8Array> {
+      for (;;) yield Buffer.alloc(65_536);
+    }
+    const runs = Array.from({ length: 10 }, () => here.run("sh", ["-c", "exit 3"], { input: endless() }));
+    expect((await Promise.all(runs)).map(({ exitCode }) => exitCode)).toEqual(Array(10).fill(3));
+  });
+
   it("hands output on as it comes, more than it would keep", async () => {
     let bytes = 0;
     const onStdout = (chunk: Uint8Array): void => {
