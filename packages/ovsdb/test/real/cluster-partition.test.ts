@@ -25,7 +25,7 @@ describe.skipIf(!canNetns()).concurrent("members in network namespaces, under th
     await work.audit();
   });
 
-  test.sequential("a follower loses the others: nobody notices, and it catches up", async () => {
+  test.sequential("a follower loses the others: no client is affected, and it catches up", async () => {
     await using work = await startWork(cluster);
     const away = ((await cluster.waitForLeader()) + 1) % 3;
     await cluster.isolate(away);
@@ -35,7 +35,7 @@ describe.skipIf(!canNetns()).concurrent("members in network namespaces, under th
     await work.audit();
   });
 
-  test.sequential("every member is alone: writes end within their limit and say that nothing was sent, or that nobody knows", async () => {
+  test.sequential("every member is alone: writes end within their limit and report that nothing was sent, or an unknown outcome", async () => {
     await using work = await startWork(cluster);
     await work.progress();
     for (const index of [0, 1, 2]) await cluster.isolate(index);
@@ -67,7 +67,7 @@ describe.concurrent("client links through proxies, under three writers and a fol
 
   const remotes = (): string => proxies.map(({ remote }) => remote).join(",");
 
-  test.sequential("the links are reset again and again while everybody writes", async () => {
+  test.sequential("the links are reset again and again while all clients write", async () => {
     await using work = await startWork(cluster, { remote: remotes() });
     for (let round = 0; round < 10; round++) {
       for (const proxy of proxies) proxy.cut();
