@@ -1,5 +1,5 @@
 /** How long it takes from a fault until a real Prometheus fires its alert, with the settings of MONITORING.md. */
-import { ALARMS, canMake, commandOf, monitorLab, startLab } from "@ovnha/testkit/lab";
+import { ALARMS, canMake, commandOf, monitorLab, startLoopback } from "@ovnha/testkit/loopback";
 import { hasProgram } from "@ovnha/testkit/prometheus";
 import { absent, type Row, verdict } from "./support/table.ts";
 
@@ -12,7 +12,7 @@ export async function run(): Promise<Row[]> {
   if (!hasProgram("prometheus") || !canMake("full-disk")) return [absent("alerts", "Prometheus, as root", bar, "")];
   const worst = ALARMS.map(() => 0);
   for (let round = 0; round < ROUNDS; round++) {
-    await using lab = await startLab({ northd: true, disks: true });
+    await using lab = await startLoopback({ northd: true, disks: true });
     // This resolves just after a scrape, which is the worst moment for a fault.
     await using prometheus = await monitorLab(lab, SCRAPE_S);
     const startMs = performance.now();

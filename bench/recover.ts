@@ -1,5 +1,5 @@
 /** How long `ovnha recover` needs after two of three disks were wiped, from the start of its process to the end of its proof. */
-import { complaintsAbout, foundingDisaster, ovnha, startLab, stateOf } from "@ovnha/testkit/lab";
+import { complaintsAbout, foundingDisaster, ovnha, startLoopback, stateOf } from "@ovnha/testkit/loopback";
 import { median, type Row, verdict } from "./support/table.ts";
 
 const ROUNDS = 3;
@@ -8,7 +8,7 @@ const BAR_S = 30;
 export async function run(): Promise<Row[]> {
   const times: number[] = [];
   for (let round = 0; round < ROUNDS; round++) {
-    await using lab = await startLab({ switches: 100, northd: true });
+    await using lab = await startLoopback({ switches: 100, northd: true });
     await foundingDisaster(lab);
     const before = await stateOf(lab);
     const { code, output, ms } = await ovnha(lab, ["recover", "--yes"]);

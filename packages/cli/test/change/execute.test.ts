@@ -1,5 +1,5 @@
 import { rawCall, waitFor } from "@ovnha/testkit";
-import { pace } from "@ovnha/testkit/lab/pace";
+import { pace } from "@ovnha/testkit/pace";
 import { type OvnClusters, startOvnClusters } from "@ovnha/testkit/ovn-clusters";
 import { type ServiceCommands, startServiceCommands } from "@ovnha/testkit/service-commands";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";

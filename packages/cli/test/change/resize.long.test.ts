@@ -1,10 +1,10 @@
 /** Real clusters of both databases grow, shrink and change a host, while a client writes. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { pace } from "@ovnha/testkit/lab/pace";
+import { pace } from "@ovnha/testkit/pace";
 import { realOvs, waitFor } from "@ovnha/testkit";
-import { fault, LabServer, startLab, writesOn } from "@ovnha/testkit/lab";
-import { writeOf } from "@ovnha/testkit/lab/content";
+import { fault, LoopbackServer, startLoopback, writesOn } from "@ovnha/testkit/loopback";
+import { writeOf } from "@ovnha/testkit/loopback/content";
 import { expect, test } from "vitest";
 import { runWith } from "../support/terminal.ts";
 
@@ -12,13 +12,13 @@ test.skipIf(realOvs() === "skip")(
   "three to five and back, then a dead host gives way to a new address",
   { timeout: 600_000 },
   async () => {
-    await using lab = await startLab();
+    await using lab = await startLoopback();
     const added = [lab.addHost(), lab.addHost(), lab.addHost()];
     const servers = lab.keys.flatMap((key) => [
       ...lab.servers(key),
-      ...added.map((host) => new LabServer(host, key, lab.server("m1").host)),
+      ...added.map((host) => new LoopbackServer(host, key, lab.server("m1").host)),
     ]);
-    const on = (...names: string[]): LabServer[] => servers.filter(({ host }) => names.includes(host.name));
+    const on = (...names: string[]): LoopbackServer[] => servers.filter(({ host }) => names.includes(host.name));
     const writeSite = (...names: string[]): void => {
       const members = names.map((name) => ({
         name,

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { readSite } from "@ovnha/cluster";
 import { realOvs, waitFor } from "@ovnha/testkit";
-import { ALARMS, canMake, commandOf, monitorLab, ovnha, startLab } from "@ovnha/testkit/lab";
+import { ALARMS, canMake, commandOf, monitorLab, ovnha, startLoopback } from "@ovnha/testkit/loopback";
 import { makePki } from "@ovnha/testkit/pki";
 import { hasProgram } from "@ovnha/testkit/prometheus";
 import { expect, test } from "vitest";
@@ -18,7 +18,7 @@ test.skipIf(!canRun)(
   "five faults fire alerts with the next command, and every panel has data",
   { timeout: 230_000 },
   async () => {
-    await using lab = await startLab({ northd: true, disks: true });
+    await using lab = await startLoopback({ northd: true, disks: true });
     const { client } = await makePki(join(lab.folder, "pki"));
     await using prometheus = await monitorLab(lab, 3, {
       tls: { ca: client.ca, certificate: client.cert, key: client.key },

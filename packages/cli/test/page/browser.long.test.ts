@@ -1,7 +1,7 @@
 /** The pages in Chromium: on paper, in a narrow window, and live on a cluster that breaks. */
 import { realOvs, runCommand, waitFor } from "@ovnha/testkit";
 import { type Browser, hasBrowser, startBrowser } from "@ovnha/testkit/browser";
-import { fault, foundingDisaster, startLab } from "@ovnha/testkit/lab";
+import { fault, foundingDisaster, startLoopback } from "@ovnha/testkit/loopback";
 import { SampleCluster } from "@ovnha/testkit/sample-cluster";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { serveHttp } from "../../src/cluster/http-server.ts";
@@ -78,7 +78,7 @@ describe.skipIf(!hasBrowser())("in a browser", { timeout: 120_000 }, () => {
   });
 
   test("status --listen follows a cluster, keeps an open log, and shows that its server is gone", async () => {
-    await using lab = await startLab({ databases: ["nb"] });
+    await using lab = await startLoopback({ databases: ["nb"] });
     const terminal = fakeTerminal({ environment: lab.environment });
     const ended = runOvnha(["status", "--site", lab.path, "--listen", ":0"], terminal);
     await browser.open(await servedBy(terminal));
@@ -104,7 +104,7 @@ test.skipIf(realOvs() === "skip")(
   "the steps without ovnha end a power cut, and show a second cluster",
   { timeout: 120_000 },
   async () => {
-    await using lab = await startLab({ databases: ["nb"] });
+    await using lab = await startLoopback({ databases: ["nb"] });
     const commands = commandsOf((await run("runbook", "--one-page", "--site", lab.path)).out);
     const onAll = (start: string, members = lab.members): Promise<string[]> => {
       const command = commands.find((text) => text.startsWith(start) && text.includes("MEMBER")) ?? "false";

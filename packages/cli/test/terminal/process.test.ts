@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { ovnhaProgram } from "@ovnha/testkit/lab/ovnha";
+import { ovnhaProgram } from "@ovnha/testkit/ovnha-program";
 import { afterAll, expect, it } from "vitest";
 
 const folder = mkdtempSync(join(tmpdir(), "ovnha-process-"));

@@ -1,13 +1,13 @@
 /** When a hold of the gate ends, on real servers. */
 import { observe } from "@ovnha/cluster";
-import { startLab } from "@ovnha/testkit/lab";
+import { startLoopback } from "@ovnha/testkit/loopback";
 import { expect, test } from "vitest";
 import { holdOf } from "../../src/lock/edge/hold.ts";
 import { protect } from "../../src/lock/edge/protect.ts";
 import { operationsUnderWay } from "../../src/lock/edge/under-way.ts";
 
 test("a hold outlasts an upgrade that restarts the servers before the reboot", async () => {
-  await using lab = await startLab({ databases: ["nb"] });
+  await using lab = await startLoopback({ databases: ["nb"] });
   const { site } = lab;
   const lock = await protect(site, { kind: "gate" }, { isRescue: false, voters: {}, onNote: () => {} });
   const hold = await holdOf(lock, site, await observe(site), { member: "m2", forMs: 600_000 }, true);

@@ -18,7 +18,7 @@ import {
   waitFor,
 } from "@ovnha/testkit";
 import { clientPath, usePath } from "@ovnha/testkit/client-path";
-import { startLab } from "@ovnha/testkit/lab";
+import { startLoopback } from "@ovnha/testkit/loopback";
 import { serverPath } from "@ovnha/testkit/server-path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { proofSteps } from "../../src/proof/steps.ts";
@@ -93,7 +93,7 @@ describe.sequential("the proof", { timeout: 120_000 }, () => {
   });
 
   it("needs no leader among the members that the plan counts on", async () => {
-    await using lab = await startLab({ databases: ["nb"] });
+    await using lab = await startLoopback({ databases: ["nb"] });
     const leader = (await lab.leader()).host.name;
     const steps = proofSteps(lab.site, { ...usual, members: { nb: lab.members.filter((name) => name !== leader) } });
     expect(await runSteps(lab.site, steps)).toMatchObject({ outcome: "done" });

@@ -1,13 +1,13 @@
 /** Real statuses and files are loaded into a rehearsal, and real servers do what it has predicted. */
 import { observe } from "@ovnha/cluster";
-import { fault, startLab, writesOn } from "@ovnha/testkit/lab";
+import { fault, startLoopback, writesOn } from "@ovnha/testkit/loopback";
 import { expect, it } from "vitest";
 import { makePlan } from "../../src/plan/plan.ts";
 import { step } from "../../src/plan/step.ts";
 import { NB, outcomeOf } from "../rehearse/states.ts";
 
 it("predicts that two old files elect each other and lose writes", async () => {
-  await using lab = await startLab({ databases: ["nb"] });
+  await using lab = await startLoopback({ databases: ["nb"] });
   const outcome = async (type: "start" | "restart", ...members: string[]): Promise<string> => {
     const seen = await observe(lab.site, { databases: [NB], extras: ["disk", "version"] });
     const effects = members.map((member) => ({ type, database: NB, member }));

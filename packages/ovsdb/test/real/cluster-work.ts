@@ -1,6 +1,6 @@
 /** Writers that keep account of what they were told, and a follower; after a fault, the books are held against the leader. */
 import { dumpRows, type OvsdbCluster, type RawJson, rawCall, waitFor } from "@ovnha/testkit";
-import { pace } from "@ovnha/testkit/lab/pace";
+import { pace } from "@ovnha/testkit/pace";
 import { expect } from "vitest";
 import {
   ConflictError,

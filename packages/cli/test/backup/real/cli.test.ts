@@ -8,7 +8,7 @@ import { usePath } from "@ovnha/testkit/client-path";
 import { serverPath } from "@ovnha/testkit/server-path";
 import { fakeMember } from "@ovnha/testkit/fake-member";
 import { fillLab, LAB_SCHEMA, namesIn, persistentRows, rowsOfFile } from "@ovnha/testkit/lab-database";
-import { ovnhaProgram } from "@ovnha/testkit/lab/ovnha";
+import { ovnhaProgram } from "@ovnha/testkit/ovnha-program";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parsed, run } from "../../support/terminal.ts";
 import { writeSiteOf } from "./commands.ts";

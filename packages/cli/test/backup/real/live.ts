@@ -9,7 +9,7 @@ import { rawCall, type RawJson, SCHEMAS, serverRow, waitFor } from "@ovnha/testk
 import { makeSouthbound } from "@ovnha/testkit/southbound";
 import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/core";
 import { listBackups } from "@ovnha/backup";
-import { ovnhaProgram } from "@ovnha/testkit/lab/ovnha";
+import { ovnhaProgram } from "@ovnha/testkit/ovnha-program";
 import { type ServiceCluster, SERVICE, startServiceCluster } from "@ovnha/testkit/service-cluster";
 
 const MEGA = 1e6;

@@ -1,13 +1,13 @@
 /** The disaster that this project exists for, cured by one command. `bench/recover.ts` measures its time. */
 import { realOvs } from "@ovnha/testkit";
-import { complaintsAbout, foundingDisaster, ovnha, startLab, stateOf } from "@ovnha/testkit/lab";
+import { complaintsAbout, foundingDisaster, ovnha, startLoopback, stateOf } from "@ovnha/testkit/loopback";
 import { expect, test } from "vitest";
 
 test.skipIf(realOvs() === "skip")(
   "two of three disks are wiped, and no row is lost",
   { timeout: 420_000 },
   async () => {
-    await using lab = await startLab({ switches: 100, northd: true });
+    await using lab = await startLoopback({ switches: 100, northd: true });
     await foundingDisaster(lab);
     const before = await stateOf(lab);
     expect(before.databases).toMatchObject(lab.keys.map((key) => ({ serving: [], stored: lab.acknowledged[key] })));

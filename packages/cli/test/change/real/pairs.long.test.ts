@@ -1,9 +1,9 @@
 /** A few pairs of faults, chosen by the commit's hash. `npm run pairs` runs all of them. */
 import { spawnSync } from "node:child_process";
 import { realOvs } from "@ovnha/testkit";
-import { canMake } from "@ovnha/testkit/lab";
-import { hashOf, PAIRS } from "@ovnha/testkit/lab/pairs";
-import { runPair } from "@ovnha/testkit/lab/run-pair";
+import { canMake } from "@ovnha/testkit/loopback";
+import { hashOf, PAIRS } from "@ovnha/testkit/loopback/pairs";
+import { runPair } from "@ovnha/testkit/loopback/run-pair";
 import { expect, test } from "vitest";
 
 const COUNT = 6;

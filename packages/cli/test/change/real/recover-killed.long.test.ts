@@ -2,7 +2,14 @@
 import { mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { realOvs, waitFor } from "@ovnha/testkit";
-import { complaintsAbout, foundingDisaster, type Lab, ovnha, startLab, stateOf } from "@ovnha/testkit/lab";
+import {
+  complaintsAbout,
+  foundingDisaster,
+  type Loopback,
+  ovnha,
+  startLoopback,
+  stateOf,
+} from "@ovnha/testkit/loopback";
 import fc from "fast-check";
 import { beforeAll, describe, expect, test } from "vitest";
 
@@ -16,13 +23,13 @@ const MOMENTS = fc.sample(fc.noBias(fc.tuple(fc.nat(99), fc.nat(50))), KILLS).ma
   options: index % 2 === 0 ? ["--resume"] : [],
 }));
 
-async function brokenLab(): Promise<Lab> {
-  const lab = await startLab({ switches: 100, northd: true });
+async function brokenLab(): Promise<Loopback> {
+  const lab = await startLoopback({ switches: 100, northd: true });
   await foundingDisaster(lab);
   return lab;
 }
 
-function journalLines({ environment }: Lab): number {
+function journalLines({ environment }: Loopback): number {
   const folder = environment["XDG_STATE_HOME"] ?? "";
   mkdirSync(folder, { recursive: true });
   const path = readdirSync(folder, { recursive: true, encoding: "utf8" }).find((name) =>

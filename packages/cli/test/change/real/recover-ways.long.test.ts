@@ -2,19 +2,19 @@
 import { appendFileSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { realOvs, runCommand } from "@ovnha/testkit";
-import { fault, type Lab, ovnha, startLab } from "@ovnha/testkit/lab";
+import { fault, type Loopback, ovnha, startLoopback } from "@ovnha/testkit/loopback";
 import { describe, expect, it } from "vitest";
 import { execute, planRecovery, surveyRecovery } from "@ovnha/operations";
 import { stateFolder } from "../../../src/cluster/memory.ts";
 import { runWith } from "../../support/terminal.ts";
 
-async function expectRun(lab: Lab, args: string, code: number): Promise<string> {
+async function expectRun(lab: Loopback, args: string, code: number): Promise<string> {
   const ran = await ovnha(lab, args.split(" "));
   expect(ran.code, ran.output).toBe(code);
   return ran.output;
 }
 
-async function expectAllWrites(lab: Lab): Promise<void> {
+async function expectAllWrites(lab: Loopback): Promise<void> {
   await lab.writeToAll();
   for (const server of lab.servers("nb")) {
     const [sets, ports] = await server.transact(
@@ -27,7 +27,7 @@ async function expectAllWrites(lab: Lab): Promise<void> {
 
 describe.skipIf(realOvs() === "skip")("ovnha recover", () => {
   it("restores the backup when all disks were wiped and an empty cluster runs", async () => {
-    await using lab = await startLab({ databases: ["nb"] });
+    await using lab = await startLoopback({ databases: ["nb"] });
     const backups = join(lab.folder, "m1", "log");
     writeFileSync(lab.path, JSON.stringify({ ...JSON.parse(readFileSync(lab.path, "utf8")), backups }));
     await expectRun(lab, "backup take", 0);
@@ -43,7 +43,7 @@ describe.skipIf(realOvs() === "skip")("ovnha recover", () => {
   });
 
   it("learns from the backups that an empty cluster is a loss, on a machine that has never seen the rows", async () => {
-    await using lab = await startLab({ databases: ["nb"] });
+    await using lab = await startLoopback({ databases: ["nb"] });
     const backups = join(lab.folder, "m1", "log");
     writeFileSync(lab.path, JSON.stringify({ ...JSON.parse(readFileSync(lab.path, "utf8")), backups }));
     await expectRun(lab, "backup take", 0);
@@ -54,7 +54,7 @@ describe.skipIf(realOvs() === "skip")("ovnha recover", () => {
   });
 
   it("does not take empty standalone databases for the cluster that it knows", async () => {
-    await using lab = await startLab({ databases: ["nb"] });
+    await using lab = await startLoopback({ databases: ["nb"] });
     await ovnha(lab, ["status"]);
     for (const server of lab.servers("nb")) {
       await fault(lab, "wiped", server.host.name);
@@ -65,7 +65,7 @@ describe.skipIf(realOvs() === "skip")("ovnha recover", () => {
   });
 
   it("starts no member that has the last copy of rows that were deleted", async () => {
-    await using lab = await startLab({ databases: ["nb"], switches: 100 });
+    await using lab = await startLoopback({ databases: ["nb"], switches: 100 });
     await ovnha(lab, ["status"]);
     await fault(lab, "dead", "m3");
     await (await lab.leader()).transact([{ op: "delete", table: "Logical_Switch", where: [] }]);
@@ -77,7 +77,7 @@ describe.skipIf(realOvs() === "skip")("ovnha recover", () => {
   });
 
   it("keeps all sets and the timer in a rebuild after a conversion, and can take the rebuild back", async () => {
-    await using lab = await startLab({ databases: ["nb"] });
+    await using lab = await startLoopback({ databases: ["nb"] });
     const { remote, schema } = await lab.leader();
     const newer = join(lab.folder, "newer.ovsschema");
     writeFileSync(newer, JSON.stringify({ ...JSON.parse(readFileSync(schema, "utf8")), version: "99.0.0" }));
@@ -99,7 +99,7 @@ describe.skipIf(realOvs() === "skip")("ovnha recover", () => {
   });
 
   it("never installs a copy that is out of date, and resumes no rebuild whose claims were released", async () => {
-    await using lab = await startLab({ databases: ["nb"] });
+    await using lab = await startLoopback({ databases: ["nb"] });
     for (const member of ["m1", "m2"]) await fault(lab, "wiped", member);
     const { site } = lab;
     const workFolder = join(stateFolder(site, lab.environment), "recovery-1");
@@ -118,7 +118,7 @@ describe.skipIf(realOvs() === "skip")("ovnha recover", () => {
   });
 
   it("starts no member that was wiped while a rebuild waited to be resumed", async () => {
-    await using lab = await startLab({ databases: ["nb"] });
+    await using lab = await startLoopback({ databases: ["nb"] });
     for (const member of ["m1", "m2"]) await fault(lab, "wiped", member);
     const { site } = lab;
     const workFolder = join(stateFolder(site, lab.environment), "recovery-1");
@@ -135,14 +135,14 @@ describe.skipIf(realOvs() === "skip")("ovnha recover", () => {
   });
 
   it("replaces all members in turn when their files were deleted under the running servers", async () => {
-    await using lab = await startLab({ databases: ["nb"] });
+    await using lab = await startLoopback({ databases: ["nb"] });
     for (const { file } of lab.servers("nb")) rmSync(file);
     expect(await expectRun(lab, "recover --yes", 0)).toContain("replace m1, m2, m3");
     await expectAllWrites(lab);
   });
 
   it("asks before it gives up rows that a client wrote to a second cluster", async () => {
-    await using lab = await startLab({ databases: ["nb"] });
+    await using lab = await startLoopback({ databases: ["nb"] });
     await fault(lab, "second-bootstrap", "m3");
     // The database is still empty when the plan is made.
     const answer = async (): Promise<boolean> => {
@@ -157,7 +157,7 @@ describe.skipIf(realOvs() === "skip")("ovnha recover", () => {
   });
 
   it("does not start the only newest file under a leader that old files have elected", async () => {
-    await using lab = await startLab({ databases: ["nb"] });
+    await using lab = await startLoopback({ databases: ["nb"] });
     for (let count = 0; count < 3; count++) await lab.writeToAll();
     await fault(lab, "power-cut");
     for (const member of ["m1", "m2"]) await fault(lab, "old-file", member);

@@ -1,8 +1,8 @@
 /** Keeps healthy clusters busy, and collects every alarm of status, doctor, watch, metrics and gate. */
-import { pace } from "@ovnha/testkit/lab/pace";
+import { pace } from "@ovnha/testkit/pace";
 import { freePort, rawCall, waitFor } from "@ovnha/testkit";
-import { type Lab, startLab } from "@ovnha/testkit/lab";
-import { textOf } from "@ovnha/testkit/lab/server";
+import { type Loopback, startLoopback } from "@ovnha/testkit/loopback";
+import { textOf } from "@ovnha/testkit/loopback/server";
 import { runOvnha } from "../../../src/program.ts";
 import { fakeTerminal, runWith } from "../../support/terminal.ts";
 
@@ -12,7 +12,7 @@ export type BusyOptions = {
   readonly timerMs: number;
   readonly gateArguments?: readonly string[];
   /** Called before the commands start. */
-  readonly fault?: (lab: Lab) => Promise<void>;
+  readonly fault?: (lab: Loopback) => Promise<void>;
   readonly onAlarm?: (alarm: Alarm) => void;
 };
 export type Alarm = { readonly command: string; readonly text: string };
@@ -24,7 +24,7 @@ const COMMAND_GAP_MS = 2_000;
 const COMPACTIONS = 3;
 
 export async function runBusy({ ms, timerMs, gateArguments = [], fault, onAlarm }: BusyOptions): Promise<BusyResult> {
-  await using lab = await startLab({ switches: 100 });
+  await using lab = await startLoopback({ switches: 100 });
   for (const key of lab.keys) await raiseTimer(lab, key, timerMs);
   await fault?.(lab);
   const alarms: Alarm[] = [];
@@ -96,7 +96,7 @@ async function scrape(address: string): Promise<string | undefined> {
 }
 
 /** A server accepts at most twice its present timer. */
-async function raiseTimer(lab: Lab, key: "nb" | "sb", timerMs: number): Promise<void> {
+async function raiseTimer(lab: Loopback, key: "nb" | "sb", timerMs: number): Promise<void> {
   const step = async (): Promise<boolean> => {
     const leader = await lab.leader(key);
     const nowMs = Number(/Election timer: (\d+)\n/.exec(await leader.status())?.[1]);
@@ -111,7 +111,7 @@ async function raiseTimer(lab: Lab, key: "nb" | "sb", timerMs: number): Promise<
   await lab.writeToAll(key);
 }
 
-async function keepWriting(lab: Lab, key: "nb" | "sb", signal: AbortSignal, onWrite: () => void): Promise<void> {
+async function keepWriting(lab: Loopback, key: "nb" | "sb", signal: AbortSignal, onWrite: () => void): Promise<void> {
   const write = { op: "mutate", table: `${key.toUpperCase()}_Global`, where: [], mutations: [["nb_cfg", "+=", 1]] };
   while (!signal.aborted)
     for (const server of lab.servers(key)) {

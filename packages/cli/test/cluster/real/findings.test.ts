@@ -5,7 +5,7 @@ import { accessesOf, assess, type DatabaseVerdict, observe, type Verdict } from 
 import { localRunner } from "@ovnha/runner";
 import { rawCall, realOvs, waitFor } from "@ovnha/testkit";
 import { clientPath, usePath } from "@ovnha/testkit/client-path";
-import { canMake, fault, type Lab, type LabServer, startLab } from "@ovnha/testkit/lab";
+import { canMake, fault, type Loopback, type LoopbackServer, startLoopback } from "@ovnha/testkit/loopback";
 import { describe, expect, it } from "vitest";
 import { parsed, run } from "../../support/terminal.ts";
 
@@ -23,14 +23,14 @@ function shows(code: string, ask: () => Promise<DatabaseVerdict>): Promise<Datab
   return waitFor(() => ask().then(found), { what: code });
 }
 
-async function follower(lab: Lab): Promise<LabServer> {
+async function follower(lab: Loopback): Promise<LoopbackServer> {
   const leader = await lab.leader();
   return lab.servers("nb").find((server) => server !== leader)!;
 }
 
 describe("findings about real servers", () => {
   it("one client address leaves the health unknown, and one control socket finds all members", async () => {
-    await using lab = await startLab({ databases: ["nb"] });
+    await using lab = await startLoopback({ databases: ["nb"] });
     for (const { remote } of lab.servers("nb")) expect((await status("--nb", remote)).health).toBe("unknown");
     const { remote, run: path } = lab.server("m2");
     expect(codes(await status("--sb", remote))).toEqual(["wrong-database"]);
@@ -41,7 +41,7 @@ describe("findings about real servers", () => {
   });
 
   it("a leader that leaves while a member is dead ends the quorum", async () => {
-    await using lab = await startLab({ databases: ["nb"] });
+    await using lab = await startLoopback({ databases: ["nb"] });
     await (await follower(lab)).kill();
     const leader = await lab.leader();
     await rawCall(`unix:${leader.run}.ctl`, "cluster/leave", [leader.database]);
@@ -52,7 +52,7 @@ describe("findings about real servers", () => {
 
   it("a frozen member stays hung when the queue of its control socket is full", async () => {
     using _ = usePath(clientPath());
-    await using lab = await startLab({ databases: ["nb"] });
+    await using lab = await startLoopback({ databases: ["nb"] });
     const frozen = await follower(lab);
     await fault(lab, "hung", frozen.host.name);
     const isRefused = (): Promise<boolean> =>
@@ -72,7 +72,7 @@ describe("findings about real servers", () => {
 
   it.skipIf(realOvs() === "skip")("a slow disk is named", async ({ skip }) => {
     if (!canMake("slow-disk")) return skip("no C compiler");
-    await using lab = await startLab({ databases: ["nb"] });
+    await using lab = await startLoopback({ databases: ["nb"] });
     const { name } = (await follower(lab)).host;
     await fault(lab, "slow-disk", name);
     const isNamed = async (): Promise<boolean> => {
@@ -85,7 +85,7 @@ describe("findings about real servers", () => {
 
   it.skipIf(realOvs() === "skip")("a server without file descriptors is named", async ({ skip }) => {
     if (spawnSync("prlimit", ["--version"]).status !== 0) return skip("no prlimit");
-    await using lab = await startLab({ databases: ["nb"] });
+    await using lab = await startLoopback({ databases: ["nb"] });
     execFileSync("prlimit", [`--pid=${(await follower(lab)).pid()}`, "--nofile=16:"]);
     await shows(
       "descriptors-exhausted",

@@ -2,18 +2,18 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { realOvs, runCommand, waitFor } from "@ovnha/testkit";
-import { fault, type Lab, ovnha, ovnhaProgram, startLab } from "@ovnha/testkit/lab";
+import { fault, type Loopback, ovnha, ovnhaProgram, startLoopback } from "@ovnha/testkit/loopback";
 import { passGate } from "@ovnha/operations";
 import { track } from "@ovnha/cluster";
 import { describe, expect, test } from "vitest";
 
 /** Runs a script inside the gate, in a process of its own. */
-async function guarded(lab: Lab, member: string, script: string): Promise<unknown> {
+async function guarded(lab: Loopback, member: string, script: string): Promise<unknown> {
   const args = ["gate", member, "--wait", "--no-reboot", "--site", lab.path, "--", "sh", "-c", script];
   return runCommand(process.execPath, [await ovnhaProgram(), ...args], 400_000);
 }
 
-function service(lab: Lab, member: string, verb: string): string {
+function service(lab: Loopback, member: string, verb: string): string {
   return (lab.server(member).entry()[verb] as string[][])
     .flat()
     .map((word) => `'${word}'`)
@@ -22,7 +22,7 @@ function service(lab: Lab, member: string, verb: string): string {
 
 describe.skipIf(realOvs() === "skip").sequential("the gate", { timeout: 500_000 }, () => {
   test("lets five processes that start at once take their members down one after another", async () => {
-    await using lab = await startLab({ members: 5, databases: ["nb"] });
+    await using lab = await startLoopback({ members: 5, databases: ["nb"] });
     const log = join(lab.folder, "order");
     const script = (name: string): string =>
       `echo down >> '${log}'; ${service(lab, name, "restart")}; echo up >> '${log}'`;
@@ -32,7 +32,7 @@ describe.skipIf(realOvs() === "skip").sequential("the gate", { timeout: 500_000 
   });
 
   test("stays held if its process dies with the member, and recover names the way past it", async () => {
-    await using lab = await startLab({ databases: ["nb"] });
+    await using lab = await startLoopback({ databases: ["nb"] });
     await expect(guarded(lab, "m2", `${service(lab, "m2", "stop")}; kill -9 $PPID`)).rejects.toThrow();
     const refused = await ovnha(lab, ["recover", "--yes"]);
     expect(refused).toMatchObject({ code: 1, output: expect.stringContaining("ovnha gate --release") });
@@ -42,7 +42,7 @@ describe.skipIf(realOvs() === "skip").sequential("the gate", { timeout: 500_000 
   });
 
   test("is shut while another member keeps crashing", async () => {
-    await using lab = await startLab({ databases: ["nb"] });
+    await using lab = await startLoopback({ databases: ["nb"] });
     const crash = async (): Promise<boolean> => {
       await lab.server("m3").kill();
       await lab.server("m3").join();
@@ -53,7 +53,7 @@ describe.skipIf(realOvs() === "skip").sequential("the gate", { timeout: 500_000 
   });
 
   test("waits for a frozen member only once", async () => {
-    await using lab = await startLab({ databases: ["nb"] });
+    await using lab = await startLoopback({ databases: ["nb"] });
     await fault(lab, "hung", "m3");
     let samples = 0;
     const { isOpen } = await passGate(lab.site, {

@@ -4,20 +4,20 @@ import { dirname, join } from "node:path";
 import { execute, type Plan, planRestart } from "@ovnha/operations";
 import { observe } from "@ovnha/cluster";
 import { clientPath, usePath } from "@ovnha/testkit/client-path";
-import { type Lab, startLab } from "@ovnha/testkit/lab";
+import { type Loopback, startLoopback } from "@ovnha/testkit/loopback";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { otherOperation } from "../../support/other-operation.ts";
 import { parsed, type Ran, run } from "../../support/terminal.ts";
 
 /** The temporary folder may be in memory. */
-const gate = (lab: Lab, ...args: readonly string[]): Promise<Ran> =>
+const gate = (lab: Loopback, ...args: readonly string[]): Promise<Ran> =>
   run("gate", "--no-reboot", "--site", lab.path, ...args);
 const flat = ({ out, err }: Ran): string => `${out}${err}`.replace(/\s+/g, " ");
 /** A slow machine can shut the gate for other reasons first. */
-const shutBy = (lab: Lab, member: string, text: string): Promise<void> =>
+const shutBy = (lab: Loopback, member: string, text: string): Promise<void> =>
   expect.poll(async () => flat(await gate(lab, member)), { timeout: 60_000 }).toContain(text);
 
-function claims(lab: Lab): string[] {
+function claims(lab: Loopback): string[] {
   const folders = lab.servers("nb").map(({ file }) => dirname(file));
   return folders.flatMap((folder) =>
     readdirSync(folder).flatMap((name) => (/^ovnha-claim/.test(name) ? join(folder, name) : [])),
@@ -25,11 +25,11 @@ function claims(lab: Lab): string[] {
 }
 
 /** Without the blockers of one observation: the gate of each step is what is tested. */
-async function restartOf({ site }: Lab, member: string): Promise<Plan> {
+async function restartOf({ site }: Loopback, member: string): Promise<Plan> {
   return { ...planRestart(site, await observe(site), { members: [member] }), blockers: [] };
 }
 
-async function expectRestartToWait(lab: Lab, member: string, text: string): Promise<void> {
+async function expectRestartToWait(lab: Loopback, member: string, text: string): Promise<void> {
   const stop = new AbortController();
   const ended = execute(await restartOf(lab, member), {
     site: lab.site,
@@ -40,7 +40,7 @@ async function expectRestartToWait(lab: Lab, member: string, text: string): Prom
   await expect(ended).rejects.toMatchObject({ code: "ABORTED" });
 }
 
-function editSite(lab: Lab, fields: object, ofMembers: object): void {
+function editSite(lab: Loopback, fields: object, ofMembers: object): void {
   const site = JSON.parse(readFileSync(lab.path, "utf8")) as { readonly members: readonly object[] };
   writeFileSync(
     lab.path,
@@ -48,16 +48,16 @@ function editSite(lab: Lab, fields: object, ofMembers: object): void {
   );
 }
 
-function reset(lab: Lab): void {
+function reset(lab: Loopback): void {
   lab.writeSite();
   for (const file of claims(lab)) rmSync(file);
 }
 
 describe.sequential("the gate", { timeout: 180_000 }, () => {
   describe("of two databases", () => {
-    let lab: Lab;
+    let lab: Loopback;
     beforeAll(async () => {
-      lab = await startLab();
+      lab = await startLoopback();
     }, 180_000);
     afterEach(() => reset(lab));
     afterAll(() => lab?.[Symbol.asyncDispose]());
@@ -103,9 +103,9 @@ describe.sequential("the gate", { timeout: 180_000 }, () => {
   });
 
   describe("of one database", () => {
-    let lab: Lab;
+    let lab: Loopback;
     beforeAll(async () => {
-      lab = await startLab({ databases: ["nb"] });
+      lab = await startLoopback({ databases: ["nb"] });
     }, 180_000);
     afterEach(() => reset(lab));
     afterAll(() => lab?.[Symbol.asyncDispose]());
@@ -161,14 +161,14 @@ esac`;
   });
 
   test("is shut, also for a restart, if the folder of a running server was deleted", async () => {
-    await using lab = await startLab({ databases: ["nb"] });
+    await using lab = await startLoopback({ databases: ["nb"] });
     rmSync(dirname(lab.server("m2").file), { recursive: true });
     await shutBy(lab, "m2", "m2 has no database file");
     await expectRestartToWait(lab, "m2", "m2 has no database file");
   });
 
   test("status, doctor and recover name a running restore, and give no advice against it", async () => {
-    await using lab = await startLab({ databases: ["nb"] });
+    await using lab = await startLoopback({ databases: ["nb"] });
     for (const server of lab.servers("nb")) await server.kill();
     using _other = otherOperation(lab.server("m2").file);
     for (const command of [["status"], ["doctor", "--samples", "1"], ["recover", "--dry-run"]]) {

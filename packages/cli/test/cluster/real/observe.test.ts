@@ -4,7 +4,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { waitFor } from "@ovnha/testkit";
 import { clientPath, usePath } from "@ovnha/testkit/client-path";
-import { ovnhaProgram } from "@ovnha/testkit/lab/ovnha";
+import { ovnhaProgram } from "@ovnha/testkit/ovnha-program";
 import { type OvnClusters, startOvnClusters } from "@ovnha/testkit/ovn-clusters";
 
 import { afterAll, beforeAll, describe, expect, it } from "vitest";

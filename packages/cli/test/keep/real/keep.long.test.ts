@@ -2,35 +2,43 @@
 import { readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { realOvs, waitFor } from "@ovnha/testkit";
-import { canMake, slowDisk, fault, type Lab, LabServer, startLab, writesOn } from "@ovnha/testkit/lab";
-import { writeOf } from "@ovnha/testkit/lab/content";
-import { pace } from "@ovnha/testkit/lab/pace";
+import {
+  canMake,
+  slowDisk,
+  fault,
+  type Loopback,
+  LoopbackServer,
+  startLoopback,
+  writesOn,
+} from "@ovnha/testkit/loopback";
+import { writeOf } from "@ovnha/testkit/loopback/content";
+import { pace } from "@ovnha/testkit/pace";
 import { describe, expect, test } from "vitest";
 import { startKeeper } from "../support.ts";
 
 const MAY = ["start", "remove-ids", "rejoin", "hand-over"];
 
-function editSite(lab: Lab, change: object): void {
+function editSite(lab: Loopback, change: object): void {
   const site = { ...JSON.parse(readFileSync(lab.path, "utf8")), ...change };
   writeFileSync(`${lab.path}.new`, JSON.stringify(site), { mode: 0o600 });
   renameSync(`${lab.path}.new`, lab.path);
 }
 
-function membersOf(servers: readonly LabServer[]): object[] {
+function membersOf(servers: readonly LoopbackServer[]): object[] {
   return [...new Set(servers.map(({ host }) => host.name))].map((name) => ({
     name,
     ...Object.fromEntries(servers.filter(({ host }) => host.name === name).map((one) => [one.key, one.entry()])),
   }));
 }
 
-const listedBy = async (server: LabServer): Promise<string[]> =>
+const listedBy = async (server: LoopbackServer): Promise<string[]> =>
   [...(await server.status().catch(() => "")).matchAll(/ at (tcp:[\d.:]+)\)/g)]
     .map(([, address = ""]) => address)
     .sort();
 
 describe.skipIf(realOvs() === "skip").concurrent("ovnha keep", { timeout: 600_000 }, () => {
   test("three hosts are replaced one after another under writers, and of two keepers one acts", async () => {
-    await using lab = await startLab();
+    await using lab = await startLoopback();
     let servers = lab.keys.flatMap((key) => lab.servers(key));
     const retired: string[] = [];
     const keeper = { may: MAY, retired, evidenceSeconds: 5 };
@@ -60,7 +68,7 @@ describe.skipIf(realOvs() === "skip").concurrent("ovnha keep", { timeout: 600_00
       }
       return true;
     };
-    const repair = async (actions: number, members: readonly LabServer[] = servers): Promise<void> => {
+    const repair = async (actions: number, members: readonly LoopbackServer[] = servers): Promise<void> => {
       const count = events("done").length + actions;
       const options = { what: "a whole cluster", deadlineMs: 180_000 };
       const fail = (): never => expect.fail(JSON.stringify(events(), undefined, 1));
@@ -77,7 +85,7 @@ describe.skipIf(realOvs() === "skip").concurrent("ovnha keep", { timeout: 600_00
       const gone = lab.server("m1").host;
       servers = [
         ...servers.filter((one) => one.host !== gone),
-        ...lab.keys.map((key) => new LabServer(host, key, host)),
+        ...lab.keys.map((key) => new LoopbackServer(host, key, host)),
       ];
       retired.push(gone.ip);
       await repair(2);
@@ -109,7 +117,7 @@ describe.skipIf(realOvs() === "skip").concurrent("ovnha keep", { timeout: 600_00
   });
 
   test("with a hidden member it changes nothing, and a new keeper knows what was tried", async () => {
-    await using lab = await startLab({ databases: ["nb"] });
+    await using lab = await startLoopback({ databases: ["nb"] });
     const { members } = JSON.parse(readFileSync(lab.path, "utf8"));
     const hidden = members.map((member: { name: string }) =>
       member.name === "m2" ? { ...member, ssh: "127.0.0.1:1" } : member,
@@ -135,7 +143,7 @@ describe.skipIf(realOvs() === "skip").concurrent("ovnha keep", { timeout: 600_00
 
   test("a leader with a slow disk hands over", async ({ skip }) => {
     if (!canMake("slow-disk")) skip();
-    await using lab = await startLab({ databases: ["nb"] });
+    await using lab = await startLoopback({ databases: ["nb"] });
     editSite(lab, { keeper: { may: ["hand-over"], evidenceSeconds: 5 } });
     const slow = await lab.leader();
     slowDisk(slow, 1_200);

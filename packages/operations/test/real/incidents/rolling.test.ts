@@ -1,5 +1,5 @@
 import { rawCall, waitFor } from "@ovnha/testkit";
-import { pace } from "@ovnha/testkit/lab/pace";
+import { pace } from "@ovnha/testkit/pace";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { acquireOperationLock } from "../../../src/lock/edge/lock.ts";
 import { compareContent, gate, probeWrite } from "../../../src/index.ts";

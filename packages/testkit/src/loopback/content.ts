@@ -1,7 +1,7 @@
 /** What the lab writes to its databases, and how it finds that again on servers and in files. */
 import type { RawJson } from "../raw-client.ts";
 import type { SiteDatabase } from "../site.ts";
-import { type LabServer, textOf } from "./server.ts";
+import { type LoopbackServer, textOf } from "./server.ts";
 
 /** ovn-northd deletes no rows of these tables. */
 const WRITTEN = { nb: "Address_Set", sb: "Chassis" } as const;
@@ -27,7 +27,7 @@ export function writeOf(key: SiteDatabase, name: string): RawJson[] {
 }
 
 /** Returns the names of the writes that a server has. It has none if it does not answer. */
-export async function writesOn(server: LabServer): Promise<string[]> {
+export async function writesOn(server: LoopbackServer): Promise<string[]> {
   if (!server.isAwake()) return [];
   const select = { op: "select", table: WRITTEN[server.key], where: [], columns: ["name"] };
   const [result] = await server.transact([select]).catch(() => []);
@@ -35,7 +35,7 @@ export async function writesOn(server: LabServer): Promise<string[]> {
 }
 
 /** Returns the names of the writes in a server's file, without those that a later leader has overwritten (ovsdb(5)). */
-export function writesInFile(server: LabServer): string[] {
+export function writesInFile(server: LoopbackServer): string[] {
   let entries: { readonly index: number; readonly line: string }[] = [];
   // The last line is empty, or a torn record.
   for (const line of textOf(server.file).split("\n").slice(0, -1)) {
@@ -48,7 +48,7 @@ export function writesInFile(server: LabServer): string[] {
 }
 
 /** Returns "TABLE UUID" of every row of a server. */
-export async function rowsOn(server: LabServer): Promise<string[]> {
+export async function rowsOn(server: LoopbackServer): Promise<string[]> {
   const tables = Object.keys((JSON.parse(textOf(server.schema)) as { readonly tables: object }).tables);
   const results = await server.transact(
     tables.map((table) => ({ op: "select", table, where: [], columns: ["_uuid"] })),

@@ -4,16 +4,16 @@ import { setTimeout } from "node:timers/promises";
 import type { SiteDatabase } from "../site.ts";
 import { waitFor } from "../wait-for.ts";
 import { rowsOn, writesInFile, writesOn } from "./content.ts";
-import type { Lab } from "./lab.ts";
+import type { Loopback } from "./loopback.ts";
 import { complaints, type DatabaseState, type Demand, type LabState } from "./oracle.ts";
-import { type LabServer, textOf } from "./server.ts";
+import { type LoopbackServer, textOf } from "./server.ts";
 
 /** A cluster that can elect a leader usually does so within this time. */
 const ELECTION_MS = 4_000;
 const REPLICATION_MS = 1_500;
 
 /** Measures all databases. It tries a write in each. */
-export async function stateOf(lab: Lab): Promise<LabState> {
+export async function stateOf(lab: Loopback): Promise<LabState> {
   const databases = await Promise.all(lab.keys.map((key) => databaseState(lab, key)));
   const works = databases.every(({ serving }) => serving.length > 0);
   return {
@@ -26,7 +26,7 @@ export async function stateOf(lab: Lab): Promise<LabState> {
 
 /** Measures until the oracle has no complaint, because an election may be under way. Returns the last complaints and state. */
 export async function complaintsAbout(
-  lab: Lab,
+  lab: Loopback,
   before: LabState,
   demand: Demand,
   deadlineMs = 60_000,
@@ -43,12 +43,12 @@ export async function complaintsAbout(
 }
 
 /** Tries a write, unless too few servers run. Returns its name if it was acknowledged. */
-export async function tryWrite(lab: Lab, key: SiteDatabase): Promise<string | undefined> {
+export async function tryWrite(lab: Loopback, key: SiteDatabase): Promise<string | undefined> {
   const awake = lab.servers(key).filter((server) => server.isAwake());
   return lab.write(key, awake.length > lab.members.length / 2 ? ELECTION_MS : 0).catch(() => undefined);
 }
 
-async function databaseState(lab: Lab, key: SiteDatabase): Promise<DatabaseState> {
+async function databaseState(lab: Loopback, key: SiteDatabase): Promise<DatabaseState> {
   const written = await tryWrite(lab, key);
   const members = await Promise.all(
     lab.servers(key).map(async (server) => {
@@ -78,7 +78,7 @@ async function databaseState(lab: Lab, key: SiteDatabase): Promise<DatabaseState
   };
 }
 
-async function fingerprint(server: LabServer): Promise<string> {
+async function fingerprint(server: LoopbackServer): Promise<string> {
   if (!server.isAwake()) return `${server.remote}: stopped`;
   return `${server.remote}: ${JSON.stringify({
     pid: server.pid(),
@@ -89,7 +89,7 @@ async function fingerprint(server: LabServer): Promise<string> {
   })}`;
 }
 
-async function configured(server: LabServer): Promise<number> {
+async function configured(server: LoopbackServer): Promise<number> {
   return (await server.status()).match(/^ {4}\w{4} \(\w{4} at /gm)?.length ?? 0;
 }
 

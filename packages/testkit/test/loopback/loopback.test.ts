@@ -2,24 +2,33 @@
 import { existsSync, readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { realOvs, waitFor } from "../../src/index.ts";
-import { writesInFile } from "../../src/lab/content.ts";
-import { canMake, complaintsAbout, fault, type Lab, repair, startLab, stateOf, writesOn } from "../../src/lab.ts";
-import type { LabState } from "../../src/lab/oracle.ts";
+import { writesInFile } from "../../src/loopback/content.ts";
+import {
+  canMake,
+  complaintsAbout,
+  fault,
+  type Loopback,
+  repair,
+  startLoopback,
+  stateOf,
+  writesOn,
+} from "../../src/loopback.ts";
+import type { LabState } from "../../src/loopback/oracle.ts";
 
 const isReal = realOvs() === "present";
 
-function complains(lab: Lab, before: LabState, text: string): Promise<unknown> {
+function complains(lab: Loopback, before: LabState, text: string): Promise<unknown> {
   const has = async () => (await complaintsAbout(lab, before, "healthy", 0)).found.some((each) => each.includes(text));
   return waitFor(has, { what: `the complaint "${text}"` });
 }
 
-function logs(lab: Lab, member: string, pattern: RegExp): Promise<unknown> {
+function logs(lab: Loopback, member: string, pattern: RegExp): Promise<unknown> {
   return waitFor(() => pattern.test(readFileSync(lab.server(member).log, "utf8")), { what: `${pattern} in the log` });
 }
 
 describe.concurrent("the lab", { timeout: 180_000 }, () => {
   test("restarts a frozen server and one with a torn file, and leaves nothing behind", async () => {
-    const lab = await startLab({ databases: ["nb"] });
+    const lab = await startLoopback({ databases: ["nb"] });
     const before = await stateOf(lab);
     await fault(lab, "hung", "m2");
     await lab.server("m2").service("restart");
@@ -42,7 +51,7 @@ describe.concurrent("the lab", { timeout: 180_000 }, () => {
   });
 
   test.skipIf(!isReal || !canMake("cut-both-ways"))("cuts links, repairs them, and slows a disk", async () => {
-    await using lab = await startLab({ databases: ["nb"] });
+    await using lab = await startLoopback({ databases: ["nb"] });
     await fault(lab, "cut-both-ways", "m3");
     const name = await lab.write();
     await waitFor(async () => (await lab.server("m3").row())?.connected === false, { what: "m3 to notice the cut" });
@@ -55,7 +64,7 @@ describe.concurrent("the lab", { timeout: 180_000 }, () => {
   });
 
   test.skipIf(!canMake("full-disk"))("fills a disk", async () => {
-    await using lab = await startLab({ databases: ["nb"], disks: true });
+    await using lab = await startLoopback({ databases: ["nb"], disks: true });
     await fault(lab, "full-disk", "m3");
     const name = await lab.write();
     await logs(lab, "m3", /No space left/);
@@ -63,7 +72,7 @@ describe.concurrent("the lab", { timeout: 180_000 }, () => {
   });
 
   test("planted: two old files are started before the newest one", async () => {
-    await using lab = await startLab({ databases: ["nb"] });
+    await using lab = await startLoopback({ databases: ["nb"] });
     await fault(lab, "power-cut");
     for (const member of ["m1", "m2"]) await fault(lab, "old-file", member);
     const before = await stateOf(lab);
@@ -72,7 +81,7 @@ describe.concurrent("the lab", { timeout: 180_000 }, () => {
   });
 
   test("planted: a ghost stays, a foreign server is restarted, and a switch is deleted", async () => {
-    await using lab = await startLab({ databases: ["nb"] });
+    await using lab = await startLoopback({ databases: ["nb"] });
     await fault(lab, "ghost");
     await fault(lab, "foreign", "m2");
     const before = await stateOf(lab);

@@ -1,8 +1,8 @@
 /** Each check of the oracle finds the bug that is planted for it. */
 import { expect, test } from "vitest";
-import { complaints, type DatabaseState, type Demand, type LabState } from "../../src/lab/oracle.ts";
-import { demandOf, PAIRS } from "../../src/lab/pairs.ts";
-import { pageOf } from "../../src/lab/table.ts";
+import { complaints, type DatabaseState, type Demand, type LabState } from "../../src/loopback/oracle.ts";
+import { demandOf, PAIRS } from "../../src/loopback/pairs.ts";
+import { pageOf } from "../../src/loopback/table.ts";
 
 const ALL = ["m1", "m2", "m3"];
 const WRITES = ["write_1", "write_2"];

@@ -5,15 +5,16 @@ import { freePort, startProcess } from "../processes.ts";
 import { type Prometheus, startPrometheus } from "../prometheus.ts";
 import { waitFor } from "../wait-for.ts";
 import { fault } from "./faults.ts";
-import type { Lab } from "./lab.ts";
-import { ovnha, ovnhaProgram } from "./ovnha.ts";
+import type { Loopback } from "./loopback.ts";
+import { ovnhaProgram } from "../ovnha-program.ts";
+import { ovnha } from "./ovnha.ts";
 
 export type Alarm = {
   readonly fault: string;
   /** Selects the alert among the series `ALERTS`. */
   readonly labels: string;
   readonly command: string;
-  readonly make: (lab: Lab) => Promise<void> | void;
+  readonly make: (lab: Loopback) => Promise<void> | void;
 };
 
 /** They can be made together: each database keeps its quorum. The lab needs `northd` and `disks`. */
@@ -55,14 +56,14 @@ export const ALARMS: readonly Alarm[] = [
   },
 ];
 
-const backupsOf = (lab: Lab): string => join(lab.folder, "backups");
+const backupsOf = (lab: Loopback): string => join(lab.folder, "backups");
 
 function extend(path: string, keys: object): void {
   writeFileSync(path, JSON.stringify({ ...JSON.parse(readFileSync(path, "utf8")), ...keys }));
 }
 
 /** Takes a backup, and resolves when Prometheus has seen ovn-northd. `site`: more keys for the site file. */
-export async function monitorLab(lab: Lab, scrapeSeconds: number, site: object = {}): Promise<Prometheus> {
+export async function monitorLab(lab: Loopback, scrapeSeconds: number, site: object = {}): Promise<Prometheus> {
   mkdirSync(backupsOf(lab));
   extend(lab.path, { backups: backupsOf(lab), ...site });
   const taken = await ovnha(lab, ["backup", "take"]);

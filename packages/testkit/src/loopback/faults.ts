@@ -5,9 +5,9 @@ import { createFirstFile } from "../ovsdb-tool.ts";
 import type { SiteDatabase } from "../site.ts";
 import { waitFor } from "../wait-for.ts";
 import { firstRows, writeOf, writesOn } from "./content.ts";
-import { type Lab, oldFileOf } from "./lab.ts";
+import { type Loopback, oldFileOf } from "./loopback.ts";
 import { canMount, preloadLibrary } from "./machine.ts";
-import { LabServer, textOf } from "./server.ts";
+import { LoopbackServer, textOf } from "./server.ts";
 
 /** A later fault does not undo an earlier one, so pairs are made in this order. */
 export const FAULT_NAMES = [
@@ -23,7 +23,7 @@ type Fault = {
   /** The member forgets entries that it has acknowledged. */
   readonly forgets?: true;
   readonly needs?: "a C compiler" | "the right to mount";
-  readonly make: (server: LabServer, lab: Lab) => Promise<void> | void;
+  readonly make: (server: LoopbackServer, lab: Loopback) => Promise<void> | void;
 };
 
 /** A server logs a sync that takes more than 1 s. */
@@ -33,7 +33,7 @@ export const FAULTS: Readonly<Record<FaultName, Fault>> = {
   ghost: {
     about: "another server joins, and then its host disappears",
     async make({ key }, lab) {
-      const ghost = new LabServer(lab.addHost(), key, (await lab.leader(key)).host);
+      const ghost = new LoopbackServer(lab.addHost(), key, (await lab.leader(key)).host);
       await ghost.join();
       await lab.write(key);
       await ghost.kill();
@@ -145,7 +145,7 @@ export function canMake(name: FaultName): boolean {
 
 /** Makes a fault on a member, by default in all databases. A server that was killed stays down. */
 export async function fault(
-  lab: Lab,
+  lab: Loopback,
   name: FaultName,
   member = "m1",
   keys: readonly SiteDatabase[] = lab.keys,
@@ -155,7 +155,7 @@ export async function fault(
 }
 
 /** Does what only a person can do: repairs links and disks, and corrects the site file. It starts no server. */
-export function repair(lab: Lab): void {
+export function repair(lab: Loopback): void {
   for (const member of lab.members) {
     const faults = join(lab.folder, member, "faults");
     for (const name of readdirSync(faults)) rmSync(join(faults, name));
@@ -166,34 +166,34 @@ export function repair(lab: Lab): void {
 }
 
 /** The masters were restarted too fast, and two came back with empty disks. Only m3 has the content, without a majority. */
-export async function foundingDisaster(lab: Lab): Promise<void> {
+export async function foundingDisaster(lab: Loopback): Promise<void> {
   await fault(lab, "power-cut");
   for (const member of ["m1", "m2"]) await fault(lab, "wiped", member);
   for (const key of lab.keys) for (const server of lab.servers(key)) await server.service("start");
 }
 
 /** Cuts the connections that one server opens to another. */
-export function cutLink(from: LabServer, to: LabServer): void {
+export function cutLink(from: LoopbackServer, to: LoopbackServer): void {
   writeFileSync(join(from.host.home, "faults", `${from.database}.cut.${to.host.ip}`), "");
 }
 
 /** Delays each sync of a server. */
-export function slowDisk({ host, database }: LabServer, delayMs: number): void {
+export function slowDisk({ host, database }: LoopbackServer, delayMs: number): void {
   writeFileSync(join(host.home, "faults", `${database}.slow`), Buffer.alloc(delayMs));
 }
 
-async function wipe(server: LabServer): Promise<void> {
+async function wipe(server: LoopbackServer): Promise<void> {
   await server.kill();
   const folder = dirname(server.file);
   for (const name of readdirSync(folder))
     if (name.includes(`ovn${server.key}_db`)) rmSync(join(folder, name), { recursive: true });
 }
 
-async function startForeign(lab: Lab, key: SiteDatabase): Promise<void> {
+async function startForeign(lab: Loopback, key: SiteDatabase): Promise<void> {
   const known = lab.foreign.map(({ host }) => host);
   const hosts = [0, 1, 2].map((index) => known[index] ?? lab.addHost());
   for (const host of hosts) {
-    const server = new LabServer(host, key, hosts[0] ?? host);
+    const server = new LoopbackServer(host, key, hosts[0] ?? host);
     await server.join();
     if (host === hosts[0]) await server.transact([...firstRows(key, 5), ...writeOf(key, "foreign")], 60_000);
     await waitFor(async () => (await writesOn(server)).length > 0, { what: `rows on ${server.remote}` });

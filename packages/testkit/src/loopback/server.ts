@@ -20,7 +20,7 @@ type Verb = "start" | "stop" | "restart";
 type Result = { readonly rows?: readonly Record<string, RawJson>[]; readonly error?: string } | null;
 export type Host = { readonly name: string; readonly home: string; readonly ip: string };
 
-export class LabServer {
+export class LoopbackServer {
   readonly host: Host;
   readonly key: SiteDatabase;
   readonly database: string;

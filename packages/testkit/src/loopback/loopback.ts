@@ -11,9 +11,9 @@ import type { SiteDatabase } from "../site.ts";
 import { waitFor } from "../wait-for.ts";
 import { firstRows, rowsOn, writeOf, writesOn } from "./content.ts";
 import { mountDisk, type Place, reservePlace } from "./machine.ts";
-import { type Host, LabServer } from "./server.ts";
+import { type Host, LoopbackServer } from "./server.ts";
 
-export type LabOptions = {
+export type LoopbackOptions = {
   /** Default: 3. Their names are m1, m2 and so on. */
   readonly members?: number;
   /** Default: both. */
@@ -26,7 +26,7 @@ export type LabOptions = {
   readonly disks?: boolean;
 };
 
-export class Lab implements AsyncDisposable {
+export class Loopback implements AsyncDisposable {
   readonly folder: string;
   /** The site file. */
   readonly path: string;
@@ -41,16 +41,16 @@ export class Lab implements AsyncDisposable {
   /** The Raft addresses of servers whose hosts have disappeared. */
   readonly ghosts: string[] = [];
   /** The servers of other clusters. */
-  readonly foreign: LabServer[] = [];
+  readonly foreign: LoopbackServer[] = [];
   /** Servers of the lab, and the foreign ones that the site file names in their place. */
-  readonly mistaken: Map<LabServer, LabServer> = new Map();
+  readonly mistaken: Map<LoopbackServer, LoopbackServer> = new Map();
   readonly #place: Place;
-  readonly #servers: readonly LabServer[];
+  readonly #servers: readonly LoopbackServer[];
   #northd: ChildProcess | undefined;
   #hosts = 0;
   #writes = 0;
 
-  constructor(place: Place, { members = 3, databases = ["nb", "sb"] }: LabOptions) {
+  constructor(place: Place, { members = 3, databases = ["nb", "sb"] }: LoopbackOptions) {
     this.#place = place;
     this.folder = place.folder;
     this.path = join(this.folder, "site.yaml");
@@ -58,7 +58,7 @@ export class Lab implements AsyncDisposable {
     this.environment = { XDG_STATE_HOME: join(this.folder, "operator"), OVN_RUNDIR: join(this.folder, "m1", "run") };
     const hosts = Array.from({ length: members }, () => this.addHost());
     this.members = hosts.map(({ name }) => name);
-    this.#servers = databases.flatMap((key) => hosts.map((host) => new LabServer(host, key, hosts[0] ?? host)));
+    this.#servers = databases.flatMap((key) => hosts.map((host) => new LoopbackServer(host, key, hosts[0] ?? host)));
     this.writeSite();
   }
 
@@ -77,18 +77,18 @@ export class Lab implements AsyncDisposable {
     return { name, home: join(this.folder, name), ip: `${this.#place.network}.${this.#hosts}` };
   }
 
-  servers(key: SiteDatabase): LabServer[] {
+  servers(key: SiteDatabase): LoopbackServer[] {
     return this.#servers.filter((server) => server.key === key);
   }
 
-  server(member: string, key: SiteDatabase = "nb"): LabServer {
+  server(member: string, key: SiteDatabase = "nb"): LoopbackServer {
     const found = this.servers(key).find(({ host }) => host.name === member);
     if (found === undefined) throw new Error(`the lab has no ${key} server on ${member}`);
     return found;
   }
 
   writeSite(): void {
-    const entry = (server: LabServer): unknown => (this.mistaken.get(server) ?? server).entry();
+    const entry = (server: LoopbackServer): unknown => (this.mistaken.get(server) ?? server).entry();
     const members = this.members.map((name) => ({
       ...{ name, nb: false, sb: false },
       ...Object.fromEntries(this.keys.map((key) => [key, entry(this.server(name, key))])),
@@ -100,14 +100,14 @@ export class Lab implements AsyncDisposable {
   }
 
   /** Waits for a leader that has the lab's content. The leader of a second, empty cluster does not count. */
-  leader(key: SiteDatabase = "nb", deadlineMs = 60_000): Promise<LabServer> {
-    const leads = async (server: LabServer): Promise<boolean> => {
+  leader(key: SiteDatabase = "nb", deadlineMs = 60_000): Promise<LoopbackServer> {
+    const leads = async (server: LoopbackServer): Promise<boolean> => {
       const row = await server.row();
       if (!row?.leader || !row.connected) return false;
       return this.acknowledged[key].length === 0 || (await writesOn(server)).length > 0;
     };
     const servers = this.servers(key);
-    const find = async (): Promise<LabServer | undefined> =>
+    const find = async (): Promise<LoopbackServer | undefined> =>
       servers[(await Promise.all(servers.map(leads))).indexOf(true)];
     return waitFor(find, { what: `a leader of ${key}`, deadlineMs });
   }
@@ -159,20 +159,20 @@ export class Lab implements AsyncDisposable {
 }
 
 /** Returns the path of a copy of a server's file that lacks at least one acknowledged write. */
-export function oldFileOf({ host, key }: LabServer): string {
+export function oldFileOf({ host, key }: LoopbackServer): string {
   return join(host.home, `${key}.old`);
 }
 
 /** unit.sh would make the same files. Without Open vSwitch, it would start Node.js for each. */
-async function createFiles([first, ...others]: readonly LabServer[]): Promise<void> {
+async function createFiles([first, ...others]: readonly LoopbackServer[]): Promise<void> {
   if (first === undefined) return;
   await createFirstFile(first.file, first.schema, first.address);
   for (const { file, database, address } of others) await createJoiningFile(file, database, address, [first.address]);
 }
 
 /** Starts healthy clusters. Any number of labs can run side by side. */
-export async function startLab(options: LabOptions = {}): Promise<Lab> {
-  const lab = new Lab(await reservePlace(), options);
+export async function startLoopback(options: LoopbackOptions = {}): Promise<Loopback> {
+  const lab = new Loopback(await reservePlace(), options);
   try {
     writeFileSync(join(lab.folder, "path"), await serverPath());
     for (const member of options.disks === true ? lab.members : [])

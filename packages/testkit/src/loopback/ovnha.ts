@@ -1,8 +1,8 @@
 /** Runs the command `ovnha` on a lab, as a process of its own. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { bundle } from "../bundle.ts";
-import type { Lab } from "./lab.ts";
+import { ovnhaProgram } from "../ovnha-program.ts";
+import type { Loopback } from "./loopback.ts";
 
 export type Ran = {
   /** Undefined: it was killed. */
@@ -14,13 +14,8 @@ export type Ran = {
 
 const LIMIT_MS = 300_000;
 
-/** Returns the path of `ovnha`. The sources are bundled once, so that each run starts as fast as the published program. */
-export function ovnhaProgram(): Promise<string> {
-  return bundle(new URL("../../../cli/src/ovnha.ts", import.meta.url));
-}
-
 /** Runs `ovnha ARGS --site FILE`. It receives SIGKILL after 5 minutes, or when `kill` aborts. */
-export async function ovnha(lab: Lab, args: readonly string[], kill?: AbortSignal): Promise<Ran> {
+export async function ovnha(lab: Loopback, args: readonly string[], kill?: AbortSignal): Promise<Ran> {
   const child = spawn(process.execPath, [await ovnhaProgram(), ...args, "--site", lab.path], {
     cwd: lab.folder,
     env: { ...process.env, ...lab.environment, NO_COLOR: "1" },

@@ -1,7 +1,7 @@
 /** Makes a pair of faults, runs `ovnha recover`, and asks the oracle. */
 import { cpSync, lstatSync } from "node:fs";
 import { fault, repair } from "./faults.ts";
-import { type Lab, startLab } from "./lab.ts";
+import { type Loopback, startLoopback } from "./loopback.ts";
 import type { Demand } from "./oracle.ts";
 import { ovnha } from "./ovnha.ts";
 import { demandOf, needsPerson, type Pair } from "./pairs.ts";
@@ -24,7 +24,7 @@ const EXIT_CODES: readonly (number | undefined)[] = [0, 1, 3];
 /** If the pair fails, the lab's files and logs are copied to the folder `keep`. */
 export async function runPair(pair: Pair, keep?: string): Promise<PairResult> {
   const { name, members, northd, hits } = pair;
-  await using lab = await startLab({ members, northd, disks: hits.some((hit) => hit.fault === "full-disk") });
+  await using lab = await startLoopback({ members, northd, disks: hits.some((hit) => hit.fault === "full-disk") });
   const lines = [JSON.stringify(pair)];
   await makePair(lab, pair);
   let state = await stateOf(lab);
@@ -56,7 +56,7 @@ export async function runPair(pair: Pair, keep?: string): Promise<PairResult> {
   return { name, outcome: found.length > 0 ? "FAILED" : reached, ms, complaints: found, transcript };
 }
 
-async function makePair(lab: Lab, { hits, reboots, isKnown }: Pair): Promise<void> {
+async function makePair(lab: Loopback, { hits, reboots, isKnown }: Pair): Promise<void> {
   if (isKnown) await ovnha(lab, ["status"]);
   for (const [index, { fault: name, member, keys }] of hits.entries()) {
     // Between two power cuts, all members but one come back.
