@@ -1,5 +1,5 @@
 /** `@ovnha/operations/watch`: what runs without an operator. The policy of the keeper is in `/core`. */
-export { Keeper, type KeeperBudget, type KeeperOptions, type KeeperResult } from "./keep/edge/keeper.ts";
-export { drill, type DrillOptions } from "./drill/edge/drill.ts";
-export { type DrillPlan, planDrill, type PlanDrillOptions } from "./drill/plan.ts";
-export type { DrillPause, DrillRecord } from "./drill/record.ts";
+export { Keeper, type KeeperBudget, type KeeperOptions, type KeeperResult } from "./keeper/edge/keeper.ts";
+export { drill, type DrillOptions } from "./execute/drill/edge/drill.ts";
+export { type DrillPlan, planDrill, type PlanDrillOptions } from "./planners/drill.ts";
+export type { DrillPause, DrillRecord } from "./execute/drill/record.ts";

@@ -1,7 +1,7 @@
 /** The file of a simulated server, from the facts about the real file or from the status of the real server. */
 import { type ClusterStatus, diskOf, type FileFacts, type MemberView, type ServerLine } from "@ovnha/cluster/core";
 import type { LoadedFile, LoadedLog, LoadedMember } from "@ovnha/simulator/core";
-import { flawOf } from "../judge/files.ts";
+import { flawOf } from "../survey/file-conditions.ts";
 
 /** The election timer of ovsdb-server if none is reported, in ms. */
 const TIMER_MS = 1_000;

@@ -12,7 +12,7 @@ import {
   viewDatabase,
 } from "@ovnha/cluster/core";
 import type { LoadedFile, LoadedMember } from "@ovnha/simulator/core";
-import { isStopped } from "../judge/conditions.ts";
+import { isStopped } from "../survey/conditions.ts";
 import { keyOfDatabase, memberOf } from "../plan/site.ts";
 import { alignLogs, fileOfFacts, fileOfStatus, newestFirst, REFUSED } from "./files.ts";
 

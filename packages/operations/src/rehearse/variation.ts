@@ -1,7 +1,7 @@
 /** Runs a plan once on simulated servers. The result depends only on the plan, on what is known, and on a number. */
 import type { Site } from "@ovnha/cluster/core";
 import { drawsOf } from "@ovnha/simulator/core";
-import { hasServed, initialState, nextMove, type PlanState } from "../execute/machine.ts";
+import { hasServed, initialState, nextMove, type PlanState } from "../plan/progress.ts";
 import type { StepEffect } from "../plan/effect.ts";
 import type { Plan } from "../plan/plan.ts";
 import { PATIENCE_MS, type Step } from "../plan/step.ts";

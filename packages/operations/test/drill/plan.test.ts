@@ -2,9 +2,9 @@
 import { parseSite } from "@ovnha/cluster";
 import { SampleCluster } from "@ovnha/testkit/sample-cluster";
 import { expect, test } from "vitest";
-import { planDrill } from "../../src/drill/plan.ts";
-import { type DrillPause, type DrillRecord, whySlower } from "../../src/drill/record.ts";
-import { checkCondition } from "../../src/judge/conditions.ts";
+import { planDrill } from "../../src/planners/drill.ts";
+import { type DrillPause, type DrillRecord, whySlower } from "../../src/execute/drill/record.ts";
+import { checkCondition } from "../../src/survey/conditions.ts";
 import { checkPlan } from "../../src/plan/schema.ts";
 
 const SB = "OVN_Southbound";

@@ -15,7 +15,7 @@ import {
   type Result,
   surveyRestore,
 } from "../../src/index.ts";
-import type { Runners } from "../../src/execute/edge/places.ts";
+import type { Runners } from "../../src/survey/edge/places.ts";
 import { fakeRunner, makeWorld, type World } from "../support/fake-host.ts";
 import { makeMember } from "../support/scene.ts";
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { formatLine, type JournalLine, parseJournal } from "../../src/execute/journal.ts";
+import { formatLine, type JournalLine, parseJournal } from "../../src/plan/journal.ts";
 
 const EVENTS: JournalLine[] = [
   { type: "opened", planId: "p", planSha256: "s", by: "process 1", atMs: 1 },

@@ -2,8 +2,8 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { BackupError } from "@ovnha/backup/core";
 import { type Plan, planRestore } from "../../src/index.ts";
-import type { JournalEvent } from "../../src/execute/journal.ts";
-import { applyEvent, foldJournal, initialState, nextMove } from "../../src/execute/machine.ts";
+import type { JournalEvent } from "../../src/plan/journal.ts";
+import { applyEvent, foldJournal, initialState, nextMove } from "../../src/plan/progress.ts";
 import { DOWN, makeFacts, makeSite, planMember, sidOf, up } from "../support/scene.ts";
 
 const SHA = "sha";

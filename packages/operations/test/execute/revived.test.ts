@@ -13,8 +13,8 @@ import {
   type RestorePlan,
   surveyRestore,
 } from "../../src/index.ts";
-import type { RestoreFacts } from "../../src/restore/facts.ts";
-import type { RestoreOptions } from "../../src/restore/restore-options.ts";
+import type { RestoreFacts } from "../../src/survey/facts.ts";
+import type { RestoreOptions } from "../../src/planners/restore/options.ts";
 import { fakeRunner, makeWorld } from "../support/fake-host.ts";
 import { makeMember } from "../support/scene.ts";
 

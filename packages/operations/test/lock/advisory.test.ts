@@ -2,8 +2,8 @@
 import { siteOfRemotes } from "@ovnha/cluster";
 import { SCHEMAS, startStandalone } from "@ovnha/testkit";
 import { expect, test } from "vitest";
-import { acquireOperationLock } from "../../src/lock/edge/lock.ts";
-import { protect } from "../../src/lock/edge/protect.ts";
+import { acquireOperationLock } from "../../src/execute/lock/edge/lock.ts";
+import { protect } from "../../src/execute/lock/edge/protect.ts";
 
 test("is advisory, and a chassis on Southbound cannot take it", async () => {
   await using nb = await startStandalone({ schemas: [SCHEMAS.northbound] });

@@ -1,7 +1,7 @@
 /** The gate where one says that it has no cluster, and the others say nothing. */
 import { describe, expect, it } from "vitest";
 import { assess, emptyHistory, remember } from "@ovnha/cluster/core";
-import { gate } from "../../src/judge/gate.ts";
+import { gate } from "../../src/execute/gate/gate.ts";
 import { SampleCluster, nameOf, noAnswer, AT_MS } from "@ovnha/testkit/sample-cluster";
 
 describe("the gate", () => {

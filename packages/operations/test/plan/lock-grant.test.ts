@@ -7,7 +7,7 @@ import {
   isSameServer,
   probesIn,
   serverIdsIn,
-} from "../../src/lock/lock-grant.ts";
+} from "../../src/execute/lock/lock-grant.ts";
 
 describe("a grant", () => {
   it("counts for less than the server waits for a silent client, two probes, whatever they are", () => {

@@ -1,7 +1,7 @@
 /** Situations in which the obvious advice loses data or a quorum: it is not given. */
 import { describe, expect, it } from "vitest";
 import { checkCondition, planKick, planLeave, planRollingRestart } from "../support/planned.ts";
-import { isStopped, judge } from "../../src/judge/conditions.ts";
+import { isStopped, judge } from "../../src/survey/conditions.ts";
 import { addressOf, SampleCluster, idOf, nameOf, shortOf, AT_MS } from "@ovnha/testkit/sample-cluster";
 
 const SB = "OVN_Southbound";

@@ -1,6 +1,6 @@
 import { runPaced } from "@ovnha/backup";
 import { expect, test } from "vitest";
-import { hashRows } from "../../src/probe/edge/content.ts";
+import { hashRows } from "../../src/execute/probe/edge/content.ts";
 
 test("content is hashed row by row; the order of rows does not count, their values do", async () => {
   const [a, b] = [{ n: 1 }, { n: 2 }];

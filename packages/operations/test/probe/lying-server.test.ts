@@ -2,8 +2,8 @@ import { anyFaults } from "@ovnha/testkit/faults";
 import { FAULTY_DATABASE, startFaultyServer } from "@ovnha/testkit/faulty-server";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { compareContent } from "../../src/probe/edge/content.ts";
-import { probeWrite } from "../../src/probe/edge/write.ts";
+import { compareContent } from "../../src/execute/probe/edge/content.ts";
+import { probeWrite } from "../../src/execute/probe/edge/write.ts";
 
 test("probes of a server that lies end with a result, never with an exception", async () => {
   const options = { database: FAULTY_DATABASE, timeoutMs: 50 };

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { canonical } from "../../src/probe/canonical.ts";
-import { noOpColumns, noOpOperations } from "../../src/probe/no-op.ts";
+import { canonical } from "../../src/execute/probe/canonical.ts";
+import { noOpColumns, noOpOperations } from "../../src/execute/probe/no-op.ts";
 
 const weak = { type: "uuid", refType: "weak", refTable: "T" };
 const schema = {

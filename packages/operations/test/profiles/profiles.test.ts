@@ -5,11 +5,11 @@ import { accessesOf, discoverSite, hostRunners, observe, parseSite } from "@ovnh
 import { assess, DATABASE_NAMES, type Observation, type Site, statusOf } from "@ovnha/cluster/core";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
-import { placesOf } from "../../src/execute/edge/places.ts";
+import { placesOf } from "../../src/survey/edge/places.ts";
 import { planRestart } from "../../src/index.ts";
-import { checkCondition } from "../../src/judge/conditions.ts";
-import { gate, PROGRESS } from "../../src/judge/gate.ts";
-import { reasonsAtHosts } from "../../src/judge/edge/hosts.ts";
+import { checkCondition } from "../../src/survey/conditions.ts";
+import { gate, PROGRESS } from "../../src/execute/gate/gate.ts";
+import { reasonsAtHosts } from "../../src/execute/gate/edge/hosts.ts";
 import { serviceActions, type ServiceVerb } from "../../src/plan/site.ts";
 import { actionText } from "../../src/plan/text.ts";
 import { FAILURES, PLATFORMS, writePlatform } from "./platforms.ts";

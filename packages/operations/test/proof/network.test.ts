@@ -5,7 +5,7 @@ import { parseSite } from "@ovnha/cluster";
 import { localRunner, type Runner, type RunResult } from "@ovnha/runner";
 import { temporaryFolder } from "@ovnha/testkit";
 import { describe, expect, it } from "vitest";
-import { type ProofOptions, proofSteps } from "../../src/proof/steps.ts";
+import { type ProofOptions, proofSteps } from "../../src/steps/proof.ts";
 import { hasty, runSteps } from "../support/proof.ts";
 
 const ALL = ["a", "b"];

@@ -2,9 +2,9 @@
 import { observe } from "@ovnha/cluster";
 import { startLoopback } from "@ovnha/testkit/loopback";
 import { expect, test } from "vitest";
-import { holdOf } from "../../src/lock/edge/hold.ts";
-import { protect } from "../../src/lock/edge/protect.ts";
-import { operationsUnderWay } from "../../src/lock/edge/under-way.ts";
+import { holdOf } from "../../src/execute/lock/edge/hold.ts";
+import { protect } from "../../src/execute/lock/edge/protect.ts";
+import { operationsUnderWay } from "../../src/execute/lock/edge/under-way.ts";
 
 test("a hold outlasts an upgrade that restarts the servers before the reboot", async () => {
   await using lab = await startLoopback({ databases: ["nb"] });

@@ -13,7 +13,7 @@ import {
   waitFor,
 } from "@ovnha/testkit";
 import { describe, expect, it } from "vitest";
-import { acquireOperationLock } from "../../src/lock/edge/lock.ts";
+import { acquireOperationLock } from "../../src/execute/lock/edge/lock.ts";
 
 const LONG = { timeoutMs: 20_000 };
 

@@ -21,7 +21,7 @@ import { clientPath, usePath } from "@ovnha/testkit/client-path";
 import { startLoopback } from "@ovnha/testkit/loopback";
 import { serverPath } from "@ovnha/testkit/server-path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { proofSteps } from "../../src/proof/steps.ts";
+import { proofSteps } from "../../src/steps/proof.ts";
 import { hasty, runSteps } from "../support/proof.ts";
 
 const isBare = realOvs() === "skip";

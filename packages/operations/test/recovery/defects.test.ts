@@ -1,14 +1,14 @@
 /** Proposals that did harm when they were carried out on real servers. */
 import { assess, EMPTY_DATABASE, type History, type Observation } from "@ovnha/cluster/core";
 import { describe, expect, it } from "vitest";
-import { checkCondition } from "../../src/judge/conditions.ts";
-import { planKick } from "../../src/recipes/kick.ts";
+import { checkCondition } from "../../src/survey/conditions.ts";
+import { planKick } from "../../src/planners/kick.ts";
 import {
   planRecovery,
   type RecoveryFacts,
   type RecoveryOptions,
   type RecoveryPlan,
-} from "../../src/recovery/recovery.ts";
+} from "../../src/planners/recover/plan.ts";
 import { addressOf, CLUSTER, hostsOf, idOf, NB, OTHER, observed, SB, State, siteOf } from "../rehearse/states.ts";
 import { SOURCE } from "../support/scene.ts";
 

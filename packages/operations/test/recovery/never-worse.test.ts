@@ -4,9 +4,9 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { assess, emptyHistory, type FileFacts, type Observation, track } from "@ovnha/cluster/core";
 import { addressOf, AT_MS, changeRow, idOf, noAnswer, rowsOnly, SampleCluster } from "@ovnha/testkit/sample-cluster";
-import { initialState } from "../../src/execute/machine.ts";
-import { isHalfDone } from "../../src/lock/unfinished.ts";
-import { renderRunbook, runbook } from "../../src/recovery/runbook.ts";
+import { initialState } from "../../src/plan/progress.ts";
+import { isHalfDone } from "../../src/plan/unfinished.ts";
+import { renderRunbook, runbook } from "../../src/planners/recover/runbook.ts";
 import { NB, SB } from "../rehearse/states.ts";
 import { checkCondition, type Condition, siteWith } from "../support/planned.ts";
 import {

@@ -11,8 +11,8 @@ import {
 } from "@ovnha/testkit/sample-cluster";
 import type { Condition } from "../../src/plan/condition.ts";
 import type { Plan } from "../../src/plan/plan.ts";
-import { planRecovery, type RecoveryFacts, type RecoveryPlan } from "../../src/recovery/recovery.ts";
-import type { WayOptions } from "../../src/recovery/way.ts";
+import { planRecovery, type RecoveryFacts, type RecoveryPlan } from "../../src/planners/recover/plan.ts";
+import type { WayOptions } from "../../src/planners/recover/way.ts";
 import { hostsOf } from "../rehearse/states.ts";
 import { SITE } from "../support/planned.ts";
 

@@ -5,7 +5,7 @@ import { makePlan, type PlanKind } from "../../src/plan/plan.ts";
 import { renderPlan } from "../../src/plan/render.ts";
 import { serviceEffects } from "../../src/plan/site.ts";
 import { observed as checks, type Step, step } from "../../src/plan/step.ts";
-import { planTimer } from "../../src/recipes/timer.ts";
+import { planTimer } from "../../src/planners/timer.ts";
 import { rehearsePlan, type RehearsePlanOptions } from "../../src/rehearse/edge/rehearse-plan.ts";
 import { addressOf, CLUSTER, idOf, NB, observed, OTHER, outcomeOf, SB, siteOf, State } from "./states.ts";
 

@@ -2,11 +2,11 @@
 import { sampleSize } from "@ovnha/testkit/sample-size";
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { planKick } from "../../src/recipes/kick.ts";
-import { planLeave } from "../../src/recipes/leave.ts";
-import { planRestart } from "../../src/recipes/restart.ts";
-import { planTimer } from "../../src/recipes/timer.ts";
-import { planReplace } from "../../src/restore/plan-replace.ts";
+import { planKick } from "../../src/planners/kick.ts";
+import { planLeave } from "../../src/planners/leave.ts";
+import { planRestart } from "../../src/planners/restart.ts";
+import { planTimer } from "../../src/planners/timer.ts";
+import { planReplace } from "../../src/planners/replace/plan.ts";
 import { CLUSTER, hostsOf, idOf, NB, observed, outcomeOf, SB, siteOf, State } from "./states.ts";
 
 const database = NB;

@@ -4,7 +4,7 @@ import type { MemberObservation, Observation, Site } from "@ovnha/cluster/core";
 import { type LoadedFile, type LoadedLog, type LoadedMember, LoadedWorld } from "@ovnha/simulator/core";
 import type { Plan } from "../../src/plan/plan.ts";
 import { rehearsePlan, type RehearsePlanOptions } from "../../src/rehearse/edge/rehearse-plan.ts";
-import type { MemberDatabaseFacts, RestoreFacts } from "../../src/restore/facts.ts";
+import type { MemberDatabaseFacts, RestoreFacts } from "../../src/survey/facts.ts";
 
 export const NB = "OVN_Northbound";
 export const SB = "OVN_Southbound";

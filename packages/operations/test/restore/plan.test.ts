@@ -2,9 +2,9 @@ import { describe, expect, test } from "vitest";
 import { findProfile } from "@ovnha/cluster/core";
 import type { Action } from "../../src/core.ts";
 import { planRestore, type RestorePlan, renderPlan } from "../../src/index.ts";
-import { initialState } from "../../src/execute/machine.ts";
+import { initialState } from "../../src/plan/progress.ts";
 import { checkPlan } from "../../src/plan/schema.ts";
-import type { MemberDatabaseFacts, RestoreFacts, RowReference, SourceFacts } from "../../src/restore/facts.ts";
+import type { MemberDatabaseFacts, RestoreFacts, RowReference, SourceFacts } from "../../src/survey/facts.ts";
 import { CID, DOWN, makeFacts, makeSite, NOW_MS, planMember, SOURCE, sidOf, up } from "../support/scene.ts";
 
 const ids = (plan: RestorePlan): string[] => plan.steps.map(({ id }) => id);

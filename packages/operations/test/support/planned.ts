@@ -5,10 +5,10 @@ import type { Condition } from "../../src/plan/condition.ts";
 import type { Plan } from "../../src/plan/plan.ts";
 import { renderPlan as render } from "../../src/plan/render.ts";
 import type { Action, Check, Step } from "../../src/plan/step.ts";
-import * as kick from "../../src/recipes/kick.ts";
-import * as leave from "../../src/recipes/leave.ts";
-import * as restart from "../../src/recipes/restart.ts";
-import * as timer from "../../src/recipes/timer.ts";
+import * as kick from "../../src/planners/kick.ts";
+import * as leave from "../../src/planners/leave.ts";
+import * as restart from "../../src/planners/restart.ts";
+import * as timer from "../../src/planners/timer.ts";
 
 type Services = { readonly [verb in "start" | "stop" | "restart"]?: readonly Command[] } & {
   readonly control?: string;
@@ -87,8 +87,8 @@ export const planRollingRestart = (
 ): View<restart.RestartPlan> => view(restart.planRestart(site, seen, options));
 
 export const renderPlan = ({ plan }: View<Plan>, format?: "text" | "markdown"): string => render(plan, { format });
-export { checkCondition } from "../../src/judge/conditions.ts";
-export { gate, type GateReason } from "../../src/judge/gate.ts";
+export { checkCondition } from "../../src/survey/conditions.ts";
+export { gate, type GateReason } from "../../src/execute/gate/gate.ts";
 export type { Condition } from "../../src/plan/condition.ts";
 export type { PlanCode } from "../../src/plan/plan.ts";
 export { timerLadder } from "@ovnha/simulator/core";

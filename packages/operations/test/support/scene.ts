@@ -1,8 +1,8 @@
 /** A site and what was found on its members, as values, for tests of planning. */
 import { type DatabaseKey, findProfile, type LayoutProfile, type Site, type SiteMember } from "@ovnha/cluster/core";
 import { planReplace, type RestorePlan } from "../../src/index.ts";
-import type { MemberDatabaseFacts, RestoreFacts, SourceFacts } from "../../src/restore/facts.ts";
-import type { ReplaceOptions } from "../../src/restore/restore-options.ts";
+import type { MemberDatabaseFacts, RestoreFacts, SourceFacts } from "../../src/survey/facts.ts";
+import type { ReplaceOptions } from "../../src/planners/restore/options.ts";
 import { CLUSTER, NB, observed, SB, State } from "../rehearse/states.ts";
 
 export const NOW_MS: number = Date.UTC(2026, 10, 25, 20);

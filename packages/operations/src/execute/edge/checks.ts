@@ -2,10 +2,10 @@
 import { digestFile } from "@ovnha/backup";
 import { hasQuorum, isWorking, type ServerFacts } from "../../plan/server.ts";
 import type { Check, ServerRef } from "../../plan/step.ts";
-import { clientRows } from "../../recovery/client-rows.ts";
-import { countRows } from "../../restore/edge/rows.ts";
+import { clientRows } from "../../survey/client-rows.ts";
+import { countRows } from "../../survey/edge/rows.ts";
 import type { Context } from "./context.ts";
-import { askServer, configuredServers } from "./servers.ts";
+import { askServer, configuredServers } from "../../survey/edge/servers.ts";
 
 /** Every check that is not judged by observations. */
 export type HostCheck = Exclude<Check, { readonly kind: "observed" | "gate" }>;

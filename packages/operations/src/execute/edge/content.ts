@@ -19,7 +19,7 @@ import { BackupError } from "@ovnha/backup/core";
 import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/core";
 import { hashOf } from "../../plan/places.ts";
 import type { Action, ExpectedContent } from "../../plan/step.ts";
-import type { Facts } from "../journal.ts";
+import type { Facts } from "../../plan/journal.ts";
 import { runPaced } from "@ovnha/backup";
 import { digestFile } from "@ovnha/backup";
 import { ioError } from "@ovnha/backup";

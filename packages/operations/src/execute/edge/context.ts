@@ -1,7 +1,7 @@
 /** What actions and checks of one execution are carried out with. */
 import type { DatabaseKey } from "@ovnha/cluster/core";
 import type { FactRef } from "../../plan/step.ts";
-import type { Places } from "./places.ts";
+import type { Places } from "../../survey/edge/places.ts";
 
 /**
  * Takes a backup at the end of a restore, from the given remotes of each database. Returns the paths of the files, not

@@ -3,20 +3,28 @@ import { isAbsolute } from "node:path";
 import { BackupError } from "@ovnha/backup/core";
 import { observe } from "@ovnha/cluster";
 import { ClusterError, HERE, type Observation } from "@ovnha/cluster/core";
-import { GATE_EXTRAS, reasonsAtHosts } from "../../judge/edge/hosts.ts";
-import { isAboutToMove, isHalfDone, resumeCommand } from "../../lock/unfinished.ts";
-import { protect } from "../../lock/edge/protect.ts";
+import { GATE_EXTRAS, reasonsAtHosts } from "../gate/edge/hosts.ts";
+import { isAboutToMove, isHalfDone, resumeCommand } from "../../plan/unfinished.ts";
+import { protect } from "../lock/edge/protect.ts";
 import type { Plan } from "../../plan/plan.ts";
 import type { Step } from "../../plan/step.ts";
-import type { JournalEvent } from "../journal.ts";
-import { applyEvent, type Direction, foldJournal, hasServed, type Move, nextMove, type PlanState } from "../machine.ts";
+import type { JournalEvent } from "../../plan/journal.ts";
+import {
+  applyEvent,
+  type Direction,
+  foldJournal,
+  hasServed,
+  type Move,
+  nextMove,
+  type PlanState,
+} from "../../plan/progress.ts";
 import type { Context } from "./context.ts";
 import { AliveError, back, forward } from "./forward.ts";
 import { openJournal } from "./journal-file.ts";
-import { placesOf } from "./places.ts";
+import { placesOf } from "../../survey/edge/places.ts";
 import type { ExecuteOptions, Run } from "./run.ts";
 import { Watcher } from "./watcher.ts";
-import { planHash, readJournal } from "./work-folder.ts";
+import { planHash, readJournal } from "../../plan/edge/work-folder.ts";
 
 export type Result = { readonly state: PlanState; readonly notes: readonly string[] } & (
   | { readonly outcome: "done" | "undone"; readonly canUndo: CanUndo }

@@ -1,7 +1,7 @@
 /** One step of a plan, done or taken back. */
 import { BackupError } from "@ovnha/backup/core";
 import { type Action, type Check, isObserved, PATIENCE_MS, type Step } from "../../plan/step.ts";
-import { attemptOf, openSteps } from "../machine.ts";
+import { attemptOf, openSteps } from "../../plan/progress.ts";
 import { type Outcome, performAll, sideBySide } from "./actions.ts";
 import { firstFailure } from "./checks.ts";
 import type { Context } from "./context.ts";

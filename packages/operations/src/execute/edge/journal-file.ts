@@ -5,10 +5,10 @@ import type { Site } from "@ovnha/cluster/core";
 import { BackupError } from "@ovnha/backup/core";
 import { ioError } from "@ovnha/backup";
 import type { Plan } from "../../plan/plan.ts";
-import { formatLine, type JournalEvent, type JournalLine, parseJournal } from "../journal.ts";
-import { makeOwnFolder, readOwn } from "./own-files.ts";
+import { formatLine, type JournalEvent, type JournalLine, parseJournal } from "../../plan/journal.ts";
+import { makeOwnFolder, readOwn } from "../../plan/edge/own-files.ts";
 import { takeLock } from "./process-lock.ts";
-import { journalPath, keepPlan, LOCK_FILE, syncFolder, WORK_BYTES_MAX } from "./work-folder.ts";
+import { journalPath, keepPlan, LOCK_FILE, syncFolder, WORK_BYTES_MAX } from "../../plan/edge/work-folder.ts";
 
 export interface Journal extends AsyncDisposable {
   /** The events when it was opened. */

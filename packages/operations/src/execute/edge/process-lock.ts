@@ -2,7 +2,7 @@
 import { link, open, readFile, readlink, rename, unlink } from "node:fs/promises";
 import { BackupError } from "@ovnha/backup/core";
 import { ioError } from "@ovnha/backup";
-import { readOwn } from "./own-files.ts";
+import { readOwn } from "../../plan/edge/own-files.ts";
 
 const MARK_BYTES_MAX = 4_096;
 

@@ -2,10 +2,10 @@
 import type { Expected, History, Observation, Site } from "@ovnha/cluster/core";
 import type { Plan } from "../../plan/plan.ts";
 import type { Action, Step } from "../../plan/step.ts";
-import type { JournalEvent } from "../journal.ts";
-import type { PlanState } from "../machine.ts";
+import type { JournalEvent } from "../../plan/journal.ts";
+import type { PlanState } from "../../plan/progress.ts";
 import type { Context, FreshBackup } from "./context.ts";
-import type { Runners } from "./places.ts";
+import type { Runners } from "../../survey/edge/places.ts";
 import type { Watcher } from "./watcher.ts";
 
 /** What happens, when it happens. */

@@ -9,10 +9,10 @@ import {
   type Observation,
   remember,
 } from "@ovnha/cluster/core";
-import { checkCondition } from "../../judge/conditions.ts";
-import { gate, type GateReason, PROGRESS, settleTimeOf } from "../../judge/gate.ts";
+import { checkCondition } from "../../survey/conditions.ts";
+import { gate, type GateReason, PROGRESS, settleTimeOf } from "../gate/gate.ts";
 import { type Check, isObserved, type Step } from "../../plan/step.ts";
-import { nextMember } from "../../recipes/restart.ts";
+import { nextMember } from "../../planners/restart.ts";
 
 export interface WatcherOptions {
   readonly observe: (withDisks?: boolean) => Promise<Observation>;

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { type Runner, RunnerError } from "@ovnha/runner";
 import { temporaryFolder } from "@ovnha/testkit";
 import { afterAll, expect, test } from "vitest";
-import { withAppctl } from "../../../src/execute/edge/appctl.ts";
+import { withAppctl } from "../../../src/survey/edge/appctl.ts";
 
 const socket = join(temporaryFolder(), "ctl");
 const server = createServer((connection) => {

@@ -2,7 +2,7 @@
 import { findProfile } from "@ovnha/cluster/core";
 import { temporaryFolder } from "@ovnha/testkit";
 import { expect, test } from "vitest";
-import { hasServed, initialState } from "../../../src/execute/machine.ts";
+import { hasServed, initialState } from "../../../src/plan/progress.ts";
 import { execute, planRestart, planRestore, readOperation } from "../../../src/index.ts";
 import { siteWith } from "../../support/planned.ts";
 import { DOWN, makeFacts, makeSite, planMember, up } from "../../support/scene.ts";

@@ -10,7 +10,7 @@ import {
   type Result,
   settleTimeOf,
 } from "../../../src/index.ts";
-import type { RestartPlan } from "../../../src/recipes/restart.ts";
+import type { RestartPlan } from "../../../src/planners/restart.ts";
 import { siteWith } from "../../support/planned.ts";
 import { World } from "../../support/world.ts";
 

@@ -1,7 +1,7 @@
 import { rawCall, waitFor } from "@ovnha/testkit";
 import { pace } from "@ovnha/testkit/pace";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { acquireOperationLock } from "../../../src/lock/edge/lock.ts";
+import { acquireOperationLock } from "../../../src/execute/lock/edge/lock.ts";
 import { compareContent, gate, probeWrite } from "../../../src/index.ts";
 import { planRollingRestart } from "../../support/planned.ts";
 import { type Lab, NB, SB, startLab } from "./lab.ts";

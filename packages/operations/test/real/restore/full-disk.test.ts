@@ -14,7 +14,7 @@ import {
   type RestorePlan,
   surveyRestore,
 } from "../../../src/index.ts";
-import { protect, type Protection } from "../../../src/lock/edge/protect.ts";
+import { protect, type Protection } from "../../../src/execute/lock/edge/protect.ts";
 
 const mounts: string[] = [];
 

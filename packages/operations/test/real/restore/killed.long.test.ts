@@ -18,7 +18,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { bundle } from "@ovnha/testkit/bundle";
 import { DATABASE, type ServiceCluster, startServiceCluster } from "@ovnha/testkit/service-cluster";
 import { planRestore, readOperation, readSource, type RestorePlan, surveyRestore } from "../../../src/index.ts";
-import { resumeCommand } from "../../../src/lock/unfinished.ts";
+import { resumeCommand } from "../../../src/plan/unfinished.ts";
 
 type Rows = Map<string, Map<string, Record<string, RawJson>>>;
 type End = { readonly code: number | null; readonly signal: string | null; readonly output: string };

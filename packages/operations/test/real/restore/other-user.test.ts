@@ -20,7 +20,7 @@ import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { afterAll, beforeEach, describe, expect, test } from "vitest";
 import { createHash } from "node:crypto";
 import { Host } from "@ovnha/backup";
-import { makeOwnFolder, readOwn } from "../../../src/execute/edge/own-files.ts";
+import { makeOwnFolder, readOwn } from "../../../src/plan/edge/own-files.ts";
 import { readOperation } from "../../../src/index.ts";
 
 /** No user has this number. */

@@ -12,7 +12,7 @@ import { performAll } from "../../../src/execute/edge/actions.ts";
 import type { Context } from "../../../src/execute/edge/context.ts";
 import { Host } from "@ovnha/backup";
 import { readSource } from "../../../src/index.ts";
-import type { SourceFacts } from "../../../src/restore/facts.ts";
+import type { SourceFacts } from "../../../src/survey/facts.ts";
 import { localRunner } from "@ovnha/runner";
 
 const SCHEMA = {

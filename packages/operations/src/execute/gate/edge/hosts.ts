@@ -1,0 +1,70 @@
+/** What the gate needs to know beyond the databases of the site: other servers on the hosts, and pods. */
+import type { ObserveOptions } from "@ovnha/cluster";
+import {
+  baseName,
+  DATABASE_KEYS,
+  DATABASE_NAMES,
+  folderOf,
+  HERE,
+  type Observation,
+  type Site,
+  type SiteMember,
+} from "@ovnha/cluster/core";
+import type { Places } from "../../../survey/edge/places.ts";
+import { readStarts } from "../../lock/edge/starts.ts";
+import type { GateReason } from "../gate.ts";
+import { unreadyPods } from "../../../survey/edge/pods.ts";
+
+/** What an observation must contain for all checks of the gate. */
+export const GATE_EXTRAS: ObserveOptions["extras"] = ["storage", "memory", "disk", "log"];
+
+/** After this time, in ms, a pod that is not ready is no longer taken for a consequence of the restart. */
+const RECENT_MS = 3_600_000;
+
+/** Returns the reasons against taking a member down that no observation of the databases shows. */
+export async function reasonsAtHosts(
+  site: Site,
+  places: Places,
+  observation: Observation,
+  member: string | undefined,
+): Promise<GateReason[]> {
+  const going = site.members.filter(({ name }) => member === undefined || name === member);
+  const found = [podsOfLastNode(site, places, observation, member), ...going.map((each) => unlisted(each, places))];
+  return (await Promise.all(found)).flat();
+}
+
+async function podsOfLastNode(
+  site: Site,
+  places: Places,
+  observation: Observation,
+  member: string | undefined,
+): Promise<GateReason[]> {
+  // The pods of a StatefulSet with volumes belong to no node.
+  if (site.profile.pods === undefined || site.profile.pods.statefulSets !== undefined) return [];
+  const [last] = (await readStarts(site, places, observation)).sort((a, b) => a.ageMs - b.ageMs);
+  // A second restart of the same node may be what its pods need. If no start is known, any other node may be the last one.
+  const nodes = site.members.filter(
+    ({ name }) => name !== member && (last === undefined || (name === last.member && last.ageMs < RECENT_MS)),
+  );
+  const texts = await Promise.all(
+    nodes.map(({ name, tools }) =>
+      unreadyPods(site, places.host(HERE), { node: (tools.kind === "pod" && tools.node) || name }),
+    ),
+  );
+  return texts.flat().map((text) => ({ code: "PODS_NOT_READY", database: "", text }));
+}
+
+/** A server that the site leaves out goes down with its host too, and nothing shows whether its cluster can spare it. */
+async function unlisted({ name, serves, databases }: SiteMember, { tools }: Places): Promise<GateReason[]> {
+  const [listed] = serves;
+  const other = DATABASE_KEYS.find((key) => !serves.includes(key));
+  if (listed === undefined || other === undefined) return [];
+  const { controlSocket, toolPrefix } = databases[other];
+  const socket = `${folderOf(databases[listed].controlSocket)}/${baseName(controlSocket)}`;
+  const result = await tools(name)
+    .run([...toolPrefix, "test", "-S", socket])
+    .catch(() => undefined);
+  if (result?.exitCode !== 0) return [];
+  const text = `${name} also has a server of this database (${socket}); add it to the site file`;
+  return [{ code: "NOT_ASKED", database: DATABASE_NAMES[other], text }];
+}

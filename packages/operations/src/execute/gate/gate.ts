@@ -1,0 +1,219 @@
+/**
+ * The gate: whether a member may go down now. It opens only if every database is healthy, has been so for a settle time, and
+ * keeps a majority without the member. It compares two observations: the first shows where the log ended, the second that all
+ * members have acknowledged the log up to there.
+ */
+import { SETTLE_TIMERS, soundElapsedBetween } from "@ovnha/cluster/core";
+import type { Observation } from "@ovnha/cluster/core";
+import { type ClusterStatus, statusOf } from "@ovnha/cluster/core";
+import { weightOf } from "@ovnha/cluster/core";
+import { lineOf, nameOf } from "@ovnha/cluster/core";
+import { whyCrashing, whyNotBack } from "./coming-back.ts";
+import { changeUnderWay, holds, judge, type JudgeOptions, type Judged } from "../../survey/conditions.ts";
+
+export type GateReasonCode =
+  | "NOT_ASKED"
+  | "MEMBER_SILENT"
+  | "NO_LEADER"
+  | "TWO_CLUSTERS"
+  | "NO_QUORUM"
+  | "QUORUM_AFTER"
+  | "NOT_CAUGHT_UP"
+  | "NOT_COMMITTED"
+  | "NOT_SETTLED"
+  | "TOO_OLD"
+  | "UNEXPECTED_SIZE"
+  | "CHANGE_UNDER_WAY"
+  | "STORAGE"
+  | "NO_STATUS"
+  | "CANNOT_COME_BACK"
+  | "CRASHING"
+  | "PODS_NOT_READY"
+  | "LOCKED"
+  | "FINDING";
+
+/** Reasons that concern only what has happened since the previous observation. */
+export const PROGRESS: readonly GateReasonCode[] = ["NOT_SETTLED", "NOT_COMMITTED", "NOT_CAUGHT_UP", "TOO_OLD"];
+
+export type GateReason = { readonly code: GateReasonCode; readonly database: string; readonly text: string };
+
+export type GateVerdict = {
+  readonly isOpen: boolean;
+  /** The member that may go down. */
+  readonly member: string | undefined;
+  /** Why the gate is closed; empty if it is open. */
+  readonly reasons: readonly GateReason[];
+};
+
+export type GateOptions = JudgeOptions & {
+  /** The member that will go down. Default: the gate judges only the cluster as it is. */
+  readonly member?: string | undefined;
+  /**
+   * An observation from at least `settleMs` ago. The time between both is measured with a monotonic clock, or by the age of
+   * the leader's election. Without either the gate stays closed, because the wall clock can be changed.
+   */
+  readonly previous?: Observation | undefined;
+  /** How long everything must have been healthy, in ms. Default: two election timers. */
+  readonly settleMs?: number | undefined;
+  /** Only the servers go down and the host stays up, so a file system in memory keeps its files. Default: false. */
+  readonly keepsMemory?: boolean | undefined;
+};
+
+/** The election timer of ovsdb-server if a member reports none, in ms. */
+const TIMER_MS = 1_000;
+
+/** How long everything must have been healthy before a member may go down: two of the longest election timer, in ms. */
+export function settleTimeOf(observation: Observation): number {
+  const timers = observation.databases.flatMap(({ members }) =>
+    members.map((member) => statusOf(member)?.electionTimer?.ms ?? TIMER_MS),
+  );
+  return SETTLE_TIMERS * Math.max(TIMER_MS, ...timers);
+}
+
+/** Returns whether a member may go down now, and why not. */
+export function gate(observation: Observation, options: GateOptions = {}): GateVerdict {
+  const now = judge(observation, options);
+  const before = options.previous === undefined ? undefined : judge(options.previous, { expected: options.expected });
+  const reasons: GateReason[] = [];
+  for (const [database, judged] of now) {
+    // A database is not clustered only if all members say so: a silent member may belong to a cluster.
+    if (judged.verdict.health === "not-applicable" && judged.view.members.every(({ hasAnswered }) => hasAnswered))
+      continue;
+    const add = (code: GateReasonCode, text: string): unknown => reasons.push({ code, database, text });
+    if (!checkAccess(judged, add)) continue;
+    checkHealth(judged, options, add);
+    checkComingBack(judged, observation.endedMs, options, add);
+    checkProgress(judged, before?.get(database), observation, options, add);
+    if (options.member !== undefined) checkMember(judged, options.member, observation, add);
+  }
+  if (now.size === 0) reasons.push({ code: "NOT_ASKED", database: "", text: "no database was observed" });
+  return { isOpen: reasons.length === 0, member: options.member, reasons };
+}
+
+type Add = (code: GateReasonCode, text: string) => unknown;
+
+/** Without the status of a server that runs, every other reason would be a guess. */
+function checkAccess({ view }: Judged, add: Add): boolean {
+  const hidden = view.members.filter(
+    ({ row, seen: { status } }) => row?.connected === true && status?.ok !== true && status?.error.code !== "TIMEOUT",
+  );
+  const [first] = hidden;
+  if (first === undefined) return true;
+  const { status } = first.seen;
+  const why =
+    status?.ok === false ? status.error.message : "use a site file that says how to reach the hosts: ovnha init";
+  add("NO_STATUS", `the gate needs the control socket of ${hidden.map(({ member }) => member).join(", ")}; ${why}`);
+  return false;
+}
+
+function checkComingBack(
+  { view }: Judged,
+  nowMs: number,
+  { member, keepsMemory = false }: GateOptions,
+  add: Add,
+): void {
+  for (const { seen } of view.members) {
+    const lost = member === undefined || member === seen.member ? whyNotBack(seen, keepsMemory) : undefined;
+    if (lost !== undefined) add("CANNOT_COME_BACK", lost);
+    const crashing = whyCrashing(seen, nowMs);
+    if (crashing !== undefined) add("CRASHING", crashing);
+  }
+}
+
+function checkHealth({ view, verdict }: Judged, options: GateOptions, add: Add): void {
+  const { quorum, database } = verdict;
+  for (const { member, status, failure, hasAnswered } of view.members) {
+    if (!hasAnswered) add("MEMBER_SILENT", `${member} does not answer${failure === undefined ? "" : `: ${failure}`}`);
+    else if (status === undefined) add("MEMBER_SILENT", `${member} gave no status`);
+    else if (status.state !== "cluster member")
+      add("MEMBER_SILENT", `${member} is "${status.state ?? "in a state that was not printed"}"`);
+  }
+  const leader = holds({ type: "one-leader", database }, { view, verdict });
+  if (!leader.isHeld) add("NO_LEADER", leader.why);
+  if (view.foreign.length > 0) add("TWO_CLUSTERS", view.foreign.map(({ member }) => member).join(", "));
+  if (quorum.state !== "yes" && quorum.state !== "presumed") add("NO_QUORUM", `quorum: ${quorum.state}`);
+  const wanted = options.expected?.members;
+  const size = typeof wanted === "number" ? wanted : (wanted?.[database] ?? view.members.length);
+  if (quorum.configured !== size) add("UNEXPECTED_SIZE", `${quorum.configured} configured, ${size} expected`);
+  const change = changeUnderWay(view);
+  if (change !== undefined) add("CHANGE_UNDER_WAY", change);
+  for (const { member, seen } of view.members) {
+    if (seen.storage?.ok === true && !seen.storage.value.ok) add("STORAGE", `${member}: ${seen.storage.value.text}`);
+  }
+  for (const finding of verdict.findings) {
+    const text = `${finding.code}${finding.members.length > 0 ? ` (${finding.members.join(", ")})` : ""}`;
+    if (weightOf(finding) !== "info") add("FINDING", text);
+    // A finding that is not confirmed yet delays the restart until the next observation.
+    else if (finding.severity !== "info") add("NOT_SETTLED", text);
+  }
+}
+
+function checkProgress(
+  judged: Judged,
+  before: Judged | undefined,
+  observation: Observation,
+  options: GateOptions,
+  add: Add,
+): void {
+  const { view } = judged;
+  const { leader } = view;
+  if (leader?.status?.log === undefined) return;
+  const settleMs = options.settleMs ?? SETTLE_TIMERS * view.timerMs;
+  const past = before?.view.leader?.status;
+  if (before === undefined || options.previous === undefined || past?.log === undefined) {
+    add("NOT_SETTLED", "a second observation must show that all members have acknowledged the log");
+    return;
+  }
+  const apartMs = soundElapsedBetween(options.previous, observation) ?? elapsedAtLeader(past, leader.status);
+  if (apartMs === undefined && settleMs > 0) add("NOT_SETTLED", UNSOUND);
+  else if (apartMs !== undefined && apartMs < settleMs)
+    add("NOT_SETTLED", `the observations are ${apartMs} ms apart, ${settleMs} ms are needed`);
+  if (before.view.leader?.member !== leader.member || past.term !== leader.status.term)
+    add("NOT_SETTLED", `${leader.member} became the leader after the previous observation`);
+  // Under load some entries are always under way. All members must have those that were in the log one settle time ago.
+  const mark = past.log.end - 1;
+  const committed = leader.status.log.end - 1 - (leader.status.uncommitted ?? 0);
+  if (committed < mark)
+    add("NOT_COMMITTED", `entry ${committed} is committed, but the log ended at ${mark} in the previous observation`);
+  for (const server of view.configured) {
+    const line = lineOf(leader, server);
+    if (line === undefined || line.isSelf) continue;
+    if ((line.matchIndex ?? 0) < mark)
+      add("NOT_CAUGHT_UP", `${nameOf(server)} has acknowledged ${line.matchIndex ?? 0} of ${mark}`);
+    if (line.lastMessageMs !== undefined && line.lastMessageMs > view.timerMs)
+      add("TOO_OLD", `${nameOf(server)} was heard ${line.lastMessageMs} ms ago`);
+  }
+  for (const { member, status } of view.voices) {
+    if (status?.log === undefined) continue;
+    const applied = status.log.end - 1 - (status.unapplied ?? 0);
+    if (applied < mark) add("NOT_CAUGHT_UP", `${member} has applied ${applied} of ${mark}`);
+  }
+}
+
+/** The wall clock can be changed between two observations, so it does not count. */
+const UNSOUND =
+  "the time between the observations is not known, because they come from different machines; observe twice from the same machine";
+
+/** The time between two statuses of a leader by its own clock: each says how long ago it won its election. */
+function elapsedAtLeader(before: ClusterStatus, now: ClusterStatus): number | undefined {
+  const [past, present] = [before.electionWon?.agoMs, now.electionWon?.agoMs];
+  const isSame = before.serverId?.uuid === now.serverId?.uuid && before.term === now.term && now.role === "leader";
+  if (!isSame || past === undefined || present === undefined || present < past) return undefined;
+  return present - past;
+}
+
+function checkMember({ view, verdict }: Judged, member: string, { databases }: Observation, add: Add): void {
+  const own = verdict.quorum.voters.find((voter) => voter.member === member);
+  if (!view.members.some((one) => one.member === member)) {
+    // A member may serve only the other database. That is certain if every voter of this one is another member.
+    const isElsewhere = databases.some(({ members }) => members.some((one) => one.member === member));
+    const areAllKnown = verdict.quorum.voters.every((voter) => voter.member !== undefined);
+    if (!isElsewhere || !areAllKnown) add("NOT_ASKED", `${member} was not observed`);
+    return;
+  }
+  // A member without a vote in this database is not needed.
+  if (own === undefined) return;
+  const { live, needed } = verdict.quorum;
+  const left = own.liveness === "live" ? live - 1 : live;
+  if (left < needed) add("QUORUM_AFTER", `without ${member}, ${left} members are live and ${needed} are needed`);
+}

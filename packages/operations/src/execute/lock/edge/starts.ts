@@ -1,0 +1,42 @@
+/** When servers were started. A server makes its control socket at each start, so the socket shows it on any host and in any pod. */
+import { type Observation, type Site, statusOf } from "@ovnha/cluster/core";
+import type { Places } from "../../../survey/edge/places.ts";
+import { checkCondition } from "../../../survey/conditions.ts";
+import { pathsOf } from "../../../plan/site.ts";
+import type { Hold, ServerRun } from "../claim.ts";
+
+export type Started = ServerRun & { readonly member: string; readonly ageMs: number };
+
+const SCRIPT = 'date +%s && TZ=UTC0 stat -L -c "%Y %i %y" -- "$1"';
+const SCRIPT_MS = 10_000;
+
+/** Returns the starts of the servers that have answered. A server whose socket cannot be examined is left out. */
+export async function readStarts(site: Site, { tools }: Places, observation: Observation): Promise<Started[]> {
+  const asked = observation.databases.flatMap(({ database, members }) =>
+    members.map(async (seen): Promise<Started[]> => {
+      const { member } = seen;
+      const address = statusOf(seen)?.address;
+      if (address === undefined) return [];
+      const { control, toolPrefix } = pathsOf(site, member, database);
+      const result = await tools(member)
+        .run([...toolPrefix, "sh", "-c", SCRIPT, "ovnha", control], SCRIPT_MS)
+        .catch(() => undefined);
+      const [, now, made, start] = /^(\d+)\n(\d+) (\d+ \S{1,20} \S{1,20})/.exec(result?.stdout ?? "") ?? [];
+      return start === undefined
+        ? []
+        : [{ member, database, address, start, ageMs: (Number(now) - Number(made)) * 1_000 }];
+    }),
+  );
+  return (await Promise.all(asked)).flat();
+}
+
+/** Whether all servers of the member have been started again since the hold was taken, and have caught up. */
+export function isBack({ candidates }: Hold, starts: readonly Started[], observation: Observation): boolean {
+  return candidates.some((servers) =>
+    servers.every(({ database, address, start }) => {
+      const now = starts.find((found) => found.database === database && found.address === address);
+      if (now === undefined || now.start === start) return false;
+      return checkCondition({ type: "caught-up", database, member: now.member }, observation, {}).isHeld;
+    }),
+  );
+}

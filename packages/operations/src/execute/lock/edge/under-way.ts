@@ -1,0 +1,146 @@
+/** Which claims count, and what an operator can do about them. */
+import { observe } from "@ovnha/cluster";
+import { ClusterError, type Observation, type Site } from "@ovnha/cluster/core";
+import { placesOf, type Runners } from "../../../survey/edge/places.ts";
+import { type Operation, readOperation } from "../../../plan/edge/work-folder.ts";
+import { visible } from "../../../plan/text.ts";
+import { type Claim, type ClaimState, type Copy, LIFE_MS, stateOf } from "../claim.ts";
+import { isHalfDone, resumeCommand } from "../../../plan/unfinished.ts";
+import { type ClaimFolder, listFolders } from "./folder.ts";
+import { isBack, readStarts, type Started } from "./starts.ts";
+import { isDead } from "./token.ts";
+
+/** An operation that keeps others from changing the cluster. */
+export type UnderWay = {
+  readonly state: ClaimState;
+  readonly text: string;
+  readonly remedy: string;
+  /** The member for which the gate is held, by the name that the holder gave. */
+  readonly member?: string | undefined;
+  /** The id of its plan. */
+  readonly plan?: string | undefined;
+};
+
+type Counting = Copy & { readonly state: ClaimState };
+export type Rival = Counting & UnderWay;
+
+/** Limit for each question that only informs, in ms. */
+const QUICK_MS = 3_000;
+
+/** Returns the operations that have a claim on the cluster. Changes nothing. Hosts that do not answer in time are left out. */
+export async function operationsUnderWay(site: Site, timeoutMs: number = QUICK_MS): Promise<UnderWay[]> {
+  return (await rivalsIn(await listFolders(site, { timeoutMs }, "glance"), site, undefined)).map(shown);
+}
+
+/**
+ * Removes holds of the gate and the claims of unfinished plans, if `agree` returns true for them. Returns the reasons why
+ * some hosts still have theirs.
+ * @throws ClusterError `LOCKED` if an operation is running, `UNREACHABLE` if no host answers.
+ */
+export async function releaseClaims(
+  site: Site,
+  agree: (found: readonly UnderWay[]) => boolean | Promise<boolean>,
+): Promise<string[]> {
+  const folders = await listFolders(site, {});
+  if (folders.every(({ failure }) => failure !== undefined))
+    throw new ClusterError("UNREACHABLE", `the claims cannot be read: ${failuresOf(folders).join("; ")}`);
+  const rivals = await rivalsIn(folders, site, undefined);
+  refuseRivals(rivals.filter(({ state }) => state === "running"));
+  if (!(await agree(rivals.map(shown)))) return [];
+  await Promise.all(folders.map((folder) => folder.remove(folder.copies.map(({ token }) => token))));
+  return failuresOf(folders);
+}
+
+/** Returns one reason for each member with a folder that failed. */
+export function failuresOf(folders: readonly ClaimFolder[]): string[] {
+  const reasons = folders.flatMap(({ member, failure }) => (failure ? [[member, failure.message] as const] : []));
+  return [...new Map(reasons).values()];
+}
+
+/** @throws ClusterError `LOCKED` if there is any. */
+export function refuseRivals([first]: readonly UnderWay[]): void {
+  if (first !== undefined) throw new ClusterError("LOCKED", `${first.text}; ${first.remedy}`);
+}
+
+function shown({ state, text, remedy, claim }: Rival): UnderWay {
+  return { state, text, remedy, member: claim?.hold?.member, plan: claim?.plan };
+}
+
+/** Returns the claims that count by their files alone. A claim counts as long as its copy on any host does. */
+export async function countingIn(folders: readonly ClaimFolder[]): Promise<Counting[]> {
+  const all = folders.flatMap(({ copies }) => copies);
+  const found: Counting[] = [];
+  for (const token of new Set(all.map((copy) => copy.token))) {
+    const copies = all.filter((copy) => copy.token === token);
+    const hasEnded = copies.some(({ claim }) => claim?.isLeft) || (await isDead(token));
+    const counting = copies.flatMap((copy) => {
+      const state = stateOf(copy, hasEnded);
+      return state === undefined ? [] : [{ ...copy, state }];
+    });
+    const [newest] = counting.sort((a, b) => a.ageMs - b.ageMs);
+    if (newest !== undefined) found.push({ ...newest, claim: counting.find(({ claim }) => claim)?.claim });
+  }
+  return found;
+}
+
+/** Returns the claims that count, without holds whose member is back, and without plans whose journal shows that they went on. */
+export async function rivalsIn(
+  folders: readonly ClaimFolder[],
+  site: Site,
+  runners: Runners | undefined,
+): Promise<Rival[]> {
+  const rivals: Rival[] = [];
+  let observation: Observation | undefined;
+  let starts: Started[] | undefined;
+  for (const found of await countingIn(folders)) {
+    const { state, claim } = found;
+    if (state === "holding" && claim?.hold !== undefined) {
+      observation ??= await observe(site, { extras: [], timeoutMs: QUICK_MS });
+      starts ??= await readStarts(site, placesOf(site, runners, undefined), observation);
+      if (isBack(claim.hold, starts, observation)) continue;
+    }
+    const own = state === "unfinished" ? await ownOperation(claim) : undefined;
+    const at = folders.filter(({ copies }) => copies.some(({ token }) => token === found.token));
+    const members = [...new Set(at.map(({ member }) => member))];
+    if (own === undefined || isHalfDone(own.plan, own.state))
+      rivals.push({ ...found, ...describe(found, own, members) });
+  }
+  return rivals;
+}
+
+/** Returns the plan of a claim, if its work folder is on this machine and no other user could have written it. */
+async function ownOperation(claim: Claim | undefined): Promise<Operation | undefined> {
+  if (claim?.workFolder === undefined) return undefined;
+  const found = await readOperation(claim.workFolder).catch(() => undefined);
+  return found?.plan.id === claim.plan ? found : undefined;
+}
+
+function describe(
+  { state, claim, ageMs, token }: Counting,
+  own: Operation | undefined,
+  members: readonly string[],
+): Omit<UnderWay, "state"> {
+  const quote = (text = "unknown"): string => JSON.stringify(visible(text));
+  const what = `${claim?.kind ?? "operation"} by ${quote(claim?.by)}`;
+  if (state === "running")
+    return {
+      text: `another operation is under way: ${what}`,
+      remedy: `wait until it ends; if its process is killed, its claim expires within ${LIFE_MS / 1_000} s. If it stays, stop what writes ovnha-claim.${token} beside the database on ${members.join(", ")}`,
+    };
+  if (state === "holding") {
+    const { member, forMs = 0 } = claim?.hold ?? {};
+    return {
+      text: `the gate is held for ${member === undefined ? "one member" : quote(member)} by ${quote(claim?.by)}`,
+      remedy: `wait until that member is back, at most ${Math.ceil((forMs - ageMs) / 1_000)} s; or end the hold: ovnha gate --release`,
+    };
+  }
+  const folder = own?.plan.workFolder;
+  const ways =
+    own === undefined || folder === undefined
+      ? "ask the operator who began it to resume it or to undo it"
+      : `finish it: ${resumeCommand(own.plan.kind, folder, "--resume")}; or undo it: ${resumeCommand(own.plan.kind, folder, "--undo")}`;
+  return {
+    text: `a ${what} has moved database files and is not finished`,
+    remedy: `${ways}; if neither is possible: ovnha gate --release`,
+  };
+}

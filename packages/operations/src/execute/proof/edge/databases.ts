@@ -1,0 +1,99 @@
+/** Proofs that ask the databases. Each returns its note, or throws the reason why it does not hold yet. */
+import { randomUUID } from "node:crypto";
+import type { Json } from "@ovnha/ovsdb";
+import { z } from "zod";
+import { lookTogether } from "../../edge/checks.ts";
+import type { Context } from "../../edge/context.ts";
+import { callServer } from "../../../survey/edge/servers.ts";
+import type { ServerRef } from "../../../plan/step.ts";
+import { serverText } from "../../../plan/text.ts";
+import { type Call, findTarget, refusalIn } from "../../probe/edge/write.ts";
+import { noOpOperations } from "../../probe/no-op.ts";
+
+/** The server works, but does not let this client write: RBAC, or a read-only port. Its Unix socket has neither. */
+class NotAllowedError extends Error {}
+
+function callOf(server: ServerRef, context: Context): Call {
+  return (method, params) => callServer(context.tools(server.member), server, [method, params], context.tls);
+}
+
+async function transact(server: ServerRef, context: Context, ...operations: readonly unknown[]): Promise<Json> {
+  const reply = await callOf(server, context)("transact", [server.databaseName, ...(operations as Json[])]);
+  const refusal = refusalIn(reply);
+  if (refusal === undefined) return reply;
+  if (/^(permission error|not allowed)/.test(refusal))
+    throw new NotAllowedError(`${serverText(server)} does not let this client write`);
+  throw new Error(`${serverText(server)} refuses the transaction: ${refusal}`);
+}
+
+/** Shows that the servers are one cluster with one leader, and that it commits. */
+export async function proveWrite(servers: readonly ServerRef[], context: Context): Promise<string> {
+  const [server] = servers;
+  // The leader may be a member that the plan could not count on. The write shows that there is one.
+  const apart = await lookTogether(servers, undefined, context, false);
+  if (apart !== undefined || server === undefined) throw new Error(apart);
+  const members = `${server.databaseName}: one leader, ${servers.length} ${servers.length === 1 ? "member" : "members"} in`;
+  try {
+    const target = await findTarget(callOf(server, context), server.databaseName);
+    if (typeof target === "string") await writeAndDelete(server, context);
+    else await transact(server, context, ...noOpOperations(target, randomUUID()));
+    return `${members}, a write was committed`;
+  } catch (error) {
+    if (error instanceof NotAllowedError) return `${members}; a write is not proved: ${error.message}`;
+    throw error;
+  }
+}
+
+/** A database without switches has no row for a write without an effect. Both schemas have this table. */
+async function writeAndDelete(server: ServerRef, context: Context): Promise<void> {
+  const [table, name] = ["Address_Set", "ovnha_proof"];
+  // ovn-northd may delete the row first, and an interrupted proof may have left it.
+  const remove = (): Promise<Json> =>
+    callOf(server, context)("transact", [server.databaseName, { op: "delete", table, where: [["name", "==", name]] }]);
+  await remove();
+  await transact(server, context, { op: "insert", table, row: { name } });
+  await remove();
+}
+
+const globalRows = z.array(
+  z.object({
+    rows: z
+      .array(
+        z.object({
+          nb_cfg: z.number(),
+          sb_cfg: z.number().default(0),
+          options: z.tuple([z.literal("map"), z.array(z.tuple([z.string(), z.string()]))]),
+        }),
+      )
+      .default([]),
+  }),
+);
+
+/** Options of NB_Global that ovn-northd writes when it first runs. */
+const NORTHD_OPTIONS = ["northd_internal_version", "max_tunid", "svc_monitor_mac"];
+
+/**
+ * Returns one try of the proof that `ovn-nbctl --wait=sb sync` makes (ovn-nb(5), NB_Global). All tries together raise `nb_cfg`
+ * once, because every chassis answers a new value with a write.
+ */
+export function northdProof(nb: ServerRef, sb: ServerRef, context: Context): () => Promise<string> {
+  const read = async (server: ServerRef, table: string, ...first: readonly unknown[]) =>
+    globalRows.parse(await transact(server, context, ...first, { op: "select", table, where: [] })).at(-1)?.rows[0];
+  let wanted: number | undefined;
+  return async () => {
+    const north = await read(nb, "NB_Global");
+    if (north === undefined || (north.sb_cfg === 0 && !north.options[1].some(([key]) => NORTHD_OPTIONS.includes(key))))
+      return "ovn-northd: not proved, because it has never written to these databases";
+    const raise = { op: "mutate", table: "NB_Global", where: [], mutations: [["nb_cfg", "+=", 1]] };
+    try {
+      wanted ??= (await read(nb, "NB_Global", raise))?.nb_cfg;
+    } catch (error) {
+      if (error instanceof NotAllowedError) return `ovn-northd: not proved, because ${error.message}`;
+      throw error;
+    }
+    // Each number alone can be left over from a database that was restored to another time.
+    const arrived = Math.min(north.nb_cfg, north.sb_cfg, (await read(sb, "SB_Global"))?.nb_cfg ?? 0);
+    if (wanted !== undefined && arrived >= wanted) return `ovn-northd: translates (nb_cfg ${wanted} arrived)`;
+    throw new Error(`ovn-northd does not translate: nb_cfg ${wanted} has not arrived in ${sb.databaseName}`);
+  };
+}

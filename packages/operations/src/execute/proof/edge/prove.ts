@@ -1,0 +1,56 @@
+/** Tries a proof until it succeeds or its time is over. */
+import { setTimeout as pause } from "node:timers/promises";
+import { BackupError } from "@ovnha/backup/core";
+import { HERE } from "@ovnha/cluster/core";
+import type { Context } from "../../edge/context.ts";
+import { pauseAfter } from "../../edge/wait.ts";
+import type { Action, Proof } from "../../../plan/step.ts";
+import { commandText } from "../../../plan/text.ts";
+import { outputOf } from "./clients.ts";
+import { northdProof, proveWrite } from "./databases.ts";
+import { provePods } from "./pods.ts";
+
+const PING_MS = 30_000;
+
+/** Returns the note of the proof. @throws BackupError `TOOL_FAILED` with the last reason and the remedy. */
+export async function prove(
+  { proof, waitMs, remedy }: Extract<Action, { readonly kind: "prove" }>,
+  context: Context,
+): Promise<string> {
+  const { signal } = context;
+  const attempt = attemptOf(proof, context);
+  const startMs = performance.now();
+  for (;;) {
+    try {
+      return await attempt();
+    } catch (cause) {
+      signal?.throwIfAborted();
+      const waitedMs = performance.now() - startMs;
+      const reason = `${(cause as Error).message}, after ${Math.round(waitedMs / 1000)} s`;
+      if (waitedMs > waitMs) throw new BackupError("TOOL_FAILED", reason, { remedy, cause });
+      await pause(pauseAfter(waitedMs), undefined, { signal });
+    }
+  }
+}
+
+function attemptOf(proof: Proof, context: Context): () => Promise<string> {
+  switch (proof.type) {
+    case "write":
+      return () => proveWrite(proof.servers, context);
+    case "northd":
+      return northdProof(proof.nb, proof.sb, context);
+    case "pods":
+      return () => provePods(proof, context);
+    case "ping":
+      return async () => {
+        try {
+          outputOf(await context.host(HERE).exec(proof.command, { timeoutMs: PING_MS }));
+          return "network: a pod reaches its gateway";
+        } catch (cause) {
+          throw new Error(`${commandText(proof.command)} failed: ${(cause as Error).message}`, { cause });
+        }
+      };
+    default:
+      return proof satisfies never;
+  }
+}

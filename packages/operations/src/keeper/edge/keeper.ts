@@ -1,0 +1,154 @@
+/** A keeper of a real cluster. Each round observes, lets the policy decide, and carries out at most one action. */
+import { rm } from "node:fs/promises";
+import { join } from "node:path";
+import { observe } from "@ovnha/cluster";
+import { databasesOf, type History, type Observation, type Site, track } from "@ovnha/cluster/core";
+import { execute } from "../../execute/edge/execute.ts";
+import type { Progress } from "../../execute/edge/run.ts";
+import { operationsUnderWay } from "../../execute/lock/edge/under-way.ts";
+import { chooseWays } from "../../planners/recover/choose.ts";
+import { rowsOf, surveyRecovery } from "../../survey/edge/survey-site.ts";
+import { clustersOf } from "../../survey/clusters.ts";
+import { rehearsePlan } from "../../rehearse/edge/rehearse-plan.ts";
+import { hasEffects } from "../../rehearse/variation.ts";
+import { retiredAddresses } from "../needs.ts";
+import {
+  DAY_MS,
+  decideKeeper,
+  type KeeperDecision,
+  type KeeperEvidence,
+  type KeeperFacts,
+  limitsOf,
+} from "../policy.ts";
+import { type Entry, readLedger, writeLedger } from "./ledger.ts";
+
+export interface KeeperOptions {
+  /** An absolute path, for the files that the keeper sends to members. */
+  readonly workFolder: string;
+  /** Ends a round. A command that runs on a member is finished first. */
+  readonly signal?: AbortSignal | undefined;
+  /** Called with each decision; with `acting` before the first change. */
+  readonly onDecision?: ((decision: KeeperDecision, budget: KeeperBudget) => void | Promise<void>) | undefined;
+  readonly onProgress?: ((progress: Progress) => void) | undefined;
+  /** Replaces `track`, for a program that stores what it knows. `before` is the history that the observation is judged by. */
+  readonly track?:
+    | ((history: History | undefined, observation: Observation) => Promise<{ before?: History; history: History }>)
+    | undefined;
+}
+
+export type KeeperBudget = { readonly actionsToday: number; readonly actionsPerDay: number };
+
+/** The end of an action. */
+export type KeeperResult = { readonly outcome: "done" | "failed" | "refused"; readonly text: string };
+
+type Acting = Extract<KeeperDecision, { readonly plan: unknown }>;
+type Facts = Omit<KeeperFacts, "actions"> & { readonly actions: readonly Entry[] };
+
+/** Keeps a cluster within the limits of its site file. Several keepers may run for one cluster; only one of them acts. */
+export class Keeper {
+  readonly #options: KeeperOptions;
+  #history: History | undefined;
+  #previous: Observation | undefined;
+  #evidence: KeeperEvidence | undefined;
+  #rows: KeeperFacts["rows"];
+  /** An action that its rehearsal has refused. It is not tried again while it is needed. */
+  #refused: { readonly key: string; readonly text: string } | undefined;
+
+  constructor(options: KeeperOptions) {
+    this.#options = options;
+  }
+
+  /** Runs one round with the site as it is now. Returns a result if it began an action. Call it every few seconds. */
+  async round(site: Site): Promise<KeeperResult | undefined> {
+    const { workFolder, signal } = this.#options;
+    const work = join(workFolder, `keeper-${process.pid}`);
+    let facts = await this.#look(site);
+    let decision = this.#decide(site, facts);
+    if (decision.state === "acting") {
+      const survey = await surveyRecovery(site, { history: this.#history, workFolder: work, signal });
+      this.#rows = survey.rows;
+      // The time that the survey took is not a gap in the evidence.
+      this.#evidence &&= { ...this.#evidence, last: survey.observation };
+      facts = { ...survey, ...(await othersWork(site)) };
+      decision = this.#decide(site, facts);
+    }
+    if (decision.state === "acting") decision = await this.#rehearsed(site, decision, facts);
+    const actionsToday = facts.actions.filter(({ ageMs }) => ageMs < DAY_MS).length;
+    await this.#options.onDecision?.(decision, { actionsToday, actionsPerDay: limitsOf(site).actionsPerDay });
+    if (decision.state !== "acting") return undefined;
+    // Every action is followed by new evidence, whatever its result.
+    this.#evidence = undefined;
+    // A plan is never resumed. The next one begins with what it finds.
+    await rm(work, { recursive: true, force: true });
+    try {
+      return await this.#act(site, decision, facts);
+    } finally {
+      await rm(work, { recursive: true, force: true });
+    }
+  }
+
+  #decide(site: Site, facts: KeeperFacts): KeeperDecision {
+    const { decision, evidence } = decideKeeper(site, facts, this.#evidence);
+    this.#evidence = evidence;
+    if (decision.state !== "acting" || decision.key !== this.#refused?.key) this.#refused = undefined;
+    return this.#refused === undefined ? decision : { state: "needs-person", text: this.#refused.text };
+  }
+
+  async #look(site: Site): Promise<Facts> {
+    const { signal } = this.#options;
+    const extras = ["storage", "memory", "log", "disk"] as const;
+    const [observation, others] = await Promise.all([
+      observe(site, { databases: databasesOf(site), extras, previous: this.#previous, signal }),
+      othersWork(site),
+    ]);
+    const tracked = await this.#options.track?.(this.#history, observation);
+    const history = tracked?.before ?? this.#history;
+    this.#history = (tracked ?? track(history, observation, { expected: site.expected })).history;
+    this.#previous = observation;
+    // Counting reads whole files, so it is done once while a second cluster exists, and again before an action.
+    const split = chooseWays(site, observation, { history }).filter(({ servers }) => clustersOf(servers).size > 1);
+    const rows = split.map(async (way) => [way.key, await rowsOf(site, way, this.#rows?.[way.key], signal)] as const);
+    this.#rows = Object.fromEntries(await Promise.all(rows));
+    return { observation, history, rows: this.#rows, ...others };
+  }
+
+  async #rehearsed(site: Site, decision: Acting, { observation, history }: Facts): Promise<KeeperDecision> {
+    const known = { history, stopped: retiredAddresses(site, observation), signal: this.#options.signal };
+    const [blocker] = (await rehearsePlan(decision.plan, site, observation, known)).blockers;
+    if (blocker === undefined) return decision;
+    this.#refused = { key: decision.key, text: `${decision.text}: ${blocker.text}` };
+    return { state: "needs-person", text: this.#refused.text };
+  }
+
+  async #act(site: Site, { plan, key, text }: Acting, { actions, history }: Facts): Promise<KeeperResult> {
+    const { signal, onProgress } = this.#options;
+    const record = (outcome: Entry["outcome"]): Promise<void> =>
+      writeLedger(site, { id: plan.id, key, outcome }, actions);
+    let isRecorded = false;
+    // This runs under the operation lock, so of two keepers that have decided the same, the second finds the entry of the first.
+    const confirm = async (): Promise<boolean> => {
+      if (isRecorded) return true;
+      const { entries, isWhole } = await readLedger(site);
+      if (!isWhole || entries.some(({ id }) => !actions.some((known) => known.id === id))) return false;
+      await record("begun");
+      isRecorded = true;
+      return true;
+    };
+    const result = await execute(plan, { site, history, signal, onProgress, confirm }).catch((error: unknown) => {
+      if (isRecorded || signal?.aborted === true) throw error;
+      return { outcome: "not begun", reason: (error as Error).message } as const;
+    });
+    if (result.outcome === "not begun") return { outcome: "refused", text: `${text}: ${result.reason}` };
+    if (result.outcome === "declined") return { outcome: "refused", text: `${text}: another keeper may have acted` };
+    const hasChanged = plan.steps.some((step) => hasEffects(step) && result.state.steps.get(step.id) !== "waiting");
+    const outcome = result.outcome !== "stopped" ? "done" : hasChanged ? "failed" : "refused";
+    // An entry that stays `begun` counts too.
+    await record(outcome).catch(() => {});
+    return { outcome, text: result.outcome === "stopped" ? `${text}: ${result.reason}` : text };
+  }
+}
+
+async function othersWork(site: Site): Promise<Pick<Facts, "actions" | "otherOperation">> {
+  const [{ entries }, [other]] = await Promise.all([readLedger(site), operationsUnderWay(site)]);
+  return { actions: entries, otherOperation: other?.text };
+}

@@ -1,0 +1,156 @@
+/** What a keeper does next: one pure function. The command `ovnha keep` and the proof in the simulator both call it. */
+import { elapsedBetween, type KeeperRight, type Observation, type Site } from "@ovnha/cluster/core";
+import type { Plan } from "../plan/plan.ts";
+import { chooseWays } from "../planners/recover/choose.ts";
+import type { RecoveryFacts } from "../planners/recover/plan.ts";
+import { summarize } from "../planners/recover/summary.ts";
+import { reasonForPerson, retiredAddresses, stillListed, wantedRepairs } from "./needs.ts";
+import { mayDo, type Proposal, proposeHandOvers, proposeRepair, unsurveyed } from "./proposal.ts";
+
+export const DAY_MS = 86_400_000;
+const USUALLY = { evidenceSeconds: 300, actionsPerDay: 6 } as const;
+const SIGHTINGS_MIN = 3;
+/** A longer time without an observation is no evidence, in ms. */
+const GAP_MS_MAX = 60_000;
+/** A problem that outlasts its evidence by this time without a decision is one for a person, in ms. A hold of the gate ends sooner. */
+const UNDECIDED_MS_MAX = 20 * 60_000;
+
+/** An action of any keeper of this cluster. `begun`: it runs, or was interrupted. `refused`: a check stopped it before any change. */
+export interface PastAction {
+  readonly key: string;
+  readonly outcome: "begun" | "done" | "failed" | "refused";
+  readonly ageMs: number;
+}
+
+export type KeeperFacts = Omit<RecoveryFacts, "hosts" | "backups"> & {
+  /** From `surveyRecovery`. Without it, the plan of a decision can be read and simulated, but not executed. */
+  readonly hosts?: RecoveryFacts["hosts"] | undefined;
+  readonly actions: readonly PastAction[];
+  /** What holds the operation lock or the gate, in words. */
+  readonly otherOperation?: string | undefined;
+};
+
+/** For how long each need has been seen in a row. It is not stored: a keeper that starts collects its own evidence. */
+export interface KeeperEvidence {
+  readonly last: Observation;
+  /** Since the last observation in which nothing was wrong. */
+  readonly wrongMs: number;
+  readonly seen: ReadonlyMap<string, { readonly forMs: number; readonly sightings: number }>;
+}
+
+export type KeeperDecision = { readonly text: string } & (
+  | { readonly state: "idle" | "waiting" | "stopped" | "needs-person" }
+  | { readonly state: "proposing" | "acting"; readonly right: KeeperRight; readonly key: string; readonly plan: Plan }
+);
+
+export function limitsOf({ keeper }: Site): Readonly<Record<keyof typeof USUALLY, number>> {
+  return {
+    evidenceSeconds: keeper?.evidenceSeconds ?? USUALLY.evidenceSeconds,
+    actionsPerDay: keeper?.actionsPerDay ?? USUALLY.actionsPerDay,
+  };
+}
+
+/**
+ * Decides what a keeper does after one observation, which needs the extras `disk` and `log`. The site has the wanted members and
+ * the limits. Returns the evidence for the next call too.
+ */
+export function decideKeeper(
+  site: Site,
+  facts: KeeperFacts,
+  before?: KeeperEvidence,
+): { readonly decision: KeeperDecision; readonly evidence: KeeperEvidence } {
+  const { proposals, problem } = examine(site, { ...facts, hosts: facts.hosts ?? unsurveyed(site) });
+  const needs = problem === undefined ? proposals.map(needOf) : [PERSON];
+  // What looks broken may be the work of that operation.
+  const evidence = collect(before, facts.observation, needs, facts.otherOperation === undefined);
+  const isProved = (key: string): boolean => {
+    const { forMs = 0, sightings = 0 } = evidence.seen.get(key) ?? {};
+    return sightings >= SIGHTINGS_MIN && forMs >= 1_000 * limitsOf(site).evidenceSeconds;
+  };
+  const decide = (): KeeperDecision => {
+    if (needs.length === 0) return { state: "idle", text: "nothing to repair" };
+    if (facts.otherOperation !== undefined) return { state: "waiting", text: facts.otherOperation };
+    if (problem !== undefined) return { state: isProved(PERSON) ? "needs-person" : "waiting", text: problem };
+    return choose(site, proposals, facts.actions, isProved);
+  };
+  const decision = decide();
+  const isOverdue = evidence.wrongMs > 1_000 * limitsOf(site).evidenceSeconds + UNDECIDED_MS_MAX;
+  if (decision.state !== "waiting" || !isOverdue) return { decision, evidence };
+  return {
+    decision: { state: "needs-person", text: `a problem lasts, and the keeper still waits: ${decision.text}` },
+    evidence,
+  };
+}
+
+const PERSON = "person";
+
+/** Evidence is collected for each set of databases, because the title names them. */
+const needOf = ({ key, plan }: Proposal): string => `${key}: ${plan.title}`;
+
+/** Returns what the keeper could do, or a problem that is not for a keeper. */
+function examine(
+  site: Site,
+  facts: RecoveryFacts & Pick<KeeperFacts, "actions">,
+): { readonly proposals: Proposal[]; readonly problem?: string } {
+  const { observation, history, rows } = facts;
+  const retired = retiredAddresses(site, observation);
+  const ways = chooseWays(site, observation, { history, rows, stopped: retired });
+  const [reason] = ways.flatMap(
+    (way) =>
+      reasonForPerson(way, (key) => triesOf(key, facts.actions) === "unfinished") ?? stillListed(way, retired) ?? [],
+  );
+  const wrong = summarize(ways).problems.join("; ");
+  if (reason !== undefined)
+    return { proposals: [], problem: wrong.includes(reason) ? wrong : [wrong, reason].filter(Boolean).join("; ") };
+  if (wrong === "") return { proposals: proposeHandOvers(site, facts, ways) };
+  const all = wantedRepairs(ways).map((wanted) => proposeRepair(site, facts, ways, wanted));
+  const proposals = all.filter(({ plan }) => plan.blockers.length === 0);
+  if (proposals.length > 0) return { proposals };
+  return { proposals, problem: [wrong, ...all.flatMap(({ plan }) => plan.blockers[0]?.text ?? [])].join("; ") };
+}
+
+function collect(
+  before: KeeperEvidence | undefined,
+  observation: Observation,
+  needs: readonly string[],
+  isEvidence: boolean,
+): KeeperEvidence {
+  const gapMs = before === undefined ? 0 : elapsedBetween(before.last, observation);
+  const seen = (isEvidence ? needs : []).map((key) => {
+    const past = gapMs > GAP_MS_MAX ? undefined : before?.seen.get(key);
+    return [
+      key,
+      past ? { forMs: past.forMs + gapMs, sightings: past.sightings + 1 } : { forMs: 0, sightings: 1 },
+    ] as const;
+  });
+  const wrongMs = needs.length === 0 ? 0 : (before?.wrongMs ?? 0) + Math.min(gapMs, GAP_MS_MAX);
+  return { last: { ...observation, databases: [] }, wrongMs, seen: new Map(seen) };
+}
+
+function choose(
+  site: Site,
+  proposals: readonly Proposal[],
+  actions: readonly PastAction[],
+  isProved: (key: string) => boolean,
+): KeeperDecision {
+  const today = actions.filter(({ ageMs }) => ageMs < DAY_MS);
+  const inVain = proposals.find(({ key }) => triesOf(key, actions) === "tried");
+  const next = inVain ?? proposals.find(({ right }) => mayDo(site, right)) ?? proposals[0];
+  if (next === undefined) throw new Error("unreachable: no proposal");
+  const { title } = next.plan;
+  if (!isProved(needOf(next))) return { state: "waiting", text: `collecting evidence for: ${title}` };
+  if (inVain !== undefined) return { state: "stopped", text: `this was tried today, and is needed again: ${title}` };
+  if (!mayDo(site, next.right)) return { ...next, state: "proposing", text: title };
+  if (today.length >= limitsOf(site).actionsPerDay && triesOf(next.key, actions) !== "unfinished")
+    return { state: "stopped", text: `the ${today.length} actions of a day are used up, and this is needed: ${title}` };
+  return { ...next, state: "acting", text: title };
+}
+
+/** An action that was interrupted gets a second try, whatever the budget, so that a restart leaves nothing half done. */
+function triesOf(key: string, actions: readonly PastAction[]): "none" | "unfinished" | "tried" {
+  const tries = actions.filter((action) => action.key === key && action.ageMs < DAY_MS);
+  if (tries.every(({ outcome }) => outcome === "refused")) return "none";
+  const [youngest] = tries.sort((a, b) => a.ageMs - b.ageMs);
+  const isFirst = tries.filter(({ outcome }) => outcome !== "refused").length === 1;
+  return isFirst && youngest?.outcome === "begun" ? "unfinished" : "tried";
+}

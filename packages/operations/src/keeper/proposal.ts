@@ -1,0 +1,105 @@
+/** The plans of a keeper. They consist of the steps of a recovery, with the same checks. */
+import type { KeeperRight, Observation, Site } from "@ovnha/cluster/core";
+import { expectedBy, judge } from "../survey/conditions.ts";
+import { makePlan, type Plan, type PlanFinding } from "../plan/plan.ts";
+import { isByHand, type Step } from "../plan/step.ts";
+import { proofSteps } from "../steps/proof.ts";
+import { handOverBlockers, handOverStep } from "../steps/hand-over.ts";
+import { contextOf, missingCommands, type RecoveryFacts, stepsOf } from "../planners/recover/plan.ts";
+import { summarize } from "../planners/recover/summary.ts";
+import type { Way } from "../planners/recover/way.ts";
+import type { RestoreFacts } from "../survey/facts.ts";
+import type { Wanted } from "./needs.ts";
+
+export interface Proposal extends Pick<Wanted, "right" | "key"> {
+  /** Its blockers say why only a person can carry it out. */
+  readonly plan: Plan;
+}
+
+/** `whole`: the recovery that the action is a part of. */
+export function proposeRepair(site: Site, facts: RecoveryFacts, whole: readonly Way[], wanted: Wanted): Proposal {
+  const { observation, hosts } = facts;
+  const { right, key, ways } = wanted;
+  const summary = summarize(ways);
+  const steps = stepsOf(contextOf(site, hosts, summary), hosts, ways, []);
+  const changed = ways.filter(({ database }) =>
+    steps.some(({ effects }) => effects?.some((one) => one.database === database)),
+  );
+  const members = Object.fromEntries(changed.map(({ key: of, proved = [] }) => [of, proved]));
+  const proof = proofSteps(site, { members, isNewCluster: false, resetClients: false }).filter((step) =>
+    step.do.every((action) => action.kind === "prove" && action.proof.type === "write"),
+  );
+  const blockers = [...missingCommands(site, ways), ...steps.flatMap((step) => overreach(site, whole, wanted, step))];
+  const plan = planOf(observation, whole, summary.actions.join("; "), [...steps, ...proof]);
+  return { right, key, plan: { ...plan, id: hosts.id, workFolder: hosts.workFolder, blockers } };
+}
+
+function planOf(observation: Observation, ways: readonly Way[], title: string, steps: readonly Step[]): Plan {
+  const clusterIds = Object.fromEntries(
+    ways.flatMap(({ database, clusterId }) => (clusterId ? [[database, clusterId]] : [])),
+  );
+  return makePlan(observation, {
+    kind: "keeper",
+    title,
+    databases: ways.map(({ database }) => database),
+    clusterIds,
+    steps,
+  });
+}
+
+/** One command may stop or start both servers of a member. A keeper never stops a server with data, or starts one unasked. */
+function overreach(site: Site, whole: readonly Way[], { right, ways }: Wanted, step: Step): PlanFinding[] {
+  if (isByHand(step)) return [{ code: "NO_COMMANDS", text: `the site file has no command for this: ${step.title}` }];
+  return (step.effects ?? []).flatMap(({ type, database, member }): PlanFinding[] => {
+    if (type !== "start" && type !== "stop" && type !== "restart") return [];
+    const repairOf = (all: readonly Way[]): Way["repair"] => all.find((way) => way.database === database)?.repair;
+    if (repairOf(ways)?.renewals.some(({ server }) => server.name === member) === true) return [];
+    const server = repairOf(whole)?.voters.find(({ name }) => name === member);
+    const isHarmless =
+      server?.state === "answers"
+        ? type === "start"
+        : server !== undefined && type !== "stop" && (right === "start" || mayDo(site, "start"));
+    return isHarmless ? [] : [{ code: "ALSO_DOWN", text: `the same command would ${type} ${database} on ${member}` }];
+  });
+}
+
+export function mayDo({ keeper }: Site, right: KeeperRight): boolean {
+  return keeper?.may?.includes(right) === true;
+}
+
+/** Proposes that a leader with a slow disk hands over, if nothing else is wrong. Any other member may be its successor. */
+export function proposeHandOvers(
+  site: Site,
+  { observation, history, hosts }: RecoveryFacts,
+  ways: readonly Way[],
+): Proposal[] {
+  if (ways.every(({ warnings = [] }) => warnings.length === 0)) return [];
+  const judged = judge(observation, expectedBy(site, { history }));
+  return ways.flatMap(({ key, database }): Proposal[] => {
+    const { view, verdict } = judged.get(database) ?? {};
+    const leader = view?.leader?.member;
+    const wrong = verdict?.findings.filter(({ severity }) => severity !== "info") ?? [];
+    const isOnlySlow = wrong.every(({ code, members }) => code === "slow-disk" && members.join() === leader);
+    if (leader === undefined || wrong.length === 0 || !isOnlySlow || (verdict?.quorum.toleranceLeft ?? 0) < 1)
+      return [];
+    if (handOverBlockers(site, database, leader).length > 0) return [];
+    const title = `[${key}] hand the leadership away from the slow disk of ${leader}`;
+    const plan = planOf(observation, ways, title, [handOverStep(site, database, leader)]);
+    return [{ right: "hand-over", key: `hand-over ${key} ${leader}`, plan: { ...plan, id: hosts.id } }];
+  });
+}
+
+/** Stands in for a survey of the hosts. Plans that are made with it have the right steps, but made-up ids and folders. */
+export function unsurveyed({ members }: Site): RestoreFacts {
+  const uuids = Array.from({ length: 2 * (members.length + 1) }, () => "00000000-0000-0000-0000-000000000000");
+  return {
+    id: "00000000",
+    atMs: 0,
+    uuids,
+    workFolder: "/nonexistent",
+    databases: [],
+    members: [],
+    sources: [],
+    workFreeBytes: 0,
+  };
+}

@@ -1,0 +1,117 @@
+/** The work folder of a plan: the plan with its site, and the journal. Enough to resume or undo it on this machine. */
+import { createHash } from "node:crypto";
+import { open, rename, stat } from "node:fs/promises";
+import { join, resolve } from "node:path";
+import type { Site } from "@ovnha/cluster/core";
+import { BackupError } from "@ovnha/backup/core";
+import { type Plan, PLAN_VERSION } from "../plan.ts";
+import { checkPlan } from "../schema.ts";
+import { type JournalLine, type ParsedJournal, parseJournal } from "../journal.ts";
+import { foldJournal, type PlanState } from "../progress.ts";
+import { readOwn } from "./own-files.ts";
+
+const PLAN_FILE = "plan.json";
+const JOURNAL_FILE = "journal.jsonl";
+export const LOCK_FILE = "executor.lock";
+/** Far more than any plan or journal needs. */
+export const WORK_BYTES_MAX: number = 64 * 1024 * 1024;
+
+export function journalPath(workFolder: string): string {
+  return join(workFolder, JOURNAL_FILE);
+}
+
+export function planHash(plan: Plan): string {
+  return createHash("sha256")
+    .update(`${JSON.stringify(plan, undefined, 1)}\n`)
+    .digest("hex");
+}
+
+export interface Operation {
+  readonly plan: Plan;
+  /** The site that the plan was begun with. */
+  readonly site: Site;
+  readonly state: PlanState;
+  readonly events: readonly JournalLine[];
+}
+
+/**
+ * Reads a plan that was begun, and how far it has come. To resume it, pass the plan and the site to `execute`.
+ *
+ * @throws BackupError `NOT_FOUND`; `REFUSED` if another user could have written a file; `JOURNAL` if a file is not valid.
+ */
+export async function readOperation(workFolder: string): Promise<Operation> {
+  const folder = resolve(workFolder);
+  const { plan, site } = await readPlanFile(folder);
+  const { events } = await readJournal(folder);
+  return { plan, site, state: foldJournal(plan, planHash(plan), events), events };
+}
+
+async function readPlanFile(workFolder: string): Promise<Pick<Operation, "plan" | "site">> {
+  const path = join(workFolder, PLAN_FILE);
+  const text = await readOwn(path, WORK_BYTES_MAX);
+  if (text === undefined) throw await noPlan(workFolder, path);
+  let stored: { readonly plan?: unknown; readonly site?: unknown } | null;
+  try {
+    stored = JSON.parse(text) as typeof stored;
+  } catch (cause) {
+    throw new BackupError("JOURNAL", `${path} is not valid JSON: ${(cause as Error).message}`, { path, cause });
+  }
+  const plan = checkPlan(stored?.plan);
+  const site = stored?.site as Site | undefined;
+  if (typeof plan !== "string" && Array.isArray(site?.members)) return { plan, site };
+  const why = typeof plan === "string" ? plan : "it has no site";
+  throw new BackupError("JOURNAL", `${path} is not a plan of format version ${PLAN_VERSION}: ${why}`, {
+    path,
+    remedy: "use the version of ovnha that made it",
+  });
+}
+
+async function noPlan(workFolder: string, path: string): Promise<BackupError> {
+  const isFolder = await stat(workFolder).then(
+    (found) => found.isDirectory(),
+    () => false,
+  );
+  const why = isFolder ? `has no ${PLAN_FILE}: no plan was begun in it, and nothing was changed` : "does not exist";
+  return new BackupError("NOT_FOUND", `${workFolder} ${why}`, {
+    path,
+    remedy: "name the work folder of a plan that was begun",
+  });
+}
+
+/** Reads a journal without opening it for writing. Empty if nothing was begun. @throws BackupError `REFUSED`, `JOURNAL` */
+export async function readJournal(workFolder: string): Promise<ParsedJournal> {
+  const path = journalPath(workFolder);
+  return parseJournal((await readOwn(path, WORK_BYTES_MAX)) ?? "", path);
+}
+
+/** Writes the plan and its site, or checks that the folder has the same plan. @throws BackupError `JOURNAL` */
+export async function keepPlan(plan: Plan, site: Site, workFolder: string): Promise<void> {
+  const path = join(workFolder, PLAN_FILE);
+  if ((await readOwn(path, WORK_BYTES_MAX)) !== undefined) {
+    const found = await readPlanFile(workFolder);
+    if (planHash(found.plan) === planHash(plan)) return;
+    throw new BackupError("JOURNAL", `${path} is another plan`, {
+      path,
+      remedy: "resume that one, or choose another work folder",
+    });
+  }
+  const temporary = `${path}.${process.pid}.tmp`;
+  const file = await open(temporary, "w", 0o600);
+  try {
+    await file.writeFile(`${JSON.stringify({ plan, site }, undefined, 1)}\n`);
+    await file.sync();
+  } finally {
+    await file.close();
+  }
+  await rename(temporary, path);
+  await syncFolder(workFolder);
+}
+
+export async function syncFolder(path: string): Promise<void> {
+  const folder = await open(path, "r");
+  try {
+    await folder.sync();
+  } finally {
+    await folder.close();
+  }
+}

@@ -1,0 +1,188 @@
+/** How far an execution has come, according to its journal, and what comes next. A pure function of the plan and the events. */
+import { BackupError } from "@ovnha/backup/core";
+import type { Plan } from "./plan.ts";
+import type { Step } from "./step.ts";
+import type { Facts, JournalEvent } from "./journal.ts";
+
+export type StepState = "waiting" | "begun" | "done" | "undo begun" | "undone";
+
+export interface PlanState {
+  readonly steps: ReadonlyMap<string, StepState>;
+  /** How often each step was begun, including undo. */
+  readonly attempts: ReadonlyMap<string, number>;
+  readonly facts: ReadonlyMap<string, string>;
+  /** An undo is under way or finished. The plan can no longer go forward. */
+  readonly undoing: boolean;
+  readonly closed: "done" | "undone" | undefined;
+  readonly lastFailure: { readonly step: string; readonly reason: string } | undefined;
+}
+
+export type Direction = "forward" | "undo";
+
+export type Move =
+  | { readonly kind: "step"; readonly step: Step; readonly attempt: number }
+  | { readonly kind: "undo"; readonly step: Step; readonly attempt: number }
+  /** Every step is done, or every step that was begun is undone. */
+  | { readonly kind: "close"; readonly outcome: "done" | "undone" }
+  | { readonly kind: "closed"; readonly outcome: "done" | "undone" }
+  | { readonly kind: "refused"; readonly reason: string; readonly remedy: string };
+
+export function initialState(plan: Plan): PlanState {
+  return {
+    steps: new Map(plan.steps.map(({ id }) => [id, "waiting"])),
+    attempts: new Map(),
+    facts: new Map(),
+    undoing: false,
+    closed: undefined,
+    lastFailure: undefined,
+  };
+}
+
+/**
+ * Returns the state after all events.
+ * @throws BackupError `JOURNAL` if an event cannot have happened: an unknown step, one out of order, another plan.
+ */
+export function foldJournal(plan: Plan, planSha256: string, events: readonly JournalEvent[]): PlanState {
+  let state = initialState(plan);
+  for (const event of events) state = applyEvent(plan, planSha256, state, event);
+  return state;
+}
+
+export function applyEvent(plan: Plan, planSha256: string, state: PlanState, event: JournalEvent): PlanState {
+  if (event.type === "opened") {
+    if (event.planId !== plan.id || event.planSha256 !== planSha256)
+      throw journalError(
+        `belongs to plan ${event.planId}, and not to this one, ${plan.id}, as it is now`,
+        "do not change a plan that was begun",
+      );
+    return state;
+  }
+  if (event.type === "closed")
+    return { ...state, closed: event.outcome, undoing: state.undoing || event.outcome === "undone" };
+  const now = state.steps.get(event.step);
+  if (now === undefined)
+    throw journalError(
+      `names a step ${JSON.stringify(event.step)} that the plan does not have`,
+      "use the plan with which it was begun",
+    );
+  const to = nextState(event, now);
+  if (to === undefined)
+    throw journalError(`reports ${event.type} for ${event.step}, which was ${now}`, "check the hosts by hand");
+  if (event.type === "begun") checkOrder(plan, state, event.step);
+  return {
+    ...state,
+    steps: to === now ? state.steps : new Map(state.steps).set(event.step, to),
+    attempts:
+      event.type === "begun" || event.type === "undo-begun"
+        ? new Map(state.attempts).set(event.step, event.attempt)
+        : state.attempts,
+    facts: event.type === "done" ? withFacts(state.facts, event.facts) : state.facts,
+    undoing: state.undoing || event.type === "undo-begun" || event.type === "undone",
+    closed: event.type === "undo-begun" ? undefined : state.closed,
+    lastFailure: event.type === "failed" ? { step: event.step, reason: event.reason } : undefined,
+  };
+}
+
+function withFacts(known: ReadonlyMap<string, string>, more: Facts): ReadonlyMap<string, string> {
+  return new Map([...known, ...Object.entries(more)]);
+}
+
+/** Undefined: it cannot be. A step may begin again after a crash or a failure. */
+function nextState(event: Exclude<JournalEvent, { type: "opened" | "closed" }>, now: StepState): StepState | undefined {
+  switch (event.type) {
+    case "begun":
+      return now === "waiting" || now === "begun" ? "begun" : undefined;
+    case "done":
+      return now === "begun" ? "done" : undefined;
+    case "failed":
+      return now === "waiting" || now === "begun" || now === "undo begun" ? now : undefined;
+    case "undo-begun":
+      return now === "begun" || now === "done" || now === "undo begun" ? "undo begun" : undefined;
+    case "undone":
+      return now === "undo begun" ? "undone" : undefined;
+    default:
+      return event satisfies never;
+  }
+}
+
+function checkOrder(plan: Plan, state: PlanState, id: string): void {
+  if (plan.order !== undefined) return;
+  for (const step of plan.steps) {
+    if (step.id === id) return;
+    if (state.steps.get(step.id) !== "done")
+      throw journalError(`has ${id} begun before ${step.id} was done`, "check the hosts by hand");
+  }
+}
+
+function journalError(what: string, remedy: string): BackupError {
+  return new BackupError("JOURNAL", `the journal ${what}`, { remedy });
+}
+
+/** The steps of which one comes next. Several only in a rolling restart, where `execute` chooses; one that was begun first. */
+export function openSteps(plan: Plan, state: PlanState): Step[] {
+  const open = plan.steps.filter(({ id }) => state.steps.get(id) !== "done");
+  if (plan.order === undefined) return open.slice(0, 1);
+  const begun = open.filter(({ id }) => state.steps.get(id) === "begun");
+  return begun.length > 0 ? begun : open;
+}
+
+export function attemptOf(state: PlanState, { id }: Step): number {
+  return (state.attempts.get(id) ?? 0) + 1;
+}
+
+/** Whether a step was begun that changes anything outside of the work folder. */
+export function hasActed(plan: Plan, state: PlanState): boolean {
+  return plan.steps.some(({ id, acts }) => acts && !["waiting", "undone"].includes(state.steps.get(id) ?? "waiting"));
+}
+
+/** Whether clients may have written to a new cluster, so that an undo would lose their writes. */
+export function hasServed({ kind, steps }: Plan, state: PlanState): boolean {
+  // A supervisor may start the new files as soon as they are in place, also after an interrupted undo.
+  if (kind === "recovery") return !["waiting", "undone"].includes(state.steps.get("place") ?? "waiting");
+  const isStarted = steps.some(
+    // One of several servers may serve clients before the step is done.
+    ({ id, phase, undo }) =>
+      phase === "start" && undo.kind === "actions" && ["begun", "done"].includes(state.steps.get(id) ?? ""),
+  );
+  return kind !== "replace" && isStarted && !state.undoing;
+}
+
+/** Returns what to do now. */
+export function nextMove(plan: Plan, state: PlanState, direction: Direction): Move {
+  return direction === "forward" ? nextForward(plan, state) : nextBack(plan, state);
+}
+
+function nextForward(plan: Plan, state: PlanState): Move {
+  if (state.closed !== undefined) return { kind: "closed", outcome: state.closed };
+  if (state.undoing)
+    return { kind: "refused", reason: "this plan is being undone", remedy: "finish the undo, then make a new plan" };
+  if (plan.blockers.length > 0)
+    return {
+      kind: "refused",
+      reason: `${plan.title}: ${plan.blockers.map(({ text }) => text).join("; ")}`,
+      remedy: plan.blockers.flatMap(({ remedy }) => remedy ?? []).join("; ") || "solve this, then make a new plan",
+    };
+  const [next] = openSteps(plan, state);
+  return next === undefined
+    ? { kind: "close", outcome: "done" }
+    : { kind: "step", step: next, attempt: attemptOf(state, next) };
+}
+
+function nextBack(plan: Plan, state: PlanState): Move {
+  if (state.closed === "undone") return { kind: "closed", outcome: "undone" };
+  const begun = plan.steps.filter(({ id }) => !["waiting", "undone"].includes(state.steps.get(id) ?? "waiting"));
+  const final = begun.find(({ undo }) => undo.kind === "impossible");
+  if (final?.undo.kind === "impossible")
+    return { kind: "refused", reason: `${final.title}: ${final.undo.reason}`, remedy: "resume the plan instead" };
+  // All that an undo could do then is to stop servers that work.
+  if (state.closed === "done" && plan.members?.some(({ hadFiles }) => hadFiles) === false)
+    return {
+      kind: "refused",
+      reason: "there were no database files before this restore, so there is nothing to go back to",
+      remedy: "leave the servers as they are; to change their content, restore another backup",
+    };
+  const last = begun.at(-1);
+  return last === undefined
+    ? { kind: "close", outcome: "undone" }
+    : { kind: "undo", step: last, attempt: attemptOf(state, last) };
+}

@@ -1,0 +1,71 @@
+/** Plans a drill: each leader hands over, and one member may be restarted. The gate must open before and after each of these. */
+import type { Observation, Site } from "@ovnha/cluster/core";
+import { expectedBy, judge, type JudgeOptions } from "../survey/conditions.ts";
+import { settleTimeOf } from "../execute/gate/gate.ts";
+import { makePlan, type Plan, type PlanFinding } from "../plan/plan.ts";
+import { isByHand, PATIENCE_MS, type Step, step } from "../plan/step.ts";
+import { handOverBlockers, handOverStep } from "../steps/hand-over.ts";
+import { restartBlockers, restartStep } from "./restart.ts";
+
+export type PlanDrillOptions = JudgeOptions & {
+  /** The member to restart after the hand-overs. Default: none. */
+  readonly restart?: string | undefined;
+  /** A longer pause fails the drill, in ms. Default: four election timers, and at least 10,000. */
+  readonly pauseMsMax?: number | undefined;
+};
+
+export type DrillPlan = Plan & { readonly pauseMsMax: number };
+
+/** How long the cluster may take to be healthy again, in ms. */
+const RECOVER_MS = 120_000;
+
+/** Plans a drill of all observed databases that are clustered. It is refused unless each is healthy and could lose a member. */
+export function planDrill(site: Site, seen: Observation, options: PlanDrillOptions = {}): DrillPlan {
+  const { restart, pauseMsMax = Math.max(10_000, 2 * settleTimeOf(seen)) } = options;
+  const judged = judge(seen, expectedBy(site, options));
+  const databases = [...judged].flatMap(([name, { verdict }]) => (verdict.health === "not-applicable" ? [] : [name]));
+  const restarted = restart === undefined ? [] : [restart];
+  const blockers: PlanFinding[] = restartBlockers(site, seen, judged, restarted);
+  if (databases.length === 0) blockers.push({ code: "NO_LEADER", text: "no database is clustered" });
+  const faults: Step[] = [];
+  for (const database of databases) {
+    const leader = judged.get(database)?.view.leader?.member;
+    if (leader === undefined) blockers.push({ code: "NO_LEADER", text: `${database} has no leader` });
+    else {
+      blockers.push(...handOverBlockers(site, database, leader));
+      faults.push(handOverStep(site, database, leader));
+    }
+  }
+  // After the hand-overs, other members lead than now. A restart has a gate of its own.
+  const restarts = restarted.map((name) => {
+    const served = databases.filter((database) =>
+      judged.get(database)?.view.members.some(({ member }) => member === name),
+    );
+    return restartStep(site, name, [], served, RECOVER_MS);
+  });
+  if (restarts.some(isByHand))
+    blockers.push({
+      code: "NO_COMMANDS",
+      text: `the site file has no command that restarts ${restart}`,
+      remedy: 'add "restart" to its databases, or drill without a restart',
+    });
+  const steps = [
+    ...faults.flatMap((fault, index) => [gateStep(fault, index === 0 ? PATIENCE_MS : RECOVER_MS), fault]),
+    ...restarts,
+    ...[...faults, ...restarts].slice(-1).map((last) => gateStep(last, RECOVER_MS)),
+  ];
+  const title = `Drill the fail-over of ${databases.join(" and ") || "no database"}`;
+  return { ...makePlan(seen, { kind: "drill", title, databases, blockers, steps }), pauseMsMax };
+}
+
+/** A step of its own, because a leader may hand over for a snapshot while the gate waits. Its hand-over is skipped then. */
+function gateStep({ member = "" }: Step, patienceMs: number): Step {
+  return step({
+    id: "gate",
+    phase: "look",
+    title: "Wait until all databases have been healthy for a while",
+    before: [{ kind: "gate", member }],
+    patienceMs,
+    acts: false,
+  });
+}

@@ -1,0 +1,188 @@
+/** Removes a dead server from the cluster. */
+import type { Observation, Site, Voter } from "@ovnha/cluster/core";
+import { expectedBy, isDead, judge, type Judged, quorumWithout, silenceMs } from "../survey/conditions.ts";
+import { makePlan, type Plan, type PlanFinding } from "../plan/plan.ts";
+import { appctl, pathsOf, runAt } from "../plan/site.ts";
+import { observed, type Step, step } from "../plan/step.ts";
+import { statusLook } from "../steps/looks.ts";
+import { type QuorumAfter, removalBlockers, type RemoveOptions, sizeWarnings } from "./removal.ts";
+
+export type KickPlan = Plan & {
+  readonly target?: Voter;
+  /** What remains when the server is gone. */
+  readonly quorumAfter?: QuorumAfter;
+};
+
+/** Finds servers by the name of the member, the full id, the beginning of the id, or the full address. */
+export function findVoters(voters: readonly Voter[], target: string): Voter[] {
+  const exact = voters.filter(({ serverId, address, member, key }) =>
+    [serverId, address, member, key].includes(target),
+  );
+  if (exact.length > 0) return exact;
+  const isPrefix = /^[0-9a-f-]{4,}$/i.test(target);
+  return isPrefix
+    ? voters.filter(
+        ({ serverId, short }) => (serverId ?? short).startsWith(target) || target.startsWith(serverId ?? short),
+      )
+    : [];
+}
+
+/**
+ * Plans the removal of a silent server from one database. It is refused if any member hears the server, if only one source
+ * reports it as silent, if only a part of its id is known, or if the remaining servers would have no majority.
+ */
+export function planKick(site: Site, seen: Observation, target: string, options: RemoveOptions): KickPlan {
+  const { database } = options;
+  const judged = judge(seen, expectedBy(site, options)).get(database);
+  const base = { kind: "kick", title: `Remove ${target} from ${database}`, databases: [database] } as const;
+  const refuse = (code: PlanFinding["code"], text: string): KickPlan =>
+    makePlan(seen, { ...base, blockers: [{ code, text }] });
+  if (judged === undefined) return refuse("NOT_FOUND", `${database} was not observed`);
+  const { voters } = judged.verdict.quorum;
+  const found = findVoters(voters, target);
+  // A name or an address may belong to a dead server and to its successor: the dead one is meant.
+  const candidates =
+    found.length > 1 && found.some(({ isGhost }) => isGhost) ? found.filter(({ isGhost }) => isGhost) : found;
+  const [voter] = candidates;
+  if (voter === undefined) {
+    const why = whyNotListed(judged, target);
+    return why === undefined ? makePlan(seen, { ...base, isDone: true }) : refuse(why.code, why.text);
+  }
+  if (candidates.length > 1) {
+    const list = candidates.map(({ short, address }) => `${short} at ${address}`).join(", ");
+    return refuse("AMBIGUOUS", `${target} fits ${list}; give the full id`);
+  }
+  const known = voter.serverId ?? options.serverIds?.[voter.key] ?? fullId(target, voter);
+  const logged = known === undefined ? idInLogs(seen, database, voter) : undefined;
+  const serverId = known ?? logged?.serverId;
+  const whole = serverId === undefined ? voter : { ...voter, serverId };
+  const quorumAfter = quorumWithout(voters, voter.key);
+  const warnings = sizeWarnings(quorumAfter);
+  if (logged !== undefined)
+    warnings.push({ code: "ID_FROM_LOG", text: `the full id comes from the log of ${logged.member}` });
+  const plan = makePlan(seen, {
+    ...base,
+    title: `Remove ${whole.short} at ${whole.address} from ${database}`,
+    blockers: [...removalBlockers(judged, quorumAfter), ...kickBlockers(judged, whole, serverId)],
+    warnings,
+    steps: kickSteps(site, judged, whole, options),
+    witnesses: whole.silentTo,
+  });
+  return { ...plan, target: whole, quorumAfter };
+}
+
+const UUID = "[0-9a-f]{4}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}";
+
+/** If the caller asked by the full id, it is known. */
+function fullId(target: string, { short }: Voter): string | undefined {
+  return new RegExp(`^${short}${UUID}$`).test(target) ? target : undefined;
+}
+
+/** Servers log full ids, above all of messages to dead servers. An id that could belong to two servers is not used. */
+function idInLogs(
+  { databases }: Observation,
+  database: string,
+  { short }: Voter,
+): { readonly serverId: string; readonly member: string } | undefined {
+  if (!/^[0-9a-f]{4}$/.test(short)) return undefined;
+  const members = databases.find((one) => one.database === database)?.members ?? [];
+  const found = new Map<string, string>();
+  for (const { member, logText = "" } of members)
+    for (const [id] of logText.matchAll(new RegExp(`(?<![0-9a-f-])${short}${UUID}(?![0-9a-f-])`, "g")))
+      found.set(id, member);
+  const [only] = found;
+  return found.size === 1 && only !== undefined ? { serverId: only[0], member: only[1] } : undefined;
+}
+
+/** Undefined: the server has been removed already. */
+function whyNotListed({ view }: Judged, target: string): PlanFinding | undefined {
+  const removing = view.voices.find(
+    ({ status }) =>
+      status?.removing !== undefined &&
+      [status.removing.short, status.removing.address].some((word) => target.startsWith(word)),
+  );
+  if (removing !== undefined)
+    return { code: "CHANGE_UNDER_WAY", text: `${removing.member} is removing it already; wait, and do not repeat it` };
+  // An id or an address that the leader does not list is gone; a name may be misspelled.
+  const isIdentity = /^[0-9a-f]{4,8}(-|$)|^(tcp|ssl|unix):|@/.test(target);
+  if (view.leader !== undefined && isIdentity) return undefined;
+  const known = view.configured.map(({ short, address }) => `${short} at ${address}`).join(", ");
+  return { code: "NOT_FOUND", text: `${target} is not a server of the cluster; the servers are ${known || "unknown"}` };
+}
+
+function kickBlockers(judged: Judged, voter: Voter, serverId: string | undefined): PlanFinding[] {
+  const blockers: PlanFinding[] = [];
+  const silence = isDead(voter, judged);
+  if (!silence.isHeld)
+    blockers.push({
+      code:
+        voter.liveness === "silent" && voter.heardBy.length === 0 && voter.silentTo.length < 2
+          ? "ONE_WITNESS"
+          : "NOT_SILENT",
+      text: silence.why,
+    });
+  // If the leader does not hear the server, others must miss it as well: most live members, or the observer.
+  const leader = judged.view.leader?.member;
+  if (leader !== undefined && !voter.silentTo.includes(leader))
+    blockers.push({ code: "NOT_SILENT", text: `the leader, ${leader}, does not report it as silent` });
+  if (serverId === undefined)
+    blockers.push({
+      code: "FULL_ID_UNKNOWN",
+      text: `only ${voter.short} is known of its id; find the full id in a member's file or log, and plan the kick with it`,
+    });
+  return blockers;
+}
+
+/** An id that was removed never comes back (ovsdb(7)). */
+export const REMOVED = "a removed server never comes back; its member joins again with a new file and a new id";
+
+function kickSteps(site: Site, { view }: Judged, voter: Voter, options: RemoveOptions): Step[] {
+  const { database } = options;
+  const leader = view.leader?.member;
+  if (leader === undefined) return [];
+  const id = voter.serverId ?? `<the full id of ${voter.short}>`;
+  const pattern = `"${voter.short}[0-9a-f]{4}(-[0-9a-f]{4}){3}-[0-9a-f]{12}": ?"${literally(voter.address)}"`;
+  const find = step({
+    id: "find",
+    phase: "look",
+    title: `Find the full id of ${voter.short} in the leader's file`,
+    database,
+    member: leader,
+    do: [runAt(leader, ["grep", "-aoE", pattern, pathsOf(site, leader, database).file], { mayFail: true })],
+    acts: false,
+  });
+  return [
+    ...view.voices.map(({ member }) =>
+      statusLook(site, member, database, `Check on ${member} that ${voter.short} at ${voter.address} is silent`),
+    ),
+    ...(voter.serverId === undefined ? [find] : []),
+    step({
+      id: `kick.${voter.short}`,
+      phase: "remove",
+      title: `Remove ${id}, on the leader`,
+      database,
+      member: leader,
+      before: observed(
+        { type: "one-leader", database },
+        { type: "leads", database, member: leader },
+        { type: "no-change-under-way", database },
+        { type: "silent", database, server: voter.key },
+        { type: "quorum-without", database, server: voter.key },
+      ),
+      patienceMs: silenceMs(view),
+      do: [appctl(site, leader, database, "cluster/kick", database, id)],
+      effects: [{ type: "kick", database, member: leader, serverId: voter.serverId ?? voter.short }],
+      after: observed({ type: "absent", database, server: voter.key }, { type: "one-leader", database }),
+      waitMs: options.withinMs ?? 60_000,
+      ifDone: "skip",
+      isDestructive: true,
+      note: `${voter.address} is silent to ${voter.silentTo.join(", ") || "no member"}`,
+      undo: { kind: "impossible", reason: REMOVED },
+    }),
+  ];
+}
+
+/** For an extended regular expression. */
+function literally(text: string): string {
+  return text.replace(/[.[\]\\*+?(){}^$|]/g, "\\$&");
+}

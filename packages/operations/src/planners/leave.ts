@@ -1,0 +1,71 @@
+/** Lets a live member leave its cluster. */
+import type { Observation, Site } from "@ovnha/cluster/core";
+import { expectedBy, judge, quorumWithout } from "../survey/conditions.ts";
+import { makePlan, type Plan } from "../plan/plan.ts";
+import { appctl } from "../plan/site.ts";
+import { observed, step } from "../plan/step.ts";
+import { statusLook } from "../steps/looks.ts";
+import { removalBlockers, type RemoveOptions, sizeWarnings } from "./removal.ts";
+
+/** Plans that a member leaves the cluster of one database. It transfers its leadership first. */
+export function planLeave(site: Site, seen: Observation, member: string, options: RemoveOptions): Plan {
+  const { database } = options;
+  const judged = judge(seen, expectedBy(site, options)).get(database);
+  const base = { kind: "leave", title: `Let ${member} leave ${database}`, databases: [database] } as const;
+  if (judged === undefined)
+    return makePlan(seen, { ...base, blockers: [{ code: "NOT_FOUND", text: `${database} was not observed` }] });
+  const { view, verdict } = judged;
+  const own = view.members.find((one) => one.member === member);
+  const voter = verdict.quorum.voters.find((one) => one.member === member);
+  if (voter === undefined) {
+    const isGone = own?.isUnknownCluster === true && view.leader !== undefined;
+    const blockers = isGone ? [] : [{ code: "NOT_FOUND", text: `${member} is not a member that answers` } as const];
+    return makePlan(seen, { ...base, blockers, isDone: isGone });
+  }
+  const after = quorumWithout(verdict.quorum.voters, voter.key);
+  const blockers = removalBlockers(judged, after);
+  for (const ghost of verdict.quorum.voters.filter(({ isGhost }) => isGhost))
+    blockers.push({
+      code: "NOT_HEALTHY",
+      text: `${ghost.short} at ${ghost.address} still counts and can never vote again; kick it first`,
+    });
+  if (own?.status === undefined)
+    blockers.push({ code: "NOT_FOUND", text: `${member} does not answer; a dead member is kicked` });
+  return makePlan(seen, {
+    ...base,
+    blockers,
+    warnings: sizeWarnings(after),
+    witnesses: voter.heardBy,
+    steps: [
+      statusLook(site, member, database),
+      step({
+        id: `leave.${member}`,
+        phase: "remove",
+        title: `Let ${member} leave ${database}`,
+        database,
+        member,
+        before: observed(
+          { type: "one-leader", database },
+          { type: "no-change-under-way", database },
+          { type: "quorum-without", database, server: voter.key },
+          // A member that answers may acknowledge nothing, for example because its disk is full.
+          ...view.configured.flatMap(({ view: other }) =>
+            other?.status === undefined || other === own
+              ? []
+              : [{ type: "caught-up", database, member: other.member } as const],
+          ),
+        ),
+        do: [appctl(site, member, database, "cluster/leave", database)],
+        effects: [{ type: "leave", database, member }],
+        after: observed({ type: "absent", database, server: voter.key }, { type: "one-leader", database }),
+        waitMs: options.withinMs ?? 60_000,
+        ifDone: "skip",
+        isDestructive: true,
+        undo: {
+          kind: "impossible",
+          reason: "a server that has left joins only with a new file; until it has left, a restart cancels the request",
+        },
+      }),
+    ],
+  });
+}

@@ -1,0 +1,126 @@
+/** The way out when too few usable files are left for a majority: a new cluster from the newest content (ovsdb(7)). */
+import type { PlanFinding } from "../../plan/plan.ts";
+import type { SourceFacts } from "../../survey/facts.ts";
+import { askAboutStranger } from "./choose-repair.ts";
+import { clientRows } from "../../survey/client-rows.ts";
+import { ask, type Need } from "./need.ts";
+import { guardNewerFile } from "./newer-file.ts";
+import { namesOf, newestFirst, type Server } from "../../survey/server.ts";
+import { idsAt, isHeard, type Situation, strangersOf } from "../../survey/situation.ts";
+import type { Way } from "./way.ts";
+
+export function chooseRebuild(situation: Situation, given: readonly Need[]): Partial<Way> {
+  const { options, key, clusterId } = situation;
+  const stopped = options.stopped ?? [];
+  const [best] = given
+    .map(({ server }) => server)
+    .filter(({ file, flaw }) => flaw === undefined && file?.format === "clustered" && file.clusterId === clusterId)
+    .sort(newestFirst);
+  const backup = options.backups?.find(({ database, cid }) => database === key && cid === (clusterId ?? cid));
+  const source = best === undefined || (backup?.index ?? 0) > best.log.index ? backup : best;
+  const lastIndex = Math.max(best?.log.index ?? 0, backup?.index ?? 0);
+  const isSpare = (server: Server): boolean =>
+    server.state === "stopped" && server !== source && server.committed <= lastIndex;
+  const isAway = ({ server }: Need): boolean =>
+    stopped.includes(server.name) && (isSpare(server) || mayBeStopped(situation, server));
+  const isForeign = ({ question }: Need): boolean => question?.code === "NOT_THE_MEMBER";
+  const present = given.filter((need) => !isAway(need) && !isForeign(need));
+  const needs = present.map((need) => guardNewerFile(situation, mustBeKnown(situation, need), lastIndex));
+  const strangers = strangersOf(situation);
+  const open = [
+    ...needs.flatMap(({ question }) => question ?? []),
+    ...strangers.filter((line) => !stopped.includes(line.address) || isHeard(situation, line)).map(askAboutStranger),
+  ];
+  const foreign = given.filter(isForeign);
+  const aboutForeign = foreign.flatMap(({ question }) => question ?? []);
+  // The server that really has a listed address may be elsewhere, and run.
+  const isMisled = foreign.some(({ server }) => idsAt(situation, server).length > 0) || needs.length === 0;
+  if (open.length > 0 || (isMisled && foreign.length > 0)) return { questions: [...open, ...aboutForeign] };
+  if (source === undefined || needs.length === 0) return { questions: [noContent(situation), ...aboutForeign] };
+  const later = source === backup ? laterBackup(situation, backup) : [];
+  if (later.length > 0) return { questions: [...later, ...aboutForeign] };
+  const members = needs.map(({ server }) => server);
+  const away = given.filter(isAway).map(({ server }) => server);
+  const unread = [
+    ...away.filter(({ disk }) => disk === undefined),
+    ...strangers.map(({ address }) => ({ name: address })),
+  ];
+  return {
+    rebuild: { source, members, away: away.map(({ name }) => name) },
+    proved: members.map(({ name }) => name),
+    losses: [...lossesOf(source, unread), ...behindDamage(members), ...needs.flatMap(({ loss }) => loss ?? [])],
+    questions: [...(away.length === 0 ? [] : [keepStopped(away)]), ...aboutForeign],
+  };
+}
+
+function noContent({ options, key }: Situation): PlanFinding {
+  const other = options.backups?.find(({ database }) => database === key);
+  return {
+    code: "NO_FILE",
+    text: "no member has a usable file, and no backup of this cluster was found",
+    remedy:
+      other === undefined
+        ? "write the folder of the backups as backups: into the site file, or run: ovnha restore FILE"
+        : `the newest backup has another cluster id, as after an earlier rebuild; if it is yours, run: ovnha restore ${other.path}`,
+  };
+}
+
+/** Another operator may have rebuilt the cluster, so that this machine remembers a former id. */
+function laterBackup({ options, key }: Situation, own: SourceFacts | undefined): PlanFinding[] {
+  const later = options.backups?.find(
+    ({ database, cid, rows = {} }) => database === key && cid !== own?.cid && clientRows(key, rows) > 0,
+  );
+  if (own === undefined || later === undefined || later.takenMs <= own.takenMs) return [];
+  const text = `the newest backup, ${later.path}, has another cluster id than ${own.path}`;
+  return [{ code: "AMBIGUOUS", text, remedy: "choose one of them, and run: ovnha restore FILE" }];
+}
+
+/** The operator's word counts only where no observation contradicts it. */
+function mayBeStopped(situation: Situation, server: Server): boolean {
+  const isAlive = server.view.hasAnswered || idsAt(situation, server).some((line) => isHeard(situation, line));
+  return server.disk === undefined && !isAlive;
+}
+
+/** Every old server is stopped by the plan, and every log is compared. */
+function mustBeKnown(situation: Situation, need: Need): Need {
+  const { server, question } = need;
+  if (question !== undefined && mayBeStopped(situation, server)) {
+    const remedy = `${question.remedy}. It may still work and have newer data; only if it is switched off and stays off, add --stopped ${server.name}`;
+    return { ...need, question: { ...question, remedy } };
+  }
+  if (question !== undefined) return need;
+  const { disk } = server.view.seen;
+  if (disk?.ok === true) return need;
+  const problem = `its file cannot be read (${disk?.error.message ?? "no access to its host"})`;
+  return ask(server, problem, "NO_FILE", "check its host, and the ssh entry for it in the site file");
+}
+
+function lossesOf(source: Server | SourceFacts, away: readonly { readonly name: string }[]): string[] {
+  const timeOf = (ms: number): string => new Date(ms).toJSON()?.replace(/T(.{8}).*/, " $1 UTC") ?? "an unknown time";
+  if ("takenMs" in source) {
+    const rows = Object.values(source.rows ?? {}).reduce((sum, count) => sum + count, 0);
+    return [`writes since ${timeOf(source.takenMs)} (the backup has ${rows} rows)`];
+  }
+  // A server without a leader goes on writing votes, so the time of its file can be much later than that of its rows.
+  const { modifiedMs = 0, lastWriteMs = modifiedMs } = source.file ?? {};
+  return [
+    `writes after ${timeOf(lastWriteMs)}, if ${away.length === 0 ? "a lost file had" : `${namesOf(away)} took`} any`,
+  ];
+}
+
+/** No server can read past damage, so the end of such a log is not known. */
+function behindDamage(members: readonly Server[]): string[] {
+  const damaged = members.filter(
+    ({ file, state }) => state !== "answers" && file?.damage !== undefined && file.isTorn !== true,
+  );
+  return damaged.length === 0 ? [] : [`any newer entries behind the damage in the file of ${namesOf(damaged)}`];
+}
+
+function keepStopped(away: readonly { readonly name: string }[]): PlanFinding {
+  return {
+    code: "LEFT_OUT",
+    text: `${namesOf(away)}: not in the new cluster`,
+    remedy:
+      "when a host returns, keep its servers from starting with the old files, and add it with: ovnha recover --accept second-cluster",
+  };
+}

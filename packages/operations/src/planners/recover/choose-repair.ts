@@ -1,0 +1,174 @@
+/** The way out while a majority of the listed servers runs or can be started: the cluster keeps its id. */
+import { majorityOf } from "@ovnha/cluster/core";
+import type { PlanFinding } from "../../plan/plan.ts";
+import { ask, hasFailed, type Need } from "./need.ts";
+import { guardNewerFile } from "./newer-file.ts";
+import { isLeaving, isListedAs, isWhole, type Listed, namesOf, newestFirst, type Server } from "../../survey/server.ts";
+import { idsAt, isHeard, isListed, type Situation, strangersOf, voterOf } from "../../survey/situation.ts";
+import type { Renewal, Way } from "./way.ts";
+
+/** Whether the server runs and counts for the majority, even if it could not start again. */
+export function isVoting(situation: Situation, { server, need }: Need): boolean {
+  return (
+    need !== "person" &&
+    server.view.status !== undefined &&
+    isListed(situation, server) &&
+    !hasFailed(situation, server)
+  );
+}
+
+export function chooseRepair(situation: Situation, given: readonly Need[]): Partial<Way> {
+  const { leader, listed, judged } = situation;
+  const needed = majorityOf(listed.length);
+  const running = given.filter((need) => isVoting(situation, need)).map(({ server }) => server);
+  // A majority that runs elects one of its own, whatever is started later.
+  const candidates = running.length >= needed ? running : [...running, ...serversOf(given, "start")];
+  const best = leader ?? [...candidates].sort(newestFirst)[0];
+  if (best === undefined) throw new Error("unreachable: a repair without a member");
+  const lastIndex = Math.max(best.log.index, (best.view.status?.log?.end ?? 0) - 1);
+  const needs = given.map((need) =>
+    guardIds(situation, need.server.state === "answers" ? need : guardNewerFile(situation, need, lastIndex)),
+  );
+  const questions = needs.flatMap(({ question }) => question ?? []);
+  // A member that is leaving must be restarted before any start brings a leader.
+  const starts = serversOf(needs, "start").sort(
+    (a, b) => Number(isLeaving(b)) - Number(isLeaving(a)) || newestFirst(a, b),
+  );
+  if (leader === undefined) {
+    const hidden = needs.some(({ need, server }) => need === "person" && hasNewerLog(situation, server, lastIndex));
+    if (hidden) return { questions };
+    if (starts.length === 0 && judged.verdict.quorum.state === "no")
+      return { questions: [...questions, brokenLinks(running)] };
+    if (starts.length === 0 && running.length < needed) return { questions };
+  }
+  // A leader that is cut off goes on appending entries. They were never acknowledged, and the others cannot wait for them.
+  const isOlder = (server: Server): boolean =>
+    running.includes(best) && isMissed(situation, best)
+      ? server.log.index < best.committed
+      : newestFirst(best, server) < 0;
+  const first = leader === undefined ? electorsOf(isOlder, running, starts, needed) : [];
+  const voters = [...new Set([...running, ...starts])];
+  const { ghosts, unconfirmed } = ghostsOf(situation, needs);
+  const { renewals, refused } = renewalsOf(situation, needs, voters.length, listed.length - ghosts.length);
+  const sure = voters.filter((server) => starts.includes(server) || !isMissed(situation, server));
+  const missed = voters.filter((server) => !sure.includes(server));
+  if (missed.length > 0) questions.push(brokenLinks(missed));
+  const proved = [...sure, ...renewals.map(({ server }) => server), ...serversOf(needs, "wait")];
+  return {
+    problems: ghosts.length === 0 ? [] : [`ghost ids: ${ghosts.map(({ id }) => id.slice(0, 4)).join(", ")}`],
+    repair: { first, later: starts.filter((server) => !first.includes(server)), ghosts, renewals, voters },
+    proved: [...new Set((proved.length > 0 ? proved : voters).map(({ name }) => name))],
+    losses: needs.flatMap(({ loss }) => loss ?? []),
+    questions: [...questions, ...unconfirmed, ...refused],
+  };
+}
+
+function guardIds(situation: Situation, need: Need): Need {
+  if (need.need !== "renew" || idsAt(situation, need.server).every(isWhole)) return need;
+  const remedy = "give access to a member's file in the site file; if no member has one, take a backup and restore it";
+  return ask(need.server, "only four digits of its old id are known", "FULL_ID_UNKNOWN", remedy);
+}
+
+function serversOf(needs: readonly Need[], kind: Need["need"]): Server[] {
+  return needs.filter(({ need }) => need === kind).map(({ server }) => server);
+}
+
+function hasNewerLog({ clusterId }: Situation, server: Server, lastIndex: number): boolean {
+  return server.clusterId === clusterId && server.committed > lastIndex;
+}
+
+/** Without a leader, it is not known on which side of a broken link the majority will be. */
+function isMissed(situation: Situation, server: Server): boolean {
+  const line = situation.listed.find((other) => isListedAs(server, other));
+  if (situation.leader !== undefined || line === undefined) return false;
+  const silentTo = voterOf(situation, line)?.silentTo ?? [];
+  return situation.servers.some((other) => silentTo.includes(other.name) && !hasFailed(situation, other));
+}
+
+/**
+ * The members to start before the election. Those with older logs stay fewer than a majority: if a disk went back in time,
+ * they could otherwise elect each other and overwrite acknowledged entries.
+ */
+function electorsOf(
+  isOlder: (server: Server) => boolean,
+  running: readonly Server[],
+  starts: readonly Server[],
+  needed: number,
+): Server[] {
+  const room = Math.max(0, needed - 1 - running.filter(isOlder).length);
+  const held = starts.filter((server) => isOlder(server) && !running.includes(server)).slice(room);
+  return starts.filter((server) => !held.includes(server));
+}
+
+function brokenLinks(servers: readonly Server[]): PlanFinding {
+  return {
+    code: "CUT_OFF",
+    text: `${namesOf(servers)}: the servers run, but not all of them reach each other`,
+    remedy: "check the network and the certificates between the members",
+  };
+}
+
+/** An id is a ghost if the machine with its address has another id. About other addresses only the operator knows. */
+function ghostsOf(situation: Situation, needs: readonly Need[]): { ghosts: Listed[]; unconfirmed: PlanFinding[] } {
+  const replaced = needs
+    .filter(({ need, server }) => need === "wait" || isListed(situation, server))
+    .flatMap(({ server }) => idsAt(situation, server).filter((line) => !isListedAs(server, line)));
+  const isSilent = (line: Listed): boolean => !isHeard(situation, line);
+  const strangers = strangersOf(situation).filter(isSilent);
+  const isConfirmed = ({ address }: Listed): boolean => situation.options.stopped?.includes(address) === true;
+  const all = [...new Set([...replaced.filter(isSilent), ...strangers.filter(isConfirmed)])];
+  const partial = all
+    .filter((line) => !isWhole(line))
+    .map(
+      ({ id }): PlanFinding => ({
+        code: "FULL_ID_UNKNOWN",
+        text: `only four digits of the ghost id ${id} are known`,
+        remedy: "give access to a member's file in the site file",
+      }),
+    );
+  return {
+    ghosts: all.filter(isWhole),
+    unconfirmed: [...strangers.filter((line) => !isConfirmed(line)).map(askAboutStranger), ...partial],
+  };
+}
+
+export function askAboutStranger({ id, address }: Listed): PlanFinding {
+  return {
+    code: "ADDRESS",
+    text: `the cluster lists server ${id.slice(0, 4)} at ${address}, and no member of the site file has that address`,
+    remedy: `add its host to the site file; if the host is gone for good, add --stopped ${address}`,
+  };
+}
+
+/** Members that do not vote come first. A member that votes is stopped only if the others are a majority by then. */
+function renewalsOf(
+  situation: Situation,
+  needs: readonly Need[],
+  live: number,
+  size: number,
+): { renewals: Renewal[]; refused: PlanFinding[] } {
+  // A member with a full disk keeps the leader in office, but it cannot commit a change of the members.
+  const hasFullDisk = needs.some(({ question }) => question?.code === "SPACE");
+  if (hasFullDisk && live < majorityOf(size)) return { renewals: [], refused: [] };
+  const all = needs
+    .filter(({ need }) => need === "renew")
+    .map((need): Renewal => {
+      const { server } = need;
+      const { id, address, isJoining, state } = server;
+      const ids = idsAt(situation, server);
+      // It may be added in the moment before it is stopped.
+      const mayArrive = isJoining && state !== "stopped" && !isListed(situation, server);
+      const own = mayArrive && id !== undefined && address !== undefined ? [{ id, address }] : [];
+      return { server, ids: [...ids, ...own], isVoting: isVoting(situation, need) };
+    });
+  const idle = all.filter((renewal) => !renewal.isVoting);
+  const voting = all.filter((renewal) => renewal.isVoting);
+  const sizeThen = idle.reduce((sum, { server }) => sum + 1 - idsAt(situation, server).length, size);
+  if (live + idle.length - 1 >= majorityOf(sizeThen)) return { renewals: [...idle, ...voting], refused: [] };
+  const remedy = "do not stop its server; take a backup, and bring the other members back first";
+  const detail = "its server could not start again, and the majority needs it";
+  return {
+    renewals: idle,
+    refused: voting.flatMap(({ server }) => ask(server, detail, "NO_TOLERANCE", remedy).question ?? []),
+  };
+}

@@ -1,0 +1,25 @@
+/** A cluster that works, but has lost its rows. Only the operator knows whether that was intended. */
+import type { PlanFinding } from "../../plan/plan.ts";
+import { clientRows } from "../../survey/client-rows.ts";
+import { ask, type Need } from "./need.ts";
+import type { Situation } from "../../survey/situation.ts";
+
+/** The rows were deleted, or all disks were wiped and only a backup shows that there was another cluster. */
+export function lostContent({ judged, options, key, clusterId = "" }: Situation): PlanFinding[] {
+  const finding = judged.verdict.findings.find(({ code }) => code === "content-lost");
+  if (finding !== undefined) return [{ code: "NOT_HEALTHY", text: finding.title, remedy: finding.remedy.text }];
+  const backup = options.backups?.find(({ database, cid }) => database === key && cid !== clusterId);
+  const rows = clientRows(key, backup?.rows ?? {});
+  if (backup === undefined || rows === 0 || options.rows?.[key]?.[clusterId] !== 0) return [];
+  const text = `the database is empty, and its newest backup has ${rows} rows of another cluster`;
+  const remedy = `if all disks were wiped, run: ovnha restore ${backup.path}; if it is meant to be empty, run: ovnha backup take`;
+  return [{ code: "NOT_HEALTHY", text, remedy }];
+}
+
+/** A member that has missed the deletion has the last copy of the rows. Its server would apply the deletion, and compact. */
+export function guardOldRows(lost: readonly PlanFinding[], need: Need): Need {
+  const { server, problem = "down" } = need;
+  if (lost.length === 0 || need.need !== "start" || server.state === "answers") return need;
+  const remedy = `do not start its server; copy ${server.file?.path} to this machine, and check it with: ovnha file inspect FILE`;
+  return ask(server, problem, "NEWER_FILE", remedy, "its file may still have the rows that the others have lost");
+}

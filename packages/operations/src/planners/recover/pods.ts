@@ -1,0 +1,86 @@
+/** What differs where one pod runs both servers of a member, and its start script makes any file that it does not find. */
+import { HERE, majorityOf, type Site } from "@ovnha/cluster/core";
+import type { PlanFinding } from "../../plan/plan.ts";
+import { alsoDown, serviceActions } from "../../plan/site.ts";
+import { type Step, step } from "../../plan/step.ts";
+import { control, type PlanContext, run, unlocked } from "../../steps/context.ts";
+import { newestFirst, type Server } from "../../survey/server.ts";
+import type { Way } from "./way.ts";
+
+/** Whether a restart of the server replaces a pod with both databases. */
+export function isInPod(site: Site, { database }: Way, { name }: Server): boolean {
+  return site.profile.pods !== undefined && alsoDown(site, "restart", name, database).length > 0;
+}
+
+/**
+ * A pod that needs a new file of one database must not start before it has that file: its server would join under an id that
+ * the plan does not know. So the renewal starts the pod. If an election needs the pod earlier, the renewal is left to the next run.
+ */
+export function fitPods(site: Site, ways: readonly Way[]): Way[] {
+  const renewed = ways.flatMap(({ repair }) => repair?.renewals ?? []).map(({ server }) => server.name);
+  const postponed = new Set<string>();
+  const fitted = ways.map((way): Way => {
+    if (way.repair === undefined) return way;
+    const { first, later, voters } = way.repair;
+    const isHeld = (server: Server): boolean => renewed.includes(server.name) && isInPod(site, way, server);
+    const held = first.filter(isHeld);
+    const rest = voters.filter((server) => !later.includes(server) && !held.includes(server));
+    const canElect = held.every(
+      (server) =>
+        rest.length >= majorityOf(server.listed.length) && rest.some((other) => newestFirst(other, server) <= 0),
+    );
+    if (!canElect) for (const { name } of held) postponed.add(name);
+    const without = (servers: readonly Server[]): Server[] => servers.filter((server) => !isHeld(server));
+    return { ...way, repair: { ...way.repair, first: canElect ? without(first) : first, later: without(later) } };
+  });
+  return fitted.map((way) => {
+    const { repair, proved = [], questions } = way;
+    const left = (repair?.renewals ?? []).map(({ server }) => server.name).filter((name) => postponed.has(name));
+    if (repair === undefined || left.length === 0) return way;
+    return {
+      ...way,
+      repair: { ...repair, renewals: repair.renewals.filter(({ server }) => !left.includes(server.name)) },
+      proved: proved.filter((name) => !left.includes(name)),
+      questions: [...questions, ...left.map(nextRun)],
+    };
+  });
+}
+
+function nextRun(name: string): PlanFinding {
+  const text = `${name} needs a new file, but the other database needs its pod first`;
+  return { code: "NOT_HEALTHY", text, remedy: "a second recovery does the rest" };
+}
+
+/** Kubernetes starts a crashed container only after up to 5 minutes, and a new pod at once. */
+export function podActions(site: Site, { database }: Way, { name }: Server): Step["do"] {
+  const allow = serviceActions(site, "start", name, [database]).filter(({ kind }) => kind === "run");
+  return [...serviceActions(site, "restart", name, [database]), ...allow];
+}
+
+/** Leaves out the start of a pod that an earlier step has started for the other database. */
+export function oncePerPod(steps: readonly Step[]): Step[] {
+  return steps.filter(
+    ({ id }, index) => !id.startsWith("pod.") || steps.findIndex((other) => other.id === id) === index,
+  );
+}
+
+/** After an interrupted rebuild the platform runs no pod at all. Each node is closed first, so that the pods start in order. */
+export function scaleSteps(context: PlanContext, ways: readonly Way[]): Step[] {
+  const hasNoPod = ({ view: { seen } }: Server): boolean =>
+    seen.status?.ok === false && seen.status.error.message.includes("no pod with the labels");
+  const hasStarts = ways.some(({ repair }) => (repair?.first.length ?? 0) > 0);
+  if (!hasStarts || !ways.every(({ servers }) => servers.every(hasNoPod))) return [];
+  const all = ways.flatMap(({ key, servers }) => servers.map(({ member, disk }) => ({ key, member, disk })));
+  return [
+    step({
+      id: "scale",
+      phase: "prepare",
+      title: "Let the platform run database pods again, one node after the other",
+      before: all.filter(({ disk }) => disk !== undefined).map(unlocked),
+      do: [...control(context, all, "stop"), ...context.site.profile.startAll.map((command) => run(HERE, command))].map(
+        (action) => ({ ...action, lane: HERE }),
+      ),
+      effects: [],
+    }),
+  ];
+}

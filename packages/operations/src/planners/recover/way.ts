@@ -1,0 +1,70 @@
+/** The way out for one database, as a decision without commands. */
+import type { DatabaseKey } from "@ovnha/cluster/core";
+import type { JudgeOptions } from "../../survey/conditions.ts";
+import type { PlanCode, PlanFinding } from "../../plan/plan.ts";
+import type { SourceFacts } from "../../survey/facts.ts";
+import type { Listed, Server } from "../../survey/server.ts";
+
+export type WayOptions = JudgeOptions & {
+  /** Members, or Raft addresses, whose servers cannot be reached and of which the operator knows that they stay stopped. */
+  readonly stopped?: readonly string[] | undefined;
+  /** Losses that the operator accepts: `SECOND_CLUSTER`, `NEWER_FILE`. */
+  readonly accept?: readonly PlanCode[] | undefined;
+  /** Rows that clients have stored, by cluster id. A cluster that is missing here counts as one with rows. */
+  readonly rows?: Readonly<Partial<Record<DatabaseKey, Readonly<Record<string, number>>>>> | undefined;
+  /** The best backup of each database. */
+  readonly backups?: readonly SourceFacts[] | undefined;
+};
+
+/** A member that gets a new file and a new id. */
+export interface Renewal {
+  readonly server: Server;
+  /** The ids that the cluster may list for it. */
+  readonly ids: readonly Listed[];
+  /** Its present server still counts for the majority. */
+  readonly isVoting: boolean;
+}
+
+/** The cluster keeps its id. */
+export interface Repair {
+  /** Started or restarted before there is a leader. Only a member with the newest log can win their election. */
+  readonly first: readonly Server[];
+  /** Started or restarted when there is a leader. */
+  readonly later: readonly Server[];
+  /** Listed ids that no machine has. */
+  readonly ghosts: readonly Listed[];
+  readonly renewals: readonly Renewal[];
+  /** The members that work after the starts. */
+  readonly voters: readonly Server[];
+}
+
+/** A new cluster takes the place of the old one. */
+export interface Rebuild {
+  readonly source: Server | SourceFacts;
+  readonly members: readonly Server[];
+  /** The members that are left out, because the operator has confirmed that they stay stopped. */
+  readonly away: readonly string[];
+}
+
+export interface Way {
+  readonly key: DatabaseKey;
+  readonly database: string;
+  readonly clusterId: string | undefined;
+  readonly servers: readonly Server[];
+  /** It has a leader and a quorum now. */
+  readonly works: boolean;
+  readonly timerMs: number;
+  /** What is wrong, a few words each. */
+  readonly problems: readonly string[];
+  /** The members on which clients have stored nothing. */
+  readonly empty?: readonly Server[];
+  readonly repair?: Repair;
+  readonly rebuild?: Rebuild;
+  /** The members that must be connected at the end. Undefined: the database cannot be made to work. */
+  readonly proved?: readonly string[];
+  readonly losses: readonly string[];
+  /** Problems of a cluster that needs no recovery. */
+  readonly warnings?: readonly PlanFinding[];
+  /** What only a person can repair or decide. */
+  readonly questions: readonly PlanFinding[];
+}

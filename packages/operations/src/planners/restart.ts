@@ -1,0 +1,136 @@
+/** Restarts members one after another, each only when the gate is open. */
+import type { Observation, Site } from "@ovnha/cluster/core";
+import { expectedBy, judge, type JudgeOptions, type Judged } from "../survey/conditions.ts";
+import { makePlan, type Plan, type PlanFinding } from "../plan/plan.ts";
+import { alsoDown, keyOfDatabase, memberOf, serviceActions, serviceEffects } from "../plan/site.ts";
+import { observed, type Step, step } from "../plan/step.ts";
+
+export type RestartOptions = JudgeOptions & {
+  /** The members to restart. Default: all. */
+  readonly members?: readonly string[] | undefined;
+  /** How long a member may take to come back and catch up, in ms. Default: 120,000. */
+  readonly recoverMs?: number | undefined;
+};
+
+export type RestartPlan = Plan & { readonly kind: "restart"; readonly order: NonNullable<Plan["order"]> };
+
+/** The databases that the member leads. */
+export function ledBy(judged: ReadonlyMap<string, Judged>, member: string): string[] {
+  return [...judged].filter(([, { view }]) => view.leader?.member === member).map(([database]) => database);
+}
+
+/**
+ * Returns the member to restart next: one that leads no database, or else the one that leads fewest. The leaders of NB and
+ * SB may be different members, and a leader moves when its member goes down, so `execute` asks this before each restart.
+ */
+export function nextMember(
+  remaining: readonly string[],
+  observation: Observation,
+  options: JudgeOptions = {},
+): string | undefined {
+  const judged = judge(observation, options);
+  return [...remaining].sort((one, other) => ledBy(judged, one).length - ledBy(judged, other).length)[0];
+}
+
+/** Plans a rolling restart. It is refused while any database is unhealthy, or could not lose a member. */
+export function planRestart(site: Site, seen: Observation, options: RestartOptions = {}): RestartPlan {
+  const judged = judge(seen, expectedBy(site, options));
+  const members = options.members ?? membersIn(seen);
+  const order = members
+    .map((member) => ({ member, leads: ledBy(judged, member) }))
+    .sort((one, other) => one.leads.length - other.leads.length);
+  const databases = [...judged.keys()];
+  const servedBy = (name: string): string[] =>
+    seen.databases.filter((each) => each.members.some(({ member }) => member === name)).map(({ database }) => database);
+  const leadsEverywhere = order.length > 0 && order.every(({ leads }) => leads.length > 0);
+  const plan = makePlan(seen, {
+    kind: "restart",
+    title: `Restart ${order.map(({ member }) => member).join(", ")}, one at a time`,
+    databases,
+    blockers: restartBlockers(site, seen, judged, members),
+    warnings: leadsEverywhere
+      ? [{ code: "EXTRA_ELECTIONS", text: "every member leads a database, so each restart causes an election" }]
+      : [],
+    steps: order.map(({ member, leads }) =>
+      restartStep(site, member, leads, servedBy(member), options.recoverMs ?? 120_000),
+    ),
+    isDone: members.length === 0,
+  });
+  return { ...plan, kind: "restart", order };
+}
+
+function membersIn({ databases }: Observation): string[] {
+  return [...new Set(databases.flatMap(({ members }) => members.map(({ member }) => member)))];
+}
+
+/** Returns why the cluster must not lose a member now, or why these members must not be restarted. */
+export function restartBlockers(
+  site: Site,
+  seen: Observation,
+  judged: ReadonlyMap<string, Judged>,
+  members: readonly string[],
+): PlanFinding[] {
+  const all = membersIn(seen);
+  const blockers: PlanFinding[] = [];
+  for (const member of members)
+    if (!all.includes(member))
+      blockers.push({ code: "NOT_FOUND", text: `${member} is not a member; the members are ${all.join(", ")}` });
+  for (const [database, { verdict }] of judged) {
+    const { quorum, health } = verdict;
+    if (health === "not-applicable") continue;
+    if (health !== "ok")
+      blockers.push({
+        code: "NOT_HEALTHY",
+        text: `${database}: ${[...new Set(verdict.findings.map(({ code }) => code))].join(", ") || health}`,
+      });
+    if (quorum.live - 1 < quorum.needed)
+      blockers.push({
+        code: "QUORUM_AFTER",
+        text: `${database}: with one member down, ${quorum.live - 1} would be live, and ${quorum.needed} are needed`,
+      });
+  }
+  return [...blockers, ...unseenBlockers(site, members, [...judged.keys()])];
+}
+
+/** A restart that also stops another database of the member, as that of a pod does, must be judged by both. */
+function unseenBlockers(site: Site, members: readonly string[], databases: readonly string[]): PlanFinding[] {
+  const isServed = (member: string, database: string): boolean => {
+    const key = keyOfDatabase(database);
+    return key !== undefined && memberOf(site, member)?.serves.includes(key) === true;
+  };
+  const unseen = members.flatMap((member) =>
+    databases
+      .flatMap((database) => alsoDown(site, "restart", member, database))
+      .filter((other) => !databases.includes(other) && isServed(member, other)),
+  );
+  return [...new Set(unseen)].map((database) => ({
+    code: "ALSO_DOWN",
+    text: `the same command also stops ${database}, which was not observed; plan for all databases, without --db`,
+  }));
+}
+
+/** The next gate sees to it that everything is healthy again before another member goes down. */
+export function restartStep(
+  site: Site,
+  member: string,
+  leads: readonly string[],
+  databases: readonly string[],
+  recoverMs: number,
+): Step {
+  return step({
+    id: `restart.${member}`,
+    phase: "restart",
+    title: `Restart ${member}${leads.length > 0 ? `, which leads ${leads.join(" and ")}: an election follows` : ""}`,
+    member,
+    before: [{ kind: "gate", member }],
+    patienceMs: recoverMs,
+    do: serviceActions(site, "restart", member, databases),
+    effects: serviceEffects(site, "restart", member, databases),
+    after: databases.flatMap((database) =>
+      observed({ type: "caught-up", database, member }, { type: "others-live", database, except: [member] }),
+    ),
+    waitMs: recoverMs,
+    // A member that was never restarted looks the same as one that is back.
+    ifDone: "act",
+  });
+}

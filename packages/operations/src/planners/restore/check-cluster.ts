@@ -1,0 +1,135 @@
+/** Judges whether the cluster may be restored now. */
+import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/core";
+import { hasQuorum, isWorking, type ServerFacts, serverRef } from "../../plan/server.ts";
+import type { Check } from "../../plan/step.ts";
+import type { RestoreFacts } from "../../survey/facts.ts";
+import type { Findings } from "./findings.ts";
+import { type PlanContext, serving } from "../../steps/context.ts";
+
+/** Judges the cluster as a whole: its size, its commands, whether it is alive, room for the work. */
+export function judgeCluster(
+  context: PlanContext,
+  facts: RestoreFacts,
+  findings: Findings,
+  restored: readonly DatabaseKey[],
+  cleared: readonly DatabaseKey[],
+): void {
+  const { profile, members } = context.site;
+  if (restored.length === 0)
+    findings.refuse("SOURCE_MISMATCH", "no source is given", "give a backup or a database file: --source");
+  if (members.length === 0) findings.refuse("MEMBER_COUNT", "the site file has no member", "add the members");
+  if (members.length % 2 === 0 && members.length > 0)
+    findings.warn(
+      "MEMBER_COUNT",
+      `${members.length} members tolerate no more failures than ${members.length - 1}`,
+      "use an odd number of members",
+    );
+  if (cleared.length > 0 && profile.form !== "standalone")
+    findings.refuse(
+      "PAIR_INCOMPLETE",
+      `the profile ${profile.name} does not create a new southbound database`,
+      "restore a backup of it too, or keep the present one: northd then corrects it",
+    );
+  for (const key of [...restored, ...cleared])
+    for (const member of serving(context.site, key)) {
+      const { stop, start } = member.databases[key];
+      const isBare =
+        profile.control === "each"
+          ? stop.length === 0 || start.length === 0
+          : profile.stopAll.length === 0 || profile.startAll.length === 0;
+      if (isBare)
+        findings.refuse(
+          "NO_COMMANDS",
+          `no command is known that stops and starts ${DATABASE_NAMES[key]} on ${member.name}`,
+          "add stop and start to the site file",
+        );
+    }
+  for (const key of restored) {
+    judgeAlive(context, facts, findings, key);
+    judgeOrigin(facts, findings, key);
+  }
+}
+
+/** A folder can hold backups of several clusters. */
+function judgeOrigin({ members, sources }: RestoreFacts, findings: Findings, key: DatabaseKey): void {
+  const source = sources.find(({ database }) => database === key);
+  const known = members.flatMap((member) => {
+    const found = member.reachable ? member.databases[key] : undefined;
+    return [found?.fileCid, found?.server?.cid].filter((cid) => cid !== undefined);
+  });
+  if (source?.cid === undefined || known.length === 0 || known.includes(source.cid)) return;
+  findings.refuse(
+    "SOURCE_CLUSTER",
+    `${source.path} is from cluster ${source.cid}, but the members belong to ${[...new Set(known)].join(", ")}`,
+    "choose a backup of this cluster (ovnha backup list); backups from before an earlier restore or installation also have another cluster id",
+  );
+}
+
+const DAY_MS = 24 * 3_600_000;
+
+function serversOf(facts: RestoreFacts, key: DatabaseKey): { readonly name: string; readonly server: ServerFacts }[] {
+  return facts.members.flatMap((member) => {
+    const server = member.reachable ? member.databases[key]?.server : undefined;
+    return server === undefined ? [] : [{ name: member.name, server }];
+  });
+}
+
+/** What must hold before servers are stopped or files are moved: no cluster works that did not work when the plan was made. */
+export function lostChecks(
+  { site }: PlanContext,
+  facts: RestoreFacts,
+  keys: readonly DatabaseKey[],
+  nowMs: number,
+): Check[] {
+  return keys.map((key) => {
+    const connected = serversOf(facts, key).flatMap(({ server }) => (isWorking(server) ? [server] : []));
+    const servers = serving(site, key).map((member) => serverRef(member, key));
+    const isAccepted = hasQuorum(connected, servers.length);
+    return { kind: "lost", servers, ...(isAccepted ? { acceptedUntilMs: nowMs + DAY_MS } : {}) };
+  });
+}
+
+/** A cluster that still has its quorum has newer data than any backup. */
+function judgeAlive(context: PlanContext, facts: RestoreFacts, findings: Findings, key: DatabaseKey): void {
+  const servers = serversOf(facts, key);
+  const connected = servers.filter(({ server }) => isWorking(server));
+  const leader = connected.find(({ server }) => server.leader);
+  const size = serving(context.site, key).length;
+  if (hasQuorum(connected, size))
+    findings.refuse(
+      "STILL_ALIVE",
+      `${DATABASE_NAMES[key]} is alive: ${leader === undefined ? "its members elect a leader" : `${leader.name} leads`}, ${connected.length} of ${size} members are connected; everything newer than the source will be lost`,
+      "if only one member is broken, replace it (ovnha replace NAME); to return to an old state on purpose, take a backup first",
+    );
+  else {
+    const silent = facts.members.filter((member) => {
+      const found = member.reachable ? member.databases[key] : undefined;
+      return found?.lock === "held" && found.server === undefined;
+    });
+    if (hasQuorum([...connected, ...silent], size))
+      findings.refuse(
+        "STILL_ALIVE",
+        `${DATABASE_NAMES[key]} may work: the servers of ${silent.map(({ name }) => name).join(", ")} run, but do not answer`,
+        "check the client addresses, the certificates and the load; to restore all the same, stop these servers first",
+      );
+  }
+  const source = facts.sources.find(({ database }) => database === key);
+  for (const { name, server } of servers) {
+    if (source?.index === undefined || server.index === undefined || server.cid !== source.cid) continue;
+    if (server.index > source.index)
+      findings.warn(
+        "SOURCE_BEHIND",
+        `${name} has applied index ${server.index}, and ${source.path} ends at ${source.index}: ${server.index - source.index} entries will be lost`,
+        "take a backup of that member first, or restore from its file (ovnha file rank)",
+      );
+  }
+  const newer = facts.references?.find(
+    ({ database, cid, index = 0 }) => database === key && cid === source?.cid && index > (source?.index ?? index),
+  );
+  if (servers.length === 0 && newer?.index !== undefined && source?.index !== undefined)
+    findings.warn(
+      "SOURCE_BEHIND",
+      `${newer.what} ends at index ${newer.index}, and ${source.path} at ${source.index}: ${newer.index - source.index} entries will be lost`,
+      "if most members still have their files, start them first, because the cluster may then return without any loss; or restore from the best file (ovnha file rank)",
+    );
+}

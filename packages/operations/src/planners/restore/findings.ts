@@ -1,0 +1,286 @@
+/** Judges the sources and the hosts of a restore. */
+import { DATABASE_NAMES, type DatabaseKey, HERE, type Site } from "@ovnha/cluster/core";
+import type { PlanCode, PlanFinding } from "../../plan/plan.ts";
+import { diskNeeds } from "../../steps/disk-needs.ts";
+import type { MemberDatabaseFacts, MemberFacts, RestoreFacts, SourceFacts } from "../../survey/facts.ts";
+
+/** Blockers that an operator can accept by their codes. All others must be solved. */
+export const ACCEPTABLE: ReadonlySet<PlanCode> = new Set<PlanCode>([
+  "SOURCE_OLD",
+  "SOURCE_UNVERIFIED",
+  "SOURCE_DAMAGED",
+  "SOURCE_LEFT",
+  "SOURCE_CLUSTER",
+  "SOURCE_SMALLER",
+  "PAIR_APART",
+  "PAIR_INCOMPLETE",
+  "STILL_ALIVE",
+  "SECOND_CLUSTER",
+  "MEMBER_COUNT",
+]);
+
+export interface FindingOptions {
+  readonly nowMs: number;
+  /** A source older than this is refused, in ms. */
+  readonly sourceAgeMsMax: number;
+  readonly accept: readonly PlanCode[];
+  /** Databases that are restored. */
+  readonly databases: readonly DatabaseKey[];
+  /** Whether to restore entries of a member's file that it does not mark as committed. */
+  readonly includeUncommitted: boolean;
+}
+
+export class Findings {
+  readonly blockers: PlanFinding[] = [];
+  readonly warnings: PlanFinding[] = [];
+  readonly #accept: ReadonlySet<PlanCode>;
+
+  constructor(accept: readonly PlanCode[]) {
+    this.#accept = new Set(accept);
+  }
+
+  refuse(code: PlanCode, text: string, remedy: string): void {
+    if (!ACCEPTABLE.has(code)) this.blockers.push({ code, text, remedy });
+    else if (this.#accept.has(code)) this.warnings.push({ code, text: `${text} (accepted)`, remedy });
+    else
+      this.blockers.push({
+        code,
+        text,
+        remedy: `${remedy}; or accept it: --accept ${code.toLowerCase().replaceAll("_", "-")}`,
+      });
+  }
+
+  warn(code: PlanCode, text: string, remedy: string): void {
+    this.warnings.push({ code, text, remedy });
+  }
+}
+
+/** From this size on, a busy leader can be silent for longer than a joining server waits (bench/NOTES.md). */
+const LARGE_BYTES = 200e6;
+const HOUR_MS = 3_600_000;
+const hours = (ms: number): string => {
+  if (ms < 120_000) return `${Math.round(ms / 1000)} seconds`;
+  return ms < 2 * HOUR_MS ? `${Math.round(ms / 60_000)} minutes` : `${Math.round(ms / HOUR_MS)} hours`;
+};
+/** The longest time between the two files of a pair without a manifest, in ms. */
+const PAIR_MS = 5 * 60_000;
+
+/** Everything that is wrong with the sources. */
+export function judgeSources(sources: readonly SourceFacts[], findings: Findings, options: FindingOptions): void {
+  for (const key of options.databases) {
+    const source = sources.find(({ database }) => database === key);
+    if (source === undefined) continue;
+    judgeSource(source, findings, options);
+  }
+  const [first, second] = sources;
+  if (first !== undefined && second !== undefined) judgePair(first, second, findings);
+}
+
+function judgeSource(source: SourceFacts, findings: Findings, options: FindingOptions): void {
+  const { nowMs, sourceAgeMsMax, includeUncommitted } = options;
+  const { path } = source;
+  const wanted = DATABASE_NAMES[source.database];
+  if (source.databaseName !== wanted)
+    findings.refuse(
+      "SOURCE_MISMATCH",
+      `${path} is a backup of ${source.databaseName}, not of ${wanted}`,
+      `give a backup of ${wanted}`,
+    );
+  for (const problem of source.problems)
+    findings.refuse(
+      "SOURCE_DAMAGED",
+      `${path}: ${problem}`,
+      "use an older backup that passes verification (ovnha backup list), or compare the members' files (ovnha file rank)",
+    );
+  if (source.verifiedMs === undefined && source.problems.length === 0)
+    findings.refuse("SOURCE_UNVERIFIED", `${path} was never verified`, `verify it first: ovnha backup verify ${path}`);
+  const ageMs = nowMs - source.takenMs;
+  if (ageMs > sourceAgeMsMax)
+    findings.refuse(
+      "SOURCE_OLD",
+      `${path} is ${hours(ageMs)} old; everything that was written later will be lost`,
+      "look for a newer backup, or compare the members' files, which may be newer (ovnha file rank)",
+    );
+  if (ageMs < -HOUR_MS)
+    findings.warn(
+      "SOURCE_OLD",
+      `${path} was taken ${hours(-ageMs)} in the future of this machine's clock`,
+      "compare the clocks of the two machines",
+    );
+  if (source.left)
+    findings.refuse(
+      "SOURCE_LEFT",
+      `${path} is the file of a server that has left the cluster; the other members may have newer data`,
+      "use the file of another member",
+    );
+  if (source.uncommitted > 0)
+    findings.warn(
+      "SOURCE_UNCOMMITTED",
+      `${path} ends with ${source.uncommitted} entries that are not marked as committed; they are ${includeUncommitted ? "restored, because clients may have been told that they are committed" : "left out"}`,
+      includeUncommitted
+        ? "compare the members' files, because another one may have more entries (ovnha file rank); to leave these entries out: --committed-only"
+        : "make sure that no client was told that they are committed (ovnha file rank)",
+    );
+}
+
+function judgePair(first: SourceFacts, second: SourceFacts, findings: Findings): void {
+  if (first.setId !== undefined && first.setId === second.setId) return;
+  const apartMs = Math.abs(first.takenMs - second.takenMs);
+  const differ = first.setId !== undefined && second.setId !== undefined;
+  if (!differ && apartMs <= PAIR_MS) return;
+  // A member's file is dated by its last change, and a database may be idle for days.
+  if (first.kind === "clustered file" && second.kind === "clustered file") return;
+  findings.refuse(
+    "PAIR_APART",
+    `${first.path} and ${second.path} were not taken together${apartMs >= 1_000 ? `, but ${hours(apartMs)} apart` : ""}`,
+    "use two backups that were taken as a pair, or restore only the northbound database: northd then corrects the southbound one",
+  );
+}
+
+/** Everything that is wrong with the hosts, for a restore of the whole cluster or of one member. */
+export function judgeMembers(
+  site: Site,
+  facts: RestoreFacts,
+  findings: Findings,
+  options: FindingOptions,
+  workFolder: string,
+  only?: string,
+): void {
+  const addresses = new Map<string, string>();
+  for (const member of site.members) {
+    for (const key of options.databases.filter((one) => member.serves.includes(one))) {
+      const address = member.addresses[key];
+      if (address === undefined) {
+        findings.refuse(
+          "ADDRESS",
+          `${member.name} has no Raft address for ${DATABASE_NAMES[key]}`,
+          "add it to the site file",
+        );
+        continue;
+      }
+      const other = addresses.get(address);
+      if (other !== undefined)
+        findings.refuse(
+          "ADDRESS",
+          `${member.name} and ${other} have the same Raft address ${address}`,
+          "correct the site file",
+        );
+      addresses.set(address, member.name);
+    }
+  }
+  for (const member of facts.members) {
+    if (only !== undefined && member.name !== only) continue;
+    judgeMember(member, findings, options);
+  }
+  const bare = facts.members.flatMap((member) =>
+    member.reachable && (only === undefined || member.name === only)
+      ? options.databases.flatMap((key) => {
+          const found = member.databases[key];
+          return found !== undefined && found.file === undefined ? [`${member.name}'s ${DATABASE_NAMES[key]}`] : [];
+        })
+      : [],
+  );
+  if (bare.length > 0)
+    findings.warn(
+      "OWNER_UNKNOWN",
+      `no file exists for ${bare.join(", ")}, so the owner and mode of the new files come from the profile ${site.profile.name}`,
+      "if the servers run as another user, set layout.owner in the site file",
+    );
+  for (const { at, path, bytes, freeBytes, what } of diskNeeds(site, facts, options.databases, workFolder, only))
+    if (freeBytes < bytes)
+      findings.refuse(
+        "SPACE",
+        `${at === HERE ? "this machine" : at}: the disk of ${path} has ${freeBytes} bytes free, and ${bytes} are needed (${what})`,
+        "free space there, or choose another disk for the work folder (--work)",
+      );
+}
+
+function judgeMember(member: MemberFacts, findings: Findings, options: FindingOptions): void {
+  if (!member.reachable) {
+    findings.refuse(
+      "MEMBER_UNREACHABLE",
+      `${member.name} (${member.where}) cannot be reached: ${member.reason}`,
+      "make it reachable, or make sure that its server cannot start and leave it out of the site file",
+    );
+    return;
+  }
+  if (member.missingTools.length > 0)
+    findings.refuse(
+      "TOOL_MISSING",
+      `${member.name} (${member.where}) has no ${member.missingTools.join(", ")}`,
+      "install it, or set toolPrefix in the site file so that it is found",
+    );
+  for (const key of options.databases) {
+    const found = member.databases[key];
+    if (found !== undefined) judgeDatabase(member.name, key, found, findings);
+  }
+}
+
+function judgeDatabase(name: string, key: DatabaseKey, found: MemberDatabaseFacts, findings: Findings): void {
+  const what = `${name}'s ${DATABASE_NAMES[key]}`;
+  if (found.fileDatabase !== undefined && found.fileDatabase !== DATABASE_NAMES[key])
+    findings.refuse(
+      "FILE_MISMATCH",
+      `the file that the site file names for ${what} contains ${found.fileDatabase}`,
+      "correct the paths and commands of nb and sb in the site file",
+    );
+  if (found.folder === "missing")
+    findings.refuse(
+      "FOLDER",
+      `the folder of ${what} does not exist`,
+      "mount its file system; ovnha backup check-dirs says what is wrong",
+    );
+  if (found.unsafe !== undefined)
+    findings.refuse("FOLDER", `the folder of ${what} cannot be used: ${found.unsafe.reason}`, found.unsafe.remedy);
+  else if (found.folder === "not writable")
+    findings.refuse(
+      "FOLDER",
+      `the user of this connection cannot write to the folder of ${what}`,
+      "connect as root, or as the owner of the files",
+    );
+  if (found.lock === "unknown")
+    findings.refuse(
+      "LOCK_UNKNOWN",
+      `it is not known whether a server has ${what} open`,
+      "give access to the host itself in the site file (ssh), where /proc/locks shows it",
+    );
+}
+
+/** -1, 0 or 1; versions are dotted numbers. */
+export function compareVersions(a: string, b: string): number {
+  const [left, right] = [a, b].map((text) => text.split(".").map(Number));
+  for (let at = 0; at < 3; at++) {
+    const difference = (left?.[at] ?? 0) - (right?.[at] ?? 0);
+    if (difference !== 0) return Math.sign(difference);
+  }
+  return 0;
+}
+
+/** The schema in the source against the one that is installed where the cluster begins. */
+export function judgeVersions(facts: RestoreFacts, bootstrap: string, findings: Findings): void {
+  const member = facts.members.find(({ name }) => name === bootstrap);
+  if (member === undefined || !member.reachable) return;
+  for (const source of facts.sources) {
+    if (source.contentBytes >= LARGE_BYTES && facts.members.length > 1)
+      findings.warn(
+        "SOURCE_LARGE",
+        `${source.path} has ${Math.round(source.contentBytes / 1e6)} MB; before Open vSwitch 2.17.10, 3.0.7, 3.1.5, 3.2.3 and 3.3.1, no member can join while ${bootstrap} needs more than 4 s to prepare the snapshot`,
+        `upgrade first, or keep other work away from ${bootstrap} until all members have joined`,
+      );
+    const installed = member.databases[source.database]?.schemaVersion;
+    if (installed === undefined || source.schemaVersion === undefined) continue;
+    const order = compareVersions(source.schemaVersion, installed);
+    if (order < 0)
+      findings.warn(
+        "SCHEMA_OLD",
+        `${source.path} has the schema ${source.schemaVersion}, and ${bootstrap} installs ${installed}`,
+        "convert the schema after the restore: ovsdb-client convert; ovn-ctl does this automatically",
+      );
+    if (order > 0)
+      findings.warn(
+        "SCHEMA_NEW",
+        `${source.path} has the schema ${source.schemaVersion}, newer than the ${installed} of ${bootstrap}`,
+        "install the newer OVN before clients connect",
+      );
+  }
+}

@@ -1,0 +1,27 @@
+/** Options of restores. */
+import type { PlanCode } from "../../plan/plan.ts";
+
+export interface ReplaceOptions {
+  /** Refusals that the operator accepts, by code. */
+  readonly accept?: readonly PlanCode[] | undefined;
+  /** How long one member may take to be connected, in ms. Default: 180,000, and 1,000 for each MB that is restored. */
+  readonly connectMs?: number | undefined;
+  /** Only adds the member: the plan is refused if the cluster has a server at its address. */
+  readonly isNew?: boolean | undefined;
+}
+
+export interface RestoreOptions extends Omit<ReplaceOptions, "isNew"> {
+  /** A source that is older is refused, in ms. Default: 24 hours. */
+  readonly sourceAgeMsMax?: number | undefined;
+  /** Of the new cluster, in ms. Default: 1,000, as ovsdb-server has it. */
+  readonly electionTimerMs?: number | undefined;
+  /** Stops the controllers of the layout profile during the restore. Default: true. */
+  readonly freeze?: boolean | undefined;
+  /**
+   * Includes entries of a member's file that it does not mark as committed. Default: true. A crash loses the mark more
+   * easily than the entry, so clients may have been told that these changes are committed.
+   */
+  readonly includeUncommitted?: boolean | undefined;
+  /** Moves the southbound database away without a backup of it, so that the platform and ovn-northd make a new one. */
+  readonly rebuildSouthbound?: boolean | undefined;
+}

@@ -1,0 +1,81 @@
+/** Changes the election timer: through the leader, at most by a factor of two at a time, each change committed first. */
+import { ELECTION_TIMER_MAX_MS, ELECTION_TIMER_MIN_MS, type Observation, type Site } from "@ovnha/cluster/core";
+import { timerLadder } from "@ovnha/simulator/core";
+import { changeUnderWay, expectedBy, judge, type JudgeOptions } from "../survey/conditions.ts";
+import { makePlan, type Plan, type PlanFinding } from "../plan/plan.ts";
+import { appctl } from "../plan/site.ts";
+import { observed, type Step, step } from "../plan/step.ts";
+
+export type TimerOptions = JudgeOptions & {
+  /** Schema name, such as `OVN_Southbound`. */
+  readonly database: string;
+  /** How long each change may take until all members have it, in ms. Default: 30,000. */
+  readonly withinMs?: number | undefined;
+};
+
+/** Plans to set the election timer of one database to `toMs`. */
+export function planTimer(site: Site, seen: Observation, toMs: number, options: TimerOptions): Plan {
+  const { database } = options;
+  const base = { kind: "timer", title: `Election timer of ${database}: ${toMs} ms`, databases: [database] } as const;
+  const refuse = (code: PlanFinding["code"], text: string): Plan =>
+    makePlan(seen, { ...base, blockers: [{ code, text }] });
+  if (!Number.isInteger(toMs) || toMs < ELECTION_TIMER_MIN_MS || toMs > ELECTION_TIMER_MAX_MS)
+    return refuse(
+      "OUT_OF_RANGE",
+      `${toMs} ms is out of range; ovsdb-server accepts ${ELECTION_TIMER_MIN_MS} to ${ELECTION_TIMER_MAX_MS}`,
+    );
+  const judged = judge(seen, expectedBy(site, options)).get(database);
+  if (judged === undefined) return refuse("NOT_FOUND", `${database} was not observed`);
+  const { view, verdict } = judged;
+  const leader = view.leader;
+  const fromMs = leader?.status?.electionTimer?.ms;
+  if (leader === undefined) return refuse("NO_LEADER", "only the leader can change the timer, and there is no leader");
+  if (fromMs === undefined)
+    return refuse("OUT_OF_RANGE", `${leader.member} reports no election timer; it cannot be changed before 2.12`);
+  const blockers: PlanFinding[] = [];
+  if (verdict.quorum.state !== "yes" && verdict.quorum.state !== "presumed")
+    blockers.push({ code: "NO_QUORUM", text: `quorum: ${verdict.quorum.state}` });
+  const change = changeUnderWay(view);
+  if (change !== undefined) blockers.push({ code: "CHANGE_UNDER_WAY", text: `${change}; wait until it is done` });
+  const rungs = timerLadder(fromMs, toMs);
+  const set = (ms: number) => appctl(site, leader.member, database, "cluster/change-election-timer", database, `${ms}`);
+  const effects = (ms: number) => [{ type: "timer", database, member: leader.member, ms } as const];
+  const leads = observed({ type: "leads", database, member: leader.member }, { type: "no-change-under-way", database });
+  return makePlan(seen, {
+    ...base,
+    title: `Election timer of ${database}: ${fromMs} to ${toMs} ms`,
+    blockers,
+    warnings:
+      toMs < fromMs
+        ? [
+            {
+              code: "SHORT_TIMER",
+              text: "a shorter timer finds a dead leader sooner, and causes more needless elections",
+            },
+          ]
+        : [],
+    steps: rungs.map((ms, index): Step => {
+      const beforeMs = rungs[index - 1] ?? fromMs;
+      return step({
+        id: `timer.${ms}`,
+        phase: "change",
+        title: `Change it to ${ms} ms, on the leader`,
+        database,
+        member: leader.member,
+        before: [...observed({ type: "one-leader", database }), ...leads],
+        do: [set(ms)],
+        effects: effects(ms),
+        after: observed({ type: "timer", database, ms }),
+        waitMs: options.withinMs ?? 30_000,
+        undo: {
+          kind: "actions",
+          title: `Change it back to ${beforeMs} ms`,
+          before: leads,
+          actions: [set(beforeMs)],
+          effects: effects(beforeMs),
+        },
+      });
+    }),
+    isDone: rungs.length === 0 && blockers.length === 0,
+  });
+}

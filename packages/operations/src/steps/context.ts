@@ -1,0 +1,161 @@
+/** What the steps of a plan are made of. */
+import {
+  type Command,
+  DATABASE_NAMES,
+  type DatabaseKey,
+  type DatabaseLayout,
+  folderOf,
+  HERE,
+  type LayoutProfile,
+  type Site,
+  type SiteMember,
+} from "@ovnha/cluster/core";
+import type { StepEffect } from "../plan/effect.ts";
+import { ASIDE } from "../plan/places.ts";
+import { serviceActions, serviceEffects } from "../plan/site.ts";
+import type { Action, Check } from "../plan/step.ts";
+import type { MemberFacts, RestoreFacts } from "../survey/facts.ts";
+
+/** How long a service manager may take for one command, in ms. */
+const SERVICE_MS = 240_000;
+
+/** What all steps of one plan share. */
+export interface PlanContext {
+  readonly id: string;
+  readonly site: Site;
+  readonly members: readonly MemberFacts[];
+  /** Without a slash at its end. */
+  readonly workFolder: string;
+  readonly ids: NewIds;
+  /** How long a member may take to be connected after its start, in ms; more for large databases. */
+  readonly connectMs: number;
+}
+
+/** One database of one member. */
+export interface Target {
+  readonly member: SiteMember;
+  readonly key: DatabaseKey;
+}
+
+/** The members that serve a database. The first one creates a new cluster of it. */
+export function serving({ members }: Site, key: DatabaseKey): SiteMember[] {
+  return members.filter(({ serves }) => serves.includes(key));
+}
+
+/** Where a restore keeps files of a member: beside the database, so that moving a file is renaming it. */
+export function asideFolder(context: PlanContext, layout: DatabaseLayout): string {
+  const folder = folderOf(layout.file);
+  return `${folder === "/" ? "" : folder}/${ASIDE}${context.id}`;
+}
+
+export function workFile(context: PlanContext, name: string): string {
+  return `${context.workFolder}/${name}`;
+}
+
+/** A member's name as a file's: two names never give the same. */
+export function fileWord(name: string): string {
+  return name.replace(/[^A-Za-z0-9.-]/g, (character) => `_${character.codePointAt(0)?.toString(16) ?? ""}_`);
+}
+
+export function run(at: string, command: Command, mayFail = false): Extract<Action, { readonly kind: "run" }> {
+  return { kind: "run", at, command, timeoutMs: SERVICE_MS, ...(mayFail ? { mayFail } : {}) };
+}
+
+/** The databases of all members are worked on side by side. */
+export function inLane({ member, key }: Target, actions: readonly Action[]): Action[] {
+  const lane = `${key} ${member.name}`;
+  return actions.map((action) => ({ ...action, lane }));
+}
+
+/** Commands that start or stop the servers of some members. */
+export function control(
+  context: PlanContext,
+  targets: readonly Target[],
+  verb: "start" | "stop",
+  mayFail = false,
+): Action[] {
+  // One pod may run both servers of a member.
+  const textOf = ({ member, key }: Target): string => JSON.stringify([member.name, member.databases[key][verb]]);
+  return [...new Map(targets.map((target) => [textOf(target), target])).values()].flatMap((target) => {
+    const at = commandsAt(context.site.profile, target.member);
+    const commands = target.member.databases[target.key][verb].map((command) => run(at, command, mayFail));
+    if (commands.length === 0)
+      return serviceActions(context.site, verb, target.member.name, [DATABASE_NAMES[target.key]]);
+    // A server with a large database reads it before the command that starts it ends.
+    const timeoutMs = verb === "start" ? Math.max(SERVICE_MS, context.connectMs) : SERVICE_MS;
+    return inLane(
+      target,
+      commands.map((command) => ({ ...command, timeoutMs })),
+    );
+  });
+}
+
+/** The effects of the commands that `control` returns. */
+export function controlEffects(
+  { site }: PlanContext,
+  targets: readonly Target[],
+  verb: "start" | "stop",
+): StepEffect[] {
+  return [...new Set(targets.map(({ member }) => member.name))].flatMap((name) => {
+    const own = targets.filter(({ member }) => member.name === name);
+    return serviceEffects(
+      site,
+      verb,
+      name,
+      own.map(({ key }) => DATABASE_NAMES[key]),
+    );
+  });
+}
+
+/** The same effect on each target. */
+export function effectsOn(
+  targets: readonly Target[],
+  type: "start" | "stop" | "take file" | "return file",
+): StepEffect[] {
+  return targets.map(({ member, key }) => ({ type, database: DATABASE_NAMES[key], member: member.name }));
+}
+
+/** `OVN_Northbound on node-1, node-2`. */
+export function targetText(targets: readonly Target[]): string {
+  const keys = [...new Set(targets.map(({ key }) => key))];
+  const members = [...new Set(targets.map(({ member }) => member.name))];
+  return `${keys.map((key) => DATABASE_NAMES[key]).join(" and ")} on ${members.join(", ")}`;
+}
+
+export function commandsAt(profile: LayoutProfile, member: SiteMember): string {
+  return profile.commandsAt === "here" ? HERE : member.name;
+}
+
+/** The ids of what is made: one cluster per database, one server per member and database. */
+export interface NewIds {
+  readonly cid: (key: DatabaseKey) => string;
+  readonly sid: (key: DatabaseKey, member: string) => string;
+}
+
+/** Takes a new uuid from the survey whenever an id is asked for that has none. */
+export function newIds({ uuids }: Pick<RestoreFacts, "uuids">): NewIds {
+  const used = new Map<string, string>();
+  const id = (name: string): string => {
+    const known = used.get(name) ?? uuids[used.size];
+    if (known === undefined) throw new Error(`the survey has only ${uuids.length} uuids`);
+    used.set(name, known);
+    return known;
+  };
+  return { cid: (key) => id(`cluster ${key}`), sid: (key, member) => id(`server ${key} ${member}`) };
+}
+
+/** Whether the server of a database ran when the plan was made. */
+export function wasRunning(context: PlanContext, member: string, key: DatabaseKey): boolean {
+  const facts = context.members.find(({ name }) => name === member);
+  const found = facts?.reachable === true ? facts.databases[key] : undefined;
+  return found?.server !== undefined || found?.lock === "held";
+}
+
+/** A disk can be wiped while a plan waits to be resumed. */
+export function placed({ member, key }: Target): Check {
+  return { kind: "placed", at: member.name, path: member.databases[key].file };
+}
+
+export function unlocked({ member, key }: Target): Check {
+  return { kind: "unlocked", at: member.name, path: member.databases[key].file };
+}

@@ -1,0 +1,189 @@
+/** Steps that change files of the members. */
+import { baseName, DATABASE_NAMES, folderOf, type SiteMember } from "@ovnha/cluster/core";
+import type { StepEffect } from "../plan/effect.ts";
+import { type Action, type Check, type Step, step } from "../plan/step.ts";
+import { ASIDE, hashOf } from "../plan/places.ts";
+import {
+  type PlanContext,
+  type Target,
+  asideFolder,
+  effectsOn,
+  inLane,
+  serving,
+  targetText,
+  unlocked,
+} from "./context.ts";
+
+/** Sends the new files to their hosts, beside the old ones: this needs time, and no downtime. */
+export function stageStep(
+  context: PlanContext,
+  id: string,
+  files: readonly (Target & { readonly from: string })[],
+): Step {
+  return step({
+    id,
+    phase: "prepare",
+    title: `Send the new files of ${targetText(files)} to their hosts, beside the old ones`,
+    do: files.flatMap((target) => {
+      const { member, key, from } = target;
+      const layout = member.databases[key];
+      const facts = context.members.find(({ name }) => name === member.name);
+      const old = facts?.reachable === true ? facts.databases[key]?.file : undefined;
+      const aside = asideFolder(context, layout);
+      const to = staged(context, target);
+      const owner = old?.owner ?? context.site.profile.owner;
+      const mode = (old?.mode ?? context.site.profile.fileMode) & 0o777;
+      return inLane(target, [
+        { kind: "folder", at: member.name, path: aside },
+        { kind: "folder", at: member.name, path: folderOf(to) },
+        { kind: "folder", at: member.name, path: `${aside}/old` },
+        { kind: "put", from, at: member.name, to, sha256: hashOf(from), owner, mode },
+      ]);
+    }),
+    undo: {
+      kind: "actions",
+      title: "Remove the new files that were not used",
+      before: [],
+      actions: files.flatMap((target) =>
+        inLane(target, [{ kind: "remove", at: target.member.name, path: staged(context, target) }]),
+      ),
+    },
+  });
+}
+
+function staged(context: PlanContext, { member, key }: Target): string {
+  const layout = member.databases[key];
+  return `${asideFolder(context, layout)}/ready/${baseName(layout.file)}`;
+}
+
+/** Moves the old files out of the way. */
+export function moveStep(
+  context: PlanContext,
+  id: string,
+  targets: readonly Target[],
+  before: readonly Check[] = [],
+): Step {
+  const files = ({ member, key }: Target): readonly string[] => {
+    const { companions, file } = member.databases[key];
+    // The database last: as long as it is in its place, a server that is started finds all files of the member.
+    return [...companions, file];
+  };
+  const old = ({ member, key }: Target, path: string): string =>
+    `${asideFolder(context, member.databases[key])}/old/${baseName(path)}`;
+  return step({
+    id,
+    phase: "move away",
+    isDestructive: true,
+    title: `Move the old files of ${targetText(targets)} to ${ASIDE}${context.id}/old beside them`,
+    before: [...before, ...targets.map(unlocked)],
+    effects: effectsOn(targets, "take file"),
+    do: targets.flatMap((target) => {
+      const at = target.member.name;
+      const aside = asideFolder(context, target.member.databases[target.key]);
+      return inLane(target, [
+        { kind: "folder", at, path: aside },
+        { kind: "folder", at, path: `${aside}/old` },
+        ...files(target).map((path): Action => ({ kind: "move", at, from: path, to: old(target, path) })),
+      ]);
+    }),
+    undo: {
+      kind: "actions",
+      title: `Move the old files of ${targetText(targets)} back`,
+      before: targets.map(unlocked),
+      effects: effectsOn(targets, "return file"),
+      actions: targets.flatMap((target) =>
+        inLane(
+          target,
+          [...files(target)]
+            .reverse()
+            .map((path): Action => ({ kind: "move", at: target.member.name, from: old(target, path), to: path })),
+        ),
+      ),
+    },
+  });
+}
+
+/**
+ * Moves away what a host remembers of its member. The restored servers have new ids, which the check before a start
+ * (`check-dirs --remember`) would refuse. No step where nothing is remembered.
+ */
+export function forgetSteps(context: PlanContext, members: readonly SiteMember[]): Step[] {
+  const remembered = members.flatMap(({ name }) => {
+    const facts = context.members.find((member) => member.name === name);
+    const path = facts?.reachable === true ? facts.identity : undefined;
+    return path === undefined ? [] : [{ at: name, path }];
+  });
+  if (remembered.length === 0) return [];
+  const old = (path: string): string => `${path}.before-${context.id}`;
+  const newer = (path: string): string => `${path}.of-${context.id}`;
+  return [
+    step({
+      id: "forget",
+      phase: "move away",
+      isDestructive: true,
+      title: `Let ${remembered.map(({ at }) => at).join(", ")} forget their old servers; the next check-dirs --remember learns the new ones`,
+      do: remembered.map(({ at, path }) => ({ kind: "move", at, from: path, to: old(path) })),
+      undo: {
+        kind: "actions",
+        title: "Let them remember their old servers again",
+        before: [],
+        // Once the old file is back, a repetition must not move it away.
+        actions: remembered.flatMap(({ at, path }): Action[] => [
+          { kind: "move", at, from: path, to: newer(path), onlyIf: old(path) },
+          { kind: "move", at, from: old(path), to: path },
+        ]),
+      },
+    }),
+  ];
+}
+
+/** The member gets a file with which it joins through all other members. */
+export function joinEffect({ site }: PlanContext, { member, key }: Target): StepEffect {
+  const through = serving(site, key).flatMap(({ name }) => (name === member.name ? [] : [name]));
+  return { type: "join", database: DATABASE_NAMES[key], member: member.name, through };
+}
+
+/**
+ * Gives the new files their names. `left`: members whose start script makes the file. `effectOf`: what a new file is.
+ * Default: a file with which the member joins.
+ */
+export function placeStep(
+  context: PlanContext,
+  id: string,
+  targets: readonly Target[],
+  left: readonly Target[] = [],
+  effectOf = (target: Target): StepEffect => joinEffect(context, target),
+): Step {
+  const all = [...targets, ...left];
+  const scripts = left.length === 0 ? "" : `; leave ${targetText(left)} to the start script, which makes new files`;
+  return step({
+    id,
+    phase: "place",
+    title: `Put the new files in place${targets.length === 0 ? "" : `: ${targetText(targets)}`}${scripts}`,
+    effects: all.map(effectOf),
+    // A server that was started meanwhile has made its own file, which is never overwritten.
+    do: targets.flatMap((target) => {
+      const { member, key } = target;
+      const to = member.databases[key].file;
+      return inLane(target, [{ kind: "move", at: member.name, from: staged(context, target), to, required: true }]);
+    }),
+    undo: {
+      kind: "actions",
+      title: `Move the new files of ${targetText(all)} to ${ASIDE}${context.id}/new`,
+      before: all.map(unlocked),
+      effects: effectsOn(all, "take file"),
+      actions: all.flatMap((target) => {
+        const at = target.member.name;
+        const { file, companions } = target.member.databases[target.key];
+        const aside = asideFolder(context, target.member.databases[target.key]);
+        return inLane(target, [
+          { kind: "folder", at, path: aside },
+          { kind: "folder", at, path: `${aside}/new` },
+          ...[file, ...companions].map(
+            (from): Action => ({ kind: "move", at, from, to: `${aside}/new/${baseName(from)}` }),
+          ),
+        ]);
+      }),
+    },
+  });
+}

@@ -1,0 +1,189 @@
+/** The steps that bring members back into a cluster that keeps its id. */
+import { silenceMs } from "../survey/conditions.ts";
+import type { Condition } from "../plan/condition.ts";
+import { alsoDown, appctl, serviceActions, serviceEffects } from "../plan/site.ts";
+import { type Action, type Check, observed, type Step, step } from "../plan/step.ts";
+import { REMOVED } from "../planners/kick.ts";
+import { forgetSteps, moveStep, placeStep, stageStep } from "./files.ts";
+import { fileWord, type PlanContext, placed, type Target, unlocked, workFile } from "./context.ts";
+import { startStep, stopStep } from "./servers.ts";
+import { isInPod, podActions } from "../planners/recover/pods.ts";
+import { isLeaving, type Listed, type Server } from "../survey/server.ts";
+import type { Renewal, Way } from "../planners/recover/way.ts";
+
+/** How long several rounds of an election may take, in ms. A server connects again after at most 8 s. */
+export const electionMs = ({ timerMs }: Way): number => 30_000 + 10 * timerMs;
+
+/**
+ * Starts a server with its own file, or restarts it. There is no undo: the cluster may need the server by then. A failure
+ * does not keep the other members from starting; the steps that wait for a leader and the proof report it.
+ */
+export function wakeStep({ site }: PlanContext, ways: readonly Way[], way: Way, server: Server): Step {
+  const { key, database } = way;
+  const { name: member, state, id = "" } = server;
+  const isPod = isInPod(site, way, server);
+  const verb = state === "stopped" && !isPod ? "start" : "restart";
+  const beside = verb === "start" ? [] : alsoDown(site, verb, member, database);
+  const actions = isPod ? podActions(site, way, server) : serviceActions(site, verb, member, [database]);
+  const mayBeDone =
+    state === "hung" || (state === "stopped" && (isPod || actions.some(({ kind }) => kind === "by hand")));
+  return step({
+    id: isPod ? `pod.${member}` : `${verb}.${key}.${member}`,
+    phase: verb,
+    title: isPod
+      ? `Start a new pod on ${member}, with its own files`
+      : `${verb === "start" ? "Start" : "Restart"} ${database} on ${member}, with its own file`,
+    database,
+    member,
+    before: observed(
+      // A server that finds no file may create a cluster of its own.
+      { type: "has-file", database, member, serverId: id },
+      // A database that is not recovered may work too.
+      ...beside
+        .filter((of) => ways.find((other) => other.database === of)?.works !== false)
+        .map((of) => spare({ database: of }, member)),
+    ),
+    do: actions.map((action) => (action.kind === "run" ? { ...action, mayFail: true } : action)),
+    effects: serviceEffects(site, verb, member, [database]),
+    // It may have recovered, and the cluster may need it by now.
+    ...(state === "answers" && way.works
+      ? { after: observed({ type: "caught-up", database, member }), ifDone: "skip" }
+      : {}),
+    ...(isLeaving(server) ? { after: observed({ type: "staying", database, member }) } : {}),
+    ...(mayBeDone ? { after: observed({ type: "answers", database, member }), ifDone: "skip" } : {}),
+  });
+}
+
+function spare({ database }: Pick<Way, "database">, member: string): Condition {
+  return { type: "spare", database, member };
+}
+
+export function electionStep(way: Way): Step {
+  const { key, database } = way;
+  const largest = Math.max(0, ...way.servers.map(({ file }) => file?.sizeBytes ?? 0));
+  return step({
+    id: `elect.${key}`,
+    phase: "verify",
+    title: `Wait until ${database} has a leader`,
+    database,
+    after: observed({ type: "one-leader", database }),
+    // A server reads its whole file first, at 2 MB/s or more.
+    waitMs: electionMs(way) + Math.ceil(largest / 2_000),
+    acts: false,
+  });
+}
+
+/** Removes an id through every member that works. Each passes the request on to the leader, and one of them reaches it. */
+export function removeStep({ site }: PlanContext, way: Way, { id, address }: Listed, of?: Target): Step {
+  const { key, database, repair } = way;
+  const server = `${id.slice(0, 4)}@${address}`;
+  const through = (repair?.voters ?? []).map(({ name }) => name).filter((name) => name !== of?.member.name);
+  return step({
+    id: `remove.${key}.${id.slice(0, 8)}`,
+    phase: "remove",
+    title: `Remove the old id ${id.slice(0, 4)} of ${of?.member.name ?? address} from ${database}`,
+    database,
+    before: [
+      ...(of === undefined ? [] : [unlocked(of)]),
+      ...observed(
+        { type: "one-leader", database },
+        { type: "unheard", database, server },
+        { type: "quorum-without", database, server },
+      ),
+    ],
+    patienceMs: electionMs(way) + silenceMs(way),
+    do: through.map((name) => ({ ...appctl(site, name, database, "cluster/kick", database, id), mayFail: true })),
+    effects: through.map((member) => ({ type: "kick", database, member, serverId: id })),
+    after: observed({ type: "absent", database, server }),
+    waitMs: electionMs(way),
+    repeatMs: 2 * way.timerMs + 1_000,
+    ifDone: "skip",
+    isDestructive: true,
+    undo: { kind: "impossible", reason: REMOVED },
+  });
+}
+
+/** The renewals of one member, in one database or both. They are done together, because one pod may run both servers. */
+export type MemberRenewal = readonly (Renewal & Target & { readonly way: Way })[];
+
+/** Stops the member's servers. Every database in which they vote must keep its majority. */
+export function retireStep(context: PlanContext, ways: readonly Way[], name: string, parts: MemberRenewal): Step {
+  const own = parts.map(({ way }) => way.database);
+  const beside = own.flatMap((database) => alsoDown(context.site, "stop", name, database));
+  const voting = ways.filter(
+    ({ database, repair }) =>
+      [...own, ...beside].includes(database) && repair?.voters.some((voter) => voter.name === name) === true,
+  );
+  const unseen = beside.filter((of) => !ways.some(({ database }) => database === of));
+  const before = [
+    ...unseen.flatMap((database) => observed(spare({ database }, name))),
+    ...voting.flatMap((way) => observed(spare(way, name))),
+    ...parts.flatMap(unchanged),
+    ...parts.flatMap(({ way, server }) => stillDispensable(way, server)),
+  ];
+  const stop = { ...stopStep(context, `stop.${name}`, parts, before), patienceMs: Math.max(...ways.map(electionMs)) };
+  const isLast = parts.some(({ server }) => server.disk?.isOpenFile === false);
+  return isLast ? { ...stop, undo: { kind: "impossible", reason: "the file of its server is gone" } } : stop;
+}
+
+/** The file may have come back since the plan was made, for example with a disk that was mounted late. */
+function unchanged({ way: { database, clusterId = "" }, server, isVoting }: MemberRenewal[number]): Check[] {
+  const index = server.clusterId === clusterId ? server.log.index : 0;
+  return isVoting ? [] : observed({ type: "no-newer-file", database, member: server.name, clusterId, index });
+}
+
+/** Since the plan was made, clients may have written to a new database, or another operator may have rebuilt the cluster. */
+export function stillDispensable({ key, database, empty = [] }: Way, server: Server): Check[] {
+  const { name: member, disk, file } = server;
+  if (empty.includes(server))
+    return [{ kind: "no rows", at: member, database: key, path: server.member.databases[key].file }];
+  return disk === undefined
+    ? []
+    : observed({ type: "same-cluster", database, member, clusterId: file?.clusterId ?? "" });
+}
+
+/** Keeps the old files, removes the old ids, and lets the member join. Until an id is removed, all of it can be undone. */
+export function renewSteps(context: PlanContext, ways: readonly Way[], name: string, parts: MemberRenewal): Step[] {
+  const files = parts.map((part) => ({ ...part, from: workFile(context, `${part.key}.${fileWord(name)}.db`) }));
+  const others = ({ repair }: Way): Server[] => (repair?.voters ?? []).filter((voter) => voter.name !== name);
+  const join = files.map(
+    ({ key, way, server, from }): Action => ({
+      kind: "join-cluster",
+      database: key,
+      member: name,
+      to: from,
+      address: server.address ?? "",
+      remotes: others(way).flatMap(({ address }) => address ?? []),
+      cid: way.clusterId ?? "",
+      sid: context.ids.sid(key, name),
+    }),
+  );
+  const clusterOf = (key: string): string | undefined => ways.find((way) => way.key === key)?.clusterId;
+  return [
+    step({ id: `join.${name}`, phase: "prepare", title: `Make the new files of ${name}`, do: join, acts: false }),
+    stageStep(context, `send.${name}`, files),
+    retireStep(context, ways, name, parts),
+    ...parts.flatMap((part) => part.ids.map((line) => removeStep(context, part.way, line, part))),
+    moveStep(
+      context,
+      `move.${name}`,
+      parts,
+      parts.flatMap(({ way, server }) => stillDispensable(way, server)),
+    ),
+    ...forgetSteps(
+      context,
+      context.site.members.filter((member) => member.name === name),
+    ),
+    {
+      ...placeStep(context, `place.${name}`, parts),
+      effects: parts.map(({ way }) => {
+        return { type: "join", database: way.database, member: name, through: others(way).map((voter) => voter.name) };
+      }),
+    },
+    {
+      ...startStep(context, `start.${name}`, parts, clusterOf),
+      before: parts.map(placed),
+      undo: { kind: "impossible", reason: "the new server may be a member of the cluster by now" },
+    },
+  ];
+}

@@ -1,0 +1,152 @@
+/** Steps that stop, start and check servers. */
+import { DATABASE_NAMES, type DatabaseKey, folderOf } from "@ovnha/cluster/core";
+import type { DiskNeed } from "./disk-needs.ts";
+import { hadFiles } from "../survey/facts.ts";
+import { serverRef } from "../plan/server.ts";
+import { type Check, NOTHING, type Step, step } from "../plan/step.ts";
+import {
+  type PlanContext,
+  type Target,
+  control,
+  controlEffects,
+  serving,
+  targetText,
+  wasRunning,
+  unlocked,
+} from "./context.ts";
+
+/** Stops servers. Undone by starting again those that ran. */
+export function stopStep(context: PlanContext, id: string, targets: readonly Target[], before: readonly Check[]): Step {
+  // A server that finds no file may create a cluster of its own.
+  const ran = targets.filter(
+    ({ member, key }) => wasRunning(context, member.name, key) && hadFiles(context, member.name, [key]),
+  );
+  return step({
+    id,
+    phase: "stop",
+    title: `Stop ${targetText(targets)}`,
+    before,
+    do: control(context, targets, "stop"),
+    effects: controlEffects(context, targets, "stop"),
+    after: targets.flatMap((target): Check[] => [
+      unlocked(target),
+      { kind: "silent", server: serverRef(target.member, target.key) },
+    ]),
+    ifDone: "act",
+    isDestructive: true,
+    undo:
+      ran.length === 0
+        ? NOTHING
+        : {
+            kind: "actions",
+            title: `Start ${targetText(ran)} again, on the old files`,
+            before: [],
+            actions: control(context, ran, "start", true),
+            effects: controlEffects(context, ran, "start"),
+          },
+  });
+}
+
+/** A server that cannot write its log never becomes connected. */
+export const ROOM_BYTES: number = 1 << 20;
+
+export function hasRoom({ member, key }: Target): Check {
+  return { kind: "space", at: member.name, path: folderOf(member.databases[key].file), bytes: ROOM_BYTES };
+}
+
+/** Starts servers, and waits until each is part of its cluster. */
+export function startStep(
+  context: PlanContext,
+  id: string,
+  targets: readonly Target[],
+  cid: (key: DatabaseKey) => string | undefined,
+): Step {
+  return step({
+    id,
+    phase: "start",
+    title: `Start ${targetText(targets)}, and wait until each server is connected`,
+    do: control(context, targets, "start"),
+    effects: controlEffects(context, targets, "start"),
+    after: targets.map(({ member, key }) => ({
+      kind: "connected",
+      server: serverRef(member, key),
+      cid: cid(key),
+    })),
+    during: targets.map(hasRoom),
+    waitMs: context.connectMs,
+    undo: {
+      kind: "actions",
+      title: `Stop ${targetText(targets)}`,
+      before: [],
+      actions: control(context, targets, "stop"),
+      effects: controlEffects(context, targets, "stop"),
+    },
+  });
+}
+
+/** All members of a database in one cluster, caught up. */
+export function togetherStep(context: PlanContext, key: DatabaseKey, cid: string | undefined): Step {
+  const members = serving(context.site, key);
+  return step({
+    id: `verify.${key}`,
+    phase: "verify",
+    title: `${DATABASE_NAMES[key]}: all ${members.length} members connected, one cluster, one leader, caught up`,
+    after: [{ kind: "together", servers: members.map((member) => serverRef(member, key)), cid }],
+    during: members.map((member) => hasRoom({ member, key })),
+    waitMs: context.connectMs,
+    acts: false,
+  });
+}
+
+/** What the hosts must still be when the restore begins. */
+export function preflightStep(targets: readonly Target[], needs: readonly DiskNeed[]): Step {
+  const members = [...new Set(targets.map(({ member }) => member.name))];
+  return step({
+    id: "preflight",
+    phase: "preflight",
+    title: `${members.join(", ")} can be reached, their folders can be written, and all disks have room`,
+    before: [
+      ...members.map((at): Check => ({ kind: "reachable", at })),
+      ...targets.map(
+        ({ member, key }): Check => ({
+          kind: "writable",
+          at: member.name,
+          path: folderOf(member.databases[key].file),
+        }),
+      ),
+      ...needs.map(({ at, path, bytes }): Check => ({ kind: "space", at, path, bytes })),
+    ],
+    acts: false,
+  });
+}
+
+/** Takes a backup of the restored cluster. */
+export function backupStep(
+  context: PlanContext,
+  databases: readonly DatabaseKey[],
+  sources: Readonly<Partial<Record<DatabaseKey, string>>> = {},
+): Step {
+  const remotes = Object.fromEntries(
+    databases.map((key) => [
+      key,
+      serving(context.site, key).map((member) => member.remotes[key] ?? `unix:${member.databases[key].clientSocket}`),
+    ]),
+  );
+  return step({
+    id: "backup",
+    phase: "after",
+    title: `Take a fresh backup of ${databases.map((key) => DATABASE_NAMES[key]).join(" and ")}, and report how it differs from the source`,
+    do: [{ kind: "backup", databases, remotes, sources }],
+    acts: false,
+  });
+}
+
+export function clientsStep(count: number): Step {
+  return step({
+    id: "clients",
+    phase: "after",
+    title: `Reset the ${count} kinds of clients listed in this plan: they remember the old cluster and call the new one stale`,
+    do: [{ kind: "tell", text: "reset the clients listed in the plan" }],
+    acts: false,
+  });
+}

@@ -1,0 +1,217 @@
+/** Collects the facts that a restore is planned from. Asks all members at the same time, and changes nothing. */
+import { randomBytes, randomUUID } from "node:crypto";
+import { dirname, resolve } from "node:path";
+import { inspect } from "@ovnha/dbfile";
+import type { Host } from "@ovnha/backup";
+import { BackupError } from "@ovnha/backup/core";
+import { type DatabaseKey, type DatabaseLayout, folderOf, HERE, type Site, type SiteMember } from "@ovnha/cluster/core";
+import { type Places, placesOf, type Runners } from "./places.ts";
+import { askServer, configuredServers, isNear } from "./servers.ts";
+import { type ConfiguredServer, type ServerFacts, serverRef } from "../../plan/server.ts";
+import {
+  IDENTITY_PATH,
+  type MemberDatabaseFacts,
+  type MemberFacts,
+  type RestoreFacts,
+  type SourceFacts,
+  stoppedWith,
+} from "../facts.ts";
+import { rowReferences } from "./rows.ts";
+
+/** What the script of host-script.ts and the checks use. */
+const TOOLS = "cat chmod chgrp chown dd id ln mkdir mv readlink rm sha256sum stat sync".split(" ");
+const MISSING = 'for tool; do command -v "$tool" >/dev/null || echo "$tool"; done';
+
+export interface SurveyOptions {
+  /** What is restored, as `readSource` returns it. To replace one member: none. */
+  readonly sources?: readonly SourceFacts[] | undefined;
+  /** Default: those of the sources. */
+  readonly databases?: readonly DatabaseKey[] | undefined;
+  /** For the journal and the files that are made, on this machine. Default: `ovnha-ID` in the current folder. */
+  readonly workFolder?: string | undefined;
+  readonly signal?: AbortSignal | undefined;
+  /** Asks no server, because the caller observes them. A frozen server then delays nothing. */
+  readonly hostsOnly?: boolean | undefined;
+  /** Replaces the runners of the site. */
+  readonly runners?: Runners | undefined;
+}
+
+/**
+ * Surveys the members and the sources of a restore. A host that cannot be reached is a fact, not an error.
+ * @throws BackupError `ABORTED`; ClusterError `INVALID_CONFIG` if a member has no runner.
+ */
+export async function surveyRestore(site: Site, options: SurveyOptions = {}): Promise<RestoreFacts> {
+  const { sources = [], runners, signal } = options;
+  const id = randomBytes(4).toString("hex");
+  const workFolder = resolve(options.workFolder ?? `ovnha-${id}`);
+  const databases = options.databases ?? sources.map(({ database }) => database);
+  const asked = [...databases, ...stoppedWith(site.members, databases)];
+  const places = placesOf(site, runners, signal);
+  const hosts = new Map(site.members.map(({ name }) => [name, places.host(name)]));
+  const members = await Promise.all(
+    site.members.map((member) => askMember(site, member, places, asked, options.hostsOnly === true)),
+  );
+  const references = await rowReferences(site, members, sources, hosts, signal);
+  if (signal?.aborted === true)
+    throw new BackupError("ABORTED", "the survey of the hosts was interrupted", { cause: signal.reason });
+  const { freeBytes, disk } = await diskOf(places.host(HERE), workFolder);
+  // One cluster id for each database, and one server id for each member of it.
+  const uuids = Array.from({ length: 2 * (site.members.length + 1) }, () => randomUUID());
+  const found = { members, sources, references, workFreeBytes: freeBytes, workDisk: disk };
+  return { id, atMs: Date.now(), uuids, workFolder, databases, ...found };
+}
+
+/** Of the nearest folder that exists. */
+async function diskOf(host: Host, folder: string): Promise<{ freeBytes: number; disk: string | undefined }> {
+  for (let at = resolve(folder); ; at = dirname(at)) {
+    const found = await host.find(at);
+    // Of several runners on this machine, all have the same name.
+    if (found !== undefined)
+      return { freeBytes: await host.freeBytes(at), disk: `${host.runner.name} ${found.device}` };
+    if (at === dirname(at)) return { freeBytes: 0, disk: undefined };
+  }
+}
+
+async function askMember(
+  site: Site,
+  member: SiteMember,
+  places: Places,
+  databases: readonly DatabaseKey[],
+  hostsOnly: boolean,
+): Promise<MemberFacts> {
+  const host = places.host(member.name);
+  const served = databases.filter((key) => member.serves.includes(key));
+  const common = { name: member.name, where: host.runner.name };
+  try {
+    const { exitCode, stdout, stderr } = await host.run(["sh", "-c", MISSING, "ovnha", ...TOOLS]);
+    if (exitCode !== 0) return { ...common, reachable: false, reason: stderr.trim() || `exit code ${exitCode}` };
+    const missingTools = [
+      ...stdout.split("\n").filter((tool) => tool !== ""),
+      ...(await attempt(() => missingClients(member, served, places.tools(member.name)), [])),
+    ];
+    const identityPath = site.identity ?? IDENTITY_PATH;
+    const isKnown = missingTools.length === 0;
+    const [found, identity] = await Promise.all([
+      Promise.all(
+        (isKnown ? served : []).map(async (key) => [key, await askDatabase(member, key, places, hostsOnly)] as const),
+      ),
+      isKnown ? attempt(() => host.find(identityPath), undefined) : undefined,
+    ]);
+    return {
+      ...common,
+      reachable: true,
+      missingTools,
+      databases: Object.fromEntries(found),
+      ...(identity === undefined ? {} : { identity: identityPath }),
+    };
+  } catch (error) {
+    return { ...common, reachable: false, reason: (error as Error).message };
+  }
+}
+
+/** env(1) reports a program that does not exist with the exit code 127. A pod that does not run has no tools to miss. */
+async function missingClients(member: SiteMember, databases: readonly DatabaseKey[], tools: Host): Promise<string[]> {
+  const asked = databases.filter((key) => {
+    const server = serverRef(member, key);
+    return !server.remotes.some((remote) => isNear(remote, server, tools));
+  });
+  const commands = new Map(
+    asked.map((key) => {
+      const command = [...member.databases[key].toolPrefix, "ovsdb-client"];
+      return [command.join(" "), command];
+    }),
+  );
+  const codes = await Promise.all([...commands.values()].map((command) => tools.run([...command, "--version"])));
+  return [...commands.keys()].filter((_, index) => codes[index]?.exitCode === 127);
+}
+
+async function askDatabase(
+  member: SiteMember,
+  key: DatabaseKey,
+  places: Places,
+  hostsOnly: boolean,
+): Promise<MemberDatabaseFacts> {
+  const layout = member.databases[key];
+  const folder = folderOf(layout.file);
+  const ref = serverRef(member, key);
+  const host = places.host(member.name);
+  const tools = places.tools(member.name);
+  const [file, folderFound, server, installed] = await Promise.all([
+    host.find(layout.file),
+    host.find(folder),
+    hostsOnly ? undefined : attempt<ServerFacts | undefined>(() => askServer(tools, ref, places.tls), undefined),
+    attempt(() => schemaVersion(host, layout.schema), undefined),
+  ]);
+  const isFolder = folderFound?.isFolder === true;
+  const configured =
+    server?.model === "clustered"
+      ? await attempt<readonly ConfiguredServer[]>(() => configuredServers(tools, ref), [])
+      : [];
+  return {
+    file:
+      file === undefined
+        ? undefined
+        : { sizeBytes: file.sizeBytes, modifiedMs: file.modifiedMs, mode: file.mode, owner: file.owner },
+    ...(file === undefined || hostsOnly ? NO_IDS : await attempt(() => fileIds(host, layout), NO_IDS)),
+    ...(isFolder ? await askFolder(host, folder, layout.file) : { lock: "free", folder: "missing" }),
+    freeBytes: isFolder ? await host.freeBytes(folder) : undefined,
+    disk: isFolder ? `${host.runner.name} ${folderFound.device}` : undefined,
+    server,
+    configured,
+    schemaVersion: installed,
+  };
+}
+
+/** Whether files in the folder can be changed, with the rights that the restore will use. */
+async function askFolder(
+  host: Host,
+  folder: string,
+  file: string,
+): Promise<Pick<MemberDatabaseFacts, "lock" | "folder" | "unsafe">> {
+  try {
+    const isWritable = await host.isWritable(folder);
+    return { lock: await host.lock(file), folder: isWritable ? "writable" : "not writable" };
+  } catch (error) {
+    if (!(error instanceof BackupError)) throw error;
+    const { reason, remedy = "see to the reason" } = error;
+    return { lock: "free", folder: "not writable", unsafe: { reason, remedy } };
+  }
+}
+
+async function attempt<T>(work: () => Promise<T>, otherwise: T): Promise<T> {
+  try {
+    return await work();
+  } catch {
+    return otherwise;
+  }
+}
+
+type FileIds = Pick<MemberDatabaseFacts, "fileSid" | "fileCid" | "fileDatabase">;
+const NO_IDS: FileIds = { fileSid: undefined };
+
+/** Asks the host's ovsdb-tool. Files of this machine are read directly. */
+async function fileIds(host: Host, { file, toolFile = file, toolPrefix }: DatabaseLayout): Promise<FileIds> {
+  if (host.runner.name === "local") {
+    const found = await inspect(file, { signal: host.signal });
+    if (found.format === "standalone") return { fileSid: undefined, fileDatabase: found.name };
+    return { fileSid: found.serverId, fileCid: found.clusterId, fileDatabase: found.name };
+  }
+  const ask = async (command: string): Promise<string | undefined> => {
+    const { exitCode, stdout } = await host.run([...toolPrefix, "ovsdb-tool", command, toolFile]);
+    return exitCode === 0 ? stdout.trim() : undefined;
+  };
+  const [sid, cid, name] = await Promise.all(["db-sid", "db-cid", "db-name"].map(ask));
+  const isUuid = (text: string | undefined): boolean => /^[0-9a-f]{8}-([0-9a-f]{4}-){3}[0-9a-f]{12}$/.test(text ?? "");
+  return {
+    fileSid: isUuid(sid) ? sid : undefined,
+    fileCid: isUuid(cid) ? cid : undefined,
+    fileDatabase: /^[A-Za-z_][A-Za-z0-9_]*$/.test(name ?? "") ? name : undefined,
+  };
+}
+
+async function schemaVersion(host: Host, path: string): Promise<string | undefined> {
+  const { exitCode, stdout } = await host.run(["cat", "--", path]);
+  if (exitCode !== 0) return undefined;
+  const { version } = JSON.parse(stdout) as { readonly version?: unknown };
+  return typeof version === "string" ? version : undefined;
+}

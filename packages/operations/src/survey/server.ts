@@ -1,0 +1,121 @@
+/** One member's server of one database, from everything that was observed: its answers, its process and its file. */
+import {
+  comparable,
+  type DatabaseKey,
+  type DiskFacts,
+  diskOf,
+  type FileFacts,
+  isFrozen,
+  type MemberView,
+  type SiteMember,
+} from "@ovnha/cluster/core";
+import { isStopped } from "./conditions.ts";
+import { flawOf } from "./file-conditions.ts";
+
+/** A server in a list of members. `id` is whole if a file has it, and otherwise its first four digits. */
+export type Listed = { readonly id: string; readonly address: string };
+
+export interface Server {
+  readonly name: string;
+  readonly member: SiteMember;
+  readonly view: MemberView;
+  /** `hung`: a process exists and does not answer. `unknown`: the server may run; one that only times out is not dead. */
+  readonly state: "answers" | "hung" | "stopped" | "unknown";
+  /** Undefined if its host cannot be read. */
+  readonly disk: DiskFacts | undefined;
+  readonly file: FileFacts | undefined;
+  readonly id: string | undefined;
+  /** A standalone database counts as a cluster of its own. */
+  readonly clusterId: string | undefined;
+  readonly address: string | undefined;
+  readonly isJoining: boolean;
+  /** The members of its cluster, as it knows them. */
+  readonly listed: readonly Listed[];
+  /** Term and index of its last entry. The term is unknown if the log is only in memory. */
+  readonly log: { readonly term: number | undefined; readonly index: number };
+  /** The last index that it knows to be committed. */
+  readonly committed: number;
+  /** Why the server cannot start with its file, such as `no file`. Undefined: it can, or that is not known. */
+  readonly flaw: string | undefined;
+}
+
+export const STANDALONE = "standalone on ";
+
+/** What a running server says about itself counts before its file, which may have been replaced. */
+export function serverOf(member: SiteMember, key: DatabaseKey, view: MemberView): Server {
+  const { status, seen } = view;
+  const disk = diskOf(seen);
+  const file = disk?.file;
+  const flaw = disk === undefined ? undefined : flawOf(disk);
+  const inFile = Object.entries(file?.servers ?? {}).map(([id, address]) => ({ id, address }));
+  const listed = status?.servers?.map(({ short, address }) => ({
+    id: inFile.find((other) => other.id.startsWith(short) && isSameAddress(other.address, address))?.id ?? short,
+    address,
+  }));
+  const isStandalone = view.hasAnswered && view.row !== undefined ? view.isStandalone : file?.format === "standalone";
+  return {
+    name: member.name,
+    member,
+    view,
+    state: stateOf(view, disk),
+    disk,
+    file,
+    id: view.serverId ?? file?.serverId,
+    clusterId: isStandalone ? `${STANDALONE}${member.name}` : (view.clusterId ?? file?.clusterId),
+    address: view.address ?? file?.address ?? member.addresses[key],
+    isJoining: status === undefined ? file?.format === "joining" : status.state === "joining cluster",
+    listed: listed ?? inFile,
+    log:
+      status?.log !== undefined && (file === undefined || flaw !== undefined)
+        ? { term: undefined, index: status.log.end - 1 }
+        : { term: file?.lastTerm, index: file?.lastIndex ?? 0 },
+    committed: status?.log === undefined ? (file?.commitIndex ?? 0) : status.log.end - 1 - (status.uncommitted ?? 0),
+    flaw,
+  };
+}
+
+function stateOf(view: MemberView, disk: DiskFacts | undefined): Server["state"] {
+  if (view.seen.status?.ok === true) return "answers";
+  if (view.hasAnswered || disk === undefined) return "unknown";
+  if (disk.process === "stopped") return "stopped";
+  if (disk.process === "unknown" && isStopped(view).isHeld) return "stopped";
+  const hasTimedOut = view.seen.status?.ok === false && view.seen.status.error.code === "TIMEOUT";
+  return isFrozen(view) || (disk.process === "running" && hasTimedOut) ? "hung" : "unknown";
+}
+
+/** Sorts the newest log first, by the rule of elections (Raft thesis §3.6.1). */
+export function newestFirst({ log: a }: Server, { log: b }: Server): number {
+  return (a.term === undefined || b.term === undefined ? 0 : b.term - a.term) || b.index - a.index;
+}
+
+export function isSameAddress(a: string | undefined, b: string | undefined): boolean {
+  return a !== undefined && b !== undefined && comparable(a) === comparable(b);
+}
+
+/** Returns the other member whose Raft address is in the file of a server that does not answer. */
+export function ownerOf(
+  { name, state, file }: Server,
+  servers: readonly Server[],
+  key: DatabaseKey,
+): Server | undefined {
+  if (state === "answers") return undefined;
+  return servers.find((other) => other.name !== name && isSameAddress(other.member.addresses[key], file?.address));
+}
+
+/** Two ids can begin with the same four digits, so only a whole id is ever removed. */
+export function isWhole({ id }: Listed): boolean {
+  return id.length === 36;
+}
+
+/** Whether a line of a list of members means this server. */
+export function isListedAs(server: Server, { id, address }: Listed): boolean {
+  return server.id?.startsWith(id) === true && isSameAddress(server.address, address);
+}
+
+export function isLeaving({ view }: Server): boolean {
+  return view.status?.state === "leaving cluster";
+}
+
+export function namesOf(servers: readonly { readonly name: string }[]): string {
+  return servers.map(({ name }) => name).join(", ");
+}

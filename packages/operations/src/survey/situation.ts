@@ -1,0 +1,127 @@
+/** What is known about one database before anything is decided. */
+import {
+  DATABASE_NAMES,
+  type DatabaseKey,
+  type Observation,
+  type Site,
+  viewDatabase,
+  type Voter,
+} from "@ovnha/cluster/core";
+import { expectedBy, judge, type Judged } from "./conditions.ts";
+import { memberOf } from "../plan/site.ts";
+import { likeliestCluster } from "./clusters.ts";
+import {
+  isListedAs,
+  isSameAddress,
+  isWhole,
+  type Listed,
+  newestFirst,
+  ownerOf,
+  type Server,
+  serverOf,
+} from "./server.ts";
+import type { WayOptions } from "../planners/recover/way.ts";
+
+export interface Situation {
+  readonly key: DatabaseKey;
+  readonly database: string;
+  readonly options: WayOptions;
+  readonly judged: Judged;
+  readonly servers: readonly Server[];
+  readonly clusterId: string | undefined;
+  /** The site file or an earlier observation names the cluster. Otherwise it is the likeliest one. */
+  readonly isKnown: boolean;
+  /** The leader, if it has a quorum. */
+  readonly leader: Server | undefined;
+  /** The valid list of members: that of the leader, or else that of the newest log. */
+  readonly listed: readonly Listed[];
+  readonly timerMs: number;
+}
+
+/** Undefined if the database was not observed. */
+export function situationOf(
+  site: Site,
+  observation: Observation,
+  key: DatabaseKey,
+  given: WayOptions,
+): Situation | undefined {
+  const options = expectedBy(site, given);
+  const { expected, history } = options;
+  const database = DATABASE_NAMES[key];
+  const seen = observation.databases.find((one) => one.database === database);
+  if (seen === undefined) return undefined;
+  const past = history?.databases[database];
+  const known = expected?.clusterIds?.[database] ?? past?.clusterId;
+  const found = viewDatabase(seen, { ...past, clusterId: known }).members.flatMap((view) => {
+    const member = memberOf(site, view.member);
+    return member === undefined ? [] : [serverOf(member, key, view)];
+  });
+  const clusterId = known ?? likeliestCluster(found, options.rows?.[key] ?? {});
+  const pinned = clusterId === undefined ? expected : { ...expected, clusterIds: { [database]: clusterId } };
+  const judged = judge({ ...observation, databases: [seen] }, { ...options, expected: pinned }).get(database);
+  if (judged === undefined) return undefined;
+  const ours = found.filter((server) => clusterId !== undefined && server.clusterId === clusterId);
+  const hasQuorum = ["yes", "presumed", "at-risk", "own"].includes(judged.verdict.quorum.state);
+  const leader = hasQuorum ? ours.find(({ name }) => name === judged.view.leader?.member) : undefined;
+  const authority = leader ?? ours.filter(({ listed }) => listed.length > 0).sort(newestFirst)[0];
+  const whole = ours.flatMap(({ id = "", address = "", listed }) => [{ id, address }, ...listed]).filter(isWhole);
+  const listed = (authority?.listed ?? []).map(
+    ({ id, address }) =>
+      whole.find((line) => line.id.startsWith(id) && line.address === address) ?? {
+        id: past?.serverIds[`${id}@${address}`] ?? id,
+        address,
+      },
+  );
+  const timerMs = authority?.view.status?.electionTimer?.ms ?? authority?.file?.electionTimerMs ?? judged.view.timerMs;
+  return {
+    key,
+    database,
+    options,
+    judged,
+    servers: withOwnAddresses(found, key),
+    clusterId,
+    isKnown: known !== undefined,
+    leader,
+    listed,
+    timerMs,
+  };
+}
+
+/** A copy of another member's file says nothing about the address of this one. */
+function withOwnAddresses(servers: readonly Server[], key: DatabaseKey): Server[] {
+  return servers.map((server) =>
+    ownerOf(server, servers, key) === undefined ? server : { ...server, address: server.member.addresses[key] },
+  );
+}
+
+/** The listed servers at addresses that no member of the site has. */
+export function strangersOf({ servers, listed }: Pick<Situation, "servers" | "listed">): Listed[] {
+  return listed.filter(({ address }) => !servers.some((server) => isSameAddress(server.address, address)));
+}
+
+/** The listed ids at the address of a server, its own included. */
+export function idsAt({ listed }: Situation, server: Server): Listed[] {
+  return listed.filter(({ address }) => isSameAddress(address, server.address));
+}
+
+export function isListed({ listed, clusterId }: Situation, server: Server): boolean {
+  return server.clusterId === clusterId && listed.some((line) => isListedAs(server, line));
+}
+
+export function voterOf({ judged }: Situation, { id, address }: Listed): Voter | undefined {
+  return judged.verdict.quorum.voters.find((voter) => id.startsWith(voter.short) && voter.address === address);
+}
+
+/** Whether another member has heard this id within an election timer. */
+export function isHeard(situation: Situation, line: Listed): boolean {
+  const voter = voterOf(situation, line);
+  return voter !== undefined && !voter.isGhost && voter.heardBy.length > 0;
+}
+
+/** Whether a confirmed finding with one of these codes names the server. */
+export function hasFinding({ judged }: Situation, { name, address }: Server, ...codes: readonly string[]): boolean {
+  return judged.verdict.findings.some(
+    ({ code, members, isConfirmed }) =>
+      isConfirmed && codes.includes(code) && members.some((text) => text === name || text.endsWith(`(${address})`)),
+  );
+}
