@@ -29,6 +29,8 @@ export interface Plan {
   readonly databases: readonly string[];
   /** The clusters that it is about, by schema name. Members can run others too. */
   readonly clusterIds?: Readonly<Record<string, string>>;
+  /** The clusters that it gives up on purpose, by schema name. Their files are kept. */
+  readonly givesUp?: Readonly<Record<string, readonly string[]>>;
   /** Nothing is left to do: the cluster is already in the state that the plan leads to. */
   readonly isDone: boolean;
   /** Reasons why the plan must not be executed. Empty: it may be. */

@@ -141,6 +141,7 @@ const check = z.discriminatedUnion("kind", [
   z.strictObject({ kind: z.literal("lost"), servers: z.array(server), cid, acceptedUntilMs: count.optional() }),
   z.strictObject({ kind: z.literal("silent"), server }),
   z.strictObject({ kind: z.literal("connected"), server, cid }),
+  z.strictObject({ kind: z.literal("majority"), servers: z.array(server), cid: text }),
   z.strictObject({ kind: z.literal("together"), servers: z.array(server), cid }),
   z.strictObject({ kind: z.literal("forgotten"), server, sid: text }),
 ]);

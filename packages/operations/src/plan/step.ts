@@ -185,6 +185,8 @@ export type Check =
   | { readonly kind: "silent"; readonly server: ServerRef }
   /** Serves the database, connected to its cluster. */
   | { readonly kind: "connected"; readonly server: ServerRef; readonly cid: string | undefined }
+  /** Most of the servers are connected to this cluster, so that it commits writes. */
+  | { readonly kind: "majority"; readonly servers: readonly ServerRef[]; readonly cid: string }
   /** All servers are connected in one cluster with different server ids and one leader, and have applied the same index. */
   | { readonly kind: "together"; readonly servers: readonly ServerRef[]; readonly cid: string | undefined }
   /** The member no longer lists a server with this id. */

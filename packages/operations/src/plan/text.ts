@@ -136,6 +136,8 @@ export function checkText(check: Check): string {
       return `${serverText(check.server)} does not answer`;
     case "connected":
       return `${serverText(check.server)} is connected${check.cid === undefined ? "" : ` to cluster ${check.cid}`}`;
+    case "majority":
+      return `most of ${check.servers.map(({ member }) => member).join(", ")} are connected to cluster ${check.cid}`;
     case "together":
       return `${check.servers.map(({ member }) => member).join(", ")}: connected to one cluster${check.cid === undefined ? "" : `, ${check.cid}`}, one leader, equal index`;
     case "forgotten":

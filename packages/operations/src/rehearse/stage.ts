@@ -95,6 +95,11 @@ export class Stage {
           through.map(({ member }) => member.address),
         );
       }
+      case "pause northd":
+      case "resume northd":
+      case "start northd":
+      case "reset northd":
+        return;
       default:
         effect satisfies never;
     }

@@ -82,6 +82,13 @@ async function look(check: HostCheck, context: Context): Promise<Verdict> {
         : undefined;
     case "connected":
       return judgeConnected(check.server, await ask(check.server, context), check.cid);
+    case "majority": {
+      const found = await Promise.all(check.servers.map((server) => ask(server, context).catch(() => undefined)));
+      const connected = found.filter((facts) => isWorking(facts) && facts.cid === check.cid);
+      return hasQuorum(connected, found.length)
+        ? undefined
+        : `${connected.length} of ${found.length} members of ${check.servers[0]?.databaseName} are connected`;
+    }
     case "together":
       return lookTogether(check.servers, check.cid, context, true);
     case "forgotten": {
