@@ -74,6 +74,7 @@ export {
   fillCommands,
   folderOf,
   type LayoutProfile,
+  type NorthdCommands,
   type Owner,
 } from "./site/profile.ts";
 export { findProfile, PROFILES } from "./site/profiles.ts";

@@ -74,6 +74,8 @@ export function resolveMember(member: MemberFile, site: SiteFile, profile: Layou
   const others = othersOf(member);
   if (serves.length === 0 && Object.keys(others).length === 0)
     throw new ClusterError("INVALID_CONFIG", `member ${name} serves no database; leave out "nb: false" or "sb: false"`);
+  const hasUsualNorthd = site.layout?.northd !== false && tools === undefined;
+  const northd = member.northd ?? site.northd ?? (hasUsualNorthd && profile.northdCommands);
   return {
     name,
     host,
@@ -93,6 +95,9 @@ export function resolveMember(member: MemberFile, site: SiteFile, profile: Layou
     serves,
     databases,
     others,
+    ...(northd
+      ? { northd: { start: fillCommands(northd.start, values), stop: fillCommands(northd.stop, values) } }
+      : {}),
   };
 }
 

@@ -44,6 +44,14 @@ export interface DatabaseLayout {
   readonly restart?: readonly Command[] | undefined;
 }
 
+/** The commands for ovn-northd on the host of a member. Both can be repeated, and neither starts or stops a database. */
+export interface NorthdCommands {
+  /** Makes it translate: starts it if it does not run, and resumes it if it is paused. */
+  readonly start: readonly Command[];
+  /** Makes it stop translating. Its process may remain, paused, and then remembers the clusters that it has seen. */
+  readonly stop: readonly Command[];
+}
+
 /** How the pods of the databases are found, and where they see the files. */
 export interface PodLayout {
   readonly namespace: string;
@@ -127,6 +135,8 @@ export interface LayoutProfile {
   readonly clients: readonly ClientReset[];
   /** ovn-northd runs on the members, with its control socket beside those of the servers. Default: false. */
   readonly northd?: boolean | undefined;
+  /** Undefined if the platform has no way to start and stop the ovn-northd of one member. */
+  readonly northdCommands?: NorthdCommands | undefined;
   readonly proof?: NetworkProof | undefined;
   readonly directories: readonly DirectoryRule[];
   /** A sentence that is printed wherever an operator has to stop, start or restart a server by hand. */

@@ -77,6 +77,10 @@ const other = z.union([
   }),
 ]);
 
+const northd = z
+  .union([z.strictObject({ start: commands, stop: commands }), z.literal(false)])
+  .describe("commands that start and stop ovn-northd on a member, and no database; false: there are none");
+
 const member = z.strictObject({
   name: text.refine((name) => name !== HERE, `must not be ${HERE}, which is this machine`),
   address: text
@@ -86,6 +90,7 @@ const member = z.strictObject({
   pod: pod.optional(),
   nb: server.optional(),
   sb: server.optional(),
+  northd: northd.optional(),
   databases: z.record(text, other).optional().describe("other databases, by the names of their schemas"),
   values: values.optional(),
 });
@@ -102,6 +107,7 @@ export const siteSchema: z.ZodType<SiteFile> = z.strictObject({
     .describe("where commands for all members run, such as kubectl scale. Default: this machine"),
   nb: z.strictObject(layout).optional().describe("paths and commands of all northbound servers"),
   sb: z.strictObject(layout).optional(),
+  northd: northd.optional(),
   layout: z
     .strictObject({
       owner: z.strictObject({ user: text, group: text }).optional(),

@@ -1,6 +1,6 @@
 /** The content of a site file, as its schema accepts it. */
 import type { KeeperLimits } from "./keeper.ts";
-import type { ClientReset, Command, NetworkProof, Owner } from "./profile.ts";
+import type { ClientReset, Command, NetworkProof, NorthdCommands, Owner } from "./profile.ts";
 
 /** Paths and commands of one server, where they differ from the profile. */
 export interface ServerPaths {
@@ -56,6 +56,8 @@ export interface MemberFile {
   /** Where clients reach the server, or more; `false`: the member does not serve the database. */
   readonly nb?: string | ServerFile | false | undefined;
   readonly sb?: string | ServerFile | false | undefined;
+  /** `false`: ovnha never starts or stops an ovn-northd on this member. */
+  readonly northd?: NorthdCommands | false | undefined;
   readonly databases?: Readonly<Record<string, string | OtherFile>> | undefined;
   readonly values?: Readonly<Record<string, string>> | undefined;
 }
@@ -69,6 +71,7 @@ export interface SiteFile {
   readonly here?: { readonly ssh: string | SshFile } | undefined;
   readonly nb?: ServerPaths | undefined;
   readonly sb?: ServerPaths | undefined;
+  readonly northd?: NorthdCommands | false | undefined;
   readonly layout?:
     | {
         readonly owner?: Owner | undefined;

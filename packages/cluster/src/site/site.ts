@@ -3,7 +3,13 @@ import type { Runner } from "@ovnha/runner";
 import { ClusterError } from "../error.ts";
 import type { Expected } from "../observe/types.ts";
 import type { KeeperLimits } from "./keeper.ts";
-import { DATABASE_KEYS, type DatabaseKey, type DatabaseLayout, type LayoutProfile } from "./profile.ts";
+import {
+  DATABASE_KEYS,
+  type DatabaseKey,
+  type DatabaseLayout,
+  type LayoutProfile,
+  type NorthdCommands,
+} from "./profile.ts";
 
 /** How commands reach a place; the options are those of `@ovnha/runner`. */
 export type RunnerSpec =
@@ -54,6 +60,8 @@ export interface SiteMember {
   readonly serves: readonly DatabaseKey[];
   readonly databases: Readonly<Record<DatabaseKey, DatabaseLayout>>;
   readonly others: Readonly<Record<string, OtherDatabase>>;
+  /** They run on `host`. Undefined if neither the profile nor the site file has commands for its ovn-northd. */
+  readonly northd?: NorthdCommands | undefined;
 }
 
 /** Paths of PEM files, and what the certificates of the servers must show. */

@@ -11,6 +11,18 @@ const CONTROLLER: ClientReset = {
   note: ON_EVERY_CHASSIS,
 };
 
+const RESUME_NORTHD: Command = ["ovn-appctl", "--timeout=20", "-t", "ovn-northd", "resume"];
+/**
+ * Whenever ovn-northd ends, systemd runs `ovn-ctl stop_northd`, which stops both databases too. So it is paused instead.
+ * The command also succeeds if no ovn-northd runs.
+ */
+const PAUSE_NORTHD: Command = [
+  "sh",
+  "-c",
+  'ovn-appctl --timeout=20 -t ovn-northd pause || [ ! -e "$0" ] || { pid=$(cat "$0") && [ ! -e "/proc/$pid" ]; }',
+  "/var/run/ovn/ovn-northd.pid",
+];
+
 export const DEBIAN: LayoutProfile = {
   name: "debian",
   title: "Debian and Ubuntu packages",
@@ -33,6 +45,7 @@ export const DEBIAN: LayoutProfile = {
   freeze: [],
   thaw: [],
   northd: true,
+  northdCommands: { start: [["systemctl", "start", "ovn-northd.service"], RESUME_NORTHD], stop: [PAUSE_NORTHD] },
   clients: [
     ...DATABASE_KEYS.map(
       (key): ClientReset => ({
@@ -68,6 +81,7 @@ export const RPM: LayoutProfile = {
     restart: (key) => [["systemctl", "restart", `ovn-db@${key}.service`]],
   }),
   owner: OPENVSWITCH,
+  northdCommands: undefined,
   directories: [
     databaseDirectory("/var/lib/ovn", OPENVSWITCH),
     nodeDatabase("/etc/openvswitch"),
@@ -89,6 +103,8 @@ export const UPSTREAM: LayoutProfile = {
     stop: (key) => [["/usr/share/ovn/scripts/ovn-ctl", `stop_${key}_ovsdb`]],
     start: (key) => [["/usr/share/ovn/scripts/ovn-ctl", `start_${key}_ovsdb`]],
   }),
+  // Only the operator knows the options with which it starts.
+  northdCommands: undefined,
   directories: [
     databaseDirectory("/etc/ovn"),
     nodeDatabase("/etc/openvswitch"),
@@ -113,6 +129,10 @@ export const MICROOVN: LayoutProfile = {
     restart: (key) => [["snap", "restart", `microovn.ovn-ovsdb-server-${key}`]],
   }),
   northd: false,
+  northdCommands: {
+    start: [["snap", "start", "microovn.ovn-northd"]],
+    stop: [["snap", "stop", "microovn.ovn-northd"]],
+  },
   clients: [
     {
       who: "ovn-northd",
@@ -151,6 +171,7 @@ export const KOLLA: LayoutProfile = {
     restart: (key) => [unit("restart", container(key))],
   }),
   northd: false,
+  northdCommands: { start: [unit("start", "ovn_northd")], stop: [unit("stop", "ovn_northd")] },
   clients: [
     { who: "ovn-northd", command: unit("restart", "ovn_northd"), note: "on every controller", at: "members" },
     {
