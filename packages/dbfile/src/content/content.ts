@@ -50,6 +50,10 @@ export type FromFile = {
    * have lost the last commit index, and a leader with this log would have committed these entries. Default: false.
    */
   readonly includeUncommitted?: boolean | undefined;
+  /** The comment of the transaction. Default: `created from NAME`. */
+  readonly comment?: string | undefined;
+  /** The date of the transaction in milliseconds since 1970. Default: now. */
+  readonly dateMs?: number | undefined;
 };
 
 /**

@@ -51,3 +51,52 @@ export function checkRemotes(remotes: readonly string[], localAddress: string): 
   }
   return [...new Set(remotes)];
 }
+
+/** Half of the numbers that JavaScript can count exactly stay for the entries. */
+const INDEX_MAX = 2 ** 52;
+
+/** @throws DbFileError `ARGUMENT` */
+export function checkIndex(index: number | undefined): number | undefined {
+  if (index === undefined || (Number.isInteger(index) && index >= 1 && index <= INDEX_MAX)) return index;
+  throw new DbFileError("ARGUMENT", `the index is ${index}; use an integer from 1 to ${INDEX_MAX}`);
+}
+
+type Listed = {
+  readonly servers: Readonly<Record<string, string>>;
+  readonly localAddress: string;
+  readonly serverId?: string | undefined;
+  readonly clusterId?: string | undefined;
+  readonly entryId?: string | undefined;
+};
+
+/**
+ * Checks the list of all members of a new cluster. Returns it sorted by id, so that it is the same text in every file, and
+ * the id of the server at `localAddress`.
+ *
+ * @throws DbFileError `ARGUMENT`
+ */
+export function checkServers(options: Listed): { servers: Record<string, string>; serverId: string } {
+  const listed = Object.entries(options.servers)
+    .map(([id, address]) => [checkId(id, "server id"), checkAddress(address, `the address of server ${id}`)] as const)
+    .sort(([one], [other]) => (one < other ? -1 : 1));
+  const words = listed.flat();
+  const twice = words.find((word, at) => words.indexOf(word) !== at);
+  if (twice !== undefined)
+    throw new DbFileError("ARGUMENT", `servers has ${twice} twice; give each member its own id and address`);
+  const { localAddress } = options;
+  const serverId = listed.find(([, address]) => address === localAddress)?.[0];
+  if (serverId === undefined)
+    throw new DbFileError(
+      "ARGUMENT",
+      `servers lacks the local address ${localAddress}; list all members, this one too`,
+    );
+  if (options.serverId !== undefined && options.serverId.toLowerCase() !== serverId)
+    throw new DbFileError(
+      "ARGUMENT",
+      `servers has the id ${serverId} for ${localAddress}, but serverId is ${options.serverId}; leave serverId out`,
+    );
+  for (const name of ["clusterId", "entryId"] as const)
+    if (listed.length > 1 && options[name] === undefined)
+      throw new DbFileError("ARGUMENT", `${name} is missing; give the same one for the files of all servers`);
+  return { servers: Object.fromEntries(listed), serverId };
+}

@@ -84,29 +84,36 @@ export function createClusterImage(options: {
   readonly data: Json;
   /** Milliseconds; the default of 1000 is not written. */
   readonly electionTimerMs?: number;
+  /** The addresses of all members by server id, for a cluster that starts with all of them. Default: this member alone. */
+  readonly servers?: Readonly<Record<Uuid, string>> | undefined;
+  /** The index of the snapshot. Default: 1. */
+  readonly index?: number | undefined;
 }): DiskImage {
+  const { servers, index = 1, electionTimerMs } = options;
   const header: MemberHeader = {
     server_id: options.sid,
     cluster_id: options.cid,
     local_address: options.address,
     name: options.name,
     remote_addresses: undefined,
-    prev_servers: { [options.sid]: options.address },
-    prev_index: 1,
+    prev_servers: servers ?? { [options.sid]: options.address },
+    prev_index: index,
     prev_term: 1,
     prev_data: options.data,
     prev_eid: options.eid,
     prev_election_timer: 0,
   };
-  if (options.electionTimerMs === undefined) return { header, records: [] };
+  if (electionTimerMs === undefined) return { header, records: [] };
+  // An entry counts only after an election. Several members need the timer for that election already.
+  if (servers !== undefined) return { header: { ...header, prev_election_timer: electionTimerMs }, records: [] };
   const entry = {
     term: 1,
     data: undefined,
     eid: "00000000-0000-0000-0000-000000000000",
     servers: undefined,
-    election_timer: options.electionTimerMs,
+    election_timer: electionTimerMs,
   };
-  return { header, records: [entryRecord(2, entry)] };
+  return { header, records: [entryRecord(index + 1, entry)] };
 }
 
 /** Returns the file of a joining server, as `ovsdb-tool join-cluster` writes it. */

@@ -17,8 +17,10 @@ import {
 
 /** Servers in a configuration, and servers that join at one time. A member dials each of them. */
 const SERVERS_MAX = 64;
-/** How far a term or an index may be ahead of ours. Numbers above 2^53 could not be counted on. */
+/** How far a term may be ahead of ours. Numbers above 2^53 could not be counted on. */
 const LEAP_MAX = 2 ** 32;
+/** An index may be far ahead of ours, because the log of a rebuilt cluster starts high. Half of the safe numbers stay for counting. */
+const INDEX_MAX = 2 ** 52 + LEAP_MAX;
 
 /** Returns what is wrong with a message in the present state of the node, or undefined. */
 export function flawOf(node: RaftNode, message: Message): string | undefined {
@@ -33,7 +35,7 @@ export function flawOf(node: RaftNode, message: Message): string | undefined {
       return counts && isBeyond ? "it acknowledges entries that were not sent" : undefined;
     }
     case "install_snapshot_request":
-      if (message.last_index < 1 || message.last_index > logEnd(node) + LEAP_MAX) return "its index is out of range";
+      if (message.last_index < 1 || message.last_index > INDEX_MAX) return "its index is out of range";
       if (message.term === 0 || message.last_term > message.term) return "its term is older than its snapshot";
       if (message.last_eid === ZERO_UUID) return "its data has no id";
       if (node.role === "leader" && message.term === node.term) return "this server leads in its term";

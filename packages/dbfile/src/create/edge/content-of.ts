@@ -15,7 +15,7 @@ import { replay } from "../../replay/edge/replay.ts";
  * @throws DbFileError `DAMAGED` if complete records are lost, so that a new cluster never starts without them
  */
 export async function readContent(
-  { source, includeUncommitted }: FromFile,
+  { source, includeUncommitted, comment, dateMs }: FromFile,
   signal: AbortSignal | undefined,
 ): Promise<Content & { readonly damage: Damage | undefined }> {
   using file = await openDbFile(source);
@@ -31,7 +31,8 @@ export async function readContent(
     damage,
     schema: content.schema,
     rows: rowsOf(content),
-    comment: `created from ${basename(source)}`,
+    comment: comment ?? `created from ${basename(source)}`,
+    dateMs,
   };
 }
 

@@ -12,7 +12,15 @@ import {
   transactionText,
   withoutEphemeral,
 } from "../../content/content.ts";
-import { checkAddress, checkElectionTimer, checkId, checkName, checkRemotes } from "../new-member.ts";
+import {
+  checkAddress,
+  checkElectionTimer,
+  checkId,
+  checkIndex,
+  checkName,
+  checkRemotes,
+  checkServers,
+} from "../new-member.ts";
 import type { Damage } from "../../record/record.ts";
 import { readContent } from "./content-of.ts";
 import { Pace, paced } from "../../file/edge/pace.ts";
@@ -68,6 +76,15 @@ export type MemberOptions = {
 export type CreateClusterOptions = MemberOptions & {
   /** Milliseconds, from 100 to 600,000. Default: 1,000, as in ovsdb-server. */
   readonly electionTimerMs?: number | undefined;
+  /**
+   * The Raft addresses of all members by server id, this one included. The cluster then starts with all of them, and none joins.
+   * Create one file for each, with the same `clusterId`, `entryId`, `index`, election timer and content.
+   */
+  readonly servers?: Readonly<Record<string, string>> | undefined;
+  /** The log index of the snapshot, up to 2^52. Clients refuse a cluster below the highest index that they have seen. Default: 1. */
+  readonly index?: number | undefined;
+  /** The id of the snapshot, which clients see as the id of the last transaction. Never use it for other rows. Default: random. */
+  readonly entryId?: string | undefined;
   readonly signal?: AbortSignal | undefined;
 } & (Content | FromFile);
 
@@ -80,14 +97,18 @@ export type CreatedMember = Created & {
 };
 
 /**
- * Creates the file of the first server of a new cluster. All other servers join it, see {@link joinCluster}.
+ * Creates the file of the first server of a new cluster. All other servers join it, see {@link joinCluster}, unless
+ * `servers` lists them. With the same rows, `dateMs` and `comment`, the snapshots of all listed servers have the same bytes.
  *
  * @throws DbFileError `ARGUMENT`, `EXISTS`, `LOCKED`, `BAD_SCHEMA`, `BAD_TRANSACTION`, `IO`. After an error there is no file.
  */
 export async function createCluster(options: CreateClusterOptions): Promise<CreatedMember> {
   const localAddress = checkAddress(options.localAddress, "the local address");
   const electionTimerMs = checkElectionTimer(options.electionTimerMs);
-  const serverId = options.serverId === undefined ? drawUuid() : checkId(options.serverId, "server id");
+  const index = checkIndex(options.index);
+  const listed = options.servers === undefined ? undefined : checkServers({ ...options, servers: options.servers });
+  const serverId = listed?.serverId ?? checkId(options.serverId ?? drawUuid(), "server id");
+  const eid = checkId(options.entryId ?? drawUuid(), "entry id");
   const clusterId = options.clusterId === undefined ? drawUuid() : checkId(options.clusterId, "cluster id");
   // What takes long comes after what is refused quickly.
   await refuseTaken(options.path);
@@ -98,7 +119,9 @@ export async function createCluster(options: CreateClusterOptions): Promise<Crea
   const image = createClusterImage({
     sid: serverId,
     cid: clusterId,
-    eid: drawUuid(),
+    eid,
+    servers: listed?.servers,
+    index,
     name: schema.name,
     address: localAddress,
     data: null,
