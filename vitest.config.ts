@@ -30,7 +30,7 @@ export default defineConfig({
   resolve: { conditions: ["ovnha-source"] },
   ssr: { resolve: { conditions: ["ovnha-source", "node", "import", "module", "default"] } },
   test: {
-    include: ["packages/*/test/**/*.test.ts", "packages/*.test.ts", "examples/test/**/*.test.ts"],
+    include: ["packages/*/test/**/*.test.ts", "packages/*.test.ts", "examples/test/**/*.test.ts", "test/**/*.test.ts"],
     globalSetup: [".house/bundles.mjs"],
     setupFiles: [".house/seed.mjs", ".house/state.mjs"],
     testTimeout: 60_000,

@@ -1,4 +1,4 @@
-// npm run check: lint, types, build, documentation, and the archives that npm would publish.
+// npm run check: lint, types, compatibility, build, documentation, and the archives that npm would publish.
 // With an empty folder as its argument, it leaves the archives there.
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -25,6 +25,7 @@ const steps = [
   ["biome", () => run(bin("biome"), ["ci", "--error-on-warnings", "."])],
   ["tsc", () => run(bin("tsc"), ["--noEmit", "-p", "tsconfig.json"])],
   ...publicPackages().map((cwd) => [`tsc ${relative(root, cwd)}`, () => run(bin("tsc"), ["--noEmit", "-p", cwd])]),
+  ["what earlier releases offered and stored", () => run("npm", ["run", "--silent", "check:compat"])],
   ["build", build],
   ["publint, attw", judgeArchives],
   ["the packages as published", () => checkPublished(readdirSync(archives).map((name) => join(archives, name)))],

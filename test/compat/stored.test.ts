@@ -1,0 +1,109 @@
+/** Files that the commands of earlier releases wrote still open, and nothing in them is dropped on the way. */
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, test } from "vitest";
+import { readHistory } from "../../packages/cli/src/cluster/history.ts";
+import { recall } from "../../packages/cli/src/cluster/memory.ts";
+import { readDrills } from "../../packages/cli/src/drill/records.ts";
+import { run } from "../../packages/cli/test/support/terminal.ts";
+import { readSite } from "../../packages/cluster/src/index.ts";
+import { copyOfStored } from "./folders.ts";
+
+const readJson = (...path: readonly string[]) => JSON.parse(readFileSync(join(...path), "utf8"));
+
+async function answerOf(code: number, ...args: readonly string[]) {
+  const ran = await run(...args, "--json");
+  expect(ran.code, ran.err + ran.out).toBe(code);
+  return JSON.parse(ran.out);
+}
+
+describe.each([
+  { release: "07ecdb8", count: 4 },
+  { release: "abe56ec", count: 7 },
+])("files of $release", ({ release, count }) => {
+  test("backups are listed with their manifests, marks and site files", async () => {
+    const folder = join(copyOfStored(release), "backups");
+    const { backups, broken, debris } = await answerOf(0, "backup", "list", folder);
+    expect({ count: backups.length, broken, debris }).toEqual({ count, broken: [], debris: [] });
+    for (const { path, manifest, verified } of backups) {
+      // The name of a format has changed once, and is read as the name of today.
+      const stored = (suffix: string): object => ({ ...readJson(path + suffix), format: expect.any(String) });
+      expect(manifest).toMatchObject(stored(".manifest.json"));
+      expect(verified).toMatchObject(stored(".verified.json"));
+    }
+    const copies = readdirSync(folder).filter((name) => name.endsWith(".site.yaml"));
+    const listed = backups.flatMap(({ sitePath }: { sitePath?: string }) => sitePath ?? []);
+    expect(listed.sort()).toEqual(copies.map((name) => join(folder, name)).sort());
+  });
+
+  test("backups are whole, and can be rotated", async () => {
+    const folder = join(copyOfStored(release), "backups");
+    const whole = Array.from({ length: count }, () => ({ ok: true, problems: [] }));
+    expect(await answerOf(0, "backup", "verify", folder)).toMatchObject({ ok: true, backups: whole });
+    const { keep, remove } = await answerOf(0, "backup", "rotate", folder, "--keep", "last=1", "--dry-run");
+    expect([keep.length > 0, remove.length > 0]).toEqual([true, true]);
+  });
+
+  test("the history of doctor", async () => {
+    const path = join(copyOfStored(release), "history.json");
+    expect(await readHistory(path)).toMatchObject(readJson(path));
+  });
+
+  test("the identity of a member shows that its files are gone", async () => {
+    const folder = copyOfStored(release);
+    const [site, identity, lib] = ["host.yaml", "identity.json", "lib"].map((name) => join(folder, name));
+    mkdirSync(lib!);
+    writeFileSync(identity!, readFileSync(identity!, "utf8").replaceAll("/var/tmp/x/m/lib", lib!));
+    const server = (name: string): object => ({ remote: `unix:${lib}/${name}.sock`, file: `${lib}/ovn${name}_db.db` });
+    writeFileSync(site!, JSON.stringify({ members: [{ name: "m1", nb: server("nb"), sb: server("sb") }] }), {
+      mode: 0o600,
+    });
+    const { findings } = await answerOf(1, "backup", "check-dirs", "m1", "--site", site!, "--identity", identity!);
+    for (const { sid } of readJson(identity!).files) expect(JSON.stringify(findings)).toContain(sid.slice(0, 4));
+  });
+});
+
+test.each([
+  ["07ecdb8", "site.yaml"],
+  ["07ecdb8", "site-init.yaml"],
+  ["07ecdb8", "backups/OVN_Northbound-20261226T080331.947Z.db.site.yaml"],
+  ["abe56ec", "members.yaml"],
+])("the site file of %s, %s, keeps every address and path", async (release, name) => {
+  const path = join(copyOfStored(release), name);
+  const site = await readSite(path);
+  expect(site).toMatchObject({ members: { length: 3 }, expected: { members: 3 } });
+  const understood = JSON.stringify({ ...site, text: undefined });
+  const values = readFileSync(path, "utf8").match(/tcp:[\d.:]+|\/var\/[\w./]+/g)!;
+  expect(values.filter((value) => !understood.includes(value))).toEqual([]);
+});
+
+test("the state folder of 07ecdb8 is found, with its clusters and drills", async () => {
+  const folder = copyOfStored("07ecdb8");
+  // The name of a state folder comes from the path that the site file had.
+  const site = { ...(await readSite(join(folder, "site.yaml"))), path: "/var/tmp/x/site.yaml" };
+  const environment = { XDG_STATE_HOME: join(folder, "state") };
+  const stored = (name: string) => readJson(folder, "state/ovnha/f92a132c8774", `${name}.json`);
+  const names = ["OVN_Northbound", "OVN_Southbound"];
+  const { databases } = await recall(site, environment, names);
+  for (const name of names) expect(databases[name]).toMatchObject(stored(name));
+  expect(await readDrills(site, environment)).toMatchObject(stored("last-drills").drills);
+});
+
+test("an interrupted restore of 07ecdb8 shows its plan and how far it has come", async () => {
+  const folder = join(copyOfStored("07ecdb8"), "restore-interrupted");
+  const { plan, steps, events } = await answerOf(3, "restore", "--status", folder);
+  expect(plan).toMatchObject(readJson(folder, "plan.json").plan);
+  const lines = readFileSync(join(folder, "journal.jsonl"), "utf8").trim().split("\n");
+  expect(events).toMatchObject(lines.map((line) => JSON.parse(line)));
+  expect(steps).toMatchObject({ place: "done", "start.first": "done", "start.others": "begun" });
+});
+
+test.each([
+  ["07ecdb8", "plan.yaml", "run", 0, { verdict: { word: "brief" } }],
+  ["07ecdb8", "shrunk.yaml", "replay", 2, { failures: ["verdict-permanent"] }],
+  ["abe56ec", "what-if.yaml", "run", 0, { verdict: { word: "permanent" } }],
+  ["abe56ec", "shrunk.yaml", "replay", 2, { run: { verdict: { word: "permanent" } } }],
+  ["abe56ec", "swept.yaml", "replay", 2, { run: { verdict: { word: "violation" } } }],
+])("the scenario of %s, %s, ends as it did", async (release, name, command, code, expected) => {
+  expect(await answerOf(code, "sim", command, join(copyOfStored(release), name))).toMatchObject(expected);
+});
