@@ -13,4 +13,4 @@ export { type Action, type Check, isByHand, type Undo } from "./plan/step.ts";
 export { isHalfDone } from "./plan/unfinished.ts";
 export { outlineRecovery } from "./planners/recover/plan.ts";
 export type { RecoverySummary } from "./planners/recover/summary.ts";
-export { ACCEPTABLE } from "./planners/restore/findings.ts";
+export { ACCEPTABLE } from "./planners/findings.ts";

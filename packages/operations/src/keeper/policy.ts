@@ -1,10 +1,10 @@
 /** What a keeper does next: one pure function. The command `ovnha keep` and the proof in the simulator both call it. */
 import { elapsedBetween, type KeeperRight, type Observation, type Site } from "@ovnha/cluster/core";
 import type { Plan } from "../plan/plan.ts";
-import { chooseWays } from "../planners/recover/choose.ts";
+import { decide } from "../planners/recover/decide.ts";
 import type { RecoveryFacts } from "../planners/recover/plan.ts";
 import { summarize } from "../planners/recover/summary.ts";
-import { reasonForPerson, retiredAddresses, stillListed, wantedRepairs } from "./needs.ts";
+import { reasonForPerson, retiredAddresses, stillListed, wantedRepairs } from "./wanted.ts";
 import { mayDo, type Proposal, proposeHandOvers, proposeRepair, unsurveyed } from "./proposal.ts";
 
 export const DAY_MS = 86_400_000;
@@ -67,13 +67,13 @@ export function decideKeeper(
     const { forMs = 0, sightings = 0 } = evidence.seen.get(key) ?? {};
     return sightings >= SIGHTINGS_MIN && forMs >= 1_000 * limitsOf(site).evidenceSeconds;
   };
-  const decide = (): KeeperDecision => {
+  const conclude = (): KeeperDecision => {
     if (needs.length === 0) return { state: "idle", text: "nothing to repair" };
     if (facts.otherOperation !== undefined) return { state: "waiting", text: facts.otherOperation };
     if (problem !== undefined) return { state: isProved(PERSON) ? "needs-person" : "waiting", text: problem };
     return choose(site, proposals, facts.actions, isProved);
   };
-  const decision = decide();
+  const decision = conclude();
   const isOverdue = evidence.wrongMs > 1_000 * limitsOf(site).evidenceSeconds + UNDECIDED_MS_MAX;
   if (decision.state !== "waiting" || !isOverdue) return { decision, evidence };
   return {
@@ -94,16 +94,18 @@ function examine(
 ): { readonly proposals: Proposal[]; readonly problem?: string } {
   const { observation, history, rows } = facts;
   const retired = retiredAddresses(site, observation);
-  const ways = chooseWays(site, observation, { history, rows, stopped: retired });
-  const [reason] = ways.flatMap(
-    (way) =>
-      reasonForPerson(way, (key) => triesOf(key, facts.actions) === "unfinished") ?? stillListed(way, retired) ?? [],
+  const decisions = decide(site, observation, { history, rows, stopped: retired });
+  const [reason] = decisions.flatMap(
+    (decision) =>
+      reasonForPerson(decision, (key) => triesOf(key, facts.actions) === "unfinished") ??
+      stillListed(decision, retired) ??
+      [],
   );
-  const wrong = summarize(ways).problems.join("; ");
+  const wrong = summarize(decisions).problems.join("; ");
   if (reason !== undefined)
     return { proposals: [], problem: wrong.includes(reason) ? wrong : [wrong, reason].filter(Boolean).join("; ") };
-  if (wrong === "") return { proposals: proposeHandOvers(site, facts, ways) };
-  const all = wantedRepairs(ways).map((wanted) => proposeRepair(site, facts, ways, wanted));
+  if (wrong === "") return { proposals: proposeHandOvers(site, facts, decisions) };
+  const all = wantedRepairs(decisions).map((wanted) => proposeRepair(site, facts, decisions, wanted));
   const proposals = all.filter(({ plan }) => plan.blockers.length === 0);
   if (proposals.length > 0) return { proposals };
   return { proposals, problem: [wrong, ...all.flatMap(({ plan }) => plan.blockers[0]?.text ?? [])].join("; ") };

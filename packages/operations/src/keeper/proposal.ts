@@ -7,9 +7,9 @@ import { proofSteps } from "../steps/proof.ts";
 import { handOverBlockers, handOverStep } from "../steps/hand-over.ts";
 import { contextOf, missingCommands, type RecoveryFacts, stepsOf } from "../planners/recover/plan.ts";
 import { summarize } from "../planners/recover/summary.ts";
-import type { Way } from "../planners/recover/way.ts";
+import type { Decision } from "../steps/decision.ts";
 import type { RestoreFacts } from "../survey/facts.ts";
-import type { Wanted } from "./needs.ts";
+import type { Wanted } from "./wanted.ts";
 
 export interface Proposal extends Pick<Wanted, "right" | "key"> {
   /** Its blockers say why only a person can carry it out. */
@@ -17,43 +17,47 @@ export interface Proposal extends Pick<Wanted, "right" | "key"> {
 }
 
 /** `whole`: the recovery that the action is a part of. */
-export function proposeRepair(site: Site, facts: RecoveryFacts, whole: readonly Way[], wanted: Wanted): Proposal {
+export function proposeRepair(site: Site, facts: RecoveryFacts, whole: readonly Decision[], wanted: Wanted): Proposal {
   const { observation, hosts } = facts;
-  const { right, key, ways } = wanted;
-  const summary = summarize(ways);
-  const steps = stepsOf(contextOf(site, hosts, summary), hosts, ways, []);
-  const changed = ways.filter(({ database }) =>
+  const { right, key, decisions } = wanted;
+  const summary = summarize(decisions);
+  const steps = stepsOf(contextOf(site, hosts, summary), hosts, decisions, []);
+  const changed = decisions.filter(({ database }) =>
     steps.some(({ effects }) => effects?.some((one) => one.database === database)),
   );
   const members = Object.fromEntries(changed.map(({ key: of, proved = [] }) => [of, proved]));
   const proof = proofSteps(site, { members, isNewCluster: false, resetClients: false }).filter((step) =>
     step.do.every((action) => action.kind === "prove" && action.proof.type === "write"),
   );
-  const blockers = [...missingCommands(site, ways), ...steps.flatMap((step) => overreach(site, whole, wanted, step))];
+  const blockers = [
+    ...missingCommands(site, decisions),
+    ...steps.flatMap((step) => overreach(site, whole, wanted, step)),
+  ];
   const plan = planOf(observation, whole, summary.actions.join("; "), [...steps, ...proof]);
   return { right, key, plan: { ...plan, id: hosts.id, workFolder: hosts.workFolder, blockers } };
 }
 
-function planOf(observation: Observation, ways: readonly Way[], title: string, steps: readonly Step[]): Plan {
+function planOf(observation: Observation, decisions: readonly Decision[], title: string, steps: readonly Step[]): Plan {
   const clusterIds = Object.fromEntries(
-    ways.flatMap(({ database, clusterId }) => (clusterId ? [[database, clusterId]] : [])),
+    decisions.flatMap(({ database, clusterId }) => (clusterId ? [[database, clusterId]] : [])),
   );
   return makePlan(observation, {
     kind: "keeper",
     title,
-    databases: ways.map(({ database }) => database),
+    databases: decisions.map(({ database }) => database),
     clusterIds,
     steps,
   });
 }
 
 /** One command may stop or start both servers of a member. A keeper never stops a server with data, or starts one unasked. */
-function overreach(site: Site, whole: readonly Way[], { right, ways }: Wanted, step: Step): PlanFinding[] {
+function overreach(site: Site, whole: readonly Decision[], { right, decisions }: Wanted, step: Step): PlanFinding[] {
   if (isByHand(step)) return [{ code: "NO_COMMANDS", text: `the site file has no command for this: ${step.title}` }];
   return (step.effects ?? []).flatMap(({ type, database, member }): PlanFinding[] => {
     if (type !== "start" && type !== "stop" && type !== "restart") return [];
-    const repairOf = (all: readonly Way[]): Way["repair"] => all.find((way) => way.database === database)?.repair;
-    if (repairOf(ways)?.renewals.some(({ server }) => server.name === member) === true) return [];
+    const repairOf = (all: readonly Decision[]): Decision["repair"] =>
+      all.find((decision) => decision.database === database)?.repair;
+    if (repairOf(decisions)?.renewals.some(({ server }) => server.name === member) === true) return [];
     const server = repairOf(whole)?.voters.find(({ name }) => name === member);
     const isHarmless =
       server?.state === "answers"
@@ -71,11 +75,11 @@ export function mayDo({ keeper }: Site, right: KeeperRight): boolean {
 export function proposeHandOvers(
   site: Site,
   { observation, history, hosts }: RecoveryFacts,
-  ways: readonly Way[],
+  decisions: readonly Decision[],
 ): Proposal[] {
-  if (ways.every(({ warnings = [] }) => warnings.length === 0)) return [];
+  if (decisions.every(({ warnings = [] }) => warnings.length === 0)) return [];
   const judged = judge(observation, expectedBy(site, { history }));
-  return ways.flatMap(({ key, database }): Proposal[] => {
+  return decisions.flatMap(({ key, database }): Proposal[] => {
     const { view, verdict } = judged.get(database) ?? {};
     const leader = view?.leader?.member;
     const wrong = verdict?.findings.filter(({ severity }) => severity !== "info") ?? [];
@@ -84,7 +88,7 @@ export function proposeHandOvers(
       return [];
     if (handOverBlockers(site, database, leader).length > 0) return [];
     const title = `[${key}] hand the leadership away from the slow disk of ${leader}`;
-    const plan = planOf(observation, ways, title, [handOverStep(site, database, leader)]);
+    const plan = planOf(observation, decisions, title, [handOverStep(site, database, leader)]);
     return [{ right: "hand-over", key: `hand-over ${key} ${leader}`, plan: { ...plan, id: hosts.id } }];
   });
 }

@@ -1,5 +1,5 @@
 /** How far an execution has come, according to its journal, and what comes next. A pure function of the plan and the events. */
-import { BackupError } from "@ovnha/backup/core";
+import { OperationError } from "./error.ts";
 import type { Plan } from "./plan.ts";
 import type { Step } from "./step.ts";
 import type { Facts, JournalEvent } from "./journal.ts";
@@ -40,7 +40,7 @@ export function initialState(plan: Plan): PlanState {
 
 /**
  * Returns the state after all events.
- * @throws BackupError `JOURNAL` if an event cannot have happened: an unknown step, one out of order, another plan.
+ * @throws OperationError `JOURNAL` if an event cannot have happened: an unknown step, one out of order, another plan.
  */
 export function foldJournal(plan: Plan, planSha256: string, events: readonly JournalEvent[]): PlanState {
   let state = initialState(plan);
@@ -114,8 +114,8 @@ function checkOrder(plan: Plan, state: PlanState, id: string): void {
   }
 }
 
-function journalError(what: string, remedy: string): BackupError {
-  return new BackupError("JOURNAL", `the journal ${what}`, { remedy });
+function journalError(what: string, remedy: string): OperationError {
+  return new OperationError("JOURNAL", `the journal ${what}`, { remedy });
 }
 
 /** The steps of which one comes next. Several only in a rolling restart, where `execute` chooses; one that was begun first. */

@@ -9,22 +9,27 @@ import { fileWord, type PlanContext, placed, type Target, unlocked, workFile } f
 import { startStep, stopStep } from "./servers.ts";
 import { isInPod, podActions } from "../planners/recover/pods.ts";
 import { isLeaving, type Listed, type Server } from "../survey/server.ts";
-import type { Renewal, Way } from "../planners/recover/way.ts";
+import type { Renewal, Decision } from "./decision.ts";
 
 /** How long several rounds of an election may take, in ms. A server connects again after at most 8 s. */
-export const electionMs = ({ timerMs }: Way): number => 30_000 + 10 * timerMs;
+export const electionMs = ({ timerMs }: Decision): number => 30_000 + 10 * timerMs;
 
 /**
  * Starts a server with its own file, or restarts it. There is no undo: the cluster may need the server by then. A failure
  * does not keep the other members from starting; the steps that wait for a leader and the proof report it.
  */
-export function wakeStep({ site }: PlanContext, ways: readonly Way[], way: Way, server: Server): Step {
-  const { key, database } = way;
+export function wakeStep(
+  { site }: PlanContext,
+  decisions: readonly Decision[],
+  decision: Decision,
+  server: Server,
+): Step {
+  const { key, database } = decision;
   const { name: member, state, id = "" } = server;
-  const isPod = isInPod(site, way, server);
+  const isPod = isInPod(site, decision, server);
   const verb = state === "stopped" && !isPod ? "start" : "restart";
   const beside = verb === "start" ? [] : alsoDown(site, verb, member, database);
-  const actions = isPod ? podActions(site, way, server) : serviceActions(site, verb, member, [database]);
+  const actions = isPod ? podActions(site, decision, server) : serviceActions(site, verb, member, [database]);
   const mayBeDone =
     state === "hung" || (state === "stopped" && (isPod || actions.some(({ kind }) => kind === "by hand")));
   return step({
@@ -40,13 +45,13 @@ export function wakeStep({ site }: PlanContext, ways: readonly Way[], way: Way, 
       { type: "has-file", database, member, serverId: id },
       // A database that is not recovered may work too.
       ...beside
-        .filter((of) => ways.find((other) => other.database === of)?.works !== false)
+        .filter((of) => decisions.find((other) => other.database === of)?.works !== false)
         .map((of) => spare({ database: of }, member)),
     ),
     do: actions.map((action) => (action.kind === "run" ? { ...action, mayFail: true } : action)),
     effects: serviceEffects(site, verb, member, [database]),
     // It may have recovered, and the cluster may need it by now.
-    ...(state === "answers" && way.works
+    ...(state === "answers" && decision.works
       ? { after: observed({ type: "caught-up", database, member }), ifDone: "skip" }
       : {}),
     ...(isLeaving(server) ? { after: observed({ type: "staying", database, member }) } : {}),
@@ -54,13 +59,13 @@ export function wakeStep({ site }: PlanContext, ways: readonly Way[], way: Way, 
   });
 }
 
-function spare({ database }: Pick<Way, "database">, member: string): Condition {
+function spare({ database }: Pick<Decision, "database">, member: string): Condition {
   return { type: "spare", database, member };
 }
 
-export function electionStep(way: Way): Step {
-  const { key, database } = way;
-  const largest = Math.max(0, ...way.servers.map(({ file }) => file?.sizeBytes ?? 0));
+export function electionStep(decision: Decision): Step {
+  const { key, database } = decision;
+  const largest = Math.max(0, ...decision.servers.map(({ file }) => file?.sizeBytes ?? 0));
   return step({
     id: `elect.${key}`,
     phase: "verify",
@@ -68,14 +73,14 @@ export function electionStep(way: Way): Step {
     database,
     after: observed({ type: "one-leader", database }),
     // A server reads its whole file first, at 2 MB/s or more.
-    waitMs: electionMs(way) + Math.ceil(largest / 2_000),
+    waitMs: electionMs(decision) + Math.ceil(largest / 2_000),
     acts: false,
   });
 }
 
 /** Removes an id through every member that works. Each passes the request on to the leader, and one of them reaches it. */
-export function removeStep({ site }: PlanContext, way: Way, { id, address }: Listed, of?: Target): Step {
-  const { key, database, repair } = way;
+export function removeStep({ site }: PlanContext, decision: Decision, { id, address }: Listed, of?: Target): Step {
+  const { key, database, repair } = decision;
   const server = `${id.slice(0, 4)}@${address}`;
   const through = (repair?.voters ?? []).map(({ name }) => name).filter((name) => name !== of?.member.name);
   return step({
@@ -91,12 +96,12 @@ export function removeStep({ site }: PlanContext, way: Way, { id, address }: Lis
         { type: "quorum-without", database, server },
       ),
     ],
-    patienceMs: electionMs(way) + silenceMs(way),
+    patienceMs: electionMs(decision) + silenceMs(decision),
     do: through.map((name) => ({ ...appctl(site, name, database, "cluster/kick", database, id), mayFail: true })),
     effects: through.map((member) => ({ type: "kick", database, member, serverId: id })),
     after: observed({ type: "absent", database, server }),
-    waitMs: electionMs(way),
-    repeatMs: 2 * way.timerMs + 1_000,
+    waitMs: electionMs(decision),
+    repeatMs: 2 * decision.timerMs + 1_000,
     ifDone: "skip",
     isDestructive: true,
     undo: { kind: "impossible", reason: REMOVED },
@@ -104,36 +109,44 @@ export function removeStep({ site }: PlanContext, way: Way, { id, address }: Lis
 }
 
 /** The renewals of one member, in one database or both. They are done together, because one pod may run both servers. */
-export type MemberRenewal = readonly (Renewal & Target & { readonly way: Way })[];
+export type MemberRenewal = readonly (Renewal & Target & { readonly decision: Decision })[];
 
 /** Stops the member's servers. Every database in which they vote must keep its majority. */
-export function retireStep(context: PlanContext, ways: readonly Way[], name: string, parts: MemberRenewal): Step {
-  const own = parts.map(({ way }) => way.database);
+export function retireStep(
+  context: PlanContext,
+  decisions: readonly Decision[],
+  name: string,
+  parts: MemberRenewal,
+): Step {
+  const own = parts.map(({ decision }) => decision.database);
   const beside = own.flatMap((database) => alsoDown(context.site, "stop", name, database));
-  const voting = ways.filter(
+  const voting = decisions.filter(
     ({ database, repair }) =>
       [...own, ...beside].includes(database) && repair?.voters.some((voter) => voter.name === name) === true,
   );
-  const unseen = beside.filter((of) => !ways.some(({ database }) => database === of));
+  const unseen = beside.filter((of) => !decisions.some(({ database }) => database === of));
   const before = [
     ...unseen.flatMap((database) => observed(spare({ database }, name))),
-    ...voting.flatMap((way) => observed(spare(way, name))),
+    ...voting.flatMap((decision) => observed(spare(decision, name))),
     ...parts.flatMap(unchanged),
-    ...parts.flatMap(({ way, server }) => stillDispensable(way, server)),
+    ...parts.flatMap(({ decision, server }) => stillDispensable(decision, server)),
   ];
-  const stop = { ...stopStep(context, `stop.${name}`, parts, before), patienceMs: Math.max(...ways.map(electionMs)) };
+  const stop = {
+    ...stopStep(context, `stop.${name}`, parts, before),
+    patienceMs: Math.max(...decisions.map(electionMs)),
+  };
   const isLast = parts.some(({ server }) => server.disk?.isOpenFile === false);
   return isLast ? { ...stop, undo: { kind: "impossible", reason: "the file of its server is gone" } } : stop;
 }
 
 /** The file may have come back since the plan was made, for example with a disk that was mounted late. */
-function unchanged({ way: { database, clusterId = "" }, server, isVoting }: MemberRenewal[number]): Check[] {
+function unchanged({ decision: { database, clusterId = "" }, server, isVoting }: MemberRenewal[number]): Check[] {
   const index = server.clusterId === clusterId ? server.log.index : 0;
   return isVoting ? [] : observed({ type: "no-newer-file", database, member: server.name, clusterId, index });
 }
 
 /** Since the plan was made, clients may have written to a new database, or another operator may have rebuilt the cluster. */
-export function stillDispensable({ key, database, empty = [] }: Way, server: Server): Check[] {
+export function stillDispensable({ key, database, empty = [] }: Decision, server: Server): Check[] {
   const { name: member, disk, file } = server;
   if (empty.includes(server))
     return [{ kind: "no rows", at: member, database: key, path: server.member.databases[key].file }];
@@ -143,32 +156,37 @@ export function stillDispensable({ key, database, empty = [] }: Way, server: Ser
 }
 
 /** Keeps the old files, removes the old ids, and lets the member join. Until an id is removed, all of it can be undone. */
-export function renewSteps(context: PlanContext, ways: readonly Way[], name: string, parts: MemberRenewal): Step[] {
+export function renewSteps(
+  context: PlanContext,
+  decisions: readonly Decision[],
+  name: string,
+  parts: MemberRenewal,
+): Step[] {
   const files = parts.map((part) => ({ ...part, from: workFile(context, `${part.key}.${fileWord(name)}.db`) }));
-  const others = ({ repair }: Way): Server[] => (repair?.voters ?? []).filter((voter) => voter.name !== name);
+  const others = ({ repair }: Decision): Server[] => (repair?.voters ?? []).filter((voter) => voter.name !== name);
   const join = files.map(
-    ({ key, way, server, from }): Action => ({
+    ({ key, decision, server, from }): Action => ({
       kind: "join-cluster",
       database: key,
       member: name,
       to: from,
       address: server.address ?? "",
-      remotes: others(way).flatMap(({ address }) => address ?? []),
-      cid: way.clusterId ?? "",
+      remotes: others(decision).flatMap(({ address }) => address ?? []),
+      cid: decision.clusterId ?? "",
       sid: context.ids.sid(key, name),
     }),
   );
-  const clusterOf = (key: string): string | undefined => ways.find((way) => way.key === key)?.clusterId;
+  const clusterOf = (key: string): string | undefined => decisions.find((decision) => decision.key === key)?.clusterId;
   return [
     step({ id: `join.${name}`, phase: "prepare", title: `Make the new files of ${name}`, do: join, acts: false }),
     stageStep(context, `send.${name}`, files),
-    retireStep(context, ways, name, parts),
-    ...parts.flatMap((part) => part.ids.map((line) => removeStep(context, part.way, line, part))),
+    retireStep(context, decisions, name, parts),
+    ...parts.flatMap((part) => part.ids.map((line) => removeStep(context, part.decision, line, part))),
     moveStep(
       context,
       `move.${name}`,
       parts,
-      parts.flatMap(({ way, server }) => stillDispensable(way, server)),
+      parts.flatMap(({ decision, server }) => stillDispensable(decision, server)),
     ),
     ...forgetSteps(
       context,
@@ -176,8 +194,13 @@ export function renewSteps(context: PlanContext, ways: readonly Way[], name: str
     ),
     {
       ...placeStep(context, `place.${name}`, parts),
-      effects: parts.map(({ way }) => {
-        return { type: "join", database: way.database, member: name, through: others(way).map((voter) => voter.name) };
+      effects: parts.map(({ decision }) => {
+        return {
+          type: "join",
+          database: decision.database,
+          member: name,
+          through: others(decision).map((voter) => voter.name),
+        };
       }),
     },
     {

@@ -20,12 +20,12 @@ import {
   type Server,
   serverOf,
 } from "./server.ts";
-import type { WayOptions } from "../planners/recover/way.ts";
+import type { DecisionOptions } from "../steps/decision.ts";
 
 export interface Situation {
   readonly key: DatabaseKey;
   readonly database: string;
-  readonly options: WayOptions;
+  readonly options: DecisionOptions;
   readonly judged: Judged;
   readonly servers: readonly Server[];
   readonly clusterId: string | undefined;
@@ -43,7 +43,7 @@ export function situationOf(
   site: Site,
   observation: Observation,
   key: DatabaseKey,
-  given: WayOptions,
+  given: DecisionOptions,
 ): Situation | undefined {
   const options = expectedBy(site, given);
   const { expected, history } = options;

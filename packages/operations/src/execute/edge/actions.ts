@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { writeSync } from "node:fs";
 import { link, open, unlink } from "node:fs/promises";
-import { BackupError } from "@ovnha/backup/core";
+import { OperationError } from "../../plan/error.ts";
 import { folderOf, HERE } from "@ovnha/cluster/core";
 import type { FileOperation } from "@ovnha/backup/core";
 import { placeOfAction } from "../../plan/places.ts";
@@ -67,7 +67,7 @@ function joined(outcomes: readonly Outcome[]): Outcome {
   };
 }
 
-/** Performs one action. @throws BackupError, or the runner's error; then the step has failed, and can be tried again. */
+/** Performs one action. @throws OperationError, or the runner's error; then the step has failed, and can be tried again. */
 async function perform(action: Action, context: Context): Promise<Outcome> {
   switch (action.kind) {
     case "run":
@@ -97,7 +97,7 @@ async function perform(action: Action, context: Context): Promise<Outcome> {
     case "tell":
       return note(action.text);
     case "by hand":
-      throw new BackupError("REFUSED", `an operator has to do this: ${action.text}`);
+      throw new OperationError("REFUSED", `an operator has to do this: ${action.text}`);
     default:
       return action satisfies never;
   }
@@ -163,7 +163,7 @@ async function putFile(action: Of<"put">, context: Context): Promise<Outcome> {
   const sha256 = context.fact(action.sha256);
   const local = await digestFile(from, context.signal);
   if (local.sha256 !== sha256)
-    throw new BackupError("DAMAGED", `${from} has the SHA-256 ${local.sha256}, and was made with ${sha256}`, {
+    throw new OperationError("DAMAGED", `${from} has the SHA-256 ${local.sha256}, and was made with ${sha256}`, {
       path: from,
       remedy: "make a new plan",
     });

@@ -15,7 +15,7 @@ import {
   type TableRows,
 } from "@ovnha/dbfile";
 import type { JsonObject } from "@ovnha/ovsdb/core";
-import { BackupError } from "@ovnha/backup/core";
+import { OperationError } from "../../plan/error.ts";
 import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/core";
 import { hashOf } from "../../plan/places.ts";
 import type { Action, ExpectedContent } from "../../plan/step.ts";
@@ -81,10 +81,14 @@ async function copySource(
   const now = hash.digest("hex");
   const isBackup = contentBytes !== undefined;
   if (sha256 === undefined || (now === sha256 && (bytes === sizeBytes || !isBackup))) return;
-  throw new BackupError("INCONSISTENT", `${from} has changed since the plan was made (SHA-256 ${now}, not ${sha256})`, {
-    path: from,
-    remedy: "make a new plan",
-  });
+  throw new OperationError(
+    "INCONSISTENT",
+    `${from} has changed since the plan was made (SHA-256 ${now}, not ${sha256})`,
+    {
+      path: from,
+      remedy: "make a new plan",
+    },
+  );
 }
 
 async function makeStandalone(
@@ -120,8 +124,8 @@ async function unpack(
   bytesMax: number | undefined,
   signal: AbortSignal | undefined,
 ): Promise<void> {
-  const damaged = (what: string, cause?: unknown): BackupError =>
-    new BackupError("DAMAGED", `${from} ${what}`, { path: from, remedy: "use another backup", cause });
+  const damaged = (what: string, cause?: unknown): OperationError =>
+    new OperationError("DAMAGED", `${from} ${what}`, { path: from, remedy: "use another backup", cause });
   const partial = `${to}.partial`;
   await rm(partial, { force: true });
   const source = createReadStream(copy, { highWaterMark: PIECE_BYTES });
@@ -171,8 +175,8 @@ async function writeNew(
 
 async function readWhole(path: string, expect: ExpectedContent, signal: AbortSignal | undefined): Promise<Content> {
   const { name, damage, format } = await inspect(path, { signal });
-  const bad = (what: string): BackupError =>
-    new BackupError("DAMAGED", `${path} ${what}`, { path, remedy: "take another backup" });
+  const bad = (what: string): OperationError =>
+    new OperationError("DAMAGED", `${path} ${what}`, { path, remedy: "take another backup" });
   if (format !== "standalone") throw bad(`is ${format}, not standalone`);
   if (damage !== undefined) throw bad(`is damaged at offset ${damage.offset}`);
   if (name !== expect.databaseName) throw bad(`holds ${name}, not ${expect.databaseName}`);
@@ -211,7 +215,7 @@ export async function makeFirst(action: Of<"create-cluster">, signal: AbortSigna
   const { content: made } = await replay(to, { signal });
   const differences = await runPaced(compareContents(content, made), signal);
   if (differences.length > 0)
-    throw new BackupError("INCONSISTENT", `${to} differs from ${from}: ${differences.join(", ")}`, {
+    throw new OperationError("INCONSISTENT", `${to} differs from ${from}: ${differences.join(", ")}`, {
       path: to,
       remedy: "report this; restore with ovsdb-tool create-cluster by hand",
     });
@@ -254,7 +258,7 @@ async function checkIds(
     found.serverId === wanted.sid &&
     found.damage === undefined;
   if (!isRight)
-    throw new BackupError("INCONSISTENT", `${path} is not the file that this plan makes`, {
+    throw new OperationError("INCONSISTENT", `${path} is not the file that this plan makes`, {
       path,
       remedy: "choose another work folder, and make a new plan",
     });

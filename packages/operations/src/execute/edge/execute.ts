@@ -1,6 +1,7 @@
 /** Executes a plan, or takes it back, with a journal from which any later process can continue. */
 import { isAbsolute } from "node:path";
 import { BackupError } from "@ovnha/backup/core";
+import { OperationError } from "../../plan/error.ts";
 import { observe } from "@ovnha/cluster";
 import { ClusterError, HERE, type Observation } from "@ovnha/cluster/core";
 import { GATE_EXTRAS, reasonsAtHosts } from "../gate/edge/hosts.ts";
@@ -48,14 +49,14 @@ export type CanUndo = boolean | "lose writes";
  * Executes a plan from where its journal ends: the beginning, or the point at which an earlier process was interrupted.
  * Holds the operation lock while it works, checks the conditions of each step, and stops at the first one that fails.
  *
- * @throws BackupError `REFUSED` for a plan with blockers, or an undo that is not possible; `JOURNAL`, `BUSY`, `IO`; `ABORTED`
+ * @throws OperationError `REFUSED` for a plan with blockers, or an undo that is not possible; `JOURNAL`, `BUSY`, `IO`; `ABORTED`
  * if the signal was raised. ClusterError `LOCKED` if another operation is under way, `UNREACHABLE` if too few members answer.
  */
 export async function execute(plan: Plan, options: ExecuteOptions): Promise<Result> {
   const { site, runners, signal, freshBackup } = options;
   const workFolder = options.workFolder ?? plan.workFolder;
   if (workFolder !== undefined && !isAbsolute(workFolder))
-    throw new BackupError("ARGUMENT", `the work folder ${workFolder} is not an absolute path`);
+    throw new OperationError("ARGUMENT", `the work folder ${workFolder} is not an absolute path`);
   const direction: Direction = options.undo === undefined || options.undo === false ? "forward" : "undo";
   const sha256 = planHash(plan);
   const places = placesOf(site, runners, signal);
@@ -119,7 +120,7 @@ export async function execute(plan: Plan, options: ExecuteOptions): Promise<Resu
     fact: ({ fact }) => {
       const value = state.facts.get(fact);
       if (value !== undefined) return value;
-      throw new BackupError("JOURNAL", `the journal does not have the ${fact}`, { remedy: "make a new plan" });
+      throw new OperationError("JOURNAL", `the journal does not have the ${fact}`, { remedy: "make a new plan" });
     },
   };
   const run: Run = {
@@ -171,11 +172,11 @@ function undoOf(plan: Plan, state: PlanState, workFolder: string | undefined): C
 }
 
 function refuse(move: Move): void {
-  if (move.kind === "refused") throw new BackupError("REFUSED", move.reason, { remedy: move.remedy });
+  if (move.kind === "refused") throw new OperationError("REFUSED", move.reason, { remedy: move.remedy });
 }
 
-function wouldLoseWrites(): BackupError {
-  return new BackupError(
+function wouldLoseWrites(): OperationError {
+  return new OperationError(
     "REFUSED",
     "new servers have been started, and an undo loses what clients have written to them",
     {
@@ -184,8 +185,8 @@ function wouldLoseWrites(): BackupError {
   );
 }
 
-function interrupted(signal: AbortSignal, plan: Plan, workFolder: string | undefined): BackupError {
-  return new BackupError("ABORTED", "the operation was interrupted", {
+function interrupted(signal: AbortSignal, plan: Plan, workFolder: string | undefined): OperationError {
+  return new OperationError("ABORTED", "the operation was interrupted", {
     cause: signal.reason,
     remedy:
       workFolder === undefined

@@ -1,5 +1,5 @@
 /** One step of a plan, done or taken back. */
-import { BackupError } from "@ovnha/backup/core";
+import { OperationError } from "../../plan/error.ts";
 import { type Action, type Check, isObserved, PATIENCE_MS, type Step } from "../../plan/step.ts";
 import { attemptOf, openSteps } from "../../plan/progress.ts";
 import { type Outcome, performAll, sideBySide } from "./actions.ts";
@@ -12,7 +12,7 @@ import { firstMissing, isHostCheck, waitUntil } from "./wait.ts";
 const ALREADY_MS = 5_000;
 
 /** Thrown if a cluster that was lost works again. A resume must not replace it. */
-export class AliveError extends BackupError {}
+export class AliveError extends OperationError {}
 
 /** Does the next step. Returns the step, and whether the operator declined it. `onStep` is told which step it is. */
 export async function forward(
@@ -63,11 +63,11 @@ function openCount({ plan, state }: Run): number {
   return plan.steps.filter(({ id }) => state().steps.get(id) !== "done").length;
 }
 
-function refused(reason: string): BackupError {
-  return new BackupError("REFUSED", reason);
+function refused(reason: string): OperationError {
+  return new OperationError("REFUSED", reason);
 }
 
-/** Waits until one of the steps can begin. @throws BackupError `REFUSED` if none can in time. */
+/** Waits until one of the steps can begin. @throws OperationError `REFUSED` if none can in time. */
 async function ready(steps: readonly [Step, ...Step[]], { watcher, options }: Run): Promise<Step> {
   let told: string | undefined;
   const patienceMs = steps[0].patienceMs ?? PATIENCE_MS;
@@ -119,7 +119,7 @@ async function act(step: Step, attempt: number, run: Run): Promise<void> {
       const soon = { ...step, waitMs: Math.min(step.waitMs, ALREADY_MS) };
       const isMet = isTelling && (await waitUntil(step.after, soon, run, onWaiting)) === undefined;
       const cause = isMet ? undefined : await firstMissing(step.during, run);
-      if (cause !== undefined) throw new BackupError("TOOL_FAILED", `${(error as Error).message}; ${cause}`);
+      if (cause !== undefined) throw new OperationError("TOOL_FAILED", `${(error as Error).message}; ${cause}`);
       if (!isMet) throw error;
       return { facts: {}, notes: [`${(error as Error).message}; but the result is as it should be`] };
     });
@@ -134,7 +134,7 @@ async function act(step: Step, attempt: number, run: Run): Promise<void> {
     if ((await firstMissing(step.before, run)) === undefined) await sideBySide(actions, perform);
     still = await wait();
   }
-  if (still !== undefined) throw new BackupError("TOOL_FAILED", `${step.title}: ${still}`);
+  if (still !== undefined) throw new OperationError("TOOL_FAILED", `${step.title}: ${still}`);
   for (const action of step.do) if (action.kind === "move") run.placed.add(`${action.at} ${action.to}`);
   run.confirmed.push(...step.after.filter(isHostCheck).map((check) => JSON.stringify(check)));
   await record({ type: "done", step: step.id, how: "acted", facts, ...(notes.length === 0 ? {} : { notes }) });

@@ -6,12 +6,12 @@ import { databasesOf, type History, type Observation, type Site, track } from "@
 import { execute } from "../../execute/edge/execute.ts";
 import type { Progress } from "../../execute/edge/run.ts";
 import { operationsUnderWay } from "../../execute/lock/edge/under-way.ts";
-import { chooseWays } from "../../planners/recover/choose.ts";
+import { decide } from "../../planners/recover/decide.ts";
 import { rowsOf, surveyRecovery } from "../../survey/edge/survey-site.ts";
 import { clustersOf } from "../../survey/clusters.ts";
 import { rehearsePlan } from "../../rehearse/edge/rehearse-plan.ts";
 import { hasEffects } from "../../rehearse/variation.ts";
-import { retiredAddresses } from "../needs.ts";
+import { retiredAddresses } from "../wanted.ts";
 import {
   DAY_MS,
   decideKeeper,
@@ -106,8 +106,10 @@ export class Keeper {
     this.#history = (tracked ?? track(history, observation, { expected: site.expected })).history;
     this.#previous = observation;
     // Counting reads whole files, so it is done once while a second cluster exists, and again before an action.
-    const split = chooseWays(site, observation, { history }).filter(({ servers }) => clustersOf(servers).size > 1);
-    const rows = split.map(async (way) => [way.key, await rowsOf(site, way, this.#rows?.[way.key], signal)] as const);
+    const split = decide(site, observation, { history }).filter(({ servers }) => clustersOf(servers).size > 1);
+    const rows = split.map(
+      async (decision) => [decision.key, await rowsOf(site, decision, this.#rows?.[decision.key], signal)] as const,
+    );
     this.#rows = Object.fromEntries(await Promise.all(rows));
     return { observation, history, rows: this.#rows, ...others };
   }

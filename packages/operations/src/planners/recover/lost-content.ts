@@ -1,7 +1,7 @@
 /** A cluster that works, but has lost its rows. Only the operator knows whether that was intended. */
 import type { PlanFinding } from "../../plan/plan.ts";
 import { clientRows } from "../../survey/client-rows.ts";
-import { ask, type Need } from "./need.ts";
+import { ask, type MemberRepair } from "./member-repair.ts";
 import type { Situation } from "../../survey/situation.ts";
 
 /** The rows were deleted, or all disks were wiped and only a backup shows that there was another cluster. */
@@ -17,9 +17,9 @@ export function lostContent({ judged, options, key, clusterId = "" }: Situation)
 }
 
 /** A member that has missed the deletion has the last copy of the rows. Its server would apply the deletion, and compact. */
-export function guardOldRows(lost: readonly PlanFinding[], need: Need): Need {
-  const { server, problem = "down" } = need;
-  if (lost.length === 0 || need.need !== "start" || server.state === "answers") return need;
+export function guardOldRows(lost: readonly PlanFinding[], repair: MemberRepair): MemberRepair {
+  const { server, problem = "down" } = repair;
+  if (lost.length === 0 || repair.kind !== "start" || server.state === "answers") return repair;
   const remedy = `do not start its server; copy ${server.file?.path} to this machine, and check it with: ovnha file inspect FILE`;
   return ask(server, problem, "NEWER_FILE", remedy, "its file may still have the rows that the others have lost");
 }

@@ -7,21 +7,21 @@ import { proofSteps } from "../../steps/proof.ts";
 import type { RestoreFacts } from "../../survey/facts.ts";
 import { newIds, type PlanContext } from "../../steps/context.ts";
 import { thawStep } from "../../steps/new-cluster.ts";
-import { chooseWays } from "./choose.ts";
+import { decide } from "./decide.ts";
 import { oncePerPod, scaleSteps } from "./pods.ts";
 import { type Rebuilt, rebuildSteps } from "./rebuild-steps.ts";
 import { electionStep, type MemberRenewal, removeStep, renewSteps, retireStep, wakeStep } from "../../steps/members.ts";
 import { sharedStop, withSharedEffects } from "./shared-stop.ts";
 import { actionsOf, type RecoverySummary, summarize } from "./summary.ts";
-import type { Way, WayOptions } from "./way.ts";
+import type { Decision, DecisionOptions } from "../../steps/decision.ts";
 
 /** What a recovery is planned from; `surveyRecovery` collects it. */
-export type RecoveryFacts = Pick<WayOptions, "history" | "rows" | "backups"> & {
+export type RecoveryFacts = Pick<DecisionOptions, "history" | "rows" | "backups"> & {
   readonly observation: Observation;
   readonly hosts: RestoreFacts;
 };
 
-export type RecoveryOptions = Pick<WayOptions, "stopped" | "accept"> & {
+export type RecoveryOptions = Pick<DecisionOptions, "stopped" | "accept"> & {
   /** After a rebuild, runs the commands that reset clients, instead of printing them. */
   readonly resetClients?: boolean | undefined;
   /** An earlier rebuild has stopped the controllers and was given up, so this plan starts them again. */
@@ -38,8 +38,8 @@ export interface RecoveryPlan extends Plan, RecoverySummary {
 }
 
 /** Says in a few words what `planRecovery` would do, from an observation alone. */
-export function outlineRecovery(site: Site, observation: Observation, options: WayOptions = {}): RecoverySummary {
-  return summarize(chooseWays(site, observation, options));
+export function outlineRecovery(site: Site, observation: Observation, options: DecisionOptions = {}): RecoverySummary {
+  return summarize(decide(site, observation, options));
 }
 
 /**
@@ -49,32 +49,34 @@ export function outlineRecovery(site: Site, observation: Observation, options: W
 export function planRecovery(site: Site, facts: RecoveryFacts, options: RecoveryOptions = {}): RecoveryPlan {
   const { observation, hosts, ...known } = facts;
   const { id, workFolder } = hosts;
-  const ways = chooseWays(site, observation, { ...known, ...options });
-  const summary = summarize(ways);
+  const decisions = decide(site, observation, { ...known, ...options });
+  const summary = summarize(decisions);
   const context = contextOf(site, hosts, summary);
-  const rebuilt = ways.filter((way): way is Rebuilt => way.rebuild !== undefined);
+  const rebuilt = decisions.filter((decision): decision is Rebuilt => decision.rebuild !== undefined);
   const thaw = options.thaw === true && rebuilt.length === 0 ? [thawStep(context)] : [];
   const isIdle =
     thaw.length === 0 &&
-    !(options.hasStaleClients === true && ways.every(({ works }) => works)) &&
-    ways.every((way) => actionsOf(way).length === 0);
-  const shared = sharedStop(site, ways);
+    !(options.hasStaleClients === true && decisions.every(({ works }) => works)) &&
+    decisions.every((decision) => actionsOf(decision).length === 0);
+  const shared = sharedStop(site, decisions);
   const proof = proofSteps(site, {
-    members: Object.fromEntries(ways.flatMap(({ key, proved }) => (proved === undefined ? [] : [[key, proved]]))),
+    members: Object.fromEntries(decisions.flatMap(({ key, proved }) => (proved === undefined ? [] : [[key, proved]]))),
     isNewCluster: rebuilt.length > 0 || options.hasStaleClients === true,
     resetClients: options.resetClients === true,
   });
   const plan = makePlan(observation, {
     id,
     kind: "recovery",
-    title: `Recover ${ways.map(({ database }) => database).join(" and ")}`,
-    databases: ways.map(({ database }) => database),
+    title: `Recover ${decisions.map(({ database }) => database).join(" and ")}`,
+    databases: decisions.map(({ database }) => database),
     clusterIds: Object.fromEntries(
-      ways.flatMap(({ database, clusterId }) => (clusterId ? [[database, clusterId]] : [])),
+      decisions.flatMap(({ database, clusterId }) => (clusterId ? [[database, clusterId]] : [])),
     ),
     isDone: isIdle && summary.questions.length === 0,
-    blockers: isIdle ? summary.questions : [...missingCommands(site, ways), ...shared.blockers],
-    steps: isIdle ? [] : [...scaleSteps(context, ways), ...stepsOf(context, hosts, ways, rebuilt), ...thaw, ...proof],
+    blockers: isIdle ? summary.questions : [...missingCommands(site, decisions), ...shared.blockers],
+    steps: isIdle
+      ? []
+      : [...scaleSteps(context, decisions), ...stepsOf(context, hosts, decisions, rebuilt), ...thaw, ...proof],
   });
   return {
     ...plan,
@@ -95,37 +97,43 @@ export function contextOf(site: Site, hosts: RestoreFacts, { estimatedMs }: Reco
 export function stepsOf(
   context: PlanContext,
   hosts: RestoreFacts,
-  ways: readonly Way[],
+  decisions: readonly Decision[],
   rebuilt: readonly Rebuilt[],
 ): Step[] {
   const { site } = context;
-  const renewals = renewalsByMember(ways);
+  const renewals = renewalsByMember(decisions);
   // One command may start both servers. The one without a usable file must not run before it has its new file.
-  const startsRenewed = ({ database }: Way, name: string): boolean =>
+  const startsRenewed = ({ database }: Decision, name: string): boolean =>
     renewals.some(
       ([renewed, parts]) =>
-        renewed === name && parts.some(({ way }) => alsoDown(site, "start", name, way.database).includes(database)),
+        renewed === name &&
+        parts.some(({ decision }) => alsoDown(site, "start", name, decision.database).includes(database)),
     );
-  const wake = (way: Way, when: "first" | "later"): Step[] =>
-    (way.repair?.[when] ?? [])
-      .filter(({ name }) => when === "first" || !startsRenewed(way, name))
-      .map((server) => wakeStep(context, ways, way, server));
+  const wake = (decision: Decision, when: "first" | "later"): Step[] =>
+    (decision.repair?.[when] ?? [])
+      .filter(({ name }) => when === "first" || !startsRenewed(decision, name))
+      .map((server) => wakeStep(context, decisions, decision, server));
   // Clients must never have two databases to write to.
   const silence = renewals.flatMap(([name, parts]) => {
     const serving = parts.filter(
-      ({ way, server }) => !way.works && server.clusterId !== way.clusterId && server.view.row?.connected === true,
+      ({ decision, server }) =>
+        !decision.works && server.clusterId !== decision.clusterId && server.view.row?.connected === true,
     );
-    const own = serving.map(({ way }) => way.database);
+    const own = serving.map(({ decision }) => decision.database);
     const isAlone = own.flatMap((database) => alsoDown(site, "stop", name, database)).every((of) => own.includes(of));
-    return serving.length > 0 && isAlone ? [retireStep(context, ways, name, serving)] : [];
+    return serving.length > 0 && isAlone ? [retireStep(context, decisions, name, serving)] : [];
   });
-  const starts = [...silence, ...ways.flatMap((way) => wake(way, way.works ? "later" : "first"))];
+  const starts = [...silence, ...decisions.flatMap((decision) => wake(decision, decision.works ? "later" : "first"))];
   const repairs = [
-    ...ways.flatMap((way) => (way.works || way.repair === undefined ? [] : [electionStep(way), ...wake(way, "later")])),
-    ...ways.flatMap((way) => (way.repair?.ghosts ?? []).map((ghost) => removeStep(context, way, ghost))),
-    ...renewals.flatMap(([name, parts]) => renewSteps(context, ways, name, parts)),
+    ...decisions.flatMap((decision) =>
+      decision.works || decision.repair === undefined ? [] : [electionStep(decision), ...wake(decision, "later")],
+    ),
+    ...decisions.flatMap((decision) =>
+      (decision.repair?.ghosts ?? []).map((ghost) => removeStep(context, decision, ghost)),
+    ),
+    ...renewals.flatMap(([name, parts]) => renewSteps(context, decisions, name, parts)),
   ];
-  const shared = sharedStop(site, ways);
+  const shared = sharedStop(site, decisions);
   const rebuild = rebuildSteps(context, hosts, rebuilt, shared.checks).map((step) =>
     withSharedEffects(site, shared, step),
   );
@@ -136,9 +144,14 @@ export function stepsOf(
 }
 
 /** Members that vote nowhere come first: each of them adds a vote. */
-function renewalsByMember(ways: readonly Way[]): (readonly [name: string, parts: MemberRenewal])[] {
-  const all = ways.flatMap((way) =>
-    (way.repair?.renewals ?? []).map((renewal) => ({ ...renewal, way, key: way.key, member: renewal.server.member })),
+function renewalsByMember(decisions: readonly Decision[]): (readonly [name: string, parts: MemberRenewal])[] {
+  const all = decisions.flatMap((decision) =>
+    (decision.repair?.renewals ?? []).map((renewal) => ({
+      ...renewal,
+      decision,
+      key: decision.key,
+      member: renewal.server.member,
+    })),
   );
   const votes = (parts: MemberRenewal): number => parts.filter(({ isVoting }) => isVoting).length;
   return [...new Set(all.map(({ server }) => server.name))]
@@ -147,8 +160,8 @@ function renewalsByMember(ways: readonly Way[]): (readonly [name: string, parts:
 }
 
 /** Files are exchanged while a server is stopped, so the plan must be able to stop it and to reach its host without it. */
-export function missingCommands({ profile }: Site, ways: readonly Way[]): PlanFinding[] {
-  const names = ways.flatMap(({ key, repair, rebuild }) =>
+export function missingCommands({ profile }: Site, decisions: readonly Decision[]): PlanFinding[] {
+  const names = decisions.flatMap(({ key, repair, rebuild }) =>
     (rebuild?.members ?? repair?.renewals.map(({ server }) => server) ?? []).flatMap(({ name, member }) => {
       const isTogether = rebuild !== undefined && profile.control === "together";
       const { stop, start } = isTogether ? { stop: profile.stopAll, start: profile.startAll } : member.databases[key];

@@ -5,10 +5,10 @@ import { alsoDown, serviceActions } from "../../plan/site.ts";
 import { type Step, step } from "../../plan/step.ts";
 import { control, type PlanContext, run, unlocked } from "../../steps/context.ts";
 import { newestFirst, type Server } from "../../survey/server.ts";
-import type { Way } from "./way.ts";
+import type { Decision } from "../../steps/decision.ts";
 
 /** Whether a restart of the server replaces a pod with both databases. */
-export function isInPod(site: Site, { database }: Way, { name }: Server): boolean {
+export function isInPod(site: Site, { database }: Decision, { name }: Server): boolean {
   return site.profile.pods !== undefined && alsoDown(site, "restart", name, database).length > 0;
 }
 
@@ -16,13 +16,13 @@ export function isInPod(site: Site, { database }: Way, { name }: Server): boolea
  * A pod that needs a new file of one database must not start before it has that file: its server would join under an id that
  * the plan does not know. So the renewal starts the pod. If an election needs the pod earlier, the renewal is left to the next run.
  */
-export function fitPods(site: Site, ways: readonly Way[]): Way[] {
-  const renewed = ways.flatMap(({ repair }) => repair?.renewals ?? []).map(({ server }) => server.name);
+export function fitPods(site: Site, decisions: readonly Decision[]): Decision[] {
+  const renewed = decisions.flatMap(({ repair }) => repair?.renewals ?? []).map(({ server }) => server.name);
   const postponed = new Set<string>();
-  const fitted = ways.map((way): Way => {
-    if (way.repair === undefined) return way;
-    const { first, later, voters } = way.repair;
-    const isHeld = (server: Server): boolean => renewed.includes(server.name) && isInPod(site, way, server);
+  const fitted = decisions.map((decision): Decision => {
+    if (decision.repair === undefined) return decision;
+    const { first, later, voters } = decision.repair;
+    const isHeld = (server: Server): boolean => renewed.includes(server.name) && isInPod(site, decision, server);
     const held = first.filter(isHeld);
     const rest = voters.filter((server) => !later.includes(server) && !held.includes(server));
     const canElect = held.every(
@@ -31,14 +31,17 @@ export function fitPods(site: Site, ways: readonly Way[]): Way[] {
     );
     if (!canElect) for (const { name } of held) postponed.add(name);
     const without = (servers: readonly Server[]): Server[] => servers.filter((server) => !isHeld(server));
-    return { ...way, repair: { ...way.repair, first: canElect ? without(first) : first, later: without(later) } };
-  });
-  return fitted.map((way) => {
-    const { repair, proved = [], questions } = way;
-    const left = (repair?.renewals ?? []).map(({ server }) => server.name).filter((name) => postponed.has(name));
-    if (repair === undefined || left.length === 0) return way;
     return {
-      ...way,
+      ...decision,
+      repair: { ...decision.repair, first: canElect ? without(first) : first, later: without(later) },
+    };
+  });
+  return fitted.map((decision) => {
+    const { repair, proved = [], questions } = decision;
+    const left = (repair?.renewals ?? []).map(({ server }) => server.name).filter((name) => postponed.has(name));
+    if (repair === undefined || left.length === 0) return decision;
+    return {
+      ...decision,
       repair: { ...repair, renewals: repair.renewals.filter(({ server }) => !left.includes(server.name)) },
       proved: proved.filter((name) => !left.includes(name)),
       questions: [...questions, ...left.map(nextRun)],
@@ -52,7 +55,7 @@ function nextRun(name: string): PlanFinding {
 }
 
 /** Kubernetes starts a crashed container only after up to 5 minutes, and a new pod at once. */
-export function podActions(site: Site, { database }: Way, { name }: Server): Step["do"] {
+export function podActions(site: Site, { database }: Decision, { name }: Server): Step["do"] {
   const allow = serviceActions(site, "start", name, [database]).filter(({ kind }) => kind === "run");
   return [...serviceActions(site, "restart", name, [database]), ...allow];
 }
@@ -65,12 +68,12 @@ export function oncePerPod(steps: readonly Step[]): Step[] {
 }
 
 /** After an interrupted rebuild the platform runs no pod at all. Each node is closed first, so that the pods start in order. */
-export function scaleSteps(context: PlanContext, ways: readonly Way[]): Step[] {
+export function scaleSteps(context: PlanContext, decisions: readonly Decision[]): Step[] {
   const hasNoPod = ({ view: { seen } }: Server): boolean =>
     seen.status?.ok === false && seen.status.error.message.includes("no pod with the labels");
-  const hasStarts = ways.some(({ repair }) => (repair?.first.length ?? 0) > 0);
-  if (!hasStarts || !ways.every(({ servers }) => servers.every(hasNoPod))) return [];
-  const all = ways.flatMap(({ key, servers }) => servers.map(({ member, disk }) => ({ key, member, disk })));
+  const hasStarts = decisions.some(({ repair }) => (repair?.first.length ?? 0) > 0);
+  if (!hasStarts || !decisions.every(({ servers }) => servers.every(hasNoPod))) return [];
+  const all = decisions.flatMap(({ key, servers }) => servers.map(({ member, disk }) => ({ key, member, disk })));
   return [
     step({
       id: "scale",

@@ -6,36 +6,36 @@ import type { RestoreFacts, SourceFacts } from "../../survey/facts.ts";
 import type { PlanContext } from "../../steps/context.ts";
 import { wholeSteps } from "../../steps/new-cluster.ts";
 import { electionMs, stillDispensable } from "../../steps/members.ts";
-import type { Rebuild, Way } from "./way.ts";
+import type { Rebuild, Decision } from "../../steps/decision.ts";
 
-export type Rebuilt = Way & { readonly rebuild: Rebuild };
+export type Rebuilt = Decision & { readonly rebuild: Rebuild };
 
 export function rebuildSteps(
   context: PlanContext,
   hosts: RestoreFacts,
-  ways: readonly Rebuilt[],
+  decisions: readonly Rebuilt[],
   beforeStop: readonly Check[],
 ): Step[] {
-  if (ways.length === 0) return [];
-  const facts = { ...hosts, sources: ways.map(sourceOf) };
+  if (decisions.length === 0) return [];
+  const facts = { ...hosts, sources: decisions.map(sourceOf) };
   const compare = step({
     id: "compare",
     phase: "look",
     title: "Check that no stopped member has a newer log",
-    before: ways.flatMap(noNewerFile),
+    before: decisions.flatMap(noNewerFile),
     acts: false,
   });
-  const keys = ways.map(({ key }) => key);
+  const keys = decisions.map(({ key }) => key);
   const steps = wholeSteps(
-    { ...context, site: siteOf(context.site, ways) },
+    { ...context, site: siteOf(context.site, decisions) },
     facts,
     {},
     keys,
     [],
-    ways.flatMap(noLeader),
+    decisions.flatMap(noLeader),
   );
   // A leader without a majority needs two election timers to give up.
-  const patienceMs = Math.max(...ways.map(electionMs));
+  const patienceMs = Math.max(...decisions.map(electionMs));
   // After an interruption, the old servers may have run again.
   const copied = steps
     .flatMap((each) => each.do)
@@ -57,9 +57,9 @@ export function rebuildSteps(
 }
 
 /** The members of the new clusters, at the Raft addresses that they had. */
-function siteOf(site: Site, ways: readonly Rebuilt[]): Site {
+function siteOf(site: Site, decisions: readonly Rebuilt[]): Site {
   const members = site.members.flatMap((member) => {
-    const own = ways.flatMap(({ key, rebuild }) =>
+    const own = decisions.flatMap(({ key, rebuild }) =>
       rebuild.members.filter(({ name }) => name === member.name).map(({ address = "" }) => [key, address] as const),
     );
     return own.length === 0 ? [] : [{ ...member, serves: own.map(([key]) => key), addresses: Object.fromEntries(own) }];
@@ -72,11 +72,11 @@ function siteOf(site: Site, ways: readonly Rebuilt[]): Site {
   return { ...site, members, profile: { ...site.profile, control, form: "cluster" } };
 }
 
-function noLeader(way: Rebuilt): Check[] {
-  const { database, clusterId = "", rebuild } = way;
+function noLeader(decision: Rebuilt): Check[] {
+  const { database, clusterId = "", rebuild } = decision;
   return [
     ...observed({ type: "no-leader", database, clusterId, away: rebuild.away }),
-    ...rebuild.members.flatMap((server) => stillDispensable(way, server)),
+    ...rebuild.members.flatMap((server) => stillDispensable(decision, server)),
   ];
 }
 

@@ -4,7 +4,7 @@ import type { PlanFinding } from "../../plan/plan.ts";
 import { type Check, observed, type Step } from "../../plan/step.ts";
 import { stoppedWith } from "../../survey/facts.ts";
 import { serving } from "../../steps/context.ts";
-import type { Way } from "./way.ts";
+import type { Decision } from "../../steps/decision.ts";
 
 export interface SharedStop {
   /** The database that restarts without being rebuilt. */
@@ -18,22 +18,24 @@ export interface SharedStop {
 /** A restart changes nothing about these. */
 const HARMLESS = ["MEMBER_UNREACHABLE", "ADDRESS", "NOT_THE_MEMBER", "CUT_OFF"];
 
-export function sharedStop(site: Site, ways: readonly Way[]): SharedStop {
-  const rebuilt = ways.filter(({ rebuild }) => rebuild !== undefined).map(({ key }) => key);
+export function sharedStop(site: Site, decisions: readonly Decision[]): SharedStop {
+  const rebuilt = decisions.filter(({ rebuild }) => rebuild !== undefined).map(({ key }) => key);
   const isTogether = site.profile.control === "together" && rebuilt.length > 0;
   const key = databasesOf(site).find(
     (other) => !rebuilt.includes(other) && (isTogether || stoppedWith(site.members, rebuilt).includes(other)),
   );
   if (key === undefined) return { actions: [], blockers: [], checks: [] };
   const database = DATABASE_NAMES[key];
-  const way = ways.find((other) => other.key === key);
-  const renewed = way?.repair?.renewals.map(({ server }) => server) ?? [];
-  const checks = (way?.servers ?? [])
-    .filter((server) => server.disk !== undefined && server.clusterId === way?.clusterId && !renewed.includes(server))
+  const decision = decisions.find((other) => other.key === key);
+  const renewed = decision?.repair?.renewals.map(({ server }) => server) ?? [];
+  const checks = (decision?.servers ?? [])
+    .filter(
+      (server) => server.disk !== undefined && server.clusterId === decision?.clusterId && !renewed.includes(server),
+    )
     .flatMap(({ name: member, id: serverId = "" }) => observed({ type: "has-file", database, member, serverId }));
-  const isSafe = way?.repair !== undefined && way.questions.every(({ code }) => HARMLESS.includes(code));
+  const isSafe = decision?.repair !== undefined && decision.questions.every(({ code }) => HARMLESS.includes(code));
   const text = `the rebuild would restart all servers of ${database} too, and that is not known to be safe`;
-  const remedy = way === undefined ? "leave out --db" : `solve the problems of ${database} first`;
+  const remedy = decision === undefined ? "leave out --db" : `solve the problems of ${database} first`;
   return {
     key,
     actions: [`[${key}] all servers restart with the rebuild`],

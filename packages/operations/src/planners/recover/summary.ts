@@ -2,7 +2,7 @@
 import { baseName } from "@ovnha/cluster/core";
 import type { PlanFinding } from "../../plan/plan.ts";
 import { namesOf, type Server } from "../../survey/server.ts";
-import type { Way } from "./way.ts";
+import type { Decision } from "../../steps/decision.ts";
 
 /** One text for each database, or one for both if they are equal. */
 export interface RecoverySummary {
@@ -17,31 +17,36 @@ export interface RecoverySummary {
   readonly warnings: readonly PlanFinding[];
 }
 
-export function summarize(ways: readonly Way[]): RecoverySummary {
-  const lines = (of: (way: Way) => readonly string[]): string[] =>
-    merged(ways, (way) => (of(way).length === 0 ? [] : [{ text: of(way).join("; ") }])).map(({ text }) => text);
+export function summarize(decisions: readonly Decision[]): RecoverySummary {
+  const lines = (of: (decision: Decision) => readonly string[]): string[] =>
+    merged(decisions, (decision) => (of(decision).length === 0 ? [] : [{ text: of(decision).join("; ") }])).map(
+      ({ text }) => text,
+    );
   return {
     problems: lines(({ problems }) => problems),
     actions: lines(actionsOf),
     losses: lines(({ losses }) => losses),
-    estimatedMs: ways.reduce((sum, way) => sum + estimateMs(way), 0),
-    questions: merged(ways, ({ questions }) => questions),
-    warnings: merged(ways, ({ warnings = [] }) => warnings),
+    estimatedMs: decisions.reduce((sum, decision) => sum + estimateMs(decision), 0),
+    questions: merged(decisions, ({ questions }) => questions),
+    warnings: merged(decisions, ({ warnings = [] }) => warnings),
   };
 }
 
 /** Puts `[nb]`, `[sb]` or `[nb, sb]` before each text. */
-function merged<T extends { readonly text: string }>(ways: readonly Way[], of: (way: Way) => readonly T[]): T[] {
+function merged<T extends { readonly text: string }>(
+  decisions: readonly Decision[],
+  of: (decision: Decision) => readonly T[],
+): T[] {
   const found = new Map<string, { readonly item: T; readonly keys: readonly string[] }>();
-  for (const way of ways)
-    for (const item of of(way)) {
+  for (const decision of decisions)
+    for (const item of of(decision)) {
       const id = JSON.stringify(item);
-      found.set(id, { item, keys: [...(found.get(id)?.keys ?? []), way.key] });
+      found.set(id, { item, keys: [...(found.get(id)?.keys ?? []), decision.key] });
     }
   return [...found.values()].map(({ item, keys }) => ({ ...item, text: `[${keys.join(", ")}] ${item.text}` }));
 }
 
-export function actionsOf({ repair, rebuild, works, servers, proved }: Way): string[] {
+export function actionsOf({ repair, rebuild, works, servers, proved }: Decision): string[] {
   if (rebuild !== undefined) {
     const { source } = rebuild;
     return ["takenMs" in source ? `restore ${baseName(source.path)}` : `rebuild from the file of ${source.name}`];
@@ -76,9 +81,9 @@ export function actionsOf({ repair, rebuild, works, servers, proved }: Way): str
 /** A server loads or receives about this many bytes of a database in one millisecond. */
 const BYTES_PER_MS = 10_000;
 
-function estimateMs(way: Way): number {
-  const { repair, rebuild, works, servers, timerMs } = way;
-  if (actionsOf(way).length === 0) return 0;
+function estimateMs(decision: Decision): number {
+  const { repair, rebuild, works, servers, timerMs } = decision;
+  if (actionsOf(decision).length === 0) return 0;
   const backupBytes = rebuild !== undefined && "takenMs" in rebuild.source ? rebuild.source.contentBytes : 0;
   const loadMs = 1_000 + Math.max(backupBytes, ...servers.map(({ file }) => file?.sizeBytes ?? 0)) / BYTES_PER_MS;
   if (repair === undefined) return 5 * loadMs;

@@ -4,7 +4,7 @@ import { judgeOther } from "../../survey/clusters.ts";
 import { guardNewerFile } from "../recover/newer-file.ts";
 import { STANDALONE } from "../../survey/server.ts";
 import { situationOf } from "../../survey/situation.ts";
-import type { Findings } from "../restore/findings.ts";
+import type { Findings } from "../findings.ts";
 
 /** `cid`: the cluster that the member is to join. */
 export function judgeIdentity(
@@ -29,7 +29,7 @@ export function judgeIdentity(
   const { servers, listed, leader } = situation;
   const { clusterId = cid, isJoining } = server;
   if (clusterId === cid) {
-    const need = { server, need: "renew" } as const;
+    const need = { server, kind: "renew" } as const;
     const lastIndex = Math.max(leader.log.index, (leader.view.status?.log?.end ?? 0) - 1);
     const { question } = guardNewerFile(situation, need, lastIndex);
     if (question !== undefined && server.view.row?.connected !== true)

@@ -3,7 +3,7 @@ import { DATABASE_NAMES, type DatabaseKey, type SiteMember } from "@ovnha/cluste
 import { isWorking } from "../../plan/server.ts";
 import { commandText } from "../../plan/text.ts";
 import type { MemberDatabaseFacts, RestoreFacts } from "../../survey/facts.ts";
-import type { Findings } from "../restore/findings.ts";
+import type { Findings } from "../findings.ts";
 import { type PlanContext, serving } from "../../steps/context.ts";
 
 /** What a healthy part of the cluster says, and who of it says so. */

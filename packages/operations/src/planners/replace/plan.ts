@@ -1,12 +1,12 @@
 /** The cluster has its quorum, and one member gets new files and joins it: again, or for the first time. */
 import { DATABASE_NAMES, type DatabaseKey, type Observation, type Site } from "@ovnha/cluster/core";
-import { BackupError } from "@ovnha/backup/core";
+import { OperationError } from "../../plan/error.ts";
 import { PLAN_VERSION, type PlannedMember, type RestorePlan } from "../../plan/plan.ts";
 import { observed } from "../../plan/step.ts";
 import { commandText } from "../../plan/text.ts";
 import { diskNeeds } from "../../steps/disk-needs.ts";
 import { hadFiles, type RestoreFacts, stoppedWith } from "../../survey/facts.ts";
-import { Findings, judgeMembers } from "../restore/findings.ts";
+import { Findings, judgeMembers } from "../findings.ts";
 import { judgeIdentity } from "./check-identity.ts";
 import { type Healthy, judgeNeighbour, judgeQuorum } from "./check-quorum.ts";
 import { replaceSteps } from "./steps.ts";
@@ -18,7 +18,7 @@ import { backupStep, preflightStep } from "../../steps/servers.ts";
  * Plans the replacement of one member: stop it, keep its files, let the cluster forget its old id, and let it join again.
  * The plan can be undone until the old id is removed: a removed server never comes back. `observation` needs the extra `disk`.
  *
- * @throws BackupError `ARGUMENT` if the site has no such member.
+ * @throws OperationError `ARGUMENT` if the site has no such member.
  */
 export function planReplace(
   site: Site,
@@ -29,7 +29,7 @@ export function planReplace(
 ): RestorePlan {
   const target = site.members.find((member) => member.name === name);
   if (target === undefined)
-    throw new BackupError("ARGUMENT", `the site has no member ${JSON.stringify(name)}`, {
+    throw new OperationError("ARGUMENT", `the site has no member ${JSON.stringify(name)}`, {
       remedy: `name one of ${site.members.map((member) => member.name).join(", ")}`,
     });
   const { id, atMs, workFolder } = facts;

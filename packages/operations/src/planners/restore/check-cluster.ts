@@ -3,7 +3,7 @@ import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/core";
 import { hasQuorum, isWorking, type ServerFacts, serverRef } from "../../plan/server.ts";
 import type { Check } from "../../plan/step.ts";
 import type { RestoreFacts } from "../../survey/facts.ts";
-import type { Findings } from "./findings.ts";
+import type { Findings } from "../findings.ts";
 import { type PlanContext, serving } from "../../steps/context.ts";
 
 /** Judges the cluster as a whole: its size, its commands, whether it is alive, room for the work. */

@@ -1,7 +1,7 @@
 /** Whether a source has far fewer rows than what it would replace. */
 import { DATABASE_NAMES } from "@ovnha/cluster/core";
 import type { RestoreFacts, RowReference, SourceFacts } from "../../survey/facts.ts";
-import type { Findings } from "./findings.ts";
+import type { Findings } from "../findings.ts";
 
 type Rows = Readonly<Record<string, number>>;
 

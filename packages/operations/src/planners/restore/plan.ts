@@ -2,7 +2,7 @@
 import { DATABASE_NAMES, type DatabaseKey, type Site } from "@ovnha/cluster/core";
 import { PLAN_VERSION, type RestorePlan } from "../../plan/plan.ts";
 import { hadFiles, type RestoreFacts } from "../../survey/facts.ts";
-import { Findings, judgeMembers, judgeSources, judgeVersions } from "./findings.ts";
+import { Findings, judgeMembers, judgeSources, judgeVersions } from "../findings.ts";
 import { judgeCluster } from "./check-cluster.ts";
 import { judgeRows } from "./check-rows.ts";
 import type { RestoreOptions } from "./options.ts";

@@ -4,6 +4,7 @@ import { dirname, resolve } from "node:path";
 import { inspect } from "@ovnha/dbfile";
 import type { Host } from "@ovnha/backup";
 import { BackupError } from "@ovnha/backup/core";
+import { OperationError } from "../../plan/error.ts";
 import { type DatabaseKey, type DatabaseLayout, folderOf, HERE, type Site, type SiteMember } from "@ovnha/cluster/core";
 import { type Places, placesOf, type Runners } from "./places.ts";
 import { askServer, configuredServers, isNear } from "./servers.ts";
@@ -38,7 +39,7 @@ export interface SurveyOptions {
 
 /**
  * Surveys the members and the sources of a restore. A host that cannot be reached is a fact, not an error.
- * @throws BackupError `ABORTED`; ClusterError `INVALID_CONFIG` if a member has no runner.
+ * @throws OperationError `ABORTED`; ClusterError `INVALID_CONFIG` if a member has no runner.
  */
 export async function surveyRestore(site: Site, options: SurveyOptions = {}): Promise<RestoreFacts> {
   const { sources = [], runners, signal } = options;
@@ -53,7 +54,7 @@ export async function surveyRestore(site: Site, options: SurveyOptions = {}): Pr
   );
   const references = await rowReferences(site, members, sources, hosts, signal);
   if (signal?.aborted === true)
-    throw new BackupError("ABORTED", "the survey of the hosts was interrupted", { cause: signal.reason });
+    throw new OperationError("ABORTED", "the survey of the hosts was interrupted", { cause: signal.reason });
   const { freeBytes, disk } = await diskOf(places.host(HERE), workFolder);
   // One cluster id for each database, and one server id for each member of it.
   const uuids = Array.from({ length: 2 * (site.members.length + 1) }, () => randomUUID());

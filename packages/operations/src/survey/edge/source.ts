@@ -4,7 +4,7 @@ import { readFile, stat } from "node:fs/promises";
 import { resolve } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { type DatabaseContent, DbFileError, inspect, type Inspection, openDbFile, replay } from "@ovnha/dbfile";
-import { BackupError } from "@ovnha/backup/core";
+import { OperationError } from "../../plan/error.ts";
 import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey, HERE } from "@ovnha/cluster/core";
 import { type Manifest, parseManifest } from "@ovnha/backup/core";
 import { manifestName, verifiedName } from "@ovnha/backup/core";
@@ -30,7 +30,7 @@ type TimedOptions = SourceOptions & { readonly nowMs: number };
 /**
  * Reads a backup with its manifest, a standalone file, or a copy of a member's file. Its `problems` say what is wrong with it.
  *
- * @throws BackupError `NOT_FOUND`, `IO`, or `DAMAGED` if not even the database's name can be read.
+ * @throws OperationError `NOT_FOUND`, `IO`, or `DAMAGED` if not even the database's name can be read.
  */
 export async function readSource(path: string, given: SourceOptions = {}): Promise<SourceFacts> {
   const options = { ...given, nowMs: given.nowMs ?? Date.now() };
@@ -53,7 +53,7 @@ async function readManifest(path: string): Promise<Manifest | undefined> {
 function keyOf(database: string, path: string): DatabaseKey {
   const key = DATABASE_KEYS.find((candidate) => DATABASE_NAMES[candidate] === database);
   if (key !== undefined) return key;
-  throw new BackupError("ARGUMENT", `${path} holds ${database}, which is neither of OVN's two databases`, {
+  throw new OperationError("ARGUMENT", `${path} holds ${database}, which is neither of OVN's two databases`, {
     path,
     remedy: `restore ${Object.values(DATABASE_NAMES).join(" and ")}`,
   });
@@ -116,7 +116,7 @@ async function verifiedAt(
 /** A file without a manifest is verified by reading all of it. */
 async function bareFile(path: string, { nowMs, signal }: TimedOptions): Promise<SourceFacts> {
   if (path.endsWith(".gz"))
-    throw new BackupError("MANIFEST", `${path} is compressed and has no manifest beside it`, {
+    throw new OperationError("MANIFEST", `${path} is compressed and has no manifest beside it`, {
       path,
       remedy: "decompress it, or bring its manifest",
     });
@@ -180,7 +180,7 @@ async function readBare(path: string, signal: AbortSignal | undefined): Promise<
     const read = await readOnce(path, signal).catch((error: unknown) => {
       if (!(error instanceof DbFileError)) throw error;
       const code = error.code === "NOT_FOUND" ? "NOT_FOUND" : "DAMAGED";
-      throw new BackupError(code, error.message, { path, cause: error });
+      throw new OperationError(code, error.message, { path, cause: error });
     });
     if (read.found.damage === undefined || tries === TRIES) return read;
     const { size } = await stat(path);

@@ -8,12 +8,12 @@ import { countRows } from "./rows.ts";
 import { readSource } from "./source.ts";
 import { type SurveyOptions, surveyRestore } from "./hosts.ts";
 import type { SourceFacts } from "../facts.ts";
-import { chooseWays } from "../../planners/recover/choose.ts";
+import { decide } from "../../planners/recover/decide.ts";
 import { clientRows } from "../client-rows.ts";
 import { clustersOf } from "../clusters.ts";
 import type { RecoveryFacts } from "../../planners/recover/plan.ts";
 import { newestFirst } from "../server.ts";
-import type { Way } from "../../planners/recover/way.ts";
+import type { Decision } from "../../steps/decision.ts";
 
 type Options = Pick<SurveyOptions, "databases" | "workFolder" | "signal"> & {
   /** What earlier observations have shown, above all the ids of the clusters. */
@@ -36,12 +36,12 @@ export async function surveyRecovery(site: Site, options: Options = {}): Promise
     sample(site, { ...options, databases }),
   ]);
   const backups: SourceFacts[] = [];
-  for (const way of chooseWays(site, observation, { history, rows })) {
-    const own = await backupOf(site, way, signal);
-    const isNeeded = way.works
-      ? rows[way.key]?.[way.clusterId ?? ""] === 0
-      : own.length > 0 || way.questions.some(({ code }) => code === "NO_FILE");
-    backups.push(...own, ...(isNeeded ? await otherBackup(site, way, signal) : []));
+  for (const decision of decide(site, observation, { history, rows })) {
+    const own = await backupOf(site, decision, signal);
+    const isNeeded = decision.works
+      ? rows[decision.key]?.[decision.clusterId ?? ""] === 0
+      : own.length > 0 || decision.questions.some(({ code }) => code === "NO_FILE");
+    backups.push(...own, ...(isNeeded ? await otherBackup(site, decision, signal) : []));
   }
   return { observation, history, hosts, rows, backups };
 }
@@ -64,9 +64,9 @@ async function sample(site: Site, options: Options): Promise<Sampled> {
       signal,
     });
     if (isWhole) {
-      for (const way of chooseWays(site, observation, { history }))
-        rows[way.key] = await rowsOf(site, way, rows[way.key], signal);
-      if (number >= samplesFor(chooseWays(site, observation, { history, rows }))) return { observation, history, rows };
+      for (const decision of decide(site, observation, { history }))
+        rows[decision.key] = await rowsOf(site, decision, rows[decision.key], signal);
+      if (number >= samplesFor(decide(site, observation, { history, rows }))) return { observation, history, rows };
     }
     history = track(history, observation, { expected: site.expected }).history;
     previous = observation;
@@ -74,20 +74,20 @@ async function sample(site: Site, options: Options): Promise<Sampled> {
   }
 }
 
-function samplesFor(ways: readonly Way[]): number {
-  if (ways.some(isChanging)) return SAMPLES.most;
-  const isUrgent = ways.some(({ repair, rebuild }) => rebuild !== undefined || (repair?.first.length ?? 0) > 0);
-  const hasCut = ways.some(({ questions }) => questions.some(({ code }) => code === "CUT_OFF"));
+function samplesFor(decisions: readonly Decision[]): number {
+  if (decisions.some(isChanging)) return SAMPLES.most;
+  const isUrgent = decisions.some(({ repair, rebuild }) => rebuild !== undefined || (repair?.first.length ?? 0) > 0);
+  const hasCut = decisions.some(({ questions }) => questions.some(({ code }) => code === "CUT_OFF"));
   if (hasCut && !isUrgent) return SAMPLES.links;
   // The host of a server that answers is up. It may only have been too busy to show its disk.
-  const isUnread = ways.some(({ servers }) =>
+  const isUnread = decisions.some(({ servers }) =>
     servers.some(({ state, view }) => state === "answers" && view.seen.disk?.ok === false),
   );
   return isUnread ? 2 * SAMPLES.least : SAMPLES.least;
 }
 
 /** A server is joining, or one has only just gone silent. */
-function isChanging({ works, servers, repair, questions }: Way): boolean {
+function isChanging({ works, servers, repair, questions }: Decision): boolean {
   const isJoining = servers.some(
     (server) =>
       server.isJoining && server.state === "answers" && !repair?.renewals.some((one) => one.server === server),
@@ -98,13 +98,13 @@ function isChanging({ works, servers, repair, questions }: Way): boolean {
 /** Counts what clients have stored in each cluster, if a member or the newest backup has another one than the operator's. */
 export async function rowsOf(
   site: Site,
-  way: Way,
+  decision: Decision,
   known: Rows[string] | undefined,
   signal: AbortSignal | undefined,
 ): Promise<Rows[string]> {
-  const clusters = [...clustersOf(way.servers)];
-  const isAlone = clusters.every(([id]) => id === way.clusterId);
-  if (isAlone && (!way.works || (await otherPath(site, way)) === undefined)) return {};
+  const clusters = [...clustersOf(decision.servers)];
+  const isAlone = clusters.every(([id]) => id === decision.clusterId);
+  if (isAlone && (!decision.works || (await otherPath(site, decision)) === undefined)) return {};
   const { host } = placesOf(site, undefined, signal);
   const rows = { ...known };
   // Any file will do, because the plan counts each one again before it moves it.
@@ -112,14 +112,14 @@ export async function rowsOf(
     for (const { name, file, flaw } of own.sort(newestFirst)) {
       if (id in rows || file === undefined || flaw !== undefined) continue;
       const counted = await countRows(host(name), file.path, file.sizeBytes ?? 0, signal).catch(() => undefined);
-      if (counted !== undefined) rows[id] = clientRows(way.key, counted.rows);
+      if (counted !== undefined) rows[id] = clientRows(decision.key, counted.rows);
     }
   signal?.throwIfAborted();
   return rows;
 }
 
 /** The path of the newest backup, if it is of another cluster than the operator's. */
-async function otherPath({ backups: folder }: Site, { database, clusterId }: Way): Promise<string | undefined> {
+async function otherPath({ backups: folder }: Site, { database, clusterId }: Decision): Promise<string | undefined> {
   if (folder === undefined || clusterId === undefined) return undefined;
   const { backups } = await listBackups(folder).catch(() => ({ backups: [] }));
   const newest = backups.find(({ manifest }) => manifest.database === database);
@@ -127,16 +127,20 @@ async function otherPath({ backups: folder }: Site, { database, clusterId }: Way
 }
 
 /** If the operator's cluster is empty or gone, a backup of another one may have the rows. It is named, and never used. */
-async function otherBackup(site: Site, way: Way, signal: AbortSignal | undefined): Promise<SourceFacts[]> {
-  const path = await otherPath(site, way);
+async function otherBackup(site: Site, decision: Decision, signal: AbortSignal | undefined): Promise<SourceFacts[]> {
+  const path = await otherPath(site, decision);
   const source = path === undefined ? undefined : await readSource(path, { signal }).catch(() => undefined);
   signal?.throwIfAborted();
   return source === undefined ? [] : [source];
 }
 
 /** The newest sound backup of this cluster, if it has more than the members' files. */
-async function backupOf({ backups: folder }: Site, way: Way, signal: AbortSignal | undefined): Promise<SourceFacts[]> {
-  const { database, clusterId, servers, repair } = way;
+async function backupOf(
+  { backups: folder }: Site,
+  decision: Decision,
+  signal: AbortSignal | undefined,
+): Promise<SourceFacts[]> {
+  const { database, clusterId, servers, repair } = decision;
   if (folder === undefined || repair !== undefined) return [];
   const { backups } = await listBackups(folder).catch(() => ({ backups: [] }));
   const own = backups.filter(

@@ -1,6 +1,6 @@
 /** Tries a proof until it succeeds or its time is over. */
 import { setTimeout as pause } from "node:timers/promises";
-import { BackupError } from "@ovnha/backup/core";
+import { OperationError } from "../../../plan/error.ts";
 import { HERE } from "@ovnha/cluster/core";
 import type { Context } from "../../edge/context.ts";
 import { pauseAfter } from "../../edge/wait.ts";
@@ -12,7 +12,7 @@ import { provePods } from "./pods.ts";
 
 const PING_MS = 30_000;
 
-/** Returns the note of the proof. @throws BackupError `TOOL_FAILED` with the last reason and the remedy. */
+/** Returns the note of the proof. @throws OperationError `TOOL_FAILED` with the last reason and the remedy. */
 export async function prove(
   { proof, waitMs, remedy }: Extract<Action, { readonly kind: "prove" }>,
   context: Context,
@@ -27,7 +27,7 @@ export async function prove(
       signal?.throwIfAborted();
       const waitedMs = performance.now() - startMs;
       const reason = `${(cause as Error).message}, after ${Math.round(waitedMs / 1000)} s`;
-      if (waitedMs > waitMs) throw new BackupError("TOOL_FAILED", reason, { remedy, cause });
+      if (waitedMs > waitMs) throw new OperationError("TOOL_FAILED", reason, { remedy, cause });
       await pause(pauseAfter(waitedMs), undefined, { signal });
     }
   }

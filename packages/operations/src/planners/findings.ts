@@ -1,8 +1,8 @@
 /** Judges the sources and the hosts of a restore. */
 import { DATABASE_NAMES, type DatabaseKey, HERE, type Site } from "@ovnha/cluster/core";
-import type { PlanCode, PlanFinding } from "../../plan/plan.ts";
-import { diskNeeds } from "../../steps/disk-needs.ts";
-import type { MemberDatabaseFacts, MemberFacts, RestoreFacts, SourceFacts } from "../../survey/facts.ts";
+import type { PlanCode, PlanFinding } from "../plan/plan.ts";
+import { diskNeeds } from "../steps/disk-needs.ts";
+import type { MemberDatabaseFacts, MemberFacts, RestoreFacts, SourceFacts } from "../survey/facts.ts";
 
 /** Blockers that an operator can accept by their codes. All others must be solved. */
 export const ACCEPTABLE: ReadonlySet<PlanCode> = new Set<PlanCode>([

@@ -1,11 +1,11 @@
 /** The way out for one database, as a decision without commands. */
 import type { DatabaseKey } from "@ovnha/cluster/core";
-import type { JudgeOptions } from "../../survey/conditions.ts";
-import type { PlanCode, PlanFinding } from "../../plan/plan.ts";
-import type { SourceFacts } from "../../survey/facts.ts";
-import type { Listed, Server } from "../../survey/server.ts";
+import type { JudgeOptions } from "../survey/conditions.ts";
+import type { PlanCode, PlanFinding } from "../plan/plan.ts";
+import type { SourceFacts } from "../survey/facts.ts";
+import type { Listed, Server } from "../survey/server.ts";
 
-export type WayOptions = JudgeOptions & {
+export type DecisionOptions = JudgeOptions & {
   /** Members, or Raft addresses, whose servers cannot be reached and of which the operator knows that they stay stopped. */
   readonly stopped?: readonly string[] | undefined;
   /** Losses that the operator accepts: `SECOND_CLUSTER`, `NEWER_FILE`. */
@@ -26,7 +26,7 @@ export interface Renewal {
 }
 
 /** The cluster keeps its id. */
-export interface Repair {
+export interface ClusterRepair {
   /** Started or restarted before there is a leader. Only a member with the newest log can win their election. */
   readonly first: readonly Server[];
   /** Started or restarted when there is a leader. */
@@ -46,7 +46,7 @@ export interface Rebuild {
   readonly away: readonly string[];
 }
 
-export interface Way {
+export interface Decision {
   readonly key: DatabaseKey;
   readonly database: string;
   readonly clusterId: string | undefined;
@@ -58,7 +58,7 @@ export interface Way {
   readonly problems: readonly string[];
   /** The members on which clients have stored nothing. */
   readonly empty?: readonly Server[];
-  readonly repair?: Repair;
+  readonly repair?: ClusterRepair;
   readonly rebuild?: Rebuild;
   /** The members that must be connected at the end. Undefined: the database cannot be made to work. */
   readonly proved?: readonly string[];

@@ -1,51 +1,51 @@
 /** Chooses the way out for one database: the smallest change that brings all members back. */
 import { DATABASE_KEYS, majorityOf, type Observation, type Severity, type Site, weightOf } from "@ovnha/cluster/core";
 import type { PlanFinding } from "../../plan/plan.ts";
-import { chooseRebuild } from "./choose-rebuild.ts";
-import { chooseRepair, isVoting } from "./choose-repair.ts";
+import { rebuildCluster } from "./rebuild-cluster.ts";
+import { keepCluster, isVoting } from "./keep-cluster.ts";
 import { clustersOf } from "../../survey/clusters.ts";
-import { type Need, needOf } from "./need.ts";
+import { type MemberRepair, chooseRepair } from "./member-repair.ts";
 import { guardOldRows, lostContent } from "./lost-content.ts";
 import { fitPods } from "./pods.ts";
 import { namesOf, STANDALONE } from "../../survey/server.ts";
 import { isHeard, type Situation, situationOf } from "../../survey/situation.ts";
-import type { Way, WayOptions } from "./way.ts";
+import type { Decision, DecisionOptions } from "../../steps/decision.ts";
 
 /** Returns the way out for each of OVN's databases that was observed. */
-export function chooseWays(site: Site, observation: Observation, options: WayOptions = {}): Way[] {
-  const ways = DATABASE_KEYS.flatMap((key) => {
+export function decide(site: Site, observation: Observation, options: DecisionOptions = {}): Decision[] {
+  const decisions = DATABASE_KEYS.flatMap((key) => {
     const situation = situationOf(site, observation, key, options);
-    return situation === undefined ? [] : [chooseWay(situation)];
+    return situation === undefined ? [] : [decideDatabase(situation)];
   });
-  return fitPods(site, ways);
+  return fitPods(site, decisions);
 }
 
-function chooseWay(situation: Situation): Way {
+function decideDatabase(situation: Situation): Decision {
   const { key, database, clusterId, servers, leader, listed, timerMs } = situation;
   const works = leader !== undefined;
-  const way = { key, database, clusterId, servers, works, timerMs, problems: [], losses: [], questions: [] };
-  if (!situation.isKnown && servers.every(({ view }) => view.isStandalone)) return way;
+  const decision = { key, database, clusterId, servers, works, timerMs, problems: [], losses: [], questions: [] };
+  if (!situation.isKnown && servers.every(({ view }) => view.isStandalone)) return decision;
   if (clusterId === undefined && clustersOf(servers).size > 0)
-    return { ...way, problems: ["it is not known which cluster is yours"], questions: [whichCluster(situation)] };
+    return { ...decision, problems: ["it is not known which cluster is yours"], questions: [whichCluster(situation)] };
   const lost = works ? lostContent(situation) : [];
-  const needs = servers.map((server) => needOf(situation, server)).map((need) => guardOldRows(lost, need));
-  const problems = [...(works ? [] : [outageOf(situation)]), ...problemsOf(needs)];
+  const repairs = servers.map((server) => chooseRepair(situation, server)).map((repair) => guardOldRows(lost, repair));
+  const problems = [...(works ? [] : [outageOf(situation)]), ...problemsOf(repairs)];
   // A start of this cluster would give clients two databases to write to.
-  if (!works && needs.some(({ question }) => question?.code === "SECOND_CLUSTER"))
-    return { ...way, problems, questions: needs.flatMap(({ question }) => question ?? []) };
-  const able = needs.filter((need) => need.need === "start" || isVoting(situation, need));
+  if (!works && repairs.some(({ question }) => question?.code === "SECOND_CLUSTER"))
+    return { ...decision, problems, questions: repairs.flatMap(({ question }) => question ?? []) };
+  const able = repairs.filter((repair) => repair.kind === "start" || isVoting(situation, repair));
   const onlyHeard = listed.filter(
     (line) =>
       isHeard(situation, line) &&
       !servers.some(({ view }) => view.status !== undefined && view.serverId?.startsWith(line.id)),
   );
   const hasMajority = works || (able.length > 0 && able.length + onlyHeard.length >= majorityOf(listed.length));
-  const chosen = hasMajority ? chooseRepair(situation, needs) : chooseRebuild(situation, needs);
+  const chosen = hasMajority ? keepCluster(situation, repairs) : rebuildCluster(situation, repairs);
   const rows = situation.options.rows?.[key] ?? {};
   const empty = servers.filter(({ clusterId: id, file, isJoining }) =>
     id === undefined ? file === undefined || isJoining : id !== clusterId && rows[id] === 0,
   );
-  const found = { ...way, ...chosen, empty, problems: [...problems, ...(chosen.problems ?? [])] };
+  const found = { ...decision, ...chosen, empty, problems: [...problems, ...(chosen.problems ?? [])] };
   if (found.problems.length + found.questions.length + lost.length > 0)
     return { ...found, questions: [...found.questions, ...lost] };
   return { ...found, questions: findingsOf(situation, "critical"), warnings: findingsOf(situation, "warning") };
@@ -68,9 +68,10 @@ function outageOf({ servers, clusterId }: Situation): string {
 }
 
 /** Such as `m1, m2: no file`. */
-function problemsOf(needs: readonly Need[]): string[] {
-  return [...new Set(needs.flatMap(({ problem }) => problem ?? []))].map(
-    (problem) => `${namesOf(needs.filter((need) => need.problem === problem).map(({ server }) => server))}: ${problem}`,
+function problemsOf(repairs: readonly MemberRepair[]): string[] {
+  return [...new Set(repairs.flatMap(({ problem }) => problem ?? []))].map(
+    (problem) =>
+      `${namesOf(repairs.filter((repair) => repair.problem === problem).map(({ server }) => server))}: ${problem}`,
   );
 }
 

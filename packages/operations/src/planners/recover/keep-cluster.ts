@@ -1,41 +1,41 @@
 /** The way out while a majority of the listed servers runs or can be started: the cluster keeps its id. */
 import { majorityOf } from "@ovnha/cluster/core";
 import type { PlanFinding } from "../../plan/plan.ts";
-import { ask, hasFailed, type Need } from "./need.ts";
+import { ask, hasFailed, type MemberRepair } from "./member-repair.ts";
 import { guardNewerFile } from "./newer-file.ts";
 import { isLeaving, isListedAs, isWhole, type Listed, namesOf, newestFirst, type Server } from "../../survey/server.ts";
 import { idsAt, isHeard, isListed, type Situation, strangersOf, voterOf } from "../../survey/situation.ts";
-import type { Renewal, Way } from "./way.ts";
+import type { Renewal, Decision } from "../../steps/decision.ts";
 
 /** Whether the server runs and counts for the majority, even if it could not start again. */
-export function isVoting(situation: Situation, { server, need }: Need): boolean {
+export function isVoting(situation: Situation, { server, kind }: MemberRepair): boolean {
   return (
-    need !== "person" &&
+    kind !== "person" &&
     server.view.status !== undefined &&
     isListed(situation, server) &&
     !hasFailed(situation, server)
   );
 }
 
-export function chooseRepair(situation: Situation, given: readonly Need[]): Partial<Way> {
+export function keepCluster(situation: Situation, given: readonly MemberRepair[]): Partial<Decision> {
   const { leader, listed, judged } = situation;
   const needed = majorityOf(listed.length);
-  const running = given.filter((need) => isVoting(situation, need)).map(({ server }) => server);
+  const running = given.filter((repair) => isVoting(situation, repair)).map(({ server }) => server);
   // A majority that runs elects one of its own, whatever is started later.
   const candidates = running.length >= needed ? running : [...running, ...serversOf(given, "start")];
   const best = leader ?? [...candidates].sort(newestFirst)[0];
   if (best === undefined) throw new Error("unreachable: a repair without a member");
   const lastIndex = Math.max(best.log.index, (best.view.status?.log?.end ?? 0) - 1);
-  const needs = given.map((need) =>
-    guardIds(situation, need.server.state === "answers" ? need : guardNewerFile(situation, need, lastIndex)),
+  const repairs = given.map((repair) =>
+    guardIds(situation, repair.server.state === "answers" ? repair : guardNewerFile(situation, repair, lastIndex)),
   );
-  const questions = needs.flatMap(({ question }) => question ?? []);
+  const questions = repairs.flatMap(({ question }) => question ?? []);
   // A member that is leaving must be restarted before any start brings a leader.
-  const starts = serversOf(needs, "start").sort(
+  const starts = serversOf(repairs, "start").sort(
     (a, b) => Number(isLeaving(b)) - Number(isLeaving(a)) || newestFirst(a, b),
   );
   if (leader === undefined) {
-    const hidden = needs.some(({ need, server }) => need === "person" && hasNewerLog(situation, server, lastIndex));
+    const hidden = repairs.some(({ kind, server }) => kind === "person" && hasNewerLog(situation, server, lastIndex));
     if (hidden) return { questions };
     if (starts.length === 0 && judged.verdict.quorum.state === "no")
       return { questions: [...questions, brokenLinks(running)] };
@@ -48,29 +48,29 @@ export function chooseRepair(situation: Situation, given: readonly Need[]): Part
       : newestFirst(best, server) < 0;
   const first = leader === undefined ? electorsOf(isOlder, running, starts, needed) : [];
   const voters = [...new Set([...running, ...starts])];
-  const { ghosts, unconfirmed } = ghostsOf(situation, needs);
-  const { renewals, refused } = renewalsOf(situation, needs, voters.length, listed.length - ghosts.length);
+  const { ghosts, unconfirmed } = ghostsOf(situation, repairs);
+  const { renewals, refused } = renewalsOf(situation, repairs, voters.length, listed.length - ghosts.length);
   const sure = voters.filter((server) => starts.includes(server) || !isMissed(situation, server));
   const missed = voters.filter((server) => !sure.includes(server));
   if (missed.length > 0) questions.push(brokenLinks(missed));
-  const proved = [...sure, ...renewals.map(({ server }) => server), ...serversOf(needs, "wait")];
+  const proved = [...sure, ...renewals.map(({ server }) => server), ...serversOf(repairs, "wait")];
   return {
     problems: ghosts.length === 0 ? [] : [`ghost ids: ${ghosts.map(({ id }) => id.slice(0, 4)).join(", ")}`],
     repair: { first, later: starts.filter((server) => !first.includes(server)), ghosts, renewals, voters },
     proved: [...new Set((proved.length > 0 ? proved : voters).map(({ name }) => name))],
-    losses: needs.flatMap(({ loss }) => loss ?? []),
+    losses: repairs.flatMap(({ loss }) => loss ?? []),
     questions: [...questions, ...unconfirmed, ...refused],
   };
 }
 
-function guardIds(situation: Situation, need: Need): Need {
-  if (need.need !== "renew" || idsAt(situation, need.server).every(isWhole)) return need;
+function guardIds(situation: Situation, repair: MemberRepair): MemberRepair {
+  if (repair.kind !== "renew" || idsAt(situation, repair.server).every(isWhole)) return repair;
   const remedy = "give access to a member's file in the site file; if no member has one, take a backup and restore it";
-  return ask(need.server, "only four digits of its old id are known", "FULL_ID_UNKNOWN", remedy);
+  return ask(repair.server, "only four digits of its old id are known", "FULL_ID_UNKNOWN", remedy);
 }
 
-function serversOf(needs: readonly Need[], kind: Need["need"]): Server[] {
-  return needs.filter(({ need }) => need === kind).map(({ server }) => server);
+function serversOf(repairs: readonly MemberRepair[], kind: MemberRepair["kind"]): Server[] {
+  return repairs.filter((repair) => repair.kind === kind).map(({ server }) => server);
 }
 
 function hasNewerLog({ clusterId }: Situation, server: Server, lastIndex: number): boolean {
@@ -109,9 +109,12 @@ function brokenLinks(servers: readonly Server[]): PlanFinding {
 }
 
 /** An id is a ghost if the machine with its address has another id. About other addresses only the operator knows. */
-function ghostsOf(situation: Situation, needs: readonly Need[]): { ghosts: Listed[]; unconfirmed: PlanFinding[] } {
-  const replaced = needs
-    .filter(({ need, server }) => need === "wait" || isListed(situation, server))
+function ghostsOf(
+  situation: Situation,
+  repairs: readonly MemberRepair[],
+): { ghosts: Listed[]; unconfirmed: PlanFinding[] } {
+  const replaced = repairs
+    .filter(({ kind, server }) => kind === "wait" || isListed(situation, server))
     .flatMap(({ server }) => idsAt(situation, server).filter((line) => !isListedAs(server, line)));
   const isSilent = (line: Listed): boolean => !isHeard(situation, line);
   const strangers = strangersOf(situation).filter(isSilent);
@@ -143,23 +146,23 @@ export function askAboutStranger({ id, address }: Listed): PlanFinding {
 /** Members that do not vote come first. A member that votes is stopped only if the others are a majority by then. */
 function renewalsOf(
   situation: Situation,
-  needs: readonly Need[],
+  repairs: readonly MemberRepair[],
   live: number,
   size: number,
 ): { renewals: Renewal[]; refused: PlanFinding[] } {
   // A member with a full disk keeps the leader in office, but it cannot commit a change of the members.
-  const hasFullDisk = needs.some(({ question }) => question?.code === "SPACE");
+  const hasFullDisk = repairs.some(({ question }) => question?.code === "SPACE");
   if (hasFullDisk && live < majorityOf(size)) return { renewals: [], refused: [] };
-  const all = needs
-    .filter(({ need }) => need === "renew")
-    .map((need): Renewal => {
-      const { server } = need;
+  const all = repairs
+    .filter(({ kind }) => kind === "renew")
+    .map((repair): Renewal => {
+      const { server } = repair;
       const { id, address, isJoining, state } = server;
       const ids = idsAt(situation, server);
       // It may be added in the moment before it is stopped.
       const mayArrive = isJoining && state !== "stopped" && !isListed(situation, server);
       const own = mayArrive && id !== undefined && address !== undefined ? [{ id, address }] : [];
-      return { server, ids: [...ids, ...own], isVoting: isVoting(situation, need) };
+      return { server, ids: [...ids, ...own], isVoting: isVoting(situation, repair) };
     });
   const idle = all.filter((renewal) => !renewal.isVoting);
   const voting = all.filter((renewal) => renewal.isVoting);

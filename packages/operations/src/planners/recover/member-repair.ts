@@ -6,31 +6,37 @@ import { judgeOther, lists } from "../../survey/clusters.ts";
 import { isListedAs, isSameAddress, namesOf, ownerOf, type Server, STANDALONE } from "../../survey/server.ts";
 import { hasFinding, idsAt, isHeard, isListed, type Situation, strangersOf, voterOf } from "../../survey/situation.ts";
 
-export interface Need {
+export interface MemberRepair {
   readonly server: Server;
   /** `start` also stands for a restart. `renew`: a new file and a new id. `wait`: it is joining. */
-  readonly need: "nothing" | "start" | "renew" | "wait" | "person";
+  readonly kind: "nothing" | "start" | "renew" | "wait" | "person";
   /** In a few words. */
   readonly problem?: string;
   readonly question?: PlanFinding;
   readonly loss?: string;
 }
 
-export function needOf(situation: Situation, server: Server): Need {
-  const need = doubtOf(situation, server) ?? needByIdentity(situation, server);
-  const isDoubtful = need.question !== undefined && need.question.code !== "CUT_OFF";
+export function chooseRepair(situation: Situation, server: Server): MemberRepair {
+  const repair = findContradiction(situation, server) ?? repairByIdentity(situation, server);
+  const isDoubtful = repair.question !== undefined && repair.question.code !== "CUT_OFF";
   const isFull = (server.disk?.freeBytes ?? ROOM_BYTES) < ROOM_BYTES;
-  if (isDoubtful || !isFull) return need;
+  if (isDoubtful || !isFull) return repair;
   const folder = folderOf(server.member.databases[situation.key].file);
   return ask(server, "disk full", "SPACE", `free space in ${folder}, and do not restart its server before that`);
 }
 
-export function ask(server: Server, problem: string, code: PlanCode, remedy: string, detail: string = problem): Need {
-  return { server, need: "person", problem, question: { code, text: `${server.name}: ${detail}`, remedy } };
+export function ask(
+  server: Server,
+  problem: string,
+  code: PlanCode,
+  remedy: string,
+  detail: string = problem,
+): MemberRepair {
+  return { server, kind: "person", problem, question: { code, text: `${server.name}: ${detail}`, remedy } };
 }
 
 /** Nothing is done to a member about which the observations are incomplete or contradict each other. */
-function doubtOf(situation: Situation, server: Server): Need | undefined {
+function findContradiction(situation: Situation, server: Server): MemberRepair | undefined {
   const { key, database, servers } = situation;
   const { name, state, disk, file, view, member } = server;
   if (file?.database !== undefined && file.database !== database)
@@ -68,28 +74,28 @@ function doubtOf(situation: Situation, server: Server): Need | undefined {
   return undefined;
 }
 
-function needByIdentity(situation: Situation, server: Server): Need {
+function repairByIdentity(situation: Situation, server: Server): MemberRepair {
   const { clusterId, isJoining, flaw, state } = server;
   const isMember = isListed(situation, server);
-  if (isJoining && !(isMember && state === "answers")) return needOfJoiner(situation, server);
-  if (clusterId === undefined) return renewBare(situation, server, flaw ?? "not in the cluster");
-  if (clusterId !== situation.clusterId) return needOfOther(situation, server, clusterId);
+  if (isJoining && !(isMember && state === "answers")) return repairOfJoiner(situation, server);
+  if (clusterId === undefined) return renewWithoutData(situation, server, flaw ?? "not in the cluster");
+  if (clusterId !== situation.clusterId) return repairOfOutsider(situation, server, clusterId);
   if (isMember && hasFailed(situation, server))
     return {
       server,
-      need: flaw === undefined && !missesWrites(situation, server) ? "start" : "renew",
+      kind: flaw === undefined && !missesWrites(situation, server) ? "start" : "renew",
       problem: "failed to write",
     };
   // A new server could not join through a broken link.
-  if (flaw !== undefined) return cutOff(situation, server) ?? { server, need: "renew", problem: flaw };
-  if (isMember) return needOfMember(situation, server);
+  if (flaw !== undefined) return cutOff(situation, server) ?? { server, kind: "renew", problem: flaw };
+  if (isMember) return repairOfMember(situation, server);
   // The members answer at different moments, and this one may have joined in between.
   if (server.view.row?.connected === true && !hasFinding(situation, server, "removed-while-down", "not-a-member"))
-    return { server, need: "wait", problem: "not listed" };
-  return { server, need: "renew", problem: "removed from the cluster" };
+    return { server, kind: "wait", problem: "not listed" };
+  return { server, kind: "renew", problem: "removed from the cluster" };
 }
 
-function needOfMember(situation: Situation, server: Server): Need {
+function repairOfMember(situation: Situation, server: Server): MemberRepair {
   const { leader } = situation;
   const { state, view, file } = server;
   const has = (...codes: readonly string[]): boolean => hasFinding(situation, server, ...codes);
@@ -100,19 +106,19 @@ function needOfMember(situation: Situation, server: Server): Need {
       isListed(situation, other) &&
       !hasFinding(situation, other, "state-went-backwards"),
   );
-  const isSpare = leader !== undefined || sound.length >= majorityOf(situation.listed.length);
+  const quorumSurvivesWithout = leader !== undefined || sound.length >= majorityOf(situation.listed.length);
   // Otherwise its vote is needed, and the order of the starts keeps it from winning.
-  if (state === "stopped" && isSpare && file?.isTorn !== true && has("state-went-backwards"))
-    return { server, need: "renew", problem: "old file" };
-  if (state !== "answers") return { server, need: "start", problem: state === "hung" ? "hung" : "down" };
+  if (state === "stopped" && quorumSurvivesWithout && file?.isTorn !== true && has("state-went-backwards"))
+    return { server, kind: "renew", problem: "old file" };
+  if (state !== "answers") return { server, kind: "start", problem: state === "hung" ? "hung" : "down" };
   // Before 3.6 it starts no election, and it leaves as soon as there is a leader. A restart cancels the request.
   if (view.status?.state === "leaving cluster" && leader === undefined)
-    return { server, need: "start", problem: "cannot leave" };
+    return { server, kind: "start", problem: "cannot leave" };
   if (has("storage-inconsistent") && leader?.view.seen.storage?.ok === true && leader.view.seen.storage.value.ok)
-    return { server, need: "renew", problem: "cannot apply entries" };
+    return { server, kind: "renew", problem: "cannot apply entries" };
   if (has("leader-while-joining", "stuck-candidate") && !has("slow-disk") && file?.format === "clustered")
-    return { server, need: "start", problem: "stuck" };
-  return cutOff(situation, server) ?? { server, need: "nothing" };
+    return { server, kind: "start", problem: "stuck" };
+  return cutOff(situation, server) ?? { server, kind: "nothing" };
 }
 
 /** After a failed write, a server may acknowledge nothing more, even when its disk has room again. */
@@ -131,7 +137,7 @@ function missesWrites({ judged, leader }: Situation, { name }: Server): boolean 
   return leader !== undefined && judged.verdict.findings.some(isAgreed);
 }
 
-function cutOff(situation: Situation, server: Server): Need | undefined {
+function cutOff(situation: Situation, server: Server): MemberRepair | undefined {
   const { leader, listed, servers } = situation;
   const line = listed.find((other) => isListedAs(server, other));
   if (leader === undefined || line === undefined || server.view.status === undefined) return undefined;
@@ -142,10 +148,10 @@ function cutOff(situation: Situation, server: Server): Need | undefined {
 }
 
 /** A server that joins is never restarted: on 3.1.0 it may then refuse its own file. It has no data, so it can get a new one. */
-function needOfJoiner(situation: Situation, server: Server): Need {
+function repairOfJoiner(situation: Situation, server: Server): MemberRepair {
   const { servers, judged, clusterId } = situation;
   const has = (...codes: readonly string[]): boolean => hasFinding(situation, server, ...codes);
-  if (server.state !== "answers") return renewBare(situation, server, "only a join file");
+  if (server.state !== "answers") return renewWithoutData(situation, server, "only a join file");
   const isAdded = [...arrivalsOf(judged.view.voices).values()].some(({ short }) => server.id?.startsWith(short));
   const members = servers.filter((other) => isListed(situation, other));
   const asksMember = (server.view.status?.remotesForJoining ?? []).some(
@@ -153,10 +159,11 @@ function needOfJoiner(situation: Situation, server: Server): Need {
     (remote) => !/^\w+:[\d.[]/.test(remote) || members.some(({ address }) => isSameAddress(address, remote)),
   );
   const isMisled = !isAdded && (!asksMember || (server.clusterId ?? clusterId) !== clusterId);
-  if (isMisled || (has("catchup-stuck") && !has("slow-disk"))) return renewBare(situation, server, "cannot join");
+  if (isMisled || (has("catchup-stuck") && !has("slow-disk")))
+    return renewWithoutData(situation, server, "cannot join");
   if (situation.leader !== undefined && has("remotes-unreachable") && !asksReturning(situation, server))
     return ask(server, "cannot join", "CUT_OFF", "check the network and certificates between it and the members");
-  return { server, need: "wait", problem: "joining" };
+  return { server, kind: "wait", problem: "joining" };
 }
 
 /** Whether a joining server asks a member that is down, and that this recovery brings back. */
@@ -165,24 +172,24 @@ function asksReturning(situation: Situation, { view }: Server): boolean {
     (other) =>
       other.state !== "answers" &&
       view.status?.remotesForJoining?.some((remote) => isSameAddress(other.address, remote)) === true &&
-      needOf(situation, other).need !== "person",
+      chooseRepair(situation, other).kind !== "person",
   );
 }
 
 /** A member without data joins, unless there are signs that the site file does not describe this cluster. */
-function renewBare(situation: Situation, server: Server, problem: string): Need {
+function renewWithoutData(situation: Situation, server: Server, problem: string): MemberRepair {
   // The recovery removes an id that the operator has given up before any member joins.
   const strangers = strangersOf(situation)
     .filter((line) => isHeard(situation, line) || situation.options.stopped?.includes(line.address) !== true)
     .map(({ address }) => address);
   if (server.address !== undefined && (strangers.length === 0 || lists(situation.listed, server.address)))
-    return { server, need: "renew", problem };
+    return { server, kind: "renew", problem };
   const hint = strangers.length === 0 ? "" : `; the cluster lists ${[...new Set(strangers)].join(", ")}`;
   const detail = `${problem}, and the site file does not have a Raft address of this cluster for it`;
   return ask(server, problem, "ADDRESS", `give its address in the site file${hint}`, detail);
 }
 
-function needOfOther(situation: Situation, server: Server, clusterId: string): Need {
+function repairOfOutsider(situation: Situation, server: Server, clusterId: string): MemberRepair {
   const { servers, listed, options, key, database } = situation;
   const rows = options.rows?.[key] ?? {};
   const kind = judgeOther(server, servers, listed, rows);
@@ -192,11 +199,11 @@ function needOfOther(situation: Situation, server: Server, clusterId: string): N
     const remedy = "remove it from the site file, or correct its entry";
     return ask(server, "another cluster", "NOT_THE_MEMBER", remedy, `it belongs to ${what}, not to this one`);
   }
-  if (kind === "empty") return { server, need: "renew", problem: "empty new database" };
+  if (kind === "empty") return { server, kind: "renew", problem: "empty new database" };
   // Even a single file of a cluster that has ended can have the newest rows: what this machine remembers may be out of date.
   const content = `${rows[clusterId] ?? "the"} rows`;
   if (options.accept?.includes("SECOND_CLUSTER") === true)
-    return { server, need: "renew", problem: "second cluster", loss: `${content} of ${what}` };
+    return { server, kind: "renew", problem: "second cluster", loss: `${content} of ${what}` };
   const keep = isStandalone
     ? "restore its file with ovnha restore"
     : `write that id as expected.clusterIds.${database} into the site file`;

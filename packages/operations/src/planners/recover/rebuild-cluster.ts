@@ -1,15 +1,15 @@
 /** The way out when too few usable files are left for a majority: a new cluster from the newest content (ovsdb(7)). */
 import type { PlanFinding } from "../../plan/plan.ts";
 import type { SourceFacts } from "../../survey/facts.ts";
-import { askAboutStranger } from "./choose-repair.ts";
+import { askAboutStranger } from "./keep-cluster.ts";
 import { clientRows } from "../../survey/client-rows.ts";
-import { ask, type Need } from "./need.ts";
+import { ask, type MemberRepair } from "./member-repair.ts";
 import { guardNewerFile } from "./newer-file.ts";
 import { namesOf, newestFirst, type Server } from "../../survey/server.ts";
 import { idsAt, isHeard, type Situation, strangersOf } from "../../survey/situation.ts";
-import type { Way } from "./way.ts";
+import type { Decision } from "../../steps/decision.ts";
 
-export function chooseRebuild(situation: Situation, given: readonly Need[]): Partial<Way> {
+export function rebuildCluster(situation: Situation, given: readonly MemberRepair[]): Partial<Decision> {
   const { options, key, clusterId } = situation;
   const stopped = options.stopped ?? [];
   const [best] = given
@@ -21,25 +21,25 @@ export function chooseRebuild(situation: Situation, given: readonly Need[]): Par
   const lastIndex = Math.max(best?.log.index ?? 0, backup?.index ?? 0);
   const isSpare = (server: Server): boolean =>
     server.state === "stopped" && server !== source && server.committed <= lastIndex;
-  const isAway = ({ server }: Need): boolean =>
+  const isAway = ({ server }: MemberRepair): boolean =>
     stopped.includes(server.name) && (isSpare(server) || mayBeStopped(situation, server));
-  const isForeign = ({ question }: Need): boolean => question?.code === "NOT_THE_MEMBER";
-  const present = given.filter((need) => !isAway(need) && !isForeign(need));
-  const needs = present.map((need) => guardNewerFile(situation, mustBeKnown(situation, need), lastIndex));
+  const isForeign = ({ question }: MemberRepair): boolean => question?.code === "NOT_THE_MEMBER";
+  const present = given.filter((repair) => !isAway(repair) && !isForeign(repair));
+  const repairs = present.map((repair) => guardNewerFile(situation, mustBeKnown(situation, repair), lastIndex));
   const strangers = strangersOf(situation);
   const open = [
-    ...needs.flatMap(({ question }) => question ?? []),
+    ...repairs.flatMap(({ question }) => question ?? []),
     ...strangers.filter((line) => !stopped.includes(line.address) || isHeard(situation, line)).map(askAboutStranger),
   ];
   const foreign = given.filter(isForeign);
   const aboutForeign = foreign.flatMap(({ question }) => question ?? []);
   // The server that really has a listed address may be elsewhere, and run.
-  const isMisled = foreign.some(({ server }) => idsAt(situation, server).length > 0) || needs.length === 0;
+  const isMisled = foreign.some(({ server }) => idsAt(situation, server).length > 0) || repairs.length === 0;
   if (open.length > 0 || (isMisled && foreign.length > 0)) return { questions: [...open, ...aboutForeign] };
-  if (source === undefined || needs.length === 0) return { questions: [noContent(situation), ...aboutForeign] };
+  if (source === undefined || repairs.length === 0) return { questions: [noContent(situation), ...aboutForeign] };
   const later = source === backup ? laterBackup(situation, backup) : [];
   if (later.length > 0) return { questions: [...later, ...aboutForeign] };
-  const members = needs.map(({ server }) => server);
+  const members = repairs.map(({ server }) => server);
   const away = given.filter(isAway).map(({ server }) => server);
   const unread = [
     ...away.filter(({ disk }) => disk === undefined),
@@ -48,7 +48,7 @@ export function chooseRebuild(situation: Situation, given: readonly Need[]): Par
   return {
     rebuild: { source, members, away: away.map(({ name }) => name) },
     proved: members.map(({ name }) => name),
-    losses: [...lossesOf(source, unread), ...behindDamage(members), ...needs.flatMap(({ loss }) => loss ?? [])],
+    losses: [...lossesOf(source, unread), ...behindDamage(members), ...repairs.flatMap(({ loss }) => loss ?? [])],
     questions: [...(away.length === 0 ? [] : [keepStopped(away)]), ...aboutForeign],
   };
 }
@@ -82,15 +82,15 @@ function mayBeStopped(situation: Situation, server: Server): boolean {
 }
 
 /** Every old server is stopped by the plan, and every log is compared. */
-function mustBeKnown(situation: Situation, need: Need): Need {
-  const { server, question } = need;
+function mustBeKnown(situation: Situation, repair: MemberRepair): MemberRepair {
+  const { server, question } = repair;
   if (question !== undefined && mayBeStopped(situation, server)) {
     const remedy = `${question.remedy}. It may still work and have newer data; only if it is switched off and stays off, add --stopped ${server.name}`;
-    return { ...need, question: { ...question, remedy } };
+    return { ...repair, question: { ...question, remedy } };
   }
-  if (question !== undefined) return need;
+  if (question !== undefined) return repair;
   const { disk } = server.view.seen;
-  if (disk?.ok === true) return need;
+  if (disk?.ok === true) return repair;
   const problem = `its file cannot be read (${disk?.error.message ?? "no access to its host"})`;
   return ask(server, problem, "NO_FILE", "check its host, and the ssh entry for it in the site file");
 }

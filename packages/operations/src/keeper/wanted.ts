@@ -9,7 +9,7 @@ import {
   statusOf,
 } from "@ovnha/cluster/core";
 import { namesOf, type Server } from "../survey/server.ts";
-import type { Renewal, Repair, Way } from "../planners/recover/way.ts";
+import type { Renewal, ClusterRepair, Decision } from "../steps/decision.ts";
 
 /** One action that the cluster needs. */
 export interface Wanted {
@@ -17,7 +17,7 @@ export interface Wanted {
   /** Such as `rejoin m2`. It has no id that the action changes, so that a repetition is recognized. */
   readonly key: string;
   /** The part of the recovery that it consists of. */
-  readonly ways: readonly Way[];
+  readonly decisions: readonly Decision[];
 }
 
 /** Returns the listed Raft addresses whose hosts the site file declares as gone for good. */
@@ -36,21 +36,21 @@ export function retiredAddresses({ keeper }: Site, { databases }: Observation): 
  * Returns why the keeper leaves this database to a person. Undefined: it can do all that is needed. `isUnfinished`: whether an
  * action with this key was interrupted.
  */
-export function reasonForPerson(way: Way, isUnfinished: (key: string) => boolean): string | undefined {
-  const { servers, repair, rebuild, questions, works } = way;
+export function reasonForPerson(decision: Decision, isUnfinished: (key: string) => boolean): string | undefined {
+  const { servers, repair, rebuild, questions, works } = decision;
   const hidden = servers.filter(({ state, disk }) => state === "unknown" || disk === undefined);
   if (hidden.length > 0) return `the keeper cannot see the server and the disk of ${namesOf(hidden)}`;
   if (rebuild !== undefined) return "only a rebuild brings the quorum back";
   if (questions[0] !== undefined) return questions[0].text;
   if (repair === undefined) return undefined;
   // A start would give clients two databases to write to.
-  const rivals = servers.filter((server) => isRival(way, server));
+  const rivals = servers.filter((server) => isRival(decision, server));
   if (!works && rivals.length > 0) return `the second cluster on ${namesOf(rivals)} must be stopped first`;
   // A server that seems to hang may be loading or writing a large file, and a restart makes it begin again.
   const running = [...repair.first, ...repair.later].filter(({ state }) => state !== "stopped");
   if (running.length > 0) return `${namesOf(running)} would have to be restarted`;
   // An operator may have removed that member on purpose, or its file may hold the only copy of some rows.
-  const stored = repair.renewals.filter((renewal) => !isBare(way, renewal)).map(({ server }) => server);
+  const stored = repair.renewals.filter((renewal) => !hasNoDatabase(decision, renewal)).map(({ server }) => server);
   if (stored.length > 0) return `the file of ${namesOf(stored)} would have to be replaced`;
   const added = repair.renewals
     .filter((renewal) => raisesMajority(repair, renewal) && !isUnfinished(`rejoin ${renewal.server.name}`))
@@ -59,7 +59,7 @@ export function reasonForPerson(way: Way, isUnfinished: (key: string) => boolean
 }
 
 /** A retired host that is not a ghost still runs. Either it or the site file is wrong, and its next reboot would remove it. */
-export function stillListed({ servers, repair }: Way, retired: readonly string[]): string | undefined {
+export function stillListed({ servers, repair }: Decision, retired: readonly string[]): string | undefined {
   const listed = servers.find(({ view }) => view.status?.role === "leader")?.listed ?? [];
   const alive = listed.find(
     ({ id, address }) => retired.includes(address) && !repair?.ghosts.some((ghost) => ghost.id.startsWith(id)),
@@ -70,62 +70,67 @@ export function stillListed({ servers, repair }: Way, retired: readonly string[]
   );
 }
 
-function isBare({ empty = [] }: Way, { server, isVoting }: Renewal): boolean {
+function hasNoDatabase({ empty = [] }: Decision, { server, isVoting }: Renewal): boolean {
   return !isVoting && server.state !== "hung" && (server.isJoining || empty.includes(server));
 }
 
-function isRival({ clusterId }: Way, server: Server): boolean {
+function isRival({ clusterId }: Decision, server: Server): boolean {
   return server.view.row?.connected === true && server.clusterId !== clusterId;
 }
 
 /** Whether the cluster lists an id at the member's address. A server that is joining has one that is not listed yet. */
-function hasPlace({ voters }: Repair, { ids }: Renewal): boolean {
+function hasPlace({ voters }: ClusterRepair, { ids }: Renewal): boolean {
   return voters.some(({ listed }) => listed.some((line) => ids.some(({ id }) => id.startsWith(line.id))));
 }
 
 /** A member that takes no other's place is added only if the cluster then needs no more votes than before. */
-function raisesMajority(repair: Repair, renewal: Renewal): boolean {
+function raisesMajority(repair: ClusterRepair, renewal: Renewal): boolean {
   if (repair.ghosts.length > 0 || hasPlace(repair, renewal)) return false;
   return repair.voters.some(({ listed }) => majorityOf(listed.length + 1) > majorityOf(listed.length));
 }
 
 /** Returns the repairs that the ways contain, the most urgent first. A rejoin is about one member. */
-export function wantedRepairs(ways: readonly Way[]): Wanted[] {
-  const renewals = ways.flatMap((way) =>
-    (way.repair?.renewals ?? []).map((renewal) => ({
+export function wantedRepairs(decisions: readonly Decision[]): Wanted[] {
+  const renewals = decisions.flatMap((decision) =>
+    (decision.repair?.renewals ?? []).map((renewal) => ({
       name: renewal.server.name,
-      isRival: isRival(way, renewal.server),
+      isRival: isRival(decision, renewal.server),
       // Its id and one that is still listed for another host would together raise the majority.
-      mustWait: way.repair !== undefined && way.repair.ghosts.length > 0 && !hasPlace(way.repair, renewal),
+      mustWait:
+        decision.repair !== undefined && decision.repair.ghosts.length > 0 && !hasPlace(decision.repair, renewal),
     })),
   );
   const ready = renewals.filter(({ name }) => !renewals.some((other) => other.name === name && other.mustWait));
   const joining = ready.find((one) => one.isRival) ?? ready[0];
-  const start = part("start", ways, ({ first, later, voters }) => ({ first, later, voters }));
-  const remove = part("remove-ids", ways, ({ ghosts }, { works }) => (works ? { ghosts } : {}));
-  const rejoin = part("rejoin", ways, (repair, { works }) =>
+  const start = part("start", decisions, ({ first, later, voters }) => ({ first, later, voters }));
+  const remove = part("remove-ids", decisions, ({ ghosts }, { works }) => (works ? { ghosts } : {}));
+  const rejoin = part("rejoin", decisions, (repair, { works }) =>
     works ? { renewals: repair.renewals.filter(({ server }) => server.name === joining?.name) } : {},
   );
   // A client can move to an empty second cluster at any election, and then the two can no longer be made one.
   return joining?.isRival === true ? [...rejoin, ...start, ...remove] : [...start, ...remove, ...rejoin];
 }
 
-function part(right: KeeperRight, all: readonly Way[], pick: (repair: Repair, way: Way) => Partial<Repair>): Wanted[] {
-  const ways = all.map((way): Way => {
-    if (way.repair === undefined) return way;
-    const voters = way.repair.voters.filter(({ state }) => state === "answers");
-    const repair = { first: [], later: [], ghosts: [], renewals: [], voters, ...pick(way.repair, way) };
+function part(
+  right: KeeperRight,
+  all: readonly Decision[],
+  pick: (repair: ClusterRepair, decision: Decision) => Partial<ClusterRepair>,
+): Wanted[] {
+  const decisions = all.map((decision): Decision => {
+    if (decision.repair === undefined) return decision;
+    const voters = decision.repair.voters.filter(({ state }) => state === "answers");
+    const repair = { first: [], later: [], ghosts: [], renewals: [], voters, ...pick(decision.repair, decision) };
     const proved = [...repair.voters, ...repair.renewals.map(({ server }) => server)].map(({ name }) => name);
     // A database without a leader is neither waited for nor proved, unless this action gives it one.
-    if (way.works || itemsOf(repair).length > 0) return { ...way, repair, proved };
-    const { repair: _repair, proved: _proved, ...rest } = way;
+    if (decision.works || itemsOf(repair).length > 0) return { ...decision, repair, proved };
+    const { repair: _repair, proved: _proved, ...rest } = decision;
     return rest;
   });
-  const items = [...new Set(ways.flatMap(({ repair }) => (repair ? itemsOf(repair) : [])))];
-  return items.length === 0 ? [] : [{ right, key: `${right} ${items.sort().join(", ")}`, ways }];
+  const items = [...new Set(decisions.flatMap(({ repair }) => (repair ? itemsOf(repair) : [])))];
+  return items.length === 0 ? [] : [{ right, key: `${right} ${items.sort().join(", ")}`, decisions }];
 }
 
-function itemsOf({ first, later, ghosts, renewals }: Repair): string[] {
+function itemsOf({ first, later, ghosts, renewals }: ClusterRepair): string[] {
   const servers = [...first, ...later, ...renewals.map(({ server }) => server)];
   return [...servers.map(({ name }) => name), ...ghosts.map(({ id }) => id.slice(0, 8))];
 }
