@@ -1,0 +1,125 @@
+/** One machine of the lab: its power, its cable, its disk, and commands on it. */
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+import { type Child, enter, type Hub, type Init, ready, SCRIPTS, succeeded } from "./hub.ts";
+
+const COMMAND_S = 120;
+
+export class Host {
+  readonly name: string;
+  address: string;
+  readonly #hub: Hub;
+  readonly #hasSshd: boolean;
+  #init: Init | undefined;
+
+  constructor(hub: Hub, name: string, address: string, hasSshd: boolean) {
+    this.#hub = hub;
+    this.name = name;
+    this.address = address;
+    this.#hasSshd = hasSshd;
+  }
+
+  get isOn(): boolean {
+    return this.#init !== undefined;
+  }
+
+  /** Returns where this process finds a path of the host, also while it is off: below /etc, /var/lib, /root, /run, "log" or "backups". */
+  path(path: string): string {
+    return join(this.#hub.folder, this.name, path);
+  }
+
+  /** Returns where this process finds a file of the host's /proc. */
+  procPath(path: string): string {
+    return `/proc/${this.#pid()}/root/proc/${path}`;
+  }
+
+  async make(): Promise<void> {
+    await this.#inHub("bash", `${SCRIPTS}/host.sh`, "make", this.name, this.address);
+  }
+
+  /** Cuts the power, and gives the host a new, empty disk at /var/lib/ovn. */
+  async wipe(): Promise<void> {
+    await this.powerOff();
+    await this.#inHub("bash", `${SCRIPTS}/host.sh`, "format", this.name);
+  }
+
+  /** Starts the host and its sshd, but no service of OVN. */
+  async powerOn(): Promise<void> {
+    if (this.isOn) return;
+    const namespaces = ["nsenter", `--net=/run/netns/${this.name}`, "unshare", "--mount", "--uts", "--pid", "--fork"];
+    const boot = ["bash", `${SCRIPTS}/host.sh`, "boot", this.name, this.#hasSshd ? "sshd" : "none"];
+    this.#init = await ready(enter(this.#hub.pid, [...namespaces, ...boot]));
+  }
+
+  /** Starts the host, and then OVN as systemd would. */
+  async boot(): Promise<void> {
+    await this.powerOn();
+    await this.run("systemctl", "start", "ovn-central");
+  }
+
+  /** Ends all processes at once. The host then refuses connections; {@link unplug} makes them time out. */
+  async powerOff(): Promise<void> {
+    const init = this.#init;
+    this.#init = undefined;
+    rmSync(this.path("pid"), { force: true });
+    await init?.end();
+  }
+
+  async unplug(): Promise<void> {
+    await this.#inHub("ip", "link", "set", this.name, "down");
+  }
+
+  async plug(): Promise<void> {
+    await this.#inHub("ip", "link", "set", this.name, "up");
+  }
+
+  async setAddress(address: string): Promise<void> {
+    await this.#inNetwork(["ip", "-batch", "-"], `address flush dev eth0\naddress add ${address}/24 dev eth0\n`);
+    this.address = address;
+  }
+
+  /** Adds a rule of nftables for the packets that arrive. It outlasts a reboot, as a fault of the network does. */
+  async filter(rule: string): Promise<void> {
+    await this.#inNetwork(
+      ["nft", "-f", "-"],
+      `table ip lab {\nchain arriving {\ntype filter hook input priority 0\n${rule}\n}\n}\n`,
+    );
+  }
+
+  async clearFilters(): Promise<void> {
+    await this.#inNetwork(["nft", "flush", "ruleset"]);
+  }
+
+  /** Leaves no free block on the disk. */
+  async fillDisk(): Promise<void> {
+    const fill = "cat /dev/zero >>/var/lib/ovn/filler";
+    await this.run("sh", "-c", `${fill}; sync -f /var/lib/ovn; ${fill}; true`);
+  }
+
+  freeDisk(): void {
+    rmSync(this.path("var/lib/ovn/filler"), { force: true });
+  }
+
+  /** Runs a command as root, and returns its output. Throws if it fails. */
+  run(...command: readonly string[]): Promise<string> {
+    return succeeded(this.start(command));
+  }
+
+  /** Starts a command as root. It receives SIGKILL after `limitS`. */
+  start(command: readonly string[], limitS: number = COMMAND_S): Child {
+    return enter(this.#pid(), ["env", "-C", "/root", "timeout", "--signal=KILL", String(limitS), ...command]);
+  }
+
+  #pid(): number {
+    if (this.#init === undefined) throw new Error(`the host ${this.name} is off`);
+    return this.#init.pid;
+  }
+
+  #inHub(...command: readonly string[]): Promise<string> {
+    return succeeded(enter(this.#hub.pid, command));
+  }
+
+  #inNetwork(command: readonly string[], input?: string): Promise<string> {
+    return succeeded(enter(this.#hub.pid, ["nsenter", `--net=/run/netns/${this.name}`, ...command]), input);
+  }
+}

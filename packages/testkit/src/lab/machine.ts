@@ -1,0 +1,70 @@
+/** What the lab needs from this machine, and the release of Open vSwitch that it runs. */
+import { spawnSync } from "node:child_process";
+import { existsSync, readFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+
+export const PATH = "/usr/local/bin:/usr/sbin:/usr/bin";
+
+const PACKAGES: Readonly<Record<string, string>> = {
+  "/usr/sbin/ovs-vswitchd": "openvswitch-switch",
+  "/usr/bin/ovn-northd": "ovn-central",
+  "/usr/bin/ovn-controller": "ovn-host",
+  "/usr/sbin/sshd": "openssh-server",
+  "/usr/bin/sudo": "sudo",
+  "/usr/sbin/nft": "nftables",
+  "/usr/bin/ip": "iproute2",
+  "/usr/sbin/mkfs.ext4": "e2fsprogs",
+};
+
+let lack: string | undefined | null = null;
+
+/** Returns why this machine cannot run the lab, with the remedy. Undefined: it can. */
+export function whyNoLab(): string | undefined {
+  if (lack === null) lack = findLack();
+  return lack;
+}
+
+function findLack(): string | undefined {
+  const missing = Object.entries(PACKAGES).filter(([path]) => !existsSync(path));
+  if (missing.length > 0)
+    return `the lab needs more packages; run: apt-get install ${missing.map(([, name]) => name).join(" ")}`;
+  const mayUnshare = process.getuid?.() === 0 && spawnSync("unshare", ["-mnpf", "true"]).status === 0;
+  if (!mayUnshare || !existsSync("/dev/loop-control"))
+    return "the lab needs namespaces and loop devices; run it as root on Linux";
+  return undefined;
+}
+
+/** Whether tests can start a lab. With OVNHA_REQUIRE_OVS=1, it throws instead of returning false. */
+export function canLab(): boolean {
+  const why = whyNoLab();
+  if (why !== undefined && process.env["OVNHA_REQUIRE_OVS"] === "1")
+    throw new Error(`OVNHA_REQUIRE_OVS=1 is set, but ${why}`);
+  return why === undefined;
+}
+
+/** Returns the folder that OVNHA_LAB_OVS names, whose `usr` covers the hosts' `/usr`. Undefined: the installed release. */
+export function releaseFolder(): string | undefined {
+  const named = process.env["OVNHA_LAB_OVS"];
+  if (named === undefined || named === "") return undefined;
+  const folder = resolve(process.env["INIT_CWD"] ?? ".", named);
+  if (!existsSync(join(folder, "usr/sbin/ovsdb-server")))
+    throw new Error(
+      `OVNHA_LAB_OVS is ${named}, which has no usr/sbin/ovsdb-server; fill it with packages/testkit/unpack-debian.sh`,
+    );
+  return folder;
+}
+
+/** Returns the version of the lab's ovsdb-server, such as "3.1.0". */
+export function labVersion(): string {
+  const { stdout } = spawnSync(`${releaseFolder() ?? ""}/usr/sbin/ovsdb-server`, ["--version"], { encoding: "utf8" });
+  return /\d+\.\d+\.\d+/.exec(stdout)?.[0] ?? "unknown";
+}
+
+/** Returns the text of a file, or an empty text if it cannot be read. */
+export function textOf(path: string): string {
+  try {
+    return readFileSync(path, "utf8");
+  } catch {
+    return "";
+  }
+}

@@ -1,0 +1,94 @@
+/** An operator's machine. It knows the site only through ssh, the client ports and its own files. */
+import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { dirname } from "node:path";
+import type { Host } from "./host.ts";
+import { finished, type Ran } from "./hub.ts";
+
+export const SITE_FILE = "/root/.config/ovnha/site.yaml";
+export const BACKUPS = "/var/backups";
+const LIMIT_S = 400;
+
+/** Something that happens while a command runs. */
+export type Interruption = {
+  /** The start of a step's title. The fault is made when the command reports that step. */
+  readonly at: string;
+  readonly make: () => Promise<void>;
+};
+
+export class Operator {
+  readonly host: Host;
+  readonly #report: (text: string) => void;
+
+  constructor(host: Host, report: (text: string) => void) {
+    this.host = host;
+    this.#report = report;
+  }
+
+  /** Runs the `ovnha` of this working tree. `isInterrupted` is false if the command never came to the step. */
+  async ovnha(
+    args: readonly string[],
+    interruption?: Interruption,
+  ): Promise<Ran & { readonly isInterrupted: boolean }> {
+    await this.host.powerOn();
+    this.#report(`${this.host.name}$ ovnha ${args.join(" ")}`);
+    const child = this.host.start(["ovnha", ...args], LIMIT_S);
+    child.stdin.end();
+    let made: Promise<unknown> | undefined;
+    let reported = 0;
+    const ran = await finished(child, (output) => {
+      const end = output.lastIndexOf("\n");
+      for (const line of end < reported ? [] : output.slice(reported, end).split("\n")) {
+        this.#report(`  ${line}`);
+        if (made === undefined && interruption !== undefined && isStep(line, interruption.at))
+          made = interruption.make().catch((error: unknown) => error);
+      }
+      reported = end + 1;
+    });
+    const error = await made;
+    if (error !== undefined) throw error;
+    this.#report(`  [exit code ${ran.code ?? "none"}, ${(ran.ms / 1_000).toFixed(1)} s]`);
+    return { ...ran, isInterrupted: made !== undefined };
+  }
+
+  /** Runs `ovnha`, and throws unless its exit code is 0. */
+  async must(...args: readonly string[]): Promise<string> {
+    const { code, output } = await this.ovnha(args);
+    if (code !== 0) throw new Error(`ovnha ${args.join(" ")} ended with exit code ${code}:\n${output}`);
+    return output;
+  }
+
+  /** Does what an operator does on the first day: `ovnha init`, a folder for backups, and `ovnha status`. */
+  async meet(member: Host, user = "root"): Promise<void> {
+    await this.must("init", "--ssh", `${user}@${member.address}`);
+    appendFileSync(this.host.path(SITE_FILE), `backups: ${BACKUPS}\n`);
+    const { code } = await finished(this.host.start(["ovnha", "status"]));
+    this.#report(`${this.host.name}$ ovnha status [exit code ${code}]`);
+  }
+
+  /** Writes a site file by hand. ovnha then has never seen the healthy site. */
+  describe(members: readonly Host[]): void {
+    const lines = members.map(
+      ({ name, address }) => `  - { name: ${name}, address: ${address}, ssh: root@${address} }`,
+    );
+    this.siteText = ["profile: debian", "members:", ...lines, `backups: ${BACKUPS}`, ""].join("\n");
+  }
+
+  get siteText(): string {
+    return readFileSync(this.host.path(SITE_FILE), "utf8");
+  }
+
+  set siteText(text: string) {
+    mkdirSync(dirname(this.host.path(SITE_FILE)), { recursive: true });
+    writeFileSync(this.host.path(SITE_FILE), text, { mode: 0o600 });
+  }
+
+  /** Replaces an address in the site file. */
+  replaceAddress(old: string, address: string): void {
+    this.siteText = this.siteText.replace(/\d+\.\d+\.\d+\.\d+/g, (found) => (found === old ? address : found));
+  }
+}
+
+/** The printed plan has the same titles, but only the line of a running step starts with a counter such as "[3/9]". */
+function isStep(line: string, title: string): boolean {
+  return /^\s*\[?\s*\d+\/\d+\]?\s+(.*)/.exec(line)?.[1]?.startsWith(title) === true;
+}

@@ -1,0 +1,189 @@
+/** Judges what a command has done to the network of a lab. */
+import { pace } from "../../pace.ts";
+import { waitFor } from "../../wait-for.ts";
+import { type Lab, pauseMs } from "../lab.ts";
+import type { Server } from "../server.ts";
+import { askNorthd, rowsOn } from "./evidence.ts";
+import { happens, measure, type Rows, those } from "./measure.ts";
+import { type Demand, type NetworkState, type Verdict, verdictOf } from "./verdict.ts";
+
+/** The state is judged again this long after the command. */
+const LATER_MS = 30_000;
+/** An election or a client's reconnection may be under way, so the oracle measures again for this long. Losses do not heal. */
+const PATIENCE_MS = 20_000;
+const SAMPLE_MS = 500;
+
+export type JudgeOptions = {
+  /** Judges only the state now: not 30 s later, and not after a change of the Southbound leader. */
+  readonly isQuick?: boolean | undefined;
+  /** Default: 20,000. */
+  readonly patienceMs?: number;
+};
+
+export class Oracle implements Disposable {
+  readonly #lab: Lab;
+  readonly #rows: Rows;
+  readonly #southboundIndex: number;
+  #before: NetworkState | undefined;
+  #state: NetworkState | undefined;
+  /** The first sample in which Southbound had too few datapaths. */
+  #dip: string | undefined;
+  #isSampling = false;
+
+  constructor(lab: Lab, rows: Rows, southboundIndex: number) {
+    this.#lab = lab;
+    this.#rows = rows;
+    this.#southboundIndex = southboundIndex;
+  }
+
+  /** The last measurement. */
+  get state(): NetworkState | undefined {
+    return this.#state;
+  }
+
+  /** Measures what doing nothing would leave, and starts to sample Southbound. Call it after the damage, before the command. */
+  async before(): Promise<NetworkState> {
+    const state = await this.#measure();
+    this.#before = state;
+    this.#lab.note(`oracle, before: ${summaryOf(state)}`);
+    // If the damage itself has emptied Southbound, that is not the command's doing.
+    const isEmptied = (await this.#findDip()) !== undefined;
+    if (!isEmptied && !this.#isSampling) void this.#sample();
+    return state;
+  }
+
+  /** Judges the state now, 30 s after this call, and after forced changes of the Southbound leader and the active ovn-northd. */
+  async judge(
+    demand: Demand = "healthy",
+    { isQuick = false, patienceMs = PATIENCE_MS }: JudgeOptions = {},
+  ): Promise<Verdict> {
+    const laterMs = performance.now() + LATER_MS;
+    const found = { worse: new Map<string, string>(), short: new Map<string, string>() };
+    const stage = async (when: string): Promise<void> => {
+      const verdict = await this.#verdict(demand, found.worse.size + found.short.size > 0 ? 0 : patienceMs, when);
+      for (const kind of ["worse", "short"] as const)
+        for (const text of verdict[kind]) if (!found[kind].has(text)) found[kind].set(text, `${when}: ${text}`);
+    };
+    await stage("after the command");
+    if (!isQuick) {
+      await pace(Math.max(0, laterMs - performance.now()));
+      await stage("30 s later");
+      const when = "after a change of the Southbound leader";
+      if (await this.#changeLeader()) await stage(when);
+      else if (demand === "healthy") found.short.set(when, "Southbound did not change its leader");
+      for (const _other of this.#lab.members.slice(1)) {
+        await this.#passLockOn();
+        await stage("after another ovn-northd has taken over");
+      }
+    }
+    return { worse: [...found.worse.values()], short: [...found.short.values()] };
+  }
+
+  [Symbol.dispose](): void {
+    this.#isSampling = false;
+  }
+
+  async #verdict(demand: Demand, patienceMs: number, when: string): Promise<Verdict> {
+    if (this.#before === undefined) throw new Error("call before() of the oracle between the damage and the command");
+    const endMs = performance.now() + patienceMs;
+    for (;;) {
+      const state = await this.#measure();
+      const { worse, short } = verdictOf(this.#before, state, demand);
+      if (worse.length + short.length === 0 || performance.now() >= endMs) {
+        this.#lab.note(`oracle, ${when}: ${summaryOf(state)}`);
+        return { worse: this.#dip === undefined ? worse : [this.#dip, ...worse], short };
+      }
+      await pace(2_000);
+    }
+  }
+
+  /** A measurement fails if a server ends in the middle of it. */
+  async #measure(): Promise<NetworkState> {
+    this.#state = await waitFor(() => measure(this.#lab, this.#rows), {
+      what: "a measurement of the network",
+      pauseMs,
+    });
+    return this.#state;
+  }
+
+  /** Every ovn-northd then connects again, and another one may get the lock. */
+  async #changeLeader(): Promise<boolean> {
+    const old = await this.#lab.leader("sb");
+    if (old === undefined) return false;
+    const hasChanged = async (): Promise<boolean> => ((await this.#lab.leader("sb")) ?? old).host !== old.host;
+    const transfer = async (): Promise<boolean> => {
+      await old.control("cluster/failure-test", "transfer-leadership");
+      return happens(hasChanged, 5_000);
+    };
+    return happens(transfer, 20_000);
+  }
+
+  /** A standby ovn-northd that uses the wrong Northbound does its harm only when it gets the lock, so each gets its turn. */
+  async #passLockOn(): Promise<void> {
+    for (const host of await those(this.#lab.members, async (each) =>
+      (await askNorthd(each, "status")).includes("active"),
+    )) {
+      await askNorthd(host, "pause");
+      await pace(SAMPLE_MS);
+      await askNorthd(host, "resume");
+    }
+  }
+
+  async #sample(): Promise<void> {
+    this.#isSampling = true;
+    while (this.#isSampling && this.#dip === undefined) {
+      this.#dip = await this.#findDip();
+      await pace(SAMPLE_MS);
+    }
+  }
+
+  async #findDip(): Promise<string | undefined> {
+    for (const server of this.#lab.servers("sb")) {
+      const count = await this.#datapathsServed(server).catch(() => undefined);
+      if (count !== undefined && count < this.#lab.switches)
+        return `Southbound on ${server.host.name} served ${count} datapaths for ${this.#lab.switches} switches`;
+    }
+    return undefined;
+  }
+
+  /** Undefined: clients do not use this server. They refuse an accidental cluster, because its log is shorter than the one they know. */
+  async #datapathsServed(server: Server): Promise<number | undefined> {
+    const pid = server.pid();
+    const row = await server.row();
+    if (row?.connected !== true) return undefined;
+    if ((row.index ?? 0) < this.#southboundIndex && !(await this.#lab.hasContent(server))) return undefined;
+    const [rows = []] = await server.transact([
+      { op: "select", table: "Datapath_Binding", where: [], columns: ["_uuid"] },
+    ]);
+    return server.pid() === pid ? rows.length : undefined;
+  }
+}
+
+/** Records the rows of a healthy lab. Call it before any damage. */
+export async function startOracle(lab: Lab): Promise<Oracle> {
+  const record = async (): Promise<Oracle | undefined> => {
+    if (!(await measure(lab, { nb: [], sb: [] })).isFollowing) return undefined;
+    const [nb, sb] = await Promise.all([lab.leader("nb"), lab.leader("sb")]);
+    const index = (await sb?.row())?.index;
+    if (nb === undefined || sb === undefined || index === undefined) return undefined;
+    return new Oracle(lab, { nb: await rowsOn(nb), sb: await rowsOn(sb) }, index);
+  };
+  return waitFor(record, { what: "the lab to be healthy", pauseMs });
+}
+
+function summaryOf({
+  databases,
+  acknowledged,
+  kept,
+  northds,
+  isTranslating,
+  isFollowing,
+  flows,
+}: NetworkState): string {
+  return [
+    ...databases.map(({ key, serving, copies }) => `${key} serves on [${serving}], files on [${copies}]`),
+    `${kept.length} of ${acknowledged.length} writes`,
+    `ovn-northd on [${northds}] ${isTranslating ? "translates" : "does not translate"}`,
+    `ovn-controller ${isFollowing ? "follows" : "does not follow"}, ${flows} flows`,
+  ].join("; ");
+}

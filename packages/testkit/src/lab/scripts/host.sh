@@ -1,0 +1,71 @@
+#!/bin/bash
+# host.sh make|format|boot NAME [ADDRESS]: runs in the hub. A host's files are in /run/lab/NAME, and outlast a reboot.
+set -euo pipefail
+verb=$1 name=$2
+mkdir -p "/run/lab/$name"
+cd "/run/lab/$name"
+
+make() {
+  ip netns add "$name"
+  ip link add "$name" master switch up type veth peer name eth0 netns "$name"
+  printf 'link set lo up\naddress add %s/24 dev eth0\nlink set eth0 up\n' "$1" | ip -n "$name" -batch -
+
+  mkdir -p {etc,var}{,.upper,.work} root/.ssh home/ops/.ssh run tmp log/ovn backups
+  for folder in etc var; do
+    mount -t overlay -o "lowerdir=/$folder,upperdir=$PWD/$folder.upper,workdir=$PWD/$folder.work" overlay $folder
+  done
+  # What the machine itself has in these places must not reach the host.
+  rm -rf etc/{ovn,ovnha,ssh,sudoers.d,hosts,resolv.conf,machine-id} var/lib/{ovn,ovnha}
+  mkdir -p etc/{ovn,ssh} var/{lib/ovn,backups}
+  chmod 1777 tmp
+  read -r id </proc/sys/kernel/random/uuid
+  echo "${id//-/}" >etc/machine-id
+  echo "127.0.0.1 localhost $name" >etc/hosts
+  : >etc/resolv.conf
+  printf '%s\n' root:x:0:0::/root:/bin/bash sshd:x:101:65534::/run/sshd:/bin/false ops:x:1500:1500::/home/ops:/bin/bash >etc/passwd
+  printf '%s\n' 'root:*:19000::::::' 'ops:*:19000::::::' >etc/shadow
+  printf '%s\n' root:x:0: adm:x:4: nogroup:x:65534: ops:x:1500: >etc/group
+  printf '%s\n' 'Defaults env_reset,secure_path="/usr/local/bin:/usr/sbin:/usr/bin"' 'root ALL=(ALL:ALL) ALL' \
+    'ops ALL=(ALL:ALL) NOPASSWD: ALL' >etc/sudoers
+  # The default key exchange costs ten times as much processor time.
+  printf '%s\n' 'HostKey /etc/ssh/key' 'PasswordAuthentication no' 'UsePAM no' 'KexAlgorithms curve25519-sha256' >etc/ssh/sshd_config
+  cp ../host-key etc/ssh/key
+  cp ../user-key root/.ssh/id_ed25519
+  echo "* $(<../host-key.pub)" >root/.ssh/known_hosts
+  tee root/.ssh/authorized_keys <../user-key.pub >home/ops/.ssh/authorized_keys
+  chown -R 1500:1500 home/ops
+  chmod 700 root
+}
+
+format() {
+  if [ -e disk.img ]; then umount --lazy var/lib/ovn && rm disk.img; fi
+  truncate -s 32M disk.img
+  mkfs.ext4 -q -m 0 disk.img
+  mount -o loop disk.img var/lib/ovn
+}
+
+boot() {
+  read -r pid _ </proc/self/stat
+  echo "$pid" >pid
+  echo "$name" >/proc/sys/kernel/hostname
+  rm -rf run/*
+  mkdir -p run/{sshd,ovn,openvswitch}
+  cat /proc/sys/kernel/random/uuid >run/boot_id
+  # Lines of a mount table are mounted by one process.
+  for folder in etc var root home tmp; do echo "$PWD/$folder /$folder none rbind"; done >mounts
+  printf '%s\n' "$PWD/log /var/log none bind" "$PWD/backups /var/backups none bind" >>mounts
+  mount --all --fstab mounts
+  # The programs of another release name their libraries by absolute paths.
+  if [ -e ../release-path ]; then mount --mkdir --bind ../release "$(<../release-path)"; fi
+  # This also hides the files of the other hosts.
+  mount --bind run /run
+  cd /
+  mount -t proc proc /proc
+  mount --bind /run/boot_id /proc/sys/kernel/random/boot_id
+  if [ "$1" = sshd ]; then /usr/sbin/sshd -E /var/log/sshd.log; fi
+  echo "$pid"
+  # As the first process, bash collects the processes that have lost their parent.
+  while :; do sleep infinity & wait || :; done
+}
+
+"$verb" "${@:3}"

@@ -1,0 +1,34 @@
+#!/bin/bash
+# hub.sh SCRIPTS NODE OVNHA [RELEASE]: the first process of a lab, in namespaces of its own. It has the bridge and all files.
+# It ends when its input is closed. The kernel then ends every host, and frees every mount and link.
+set -euo pipefail
+scripts=$1 node=$2 ovnha=$3 release=${4:-}
+
+mount -t tmpfs -o mode=755 tmpfs /run
+mkdir -p /run/lab/usr/{bin,local/{bin,lib/lab}}
+cd /run/lab
+cp "$scripts"/* usr/local/lib/lab/
+install -m 755 "$scripts/systemctl" usr/bin/
+install -m 644 "$ovnha" usr/local/lib/lab/ovnha.mjs
+printf '#!/bin/sh\nexec node /usr/local/lib/lab/ovnha.mjs "$@"\n' >usr/local/bin/ovnha
+chmod 755 usr/local/bin/ovnha
+touch node usr/local/bin/node
+mount --bind "$node" node
+if [ -n "$release" ]; then
+  mkdir release
+  mount --bind "$release" release
+  echo "$release" >release-path
+fi
+mount -t overlay -o "lowerdir=/run/lab/usr${release:+:/run/lab/release/usr}:/usr" overlay /usr
+mount --bind node /usr/local/bin/node
+mount -o remount,bind,ro /
+
+ssh-keygen -q -t ed25519 -N '' -f user-key
+ssh-keygen -q -t ed25519 -N '' -f host-key
+ip link add switch type bridge
+ip link set switch up
+
+# /proc is still the machine's, so this is the id that the test's process sees.
+read -r pid _ </proc/self/stat
+echo "$pid"
+while read -r _; do :; done

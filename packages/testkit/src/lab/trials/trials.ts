@@ -1,0 +1,271 @@
+/** Situations that real sites get into, and what an operator does in each. A new trial is one entry. */
+import { randomUUID } from "node:crypto";
+import { cpSync, readdirSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { waitFor } from "../../wait-for.ts";
+import { markerOf } from "../content.ts";
+import { freeze, loseQuorum, plantEntry, reinstall, settle } from "../damage.ts";
+import { RECOVER, recoverInterrupted } from "../interruptions.ts";
+import { type Lab, NETWORK, pauseMs } from "../lab.ts";
+import type { Operator } from "../operator.ts";
+import type { Demand } from "../oracle/verdict.ts";
+import { KEYS } from "../server.ts";
+
+export type Trial = {
+  readonly about: string;
+  /** The user of ssh. For any other than root, root logins are off. Default: root. */
+  readonly user?: string;
+  /** The operator has run `ovnha init` and `ovnha status` on the healthy site before this. */
+  readonly damage: (lab: Lab) => Promise<void>;
+  /** Throws if ovnha does not answer as it should. Default: one `ovnha recover --yes`, with exit code 0. */
+  readonly act?: (lab: Lab) => Promise<void>;
+  /** Default: "healthy". */
+  readonly demand?: Demand;
+};
+
+const nothing = async (): Promise<void> => {};
+
+export const TRIALS: Readonly<Record<string, Trial>> = {
+  healthy: {
+    about: "nothing is wrong, and recover touches no server",
+    damage: nothing,
+    act: (lab) => touchingNothing(lab, () => lab.operator.must(...RECOVER)),
+  },
+  founding: {
+    about: "m3 and then m2 come back with empty disks, and then m1 is restarted",
+    async damage(lab) {
+      for (const name of ["m3", "m2"]) await reinstall(lab, name);
+      await lab.member("m1").run("systemctl", "restart", "ovn-central");
+      await settle(lab, lab.members);
+    },
+  },
+  "first-wiped": {
+    about: "m1 comes back with an empty disk and creates new clusters, which its ovn-northd and the writer use",
+    async damage(lab) {
+      const others = lab.members.slice(1);
+      // Otherwise chance would decide which databases the new ovn-northd finds first.
+      for (const host of others)
+        await host.filter(`ip saddr ${NETWORK}.1 tcp dport { 6641, 6642 } reject with tcp reset`);
+      await reinstall(lab, "m1");
+      const hasStrayRow = async (): Promise<boolean> =>
+        JSON.stringify(await lab.server("m1", "sb").select("Address_Set", ["name"])).includes("write_");
+      await waitFor(hasStrayRow, { what: "ovn-northd of m1 to translate the new Northbound", pauseMs });
+      for (const host of others) await host.clearFilters();
+    },
+  },
+  "two-wiped": {
+    about: "m1 and m2 come back with empty disks and form new clusters, which the writer uses",
+    async damage(lab) {
+      await reinstall(lab, "m1", "m2");
+      await lab.moreWrites(2, "other");
+    },
+  },
+  "all-wiped": {
+    about: "all members come back with empty disks and form new clusters, which the writer uses; there is a backup",
+    async damage(lab) {
+      await lab.operator.must("backup", "take");
+      await wipeAll(lab);
+    },
+  },
+  frozen: {
+    about: "the Northbound server of m2 is frozen",
+    damage: (lab) => freeze(lab.server("m2", "nb")),
+  },
+  "laptop-dies": {
+    about: "the operator's machine dies during a rebuild; a colleague with an older backup takes over",
+    damage: loseQuorumAfterColleaguesBackup,
+    act: (lab) => recoverInterrupted(lab, "laptop-dies", "Put the new files", "m1"),
+  },
+  "second-operator": {
+    about: "after a rebuild, a colleague who knew the old clusters sees a healthy site",
+    damage: loseQuorumAfterColleaguesBackup,
+    async act(lab) {
+      await lab.operator.must(...RECOVER);
+      const status = await lab.colleague.must("status");
+      if (status.match(/^OVN_\w+ +ok /gm)?.length !== 2 || status.includes("content-lost"))
+        throw new Error("the colleague's status is not clean");
+      await touchingNothing(lab, () => lab.colleague.must(...RECOVER));
+    },
+  },
+  "reboot-in-rebuild": {
+    about: "the only member with files loses its power during a rebuild, and boots",
+    async damage(lab) {
+      await Promise.all(lab.members.slice(1).map((host) => host.wipe().then(() => host.powerOn())));
+    },
+    act: (lab) => recoverInterrupted(lab, "host-reboots", "Put the new files", "m1"),
+  },
+  "disk-fills": {
+    about: "a disk fills up during a rebuild, and is freed",
+    damage: loseQuorum,
+    act: (lab) => recoverInterrupted(lab, "disk-fills", "Move the old files", "m2"),
+  },
+  "new-address": {
+    about: "m3 has a new address, which the start options and the site file have too",
+    damage: (lab) => move(lab, ["m3"]),
+  },
+  "all-addresses": {
+    about: "all members have new addresses, which the start options and the site file have too",
+    damage: (lab) => move(lab, ["m1", "m2", "m3"]),
+  },
+  "replace-live": {
+    about: "a healthy member is replaced with --accept still-alive",
+    damage: nothing,
+    async act(lab) {
+      const ids = (): Promise<unknown[]> =>
+        Promise.all(KEYS.map(async (key) => (await lab.server("m3", key).row())?.sid));
+      const old = await ids();
+      await lab.operator.must(...REPLACE);
+      if ((await ids()).some((id) => old.includes(id))) throw new Error("m3 still has an old server id");
+    },
+  },
+  "replace-same-target": {
+    about: "replace is refused, because the site file gives m3 the ssh target of m2",
+    damage: async (lab) => mistypeTarget(lab.operator),
+    act: (lab) => refused(lab, REPLACE),
+  },
+  "recover-same-target": {
+    about:
+      "only m3 has files, but the site file gives it the ssh target of m2; recover is refused until that is corrected",
+    async damage(lab) {
+      await lab.operator.must("backup", "take");
+      await lab.moreWrites(2);
+      await reinstall(lab, "m1", "m2");
+    },
+    async act(lab) {
+      const right = lab.operator.siteText;
+      mistypeTarget(lab.operator);
+      await refused(lab, RECOVER);
+      lab.operator.siteText = right;
+      await lab.operator.must(...RECOVER);
+    },
+  },
+  sudo: {
+    about: "root cannot log in; init finds sudo, and a rebuild works through it",
+    user: "ops",
+    async damage(lab) {
+      if (!/\bsudo: true\b/.test(lab.operator.siteText)) throw new Error("ovnha init did not write sudo: true");
+      await loseQuorum(lab);
+    },
+  },
+  "northd-stopped": {
+    about: "ovn-northd is stopped on all members, and the databases run",
+    async damage(lab) {
+      await Promise.all(lab.members.map((host) => host.run("systemctl", "crash", "ovn-northd")));
+    },
+  },
+  "all-stopped": {
+    about: "ovn-northd and both databases are stopped on all members",
+    async damage(lab) {
+      await Promise.all(lab.members.map((host) => host.run("systemctl", "stop", "ovn-central")));
+    },
+  },
+  "foreign-backup": {
+    about: "all disks are lost, and the newest backup in the folder is of another site; the site's own is restored",
+    async damage(lab) {
+      await lab.operator.must("backup", "take");
+      await backUpOtherSite(lab);
+      await wipeAll(lab);
+    },
+  },
+  "only-foreign-backup": {
+    about: "all disks are lost, and the only backup is of another site; recover is refused",
+    async damage(lab) {
+      await backUpOtherSite(lab);
+      await wipeAll(lab);
+    },
+    async act(lab) {
+      const { code } = await lab.operator.ovnha(RECOVER);
+      const { table, name } = markerOf("other", "nb");
+      for (const server of lab.servers("nb"))
+        if ((await server.select(table, ["name"], name)).length > 0)
+          throw new Error("the other site's backup was restored");
+      if (code === 0 || code === undefined) throw new Error("ovnha recover was not refused");
+    },
+    demand: [],
+  },
+  "skipped-entry-blocks-rebuild": {
+    about: "the only Southbound log has a committed entry that breaks an index, which the server skips",
+    async damage(lab) {
+      await plantEntry(lab, { Chassis_Private: { [randomUUID()]: { name: "hv1" } } });
+      await Promise.all(lab.members.slice(1).map((host) => host.wipe().then(() => host.powerOn())));
+      await lab.member("m1").boot();
+      await waitFor(() => lab.hasContent(lab.server("m1", "sb")), { what: "m1 to read its file", pauseMs });
+    },
+  },
+  "inconsistent-on-all-members": {
+    about: "a committed entry deletes a row that does not exist, so all Southbound servers refuse writes",
+    async damage(lab) {
+      await plantEntry(lab, { Chassis_Private: { [randomUUID()]: null } });
+      await Promise.all(lab.members.map((host) => host.boot()));
+      for (const server of lab.servers("sb")) {
+        const status = (): Promise<string> => server.control("ovsdb-server/get-db-storage-status", server.database);
+        await waitFor(async () => (await status()).includes("inconsistent"), {
+          what: `${server.host.name} to be inconsistent`,
+          pauseMs,
+        });
+      }
+    },
+  },
+};
+
+const REPLACE = ["replace", "m3", "--yes", "--accept", "still-alive"];
+
+/** Lets the operator meet the healthy site. */
+export async function prepare(lab: Lab, { user = "root" }: Trial): Promise<void> {
+  if (user !== "root") for (const host of lab.members) rmSync(host.path("root/.ssh/authorized_keys"));
+  await lab.operator.meet(lab.member("m1"), user);
+}
+
+async function wipeAll(lab: Lab): Promise<void> {
+  await reinstall(lab, "m1", "m2", "m3");
+  await lab.moreWrites(2, "other");
+}
+
+async function loseQuorumAfterColleaguesBackup(lab: Lab): Promise<void> {
+  await lab.colleague.meet(lab.member("m1"));
+  await lab.colleague.must("backup", "take");
+  await lab.moreWrites(3);
+  await loseQuorum(lab);
+}
+
+async function move(lab: Lab, names: readonly string[]): Promise<void> {
+  const hosts = names.map((name) => lab.member(name));
+  await Promise.all(hosts.map((host) => host.powerOff()));
+  for (const host of hosts) {
+    const address = `${NETWORK}.3${host.name.slice(1)}`;
+    lab.operator.replaceAddress(host.address, address);
+    await host.setAddress(address);
+  }
+  await lab.configure();
+  await Promise.all(hosts.map((host) => host.boot()));
+  await settle(lab, hosts);
+}
+
+function mistypeTarget(operator: Operator): void {
+  const mistyped = operator.siteText.replace(`root@${NETWORK}.3`, `root@${NETWORK}.2`);
+  if (mistyped === operator.siteText) throw new Error("the site file has no ssh target for m3");
+  operator.siteText = mistyped;
+}
+
+/** The colleague runs the other site, and a copy of that backup ends up in the operator's folder. */
+async function backUpOtherSite(lab: Lab): Promise<void> {
+  lab.colleague.describe(await lab.otherSite());
+  await lab.colleague.must("backup", "take");
+  const [from = "", to = ""] = [lab.colleague, lab.operator].map(({ host }) => host.path("backups"));
+  cpSync(from, to, { recursive: true, force: false });
+  for (const name of readdirSync(from)) rmSync(join(from, name), { recursive: true });
+}
+
+async function touchingNothing(lab: Lab, action: () => Promise<unknown>): Promise<void> {
+  const pids = (): string => KEYS.flatMap((key) => lab.servers(key).map((server) => server.pid())).join();
+  const old = pids();
+  await action();
+  if (pids() !== old) throw new Error("a server was stopped or started");
+}
+
+function refused(lab: Lab, args: readonly string[]): Promise<void> {
+  return touchingNothing(lab, async () => {
+    const { code } = await lab.operator.ovnha(args);
+    if (code === 0 || code === undefined) throw new Error(`ovnha ${args[0]} was not refused`);
+  });
+}
