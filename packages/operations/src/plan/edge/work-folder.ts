@@ -66,7 +66,7 @@ async function readPlanFile(workFolder: string): Promise<Pick<Operation, "plan" 
   });
 }
 
-async function noPlan(workFolder: string, path: string): Promise<BackupError> {
+async function noPlan(workFolder: string, path: string): Promise<OperationError> {
   const isFolder = await stat(workFolder).then(
     (found) => found.isDirectory(),
     () => false,
