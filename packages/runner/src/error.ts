@@ -2,7 +2,7 @@
 export type RunnerErrorCode =
   /** The program does not exist on this machine. This can be `kubectl` or `ssh`. */
   | "NOT_FOUND"
-  /** The program could not be started, for example because of its permissions. */
+  /** The program could not be started, for example because of its permissions, or because sudo refused. */
   | "NOT_STARTED"
   /** The command had not exited after `timeoutMs`, and was killed. */
   | "TIMED_OUT"
@@ -19,8 +19,15 @@ export type RunnerErrorCode =
 export class RunnerError extends Error {
   override readonly name: string = "RunnerError";
   readonly code: RunnerErrorCode;
-  constructor(code: RunnerErrorCode, message: string, options?: ErrorOptions) {
+  /** With `UNREACHABLE`: false if the command showed no sign of having started. Undefined if the runner cannot tell. */
+  readonly hasStarted?: boolean | undefined;
+  constructor(
+    code: RunnerErrorCode,
+    message: string,
+    options?: ErrorOptions & { readonly hasStarted?: boolean | undefined },
+  ) {
     super(message, options);
     this.code = code;
+    this.hasStarted = options?.hasStarted;
   }
 }

@@ -8,6 +8,8 @@ export {
   sshLine,
 } from "./command-line.ts";
 export type { Surroundings } from "./edge/execute.ts";
-export { kubectlRunner, localRunner, sshRunner } from "./edge/runners.ts";
+export { joiningRunner } from "./edge/joining.ts";
+export { kubectlRunner, localRunner, sshRunner, sudoRunner } from "./edge/runners.ts";
 export { RunnerError, type RunnerErrorCode } from "./error.ts";
+export { failureOf, type RunFailure, signalOf } from "./failure.ts";
 export type { Runner, RunOptions, RunResult } from "./types.ts";

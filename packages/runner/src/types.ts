@@ -15,13 +15,15 @@ export interface RunOptions {
   readonly ownGroup?: boolean | undefined;
   /** Receives the output while the command runs. The result then has an empty `stdout`. */
   readonly onStdout?: ((chunk: Uint8Array) => void) | undefined;
+  /** The command changes nothing, so `joiningRunner` may send it together with others. Other runners ignore this. Default: false. */
+  readonly readsOnly?: boolean | undefined;
 }
 
 /** The result of a command that ran. */
 export interface RunResult {
-  /** 0 to 255; undefined if a signal ended the command. */
+  /** 0 to 255; undefined if a signal ended a command on this machine. Elsewhere that gives 128 + n. */
   readonly exitCode: number | undefined;
-  /** The signal that ended the command, such as `SIGKILL`. Remote commands often report exit code 128 + n instead. */
+  /** The signal that ended the command, such as `SIGKILL`. */
   readonly signal: string | undefined;
   /** Decoded as UTF-8; invalid bytes are replaced. */
   readonly stdout: string;

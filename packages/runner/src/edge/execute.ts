@@ -5,9 +5,15 @@ import { checkArguments, type CommandLine } from "../command-line.ts";
 import { RunnerError } from "../error.ts";
 import type { RunOptions, RunResult } from "../types.ts";
 import { Limits } from "./limits.ts";
+import { Slots } from "./slots.ts";
 
-const TIMEOUT_MS = 30_000;
-const OUTPUT_BYTES_MAX = 16 * 1024 * 1024;
+export const TIMEOUT_MS = 30_000;
+export const OUTPUT_BYTES_MAX: number = 16 * 1024 * 1024;
+/** However small the limit on output is, the marks and the reason of a transport fit. */
+const ERROR_BYTES_MIN = 4_096;
+/** How many programs of this process run at a time. */
+export const PROGRAMS_MAX = 64;
+const slots = new Slots(PROGRAMS_MAX);
 /** How long a program has to exit after SIGTERM, in ms. */
 const GRACE_MS = 2_000;
 /** How long the outputs of a program that has exited are still read, in ms. */
@@ -29,7 +35,15 @@ export async function execute(
 ): Promise<RunResult> {
   checkArguments(command, args);
   const { input, timeoutMs = TIMEOUT_MS, outputBytesMax = OUTPUT_BYTES_MAX, signal, ownGroup = false } = options;
-  if (signal?.aborted === true) throw canceled(command, signal);
+  const isAborted = (): boolean => signal?.aborted === true;
+  if (isAborted()) throw canceled(command, signal);
+  using slot = await slots.take(timeoutMs, signal);
+  if (isAborted()) throw canceled(command, signal);
+  if (slot === undefined)
+    throw new RunnerError(
+      "TIMED_OUT",
+      `${command} was not started within ${timeoutMs} ms, because ${PROGRAMS_MAX} other programs run; start fewer at a time`,
+    );
   const startMs = performance.now();
   const child = await start(command, args, {
     ...(cwd === undefined ? {} : { cwd }),
@@ -47,10 +61,9 @@ export async function execute(
     failure ??= { error };
     limits.kill();
   };
-  const tooMuch = (what: string): void =>
-    fail(new RunnerError("TOO_MUCH_OUTPUT", `${command} wrote more than ${outputBytesMax} bytes of ${what}`));
-  const stdout = collect(child.stdout, outputBytesMax, () => tooMuch("output"), options.onStdout, fail);
-  const stderr = collect(child.stderr, outputBytesMax, () => tooMuch("error output"));
+  const tooMuch = (output: "stdout" | "stderr"): void => fail(tooMuchOutput(command, outputBytesMax, output));
+  const stdout = collect(child.stdout, outputBytesMax, () => tooMuch("stdout"), options.onStdout, fail);
+  const stderr = collect(child.stderr, Math.max(outputBytesMax, ERROR_BYTES_MIN), () => tooMuch("stderr"));
   const fed = feed(child, input, fail);
 
   const { code, name } = await outcome;
@@ -67,14 +80,7 @@ export async function execute(
   clearTimeout(drained);
   if (failure !== undefined) throw failure.error;
   if (limits.ended === "canceled") throw canceled(command, signal);
-  if (limits.ended === "timed out")
-    throw new RunnerError(
-      "TIMED_OUT",
-      `${command} was killed after ${timeoutMs} ms; raise timeoutMs if it needs longer`,
-      {
-        cause: reported(stderr()),
-      },
-    );
+  if (limits.ended === "timed out") throw timedOut(command, timeoutMs, reported(stderr()));
   const durationMs = performance.now() - startMs;
   return { exitCode: code ?? undefined, signal: name ?? undefined, stdout: stdout(), stderr: stderr(), durationMs };
 }
@@ -157,6 +163,16 @@ function reported(stderr: string): Error | undefined {
   return stderr === "" ? undefined : new Error(stderr.slice(0, 4096).trim());
 }
 
-function canceled(command: string, signal: AbortSignal | undefined): RunnerError {
+export function timedOut(command: string, timeoutMs: number, cause?: Error): RunnerError {
+  const message = `${command} was killed after ${timeoutMs} ms; raise timeoutMs if it needs longer`;
+  return new RunnerError("TIMED_OUT", message, { cause });
+}
+
+export function tooMuchOutput(command: string, bytesMax: number, output: "stdout" | "stderr"): RunnerError {
+  const what = output === "stdout" ? "output" : "error output";
+  return new RunnerError("TOO_MUCH_OUTPUT", `${command} wrote more than ${bytesMax} bytes of ${what}`);
+}
+
+export function canceled(command: string, signal: AbortSignal | undefined): RunnerError {
   return new RunnerError("CANCELED", `${command} was canceled`, { cause: signal?.reason });
 }

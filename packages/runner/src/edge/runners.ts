@@ -1,5 +1,14 @@
-import { type KubectlOptions, kubectlLine, sharesConnection, type SshOptions, sshLine } from "../command-line.ts";
+import {
+  checkArguments,
+  type CommandLine,
+  type KubectlOptions,
+  kubectlLine,
+  sharesConnection,
+  type SshOptions,
+  sshLine,
+} from "../command-line.ts";
 import { RunnerError } from "../error.ts";
+import { afterCommand, markedArguments, reasonOf, unmark } from "../marks.ts";
 import type { Runner, RunResult } from "../types.ts";
 import { execute, type Surroundings } from "./execute.ts";
 import { connectionOf } from "./ssh-connection.ts";
@@ -9,47 +18,76 @@ export function localRunner(surroundings: Surroundings = {}): Runner {
   return { name: "local", run: (command, args, options) => execute([command, ...args], options, surroundings) };
 }
 
-/** Returns a runner for a pod. It uses `kubectl exec`, and rejects with `UNREACHABLE` if the pod does not exist or run. */
+/** What runc and crun report about an image without a shell. */
+const NO_SHELL = /exec: \\*"sh\\*": executable file not found|executable file `sh` not found/;
+
+/** Returns a runner for a pod. It uses `kubectl exec`, and rejects with `UNREACHABLE` if kubectl itself fails. */
 export function kubectlRunner(options: KubectlOptions): Runner {
   const name = `pod ${options.namespace === undefined ? "" : `${options.namespace}/`}${options.pod}`;
   return {
     name,
     async run(command, args, runOptions) {
-      const line = kubectlLine(options, command, args, runOptions?.input !== undefined);
-      const result = await execute(line, runOptions);
-      if (refusedByKubectl(result)) throw unreachable(name, command, result);
-      return result;
+      checkArguments(command, args);
+      const run = (program: string, words: readonly string[]): Promise<RunResult> =>
+        execute(kubectlLine(options, program, words, runOptions?.input !== undefined), runOptions);
+      const marked = await run("sh", markedArguments("kubectl", command, args));
+      const { result, hasStarted, hasFailed } = unmark("kubectl", marked);
+      if (hasFailed || result.exitCode === 0) return result;
+      // A stream of input cannot be sent twice.
+      const isRepeatable = !(Symbol.asyncIterator in Object(runOptions?.input));
+      if (hasStarted || !isRepeatable || !NO_SHELL.test(result.stderr))
+        throw unreachable(name, command, result, hasStarted);
+      // Without a shell, exit code 1 can be that of kubectl, so it counts as unknown.
+      const plain = await run(command, args);
+      if (plain.exitCode === 1 || plain.exitCode === undefined) throw unreachable(name, command, plain);
+      return plain;
     },
   };
 }
 
-/** Returns a runner for another host. It uses `ssh`, and rejects with `UNREACHABLE` if ssh itself fails (exit code 255). */
+/** Returns a runner for another host. It uses `ssh`, and rejects with `UNREACHABLE` if ssh itself fails. */
 export function sshRunner(options: SshOptions): Runner {
   const name = `ssh ${options.user === undefined ? "" : `${options.user}@`}${options.host}`;
   return {
     name,
     async run(command, args, runOptions) {
-      const run = (sockets?: string): Promise<RunResult> =>
-        execute(sshLine(options, command, args, sockets), runOptions);
-      const result = await (sharesConnection(options) ? connectionOf(options).use(run, runOptions?.signal) : run());
-      if (result.exitCode === 255) throw unreachable(name, command, result);
+      const run = (sockets?: string): Promise<RunResult> => {
+        const [ssh, ...words] = sshLine(options, command, args, sockets);
+        const line: CommandLine = [ssh, ...words.slice(0, -1), `${words.at(-1)}${afterCommand("ssh")}`];
+        return execute(line, runOptions);
+      };
+      const marked = await (sharesConnection(options) ? connectionOf(options).use(run, runOptions?.signal) : run());
+      const { result, hasFailed } = unmark("ssh", marked);
+      if (!hasFailed && (result.exitCode === 255 || result.exitCode === undefined))
+        throw unreachable(name, command, result);
       return result;
     },
   };
 }
 
-/** kubectl exits with 1 if it fails, as many programs do. Its error output shows which of the two failed. */
-function refusedByKubectl({ exitCode, stderr }: RunResult): boolean {
-  if (exitCode !== 1) return false;
-  return /^(error: |Error from server|Unable to connect to the server|The connection to the server )/m.test(stderr);
+/** Returns a runner that runs each command of another one as root, with `sudo -n`. It rejects with `NOT_STARTED` if sudo refuses. */
+export function sudoRunner(runner: Runner): Runner {
+  return {
+    name: `${runner.name} with sudo`,
+    async run(command, args, options) {
+      checkArguments(command, args);
+      // Without a terminal, sudo cannot change its mode, and does not rely on a password that expires in the middle of the work.
+      const limits = runner.name === "local" ? { ...options, ownGroup: true } : options;
+      const marked = await runner.run("sudo", ["-n", "--", "sh", ...markedArguments("sudo", command, args)], limits);
+      const { result, hasStarted } = unmark("sudo", marked);
+      if (hasStarted || result.exitCode === 0) return result;
+      const remedy =
+        result.exitCode === 127
+          ? "install sudo there"
+          : 'allow this user to run commands without a password and without a terminal, with the line "USER ALL=(root) NOPASSWD: ALL" in /etc/sudoers.d/ovnha';
+      throw new RunnerError(
+        "NOT_STARTED",
+        `${runner.name}: sudo did not run ${command}: ${reasonOf(result)}; ${remedy}, or log in as root`,
+      );
+    },
+  };
 }
 
-function unreachable(name: string, command: string, { stderr }: RunResult): RunnerError {
-  // kubectl logs each failed attempt before it prints the reason.
-  const reason =
-    stderr
-      .replace(/^[EW]\d{4} .*\n(?=.)/gm, "")
-      .trim()
-      .slice(0, 1000) || "no error output";
-  return new RunnerError("UNREACHABLE", `${name}: ${command} could not be run: ${reason}`);
+function unreachable(name: string, command: string, result: RunResult, hasStarted?: boolean): RunnerError {
+  return new RunnerError("UNREACHABLE", `${name}: ${command} could not be run: ${reasonOf(result)}`, { hasStarted });
 }

@@ -1,0 +1,56 @@
+/** The POSIX shell script that runs several commands side by side, and the reader of its reply. */
+import { type CommandLine, quote } from "./command-line.ts";
+
+/** Exit code of the script on a host that lacks a program which the script needs. */
+export const CANNOT_JOIN = 69;
+
+/**
+ * The reply consists of lines `@ NUMBER KIND VALUE`. They are short, so each is written at once and those of different commands
+ * do not mix (PIPE_BUF). No file is needed, so a full disk does no harm. A command that hangs delays only its own lines.
+ */
+const HEAD = `command -v base64 >/dev/null && command -v head >/dev/null || exit ${CANNOT_JOIN}
+exec 4>&1
+send() { for line in $(head -c "$max" | base64); do echo "@ $n $1 $line"; done >&4; }
+ask() {
+  n=$1 max=$2
+  shift 2
+  { { (exec "$@" 2>&3 3>&- 4>&-); echo "@ $n status $?" >&4; } | send stdout; } 3>&1 </dev/null | send stderr
+  echo "@ $n end -"
+}
+echo
+echo "@ 0 ready -"
+`;
+
+/** Returns the script. Of each output it sends one byte more than `bytesMax`, which shows that there was too much. */
+export function joinScript(commands: readonly { readonly line: CommandLine; readonly bytesMax: number }[]): string {
+  const asks = commands.map(({ line, bytesMax }, number) => {
+    const max = Math.min(Math.floor(bytesMax) + 1, 2 ** 31 - 1);
+    return `ask ${number} ${max} ${line.map(quote).join(" ")} &\n`;
+  });
+  // The shell reads a group to its end before it runs any of it, so a script that was cut off runs nothing.
+  return `{\n${HEAD}${asks.join("")}wait\nexit\n}\n`;
+}
+
+export interface Frame {
+  readonly number: number;
+  readonly kind: "ready" | "stdout" | "stderr" | "status" | "end";
+  /** Base64 for the outputs. */
+  readonly value: string;
+}
+
+/** Longer lines are not ours. */
+const LINE_MAX = 4_096;
+
+/** Returns a function that takes the reply in chunks. It skips other lines, such as those of a login script. */
+export function frameReader(take: (frame: Frame) => void): (chunk: Uint8Array) => void {
+  const decoder = new TextDecoder();
+  let rest = "";
+  return (chunk) => {
+    const lines = (rest + decoder.decode(chunk)).split("\n");
+    rest = (lines.pop() ?? "").slice(0, LINE_MAX);
+    for (const line of lines) {
+      const [, number, kind, value] = /^@ (\d+) (ready|stdout|stderr|status|end) (\S+)$/.exec(line) ?? [];
+      if (value !== undefined) take({ number: Number(number), kind: kind as Frame["kind"], value });
+    }
+  };
+}

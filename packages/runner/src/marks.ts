@@ -1,0 +1,46 @@
+/**
+ * ssh, kubectl and sudo exit with the code of their command, and use the same codes for their own failures. So a shell at the far
+ * end writes marks around the command's error output. A mark can come only from there.
+ */
+import { signalOf } from "./failure.ts";
+import type { RunResult } from "./types.ts";
+
+/** Each has its own marks, because sudo can run behind ssh. */
+export type Transport = "ssh" | "kubectl" | "sudo";
+
+const started = (transport: Transport): string => `ovnha-${transport}-started`;
+const failed = (transport: Transport): string => `ovnha-${transport}-command-failed`;
+
+/** Returns shell text to put after a command. The shell stays its parent, and so turns a signal into exit code 128 + n. */
+export function afterCommand(transport: Transport): string {
+  return `; s=$?; [ $s = 0 ] || echo ${failed(transport)} >&2; exit $s`;
+}
+
+/** Returns the arguments of `sh` that run a command between both marks. `exec` keeps the shell from using a built-in. */
+export function markedArguments(transport: Transport, command: string, args: readonly string[]): string[] {
+  return ["-c", `echo ${started(transport)} >&2; (exec "$@")${afterCommand(transport)}`, "sh", command, ...args];
+}
+
+export interface Unmarked {
+  /** Without the marks, and without what the transport printed before the first and after the second. */
+  readonly result: RunResult;
+  readonly hasStarted: boolean;
+  /** The exit code is not 0, and it is that of the command. */
+  readonly hasFailed: boolean;
+}
+
+/** Reads and removes the marks. */
+export function unmark(transport: Transport, result: RunResult): Unmarked {
+  const first = `${started(transport)}\n`;
+  const start = result.stderr.indexOf(first);
+  const end = result.stderr.lastIndexOf(`${failed(transport)}\n`);
+  const stderr = result.stderr.slice(start < 0 ? 0 : start + first.length, end < 0 ? undefined : end);
+  return { result: { ...result, stderr, signal: signalOf(result) }, hasStarted: start >= 0, hasFailed: end >= 0 };
+}
+
+/** Returns what a transport printed about its failure, for a message. */
+export function reasonOf({ stderr, signal }: RunResult): string {
+  // ssh ends its lines with CR LF. kubectl logs each failed attempt before it prints the reason.
+  const text = stderr.replace(/\r\n?/g, "\n").replace(/^[EW]\d{4} .*\n(?=.)/gm, "");
+  return text.trim().slice(-1000) || (signal === undefined ? "no error output" : `ended by ${signal}`);
+}
