@@ -4,7 +4,7 @@
  */
 export { ELECTION_TIMER_MAX_MS, ELECTION_TIMER_MIN_MS, majority as majorityOf } from "@ovnha/raft";
 export { comparable, hostOf } from "./address.ts";
-export { ClusterError, type ClusterErrorCode, type ClusterErrorFields } from "./error.ts";
+export { ClusterError, type ClusterErrorCode, type ClusterErrorFields, type NoAnswerReason } from "./error.ts";
 export { AREAS, type Area, type FindingDefinition } from "./findings/definition.ts";
 export { type FindingCode, FINDINGS } from "./findings/index.ts";
 export { isFrozen } from "./findings/silence.ts";
@@ -47,6 +47,7 @@ export {
   type Observation,
   type ServerRow,
   serverRowOf,
+  showsStopped,
   statusOf,
 } from "./observe/types.ts";
 export { computeQuorum, SETTLE_TIMERS, toleranceOf } from "./quorum/quorum.ts";

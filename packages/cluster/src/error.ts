@@ -1,3 +1,5 @@
+import type { RunFailure } from "@ovnha/runner";
+
 /**
  * The codes of {@link ClusterError}. They are stable. A member that does not answer and a cluster without a leader are not
  * errors: they are part of an observation.
@@ -36,7 +38,20 @@ export type ClusterErrorCode =
   /** The caller closed the connection or the watch. */
   | "CLOSED";
 
+/** Why a server gave no answer. The codes of a runner are about the observer or its command, and show nothing about the server. */
+export type NoAnswerReason =
+  | RunFailure
+  /** Its socket does not exist, or refuses connections. */
+  | "NOT_LISTENING"
+  /** A process has the socket open and does not answer: it is busy or frozen. */
+  | "NOT_RESPONDING"
+  /** The platform reports that its container or its named pod does not run. */
+  | "CONTAINER_DOWN"
+  /** Its node has no pod with the labels. */
+  | "NO_POD";
+
 export type ClusterErrorFields = {
+  readonly reason?: NoAnswerReason | undefined;
   /** The number of the line in the text, from 1. */
   readonly line?: number | undefined;
   /** The line or the reason as the server printed it. */
@@ -53,6 +68,8 @@ export class ClusterError extends Error {
   readonly line: number | undefined;
   readonly text: string | undefined;
   readonly member: string | undefined;
+  /** Why a server gave no answer, if that is known. */
+  readonly reason?: NoAnswerReason | undefined;
 
   constructor(code: ClusterErrorCode, message: string, fields: ClusterErrorFields = {}) {
     super(message, fields.cause === undefined ? undefined : { cause: fields.cause });
@@ -60,5 +77,6 @@ export class ClusterError extends Error {
     this.line = fields.line;
     this.text = fields.text;
     this.member = fields.member;
+    this.reason = fields.reason;
   }
 }

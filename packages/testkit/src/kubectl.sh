@@ -11,6 +11,7 @@ while [ $# -gt 0 ] && [ "$1" != -- ]; do
   --selector=*) selector=${1#*=} ;;
   --field-selector=spec.nodeName=*) only=${1##*=} ;;
   --output=*) output=${1#*=} ;;
+  --sort-by=*) only_names=yes ;;
   --replicas=*) replicas=${1#*=} ;;
   -*) ;;
   *) words="$words${words:+ }$1" ;;
@@ -45,10 +46,11 @@ schedule() {
 }
 pod_json() {
   printf '%s{"metadata":{"name":"%s"},"spec":{"nodeName":"%s"},' "$comma" "$1" "$2"
-  printf '"status":{"phase":"Running","conditions":[{"type":"Ready","status":"%s"}]}}' "$3"
+  printf '"status":{"phase":"Running","containerStatuses":[{"name":"ovn-central","state":{"%s":{}}}],"conditions":[{"type":"Ready","status":"%s"}]}}' "$([ -e "$root/$2/running" ] && echo running || echo waiting)" "$3"
   comma=,
 }
 is_ready() {
+  [ -z "${only_names:-}" ] || { echo Unknown; return; }
   for key in nb sb; do
     ovsdb-client --timeout=5 dump "unix:$root/$1/run/ovn${key}_db.sock" _Server Database connected model 2>/dev/null |
       grep -q 'true *clustered' || { echo False; return; }

@@ -4,7 +4,7 @@
  */
 import { readFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { ClusterError, type Observation, type Site, unixctl } from "@ovnha/cluster";
+import { ClusterError, noAnswerReason, type Observation, type Site, unixctl } from "@ovnha/cluster";
 import { DATABASE_OF } from "@ovnha/cluster/core";
 import type { NorthdSample } from "@ovnha/cluster/metrics";
 import { z } from "zod";
@@ -80,12 +80,14 @@ async function stateAt({ control, runner }: Target, signal: AbortSignal): Promis
     "ovn-northd",
     "status",
   ];
-  const ran = await runner.run("env", command, { timeoutMs: STATUS_MS + WAY_MS, signal }).catch(() => undefined);
+  const ran = await runner
+    .run("env", command, { timeoutMs: STATUS_MS + WAY_MS, signal, readsOnly: true })
+    .catch(() => undefined);
   if (ran === undefined) return "unknown";
   if (ran.exitCode === 0) return stateIn(ran.stdout);
-  if (/cannot (read pidfile|connect to) .*\((No such (file|process)|Connection refused)/.test(ran.stderr))
-    return "stopped";
-  return /signal 14|Alarm clock|\(Protocol error\)/.test(ran.stderr) || ran.exitCode === 142 ? "silent" : "unknown";
+  const reason = noAnswerReason(ran);
+  if (reason === "NOT_LISTENING") return "stopped";
+  return reason === "NOT_RESPONDING" ? "silent" : "unknown";
 }
 
 async function stateHere(folder: string, signal: AbortSignal): Promise<State> {

@@ -1,5 +1,5 @@
 /** Errors for refused and unanswered control commands. */
-import { ClusterError, type ClusterErrorCode } from "../error.ts";
+import { ClusterError, type ClusterErrorCode, type NoAnswerReason } from "../error.ts";
 import { changesSomething } from "./types.ts";
 
 /** Ends the message of a timeout that the server caused, not the way to its host. */
@@ -7,7 +7,9 @@ export const NOT_RESPONDING = "the server is busy, frozen or stopped";
 
 /** Returns the error for a socket whose queue is full: a process listens, but has not accepted the earlier calls. */
 export function queueIsFull(where: string): ClusterError {
-  return new ClusterError("TIMEOUT", `${where}: its queue of connections is full; ${NOT_RESPONDING}`);
+  return new ClusterError("TIMEOUT", `${where}: its queue of connections is full; ${NOT_RESPONDING}`, {
+    reason: "NOT_RESPONDING",
+  });
 }
 
 /** Returns the error for a command that the server refused. `words`: its reason. */
@@ -38,11 +40,12 @@ export function unanswered(
   isSent: boolean,
   message: string,
   cause?: unknown,
+  reason?: NoAnswerReason,
 ): ClusterError {
-  if (!isSent || !changesSomething(command)) return new ClusterError(code, message, { cause });
+  if (!isSent || !changesSomething(command)) return new ClusterError(code, message, { cause, reason });
   return new ClusterError(
     "OUTCOME_UNKNOWN",
     `${message}; ${command} may have taken effect, so check the state of the cluster before you repeat it`,
-    { cause: new ClusterError(code, message, { cause }) },
+    { cause: new ClusterError(code, message, { cause, reason }), reason },
   );
 }

@@ -55,6 +55,8 @@ export function isFrozen(view: MemberView | undefined): boolean {
   const status = view?.seen.status;
   if (status?.ok !== false || status.error.code !== "TIMEOUT") return false;
   // Through a runner, the connection to the host can time out too.
+  if (status.error.reason !== undefined) return status.error.reason === "NOT_RESPONDING";
+  // Stored and simulated observations have no reason.
   return view?.seen.asked.control === status.via || status.error.message.endsWith(NOT_RESPONDING);
 }
 

@@ -2,7 +2,7 @@
  * One observation of all members of all databases: plain data, safe to store as JSON. A member that did not answer is included
  * with the error.
  */
-import type { ClusterErrorCode } from "../error.ts";
+import type { ClusterErrorCode, NoAnswerReason } from "../error.ts";
 import type { ClusterStatus, StatusAnswer } from "../status/types.ts";
 
 /** The answer to one question, or why there is none. `atMs`: when it arrived (Unix time, ms). `tookMs`: how long it took. */
@@ -20,6 +20,8 @@ export type AnswerError = {
   /** A code of {@link ClusterError}. Errors of `@ovnha/ovsdb` become UNREACHABLE, TIMEOUT, PROTOCOL, REFUSED or LIMIT. */
   readonly code: ClusterErrorCode;
   readonly message: string;
+  /** Absent if it is not known, and in observations that earlier releases stored. */
+  readonly reason?: NoAnswerReason;
 };
 
 /** The row of one database in `_Server` (ovsdb-server(7), `_Server(5)`). */
@@ -167,6 +169,13 @@ export function serverRowOf(member: MemberObservation): ServerRow | undefined {
 /** Returns what a member's host showed, or undefined. */
 export function diskOf(member: MemberObservation): DiskFacts | undefined {
   return member.disk?.ok === true ? member.disk.value : undefined;
+}
+
+/** Returns whether an error shows that no server runs. A server that hangs or cannot be reached may run. */
+export function showsStopped({ code, reason, message }: AnswerError): boolean {
+  if (reason !== undefined) return reason === "NOT_LISTENING" || reason === "CONTAINER_DOWN";
+  // Stored and simulated observations have only the system's name of the error.
+  return code === "UNREACHABLE" && /\((ECONNREFUSED|ENOENT)\)|connect (ECONNREFUSED|ENOENT)/.test(message);
 }
 
 /** Returns whether a member answered at least one question. */

@@ -57,7 +57,14 @@ export function describeSite(found: FoundSite): SiteFile {
     return { ...member, name };
   });
   const expected = sizesOf(found);
-  return { ...file, members, ...(expected === undefined ? {} : { expected: { members: expected } }) };
+  return { ...file, ...withSudo(members), ...(expected === undefined ? {} : { expected: { members: expected } }) };
+}
+
+/** Says `sudo` once if every host that was reached needs it. The first member was reached, with or without ssh. */
+function withSudo(members: readonly MemberFile[]): Pick<SiteFile, "sudo" | "members"> {
+  const reached = members.filter(({ ssh }, index) => index === 0 || ssh !== undefined);
+  if (!reached.every(({ sudo }) => sudo === true)) return { members };
+  return { sudo: true, members: members.map(({ sudo: _sudo, ...member }) => member) };
 }
 
 /** How many members the databases have: one number if both have the same. */

@@ -14,7 +14,7 @@ import {
 } from "./profile.ts";
 import { forClusterOf, type PodSpec, runnerOfPod, runnerOfSsh } from "./runner-spec.ts";
 import type { MemberFile, ServerFile, SiteFile } from "./site-file.ts";
-import type { OtherDatabase, SiteMember } from "./site.ts";
+import type { OtherDatabase, RunnerSpec, SiteMember } from "./site.ts";
 
 /** Returns the pod of a member; undefined if its servers run on its host. */
 export function podOf(member: MemberFile, site: SiteFile, { pods }: LayoutProfile): PodSpec | undefined {
@@ -32,7 +32,7 @@ export function resolveMember(member: MemberFile, site: SiteFile, profile: Layou
       "INVALID_CONFIG",
       `member ${name}: with the profile ${profile.name}, the files are on the volume of the pod, not on a host; leave out ssh`,
     );
-  const host = member.ssh === undefined ? (tools ?? { kind: "local" as const }) : runnerOfSsh(member.ssh);
+  const host = hostOfMember(member, site, tools);
   const values = {
     node: tools?.node ?? name,
     pod: tools?.pod ?? name,
@@ -99,6 +99,17 @@ export function resolveMember(member: MemberFile, site: SiteFile, profile: Layou
       ? { northd: { start: fillCommands(northd.start, values), stop: fillCommands(northd.stop, values) } }
       : {}),
   };
+}
+
+/** Returns where the files of a member are. Commands in a pod never use sudo. */
+function hostOfMember(member: MemberFile, site: SiteFile, pod: PodSpec | undefined): RunnerSpec {
+  const host = member.ssh === undefined ? (pod ?? { kind: "local" as const }) : runnerOfSsh(member.ssh);
+  if (host.kind === "local" || host.kind === "ssh") return (member.sudo ?? site.sudo) ? { ...host, sudo: true } : host;
+  if (member.sudo !== true) return host;
+  throw new ClusterError(
+    "INVALID_CONFIG",
+    `member ${member.name}: sudo is for commands on a host, and this member has only a pod; give ssh, or leave out sudo`,
+  );
 }
 
 /** The site file's short names of the paths, as the profile calls them. */

@@ -1,6 +1,6 @@
 /** The profiles of the distributions of OVN. A site file can change every path and every command. */
 import { ClusterError } from "../error.ts";
-import { DEBIAN, KOLLA, MICROOVN, RPM, UPSTREAM } from "./layouts/hosts.ts";
+import { DEBIAN, KOLLA, MICROOVN, RPM, RPM_NORTHD, UPSTREAM } from "./layouts/hosts.ts";
 import { KUBE_OVN, KUBE_OVN_HCP, OPENSTACK_K8S_OPERATORS, OVN_KUBERNETES } from "./layouts/kubernetes.ts";
 import type { LayoutProfile } from "./profile.ts";
 
@@ -8,6 +8,7 @@ import type { LayoutProfile } from "./profile.ts";
 export const PROFILES: readonly LayoutProfile[] = [
   DEBIAN,
   RPM,
+  RPM_NORTHD,
   UPSTREAM,
   KUBE_OVN,
   KUBE_OVN_HCP,

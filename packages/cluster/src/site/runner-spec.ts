@@ -23,7 +23,7 @@ export function forClusterOf(tools: RunnerSpec | undefined, command: Command): C
 }
 
 /** `[USER@]HOST[:PORT]`, or the same as a map. An IPv6 address with a port is in brackets. */
-export function runnerOfSsh(ssh: NonNullable<MemberFile["ssh"]>): RunnerSpec {
+export function runnerOfSsh(ssh: NonNullable<MemberFile["ssh"]>): Extract<RunnerSpec, { readonly kind: "ssh" }> {
   if (typeof ssh !== "string") return { kind: "ssh", ...ssh };
   const match =
     /^(?:(?<user>[^@]+)@)?(?:\[(?<address>[^\]]+)\]|(?<host>[^:]+|[^:]*:[^:]*:.*?))(?::(?<port>\d+))?$/.exec(ssh);

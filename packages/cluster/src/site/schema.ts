@@ -87,6 +87,7 @@ const member = z.strictObject({
     .optional()
     .describe("a host name or IP address; gives the remotes and Raft addresses with the usual ports"),
   ssh: ssh.optional(),
+  sudo: z.boolean().optional().describe("Default: the value for the site"),
   pod: pod.optional(),
   nb: server.optional(),
   sb: server.optional(),
@@ -100,6 +101,7 @@ const numberOrEach = z.union([z.number().int().positive(), z.record(text, z.numb
 export const siteSchema: z.ZodType<SiteFile> = z.strictObject({
   profile: z.enum(PROFILES.map(({ name }) => name) as [string, ...string[]]).optional(),
   values: values.optional().describe("for the commands of the profile, such as namespace"),
+  sudo: z.boolean().optional().describe("runs every command on the hosts of the members with sudo -n. Default: false"),
   members: z.array(member).min(1, "names no member; name at least one").max(MEMBERS_MAX),
   here: z
     .strictObject({ ssh })

@@ -52,6 +52,7 @@ export interface MemberFile {
   readonly name: string;
   readonly address?: string | undefined;
   readonly ssh?: string | SshFile | undefined;
+  readonly sudo?: boolean | undefined;
   readonly pod?: string | PodFile | undefined;
   /** Where clients reach the server, or more; `false`: the member does not serve the database. */
   readonly nb?: string | ServerFile | false | undefined;
@@ -67,6 +68,7 @@ type NumberOrEach = number | Record<string, number>;
 export interface SiteFile {
   readonly profile?: string | undefined;
   readonly values?: Readonly<Record<string, string>> | undefined;
+  readonly sudo?: boolean | undefined;
   readonly members: readonly MemberFile[];
   readonly here?: { readonly ssh: string | SshFile } | undefined;
   readonly nb?: ServerPaths | undefined;

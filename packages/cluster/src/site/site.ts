@@ -13,10 +13,12 @@ import {
 
 /** How commands reach a place; the options are those of `@ovnha/runner`. */
 export type RunnerSpec =
-  | { readonly kind: "local" }
+  /** `sudo`: every command runs as root, with `sudo -n`. */
+  | { readonly kind: "local"; readonly sudo?: boolean | undefined }
   | {
       readonly kind: "ssh";
       readonly host: string;
+      readonly sudo?: boolean | undefined;
       readonly user?: string | undefined;
       readonly port?: number | undefined;
       readonly identityFile?: string | undefined;

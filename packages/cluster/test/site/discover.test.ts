@@ -27,13 +27,14 @@ while [ "$1" != -- ]; do shift; done
 host=$2
 case "$host $3" in
   "10.0.0.3 "*) echo "root@10.0.0.3: Permission denied (publickey)." >&2; exit 255 ;;
-  *" hostname") echo "ovn\${host##*.}" ;;
+  *" hostname;"*) echo "ovn\${host##*.}" ;;
+  *"is-active ovn-northd.service ovn-db@nb.service ovn-db@sb.service;"*) printf "%s\\n" $UNITS ;;
   *" ls "*) echo /var/run/ovn/ovnnb_db.ctl; echo /var/run/ovn/ovnsb_db.ctl; echo /lib/systemd/system/ovn-db@.service; exit 2 ;;
-  *"cluster/status OVN_Northbound") echo '${status("OVN_Northbound", 6643)}' ;;
-  *"cluster/status OVN_Southbound") echo '${status("OVN_Southbound", 6644)}' ;;
+  *"cluster/status OVN_Northbound;"*) echo '${status("OVN_Northbound", 6643)}' ;;
+  *"cluster/status OVN_Southbound;"*) echo '${status("OVN_Southbound", 6644)}' ;;
   *"ovsdb-client"*OVN_Northbound*) echo '[{"rows":[{"target":"ptcp:6641:0.0.0.0"}]}]' ;;
   *"ovsdb-client"*) echo '[{"rows":[{"target":"ptcp:6642"}]}]' ;;
-  *list-remotes) echo "db:OVN_Northbound,NB_Global,connections"; echo "punix:/var/run/ovn/ovnnb_db.sock" ;;
+  *"list-remotes;"*) echo "db:OVN_Northbound,NB_Global,connections"; echo "punix:/var/run/ovn/ovnnb_db.sock" ;;
 esac
 `;
 
@@ -50,6 +51,7 @@ afterAll(() => {
 });
 
 test("one host reveals the others, their names, and which of them cannot be reached", async () => {
+  vi.stubEnv("UNITS", "active active active");
   const { text, missing } = await discoverSite({ ssh: "root@10.0.0.1" });
   expect(missing).toEqual([expect.stringMatching(/^ssh for 10\.0\.0\.3, because this failed: .*Permission denied/)]);
   expect(text).toContain(`
@@ -62,4 +64,15 @@ members:
   - { name: 10.0.0.3, address: 10.0.0.3 }
 `);
   expect(parseSite(text, "site.yaml").expected).toEqual({ members: 3 });
+});
+
+test.each([
+  ["active inactive inactive", "rpm-northd", false],
+  ["inactive active active", "rpm", false],
+  ["inactive inactive failed", "rpm", true],
+])("with the RPM units %s, the profile is %s", async (units, profile, isMissing) => {
+  vi.stubEnv("UNITS", units);
+  const { text, missing } = await discoverSite({ ssh: "root@10.0.0.1" });
+  expect(parseSite(text, "site.yaml").profile.name).toBe(profile);
+  expect(missing.some((line) => line.startsWith("stop and start"))).toBe(isMissing);
 });

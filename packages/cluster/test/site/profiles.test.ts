@@ -37,7 +37,7 @@ describe.each(PROFILES.map((profile) => [profile.name, profile] as const))("layo
     ];
     const each = DATABASE_KEYS.flatMap((key) => [profile.databases[key].stop, profile.databases[key].start]);
     for (const commands of [...all, ...each])
-      expect(fillCommands(commands, values).flat().join("")).not.toMatch(/[{}]/);
+      expect(fillCommands(commands, values).flat().join("")).not.toMatch(/\{[a-zA-Z]*\}/);
     for (const commands of each) expect(commands.length === 0).toBe(isOnVolumes);
     if (profile.control === "together")
       expect([profile.stopAll.length > 0, profile.startAll.length > 0]).toEqual([true, true]);

@@ -1,5 +1,5 @@
 /** Whether a condition holds in an observation. A condition that the observation does not show does not hold. */
-import { judgeTime, type Moment, momentOf } from "@ovnha/cluster/core";
+import { judgeTime, type Moment, momentOf, showsStopped } from "@ovnha/cluster/core";
 import type { Expected, Observation, Site } from "@ovnha/cluster/core";
 import type { DatabaseHistory, History } from "@ovnha/cluster/core";
 import { assess } from "@ovnha/cluster/core";
@@ -228,22 +228,13 @@ export function holds(condition: Condition, judged: Judged): Held {
   }
 }
 
-/**
- * Messages that mean that no server runs: of the system about a socket, of `ovs-appctl` and `ovsdb-client`, and of container
- * platforms. A broken connection to the host has other messages.
- */
-const NOT_RUNNING =
-  /\((ECONNREFUSED|ENOENT)\)|connect (ECONNREFUSED|ENOENT)|(cannot|failed to) connect to .*\((Connection refused|No such file or directory)\)|\(NotFound\): pods "|container not found|[Nn]o such container|container .*(is )?not running|container state improper|completed pod/;
-
 /** Whether no process listens at the member's sockets. A server that hangs is not stopped, nor one that cannot be reached. */
 export function isStopped({ member, seen, isUnreachable }: MemberView): Held {
   if (!isUnreachable) return no(`${member} answers`);
   for (const answer of [seen.status, seen.server]) {
     if (answer === undefined || answer.ok) continue;
-    const { code, message } = answer.error;
-    const isGone = NOT_RUNNING.test(message);
-    if ((code !== "UNREACHABLE" && code !== "RUNNER") || !isGone)
-      return no(`${member} does not answer, which does not show that it is stopped: ${message}`);
+    if (!showsStopped(answer.error))
+      return no(`${member} does not answer, which does not show that it is stopped: ${answer.error.message}`);
   }
   return yes("no process listens there");
 }

@@ -52,9 +52,19 @@ describe("what a step waits for", () => {
   });
 
   it("is that a server is stopped, and not that the way to it is broken", () => {
-    const told = (message: string, code: "UNREACHABLE" | "TIMEOUT" = "UNREACHABLE"): SampleCluster => {
+    const told = (
+      message: string,
+      code: "UNREACHABLE" | "TIMEOUT" = "UNREACHABLE",
+      reason?: "NOT_LISTENING" | "CONTAINER_DOWN",
+    ): SampleCluster => {
       const one = new SampleCluster(3).kill(3);
-      const answer = { ok: false, error: { code, message }, via: "test", atMs: AT_MS, tookMs: 1 } as const;
+      const answer = {
+        ok: false,
+        error: { code, message, ...(reason && { reason }) },
+        via: "test",
+        atMs: AT_MS,
+        tookMs: 1,
+      } as const;
       one.at(3).server = answer;
       one.at(3).status = answer;
       return one;
@@ -62,9 +72,6 @@ describe("what a step waits for", () => {
     const holds = (one: SampleCluster): boolean => isStopped(judge(one.observation()).get(SB)!.view.members[2]!).isHeld;
     for (const message of [
       "/run/ovn/ovnsb_db.ctl: no server is listening on this socket; start the server (ECONNREFUSED)",
-      'pod a: status: cannot connect to "/run/ovn/ovnsb_db.ctl" (No such file or directory)',
-      'pod a: ovsdb-client: failed to connect to "unix:/run/ovn/ovnsb_db.sock" (Connection refused)',
-      'pod a: Error from server (NotFound): pods "ovn-central-2" not found',
     ])
       expect([message, holds(told(message))]).toEqual([message, true]);
     for (const message of [
@@ -74,6 +81,8 @@ describe("what a step waits for", () => {
       "connect EHOSTUNREACH 10.0.0.3:6642",
     ])
       expect([message, holds(told(message))]).toEqual([message, false]);
+    for (const reason of ["NOT_LISTENING", "CONTAINER_DOWN"] as const)
+      expect(holds(told("any words", "UNREACHABLE", reason))).toBe(true);
     expect(holds(told("no answer within 1000 ms", "TIMEOUT"))).toBe(false);
   });
 

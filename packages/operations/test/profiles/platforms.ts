@@ -119,7 +119,8 @@ export function writePlatform(folder: string, platform: Platform): void {
       const labels = platform.labels?.(key, place);
       if (labels === undefined) continue;
       const metadata = { name: place, namespace: platform.cluster?.[0], labels };
-      const status = { hostIP, phase: "Running", conditions: [{ type: "Ready", status: "True" }] };
+      const containerStatuses = platform.containers(key).map((name) => ({ name, state: { running: {} } }));
+      const status = { hostIP, containerStatuses, phase: "Running", conditions: [{ type: "Ready", status: "True" }] };
       write(`${place}.json`, JSON.stringify({ metadata, spec: { nodeName: `node${index + 1}` }, status }));
       const selectors = Object.entries(labels).map((pair) => pair.join("="));
       if ("service" in labels) selectors.push("service in (ovsdbserver-nb,ovsdbserver-sb)");

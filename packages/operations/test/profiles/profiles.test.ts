@@ -160,6 +160,9 @@ describe.each(PLATFORMS)("$profile", (platform) => {
       const pods = readFileSync(join(folder, "pods"));
       onTestFinished(() => writeFileSync(join(folder, "pods"), pods));
       const successor = platform.pod?.("nb", 1);
+      const described = readFileSync(join(folder, `${successor}.json`), "utf8");
+      onTestFinished(() => writeFileSync(join(folder, `${successor}.json`), described));
+      writeFileSync(join(folder, `${successor}.json`), described.replace("node2", "node1"));
       mark(`evicted.${pod}`);
       appendFileSync(join(folder, "pods"), `${successor} node1 app=ovn-central\n`);
       expect((await runner?.run("hostname", []))?.stdout).toBe(`${successor}.ovn-central\n`);

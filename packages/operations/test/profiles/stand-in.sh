@@ -4,6 +4,7 @@
 # FOLDER/pods has one line for each pod: name, node, and its labels as selectors. FOLDER/failure is printed instead of an answer.
 root=$1 program=$2
 shift 2
+[ "${1:-}" != --inside ] || { program=inside; shift; }
 fail() { echo "$1" >&2; exit "${2:-1}"; }
 print() { while IFS= read -r line; do printf '%s\n' "$line"; done <"$1"; }
 if [ -e "$root/failure" ]; then
@@ -47,17 +48,19 @@ inside() {
   esac
 }
 
+if [ "$program" = inside ]; then inside "$@"; exit; fi
 if [ "$program" = ssh ]; then
   while [ "$1" != -- ]; do shift; done
   eval "inside $2 $3"
   exit
 fi
 
-words= selector= only= output= container= namespace=default
+words= optional= selector= only= output= container= namespace=default
 while [ $# -gt 0 ] && [ "$1" != -- ]; do
   case $1 in
   --selector=* | --output=* | --container=* | --namespace=*) name=${1%%=*} && eval "${name#--}=\${1#*=}" ;;
   --field-selector=spec.nodeName=*) only=${1##*=} ;;
+  --ignore-not-found) optional=yes ;;
   -*) ;;
   *) words="$words${words:+ }$1" ;;
   esac
@@ -74,13 +77,22 @@ selected() {
 }
 must_exist() { [ -n "$(selected "$1")" ] || fail "Error from server (NotFound): pods \"$1\" not found"; }
 
+pod_json() {
+  script=
+  for down in "$root/at/$1".*/down; do [ ! -e "$down" ] || script='s/"running"/"waiting"/g'; done
+  [ ! -e "$root/evicted.$1" ] || script='s/"Running"/"Failed"/'
+  sed "$script" "$root/$1.json"
+}
+
 case $words in
-"get pods "*) must_exist "${words##* }" && print "$root/${words##* }.json" ;;
+"get pods "*)
+  [ -z "$optional" ] || [ -n "$(selected "${words##* }")" ] || exit 0
+  must_exist "${words##* }" && pod_json "${words##* }"
+  ;;
 "get pods")
-  if [ "$output" = name ]; then for pod in $(selected); do echo "pod/$pod"; done; exit; fi
   comma=
   printf '{"items":['
-  for pod in $(selected); do printf %s "$comma" && print "$root/$pod.json" && comma=,; done
+  for pod in $(selected); do printf %s "$comma" && pod_json "$pod" && comma=,; done
   echo ']}'
   ;;
 "exec "*)
@@ -89,8 +101,10 @@ case $words in
   [ -d "$root/at/$pod.$container" ] || fail "Error from server (BadRequest): container $container is not valid for pod $pod"
   [ ! -e "$root/at/$pod.$container/down" ] || fail "error: unable to upgrade connection: container not found (\"$container\")"
   [ ! -e "$root/evicted.$pod" ] || fail "error: cannot exec into a container in a completed pod; current phase is Failed"
-  shift
-  inside "$pod.$container" "$@"
+  # The runner puts "sh -c SCRIPT NAME" before each command.
+  script=$4
+  shift 5
+  exec sh -c "$script" sh "$0" --inside "$pod.$container" "$@"
   ;;
 # A label decides only where a new pod starts. It does not end a pod that runs.
 "label node "*" ${label%=*}-") : >"$root/closed" ;;

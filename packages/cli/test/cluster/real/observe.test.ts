@@ -59,14 +59,14 @@ describe.sequential("real clusters", () => {
     writeFileSync(kubectl, '#!/bin/sh\nwhile [ "$1" != -- ]; do shift; done\nshift\nexec "$@"\n', { mode: 0o755 });
     const members = both.nb.members.map(({ dir, unix }, index) => ({
       name: `node${index}`,
-      nb: { remote: unix, control: join(dir, "ctl") },
+      nb: { remote: unix, control: join(dir, "ctl"), file: join(dir, "db") },
       sb: false,
       pod: { pod: `ovn-central-${index}`, namespace: "kube-system", kubectl },
     }));
     const pods = join(both.nb.dir, "pods.json");
     writeFileSync(pods, JSON.stringify({ members, expected: { members: 3 } }), { mode: 0o600 });
     const { code, out } = await run("status", "--site", pods);
-    expect({ code, out }).toMatchObject({ code: 0 });
+    expect(code, out).toBe(0);
     expect(out.match(/_Server, control/g)).toHaveLength(3);
   });
 

@@ -134,13 +134,14 @@ class SocketCaller implements ControlCaller {
     if (ending === "ABORTED") return unanswered("ABORTED", command, isSent, `${where}: aborted`, error);
     if (ending === "TIMEOUT" || error instanceof TimeoutError) {
       const what = `${where}: no answer within ${timeoutMs} ms; ${NOT_RESPONDING}`;
-      return unanswered("TIMEOUT", command, isSent, what, error);
+      return unanswered("TIMEOUT", command, isSent, what, error, "NOT_RESPONDING");
     }
     if (!(error instanceof OvsdbError)) return error;
     if (error.code === "LIMIT") return unanswered("LIMIT", command, isSent, `${where}: ${error.message}`, error);
     if (error.origin === "remote") return refusalOf(this.name, command, error.tag ?? error.message);
     if (!isSent && error instanceof TransportError && error.reason === "EAGAIN") return queueIsFull(where);
-    if (!isSent) return unanswered("UNREACHABLE", command, false, unreachable(this.name, error), error);
+    if (!isSent)
+      return unanswered("UNREACHABLE", command, false, unreachable(this.name, error), error, socketReason(error));
     return unanswered(
       "PROTOCOL",
       command,
@@ -157,9 +158,15 @@ const UNLIMITED = { timeoutMs: Number.POSITIVE_INFINITY };
 const REMEDY: Readonly<Record<string, string>> = {
   ENOENT: "the socket does not exist; check that the server runs with this --unixctl path",
   ECONNREFUSED: "no server is listening on this socket; start the server",
-  EACCES: "permission denied; run as root or as the user of the server",
+  EACCES: 'permission denied; run as root or as the user of the server, or write "sudo: true" in the site file',
   ENOTSOCK: "this is not a socket",
 };
+
+/** Returns `NOT_LISTENING` if the system has reported that of a socket. */
+export function socketReason(error: unknown): "NOT_LISTENING" | undefined {
+  const isAbsent = error instanceof TransportError && (error.reason === "ENOENT" || error.reason === "ECONNREFUSED");
+  return isAbsent ? "NOT_LISTENING" : undefined;
+}
 
 function unreachable(path: string, error: OvsdbError): string {
   const reason = error instanceof TransportError ? error.reason : undefined;

@@ -2,7 +2,9 @@
 import { type Runner, RunnerError, type RunResult } from "@ovnha/runner";
 import { Control } from "../control.ts";
 import { NOT_RESPONDING, queueIsFull, refusalOf, unanswered } from "../errors.ts";
+import { endingOf, lastWords, noAnswerReason, QUEUE_IS_FULL } from "../tool-failure.ts";
 import {
+  changesSomething,
   CONTROL_ANSWER_BYTES_MAX,
   CONTROL_TIMEOUT_MS,
   type ControlCaller,
@@ -49,9 +51,9 @@ class RunnerCaller implements ControlCaller {
   }
 
   async call(command: string, args: readonly string[] = [], options: ControlCallOptions = {}): Promise<string> {
-    const { exitCode, stdout, stderr } = await this.#run([], command, args, options);
-    if (exitCode === 0) return withoutLineFeed(stdout);
-    throw this.#failure(command, exitCode, stderr, options);
+    const result = await this.#run([], command, args, options);
+    if (result.exitCode === 0) return withoutLineFeed(result.stdout);
+    throw this.#failure(command, result, options);
   }
 
   async callJson(command: string, args: readonly string[] = [], options: ControlCallOptions = {}): Promise<JsonAnswer> {
@@ -59,7 +61,7 @@ class RunnerCaller implements ControlCaller {
     if (json.exitCode === 0) return jsonAnswer(json.stdout);
     // Releases before 3.4 have no such mode, and have not run the command.
     const isOld = /unrecognized option|invalid option|"set-options" is not a valid command/.test(json.stderr);
-    if (!isOld) throw this.#failure(command, json.exitCode, json.stderr, options);
+    if (!isOld) throw this.#failure(command, json, options);
     return { type: "text", text: await this.call(command, args, options) };
   }
 
@@ -80,6 +82,7 @@ class RunnerCaller implements ControlCaller {
         timeoutMs: timeoutMs + WAY_MS,
         outputBytesMax: options.answerBytesMax ?? this.#options.answerBytesMax ?? CONTROL_ANSWER_BYTES_MAX,
         signal: signals.length > 1 ? AbortSignal.any(signals) : signals[0],
+        readsOnly: !changesSomething(command),
       });
     } catch (error) {
       throw error instanceof RunnerError ? this.#notRun(command, error) : error;
@@ -88,54 +91,43 @@ class RunnerCaller implements ControlCaller {
 
   /** The command did not finish. */
   #notRun(command: string, error: RunnerError): ClusterError {
+    const code = NOT_RUN[error.code];
     const message = `${this.name}: ${command}: ${error.message}`;
-    switch (error.code) {
-      case "TIMED_OUT":
-        return unanswered("TIMEOUT", command, true, message, error);
-      case "TOO_MUCH_OUTPUT":
-        return unanswered("LIMIT", command, true, message, error);
-      case "CANCELED":
-        return unanswered("ABORTED", command, true, message, error);
-      case "UNREACHABLE":
-        return unanswered("UNREACHABLE", command, true, message, error);
-      case "NOT_FOUND":
-      case "NOT_STARTED":
-      case "BAD_ARGUMENT":
-        return unanswered("RUNNER", command, false, message, error);
-    }
+    return unanswered(code, command, code !== "RUNNER", message, error, noAnswerReason(error));
   }
 
   /** ovs-appctl exits with 2 if the server refuses the command, and with 1 if it cannot be reached (ovs-appctl(8)). */
-  #failure(command: string, exitCode: number | undefined, stderr: string, options: ControlCallOptions): ClusterError {
+  #failure(command: string, result: RunResult, options: ControlCallOptions): ClusterError {
+    const { exitCode, stderr } = result;
     const where = `${this.name}: ${command}`;
     const words = stderr.split(/^\S*appctl: .*: server returned an error$/m, 1)[0] ?? "";
     if (exitCode === 2 && /server returned an error/.test(stderr)) return refusalOf(this.name, command, words);
-    // Open vSwitch reports EAGAIN of a Unix socket as EPROTO.
-    if (/cannot connect to .*\((Protocol error|Resource temporarily unavailable)\)/.test(stderr))
-      return queueIsFull(where);
+    if (QUEUE_IS_FULL.test(stderr)) return queueIsFull(where);
+    const reason = noAnswerReason(result);
+    const error = (code: Parameters<typeof unanswered>[0], isSent: boolean, text: string): ClusterError =>
+      unanswered(code, command, isSent, `${where}: ${text}`, undefined, reason);
     if (/cannot connect to|cannot read pidfile|could not open/.test(stderr))
-      return unanswered("UNREACHABLE", command, false, `${where}: ${lastLine(stderr)}`);
+      return error("UNREACHABLE", false, lastWords(stderr));
     if (/transaction error/.test(stderr))
-      return unanswered(
-        "PROTOCOL",
-        command,
-        true,
-        `${where}: the server closed the connection without an answer: ${lastLine(stderr)}`,
-      );
-    // 14 is SIGALRM, by which --timeout ends the program.
-    if (exitCode === undefined || exitCode === 142 || /SIGALRM|Alarm clock|terminating with signal 14/.test(stderr)) {
-      const timeoutMs = options.timeoutMs ?? this.#options.timeoutMs ?? CONTROL_TIMEOUT_MS;
-      return unanswered("TIMEOUT", command, true, `${where}: no answer within ${timeoutMs} ms; ${NOT_RESPONDING}`);
-    }
-    const isMissing = exitCode === 126 || exitCode === 127;
-    return unanswered(
-      "RUNNER",
-      command,
-      !isMissing,
-      `${where}: ${isMissing ? "ovs-appctl cannot run there" : `exited with ${exitCode}`}: ${lastLine(stderr)}`,
-    );
+      return error("PROTOCOL", true, `the server closed the connection without an answer: ${lastWords(stderr)}`);
+    const timeoutMs = options.timeoutMs ?? this.#options.timeoutMs ?? CONTROL_TIMEOUT_MS;
+    if (reason === "NOT_RESPONDING")
+      return error("TIMEOUT", true, `no answer within ${timeoutMs} ms; ${NOT_RESPONDING}`);
+    if (exitCode === 126 || exitCode === 127)
+      return error("RUNNER", false, `ovs-appctl cannot run there: ${lastWords(stderr)}`);
+    return error("RUNNER", true, `${endingOf(result)}: ${lastWords(stderr)}`);
   }
 }
+
+const NOT_RUN = {
+  TIMED_OUT: "TIMEOUT",
+  TOO_MUCH_OUTPUT: "LIMIT",
+  CANCELED: "ABORTED",
+  UNREACHABLE: "UNREACHABLE",
+  NOT_FOUND: "RUNNER",
+  NOT_STARTED: "RUNNER",
+  BAD_ARGUMENT: "RUNNER",
+} as const;
 
 function jsonAnswer(stdout: string): JsonAnswer {
   try {
@@ -150,9 +142,4 @@ function jsonAnswer(stdout: string): JsonAnswer {
 
 function withoutLineFeed(text: string): string {
   return text.endsWith("\n") ? text.slice(0, -1) : text;
-}
-
-/** The last line that is not empty, at most 500 characters. */
-function lastLine(text: string): string {
-  return (text.trimEnd().split("\n").at(-1) ?? "").slice(-500);
 }

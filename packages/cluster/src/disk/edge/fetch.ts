@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { DbFile } from "@ovnha/dbfile";
 import type { Runner } from "@ovnha/runner";
+import { USE_SUDO } from "../../control/tool-failure.ts";
 import { ClusterError } from "../../error.ts";
 import type { FileStat } from "../host-report.ts";
 import { REPLACED, SEND_SCRIPT } from "../host-script.ts";
@@ -46,10 +47,7 @@ async function send(source: Source, offset: number, take: (chunk: Uint8Array, at
   if (exitCode === 0 && received === length) return;
   if (exitCode === REPLACED || (exitCode === 0 && stderr === ""))
     throw new ClusterError("PRECONDITION", `${path} changed while it was read; try again`);
-  throw new ClusterError(
-    "RUNNER",
-    `cannot read ${path}: ${stderr.trim().slice(-500)}; connect as root or as its owner`,
-  );
+  throw new ClusterError("RUNNER", `cannot read ${path}: ${stderr.trim().slice(-500)}; ${USE_SUDO}`);
 }
 
 /** Returns the bytes from an offset to the end. */

@@ -1,4 +1,5 @@
 /** Examines the database file of a member on its host, whether or not its server answers. */
+import { USE_SUDO } from "../../control/tool-failure.ts";
 import { ClusterError } from "../../error.ts";
 import type { HostAccess, Target } from "../../observe/members.ts";
 import type { DiskFacts } from "../../observe/types.ts";
@@ -37,10 +38,13 @@ export async function readDisk(place: Place, options: Options): Promise<DiskFact
 async function askHost({ runner, path, control = "", isPod = false }: Place, options: Options): Promise<HostReport> {
   const { timeoutMs, signal } = options;
   const args = ["-c", REPORT_SCRIPT, "ovnha", path, control];
-  const { exitCode, stdout, stderr } = await runner.run("sh", args, { timeoutMs, signal });
+  const { exitCode, stdout, stderr } = await runner.run("sh", args, { timeoutMs, signal, readsOnly: true });
   if (exitCode === 0) return readHostReport(stdout, path, isPod);
   const reason = stderr.trim().slice(-500) || `exit code ${exitCode}`;
-  throw new ClusterError("RUNNER", `cannot examine ${path}: ${reason}; check the path and the rights of this user`);
+  throw new ClusterError(
+    "RUNNER",
+    `cannot examine ${path}: ${reason}; check the path; if this user lacks the right, ${USE_SUDO}`,
+  );
 }
 
 async function withContent(place: Place, { stat, pid, facts }: HostReport, options: Options): Promise<DiskFacts> {

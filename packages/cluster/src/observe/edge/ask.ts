@@ -1,13 +1,14 @@
 /** One question to one member. A missing or wrong answer is a value, never an exception. */
 import { type FileHandle, open } from "node:fs/promises";
-import { OvsdbError, openSession, OutcomeUnknownError, type TlsSource, TransportError } from "@ovnha/ovsdb";
-import { RunnerError } from "@ovnha/runner";
+import { OvsdbError, openSession, OutcomeUnknownError, type TlsSource } from "@ovnha/ovsdb";
+import { type Runner, RunnerError } from "@ovnha/runner";
 import type { Control } from "../../control/control.ts";
-import { ClusterError, type ClusterErrorCode } from "../../error.ts";
+import { ClusterError, type ClusterErrorCode, type NoAnswerReason } from "../../error.ts";
 import type { Target } from "../members.ts";
 import { readServerAnswer, selectServer, serverQuestion } from "../server-row.ts";
 import { type Answer, type AnswerError, DATABASE_OF, type MemberObservation, type ServerRow } from "../types.ts";
-import { unixctl } from "../../control/edge/socket.ts";
+import { endingOf, lastWords, noAnswerReason } from "../../control/tool-failure.ts";
+import { socketReason, unixctl } from "../../control/edge/socket.ts";
 import { unixctlThrough } from "../../control/edge/through-runner.ts";
 
 export type AskOptions = {
@@ -37,13 +38,19 @@ export async function timed<T>(via: string, question: () => Promise<T>): Promise
 function answerError(error: unknown): AnswerError {
   if (error instanceof ClusterError) {
     if (error.code === "ABORTED") throw error;
-    return { code: error.code, message: error.message };
+    return withReason(error.code, error.message, error.reason);
   }
-  if (error instanceof RunnerError) return { code: RUNNER_CODES[error.code] ?? "RUNNER", message: error.message };
+  if (error instanceof RunnerError)
+    return withReason(RUNNER_CODES[error.code] ?? "RUNNER", error.message, noAnswerReason(error));
   if (!(error instanceof OvsdbError)) throw error;
   // A select changes nothing, so an unknown outcome does not matter, only its reason.
   const reason = error instanceof OutcomeUnknownError && error.cause instanceof OvsdbError ? error.cause : error;
-  return { code: CODES[reason.code] ?? (reason.origin === "remote" ? "REFUSED" : "PROTOCOL"), message: reason.message };
+  const code = CODES[reason.code] ?? (reason.origin === "remote" ? "REFUSED" : "PROTOCOL");
+  return withReason(code, reason.message, socketReason(reason));
+}
+
+function withReason(code: ClusterErrorCode, message: string, reason: NoAnswerReason | undefined): AnswerError {
+  return reason === undefined ? { code, message } : { code, message, reason };
 }
 
 const CODES: Readonly<Record<string, ClusterErrorCode>> = {
@@ -78,7 +85,7 @@ export function isThere(target: Target): boolean {
 
 /** Asks for the row of `_Server`. */
 export function askServer(target: Target, options: AskOptions): Promise<Answer<ServerRow | undefined>> {
-  if (isThere(target)) return askServerThere(target, options);
+  if (target.runner !== undefined && isThere(target)) return askServerThere(target, target.runner, options);
   const via = target.remotes.join(",");
   return timed(via, async () => {
     await using session = openSession([...target.remotes], sessionOptions(options));
@@ -116,24 +123,26 @@ export function sessionOptions(options: AskOptions): {
 }
 
 /** Asks with `ovsdb-client transact` where the runner runs. */
-function askServerThere(target: Target, options: AskOptions): Promise<Answer<ServerRow | undefined>> {
-  const { runner, remotes, database, toolPrefix = [] } = target;
+function askServerThere(target: Target, runner: Runner, options: AskOptions): Promise<Answer<ServerRow | undefined>> {
+  const { remotes, database, toolPrefix = [] } = target;
   const remote = remotes.find((each) => each.startsWith("unix:")) ?? "";
-  return timed(`${remote} (${runner?.name})`, async () => {
+  return timed(`${remote} (${runner.name})`, async () => {
     const seconds = Math.max(1, Math.ceil(options.timeoutMs / 1_000));
     const question = [`--timeout=${seconds}`, "transact", remote, JSON.stringify(serverQuestion(database))];
     const [program = "ovsdb-client", ...args] = [...toolPrefix, "ovsdb-client", ...question];
-    const result = await runner?.run(program, args, {
+    const result = await runner.run(program, args, {
+      readsOnly: true,
       timeoutMs: options.timeoutMs + 10_000,
       signal: options.signal,
     });
-    if (result?.exitCode === 0) return readServerAnswer(parseJson(result.stdout));
-    const words = (result?.stderr ?? "").trimEnd().slice(-500);
-    if (/failed to connect|connection attempt|Connection refused|No such file/.test(words))
-      throw new TransportError(words, { reason: "ECONNREFUSED" });
-    if (result?.exitCode === undefined || result.exitCode === 142)
-      throw new ClusterError("TIMEOUT", `${remote}: no answer within ${options.timeoutMs} ms`);
-    throw new ClusterError("RUNNER", `ovsdb-client at ${runner?.name} exited with ${result?.exitCode}: ${words}`);
+    if (result.exitCode === 0) return readServerAnswer(parseJson(result.stdout));
+    const reason = noAnswerReason(result);
+    const words = lastWords(result.stderr);
+    if (reason === "NOT_RESPONDING")
+      throw new ClusterError("TIMEOUT", `${remote}: no answer within ${options.timeoutMs} ms`, { reason });
+    if (/failed to connect|connection attempt/.test(result.stderr))
+      throw new ClusterError("UNREACHABLE", words, { reason });
+    throw new ClusterError("RUNNER", `ovsdb-client at ${runner.name} ${endingOf(result)}: ${words}`, { reason });
   });
 }
 
@@ -152,6 +161,7 @@ export async function askLog(target: Target, bytesMax: number, options: AskOptio
   try {
     if (runner === undefined) return await readTail(logFile, bytesMax);
     const run = await runner.run("tail", ["-c", String(bytesMax), "--", logFile], {
+      readsOnly: true,
       timeoutMs: options.timeoutMs + 10_000,
       signal: options.signal,
     });

@@ -3,7 +3,7 @@ import { filesTls, type TlsSource } from "@ovnha/ovsdb";
 import type { DatabaseAccess, MemberAccess } from "../../observe/members.ts";
 import type { DatabaseKey, DatabaseLayout } from "../profile.ts";
 import type { Site, SiteMember } from "../site.ts";
-import { runnerOf } from "./runners.ts";
+import { isDirect, runnerOf } from "./runners.ts";
 import { placeOf } from "./this-machine.ts";
 
 /** Returns how {@link observe} reaches every member of a site. */
@@ -30,9 +30,7 @@ export function accessesOf(site: Site): MemberAccess[] {
       ...(isUnreachable(rest.control) ? {} : rest),
       ...(isOwnFile(file) ? { file } : {}),
     });
-    const runner = tools.kind === "local" || tools.kind === "none" ? undefined : runnerOf(tools);
-    // One runner has one connection.
-    const hostRunner = (host === tools ? runner : undefined) ?? runnerOf(host);
+    const runner = isDirect(tools) || tools.kind === "none" ? undefined : runnerOf(tools);
     const own = Object.fromEntries(member.serves.map((key) => [key, reach(accessOf(member, key))]));
     return {
       name: member.name,
@@ -44,7 +42,7 @@ export function accessesOf(site: Site): MemberAccess[] {
         ]),
       ),
       runner,
-      host: host.kind === "none" ? undefined : { runner: hostRunner, isPod: host.kind === "pod" },
+      host: host.kind === "none" ? undefined : { runner: runnerOf(host), isPod: host.kind === "pod" },
     };
   });
 }

@@ -13,10 +13,13 @@ import { PROFILES } from "../profiles.ts";
 import { membersOfRemotes } from "../remotes.ts";
 import { runnerOfSsh } from "../runner-spec.ts";
 import type { MemberFile, ServerPaths } from "../site-file.ts";
+import { onHosts } from "../which-profile.ts";
 import { recognizeServers, socketsOf } from "./here.ts";
+import { type Login, loginAt, pathsToUse } from "./login.ts";
 import { findPods, type FoundPods } from "./pods.ts";
 import { runnerOf } from "./runners.ts";
 import { describeStatefulSets } from "./stateful-sets.ts";
+import { profileOfUnits } from "./units.ts";
 
 /** One member from which the others are found. Default: this machine. */
 export interface SiteStart {
@@ -92,20 +95,43 @@ type Missing = string[];
 
 async function fromHost(start: SiteStart, options: DiscoverOptions, missing: Missing): Promise<FoundSite> {
   const { profiles = PROFILES, signal } = options;
-  const runner = start.ssh === undefined ? localRunner() : runnerOf(runnerOfSsh(start.ssh));
-  const name = (await runner.run("hostname", [], { timeoutMs: ASK_MS, signal })).stdout.trim() || runner.name;
-  const recognized = await recognizeServers(runner, profiles, signal);
-  const [profile = recognized?.profile] = start.control === undefined ? [] : [recognized?.profile ?? profiles[0]];
-  if (profile === undefined)
+  const plain = start.ssh === undefined ? localRunner() : runnerOf(runnerOfSsh(start.ssh));
+  const name = (await plain.run("hostname", [], { timeoutMs: ASK_MS, signal })).stdout.trim() || plain.name;
+  const visible = await recognizeServers(plain, profiles, signal);
+  const usual = pathsToUse(visible === undefined ? onHosts(profiles) : [visible.profile]);
+  const login = await loginAt(start.ssh, start.control === undefined ? usual : [start.control], signal);
+  const { runner, refusal } = login;
+  const recognized = login.sudo ? await recognizeServers(runner, profiles, signal) : visible;
+  const [found = recognized?.profile] = start.control === undefined ? [] : [recognized?.profile ?? profiles[0]];
+  if (found === undefined)
     throw new ClusterError(
       "UNREACHABLE",
-      `${runner.name}: there is no OVN database server: no control socket ${socketsOf(profiles)}; name the socket if it is elsewhere`,
+      `${runner.name}: there is no OVN database server: no control socket ${socketsOf(profiles)}; name the socket if it is elsewhere${refusal === undefined ? "" : `. This user cannot look into all of these folders, and ${refusal}`}`,
     );
-  const place: Place = { runner, isLocal: start.ssh === undefined, profile, signal };
-  const sockets = await socketsAt(place, start.control, recognized?.serves ?? []);
-  const servers = await askServers(place, sockets, start.control !== undefined, missing);
-  const hosts = await otherHosts(start, servers, signal, missing);
-  return { profile, servers, hosts, first: { name, ...(start.ssh === undefined ? {} : { ssh: start.ssh }) } };
+  const ofUnits = await profileOfUnits(runner, found, recognized?.serves ?? [], signal);
+  if (ofUnits === undefined)
+    missing.push("stop and start under nb and sb: neither ovn-db@.service nor ovn-northd.service is active");
+  const profile = ofUnits ?? found;
+  const place: Place = { runner, isLocal: login.isDirect, profile, signal };
+  const ask = async (): Promise<FoundSite["servers"]> =>
+    askServers(
+      place,
+      await socketsAt(place, start.control, recognized?.serves ?? []),
+      start.control !== undefined,
+      missing,
+    );
+  const servers = await ask().catch((cause: unknown) => {
+    if (refusal === undefined || !(cause instanceof ClusterError) || cause.code !== "UNREACHABLE") throw cause;
+    throw new ClusterError("UNREACHABLE", `this user cannot reach the control sockets, and ${refusal}`, { cause });
+  });
+  const first = { name, ...(start.ssh === undefined ? {} : { ssh: start.ssh }), ...rightsOf(name, login, missing) };
+  const paths = start.control === undefined ? pathsToUse([profile]) : [start.control];
+  return { profile, servers, hosts: await otherHosts(start, servers, paths, signal, missing), first };
+}
+
+function rightsOf(name: string, { sudo, refusal }: Login, missing: Missing): Pick<MemberFile, "sudo"> {
+  if (refusal !== undefined) missing.push(`the rights of root on ${name}, and then "sudo: true": ${refusal}`);
+  return sudo ? { sudo } : {};
 }
 
 async function fromPod(
@@ -236,6 +262,7 @@ async function pathsAt({ runner, signal }: Place, control: string, remotes: read
 async function otherHosts(
   { ssh }: SiteStart,
   servers: FoundSite["servers"],
+  paths: readonly string[],
   signal: AbortSignal | undefined,
   missing: Missing,
 ): Promise<Map<string, MemberFile>> {
@@ -250,7 +277,8 @@ async function otherHosts(
       const runner = runnerOf(runnerOfSsh(same));
       try {
         const { stdout } = await runner.run("hostname", [], { timeoutMs: ASK_MS, signal });
-        hosts.set(host, { name: stdout.trim() || host, ssh: same });
+        const name = stdout.trim() || host;
+        hosts.set(host, { name, ssh: same, ...rightsOf(name, await loginAt(same, paths, signal), missing) });
       } catch (error) {
         if (!(error instanceof RunnerError) || error.code === "CANCELED") throw error;
         hosts.set(host, { name: host });
@@ -264,12 +292,7 @@ async function otherHosts(
 /** The same user, port and key for another host. */
 function sameAccess(ssh: MemberFile["ssh"], host: string): NonNullable<MemberFile["ssh"]> {
   if (typeof ssh === "object") return { ...ssh, host };
-  const { kind: _kind, ...spec } = runnerOfSsh(ssh ?? host) as {
-    kind: "ssh";
-    host: string;
-    user?: string;
-    port?: number;
-  };
+  const spec = runnerOfSsh(ssh ?? host);
   const bracketed = host.includes(":") ? `[${host}]` : host;
   return `${spec.user === undefined ? "" : `${spec.user}@`}${bracketed}${spec.port === undefined ? "" : `:${spec.port}`}`;
 }

@@ -3,17 +3,7 @@ import { ClusterError } from "../../error.ts";
 import { databasesOfPod, type LayoutProfile } from "../profile.ts";
 import { type PodSpec, runnerOfPod } from "../runner-spec.ts";
 import type { MemberFile } from "../site-file.ts";
-import { kubectlGetPods } from "./runners.ts";
-
-interface Pod {
-  readonly metadata?: {
-    readonly name?: string;
-    readonly namespace?: string;
-    readonly labels?: Readonly<Record<string, string>>;
-  };
-  readonly spec?: { readonly nodeName?: string };
-  readonly status?: { readonly hostIP?: string };
-}
+import { getPods } from "./pod-runner.ts";
 
 export interface FoundPods {
   readonly profile: LayoutProfile;
@@ -38,7 +28,7 @@ export async function findPods(
 ): Promise<FoundPods> {
   const asked = runnerOfPod(start, "", undefined, undefined);
   const which = asked.pod === undefined ? `--selector=${asked.selector}` : asked.pod;
-  const [first] = await getPods(asked, which, signal);
+  const [first] = await getPods(asked, [which], signal);
   const { name, labels = {} } = first?.metadata ?? {};
   const node = first?.spec?.nodeName;
   if (name === undefined || node === undefined)
@@ -61,7 +51,7 @@ export async function findPods(
   const spec = runnerOfPod({ ...asked, pod: name }, name, profile.pods, first?.metadata?.namespace);
   const access = Object.entries({ context, kubeconfig, kubectl }).filter(([, value]) => value !== undefined);
   const own = access.length === 0 ? {} : { pod: Object.fromEntries(access) };
-  const all = await getPods(spec, `--selector=${profile.pods.selector}`, signal);
+  const all = await getPods(spec, [`--selector=${profile.pods.selector}`], signal);
   const hosts = all.flatMap(({ spec: at, status }): [string, MemberFile][] =>
     at?.nodeName === undefined || status?.hostIP === undefined ? [] : [[status.hostIP, { name: at.nodeName, ...own }]],
   );
@@ -76,16 +66,4 @@ function hasLabels(labels: Readonly<Record<string, string>>, selector: string): 
     const [key = "", value] = pair.split("=");
     return labels[key] === value;
   });
-}
-
-async function getPods(spec: PodSpec, which: string, signal: AbortSignal | undefined): Promise<Pod[]> {
-  const { kubectl = "kubectl" } = spec;
-  const stdout = await kubectlGetPods(spec, [which, "--output=json"], signal);
-  try {
-    const value = JSON.parse(stdout) as Pod & { readonly items?: readonly Pod[] };
-    return [...(value.items ?? [value])];
-  } catch (cause) {
-    const shown = JSON.stringify(stdout.slice(0, 100));
-    throw new ClusterError("RUNNER", `${kubectl} printed ${shown} in place of JSON; is it kubectl?`, { cause });
-  }
 }

@@ -67,21 +67,51 @@ export const DEBIAN: LayoutProfile = {
   values: {},
 };
 
+const OVN_CTL = "/usr/share/ovn/scripts/ovn-ctl";
+
+/** The unit stays active after its server has died, and `systemctl start` then does nothing. */
+const startOrRevive = (key: DatabaseKey): Command => [
+  "sh",
+  "-c",
+  'if grep -qsx ovsdb-server "/proc/$(cat "$1" 2>/dev/null)/comm"; then systemctl start "$0"; else systemctl restart "$0"; fi',
+  `ovn-db@${key}.service`,
+  `/var/run/ovn/ovn${key}_db.pid`,
+];
+
+/**
+ * `ovn-northd.service` can start and stop only ovn-northd and both databases together. This starts one of them, in a unit of its
+ * own, with the options of that service. systemd fills in the variables.
+ */
+const asNorthdService = (verb: string): Command => [
+  "sh",
+  "-c",
+  'own=$(systemctl show --value -p Environment ovn-northd.service) && exec systemd-run -p "Environment=$own" "$@"',
+  "sh",
+  ...["--quiet", "--collect", "--service-type=forking"],
+  ...["-p", "EnvironmentFile=-/etc/sysconfig/ovn", "-p", "EnvironmentFile=-/etc/sysconfig/ovn-northd"],
+  // biome-ignore lint/suspicious/noTemplateCurlyInString: This is a variable of systemd.
+  ...[OVN_CTL, "--ovn-user=${OVN_USER_ID}", verb, "$OVN_NORTHD_OPTS", "--ovn-manage-ovsdb=no"],
+];
+
+const RPM_PLACES = {
+  database: (key: DatabaseKey): string => `/var/lib/ovn/ovn${key}_db.db`,
+  run: "/var/run/ovn",
+  log: (key: DatabaseKey): string => `/var/log/ovn/ovsdb-server-${key}.log`,
+};
+
 export const RPM: LayoutProfile = {
   ...DEBIAN,
   name: "rpm",
   title: "Fedora, CentOS and RHEL packages",
   marks: ["/lib/systemd/system/ovn-db@.service"],
   databases: databases({
-    database: (key) => `/var/lib/ovn/ovn${key}_db.db`,
-    run: "/var/run/ovn",
-    log: (key) => `/var/log/ovn/ovsdb-server-${key}.log`,
+    ...RPM_PLACES,
     stop: (key) => [["systemctl", "stop", `ovn-db@${key}.service`]],
-    start: (key) => [["systemctl", "start", `ovn-db@${key}.service`]],
+    start: (key) => [startOrRevive(key)],
     restart: (key) => [["systemctl", "restart", `ovn-db@${key}.service`]],
   }),
   owner: OPENVSWITCH,
-  northdCommands: undefined,
+  northdCommands: { start: [asNorthdService("start_northd"), RESUME_NORTHD], stop: [PAUSE_NORTHD] },
   directories: [
     databaseDirectory("/var/lib/ovn", OPENVSWITCH),
     nodeDatabase("/etc/openvswitch"),
@@ -89,6 +119,17 @@ export const RPM: LayoutProfile = {
     runDirectory("/var/run/ovn"),
     runDirectory("/var/run/openvswitch"),
   ],
+};
+
+export const RPM_NORTHD: LayoutProfile = {
+  ...RPM,
+  name: "rpm-northd",
+  title: "Fedora, CentOS and RHEL packages, databases started by ovn-northd.service",
+  databases: databases({
+    ...RPM_PLACES,
+    stop: (key) => [[OVN_CTL, `stop_${key}_ovsdb`]],
+    start: (key) => [asNorthdService(`start_${key}_ovsdb`)],
+  }),
 };
 
 export const UPSTREAM: LayoutProfile = {
@@ -100,8 +141,8 @@ export const UPSTREAM: LayoutProfile = {
     database: (key) => `/etc/ovn/ovn${key}_db.db`,
     run: "/var/run/ovn",
     log: (key) => `/var/log/ovn/ovsdb-server-${key}.log`,
-    stop: (key) => [["/usr/share/ovn/scripts/ovn-ctl", `stop_${key}_ovsdb`]],
-    start: (key) => [["/usr/share/ovn/scripts/ovn-ctl", `start_${key}_ovsdb`]],
+    stop: (key) => [[OVN_CTL, `stop_${key}_ovsdb`]],
+    start: (key) => [[OVN_CTL, `start_${key}_ovsdb`]],
   }),
   // Only the operator knows the options with which it starts.
   northdCommands: undefined,

@@ -15,6 +15,7 @@ import {
   siteOfRemotes,
   statusOf,
 } from "../../../src/index.ts";
+import { podRunner } from "../../../src/site/edge/pod-runner.ts";
 import { runnerOf } from "../../../src/site/edge/runners.ts";
 import type { LayoutProfile } from "../../../src/site/profile.ts";
 import { findProfile } from "../../../src/site/profiles.ts";
@@ -108,10 +109,10 @@ describe.sequential("finding the members of real clusters", () => {
 echo "$*" >>${folder}/calls
 case "$*" in
   *"get pods central-a"*) echo '${JSON.stringify(first)}' ;;
-  *"--field-selector=spec.nodeName=master-1"*) cat ${folder}/pods ;;
+  *"--sort-by"*) cat ${folder}/pods ;;
   *"get pods --selector"*) echo '${JSON.stringify({ items: [first, second] })}' ;;
   *"exec central-old"*) echo 'Error from server (NotFound): pods "central-old" not found' >&2; exit 1 ;;
-  *"exec central-cut"*) echo 'error: lost connection to pod' >&2; exit 1 ;;
+  *"exec central-cut"*) while [ "$1" != -- ]; do shift; done; shift; "$@"; echo 'error: lost connection to pod' >&2; exit 1 ;;
   *exec*) while [ "$1" != -- ]; do shift; done; shift; exec "$@" ;;
 esac
 `,
@@ -125,18 +126,22 @@ esac
     expect(site.members[0]).toMatchObject({ name: "master-1", tools: { kind: "pod", node: "master-1", kubectl } });
 
     const [spec] = site.members.map(({ tools }) => tools);
-    if (spec === undefined) throw new Error("no member");
+    if (spec?.kind !== "pod") throw new Error("no pod");
     const runner = runnerOf(spec);
     const pods = (...names: readonly string[]): void =>
-      writeFileSync(join(folder, "pods"), names.map((name) => `pod/${name}\n`).join(""));
+      writeFileSync(
+        join(folder, "pods"),
+        JSON.stringify({ items: [...names.map((name) => pod(name, "master-1", "")), second] }),
+      );
     pods("central-older", "central-old");
     await expect(runner.run("true", [])).rejects.toThrow(/NotFound/);
     pods("central-old", "central-new");
     expect(await runner.run("echo", ["once"])).toMatchObject({ stdout: "once\n" });
-    // The command may have run before the connection was lost.
-    const cut = runnerOf(spec);
+    // A command that has started is not repeated in the next pod.
+    const cut = podRunner(spec);
     pods("central-cut");
     await expect(cut.run("true", [])).rejects.toThrow(/lost connection/);
+    pods("central-cut", "central-new");
     await expect(cut.run("true", [])).rejects.toThrow(/lost connection/);
   });
 

@@ -70,7 +70,7 @@ export function oncePerPod(steps: readonly Step[]): Step[] {
 /** After an interrupted rebuild the platform runs no pod at all. Each node is closed first, so that the pods start in order. */
 export function scaleSteps(context: PlanContext, decisions: readonly Decision[]): Step[] {
   const hasNoPod = ({ view: { seen } }: Server): boolean =>
-    seen.status?.ok === false && seen.status.error.message.includes("no pod with the labels");
+    seen.status?.ok === false && seen.status.error.reason === "NO_POD";
   const hasStarts = decisions.some(({ repair }) => (repair?.first.length ?? 0) > 0);
   if (!hasStarts || !decisions.every(({ servers }) => servers.every(hasNoPod))) return [];
   const all = decisions.flatMap(({ key, servers }) => servers.map(({ member, disk }) => ({ key, member, disk })));

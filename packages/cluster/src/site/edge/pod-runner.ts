@@ -1,0 +1,105 @@
+/** Runs commands in the pod of a member. What became of a pod is read from the list of pods, never from an error of kubectl. */
+import { kubectlRunner, localRunner, type Runner, RunnerError } from "@ovnha/runner";
+import { PodError } from "../../control/tool-failure.ts";
+import { kubectlOptions, type PodSpec } from "../runner-spec.ts";
+
+export interface Pod {
+  readonly metadata?: {
+    readonly name?: string;
+    readonly namespace?: string;
+    readonly labels?: Readonly<Record<string, string>>;
+  };
+  readonly spec?: { readonly nodeName?: string };
+  readonly status?: {
+    readonly hostIP?: string;
+    readonly phase?: string;
+    readonly containerStatuses?: readonly { readonly name?: string; readonly state?: { readonly running?: object } }[];
+  };
+}
+
+/** Limit for listing pods, in ms. */
+const FIND_MS = 15_000;
+
+/** The listings that are under way. All members of a site share one. */
+const listings = new Map<string, Promise<Pod[]>>();
+
+/** Returns what `kubectl get pods` lists. @throws RunnerError `UNREACHABLE` if it fails. */
+export async function getPods(spec: PodSpec, words: readonly string[], signal?: AbortSignal): Promise<Pod[]> {
+  const { kubectl = "kubectl" } = spec;
+  const args = [...kubectlOptions(spec), "get", "pods", ...words, "--output=json"];
+  const { exitCode, stdout, stderr } = await localRunner().run(kubectl, args, { timeoutMs: FIND_MS, signal });
+  if (exitCode !== 0) {
+    // kubectl logs each failed attempt before it prints the reason.
+    const reason = stderr.replace(/^[EW]\d{4} .*\n(?=.)/gm, "").trim();
+    throw new RunnerError("UNREACHABLE", `${kubectl} ${args.join(" ")} failed: ${reason.slice(0, 500)}`);
+  }
+  if (stdout === "" && words.includes("--ignore-not-found")) return [];
+  try {
+    const value = JSON.parse(stdout) as Pod & { readonly items?: readonly Pod[] };
+    return [...(value.items ?? [value])];
+  } catch (cause) {
+    const shown = JSON.stringify(stdout.slice(0, 100));
+    throw new RunnerError("UNREACHABLE", `${kubectl} printed ${shown} in place of JSON; is it kubectl?`, { cause });
+  }
+}
+
+/** Returns the member's pod as it is now: the one with its name, or the newest with the labels on its node. */
+async function currentPod(spec: PodSpec, signal: AbortSignal | undefined): Promise<Pod | undefined> {
+  if (spec.pod !== undefined) return (await getPods(spec, [spec.pod, "--ignore-not-found"], signal))[0];
+  const words = [`--selector=${spec.selector ?? ""}`, "--sort-by=.metadata.creationTimestamp"];
+  const key = JSON.stringify([spec.kubectl, kubectlOptions(spec), words]);
+  const listing = listings.get(key) ?? getPods(spec, words).finally(() => listings.delete(key));
+  listings.set(key, listing);
+  return (await unlessAborted(listing, signal)).findLast((pod) => pod.spec?.nodeName === spec.node);
+}
+
+/** An abort ends the wait, but not the listing, which other members need. */
+function unlessAborted<T>(work: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const onAbort = (): void => reject(new RunnerError("CANCELED", "kubectl was canceled", { cause: signal?.reason }));
+    signal?.addEventListener("abort", onAbort);
+    if (signal?.aborted === true) onAbort();
+    work.then(resolve, reject).finally(() => signal?.removeEventListener("abort", onAbort));
+  });
+}
+
+function isDown(pod: Pod | undefined, container: string | undefined): boolean {
+  if (pod === undefined) return true;
+  const { phase, containerStatuses = [] } = pod.status ?? {};
+  const own = containerStatuses.filter(({ name }) => container === undefined || name === container);
+  const hasEnded = phase === "Failed" || phase === "Succeeded";
+  return hasEnded || (own.length > 0 && own.every(({ state }) => state?.running === undefined));
+}
+
+/** Returns the runner of a pod. A restart gives a pod with labels a new name, and the runner follows it. */
+export function podRunner(spec: PodSpec): Runner {
+  const { selector = "", node = "", container } = spec;
+  let known = spec.pod;
+  const nameOf = (pod: Pod | undefined): string => {
+    known = spec.pod ?? pod?.metadata?.name;
+    if (known === undefined) throw new PodError("NO_POD", `no pod with the labels ${selector} runs on node ${node}`);
+    return known;
+  };
+  return {
+    name: spec.pod === undefined ? `pod ${selector} on ${node}` : kubectlRunner({ ...spec, pod: spec.pod }).name,
+    async run(command, args, options) {
+      let pod = known === undefined ? await currentPod(spec, options?.signal) : undefined;
+      let isFresh = known === undefined;
+      for (let name = known ?? nameOf(pod); ; isFresh = true) {
+        try {
+          return await kubectlRunner({ ...spec, pod: name }).run(command, args, options);
+        } catch (error) {
+          if (!(error instanceof RunnerError) || error.code !== "UNREACHABLE") throw error;
+          // A command that has started may have done its work, so it is not repeated.
+          if (error.hasStarted !== false) throw error;
+          if (!isFresh) pod = await currentPod(spec, options?.signal).catch(() => Promise.reject(error));
+          const before = name;
+          name = nameOf(pod);
+          // A stream of input cannot be sent twice.
+          if (name !== before && !(Symbol.asyncIterator in Object(options?.input))) continue;
+          throw isDown(pod, container) ? new PodError("CONTAINER_DOWN", error.message, error) : error;
+        }
+      }
+    },
+  };
+}
