@@ -5,7 +5,6 @@
 export { Control } from "./control/control.ts";
 export { unixctl, type UnixctlOptions } from "./control/edge/socket.ts";
 export { type ThroughRunnerOptions, unixctlThrough } from "./control/edge/through-runner.ts";
-export { noAnswerReason } from "./control/tool-failure.ts";
 export { ClusterError, type ClusterErrorCode } from "./error.ts";
 export { type FindingCode, FINDINGS } from "./findings/index.ts";
 export type { Evidence, Severity } from "./findings/types.ts";

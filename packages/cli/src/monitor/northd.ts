@@ -4,7 +4,7 @@
  */
 import { readFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { ClusterError, noAnswerReason, type Observation, type Site, unixctl } from "@ovnha/cluster";
+import { ClusterError, type Observation, type Site, unixctl, unixctlThrough } from "@ovnha/cluster";
 import { DATABASE_OF } from "@ovnha/cluster/core";
 import type { NorthdSample } from "@ovnha/cluster/metrics";
 import { z } from "zod";
@@ -14,7 +14,7 @@ type State = "active" | "standby" | "paused" | "stopped" | "silent" | "unknown";
 
 /** It answers between two computations. A longer one makes it "silent", which is not an alarm by itself. */
 const STATUS_MS = 1_000;
-/** Additional time to start the command in a pod or over ssh. */
+/** A question that failed after this time, in ms, shows a host that keeps commands waiting. */
 const WAY_MS = 5_000;
 
 const globalRow = z.object({
@@ -71,35 +71,25 @@ function runsOnMembers({ profile, members }: Site): boolean {
 async function stateAt({ control, runner }: Target, signal: AbortSignal): Promise<State> {
   if (control === undefined) return "unknown";
   const folder = dirname(control);
-  if (runner === undefined) return stateHere(folder, signal);
-  const command = [
-    `OVN_RUNDIR=${folder}`,
-    "ovn-appctl",
-    `--timeout=${STATUS_MS / 1_000}`,
-    "-t",
-    "ovn-northd",
-    "status",
-  ];
-  const ran = await runner
-    .run("env", command, { timeoutMs: STATUS_MS + WAY_MS, signal, readsOnly: true })
-    .catch(() => undefined);
-  if (ran === undefined) return "unknown";
-  if (ran.exitCode === 0) return stateIn(ran.stdout);
-  const reason = noAnswerReason(ran);
-  if (reason === "NOT_LISTENING") return "stopped";
-  return reason === "NOT_RESPONDING" ? "silent" : "unknown";
+  const limits = { timeoutMs: STATUS_MS, signal };
+  try {
+    const appctl = ["env", `OVN_RUNDIR=${folder}`, "ovn-appctl"];
+    const northd =
+      runner === undefined
+        ? unixctl(await socketIn(folder), limits)
+        : unixctlThrough(runner, "ovn-northd", { appctl, ...limits });
+    return stateIn(await northd.call("status"));
+  } catch (error) {
+    if (!(error instanceof ClusterError))
+      return (error as NodeJS.ErrnoException).code === "ENOENT" ? "stopped" : "unknown";
+    if (error.reason === "NOT_LISTENING") return "stopped";
+    return error.reason === "NOT_RESPONDING" ? "silent" : "unknown";
+  }
 }
 
-async function stateHere(folder: string, signal: AbortSignal): Promise<State> {
-  try {
-    const pid = Number.parseInt(await readFile(join(folder, "ovn-northd.pid"), "utf8"), 10);
-    return stateIn(
-      await unixctl(join(folder, `ovn-northd.${pid}.ctl`), { timeoutMs: STATUS_MS, signal }).call("status"),
-    );
-  } catch (error) {
-    if (error instanceof ClusterError && error.code === "TIMEOUT") return "silent";
-    return /\b(ENOENT|ECONNREFUSED)\b/.test((error as Error).message) ? "stopped" : "unknown";
-  }
+async function socketIn(folder: string): Promise<string> {
+  const pid = Number.parseInt(await readFile(join(folder, "ovn-northd.pid"), "utf8"), 10);
+  return join(folder, `ovn-northd.${pid}.ctl`);
 }
 
 function stateIn(answer: string): State {
