@@ -1,9 +1,8 @@
-/** `@ovnha/testkit/loopback`: real clusters of both databases with a site file, and their faults. */
+/** `@ovnha/testkit/loopback`: plain servers of both databases with a site file, for tests that run ovnha's code in their own process. */
 export { writesOn } from "./loopback/content.ts";
-export { canMake, cutLink, fault, type FaultName, foundingDisaster, repair, slowDisk } from "./loopback/faults.ts";
+export { canMake, fault, type FaultName, foundingDisaster } from "./loopback/faults.ts";
 export { type Loopback, type LoopbackOptions, startLoopback } from "./loopback/loopback.ts";
-export { ovnha } from "./loopback/ovnha.ts";
-export { ovnhaProgram } from "./ovnha-program.ts";
-export { LoopbackServer } from "./loopback/server.ts";
-export { complaintsAbout, stateOf } from "./loopback/state.ts";
 export { ALARMS, commandOf, monitorLab } from "./loopback/monitored.ts";
+export { ovnha } from "./loopback/ovnha.ts";
+export { LoopbackServer } from "./loopback/server.ts";
+export { ovnhaProgram } from "./ovnha-program.ts";

@@ -71,7 +71,7 @@ export async function recoverInterrupted(
   const { make, end }: Interruption = INTERRUPTIONS[name];
   const host = lab.member(member);
   const { isInterrupted } = await lab.operator.ovnha(RECOVER, {
-    at,
+    at: ({ title }) => title.startsWith(at),
     make() {
       lab.note(`fault: ${name}`);
       return make(host, lab);

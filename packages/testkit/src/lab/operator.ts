@@ -8,10 +8,12 @@ export const SITE_FILE = "/root/.config/ovnha/site.yaml";
 export const BACKUPS = "/var/backups";
 const LIMIT_S = 400;
 
+export type Step = { readonly title: string; readonly number: number; readonly count: number };
+
 /** Something that happens while a command runs. */
 export type Interruption = {
-  /** The start of a step's title. The fault is made when the command reports that step. */
-  readonly at: string;
+  /** The fault is made when the command reports the first step for which this is true. */
+  readonly at: (step: Step) => boolean;
   readonly make: () => Promise<void>;
 };
 
@@ -31,7 +33,7 @@ export class Operator {
   ): Promise<Ran & { readonly isInterrupted: boolean }> {
     await this.host.powerOn();
     this.#report(`${this.host.name}$ ovnha ${args.join(" ")}`);
-    const child = this.host.start(["ovnha", ...args], LIMIT_S);
+    const child = this.host.start(["sh", "-c", 'echo $$ >/run/ovnha.pid; exec ovnha "$@"', "sh", ...args], LIMIT_S);
     child.stdin.end();
     let made: Promise<unknown> | undefined;
     let reported = 0;
@@ -39,7 +41,8 @@ export class Operator {
       const end = output.lastIndexOf("\n");
       for (const line of end < reported ? [] : output.slice(reported, end).split("\n")) {
         this.#report(`  ${line}`);
-        if (made === undefined && interruption !== undefined && isStep(line, interruption.at))
+        const step = stepOf(line);
+        if (made === undefined && step !== undefined && interruption?.at(step))
           made = interruption.make().catch((error: unknown) => error);
       }
       reported = end + 1;
@@ -48,6 +51,11 @@ export class Operator {
     if (error !== undefined) throw error;
     this.#report(`  [exit code ${ran.code ?? "none"}, ${(ran.ms / 1_000).toFixed(1)} s]`);
     return { ...ran, isInterrupted: made !== undefined };
+  }
+
+  /** Sends SIGKILL to the last `ovnha`, if it still runs. */
+  async kill(): Promise<void> {
+    await this.host.run("sh", "-c", "kill -KILL $(cat /run/ovnha.pid); true");
   }
 
   /** Runs `ovnha`, and throws unless its exit code is 0. */
@@ -89,6 +97,7 @@ export class Operator {
 }
 
 /** The printed plan has the same titles, but only the line of a running step starts with a counter such as "[3/9]". */
-function isStep(line: string, title: string): boolean {
-  return /^\s*\[?\s*\d+\/\d+\]?\s+(.*)/.exec(line)?.[1]?.startsWith(title) === true;
+function stepOf(line: string): Step | undefined {
+  const [, number, count, title] = /^\s*\[\s*(\d+)\/(\d+)\]\s+(.*)/.exec(line) ?? [];
+  return title === undefined ? undefined : { title, number: Number(number), count: Number(count) };
 }

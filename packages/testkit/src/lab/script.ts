@@ -1,6 +1,9 @@
 /** What `npm run lab` and `npm run pairs` share. */
 import { type ParseArgsConfig, parseArgs } from "node:util";
+import { pace } from "../pace.ts";
 import { labVersion, whyNoLab } from "./machine.ts";
+
+const STAGGER_MS = 3_000;
 
 export function exit(code: number, text: string): never {
   (code === 0 ? console.log : console.error)(text);
@@ -38,7 +41,9 @@ export function needLab(): string {
 export async function inParallel<T>(all: readonly T[], count: number, run: (each: T) => Promise<void>): Promise<void> {
   const queue = all.values();
   await Promise.all(
-    all.slice(0, count).map(async () => {
+    all.slice(0, count).map(async (_each, index) => {
+      // Labs that start together also need the processor at the same moments.
+      await pace(index * STAGGER_MS);
       for (const each of queue) await run(each);
     }),
   );

@@ -1,7 +1,7 @@
-/** What the lab writes to its databases, and how it finds that again on servers and in files. */
+/** What tests write to loopback servers, and how they find it again. */
 import type { RawJson } from "../raw-client.ts";
 import type { SiteDatabase } from "../site.ts";
-import { type LoopbackServer, textOf } from "./server.ts";
+import type { LoopbackServer } from "./server.ts";
 
 /** ovn-northd deletes no rows of these tables. */
 const WRITTEN = { nb: "Address_Set", sb: "Chassis" } as const;
@@ -32,28 +32,4 @@ export async function writesOn(server: LoopbackServer): Promise<string[]> {
   const select = { op: "select", table: WRITTEN[server.key], where: [], columns: ["name"] };
   const [result] = await server.transact([select]).catch(() => []);
   return (result?.rows ?? []).map((row) => String(row["name"]));
-}
-
-/** Returns the names of the writes in a server's file, without those that a later leader has overwritten (ovsdb(5)). */
-export function writesInFile(server: LoopbackServer): string[] {
-  let entries: { readonly index: number; readonly line: string }[] = [];
-  // The last line is empty, or a torn record.
-  for (const line of textOf(server.file).split("\n").slice(0, -1)) {
-    if (!line.startsWith("{")) continue;
-    const { index = 0 } = JSON.parse(line) as { readonly index?: number };
-    if (index > 0) entries = entries.filter((entry) => entry.index < index);
-    entries.push({ index, line });
-  }
-  return [...new Set(entries.flatMap(({ line }) => line.match(/\bwrite_\d+/g) ?? []))];
-}
-
-/** Returns "TABLE UUID" of every row of a server. */
-export async function rowsOn(server: LoopbackServer): Promise<string[]> {
-  const tables = Object.keys((JSON.parse(textOf(server.schema)) as { readonly tables: object }).tables);
-  const results = await server.transact(
-    tables.map((table) => ({ op: "select", table, where: [], columns: ["_uuid"] })),
-  );
-  return tables.flatMap((table, at) =>
-    (results[at]?.rows ?? []).map((row) => `${table} ${(row["_uuid"] as string[])[1]}`),
-  );
 }

@@ -9,7 +9,7 @@ import { startProcess } from "../processes.ts";
 import { serverPath } from "../server-path.ts";
 import type { SiteDatabase } from "../site.ts";
 import { waitFor } from "../wait-for.ts";
-import { firstRows, rowsOn, writeOf, writesOn } from "./content.ts";
+import { firstRows, writeOf, writesOn } from "./content.ts";
 import { mountDisk, type Place, reservePlace } from "./machine.ts";
 import { type Host, LoopbackServer } from "./server.ts";
 
@@ -36,14 +36,6 @@ export class Loopback implements AsyncDisposable {
   readonly environment: Readonly<Record<string, string>>;
   /** The names of all writes that were acknowledged. */
   readonly acknowledged: Record<SiteDatabase, string[]> = { nb: [], sb: [] };
-  /** The rows that all members had before the first fault. */
-  readonly rows: Record<SiteDatabase, string[]> = { nb: [], sb: [] };
-  /** The Raft addresses of servers whose hosts have disappeared. */
-  readonly ghosts: string[] = [];
-  /** The servers of other clusters. */
-  readonly foreign: LoopbackServer[] = [];
-  /** Servers of the lab, and the foreign ones that the site file names in their place. */
-  readonly mistaken: Map<LoopbackServer, LoopbackServer> = new Map();
   readonly #place: Place;
   readonly #servers: readonly LoopbackServer[];
   #northd: ChildProcess | undefined;
@@ -67,10 +59,6 @@ export class Loopback implements AsyncDisposable {
     return parseSite(readFileSync(this.path, "utf8"), this.path);
   }
 
-  get hasNorthd(): boolean {
-    return this.#northd !== undefined;
-  }
-
   /** Returns a new host, which is not in the site file. */
   addHost(): Host {
     const name = `m${++this.#hosts}`;
@@ -88,10 +76,9 @@ export class Loopback implements AsyncDisposable {
   }
 
   writeSite(): void {
-    const entry = (server: LoopbackServer): unknown => (this.mistaken.get(server) ?? server).entry();
     const members = this.members.map((name) => ({
       ...{ name, nb: false, sb: false },
-      ...Object.fromEntries(this.keys.map((key) => [key, entry(this.server(name, key))])),
+      ...Object.fromEntries(this.keys.map((key) => [key, this.server(name, key).entry()])),
     }));
     const { uid, gid } = userInfo();
     const layout = uid === 0 ? undefined : { owner: { user: String(uid), group: String(gid) } };
@@ -188,7 +175,6 @@ export async function startLoopback(options: LoopbackOptions = {}): Promise<Loop
     for (const key of lab.keys) await lab.write(key);
     if (options.northd === true) await lab.startNorthd();
     for (const key of lab.keys) {
-      lab.rows[key] = await rowsOn(await lab.leader(key));
       await lab.writeToAll(key);
       for (const server of lab.servers(key)) copyFileSync(server.file, oldFileOf(server));
       await lab.writeToAll(key);

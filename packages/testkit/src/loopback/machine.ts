@@ -1,25 +1,13 @@
-/** What a lab needs from this machine: addresses, a compiler, the right to mount, and a cleanup that always happens. */
+/** What loopback servers need from this machine: addresses, the right to mount, and a cleanup that always happens. */
 import { spawn, spawnSync } from "node:child_process";
 import { randomInt } from "node:crypto";
 import { once } from "node:events";
 import { createServer } from "node:net";
-import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { removeFolder, temporaryFolder } from "../processes.ts";
 
 const beside = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
 const RESERVATION_PORT = 7640;
-
-let library: string | undefined;
-
-/** Compiles `preload.c` once, and returns the path of the library. Empty: it could not be compiled. */
-export function preloadLibrary(): string {
-  if (library === undefined) {
-    const path = join(temporaryFolder(), "preload.so");
-    library = spawnSync("cc", ["-shared", "-fPIC", "-o", path, beside("preload.c")]).status === 0 ? path : "";
-  }
-  return library;
-}
 
 /** Mounts a small disk on a folder, and returns whether that was allowed. */
 export function mountDisk(folder: string): boolean {

@@ -7,7 +7,6 @@ import { runCommand } from "../processes.ts";
 import { rawCall, type RawJson, type ServerDatabaseRow, serverRow } from "../raw-client.ts";
 import type { SiteDatabase } from "../site.ts";
 import { waitFor } from "../wait-for.ts";
-import { preloadLibrary } from "./machine.ts";
 
 const UNIT = fileURLToPath(new URL("unit.sh", import.meta.url));
 /** Not the ports of OVN: an installed OVN may listen on those at all addresses. */
@@ -45,14 +44,13 @@ export class LoopbackServer {
     this.file = join(host.home, "state", `ovn${key}_db.db`);
     this.log = join(host.home, "log", `ovsdb-server-${key}.log`);
     this.run = join(host.home, "run", `ovn${key}_db`);
-    for (const folder of ["state", "run", "log", "faults"]) mkdirSync(join(host.home, folder), { recursive: true });
+    for (const folder of ["state", "run", "log"]) mkdirSync(join(host.home, folder), { recursive: true });
     const settings = Object.entries({
       name,
       schema,
       listen: `ptcp:${clientPort}:${host.ip}`,
       address: this.address,
       first: `tcp:${first.ip}:${raftPort}`,
-      preload: preloadLibrary(),
     });
     writeFileSync(join(host.home, `${key}.conf`), settings.map(([each, value]) => `${each}='${value}'\n`).join(""));
   }

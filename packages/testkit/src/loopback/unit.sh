@@ -1,5 +1,5 @@
 #!/bin/sh
-# unit.sh start|stop|restart HOME nb|sb: what systemd and ovn-ctl do for one server of a host of the lab.
+# unit.sh start|stop|restart HOME nb|sb: what systemd and ovn-ctl do for one loopback server.
 set -u
 # As with systemctl, jobs run one after another, and a job continues if its caller is killed.
 [ $# -eq 4 ] || exec setsid -w flock -o -w 120 "$2/$3.conf" sh "$0" "$@" locked
@@ -7,7 +7,7 @@ home=$2
 file=$home/state/ovn$3_db.db
 run=$home/run/ovn$3_db
 log=$home/log/ovsdb-server-$3.log
-# Sets name, schema, listen, address, first and preload.
+# Sets name, schema, listen, address and first.
 . "$home/$3.conf"
 PATH=$(cat "$home/../path")
 
@@ -39,7 +39,7 @@ start() {
   elif [ "$address" = "$first" ]; then ovsdb-tool create-cluster "$file" "$schema" "$address"
   else ovsdb-tool join-cluster "$file" "$name" "$address" "$first"
   fi
-  LD_PRELOAD=$preload LAB_FAULTS=$home/faults/$name ovsdb-server "$file" --remote="punix:$run.sock" --remote="$listen" \
+  ovsdb-server "$file" --remote="punix:$run.sock" --remote="$listen" \
     --unixctl="$run.ctl" --pidfile="$run.pid" -vconsole:off --log-file="$log" --detach -vsyslog:off -vfile:info \
     </dev/null >/dev/null 2>>"$log" && return 0
   echo "the server of $file did not start; see $log" >&2

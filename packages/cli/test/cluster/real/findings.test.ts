@@ -71,7 +71,7 @@ describe("findings about real servers", () => {
   });
 
   it.skipIf(realOvs() === "skip")("a slow disk is named", async ({ skip }) => {
-    if (!canMake("slow-disk")) return skip("no C compiler");
+    if (!canMake("slow-disk")) return skip("needs root and strace");
     await using lab = await startLoopback({ databases: ["nb"] });
     const { name } = (await follower(lab)).host;
     await fault(lab, "slow-disk", name);

@@ -2,15 +2,7 @@
 import { readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { realOvs, waitFor } from "@ovnha/testkit";
-import {
-  canMake,
-  slowDisk,
-  fault,
-  type Loopback,
-  LoopbackServer,
-  startLoopback,
-  writesOn,
-} from "@ovnha/testkit/loopback";
+import { canMake, fault, type Loopback, LoopbackServer, startLoopback, writesOn } from "@ovnha/testkit/loopback";
 import { writeOf } from "@ovnha/testkit/loopback/content";
 import { pace } from "@ovnha/testkit/pace";
 import { describe, expect, test } from "vitest";
@@ -146,7 +138,7 @@ describe.skipIf(realOvs() === "skip").concurrent("ovnha keep", { timeout: 600_00
     await using lab = await startLoopback({ databases: ["nb"] });
     editSite(lab, { keeper: { may: ["hand-over"], evidenceSeconds: 5 } });
     const slow = await lab.leader();
-    slowDisk(slow, 1_200);
+    await fault(lab, "slow-disk", slow.host.name);
     await using keeper = startKeeper(lab.path, { ...lab.environment });
     const writeUntilDone = async (): Promise<boolean> => (await lab.write()) !== "" && keeper.events("done").length > 0;
     await waitFor(writeUntilDone, { what: "the hand-over", deadlineMs: 120_000 }).catch(() =>

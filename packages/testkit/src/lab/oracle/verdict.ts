@@ -45,6 +45,8 @@ export type Verdict = {
   readonly short: readonly string[];
 };
 
+export const NO_COMPLAINT: Verdict = { worse: [], short: [] };
+
 /** `before` is what doing nothing would have left. */
 export function verdictOf(before: NetworkState, after: NetworkState, demand: Demand): Verdict {
   const each = (check: (now: DatabaseState, index: number) => Iterable<string>): string[] =>

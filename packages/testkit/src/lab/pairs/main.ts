@@ -1,0 +1,110 @@
+/** `npm run pairs`: runs combinations of faults, and writes PAIRS.md when it has a result for each. */
+import { mkdtempSync, writeFileSync } from "node:fs";
+import { availableParallelism } from "node:os";
+import { join } from "node:path";
+import { startLab } from "../lab.ts";
+import { exit, inParallel, needLab, readArguments, readCount } from "../script.ts";
+import { type Case, caseOf, namesOfRun, sampleOf } from "./cases.ts";
+import { FAULT_NAMES } from "./faults.ts";
+import { RunRecord, revision } from "./record.ts";
+import { type CaseResult, OUTCOMES, runCase } from "./run-case.ts";
+import { pageOf, summaryOf } from "./table.ts";
+
+const LABS_PER_CORE = 6;
+
+const USAGE = `Usage: npm run pairs -- [OPTIONS] [TEXT...]
+
+Makes faults on labs of hosts, runs "ovnha recover --yes", and asks the oracle.
+Without TEXT, it continues the last run of the same commit, and writes
+packages/operations/PAIRS.md when every case has a result.
+
+  TEXT          a case, such as 3:dead+wiped, 5:ghost+dead+hung or 3:disk-fills@put,
+                or the cases whose names contain it, such as ghost, 5: or @
+  --part I/N    only the I-th of N parts
+  --sample N    only N cases, chosen by the commit
+  --seed TEXT   chooses the triples and the pairs for 5 members. Default: 1
+  --fresh       forget the results of this commit
+  --parallel N  labs at the same time. Default: ${LABS_PER_CORE} for each core
+  --verbose     print the transcript of each case
+
+Faults: ${FAULT_NAMES.join(" ")}`;
+
+const [text, flag] = [{ type: "string" }, { type: "boolean" }] as const;
+const { values, positionals } = readArguments(
+  { part: text, sample: text, seed: text, parallel: text, fresh: flag, verbose: flag },
+  USAGE,
+);
+const parallel = readCount("--parallel", values.parallel, LABS_PER_CORE * availableParallelism());
+const [part = 0, parts = 0] =
+  /^(\d+)\/(\d+)$/
+    .exec(values.part ?? "1/1")
+    ?.slice(1)
+    .map(Number) ?? [];
+if (part < 1 || part > parts) exit(64, `--part is ${values.part}; give it as 2/4, for the second of four parts`);
+const seed = values.seed ?? "1";
+const all = namesOfRun(seed);
+
+function namesWith(word: string): string[] {
+  const found = caseOf(word) === undefined ? all.filter((name) => name.includes(word)) : [word];
+  return found.length > 0 ? found : exit(64, `No case has "${word}" in its name.\n\n${USAGE}`);
+}
+
+const commit = revision();
+const named = positionals.length === 0 ? all : [...new Set(positionals.flatMap(namesWith))];
+const sampled = values.sample === undefined ? named : sampleOf(named, readCount("--sample", values.sample, 1), commit);
+const wanted = sampled.filter((_name, index) => index % parts === part - 1);
+const version = needLab();
+const record = new RunRecord(`${commit}-${version}`, values.fresh === true);
+
+/** A case that has run more than once counts with its worst result, so that running it again cannot hide a failure. */
+function resultsOf(names: readonly string[]): CaseResult[] {
+  const worstFirst = record.read().sort((a, b) => OUTCOMES.indexOf(b.outcome) - OUTCOMES.indexOf(a.outcome));
+  return names.flatMap((name) => worstFirst.find((result) => result.name === name) ?? []);
+}
+
+const done = positionals.length === 0 ? resultsOf(wanted).map(({ name }) => name) : [];
+if (done.length > 0)
+  console.log(`${done.length} cases have a result from an earlier run of ${commit}; --fresh runs them again.`);
+const chosen = wanted.filter((name) => !done.includes(name)).flatMap((name) => caseOf(name) ?? []);
+let count = done.length;
+
+async function run(one: Case): Promise<void> {
+  const { name, members } = one;
+  await using lab = await startLab({ members });
+  const result = await runCase(lab, one).catch(
+    (error: Error): CaseResult => ({
+      name,
+      outcome: "FAILED",
+      ms: 0,
+      worse: [],
+      short: [`the case could not be made: ${error.message}`],
+    }),
+  );
+  record.add(result);
+  if (values.verbose) console.log(lab.transcript);
+  console.log(
+    `${`${++count}/${wanted.length}`.padStart(7)}  ${name.padEnd(44)} ${result.outcome.padEnd(7)} ${(result.ms / 1000).toFixed().padStart(3)} s`,
+  );
+  if (result.worse.length + result.short.length === 0) return;
+  const folder = mkdtempSync(join(record.folder, `${name}-`));
+  lab.copyTo(folder);
+  for (const line of [...result.worse, ...result.short, `see ${folder}/transcript.txt`])
+    console.log(`         ${line}`);
+}
+
+await inParallel(chosen, parallel, (one) =>
+  // A lab that does not start says nothing about ovnha. The case has no result, so the next run takes it up.
+  run(one).catch((error: Error) => console.log(`         ${one.name}: the lab failed: ${error.message}`)),
+);
+
+const results = resultsOf(wanted);
+console.log(`\n${summaryOf(results)}; ${(process.uptime() / 60).toFixed()} min`);
+if (results.length < wanted.length)
+  console.log(`${wanted.length - results.length} cases have no result; run the same command again.`);
+if (results.length < wanted.length || results.some(({ worse, short }) => worse.length + short.length > 0))
+  process.exitCode = 1;
+if (resultsOf(all).length === all.length) {
+  const about = `Date: ${new Date().toISOString().slice(0, 10)}. Commit ${commit}, seed ${seed}, Open vSwitch ${version}, ${availableParallelism()} cores, ${parallel} labs at a time.`;
+  writeFileSync(new URL("../../../../operations/PAIRS.md", import.meta.url), pageOf(resultsOf(all), about));
+  console.log("Written: packages/operations/PAIRS.md");
+}

@@ -1,0 +1,51 @@
+/** The results so far, in a file, so that an interrupted run can continue. */
+import { spawnSync } from "node:child_process";
+import { createHash } from "node:crypto";
+import { appendFileSync, mkdirSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { textOf } from "../machine.ts";
+import type { CaseResult } from "./run-case.ts";
+
+const TOP = fileURLToPath(new URL("../../../../..", import.meta.url));
+
+function git(...args: readonly string[]): string {
+  return spawnSync("git", args, { cwd: TOP, encoding: "utf8", maxBuffer: 2 ** 28 }).stdout?.trim() ?? "";
+}
+
+/** Returns the short hash of the commit, with "+" and a hash of the changes if the sources differ from it. */
+export function revision(): string {
+  const sources = ["--", ":(glob)packages/*/src/**"];
+  const added = git("ls-files", "--others", "--exclude-standard", ...sources)
+    .split("\n")
+    .filter((path) => path !== "");
+  const changes = git("diff", "HEAD", ...sources) + added.map((path) => textOf(join(TOP, path))).join("");
+  const suffix = changes === "" ? "" : `+${createHash("sha256").update(changes).digest("hex").slice(0, 7)}`;
+  return `${git("rev-parse", "--short", "HEAD") || "unknown"}${suffix}`;
+}
+
+export class RunRecord {
+  /** It also has the transcripts, logs and disks of the cases that failed. */
+  readonly folder: string;
+  readonly #path: string;
+
+  /** Results count only for the same `key`. */
+  constructor(key: string, isFresh: boolean) {
+    this.folder = join(TOP, "node_modules", ".cache", "pairs", key);
+    this.#path = join(this.folder, "results.jsonl");
+    if (isFresh) rmSync(this.folder, { recursive: true, force: true });
+    mkdirSync(this.folder, { recursive: true });
+  }
+
+  /** Returns every result, oldest first. */
+  read(): CaseResult[] {
+    return textOf(this.#path)
+      .split("\n")
+      .slice(0, -1)
+      .map((line) => JSON.parse(line) as CaseResult);
+  }
+
+  add(result: CaseResult): void {
+    appendFileSync(this.#path, `${JSON.stringify(result)}\n`);
+  }
+}

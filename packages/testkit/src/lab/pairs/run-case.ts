@@ -1,0 +1,100 @@
+/** Makes the faults of a case, runs `ovnha recover`, and asks the oracle. */
+import { readFileSync } from "node:fs";
+import { RECOVER, recoverInterrupted } from "../interruptions.ts";
+import type { Lab } from "../lab.ts";
+import { happens } from "../oracle/measure.ts";
+import { type Oracle, startOracle } from "../oracle/oracle.ts";
+import type { Verdict } from "../oracle/verdict.ts";
+import { KEYS, type Server } from "../server.ts";
+import { complaintsOf } from "../trials/run-trial.ts";
+import { type Case, demandOf, needsPerson } from "./cases.ts";
+import { faultOf, type Scene } from "./faults.ts";
+
+export const OUTCOMES = ["healthy", "works", "waits", "FAILED", "WORSE"] as const;
+
+export type CaseResult = Verdict & {
+  readonly name: string;
+  /** PAIRS.md explains the words. */
+  readonly outcome: (typeof OUTCOMES)[number];
+  /** The duration of the first command, or of both commands around an interruption. */
+  readonly ms: number;
+};
+
+/** Healthy; refused, or a person must act; stopped. */
+const EXIT_CODES: readonly (number | undefined)[] = [0, 1, 3];
+/** The writer gets this long for one more write after a fault, which the member with the fault then misses. */
+const WRITE_MS = 4_000;
+
+/** The lab must have `one.members` members. */
+export async function runCase(lab: Lab, one: Case): Promise<CaseResult> {
+  lab.note(JSON.stringify(one));
+  using oracle = await startOracle(lab);
+  const scene = await makeFaults(lab, one);
+  await oracle.before();
+  const { reached, ms, worse, short } = await recover(scene, one, oracle);
+  return {
+    name: one.name,
+    outcome: worse.length > 0 ? "WORSE" : short.length > 0 ? "FAILED" : reached,
+    ms,
+    worse,
+    short,
+  };
+}
+
+type Recovery = Verdict & Pick<CaseResult, "ms"> & { readonly reached: CaseResult["outcome"] };
+
+async function recover({ lab, repairs, ghosts }: Scene, one: Case, oracle: Oracle): Promise<Recovery> {
+  const toHealth = async (action: Promise<unknown>): Promise<Recovery> => {
+    const startMs = performance.now();
+    const wrong = await complaintsOf(action);
+    const ms = performance.now() - startMs;
+    const { worse, short } = await oracle.judge("healthy", wrong.length > 0 ? { patienceMs: 0 } : {});
+    return { reached: "healthy", ms, worse, short: [...wrong, ...short] };
+  };
+  const { interruption } = one;
+  if (interruption !== undefined)
+    return toHealth(recoverInterrupted(lab, interruption.name, interruption.at, interruption.member));
+  if (!needsPerson(one)) return toHealth(lab.operator.must(...RECOVER));
+
+  const { code, ms } = await lab.operator.ovnha(RECOVER);
+  // With a fault that lasts, a forced change of the leader could itself do harm.
+  const first = await oracle.judge(code === 0 ? "healthy" : demandOf(one), { isQuick: true });
+  const works = oracle.state?.databases.every(({ serving }) => serving.length > 0);
+  lab.note("a person repairs hosts, links, disks and the site file");
+  for (const repair of repairs) await repair();
+  const second = await toHealth(lab.operator.must(...RECOVER, ...ghosts.flatMap((address) => ["--stopped", address])));
+  const later = (texts: readonly string[]): string[] => texts.map((text) => `second run, ${text}`);
+  return {
+    ms,
+    reached: code === 0 ? "healthy" : works ? "works" : "waits",
+    worse: [...first.worse, ...later(second.worse)],
+    short: [...(EXIT_CODES.includes(code) ? [] : [`the exit code is ${code}`]), ...first.short, ...later(second.short)],
+  };
+}
+
+async function makeFaults(lab: Lab, { hits, restarts, isKnown, hasBackup }: Case): Promise<Scene> {
+  const pathOf = ({ host, file }: Server): string => host.path(file);
+  const oldFiles = new Map(
+    KEYS.flatMap((key) => lab.servers(key).map(pathOf)).map((path) => [path, readFileSync(path)]),
+  );
+  if (isKnown) await lab.operator.meet(lab.member("m1"));
+  else lab.operator.describe(lab.members);
+  lab.colleague.describe(lab.members);
+  if (hasBackup) await lab.operator.must("backup", "take");
+  await lab.moreWrites(2);
+
+  const scene: Scene = {
+    lab,
+    restarts,
+    ghosts: [],
+    repairs: [],
+    oldFileOf: (server) => oldFiles.get(pathOf(server)) ?? Buffer.of(),
+  };
+  for (const { fault, member, keys } of hits) {
+    lab.note(`fault: ${fault} on ${member} [${keys}]`);
+    await faultOf(fault).make(scene, lab.member(member), keys);
+    const count = lab.acknowledged().length;
+    await happens(() => lab.acknowledged().length > count, WRITE_MS);
+  }
+  return scene;
+}
