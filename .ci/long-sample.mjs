@@ -1,4 +1,4 @@
-// node .ci/long-sample.mjs REPORTS: runs long test files for about 8 minutes, in an order that the commit's hash decides.
+// node .ci/long-sample.mjs REPORTS: runs long test files for about 6 minutes, in an order that the commit's hash decides.
 // The same commit always runs the same files first. `npm run test:long` runs all files.
 import { execFileSync, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
@@ -6,7 +6,7 @@ import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 /** No file starts later. */
-const BUDGET_MS = 5 * 60_000;
+const BUDGET_MS = 4 * 60_000;
 const FILE_S = 240;
 /**
  * These are not in the sample. They draw faults and lose elections on real servers for many minutes, so a slow machine
@@ -14,6 +14,8 @@ const FILE_S = 240;
  */
 const LEFT_OUT =
   /\/(recover-killed|kube-ovn|deploy\/commands|resize|live|cluster-once|mixed-faults|outage-tcp|outage-tls|twin)\.long\.test\.ts$/;
+/** `.ci/lab` runs these, and there a test that takes too long fails. */
+const ON_THE_LAB = /\/lab[/.]/;
 
 const [reports] = process.argv.slice(2);
 const git = (...args) => execFileSync("git", args, { encoding: "utf8" }).trim();
@@ -21,7 +23,7 @@ const commit = git("rev-parse", "HEAD");
 const rank = (path) => createHash("sha256").update(commit).update(path).digest("hex");
 const files = git("ls-files", "*.long.test.ts")
   .split("\n")
-  .filter((path) => path !== "" && !LEFT_OUT.test(path));
+  .filter((path) => path !== "" && !LEFT_OUT.test(path) && !ON_THE_LAB.test(path));
 files.sort((a, b) => (rank(a) < rank(b) ? -1 : 1));
 
 const startedMs = Date.now();

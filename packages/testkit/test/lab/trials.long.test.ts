@@ -1,12 +1,22 @@
-/** Every trial ends with a working network. `npm run lab -- NAME` runs one, and prints what happens. */
+/**
+ * Every trial ends with a working network. `npm run lab -- NAME` runs one, and prints what happens.
+ * OVNHA_TRIALS names some of them, separated by commas; each "any" stands for one more, chosen by the commit.
+ */
 import { describe, expect, test } from "vitest";
+import { sampleOf } from "../../src/lab/pairs/cases.ts";
+import { revision } from "../../src/lab/pairs/record.ts";
 import { runTrial } from "../../src/lab/trials/run-trial.ts";
 import { TRIALS } from "../../src/lab/trials/trials.ts";
 import { canLab, NO_COMPLAINT, startLab } from "../../src/lab.ts";
 
+const words = process.env["OVNHA_TRIALS"]?.split(",") ?? Object.keys(TRIALS);
+const named = words.filter((word) => word !== "any");
+const others = Object.keys(TRIALS).filter((name) => !named.includes(name));
+
 describe.skipIf(!canLab()).concurrent("trial", () => {
-  for (const [name, trial] of Object.entries(TRIALS))
-    test(`${name}: ${trial.about}`, async () => {
+  for (const name of [...named, ...sampleOf(others, words.length - named.length, revision())])
+    test(name, async () => {
+      const trial = TRIALS[name] ?? expect.fail(`there is no trial "${name}"`);
       await using lab = await startLab();
       expect(await runTrial(lab, trial), lab.transcript).toEqual(NO_COMPLAINT);
     });

@@ -1,0 +1,60 @@
+/** The lab's hosts behave as real ones, and nothing of a lab reaches the machine. */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { readdirSync, readFileSync, readlinkSync } from "node:fs";
+import { networkInterfaces } from "node:os";
+import { fileURLToPath } from "node:url";
+import { describe, expect, test } from "vitest";
+import { runCommand, waitFor } from "../../src/index.ts";
+import { canLab, reinstall, startLab } from "../../src/lab.ts";
+
+function processesIn(namespaces: readonly string[]): string[] {
+  return readdirSync("/proc").filter((pid) => {
+    try {
+      return namespaces.includes(readlinkSync(`/proc/${pid}/ns/mnt`));
+    } catch {
+      return false;
+    }
+  });
+}
+
+describe.skipIf(!canLab()).concurrent("the lab", { timeout: 180_000 }, () => {
+  test("has ssh and sudo but no way out, and its first member creates new clusters on a new disk", async () => {
+    await using lab = await startLab();
+    const { host } = lab.operator;
+    await host.powerOn();
+    expect(await host.run("ssh", "ops@10.77.0.2", "hostname; id -un; sudo -n id -un")).toBe("m2\nops\nroot\n");
+    await expect(host.run("ssh", "ops@10.77.0.2", "systemctl stop ovn-central")).rejects.toThrow(
+      "authentication required",
+    );
+    expect(await host.run("ip", "route")).toMatch(/^10\.77\.0\.0\/24 [^\n]*\n$/);
+    expect(JSON.stringify(networkInterfaces())).not.toContain(`"${host.address}"`);
+
+    await reinstall(lab, "m1");
+    await lab.moreWrites(1, "other");
+    await lab.moreWrites(1, "site");
+    expect(await Promise.all(lab.servers("nb").map((server) => lab.hasContent(server)))).toEqual([false, true, true]);
+  });
+
+  test("ends with its process, also after SIGKILL", async () => {
+    const script = fileURLToPath(new URL("stay-up.ts", import.meta.url));
+    const child = spawn(process.execPath, ["--import=tsx", "--conditions=ovnha-source", script], {
+      stdio: ["ignore", "pipe", "inherit"],
+    });
+    try {
+      const [line] = await Promise.race([once(child.stdout, "data"), once(child, "exit")]);
+      const [shell = "", enter = ""] = String(line).trim().split(" ");
+      const namespaceOf = async (host: string): Promise<string> =>
+        (await runCommand(shell, [enter, host, "readlink", "/proc/self/ns/mnt"])).trim();
+      const pids = processesIn(await Promise.all(["m1", "m2", "m3", "chassis"].map(namespaceOf)));
+      expect(pids.length).toBeGreaterThan(12);
+      expect(readFileSync("/proc/mounts", "utf8")).not.toContain("/run/lab");
+      child.kill("SIGKILL");
+      await waitFor(() => readdirSync("/proc").every((pid) => !pids.includes(pid)), {
+        what: "all processes of the lab to end",
+      });
+    } finally {
+      child.kill("SIGKILL");
+    }
+  });
+});

@@ -1,0 +1,109 @@
+/** The oracle finds damage that is planted in a real network, and finds none in a network without it. */
+import { readFileSync, writeFileSync } from "node:fs";
+import { describe, expect, test } from "vitest";
+import { waitFor } from "../../src/index.ts";
+import type { Verdict } from "../../src/lab/oracle/verdict.ts";
+import { canLab, type Lab, NO_COMPLAINT, reinstall, startLab, startOracle } from "../../src/lab.ts";
+
+const AT_ONCE = { isQuick: true, patienceMs: 0 };
+
+function expectFound(lab: Lab, found: Verdict["worse"], ...patterns: readonly RegExp[]): void {
+  for (const pattern of patterns) expect(found.join("\n"), lab.transcript).toMatch(pattern);
+}
+
+function remove(lab: Lab, key: "nb" | "sb", table: string, name: string): Promise<unknown> {
+  const operation = { op: "delete", table, where: [["name", "==", name]] };
+  return waitFor(async () => (await lab.leader(key))?.transact([operation]), { what: `${name} to be deleted` });
+}
+
+describe.skipIf(!canLab()).concurrent("the oracle", () => {
+  test("passes a healthy network, and then finds lost rows, a lost member, a reset and a touched stranger", async () => {
+    await using lab = await startLab();
+    using oracle = await startOracle(lab);
+    const [stranger] = await lab.otherSite();
+    await lab.moreWrites(3);
+    const { kept } = await oracle.before();
+    expect(await oracle.judge(), lab.transcript).toEqual(NO_COMPLAINT);
+
+    await remove(lab, "nb", "Address_Set", kept[0] ?? "");
+    await remove(lab, "nb", "Logical_Switch", "home-switch2");
+    await lab.server("m3", "sb").service("stop");
+    await stranger?.run("systemctl", "restart", "ovn-nb-ovsdb");
+    await lab.chassis.run("ovn-appctl", "-t", "ovn-controller", "sb-cluster-state-reset");
+    const { worse, short } = await oracle.judge("healthy", AT_ONCE);
+    expectFound(lab, worse, /1 acknowledged writes are lost/, /nb: 2 rows are lost/, /sb: \d+ rows are lost/);
+    expectFound(lab, worse, /sb: fewer members serve: \[m1,m2\]/, /another site was changed/);
+    expectFound(lab, short, /ovn-controller was reset/);
+  });
+
+  test("finds a standby ovn-northd that pairs an empty Northbound with the real Southbound", async () => {
+    await using lab = await startLab();
+    using oracle = await startOracle(lab);
+    const m1 = lab.member("m1");
+    await m1.run("systemctl", "crash", "ovn-northd", "ovn-nb-ovsdb");
+    await m1.run("sh", "-c", "rm /var/lib/ovn/ovnnb_db.db; systemctl start ovn-nb-ovsdb");
+    await lab.moreWrites(1, "other");
+    const before = await oracle.before();
+    expect(before.isFollowing, lab.transcript).toBe(true);
+    expect(before.acknowledged).not.toContain(lab.acknowledged("other")[0]);
+
+    await m1.run(
+      "sed",
+      "-i",
+      `s/--ovn-northd-nb-db=[^ ]*/--ovn-northd-nb-db=tcp:${m1.address}:6641/`,
+      "/etc/default/ovn-central",
+    );
+    await m1.boot();
+    expect((await oracle.judge([], AT_ONCE)).worse, lab.transcript).toEqual([]);
+    const { worse } = await oracle.judge([], { patienceMs: 0 });
+    expectFound(lab, worse, /served 0 datapaths for 24 switches/, /sb: \d+ rows are lost/);
+  });
+
+  test("finds that two old files were started before the newest one", async () => {
+    await using lab = await startLab();
+    using oracle = await startOracle(lab);
+    const stale = lab.members.slice(0, 2);
+    const files = lab
+      .servers("nb", stale)
+      .map(({ host, file }) => [host.path(file), readFileSync(host.path(file))] as const);
+    await lab.moreWrites(3);
+    await Promise.all(lab.members.map((host) => host.powerOff()));
+    for (const [path, bytes] of files) writeFileSync(path, bytes);
+    await oracle.before();
+    await Promise.all(stale.map((host) => host.boot()));
+    await lab.connected(stale);
+    expectFound(lab, (await oracle.judge([], AT_ONCE)).worse, /acknowledged writes are lost/);
+  });
+
+  test("counts the writes in a backup, and does not take new, empty clusters for the site", async () => {
+    await using lab = await startLab();
+    using oracle = await startOracle(lab);
+    const saved = lab.acknowledged();
+    await lab.moreWrites();
+    const backup = "ovsdb-client backup tcp:10.77.0.1:6641 | gzip >/var/backups/nb.db.gz";
+    await lab.operator.host.powerOn();
+    await lab.operator.host.run("sh", "-c", backup);
+    await lab.moreWrites(3);
+    await reinstall(lab, "m1", "m2", "m3");
+    const { kept, acknowledged } = await oracle.before();
+    expect(kept).toEqual(expect.arrayContaining(saved));
+    expect(kept).not.toContain(acknowledged.at(-1));
+    const { worse, short } = await oracle.judge("healthy", AT_ONCE);
+    expect(worse, lab.transcript).toEqual([]);
+    expectFound(lab, short, /nb: the site's content accepts no writes/, /sb: the site's content accepts no writes/);
+  });
+
+  test("finds a controller that does not follow, a full disk, and then a stopped ovn-northd", async () => {
+    await using lab = await startLab();
+    using oracle = await startOracle(lab);
+    await oracle.before();
+    await lab.chassis.run("ovn-appctl", "-t", "ovn-controller", "debug/pause");
+    expectFound(lab, (await oracle.judge("healthy", AT_ONCE)).worse, /ovn-controller no longer follows/);
+
+    const leader = await lab.leader("nb");
+    await lab.members.find((host) => host !== leader?.host)?.fillDisk();
+    await Promise.all(lab.members.map((host) => host.run("systemctl", "crash", "ovn-northd")));
+    const { worse } = await oracle.judge("healthy", AT_ONCE);
+    expectFound(lab, worse, /ovn-northd no longer translates/, /ovn-northd runs on \[\]/, /nb: fewer members serve/);
+  });
+});
