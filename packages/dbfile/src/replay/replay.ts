@@ -9,6 +9,7 @@ import { DatabaseContent } from "../rows/database-content.ts";
 import { parseBytes } from "../scan/text.ts";
 import type { Span } from "../scan/window.ts";
 import type { ClusterSurvey, StandaloneSurvey, Survey } from "../survey/survey.ts";
+import { Committer } from "./commit.ts";
 
 export type ReplayOptions = {
   /**
@@ -22,7 +23,7 @@ export type ReplayOptions = {
   readonly includeUncommitted?: boolean | undefined;
   /**
    * Stops before the first record that ovsdb-server refuses, or the first transaction that cannot be applied, and returns the
-   * error as `stoppedBy`. Default: the error is thrown.
+   * error as `stoppedBy`. Default: the error is thrown. An entry that is only skipped stops nothing, see {@link Replayed.skipped}.
    */
   readonly untilBad?: boolean | undefined;
 };
@@ -41,7 +42,14 @@ export type Replayed = {
   readonly uncommitted: number;
   /** See {@link ReplayOptions.untilBad}. */
   readonly stoppedBy: DbFileError | undefined;
+  /**
+   * The first 100 entries of a clustered file that ovsdb-server skips, because they break an index or a reference, delete a
+   * missing row, or do not fit the schema. Nothing of them is in `content`; the entries behind them are.
+   */
+  readonly skipped: readonly { readonly index: number; readonly reason: string }[];
 };
+
+const SKIPPED_MAX = 100;
 
 /** One change of the content, with its place in the file and in the log. */
 export type Step = {
@@ -138,13 +146,13 @@ export function* replay(
   const limit = limitOf(survey, options);
   if (survey.refusal !== undefined && options.untilBad !== true) throw survey.refusal;
   try {
-    return yield* run(survey, reread, options, limit, Number.POSITIVE_INFINITY, budget);
+    return yield* run(survey, reread, options, limit, undefined, budget);
   } catch (error) {
     if (!(error instanceof Stopped)) throw error;
-    if (options.untilBad !== true) throw error.reason;
+    // A lack of memory says nothing about the file, and the rows up to there would pass for all that it has.
+    if (options.untilBad !== true || error.reason.code === "LIMIT") throw error.reason;
     // The transaction may have been applied in part: go again, up to before it.
-    const replayed = yield* run(survey, reread, options, limit, error.ordinal, new Budget(budget.bytesMax));
-    return { ...replayed, stoppedBy: error.reason };
+    return yield* run(survey, reread, options, limit, error, new Budget(budget.bytesMax));
   }
 }
 
@@ -179,7 +187,7 @@ function* run(
   reread: Reread,
   options: ReplayOptions,
   limit: number,
-  ordinalEnd: number,
+  stopped: Stopped | undefined,
   budget: Budget,
 ): Generator<undefined, Replayed> {
   const { dateMs: dateEnd = Number.POSITIVE_INFINITY } = options;
@@ -188,6 +196,8 @@ function* run(
   let eid: string | undefined;
   let dateMs: number | undefined;
   let isPast = false;
+  let committer: Committer | undefined;
+  const skipped: { index: number; reason: string }[] = [];
   for (const item of steps(survey, reread)) {
     if (item === undefined) {
       yield undefined;
@@ -196,17 +206,38 @@ function* run(
     const { step, reader } = item;
     const date = step.transaction?.dateMs;
     if (content === undefined && date !== undefined && date > dateEnd) throw tooEarly(date);
-    isPast ||= step.place.ordinal >= ordinalEnd || (date !== undefined && date > dateEnd);
+    isPast ||=
+      (stopped !== undefined && step.place.ordinal >= stopped.ordinal) || (date !== undefined && date > dateEnd);
     if (!step.isCommitted && step.index > limit) uncommitted++;
     if (isPast || step.index > limit) continue;
-    content = yield* applyStep(content, step, reader, budget);
+    let reason: string | undefined;
+    if (committer !== undefined && step.schema === undefined && step.transaction !== undefined)
+      reason = yield* stopping(step, committer.commit(step.transaction, reader.window));
+    else content = yield* applyStep(content, step, reader, budget);
+    if (content !== undefined && content !== committer?.content && survey.format === "clustered") {
+      committer?.drop();
+      committer = new Committer(content, budget);
+    }
     index = step.index;
     eid = step.eid ?? eid;
+    if (reason !== undefined) {
+      if (skipped.length < SKIPPED_MAX) skipped.push({ index, reason });
+      continue;
+    }
     dateMs = date ?? dateMs;
     if (step.transaction !== undefined) transactions++;
   }
   if (content === undefined) throw new DbFileError("BAD_RECORD", "the file has no schema");
-  return { content, index, eid, dateMs, transactions, uncommitted, stoppedBy: survey.refusal };
+  return {
+    content,
+    index,
+    eid,
+    dateMs,
+    transactions,
+    uncommitted,
+    stoppedBy: stopped?.reason ?? survey.refusal,
+    skipped,
+  };
 }
 
 /** The moment that was asked for is before the first state that the file holds. */
@@ -222,16 +253,29 @@ export function* applyStep(
   reader: RecordReader,
   budget: Budget,
 ): Generator<undefined, DatabaseContent> {
+  return yield* stopping(step, contentAfter(before, step, reader, budget));
+}
+
+function* contentAfter(
+  before: DatabaseContent | undefined,
+  step: Step,
+  reader: RecordReader,
+  budget: Budget,
+): Generator<undefined, DatabaseContent> {
+  let content = before;
+  if (step.schema !== undefined) {
+    const schema = parseBytes(reader.window.view(step.schema));
+    const isBare = before !== undefined && step.transaction === undefined;
+    content = isBare ? yield* before.convert(schema) : new DatabaseContent(schema, budget);
+  }
+  if (content === undefined) throw new DbFileError("BAD_RECORD", "rows come before any schema");
+  if (step.transaction !== undefined) yield* content.apply(step.transaction, reader.window);
+  return content;
+}
+
+function* stopping<Result>(step: Step, work: Generator<undefined, Result>): Generator<undefined, Result> {
   try {
-    let content = before;
-    if (step.schema !== undefined) {
-      const schema = parseBytes(reader.window.view(step.schema));
-      const isBare = before !== undefined && step.transaction === undefined;
-      content = isBare ? yield* before.convert(schema) : new DatabaseContent(schema, budget);
-    }
-    if (content === undefined) throw new DbFileError("BAD_RECORD", "rows come before any schema");
-    if (step.transaction !== undefined) yield* content.apply(step.transaction, reader.window);
-    return content;
+    return yield* work;
   } catch (error) {
     if (!(error instanceof DbFileError) || error.code === "IO") throw error;
     const { ordinal, offset } = step.place;

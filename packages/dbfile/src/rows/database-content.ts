@@ -6,7 +6,7 @@ import { DbFileError } from "../error.ts";
 import type { TransactionPlace } from "../record/file-record.ts";
 import type { Window } from "../scan/window.ts";
 import { scanRows } from "./row-scanner.ts";
-import { TableRows } from "./table-rows.ts";
+import { TableRows, wordsText } from "./table-rows.ts";
 import { readUuidText } from "./uuid-bytes.ts";
 
 export class DatabaseContent {
@@ -40,11 +40,15 @@ export class DatabaseContent {
   }
 
   /**
-   * Applies a transaction of a file. Yields now and then.
+   * Applies a transaction of a file. Yields now and then. `onRow` is called before each row changes, with its bytes if it exists.
    *
    * @throws DbFileError `BAD_TRANSACTION`; the content is then between two states.
    */
-  *apply(transaction: TransactionPlace, window: Window): Generator<undefined, void> {
+  *apply(
+    transaction: TransactionPlace,
+    window: Window,
+    onRow?: (table: TableRows, uuid: string, before: Uint8Array | undefined) => void,
+  ): Generator<undefined, void> {
     for (const { name, span } of transaction.tables) {
       const table = this.tables.get(name);
       if (table === undefined)
@@ -54,7 +58,13 @@ export class DatabaseContent {
       table.begin();
       yield* scanRows(window, name, span, {
         expect: (rows) => table.reserve(rows),
-        take: (uuid, row, isOwned) => table.apply(uuid, row, transaction.isDiff, isOwned),
+        take: (uuid, row, isOwned) => {
+          if (onRow !== undefined) {
+            const text = wordsText(uuid);
+            onRow(table, text, table.bytesOf(text));
+          }
+          return table.apply(uuid, row, transaction.isDiff, isOwned);
+        },
       });
     }
   }

@@ -15,7 +15,7 @@ import { finish, parseInSlices, SLICE_BYTES } from "../scan/slices.ts";
 import { decodeText, isJsonObject, parseRow } from "../scan/text.ts";
 import { decodeInSlices, diffInSlices, isLong, rowPieces } from "./long-values.ts";
 import { RowMap } from "./row-map.ts";
-import { uuidText } from "./uuid-bytes.ts";
+import { readUuidText, uuidText } from "./uuid-bytes.ts";
 
 const ENCODER = new TextEncoder();
 
@@ -138,6 +138,14 @@ export class TableRows {
     this.#rows.set(uuid, yield* bytesInSlices(columns), true);
   }
 
+  /** Sets the columns of a row, or deletes it. */
+  *replace(uuid: string, columns: JsonObject | undefined): Generator<undefined, void> {
+    const words = new Uint32Array(4);
+    if (!readUuidText(uuid, words)) throw this.#error(uuid, "has no valid UUID");
+    if (columns === undefined) this.#rows.delete(words);
+    else yield* this.put(words, columns);
+  }
+
   #changed(uuid: string, old: Uint8Array, change: Uint8Array, isDiff: boolean): string {
     const columns = this.#parse(uuid, old);
     return stringifyJson({ ...columns, ...finish(this.newValues(uuid, columns, this.#parse(uuid, change), isDiff)) });
@@ -240,7 +248,7 @@ const CHANGE_COST = 512;
 /** ovsdb-server never writes two members with the same name. */
 const TWICE = "appears twice in one transaction, which ovsdb-server never writes";
 
-function wordsText(uuid: Uint32Array): string {
+export function wordsText(uuid: Uint32Array): string {
   return uuidText(uuid[0] as number, uuid[1] as number, uuid[2] as number, uuid[3] as number);
 }
 
