@@ -1,6 +1,8 @@
 /** Backups that are read from the database files of members. */
-import { mkdirSync, readFileSync, truncateSync, writeFileSync } from "node:fs";
+import { createHash } from "node:crypto";
+import { appendFileSync, existsSync, mkdirSync, readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { formatRecord } from "@ovnha/dbfile/core";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { namesIn } from "@ovnha/testkit/lab-database";
 import { CID, writeMember } from "@ovnha/testkit/member-files";
@@ -48,6 +50,36 @@ describe("a backup from members' files", () => {
     const { rows, source } = await take(path, { includeUncommitted: true });
     expect(rows).toBe(20);
     expect(source.warnings.join("\n")).toMatch(/the last write to the file was interrupted/);
+  });
+
+  test("leaves out an entry that the server skips, and says so", async () => {
+    const { path } = writeMember(folder, 0, 3);
+    const id = (digit: number): string => `b000000${digit}-0000-4000-8000-000000000000`;
+    for (const record of [
+      { term: 1, index: 5, eid: id(1), data: [null, { T: { [id(2)]: { n: 1 }, [id(3)]: null } }] },
+      { term: 1, index: 6, eid: id(4), data: [null, { T: { [id(5)]: { n: 2 } } }] },
+      { commit_index: 6 },
+    ])
+      appendFileSync(
+        path,
+        formatRecord("CLUSTER", JSON.stringify(record), (bytes) => createHash("sha1").update(bytes).digest("hex")),
+      );
+    const { rows, source } = await take(path);
+    expect(rows).toBe(4);
+    expect(source.warnings.join("\n")).toMatch(/leaves out entry 5, as ovsdb-server does: .*table T/);
+  });
+
+  test("creates only the last part of a missing folder, and only if asked to", async () => {
+    const databases = [{ database: "Lab", file: writeMember(folder, 0, 3).path }];
+    const [near, far] = [join(into, "new"), join(into, "disk", "new")];
+    await expect(takeBackup({ databases, into: near })).rejects.toMatchObject({ code: "NOT_FOUND" });
+    await expect(takeBackup({ databases, into: far, createFolder: true })).rejects.toThrow(
+      /disk does not exist; mount/,
+    );
+    expect(existsSync(join(into, "disk"))).toBe(false);
+    const warningsOf = async () => (await takeBackup({ databases, into: near, createFolder: true })).warnings.join();
+    expect(await warningsOf()).toContain(`created the folder ${near}`);
+    expect(namesIn(near)).toHaveLength(2);
   });
 
   test("chooses the whole file with the newest log, and says which one", async () => {

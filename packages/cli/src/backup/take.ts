@@ -36,6 +36,8 @@ async function take(flags: TakeFlags, terminal: Terminal): Promise<number> {
   const running = new Map<string, string>();
   const taken = await takeBackup({
     ...(await findSources(flags, terminal)),
+    // The folder of the site file has been there before; if it is missing, so is its disk.
+    createFolder: flags.into !== undefined,
     gzip: flags.gzip,
     accept: accept.includes("disconnected") ? "any" : "current",
     includeUncommitted: accept.includes("uncommitted"),

@@ -14,7 +14,7 @@ test.each([
   [["backup", "list", "/nowhere"], 3, /\/nowhere does not exist; use the folder/],
   [["backup", "rotate", "/nowhere", "--keep", "last=1"], 3, /does not exist; use the folder/],
   [["backup", "rehearse", "/nowhere/x.db"], 3, /does not exist; check the path/],
-  [["backup", "take", "--into", "/nowhere", "--site", site], 3, /\/nowhere does not exist; create the folder first/],
+  [["backup", "take", "--into", "/nowhere/new", "--site", site], 3, /\/nowhere does not exist; mount its disk/],
   [["backup", "take", "--site", site], 64, /--into is missing; name the folder/],
   [
     ["backup", "take", "--into", "/tmp", "--site", site, "--accept", "everything"],

@@ -26,6 +26,9 @@ export type FromFileOptions = {
   readonly onRows?: ((rows: number, bytes: number) => void) | undefined;
 };
 
+/** Skipped entries that get a warning of their own. */
+const SKIPPED_MAX = 5;
+
 type Content = {
   readonly about: Exclude<Inspection, { format: "joining" }>;
   readonly content: DatabaseContent;
@@ -78,7 +81,7 @@ async function contentOf(chosen: ChosenFile, database: string, options: FromFile
   const committed = about.format === "clustered" ? committedIn(about, chosen) : undefined;
   // Damage hides later notes about what is committed, so all of the readable part is included.
   const isAll = committed === undefined || includeUncommitted || about.damage?.isTorn === false;
-  const { content, index, stoppedBy } = await replay(file, {
+  const { content, index, stoppedBy, skipped } = await replay(file, {
     untilBad: accept === "any",
     includeUncommitted: true,
     ...(isAll ? {} : { index: committed }),
@@ -86,6 +89,9 @@ async function contentOf(chosen: ChosenFile, database: string, options: FromFile
   });
   if (stoppedBy !== undefined)
     warnings.push(`everything from the first bad record on is missing: ${stoppedBy.message}`);
+  for (const entry of skipped.slice(0, SKIPPED_MAX))
+    warnings.push(`the backup leaves out entry ${entry.index}, as ovsdb-server does: ${entry.reason}`);
+  if (skipped.length > SKIPPED_MAX) warnings.push("ovsdb-server skips more entries, which the backup leaves out too");
   const open = about.format === "clustered" ? about.logEnd - 1 - (committed ?? 0) : 0;
   const unproved = `${open} entries that this file does not show to be committed`;
   if (open > 0 && isAll) warnings.push(`the backup includes ${unproved}, up to index ${index}`);

@@ -1,7 +1,7 @@
 /** Takes backups: several databases as one set, each with its manifest. Either all of them are written, or none. */
 import { randomBytes } from "node:crypto";
-import { rm, stat } from "node:fs/promises";
-import { join } from "node:path";
+import { mkdir, rm, stat } from "node:fs/promises";
+import { dirname, join } from "node:path";
 import type { Site } from "@ovnha/cluster";
 import { DATABASE_NAMES, databasesOf } from "@ovnha/cluster/core";
 import type { TlsSource } from "@ovnha/ovsdb";
@@ -34,8 +34,10 @@ export type TakeOptions = {
   readonly site?: Site | undefined;
   /** Default: the databases that the members of the site serve. */
   readonly databases?: readonly DatabaseSource[] | undefined;
-  /** The folder for the backups. It must exist. Default: `backups` of the site. */
+  /** The folder for the backups. It must exist, unless `createFolder` is set. Default: `backups` of the site. */
   readonly into?: string | undefined;
+  /** Creates the folder if only the last part of its path is missing. More than that is likely a disk that is not mounted. */
+  readonly createFolder?: boolean | undefined;
   /** True compresses with level 6; or a level from 1 to 9. */
   readonly gzip?: boolean | number | undefined;
   /** Keys and certificates for the remotes in `databases`. A site has its own. */
@@ -94,7 +96,7 @@ export async function takeBackup(options: TakeOptions): Promise<TakenSet> {
   const startMs = performance.now();
   const gzipLevel = levelOf(options.gzip);
   const sources = sourcesOf(options);
-  const into = await folderOf(options);
+  const { into, isNew } = await folderOf(options);
   const started = new Date();
   const id = `${timeStamp(started)}-${randomBytes(4).toString("hex")}`;
   const giveUp = new AbortController();
@@ -149,9 +151,10 @@ export async function takeBackup(options: TakeOptions): Promise<TakenSet> {
         manifestPath: join(into, manifestName(name)),
         manifest,
       })),
-      warnings: finished.flatMap(({ manifest }) =>
-        manifest.source.warnings.map((text) => `${manifest.database}: ${text}`),
-      ),
+      warnings: [
+        ...(isNew ? [`created the folder ${into}; if it belongs on another disk, check that this is mounted`] : []),
+        ...finished.flatMap(({ manifest }) => manifest.source.warnings.map((text) => `${manifest.database}: ${text}`)),
+      ],
     };
   } finally {
     await Promise.all(partials.map((path) => rm(path, { force: true })));
@@ -254,15 +257,33 @@ function levelOf(gzip: TakeOptions["gzip"]): number | undefined {
   throw invalid(`gzip is ${level}`, "use true, or a level from 1 to 9");
 }
 
-async function folderOf({ site, into = site?.backups }: TakeOptions): Promise<string> {
+/** Returns false if the name exists already. */
+async function createLastPart(folder: string): Promise<boolean> {
+  try {
+    await mkdir(folder, { mode: 0o750 });
+    return true;
+  } catch (cause) {
+    const { code } = cause as NodeJS.ErrnoException;
+    if (code === "EEXIST") return false;
+    const remedy = "mount its disk, or create it; only the last part of the path is created";
+    throw ioError(cause, code === "ENOENT" ? dirname(folder) : folder, remedy);
+  }
+}
+
+async function folderOf({
+  site,
+  into = site?.backups,
+  createFolder,
+}: TakeOptions): Promise<{ into: string; isNew: boolean }> {
   if (into === undefined)
     throw invalid(
       "no folder for the backups",
       'pass "into", or add "backups" with the path of a folder to the site file',
     );
+  const isNew = createFolder === true && (await createLastPart(into));
   const found = await stat(into).catch((cause: unknown) => {
     throw ioError(cause, into, "create the folder first");
   });
-  if (found.isDirectory()) return into;
+  if (found.isDirectory()) return { into, isNew };
   throw new BackupError("ARGUMENT", `${into} is not a folder`, { path: into });
 }
