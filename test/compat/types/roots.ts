@@ -100,7 +100,9 @@ export function outputsOf(program: TS.Program, path: string, name: string): TS.T
   const reached = new Set<TS.Node>();
   const reach = (symbol: TS.Symbol | undefined): void => {
     const declaration = symbol && resolved(checker, symbol).valueDeclaration;
-    if (declaration === undefined || !declaration.getSourceFile().fileName.startsWith(home)) return;
+    const file = declaration?.getSourceFile().fileName ?? "";
+    // The table of commands leads to all of them, and each has a root of its own.
+    if (declaration === undefined || !file.startsWith(home) || file === COMMANDS) return;
     const statement = ts.isVariableDeclaration(declaration) ? declaration.parent.parent : declaration;
     if (statement.parent !== undefined && ts.isSourceFile(statement.parent)) reached.add(declaration);
   };
