@@ -20,6 +20,7 @@ export declare class Client { #socket: number; private hidden: string; construct
 export declare class Table<Row extends object> { get(key: string): Row | undefined }
 export declare function plan(runner: Runner, options?: Options): Plan;
 export declare function execute(what: Plan, client: Client): Promise<Report>;
+export declare function fail(how?: ErrorOptions): void;
 export const VERSION = "1.0.0";
 declare function printJson(terminal: unknown, answer: object): void;
 function show(isOpen: boolean) { printJson(0, { isOpen, reasons: [{ text: "" }] }); }
@@ -49,6 +50,7 @@ const BROKEN: readonly (readonly [from: string, to: string, complaint: string])[
   [", options?: Options", "", "lib: plan(argument 2) is gone"],
   ["client: Client)", "client: Client, now: number)", "lib: execute: needs more arguments"],
   ["remote: string", "remote: number", "lib: Client(argument 1): no longer accepts string"],
+  ["how?: ErrorOptions", "how?: { status?: number }", "lib: fail(argument 1).cause is gone"],
   ["Promise<Report>", "Report", "lib: execute(): can now be Report"],
   ["Runner { ", "Runner { copy(): void; ", "Runner.copy is new and not optional"],
   ["status: number", "status: number; signal: string", "Runner.run()<Promise>.signal is new and not optional"],
@@ -77,6 +79,7 @@ const ALLOWED: readonly (readonly [from: string, to: string])[] = [
   ["client: Client)", "client: Client, now?: number)"],
   ["#socket: number; private hidden: string;", "#other: string; open(): void;"],
   ["export type Plan = {", "type Renamed = Plan; export type { Renamed }; export type Plan = {"],
+  ["how?: ErrorOptions", "how?: ErrorOptions & { status?: number }"],
   ["export interface Runner {", "export type Runner = {"],
   ["{ isOpen, reasons", "{ isOpen, member: 1, reasons"],
 ];
@@ -84,7 +87,7 @@ const ALLOWED: readonly (readonly [from: string, to: string])[] = [
 describe("types", () => {
   const edits = [["", ""], ...BROKEN, ...ALLOWED] as const;
   const texts = new Map(edits.map(([from, to], index) => [`/planted/${index}/src/lib.ts`, RELEASED.replace(from, to)]));
-  const options = { ...compilerOptions(), types: [], lib: ["lib.es5.d.ts"] };
+  const options = { ...compilerOptions(), types: [], lib: ["lib.es5.d.ts", "lib.es2022.error.d.ts"] };
   const host = ts.createCompilerHost(options);
   host.readFile = (path) => texts.get(path) ?? ts.sys.readFile(path);
   const program = ts.createProgram([...texts.keys()], options, host);

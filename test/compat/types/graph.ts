@@ -126,8 +126,12 @@ export function graphOf(program: TS.Program, roots: ReadonlyMap<string, readonly
       return applied(`${readonly ? "Readonly" : ""}Tuple(${elementFlags.join()})`, parts);
     }
     const { symbol } = type;
-    if (isForeign(symbol) && symbol.flags & (SymbolFlags.Class | SymbolFlags.Interface))
-      return applied(symbol.name, parts);
+    if (isForeign(symbol) && symbol.flags & (SymbolFlags.Class | SymbolFlags.Interface)) {
+      // Plain options such as ErrorOptions are taken apart, so that a type of ours may extend them.
+      const properties = type.getProperties();
+      const isOptions = properties.length > 0 && properties.every(({ flags }) => flags & SymbolFlags.Optional);
+      return isOptions ? undefined : applied(symbol.name, parts);
+    }
     const { target } = type as TS.TypeReference;
     if (target !== type && parts.some((part) => isOpen(part))) return applied("generic", [target, ...parts]);
     const mapped = symbol?.declarations?.find(ts.isMappedTypeNode);
