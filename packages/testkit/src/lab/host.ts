@@ -92,8 +92,10 @@ export class Host {
 
   /** Leaves no free block on the disk. */
   async fillDisk(): Promise<void> {
-    const fill = "cat /dev/zero >>/var/lib/ovn/filler";
-    await this.run("sh", "-c", `${fill}; sync -f /var/lib/ovn; ${fill}; true`);
+    // A large write fails as a whole and leaves room, and a sync gives back blocks that were only reserved.
+    const fill = (size: string): string =>
+      `dd if=/dev/zero of=/var/lib/ovn/filler bs=${size} oflag=append conv=notrunc,fsync`;
+    await this.run("sh", "-c", `${["1M", "1k", "1k"].map(fill).join("; sync -f /var/lib/ovn; ")}; true`);
   }
 
   freeDisk(): void {

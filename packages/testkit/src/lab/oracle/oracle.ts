@@ -139,24 +139,31 @@ export class Oracle implements Disposable {
 
   async #findDip(): Promise<string | undefined> {
     for (const server of this.#lab.servers("sb")) {
-      const count = await this.#datapathsServed(server).catch(() => undefined);
-      if (count !== undefined && count < this.#lab.switches)
+      const pid = server.pid();
+      if ((await datapathsOn(server)) >= this.#lab.switches || !(await this.#isUsedByClients(server))) continue;
+      // The server may have caught up, or been replaced, between the questions.
+      const count = await datapathsOn(server);
+      if (count < this.#lab.switches && server.pid() === pid)
         return `Southbound on ${server.host.name} served ${count} datapaths for ${this.#lab.switches} switches`;
     }
     return undefined;
   }
 
-  /** Undefined: clients do not use this server. They refuse an accidental cluster, because its log is shorter than the one they know. */
-  async #datapathsServed(server: Server): Promise<number | undefined> {
-    const pid = server.pid();
+  /** Clients refuse an accidental cluster, because its log is shorter than the one they know. */
+  async #isUsedByClients(server: Server): Promise<boolean> {
     const row = await server.row();
-    if (row?.connected !== true) return undefined;
-    if ((row.index ?? 0) < this.#southboundIndex && !(await this.#lab.hasContent(server))) return undefined;
-    const [rows = []] = await server.transact([
-      { op: "select", table: "Datapath_Binding", where: [], columns: ["_uuid"] },
-    ]);
-    return server.pid() === pid ? rows.length : undefined;
+    return (
+      row?.connected === true && ((row.index ?? 0) >= this.#southboundIndex || (await this.#lab.hasContent(server)))
+    );
   }
+}
+
+/** Infinity: the server does not answer. */
+function datapathsOn(server: Server): Promise<number> {
+  return server.transact([{ op: "select", table: "Datapath_Binding", where: [], columns: ["_uuid"] }]).then(
+    ([rows = []]) => rows.length,
+    () => Number.POSITIVE_INFINITY,
+  );
 }
 
 /** Records the rows of a healthy lab. Call it before any damage. */
