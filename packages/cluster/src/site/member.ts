@@ -74,7 +74,9 @@ export function resolveMember(member: MemberFile, site: SiteFile, profile: Layou
   const others = othersOf(member);
   if (serves.length === 0 && Object.keys(others).length === 0)
     throw new ClusterError("INVALID_CONFIG", `member ${name} serves no database; leave out "nb: false" or "sb: false"`);
-  const hasUsualNorthd = site.layout?.northd !== false && tools === undefined;
+  // Where the operator starts the servers in another way, the profile's service for ovn-northd is probably not in use either.
+  const hasOwnStart = serves.some((key) => (server(key).start ?? site[key]?.start) !== undefined);
+  const hasUsualNorthd = site.layout?.northd !== false && tools === undefined && !hasOwnStart;
   const northd = member.northd ?? site.northd ?? (hasUsualNorthd && profile.northdCommands);
   return {
     name,

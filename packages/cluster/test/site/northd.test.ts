@@ -24,6 +24,7 @@ members: [{ name: a }, { name: b, northd: false }, { name: c, northd: { start: [
 
   it("are absent where ovn-northd does not run on the hosts of the members", () => {
     expect(northdOf("layout: { northd: false }\nmembers: [{ name: a }]")).toEqual([undefined]);
+    expect(northdOf("nb: { start: [[mine]] }\nmembers: [{ name: a }]")).toEqual([undefined]);
     expect(northdOf("profile: kube-ovn\nmembers: [{ name: a }]")).toEqual([undefined]);
   });
 });
