@@ -43,19 +43,25 @@ async function run(flags: Flags, terminal: Terminal): Promise<number> {
   const planned = planDrill(site, observation, { history, restart, pauseMsMax });
   const plan = await rehearsed(planned, site, terminal, { observation, history });
   const isJson = flags.json === true;
-  // With --yes, the output is one line for a log.
+  // With --yes, standard output is one line for a log.
   if (!isJson && (flags.yes !== true || flags.dryRun === true)) print(terminal, renderPlan(plan));
   if (plan.blockers.length === 0) {
     const declined = await confirm(terminal, flags, "Carry out this drill?", (to) => print(to, renderPlan(plan)));
     if (declined !== undefined && isJson) printJson(terminal, { plan });
     if (declined !== undefined) return declined;
   }
+  // A live line would show nothing in a log or through ssh.
+  const report = (text: string): void => {
+    progress.clear();
+    print({ ...terminal, out: terminal.err }, `${text}\n`);
+  };
   const record = await drill(plan, {
     ...{ site, history, settleMs, signal },
     earlier: await readDrills(site, environment),
     onProgress: (event) => {
-      if (event.type === "step") progress.show(`[${event.number}/${event.of}] ${event.step.title} …`);
-      if (event.type === "note") print({ ...terminal, out: terminal.err }, `note: ${event.text}\n`);
+      if (event.type === "step") report(`[${event.number}/${event.of}] ${event.step.title}`);
+      if (event.type === "waiting") progress.show(`waiting: ${event.reason}`);
+      if (event.type === "note") report(`note: ${event.text}`);
     },
   }).finally(() => progress.clear());
   if (isJson) printJson(terminal, { plan, drill: record });

@@ -78,7 +78,11 @@ describe.sequential("a drill", { timeout: 180_000 }, () => {
   it("moves both leaders, changes no row, prints one line and keeps a record", async () => {
     const [[nb, sb], rowsBefore] = [await leaders(), await rows()];
     const { code, out, err } = await run("--yes", "--max-pause", "1m");
-    expect({ code, err, out }).toEqual({ code: 0, err: "", out: expect.stringMatching(/^\S+Z drill passed: .*\n$/) });
+    expect({ code, err, out }).toEqual({
+      code: 0,
+      err: expect.stringMatching(/^(\[\d+\/\d+\] .+\n)+$/),
+      out: expect.stringMatching(/^\S+Z drill passed: .*\n$/),
+    });
     expect(out).toContain(`${NB} hand-over of node${nb}: write `);
     expect(out).toContain(`${SB} hand-over of node${sb}: write `);
     expect(await leaders()).toEqual([expect.not.toBeOneOf([nb]), expect.not.toBeOneOf([sb])]);
