@@ -11,6 +11,7 @@ import type {
 import { visibleLine } from "../terminal/output.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
 import { count, print, table } from "../terminal/text.ts";
+import { type Cause, causesOf, urgentRemedy } from "./causes.ts";
 import { memberRows } from "./member-rows.ts";
 
 export function printStatus(terminal: Terminal, observation: Observation, verdict: Verdict): void {
@@ -32,7 +33,7 @@ function renderDatabase(terminal: Terminal, seen: DatabaseObservation, judged: D
   if (judged === undefined) return `${name}\n${members}`;
   const facts = factsOf(judged);
   const head = `${name}  ${healthInColour(terminal, judged.health)}  ${headline(judged)}\n`;
-  const findings = judged.findings.map((finding) => renderFinding(terminal, finding));
+  const findings = causesOf(judged.findings).map((cause) => renderCause(terminal, cause));
   return `${head}${facts === "" ? "" : dim(`  ${facts}\n`)}${members}${findings.join("")}`;
 }
 
@@ -77,12 +78,25 @@ function renderMembers(terminal: Terminal, seen: DatabaseObservation, judged: Da
 
 const EVIDENCE_MAX = 3;
 
-export function renderFinding(terminal: Terminal, finding: Finding): string {
+function renderCause(terminal: Terminal, cause: Cause): string {
+  const lines = cause.consequences.map((finding) => `      leads to ${titleOf(terminal, finding)}\n`);
+  const urgent = urgentRemedy(cause);
+  if (urgent !== undefined) lines.splice(1, 0, `        → ${urgent}\n`);
+  return renderFinding(terminal, cause.finding) + lines.join("");
+}
+
+function titleOf(terminal: Terminal, finding: Finding): string {
   const { dim, bold } = colours(terminal);
-  const { severity, code, title, members, evidence, remedy, isConfirmed } = finding;
+  const { severity, code, title, members, isConfirmed } = finding;
   const who = members.length === 0 ? "" : ` (${members.join(", ")})`;
   const early = isConfirmed ? "" : dim(`, ${sightingsOf(finding)}`);
-  const lines = [`  ${severityInColour(terminal, severity)} ${bold(code)}: ${title}${who}${early}\n`];
+  return `${severityInColour(terminal, severity)} ${bold(code)}: ${title}${who}${early}`;
+}
+
+export function renderFinding(terminal: Terminal, finding: Finding): string {
+  const { dim } = colours(terminal);
+  const { evidence, remedy } = finding;
+  const lines = [`  ${titleOf(terminal, finding)}\n`];
   for (const { member, source, text } of evidence.slice(0, EVIDENCE_MAX))
     lines.push(dim(`      ${member === undefined ? source : `${member}, ${source}`}: ${visibleLine(text)}\n`));
   if (evidence.length > EVIDENCE_MAX) lines.push(dim(`      and ${evidence.length - EVIDENCE_MAX} more\n`));

@@ -8,6 +8,7 @@ import {
   recentLines,
   viewDatabase,
 } from "@ovnha/cluster/core";
+import { type Cause, causesOf, urgentRemedy } from "../cluster/causes.ts";
 import { type MemberRow, memberRows } from "../cluster/member-rows.ts";
 import { factsOf, sightingsOf } from "../cluster/render.ts";
 import { count, size } from "../terminal/text.ts";
@@ -22,20 +23,34 @@ export function databaseSection(seen: DatabaseObservation, judged: DatabaseVerdi
   const picture = linksPicture(viewDatabase(seen, { clusterId: judged.clusterId }), rows);
   return markup`<section id="${seen.database}"><h2>${seen.database}</h2><p class="faint">${factsOf(judged)}</p>
 <div class="members">${judged.health !== "not-applicable" && picture}${membersTable(seen, rows)}</div>
-<div>${judged.findings.map(findingCard)}</div>
+<div>${causesOf(judged.findings).map(causeCard)}</div>
 <div>${judged.health !== "ok" && logsOf(seen, atMs)}</div></section>
 `;
 }
 
-function findingCard(finding: Finding): Markup {
-  const { severity, code, title, members, evidence, remedy, isConfirmed } = finding;
+function titleOf({ title, members }: Finding): Markup {
+  return markup`${title}${members.length > 0 && ` (${members.join(", ")})`}`;
+}
+
+function codeOf(finding: Finding): Markup {
+  return markup`${finding.severity}, ${finding.code}${!finding.isConfirmed && `, ${sightingsOf(finding)}`}`;
+}
+
+function causeCard(cause: Cause): Markup {
+  const { finding, consequences, weight } = cause;
+  const { evidence, remedy } = finding;
+  const urgent = urgentRemedy(cause);
+  const following = consequences.map(
+    (each, index) =>
+      markup`<p>Leads to: ${titleOf(each)} <span class="faint">${codeOf(each)}</span>${index === 0 && urgent !== undefined && markup`<br>→ ${urgent}`}</p>`,
+  );
   const lines = evidence
     .slice(0, EVIDENCE_MAX)
     .map(({ member, source, text }) => markup`<li>${member !== undefined && `${member}, `}${source}: ${text}</li>`);
   const more = evidence.length - EVIDENCE_MAX;
-  return markup`<article class="${isConfirmed ? severity : "info"}"><h3>${title}${members.length > 0 && ` (${members.join(", ")})`}</h3>
-<p class="faint">${severity}, ${code}${!isConfirmed && `, ${sightingsOf(finding)}`}</p>
-${remedy.kind !== "none" && markup`<p>→ ${remedy.text}</p>`}<ul class="faint">${lines}${more > 0 && markup`<li>and ${more} more</li>`}</ul></article>`;
+  return markup`<article class="${weight}"><h3>${titleOf(finding)}</h3>
+<p class="faint">${codeOf(finding)}</p>
+${remedy.kind !== "none" && markup`<p>→ ${remedy.text}</p>`}${following}<ul class="faint">${lines}${more > 0 && markup`<li>and ${more} more</li>`}</ul></article>`;
 }
 
 const HEAD = ["member", "state", "last entry", "behind", "heard", "file"];

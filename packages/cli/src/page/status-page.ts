@@ -1,7 +1,8 @@
 /** The page of `ovnha status --html`: the verdict and the next command first, and then each database. */
-import { type DatabaseVerdict, type Observation, type Verdict, weightOf } from "@ovnha/cluster/core";
+import type { DatabaseVerdict, Observation, Verdict } from "@ovnha/cluster/core";
 import type { UnderWay } from "@ovnha/operations";
 import { htmlPage } from "@ovnha/simulator/core";
+import { causesOf } from "../cluster/causes.ts";
 import { withoutAdvice } from "../cluster/hold.ts";
 import { HEALTH_WORDS, headline } from "../cluster/render.ts";
 import type { Notice } from "../monitor/notices.ts";
@@ -47,7 +48,9 @@ ${sections}</main>`;
 
 function verdictLine(judged: DatabaseVerdict): Markup {
   const { database, health, findings } = judged;
-  const titles = [...new Set(findings.filter((finding) => weightOf(finding) !== "info").map(({ title }) => title))];
+  const titles = [
+    ...new Set(causesOf(findings).flatMap(({ finding, weight }) => (weight === "info" ? [] : finding.title))),
+  ];
   const more = titles.length > 1 && markup` <span class="more">and ${titles.length - 1} more</span>`;
   return markup`<p class="verdict ${health}"><b>${HEALTH_WORDS[health]}</b> <a href="#${database}">${database}</a> ${titles.length > 0 && markup`<strong>${titles[0]}${more}</strong>`}<span>${headline(judged)}</span></p>`;
 }

@@ -1,0 +1,116 @@
+/** The findings of a database as people read them: one for each cause, with its members and its consequences. */
+import { compareSeverity, type Finding, type FindingCode, type Severity, weightOf } from "@ovnha/cluster/core";
+
+export type Cause = {
+  readonly finding: Finding;
+  /** The worst first. */
+  readonly consequences: readonly Finding[];
+  /** The worst weight of all of them. */
+  readonly weight: Severity;
+};
+
+/** What any member that is missing can do to the whole cluster. */
+const OUTAGE: readonly FindingCode[] = [
+  ...(["no-quorum", "no-leader", "connected-without-quorum", "no-fault-tolerance", "stale-leader"] as const),
+  ...(["leader-silent", "replication-stalled", "disconnected"] as const),
+];
+/** How a member that is missing looks to the others. */
+const SILENCE: readonly FindingCode[] = ["peer-down", "member-silent", "peer-link-down", "link-flapping"];
+/** What the id of a server with a lost file leaves behind. These name the old id or other members. */
+const OLD_ID: readonly FindingCode[] = [
+  ...(["quorum-lost-to-dead-ids", "duplicate-address", "misrouted-messages", "foreign-inbound"] as const),
+  ...(["missing-members", "unexpected-members", "even-members"] as const),
+];
+/** What a server shows that tries to join in vain. */
+const JOINING: readonly FindingCode[] = ["joining", "joining-stuck", "joiner-disconnects", "remotes-unreachable"];
+const NEW_FILE: readonly FindingCode[] = [...SILENCE, ...JOINING, "identity-changed", "foreign-server-at-address"];
+
+type Rule = {
+  readonly cause: FindingCode;
+  /** Consequences if they concern one of its members. */
+  readonly own?: readonly FindingCode[];
+  /** Consequences whichever members they concern. */
+  readonly any?: readonly FindingCode[];
+  /** The cluster knows such a member only by its old id, so findings about an id without a name count as its own. */
+  readonly hidesName?: boolean;
+};
+
+/** The deepest causes come first. A finding belongs to the first cause that explains it. */
+const RULES: readonly Rule[] = [
+  {
+    cause: "cluster-id-mismatch",
+    hidesName: true,
+    own: [...NEW_FILE, "split-suspect", "single-member"],
+    any: [...OUTAGE, ...OLD_ID],
+  },
+  {
+    cause: "content-lost",
+    any: ["split-suspect", "identity-changed", "unexpected-cluster-id", "clients-see-stale-data"],
+  },
+  { cause: "address-changed", hidesName: true, own: [...SILENCE, "one-way-link"], any: [...OUTAGE, "network-split"] },
+  { cause: "file-missing", hidesName: true, own: SILENCE, any: OUTAGE },
+  { cause: "file-damaged", own: SILENCE, any: OUTAGE },
+  { cause: "disk-full", own: [...SILENCE, "write-errors", "peer-not-replicating", "follower-lagging"], any: OUTAGE },
+  { cause: "quorum-lost-to-dead-ids", any: [...OUTAGE, ...OLD_ID, ...NEW_FILE] },
+  { cause: "duplicate-address", own: NEW_FILE, any: [...OUTAGE, ...OLD_ID] },
+  { cause: "network-split", any: [...OUTAGE, ...SILENCE, "one-way-link", "term-ahead"] },
+  { cause: "peer-hung", own: ["follower-lagging", "send-backlog"], any: OUTAGE },
+  { cause: "peer-down", own: [...SILENCE, "follower-lagging"], any: OUTAGE },
+  { cause: "no-quorum", any: OUTAGE },
+];
+
+/** How findings name a server that is no known member: `9c20 (tcp:10.0.0.3:6643)`. */
+const UNNAMED = /^[0-9a-f]{4} \(.+\)$/;
+
+/** Returns the causes, the worst first. Every finding is part of exactly one. */
+export function causesOf(findings: readonly Finding[]): Cause[] {
+  const causeOf = new Map<Finding, Finding>();
+  const leading = new Set<Finding>();
+  for (const { cause, own = [], any = [], hidesName = false } of RULES)
+    for (const finding of findings) {
+      // What is not confirmed yet must not hide anything.
+      if (finding.code !== cause || weightOf(finding) === "info" || causeOf.has(finding)) continue;
+      leading.add(finding);
+      for (const other of findings) {
+        if (other.code === cause || leading.has(other) || causeOf.has(other)) continue;
+        const isOwn =
+          own.includes(other.code) &&
+          other.members.some((member) => finding.members.includes(member) || (hidesName && UNNAMED.test(member)));
+        if (isOwn || any.includes(other.code)) causeOf.set(other, finding);
+      }
+    }
+  const causes = alike(findings.filter((finding) => !causeOf.has(finding))).map((group): Cause => {
+    const following = findings.filter((finding) => group.some((cause) => causeOf.get(finding) === cause));
+    const [weight = "info"] = [...group, ...following].map(weightOf).sort(compareSeverity);
+    return { finding: merged(group), consequences: alike(following).map(merged), weight };
+  });
+  return causes.sort((one, other) => compareSeverity(one.weight, other.weight));
+}
+
+/** Returns the remedy of the worst consequence, if that is worse than its cause. The others end with the cause. */
+export function urgentRemedy({ finding, consequences: [worst], weight }: Cause): string | undefined {
+  return weight === weightOf(finding) || worst?.remedy.kind === "none" ? undefined : worst?.remedy.text;
+}
+
+type Group = [Finding, ...Finding[]];
+
+/** Groups the findings that differ only in their members and their evidence. */
+function alike(findings: readonly Finding[]): Group[] {
+  const groups = new Map<string, Group>();
+  for (const finding of findings) {
+    const key = JSON.stringify([finding.code, finding.severity, finding.isConfirmed, finding.remedy.text]);
+    const group = groups.get(key);
+    if (group === undefined) groups.set(key, [finding]);
+    else group.push(finding);
+  }
+  return [...groups.values()];
+}
+
+function merged(group: Group): Finding {
+  // Only the first lines of evidence are shown, so each finding gives one in turn.
+  const evidence = group
+    .flatMap((finding) => finding.evidence.map((line, turn) => ({ line, turn })))
+    .sort((one, other) => one.turn - other.turn)
+    .map(({ line }) => line);
+  return { ...group[0], members: [...new Set(group.flatMap(({ members }) => members))], evidence };
+}
