@@ -1,6 +1,7 @@
 /** `ovnha doctor`: takes several samples, reads the logs, and says what is wrong, why, and what to do. */
 import { type Verdict, weightOf } from "@ovnha/cluster/core";
-import { type ContentResult, operationsUnderWay, type ProbeResult, type UnderWay } from "@ovnha/operations";
+import type { Site } from "@ovnha/cluster";
+import type { ContentResult, ProbeResult, UnderWay } from "@ovnha/operations";
 import { outlineRecovery, type RecoverySummary } from "@ovnha/operations/core";
 import type { Command } from "commander";
 import type { CommandContext } from "../command.ts";
@@ -18,6 +19,7 @@ import { compareContents, type Named, probeText, probeWrites } from "./probes.ts
 import { printUnderWay, withoutAdvice } from "./hold.ts";
 import { printStatus } from "./render.ts";
 import { addEvidenceOptions, SAMPLES, type Survey, survey, type SurveyFlags } from "./survey.ts";
+import { askSurroundings, type Surroundings } from "./surroundings.ts";
 
 type Flags = SurveyFlags &
   RiskFlags & {
@@ -50,12 +52,17 @@ async function examine(flags: Flags, terminal: Terminal): Promise<number> {
     for (const failure of await acceptClusters(await resolveSite(flags, terminal), terminal, flags.db))
       print({ ...terminal, out: terminal.err }, `ovnha: not accepted: ${failure}\n`);
   const extras = ["version", "log"] as const;
-  const seen = await survey(flags, terminal, { ...SAMPLES, samples: flags.samples, extras, isUndecided });
+  let surroundings: Surroundings = { operations: [], northds: {} };
+  const alongside = async (site: Site): Promise<void> => {
+    surroundings = await askSurroundings(site, flags.db, terminal.signal);
+  };
+  const seen = await survey(flags, terminal, { ...SAMPLES, samples: flags.samples, extras, isUndecided, alongside });
   const { site, observation, verdict, history } = seen;
   const recovery = outlineRecovery(site, observation, { history });
   const probes = flags.probe === true ? await probeWrites(site, flags.db) : [];
   const contents = flags.content === true ? await compareContents(site, flags.db) : [];
-  const [operations, notices] = await Promise.all([operationsUnderWay(site), readNotices(site, observation, flags)]);
+  const { operations, northds } = surroundings;
+  const notices = await readNotices(site, observation, flags, northds);
   if (flags.json === true)
     printJson(terminal, { observation, verdict, recovery, probes, contents, operations, notices });
   else printDiagnosis(terminal, { ...seen, recovery, probes, contents, notices }, flags, operations);
@@ -82,8 +89,10 @@ function printDiagnosis(terminal: Terminal, diagnosis: Diagnosis, flags: Flags, 
   printNotices(terminal, notices);
   const wrong = verdict.databases.flatMap(({ findings }) => findings.filter((finding) => weightOf(finding) !== "info"));
   if (wrong.length === 0 && (verdict.health === "unknown" || notices.length > 0)) return;
-  if (wrong.length === 0) print(terminal, `\n${bold("Nothing is wrong")} in ${flags.samples} samples.\n`);
-  else if (recovery.problems.length > 0) {
+  const hasAdvice = verdict.databases.some(({ findings }) => findings.some(({ remedy }) => remedy.kind === "repair"));
+  if (wrong.length === 0 && hasAdvice) print(terminal, `\n${bold("The databases work")}; see the advice above.\n`);
+  else if (wrong.length === 0) print(terminal, `\n${bold("Nothing is wrong")} in ${flags.samples} samples.\n`);
+  else if (recovery.problems.length > 0 || wrong.some(({ code }) => code === "address-changed")) {
     // No recovery can free a disk.
     const first = recovery.questions
       .filter(({ code }) => code === "SPACE")

@@ -1,7 +1,6 @@
 /** `ovnha status`: asks every member, and prints one table for each database, or a page. */
 import { setTimeout as pause } from "node:timers/promises";
 import { type History, type Observation, observe, type Site, siteAround, type Verdict } from "@ovnha/cluster";
-import { operationsUnderWay } from "@ovnha/operations";
 import { type Command, Option } from "commander";
 import type { CommandContext } from "../command.ts";
 import { printNotices, readNotices } from "../monitor/notices.ts";
@@ -12,6 +11,7 @@ import { EXIT, exitOfHealth } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
 import { trackSite } from "./memory.ts";
 import { GLANCE } from "./survey.ts";
+import { askSurroundings, type Surroundings } from "./surroundings.ts";
 import { printUnderWay, withoutAdvice } from "./hold.ts";
 import { printStatus } from "./render.ts";
 import { UsageError } from "../terminal/errors.ts";
@@ -49,12 +49,9 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       let last: Sample | undefined;
       const takeSnapshot = async (): Promise<Snapshot> => {
         last = await sample(site, flags, terminal, last);
-        const { observation, verdict } = last;
+        const { observation, verdict, operations, northds } = last;
         const commands = exitOfHealth(verdict.health) === EXIT.good ? [] : nextCommands(flags);
-        const [operations, notices] = await Promise.all([
-          operationsUnderWay(site),
-          readNotices(site, observation, flags),
-        ]);
+        const notices = await readNotices(site, observation, flags, northds);
         return { source: site.source, observation, verdict, operations, notices, commands };
       };
       if (flags.listen !== undefined) {
@@ -84,7 +81,11 @@ function nextCommands(flags: Flags): string[] {
   return [`ovnha init site.yaml${start}`, "ovnha doctor --site site.yaml"];
 }
 
-type Sample = { readonly observation: Observation; readonly verdict: Verdict; readonly history: History };
+type Sample = Surroundings & {
+  readonly observation: Observation;
+  readonly verdict: Verdict;
+  readonly history: History;
+};
 
 /**
  * Before it reports a problem, it asks a second time: the problem may have ended, and the logs may show its cause. The two
@@ -95,9 +96,12 @@ async function sample(site: Site, flags: Flags, terminal: Terminal, last: Sample
   const ask = async (before: Sample | undefined, more: readonly "log"[]): Promise<Sample> => {
     const extras = [...GLANCE.extras, ...more];
     const previous = before?.observation;
-    const observation = await observe(site, { ...GLANCE, extras, previous, databases: flags.db, signal });
+    const [observation, surroundings] = await Promise.all([
+      observe(site, { ...GLANCE, extras, previous, databases: flags.db, signal }),
+      askSurroundings(site, flags.db, signal),
+    ]);
     const { verdict, history } = await trackSite(site, environment, last?.history, observation);
-    return { observation, verdict, history };
+    return { observation, verdict, history, ...surroundings };
   };
   const first = await ask(last, []);
   if (!first.verdict.databases.some(({ health }) => health === "warning" || health === "critical")) return first;

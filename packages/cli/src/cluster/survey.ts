@@ -36,6 +36,8 @@ export type SurveyOptions = {
   readonly extras?: ObserveOptions["extras"];
   /** While this is true, the survey takes some more samples. */
   readonly isUndecided?: (verdict: Verdict) => boolean;
+  /** Runs at the same moment as each sample that may be the last one, so that its questions share their commands. */
+  readonly alongside?: (site: Site) => Promise<void>;
 };
 
 const MORE_SAMPLES_MAX = 10;
@@ -62,7 +64,7 @@ export async function surveySite(
   site: Site,
   flags: SurveyFlags,
   terminal: Terminal,
-  { samples, intervalMs, extras: more = [], isUndecided }: SurveyOptions,
+  { samples, intervalMs, extras: more = [], isUndecided, alongside }: SurveyOptions,
 ): Promise<Survey> {
   const { signal } = terminal;
   const extras = [...GLANCE.extras, ...more];
@@ -71,7 +73,10 @@ export async function surveySite(
   let previous: Observation | undefined;
   for (let number = 1; ; number++) {
     terminal.progress.show(`asking the members … ${number} of ${Math.max(number, samples)}`);
-    const observation = await observe(site, { databases: flags.db, extras, previous, signal });
+    const [observation] = await Promise.all([
+      observe(site, { databases: flags.db, extras, previous, signal }),
+      number >= samples ? alongside?.(site) : undefined,
+    ]);
     const tracked = await trackSite(site, terminal.environment, history, observation);
     first ??= observation;
     previous = observation;

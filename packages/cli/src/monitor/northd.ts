@@ -25,28 +25,41 @@ const globalRow = z.object({
   options: z.tuple([z.literal("map"), z.array(z.tuple([z.string(), z.string()]))]),
 });
 
-export async function readNorthd(reach: Reach, observation: Observation): Promise<NorthdSample> {
+/** The state of ovn-northd by member. Empty if it does not run on the members. */
+export type NorthdStates = Readonly<Record<string, State>>;
+
+/** Asks each ovn-northd. `before`: an observation that has just ended; without it, the questions can share commands with one. */
+export async function askNorthds(reach: Reach, before?: Observation): Promise<NorthdStates> {
   const targets = runsOnMembers(reach.site) ? (reach.targets.get(DATABASE_OF.nb) ?? []) : [];
-  const members = observation.databases.find(({ database }) => database === DATABASE_OF.nb)?.members ?? [];
+  const members = before?.databases.find(({ database }) => database === DATABASE_OF.nb)?.members ?? [];
   const ask = async (target: Target): Promise<readonly [string, State]> => {
     const status = members.find(({ member }) => member === target.member)?.status;
     // A host that has just kept the observation waiting would do so again.
     const isLost = target.runner !== undefined && status?.ok === false && status.tookMs >= WAY_MS;
     return [target.member, isLost ? "unknown" : await stateAt(target, reach.signal)];
   };
+  return Object.fromEntries(await Promise.all(targets.map(ask)));
+}
+
+/** Returns whether an ovn-northd works on any member, or may be busy with it. */
+export function isAnyRunning(states: NorthdStates): boolean {
+  return Object.values(states).some((state) => state === "active" || state === "standby" || state === "silent");
+}
+
+/** `known`: the states, if they were asked already. */
+export async function readNorthd(reach: Reach, observation: Observation, known?: NorthdStates): Promise<NorthdSample> {
   const [tables, states] = await Promise.all([
     selectAll(reach, observation, DATABASE_OF.nb, { NB_Global: Object.keys(globalRow.shape) }),
-    Promise.all(targets.map(ask)),
+    known ?? askNorthds(reach, observation),
   ]);
   const row = globalRow.optional().parse(tables?.[0]?.[0]);
-  const all = states.map(([, state]) => state);
-  const isRunning = all.some((state) => state === "active" || state === "standby" || state === "silent");
+  const all = Object.values(states);
   // ovn-northd writes this option when it first runs. Databases that it never served do not miss it.
   const isMissed = row?.options[1].some(([key]) => key === "northd_internal_version") === true;
   const isDown = isMissed && all.length > 0 && !all.includes("unknown");
   return {
-    states: Object.fromEntries(states),
-    isUp: isRunning || (isDown ? false : undefined),
+    states,
+    isUp: isAnyRunning(states) || (isDown ? false : undefined),
     progress: row && { nbCfg: row.nb_cfg, sbCfg: row.sb_cfg, translationMs: translationMs(row) },
   };
 }

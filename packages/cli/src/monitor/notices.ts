@@ -1,12 +1,11 @@
 /** What `status` and `doctor` report besides the findings: a backup that is too old, and an ovn-northd that does not run. */
 import { type Observation, serverRowOf, type Site } from "@ovnha/cluster";
-import { DATABASE_OF } from "@ovnha/cluster/core";
 import type { SiteFlags } from "../site/options.ts";
 import { quoted, siteArguments } from "../site/site.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
 import { duration, print } from "../terminal/text.ts";
 import { readBackups } from "./backups.ts";
-import { readNorthd } from "./northd.ts";
+import { isAnyRunning, type NorthdStates, readNorthd } from "./northd.ts";
 import { reachOf } from "./reach.ts";
 import { within } from "./source.ts";
 
@@ -21,13 +20,18 @@ export type Notice = {
 const PATIENCE_MS = 8_000;
 
 /** A source that cannot be read gives no notice: the backups may be on another machine. */
-export async function readNotices(site: Site, observation: Observation, flags: SiteFlags): Promise<Notice[]> {
+export async function readNotices(
+  site: Site,
+  observation: Observation,
+  flags: SiteFlags,
+  states: NorthdStates,
+): Promise<Notice[]> {
   const stop = new AbortController();
   const attempt = <T>(work: Promise<T>): Promise<T | undefined> => within(PATIENCE_MS, work).catch(() => undefined);
-  const hasNorthbound = observation.databases.some(({ database }) => database === DATABASE_OF.nb);
+  const mayBeDown = Object.keys(states).length > 0 && !isAnyRunning(states);
   const [backups = [], northd] = await Promise.all([
     attempt(readBackups(site, observation, stop.signal)),
-    hasNorthbound ? attempt(readNorthd(reachOf(site, stop.signal), observation)) : undefined,
+    mayBeDown ? attempt(readNorthd(reachOf(site, stop.signal), observation, states)) : undefined,
   ]);
   stop.abort();
   const notices: Notice[] = [];

@@ -17,6 +17,8 @@ export type HostReport = {
   readonly stat: FileStat | undefined;
   /** The server that has the file open. */
   readonly pid: string | undefined;
+  /** The clock of the host (Unix time, ms), rounded down to a second. */
+  readonly clockMs: number | undefined;
   readonly facts: Omit<DiskFacts, "file">;
 };
 
@@ -42,10 +44,12 @@ export function readHostReport(text: string, path: string, isPod: boolean): Host
     pid === undefined ? withoutFile(lines, path, isPod) : ({ process: "running", isOpenFile: true } as const);
   const [, blocks, blockBytes, type] = /^(\d+) (\d+) (.*)$/.exec(lines("space")[0] ?? "") ?? [];
   const space = { freeBytes: Number(blocks) * Number(blockBytes), isVolatile: VOLATILE.includes(type ?? "") };
-  return { stat, pid, facts: { ...server, ...(type === undefined ? {} : space) } };
+  const clockMs = /^\d+$/.test(lines("clock")[0] ?? "") ? Number(lines("clock")[0]) * 1_000 : undefined;
+  return { stat, pid, clockMs, facts: { ...server, ...(type === undefined ? {} : space) } };
 }
 
-function statOf(stamp: string | undefined, path: string): FileStat | undefined {
+/** Reads a stamp. @throws ClusterError `INVALID_CONFIG` if it is not that of a regular file. */
+export function statOf(stamp: string | undefined, path: string): FileStat | undefined {
   if (stamp === undefined) return undefined;
   const [, id, size, seconds] = /^(\d+:\d+) 8[0-9a-f]{3} (\d+) (-?\d+) /.exec(stamp) ?? [];
   if (id === undefined)

@@ -1,8 +1,11 @@
 /** The POSIX shell scripts that examine a database file on its host. They change nothing. Paths are arguments, never code. */
 
+/** The format of stat(1) for what changes with every write: id, mode, size and two times. */
+const STAMP = "%d:%i %f %s %Y %z";
+
 /**
  * Arguments: the database file, and the control socket. Prints lines that begin with a word; see `readHostReport`.
- * It starts three programs if a server has the file open, and otherwise a dozen, however many servers the host has.
+ * It starts four programs if a server has the file open, and otherwise a dozen, however many servers the host has.
  */
 export const REPORT_SCRIPT: string = `
 LC_ALL=C QUOTING_STYLE=literal; export LC_ALL QUOTING_STYLE
@@ -38,9 +41,10 @@ done 2>/dev/null
 holder=
 for descriptor; do [ "$descriptor" -ef "$file" ] && holder=$descriptor && break; done
 
-if found=$(stat -L -c '%d:%i %f %s %Y %z' -- "$file" 2>&1); then echo "file $found"
+if found=$(stat -L -c '${STAMP}' -- "$file" 2>&1); then echo "file $found"
 else case $found in *'No such file or directory') found=none ;; *) die "$found" ;; esac; fi
 exec 2>/dev/null
+date '+clock %s'
 stat -f -c 'space %a %S %T' -- "$folder/"
 # A server had the file open before and after stat(1), so the rest would add nothing.
 if [ "$found" != none ] && [ "$holder" -ef "$file" ]; then
@@ -83,4 +87,19 @@ export const SEND_SCRIPT: string = `
 exec < "$1"
 [ "$(stat -L -c %d:%i /proc/self/fd/0)" = "$2" ] || exit ${REPLACED}
 tail -c "+$(($3 + 1))" | head -c "$4"
+`;
+
+/**
+ * Arguments: the file, its stamp at the last reading, the offset up to which it is known, and the most bytes to send. Prints a line
+ * with an offset and the present stamp, and then the bytes from there on. Prints nothing if there is nothing new, or too much.
+ */
+export const NEWS_SCRIPT: string = `
+[ -f "$1" ] || exit
+exec < "$1"
+stamp=$(LC_ALL=C stat -L -c '${STAMP}' /proc/self/fd/0) && [ "$stamp" != "$2" ] || exit
+size=\${stamp#* * } && size=\${size%% *}
+[ "\${stamp%% *}" = "\${2%% *}" ] && [ "$size" -gt "$3" ] && offset=$3 || offset=0
+[ $((size - offset)) -le "$4" ] || exit
+echo "$offset $stamp"
+tail -c "+$((offset + 1))" | head -c "$((size - offset))"
 `;

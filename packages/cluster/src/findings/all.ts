@@ -5,6 +5,7 @@ export * from "./content.ts";
 export * from "./disks.ts";
 export * from "./elections.ts";
 export * from "./files.ts";
+export * from "./hosts.ts";
 export * from "./joining.ts";
 export * from "./leader.ts";
 export * from "./leaving.ts";

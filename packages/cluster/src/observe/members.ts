@@ -10,6 +10,8 @@ export type DatabaseAccess = {
    * socket where the runner runs, and `ovsdb-client` asks it.
    */
   readonly remote?: string | readonly string[] | undefined;
+  /** The Raft address that it should have, such as `tcp:10.0.0.1:6643`. Another one is reported. */
+  readonly address?: string | undefined;
   /** Its control socket, such as `/run/ovn/ovnnb_db.ctl`, where the runner runs. */
   readonly control?: string | undefined;
   /** Its log file, where the runner runs. It is read if `extras` has "log". */
@@ -46,6 +48,7 @@ export type Target = {
   readonly member: string;
   readonly database: string;
   readonly remotes: readonly string[];
+  readonly address?: string | undefined;
   readonly control: string | undefined;
   readonly logFile: string | undefined;
   readonly file: string | undefined;
@@ -105,7 +108,7 @@ function accessesOf(member: MemberAccess): Map<string, DatabaseAccess> {
 }
 
 function targetOf(member: MemberAccess, database: string, access: DatabaseAccess): Target {
-  const { remote, control, logFile, file, toolPrefix } = access;
+  const { remote, address, control, logFile, file, toolPrefix } = access;
   const remotes = remote === undefined ? [] : typeof remote === "string" ? [remote] : [...remote];
   if (remotes.length === 0 && control === undefined) {
     throw invalid(
@@ -113,7 +116,7 @@ function targetOf(member: MemberAccess, database: string, access: DatabaseAccess
     );
   }
   const { name, runner, host, appctl } = member;
-  return { member: name, database, remotes, control, logFile, file, runner, host, appctl, toolPrefix };
+  return { member: name, database, remotes, address, control, logFile, file, runner, host, appctl, toolPrefix };
 }
 
 /** Returns the schema name of a database. `nb` and `sb` stand for the two databases of OVN. */

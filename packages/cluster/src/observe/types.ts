@@ -90,14 +90,16 @@ export type DiskFacts = {
   readonly freeBytes?: number;
   /** The file system is in memory or is an overlay, so a reboot empties it. */
   readonly isVolatile?: boolean;
+  /** By how much the host's clock is at least ahead of this machine's; negative if it is behind. Absent below 1 s. */
+  readonly clockOffsetMs?: number;
 };
 
 /** One member's view of one database. */
 export type MemberObservation = {
   /** The operator's name for it, such as the name of the node. Unique in an observation. */
   readonly member: string;
-  /** The client addresses and the control socket that were asked. */
-  readonly asked: { readonly remote?: string; readonly control?: string };
+  /** The client addresses and the control socket that were asked, and the Raft address that the site gives the server. */
+  readonly asked: { readonly remote?: string; readonly control?: string; readonly address?: string };
   /** The row of `_Server`. Its `value` is undefined if the server does not serve the database. */
   readonly server?: Answer<ServerRow | undefined>;
   readonly status?: Answer<StatusAnswer>;

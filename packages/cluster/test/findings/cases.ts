@@ -1,6 +1,7 @@
 /** Each failure mode that one look can show, made by one change to a cluster that is well. */
 import type { FindingCode } from "../../src/index.ts";
 import { addressOf, changeRow, rowsOnly, shortOf, noAnswer } from "@ovnha/testkit/sample-cluster";
+import { HOST_CASES } from "./host-cases.ts";
 import { type Case, LOG_CASES } from "./log-cases.ts";
 
 const stranger = { direction: "in", nickname: "0000", isConnected: true } as const;
@@ -372,6 +373,7 @@ export const CASES: readonly Case[] = [
         status: { ok: false, error: { code: "MALFORMED_STATUS", message: "line 3" }, via: "x", atMs: 0, tookMs: 1 },
       }),
   },
+  ...HOST_CASES,
   ...LOG_CASES,
 ];
 

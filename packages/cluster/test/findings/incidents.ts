@@ -27,6 +27,7 @@ export const INCIDENTS: Readonly<Record<string, readonly FindingCode[]>> = {
   B9: ["believes-removed"],
   B10: ["election-timer-changing", "timer-change-stuck", "removing", "removal-stuck"],
   B11: ["mixed-protocols"],
+  B12: ["address-changed"],
   C1: ["joining", "joining-stuck", "remotes-unreachable"],
   C2: ["zero-cluster-id"],
   C3: ["join-in-progress", "catchup-stuck"],
@@ -51,5 +52,6 @@ export const INCIDENTS: Readonly<Record<string, readonly FindingCode[]>> = {
   F1: ["clients-disconnected", "client-port-silent", "descriptors-exhausted"],
   F4: ["prerequisite-storm"],
   F7: ["tls-error"],
+  F10: ["clock-offset"],
   F9: ["control-silent", "forced-compaction", "partial-capture", "bad-answer", "partial-view", "wrong-database"],
 };

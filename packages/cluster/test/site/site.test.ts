@@ -127,7 +127,7 @@ describe("a member without ssh and pod", () => {
 
   test("is this machine only if the address is", () => {
     const [far, near] = accessesOf(site);
-    expect(far?.nb).toEqual({ remote: "tcp:192.0.2.1:6641" });
+    expect(far?.nb).toEqual({ remote: "tcp:192.0.2.1:6641", address: "tcp:192.0.2.1:6643" });
     expect(near?.nb?.control).toBe("/var/run/ovn/ovnnb_db.ctl");
     expect(accessesOf(parse("members: [{ name: own }]"))[0]?.nb?.control).toBe("/var/run/ovn/ovnnb_db.ctl");
   });
@@ -140,7 +140,10 @@ members:
   - { name: a, address: 127.0.0.1, sb: { control: /run/a.ctl } }
   - { name: b, address: 127.0.0.2 }`),
     );
-    expect([first?.nb, second?.nb]).toEqual([{ remote: "tcp:127.0.0.1:6641" }, { remote: "tcp:127.0.0.2:6641" }]);
+    expect([first?.nb, second?.nb]).toEqual([
+      { remote: "tcp:127.0.0.1:6641", address: "tcp:127.0.0.1:6643" },
+      { remote: "tcp:127.0.0.2:6641", address: "tcp:127.0.0.2:6643" },
+    ]);
     expect([first?.sb?.control, second?.sb?.control]).toEqual(["/run/a.ctl", "/var/run/ovn/ovnsb_db.ctl"]);
   });
 

@@ -1,24 +1,13 @@
 /** Reads the content of a member's file: once as a whole, and after that only what its server has appended. */
-import { type DbFile, DbFileError, type Inspection, inspect, inspectAppended, openDbFile } from "@ovnha/dbfile";
+import { type DbFile, DbFileError, inspect, inspectAppended, openDbFile } from "@ovnha/dbfile";
 import { ClusterError } from "../../error.ts";
 import { type ContentFacts, contentFacts, remainsOf } from "../file-facts.ts";
-import type { FileStat } from "../host-report.ts";
 import { fetchEnd, fetchFile, MEMORY_BYTES_MAX, type Source } from "./fetch.ts";
-
-type Reading = {
-  readonly facts: ContentFacts;
-  readonly inspection?: Inspection;
-  /** The last bytes of the complete records. If they are still in their place, the file was only appended to. */
-  readonly seam?: Uint8Array;
-};
+import { endOf, keepReading, lastReading, type Reading } from "./readings.ts";
 
 const SEAM_BYTES = 4_096;
-const READINGS_MAX = 256;
 /** A larger file is not a database that a server could load. */
 const FILE_BYTES_MAX = 16 * 2 ** 30;
-
-/** The last reading of each file by this process, oldest first. Each has a few KiB. */
-const readings = new Map<string, Reading & { readonly stat: FileStat; readonly pid: string | undefined }>();
 
 /** Returns the facts, or undefined if more than `bytesMax` would have to be read. `pid`: the server that has the file open. */
 export async function readContent(
@@ -28,18 +17,17 @@ export async function readContent(
   bytesMax: number = Number.POSITIVE_INFINITY,
 ): Promise<ContentFacts | undefined> {
   const { runner, path, stat } = source;
-  const key = `${member} ${runner.name} ${path}`;
-  const before = readings.get(key);
+  const file = { member, runner, path };
+  const before = lastReading(file);
   if (before?.stat.stamp === stat.stamp) return before.facts;
-  readings.delete(key);
+  keepReading(file, undefined);
   const hasGrown =
     pid !== undefined && before?.pid === pid && before.stat.id === stat.id && before.stat.sizeBytes < stat.sizeBytes;
   try {
     const appended = hasGrown ? await readAppended(source, before) : undefined;
     if (appended === undefined && stat.sizeBytes > bytesMax) return undefined;
     const reading = appended ?? (await readWhole(source));
-    readings.set(key, { ...reading, stat, pid });
-    for (const old of [...readings.keys()].slice(0, -READINGS_MAX)) readings.delete(old);
+    keepReading(file, { ...reading, stat, pid });
     return reading.facts;
   } catch (cause) {
     if (source.signal?.aborted === true) throw new ClusterError("ABORTED", "observe: aborted", { cause });
@@ -50,10 +38,6 @@ export async function readContent(
     if (cause.code !== "IO") throw new ClusterError("LIMIT", cause.message, { cause });
     throw new ClusterError("RUNNER", `${cause.message}; run this as root or as the owner of the file`, { cause });
   }
-}
-
-function endOf({ damage, sizeBytes }: Inspection): number {
-  return damage?.offset ?? sizeBytes;
 }
 
 async function readAppended(source: Source, { inspection: before, seam }: Reading): Promise<Reading | undefined> {

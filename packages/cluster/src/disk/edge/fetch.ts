@@ -9,12 +9,15 @@ import { USE_SUDO } from "../../control/tool-failure.ts";
 import { ClusterError } from "../../error.ts";
 import type { FileStat } from "../host-report.ts";
 import { REPLACED, SEND_SCRIPT } from "../host-script.ts";
+import type { News } from "./readings.ts";
 
 /** A file on a host, as it was a moment ago. */
 export type Source = {
   readonly runner: Runner;
   readonly path: string;
   readonly stat: FileStat;
+  /** Bytes of the file with this `stat` that have arrived already. */
+  readonly news?: News | undefined;
   readonly timeoutMs: number;
   readonly signal: AbortSignal | undefined;
 };
@@ -52,6 +55,8 @@ async function send(source: Source, offset: number, take: (chunk: Uint8Array, at
 
 /** Returns the bytes from an offset to the end. */
 export async function fetchEnd(source: Source, offset: number): Promise<Buffer> {
+  const { news } = source;
+  if (news !== undefined && news.offset <= offset) return news.bytes.subarray(offset - news.offset);
   const bytes = Buffer.alloc(source.stat.sizeBytes - offset);
   await send(source, offset, (chunk, at) => bytes.set(chunk, at));
   return bytes;

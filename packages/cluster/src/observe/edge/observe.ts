@@ -146,6 +146,7 @@ export function askedOf(target: Target): MemberObservation["asked"] {
   return {
     ...(target.remotes.length === 0 ? {} : { remote: target.remotes.join(",") }),
     ...present("control", target.control),
+    ...present("address", target.address),
   };
 }
 

@@ -25,8 +25,9 @@ export function accessesOf(site: Site): MemberAccess[] {
     const host = placeOf(member, "host");
     const isOwnFile = (path = ""): boolean =>
       host.kind === "local" ? files.indexOf(path) === files.lastIndexOf(path) : host.kind !== "none";
-    const reach = ({ remote, file, ...rest }: DatabaseAccess): DatabaseAccess => ({
+    const reach = ({ remote, address, file, ...rest }: DatabaseAccess): DatabaseAccess => ({
       remote,
+      ...(address === undefined ? {} : { address }),
       ...(isUnreachable(rest.control) ? {} : rest),
       ...(isOwnFile(file) ? { file } : {}),
     });
@@ -47,10 +48,11 @@ export function accessesOf(site: Site): MemberAccess[] {
   });
 }
 
-function accessOf({ databases, remotes }: SiteMember, key: DatabaseKey): DatabaseAccess {
+function accessOf({ databases, remotes, addresses }: SiteMember, key: DatabaseKey): DatabaseAccess {
   const { controlSocket, clientSocket, logFile, file } = databases[key];
   return {
     remote: remotes[key] ?? `unix:${clientSocket}`,
+    address: addresses[key],
     control: controlSocket,
     logFile,
     file,

@@ -52,7 +52,9 @@ export class ClaimFolder {
   /** Like {@link list}, with one command instead of up to four if there is no claim. It does not find out whether one could be written. */
   async glance(): Promise<void> {
     try {
-      const { stdout } = await this.#host.exec(["sh", "-c", GLANCE, "ovnha", this.#path, this.#file("")], {});
+      const { stdout } = await this.#host.exec(["sh", "-c", GLANCE, "ovnha", this.#path, this.#file("")], {
+        readsOnly: true,
+      });
       if (stdout !== "none\n") await this.list();
     } catch (error) {
       this.failure = error as Error;

@@ -1,0 +1,14 @@
+/** The findings about hosts, each made by one change to a cluster that is well. */
+import { addressOf, type SampleCluster } from "@ovnha/testkit/sample-cluster";
+import type { Case } from "./log-cases.ts";
+
+/** Gives the members the Raft addresses of a site file; the third has `third`. */
+export function withSiteAddresses(built: SampleCluster, third: string): SampleCluster {
+  for (const index of [1, 2, 3]) built.at(index).asked = { address: index === 3 ? third : addressOf(index) };
+  return built;
+}
+
+export const HOST_CASES: readonly Case[] = [
+  { code: "address-changed", make: (built) => void withSiteAddresses(built.kill(3), addressOf(33)) },
+  { code: "clock-offset", make: (built) => void built.disk(2, { process: "unknown", clockOffsetMs: -3_600_000 }) },
+];
