@@ -1,9 +1,11 @@
 /** The oracle finds damage that is planted in a real network, and finds none in a network without it. */
+import { randomUUID } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { waitFor } from "../../src/index.ts";
+import { ELECTION_TIMER_MS, recordOf } from "../../src/lab/content.ts";
 import type { Verdict } from "../../src/lab/oracle/verdict.ts";
-import { canLab, type Lab, NO_COMPLAINT, reinstall, startLab, startOracle } from "../../src/lab.ts";
+import { canLab, type Lab, loseQuorum, NO_COMPLAINT, reinstall, startLab, startOracle } from "../../src/lab.ts";
 
 const AT_ONCE = { isQuick: true, patienceMs: 0 };
 
@@ -34,6 +36,30 @@ describe.skipIf(!canLab()).concurrent("the oracle", () => {
     expectFound(lab, worse, /1 acknowledged writes are lost/, /nb: 2 rows are lost/, /sb: \d+ rows are lost/);
     expectFound(lab, worse, /sb: fewer members serve: \[m1,m2\]/, /another site was changed/);
     expectFound(lab, short, /ovn-controller was reset/);
+  });
+
+  test("passes a rebuild by hand that writes finished files with a higher index", async () => {
+    await using lab = await startLab();
+    using oracle = await startOracle(lab);
+    await loseQuorum(lab);
+    expect((await oracle.before()).isTranslating).toBe(false);
+    await Promise.all(lab.members.map((host) => host.run("systemctl", "stop", "ovn-nb-ovsdb", "ovn-sb-ovsdb")));
+    for (const key of ["nb", "sb"] as const) {
+      const { host, file, raftAddress } = lab.server("m1", key);
+      await host.run("ovsdb-tool", "cluster-to-standalone", `/root/${key}.standalone`, file);
+      await host.run("ovsdb-tool", "create-cluster", `/root/${key}.db`, `/root/${key}.standalone`, raftAddress);
+      const header = JSON.parse(readFileSync(host.path(`root/${key}.db`), "utf8").split("\n")[1] ?? "");
+      const members = lab.servers(key).map((server) => ({ server, id: randomUUID() }));
+      const prev_servers = Object.fromEntries(members.map(({ server, id }) => [id, server.raftAddress]));
+      const shared = { ...header, prev_servers, prev_index: 1_000_000, prev_election_timer: ELECTION_TIMER_MS };
+      for (const { server, id } of members)
+        writeFileSync(
+          server.host.path(file),
+          recordOf({ ...shared, server_id: id, local_address: server.raftAddress }),
+        );
+    }
+    await Promise.all(lab.members.map((host) => host.boot()));
+    expect(await oracle.judge(), lab.transcript).toEqual(NO_COMPLAINT);
   });
 
   test("finds a standby ovn-northd that pairs an empty Northbound with the real Southbound", async () => {
