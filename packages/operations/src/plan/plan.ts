@@ -39,8 +39,8 @@ export interface Plan {
   readonly steps: readonly Step[];
   /** The sources that agree that a member is dead or unusable; for plans that take something away. */
   readonly witnesses: readonly string[];
-  /** In how many variations `rehearsePlan` has run it on simulated servers. */
-  readonly rehearsal?: { readonly variations: number };
+  /** In how many variations `rehearsePlan` has run it on simulated servers. `reason`: why these are too few. */
+  readonly rehearsal?: { readonly variations: number; readonly reason?: string };
   /**
    * Of a rolling restart: the expected order, members that lead nothing first. `execute` chooses the next member again
    * after each restart, because leaders move.

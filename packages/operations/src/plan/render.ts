@@ -66,12 +66,15 @@ export function renderPlan(plan: Plan, options: RenderOptions = {}): string {
 }
 
 /** Fewer variations than this prove too little. */
-const VARIATIONS_MIN = 50;
+export const VARIATIONS_MIN = 50;
 
-/** Returns "rehearsed in 312 variations", or "not rehearsed" if there were fewer than 50. */
-export function rehearsalText({ rehearsal }: Pick<Plan, "rehearsal">): string {
+/** Returns "rehearsed in 312 variations", or "not rehearsed" and the reason if there were fewer than 50. */
+export function rehearsalText({ rehearsal, steps }: Pick<Plan, "rehearsal"> & Partial<Pick<Plan, "steps">>): string {
   const count = rehearsal?.variations ?? 0;
-  return count < VARIATIONS_MIN ? "not rehearsed" : `rehearsed in ${count} variations`;
+  if (count >= VARIATIONS_MIN) return `rehearsed in ${count} variations`;
+  const isIdle = steps?.every(({ effects = [] }) => effects.length === 0) === true;
+  const reason = rehearsal?.reason ?? (isIdle ? "no step changes a server" : undefined);
+  return reason === undefined ? "not rehearsed" : `not rehearsed: ${reason}`;
 }
 
 function blockerLines({ code, text, remedy }: PlanFinding): string[] {

@@ -66,6 +66,11 @@ export class Checker {
         return this.#ask(check.server) === undefined;
       case "connected":
         return this.#isConnected(check.server, check.cid);
+      case "majority":
+        return hasQuorum(
+          check.servers.filter((server) => this.#isConnected(server, check.cid)),
+          check.servers.length,
+        );
       case "together":
         return (
           check.servers.every((server) => this.#isConnected(server, check.cid)) &&

@@ -1,10 +1,7 @@
 /** What a database has when it is left alone, and what of that is gone after a plan. */
-import type { LoadedMachine } from "@ovnha/simulator/core";
 import type { Plan } from "../plan/plan.ts";
 import type { KnownMember } from "./known.ts";
-import type { Stage } from "./stage.ts";
-
-type Content = NonNullable<ReturnType<LoadedMachine["file"]>>;
+import type { Content, Stage } from "./stage.ts";
 
 export interface Standing {
   /** The clusters that commit a write, each with the file of its leader. */
@@ -46,6 +43,8 @@ export interface Comparison {
   readonly after: Standing;
   /** How the plan was undone, as `execute` calls it. */
   readonly undo: boolean | "lose writes";
+  /** The operator has asked for the undo of a plan that was begun, and so for the members as they were before it. */
+  readonly isUndoAsked: boolean;
 }
 
 /** Returns what is worse than after doing nothing, as a sentence. */
@@ -65,10 +64,15 @@ export function harmOf(comparison: Comparison): string | undefined {
     before.working.has(id) || (comparison.undo !== false && stage.wasObserved(id));
   const serving = [...after.working].filter(([id]) => id === clusters.own || !wasThere(id));
   if (serving.length > 1) return `two clusters of ${database} accept writes`;
+  // A restore ends servers whose files were deleted under them. Whoever asks for it has given up those rows.
+  const isBeyondUndo =
+    comparison.plan.kind === "restore" && stage.members.some(({ afterStop }) => afterStop !== undefined);
+  if (comparison.undo !== false && isBeyondUndo) return undefined;
   const had = before.working.get(clusters.own ?? "");
   const has = serving[0]?.[1];
   if (had !== undefined && has === undefined) return `${database} loses its quorum`;
   if (losesEntries(comparison, had, has)) return `${database} loses acknowledged writes`;
+  if (comparison.isUndoAsked) return undefined;
   // A seat in a cluster that does not work is worth less than a new cluster that does.
   if (had === undefined && has !== undefined && has.clusterId === stage.created) return undefined;
   const lost = stage.members.find((member) => losesSeat(comparison, member, has));
@@ -82,12 +86,13 @@ function losesEntries({ plan, stage, before, after, undo }: Comparison, had?: Co
     created = "",
     clusters: { own = "" },
   } = stage;
+  const isRestored = plan.kind === "restore" && plan.databases.includes(database);
   const restoresBackup = plan.steps.some(({ effects = [] }) =>
     effects.some((effect) => effect.database === database && effect.type === "create" && effect.from === undefined),
   );
   const old = before.acknowledged.get(own) ?? [];
   const owed = [
-    ...(restoresBackup && undo === false ? [] : (after.acknowledged.get(own) ?? [])),
+    ...((isRestored || restoresBackup) && undo === false ? [] : (after.acknowledged.get(own) ?? [])),
     ...(undo === "lose writes" ? [] : (after.acknowledged.get(created) ?? [])),
   ];
   return owed.some((entry) => {

@@ -2,6 +2,7 @@
 import {
   type ClusterStatus,
   comparable,
+  type DatabaseKey,
   type DatabaseObservation,
   diskOf,
   type FileFacts,
@@ -13,6 +14,7 @@ import {
 } from "@ovnha/cluster/core";
 import type { LoadedFile, LoadedMember } from "@ovnha/simulator/core";
 import { isStopped } from "../survey/conditions.ts";
+import type { Plan } from "../plan/plan.ts";
 import { keyOfDatabase, memberOf } from "../plan/site.ts";
 import { alignLogs, fileOfFacts, fileOfStatus, newestFirst, REFUSED } from "./files.ts";
 
@@ -35,6 +37,10 @@ export interface KnownDatabase {
   readonly clusterId: string | undefined;
   readonly members: readonly KnownMember[];
   readonly accept: readonly string[];
+  /** The clusters that the plan gives up on purpose. */
+  readonly givesUp: readonly string[];
+  /** The cluster that a plan which was begun has created already. */
+  readonly created?: string | undefined;
 }
 
 export interface Knowledge {
@@ -44,6 +50,10 @@ export interface Knowledge {
   readonly accept?: readonly string[] | undefined;
   /** Members, or Raft addresses, that the operator has confirmed as stopped. */
   readonly stopped?: readonly string[] | undefined;
+  /** What ovn-northd does on each member. One that is not listed runs. Without this, ovn-northd is not simulated. */
+  readonly northd?: Readonly<Record<string, "active" | "standby" | "paused" | "stopped" | "unknown">> | undefined;
+  /** By cluster id, the number of rows that clients have stored. Of a cluster that has no file left: those of its backup. */
+  readonly rows?: Readonly<Partial<Record<DatabaseKey, Readonly<Record<string, number>> | undefined>>> | undefined;
 }
 
 /** With less than one block, a server cannot append to its file. */
@@ -53,10 +63,15 @@ export function knownOf(
   site: Site,
   seen: DatabaseObservation,
   { history, stopped = [], accept = [] }: Knowledge,
-  plannedId: string | undefined,
+  plan: Pick<Plan, "clusterIds" | "givesUp">,
 ): KnownDatabase {
   const past = history?.databases[seen.database];
-  const clusterId = site.expected?.clusterIds?.[seen.database] ?? past?.clusterId ?? plannedId;
+  const givesUp = plan.givesUp?.[seen.database] ?? [];
+  const clusterId = [
+    site.expected?.clusterIds?.[seen.database],
+    past?.clusterId,
+    plan.clusterIds?.[seen.database],
+  ].find((id) => id !== undefined && !givesUp.some((other) => other.startsWith(id)));
   const { members: views, configured } = viewDatabase(seen, { ...past, clusterId });
   const key = keyOfDatabase(seen.database);
   const addresses = views.map(({ member }) => key && memberOf(site, member)?.addresses[key]);
@@ -84,7 +99,7 @@ export function knownOf(
         ? { ...member, isGivenUp: true, mayRun: false }
         : member,
     );
-  return { seen, clusterId, members, accept };
+  return { seen, clusterId, members, accept, givesUp };
 }
 
 type State = Omit<KnownMember, "name" | "address">;

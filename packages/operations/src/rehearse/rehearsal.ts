@@ -1,51 +1,93 @@
 /** A rehearsal: a plan runs in one variation after another, until one of them shows a harm. */
 import type { Observation, Site } from "@ovnha/cluster/core";
 import type { Plan, PlanFinding } from "../plan/plan.ts";
+import { hasServed, initialState, nextMove, type PlanState } from "../plan/progress.ts";
+import { afterBeginning, begunSteps } from "./begun.ts";
 import { type Knowledge, type KnownDatabase, knownOf } from "./known.ts";
-import { runVariation, type Variation } from "./variation.ts";
+import { besideNorthd } from "./northd.ts";
+import { isAboutNorthd } from "./stage.ts";
+import { runVariation, type Task, type Variation } from "./variation.ts";
 
 /** A status can list any number of servers. With more than this, a plan is not rehearsed. */
 const SERVERS_MAX = 32;
 
+export interface RehearsalOptions extends Knowledge {
+  /** How far the plan has come. Only what is left is rehearsed, and the observation must be a new one. */
+  readonly state?: PlanState | undefined;
+  /** Rehearses the undo from `state`, as `execute` takes this option. */
+  readonly undo?: boolean | "lose writes" | undefined;
+}
+
 /**
- * Yields the plan with the result so far, after each variation. It ends after a harm, and at once if the observation shows
- * nothing of a database that the plan changes. Variations count only once the plan has reached its last effect in one of them.
+ * Yields the plan with the result so far, after each variation. It ends after a harm, and at once if the plan cannot be
+ * rehearsed. Variations count only once the plan has reached its last effect in one of them.
  */
-export function* rehearse<P extends Plan>(plan: P, site: Site, seen: Observation, knowledge: Knowledge): Generator<P> {
-  const effects = plan.steps.flatMap((step) => step.effects ?? []);
-  const names = new Set([...plan.databases, ...effects.map(({ database }) => database)]);
-  const known = seen.databases
-    .filter(({ database }) => names.has(database))
-    .map((one) => knownOf(site, one, knowledge, plan.clusterIds?.[one.database]));
-  const isShown = (database: string, member: string): boolean =>
-    known.some(
-      (one) => one.seen.database === database && hasFacts(one) && one.members.some(({ name }) => name === member),
-    );
-  if (!effects.every(({ database, member }) => isShown(database, member))) return;
-  if (known.some(({ members }) => members.length > SERVERS_MAX)) return;
+export function* rehearse<P extends Plan>(
+  plan: P,
+  site: Site,
+  seen: Observation,
+  options: RehearsalOptions,
+): Generator<P> {
+  const task = taskOf(plan, site, seen, options);
+  if (typeof task === "string") {
+    yield { ...plan, rehearsal: { variations: 0, reason: task } };
+    return;
+  }
   let wasComplete = false;
+  let reason = "";
   for (let count = 1; ; count++) {
-    const variation = runVariation(plan, site, known, count - 1);
+    const variation = runVariation(task, count - 1);
     if (variation.harm !== undefined) {
       yield { ...plan, rehearsal: { variations: count }, blockers: [...plan.blockers, blockerOf(variation, count)] };
       return;
     }
     wasComplete ||= variation.isComplete;
-    yield { ...plan, rehearsal: { variations: wasComplete ? count : 0 } };
+    reason ||= `simulated servers do not pass the checks of the step "${variation.stoppedAt?.title}"`;
+    yield { ...plan, rehearsal: wasComplete ? { variations: count } : { variations: 0, reason } };
   }
+}
+
+/** Returns what is to be run, or why nothing can be. */
+function taskOf(plan: Plan, site: Site, seen: Observation, options: RehearsalOptions): Task | string {
+  const { undo: asked = false, state = asked === false ? undefined : initialState(plan) } = options;
+  const move = state && nextMove(plan, state, asked === false ? "forward" : "undo");
+  if (move?.kind === "refused") return move.reason;
+  const left =
+    state !== undefined && asked !== false
+      ? begunSteps(plan, state).flatMap(({ undo }) => (undo.kind === "actions" ? (undo.effects ?? []) : []))
+      : plan.steps.flatMap(({ id, effects = [] }) => (state?.steps.get(id) === "done" ? [] : effects));
+  if (left.length === 0) return "no step that is left changes a server";
+  // Without the operator's consent, `execute` refuses such an undo itself, and says what to do.
+  const undo = asked !== false && state !== undefined && hasServed(plan, state) ? "lose writes" : asked;
+  const names = new Set([...plan.databases, ...left.map(({ database }) => database)]);
+  const all = seen.databases
+    .map((one) => knownOf(site, one, options, plan))
+    .map((one) => (state === undefined ? one : afterBeginning(one, plan, state, undo !== false)));
+  const known = all.filter((one) => names.has(one.seen.database));
+  for (const { database, member } of left.filter((effect) => !isAboutNorthd(effect))) {
+    const one = known.find((each) => each.seen.database === database);
+    if (one === undefined || !hasFacts(one)) return `no server and no file of ${database} could be observed`;
+    if (!one.members.some(({ name }) => name === member)) return `${member} was not observed for ${database}`;
+  }
+  if (known.length === 0) return "no database of the plan was observed";
+  const isSmall = ({ members }: KnownDatabase): boolean => members.length <= SERVERS_MAX;
+  if (!known.every(isSmall)) return `a cluster lists more than ${SERVERS_MAX} servers`;
+  const beside = besideNorthd(all, options).filter((one) => !known.includes(one) && isSmall(one));
+  return { plan, site, known, beside, knowledge: options, state, undo };
 }
 
 function hasFacts({ members }: KnownDatabase): boolean {
   return members.some(({ isLogGuessed }) => isLogGuessed !== true);
 }
 
-function blockerOf({ harm, assumed, course }: Variation, count: number): PlanFinding {
+function blockerOf({ harm, assumed, course, isNorthd }: Variation, count: number): PlanFinding {
   const how = [...assumed, ...course].join("; ");
   return {
     code: "REHEARSAL",
     text: `${harm}, in variation ${count} of the rehearsal${how === "" ? "" : ` (${how})`}`,
-    remedy:
-      assumed.length > 0
+    remedy: isNorthd
+      ? "stop ovn-northd on all members, then make a new plan"
+      : assumed.length > 0
         ? "make the silent members reachable, or stop them and confirm that with ovnha recover --stopped MEMBER"
         : "repair what ovnha doctor reports, then make a new plan",
   };

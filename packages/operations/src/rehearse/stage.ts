@@ -6,7 +6,10 @@ import { type Clusters, clustersOf } from "./clusters.ts";
 import type { KnownDatabase, KnownMember } from "./known.ts";
 import { type Draw, vary } from "./vary.ts";
 
+export type Content = NonNullable<ReturnType<LoadedMachine["file"]>>;
+
 export class Stage {
+  readonly known: KnownDatabase;
   readonly database: string;
   readonly world: LoadedWorld;
   readonly members: readonly KnownMember[];
@@ -15,21 +18,37 @@ export class Stage {
   readonly accept: KnownDatabase["accept"];
   /** The id of the cluster that the plan has created. */
   created: string | undefined;
+  /** The new cluster has a log index above all earlier ones. */
+  isFinished = false;
+  /** What the files of all members of the new cluster have in common. */
+  #shared: { readonly from: Content | undefined; readonly cluster: Pick<Content, "clusterId" | "servers"> } | undefined;
   readonly #seen: DatabaseObservation;
   readonly #draw: Draw;
   /** Members that still do not answer the operator, whether or not they run. */
   readonly #silent: Set<string>;
 
-  constructor({ seen, members, clusterId, accept }: KnownDatabase, draw: Draw) {
+  constructor(known: KnownDatabase, draw: Draw) {
+    const { seen, members, clusterId, accept, givesUp, created } = known;
+    this.known = known;
     const varied = vary(members, draw);
     this.database = seen.database;
     this.members = varied.members;
     this.assumed = varied.assumed;
     this.world = new LoadedWorld(seen.database, varied.members, draw(2 ** 30));
     this.clusters = clustersOf(
-      varied.members.filter(({ isOutside, mayRun, isGivenUp }) => !(isOutside && (mayRun || isGivenUp))),
+      varied.members
+        .filter(({ isOutside, mayRun, isGivenUp }) => !(isOutside && (mayRun || isGivenUp)))
+        .map((member) => ({ ...member, file: member.aside?.file ?? member.file }))
+        .filter(({ file }) => !givesUp.includes(file?.clusterId ?? "")),
       clusterId,
     );
+    this.created = created;
+    const placed = this.world.machines
+      .map((machine) => machine.file())
+      .find((file) => created !== undefined && file?.clusterId === created);
+    this.#shared = placed && { from: placed, cluster: placed };
+    // What a new file begins with is a copy, and an undo may drop it.
+    if (created !== undefined && created !== clusterId) this.world.acknowledged.delete(created);
     this.accept = accept;
     this.#seen = seen;
     this.#draw = draw;
@@ -47,7 +66,9 @@ export class Stage {
 
   /** Whether a file of this cluster was observed. */
   wasObserved(clusterId: string): boolean {
-    return this.members.some(({ file }) => file?.clusterId === clusterId);
+    return this.members.some(
+      ({ file, aside }) => file?.clusterId === clusterId || aside?.file?.clusterId === clusterId,
+    );
   }
 
   observe(): DatabaseObservation {
@@ -61,7 +82,7 @@ export class Stage {
   /** Of a restart, this is the stop. */
   apply(effect: StepEffect): void {
     const machine = this.machine(effect.member);
-    if (machine === undefined) return;
+    if (machine === undefined || isAboutNorthd(effect)) return;
     this.#silent.delete(effect.member);
     switch (effect.type) {
       case "start":
@@ -81,11 +102,8 @@ export class Stage {
         return machine.takeFile();
       case "return file":
         return machine.returnFile();
-      case "create": {
-        const source = this.machine(effect.from);
-        this.created = machine.create(source?.fileAside() ?? source?.file());
-        return;
-      }
+      case "create":
+        return this.#create(machine, effect);
       case "join": {
         const through = effect.through.flatMap((name) => this.machine(name) ?? []);
         const ids = through.flatMap((other) => other.file()?.clusterId ?? []);
@@ -95,13 +113,27 @@ export class Stage {
           through.map(({ member }) => member.address),
         );
       }
-      case "pause northd":
-      case "resume northd":
-      case "start northd":
-      case "reset northd":
-        return;
       default:
         effect satisfies never;
     }
   }
+
+  #create(machine: LoadedMachine, { from, members }: Extract<StepEffect, { type: "create" }>): void {
+    if (this.created !== undefined && machine.file()?.clusterId === this.created) return;
+    const source = this.machine(from);
+    const content = source?.fileAside() ?? source?.file();
+    if (members !== undefined)
+      this.#shared ??= {
+        from: content,
+        cluster: this.world.newCluster(members.flatMap((name) => this.machine(name) ?? [])),
+      };
+    this.isFinished = members !== undefined;
+    this.created = machine.create(this.#shared === undefined ? content : this.#shared.from, this.#shared?.cluster);
+  }
+}
+
+export type NorthdEffect = Extract<StepEffect, { type: `${string} northd` }>;
+
+export function isAboutNorthd(effect: StepEffect): effect is NorthdEffect {
+  return effect.type.endsWith(" northd");
 }

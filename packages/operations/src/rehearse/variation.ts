@@ -5,9 +5,11 @@ import { hasServed, initialState, nextMove, type PlanState } from "../plan/progr
 import type { StepEffect } from "../plan/effect.ts";
 import type { Plan } from "../plan/plan.ts";
 import { PATIENCE_MS, type Step } from "../plan/step.ts";
+import { begunSteps } from "./begun.ts";
 import { Checker } from "./checks.ts";
 import { type Comparison, harmOf, type Standing, standingOf } from "./harm.ts";
-import type { KnownDatabase } from "./known.ts";
+import type { Knowledge, KnownDatabase } from "./known.ts";
+import { Northd } from "./northd.ts";
 import { Stage } from "./stage.ts";
 import type { Draw } from "./vary.ts";
 
@@ -20,6 +22,10 @@ export interface Variation {
   readonly course: readonly string[];
   /** No check has stopped the plan before its last effect. */
   readonly isComplete: boolean;
+  /** The step at which a check has stopped it. */
+  readonly stoppedAt: Step | undefined;
+  /** The harm is that ovn-northd can erase Southbound. */
+  readonly isNorthd: boolean;
 }
 
 /** How many election rounds a cluster gets to commit a write. It gets more after the plan, so that bad luck is not a harm. */
@@ -27,14 +33,28 @@ const ROUNDS = { before: 8, after: 60 } as const;
 /** The least time that a command takes, in ms. */
 const COMMAND_MS = 50;
 
-/** Even numbers run the whole plan. Odd numbers undo it, each after another step. */
-export function runVariation(plan: Plan, site: Site, known: readonly KnownDatabase[], number: number): Variation {
+/** What a rehearsal runs. */
+export interface Task {
+  readonly plan: Plan;
+  readonly site: Site;
+  /** The databases that the plan is about. */
+  readonly known: readonly KnownDatabase[];
+  /** Other databases, which are simulated only because ovn-northd uses them. */
+  readonly beside: readonly KnownDatabase[];
+  readonly knowledge: Knowledge;
+  /** Of a plan that was begun. */
+  readonly state: PlanState | undefined;
+  /** Runs the undo from `state`, and not the steps that are left. */
+  readonly undo: Comparison["undo"];
+}
+
+/** Even numbers run the whole plan. Odd numbers undo it, each after another step, unless it was begun. */
+export function runVariation(task: Task, number: number): Variation {
+  const { plan, state } = task;
   const points = plan.steps.flatMap((step, index) =>
-    hasEffects(step) && undoAfter(plan, index + 1) !== false ? [index + 1] : [],
+    state === undefined && hasEffects(step) && undoAfter(plan, index + 1) !== false ? [index + 1] : [],
   );
-  return new Trial(plan, site, known, drawsOf(number)).run(
-    number % 2 === 0 ? undefined : points[(number >> 1) % points.length],
-  );
+  return new Trial(task, drawsOf(number)).run(number % 2 === 0 ? undefined : points[(number >> 1) % points.length]);
 }
 
 export function hasEffects({ effects = [] }: Pick<Step, "effects">): boolean {
@@ -51,6 +71,8 @@ function undoAfter(plan: Plan, count: number): Comparison["undo"] {
 }
 
 class Trial {
+  readonly #task: Task;
+  readonly #northd: Northd;
   readonly #plan: Plan;
   readonly #site: Site;
   readonly #draw: Draw;
@@ -63,12 +85,16 @@ class Trial {
   #harm: string | undefined;
   #begun = 0;
 
-  constructor(plan: Plan, site: Site, known: readonly KnownDatabase[], draw: Draw) {
+  constructor(task: Task, draw: Draw) {
+    const { plan, site, known, beside, knowledge } = task;
+    this.#task = task;
     this.#plan = plan;
     this.#site = site;
     this.#draw = draw;
-    this.#stages = known.map((database) => new Stage(database, draw));
-    this.#before = this.#stages.map((stage) => [stage, standingOf(stage, ROUNDS.before)]);
+    const own = known.map((database) => new Stage(database, draw));
+    this.#stages = [...own, ...beside.map((database) => new Stage(database, draw))];
+    this.#before = own.map((stage) => [stage, standingOf(stage, ROUNDS.before)]);
+    this.#northd = new Northd(site, plan, this.#stages, knowledge);
     this.#checker = new Checker(site, this.#stages, plan.databases);
     // A plan that creates a cluster announces that it stops all servers.
     const stopsAll = plan.steps.some(({ effects }) => effects?.some(({ type }) => type === "create"));
@@ -81,17 +107,28 @@ class Trial {
 
   /** `undoAt`: after how many steps the plan is undone. A plan that stops is undone too, if that is possible. */
   run(undoAt: number | undefined): Variation {
-    const plan = this.#plan;
-    const last = plan.steps.findLastIndex(hasEffects) + 1;
-    const failed = plan.steps.slice(0, undoAt).findIndex((step) => !this.#forward(step));
-    if (failed >= 0 && this.#harm === undefined) this.#course.push(`the plan stops at step ${failed + 1}`);
-    const isComplete = this.#begun >= last;
-    const undo = undoAt !== undefined || !isComplete ? undoAfter(plan, this.#begun) : false;
-    if (undo !== false && this.#harm === undefined) this.#undo();
+    const { plan, state } = this.#task;
+    const isUndoAsked = this.#task.undo !== false;
+    const left = isUndoAsked ? [] : plan.steps.slice(0, undoAt).filter(({ id }) => state?.steps.get(id) !== "done");
+    let stoppedAt = left.find((step) => !this.#forward(step));
+    if (stoppedAt !== undefined && this.#harm === undefined)
+      this.#course.push(`the plan stops at step ${plan.steps.indexOf(stoppedAt) + 1}`);
+    let isComplete = this.#begun >= plan.steps.findLastIndex(hasEffects) + 1;
+    let { undo } = this.#task;
+    if (state === undefined && (undoAt !== undefined || !isComplete)) undo = undoAfter(plan, this.#begun);
+    if (state !== undefined) {
+      if (isUndoAsked) stoppedAt = this.#undo(begunSteps(plan, state));
+      isComplete = stoppedAt === undefined || (!isUndoAsked && isComplete);
+    } else if (undo !== false && this.#harm === undefined) {
+      this.#course.push(`the plan is undone after step ${this.#begun}`);
+      this.#undo(plan.steps.slice(0, this.#begun));
+    }
     this.#checker.pass(this.#roundMs());
-    for (const [stage, before] of this.#before) this.#harm ??= this.#judge({ plan, stage, before, undo });
+    this.#harm ??= this.#northd.look("the end");
+    for (const [stage, before] of this.#before) this.#harm ??= this.#judge({ plan, stage, before, undo, isUndoAsked });
     const assumed = [...new Set(this.#stages.flatMap((stage) => stage.assumed))];
-    return { harm: this.#harm, assumed, course: this.#course, isComplete };
+    const isNorthd = this.#harm !== undefined && this.#harm === this.#northd.harm;
+    return { harm: this.#harm, assumed, course: this.#course, isComplete, stoppedAt, isNorthd };
   }
 
   /** A harm counts if it lasts: a member may still be joining. */
@@ -109,10 +146,12 @@ class Trial {
 
   #forward(step: Step): boolean {
     const checker = this.#checker;
-    const isDone = step.ifDone === "skip" && step.after.length > 0 && checker.wait(step.after, 0);
+    const wasBegun = this.#task.state?.steps.get(step.id) === "begun";
+    const isDone =
+      (step.ifDone ?? (wasBegun ? "skip" : "act")) === "skip" && step.after.length > 0 && checker.wait(step.after, 0);
     // Where `execute` does not wait, the operator resumes the plan.
     if (!isDone && !checker.wait(step.before, step.patienceMs ?? PATIENCE_MS)) return false;
-    this.#begun++;
+    this.#begun = this.#plan.steps.indexOf(step) + 1;
     if (isDone) return true;
     const { effects = [], waitMs, repeatMs = waitMs } = step;
     for (let waitedMs = 0; ; waitedMs += repeatMs) {
@@ -123,13 +162,20 @@ class Trial {
     }
   }
 
-  #undo(): void {
-    this.#course.push(`the plan is undone after step ${this.#begun}`);
+  /** Takes these steps back. Returns the one whose check stops the undo. */
+  #undo(begun: readonly Step[]): Step | undefined {
+    let stoppedAt: Step | undefined;
+    this.#harm ??= this.#northd.look(`step ${this.#begun}`);
+    this.#northd.beginUndo(this.#task.state === undefined ? [] : begun);
     // Clients use a cluster as soon as it works again, so a quorum that the plan has brought back must stay.
     const working = this.#stages.filter(hasMajority);
-    for (const { undo, waitMs } of this.#plan.steps.slice(0, this.#begun).reverse()) {
+    for (const step of begun.toReversed()) {
+      const { undo, waitMs } = step;
       if (undo.kind !== "actions") continue;
-      if (!this.#checker.wait(undo.before, waitMs)) break;
+      if (!this.#checker.wait(undo.before, waitMs)) {
+        stoppedAt = step;
+        break;
+      }
       this.#apply(
         (undo.effects ?? []).filter((effect) => !this.#happensAnyway(effect)),
         "the undo",
@@ -137,11 +183,14 @@ class Trial {
     }
     const lost = working.find((stage) => !hasMajority(stage));
     if (lost !== undefined) this.#harm ??= `${lost.database} loses its quorum`;
+    return stoppedAt;
   }
 
   /** A platform that runs all servers together also starts those that are down if the operator does nothing. */
   #happensAnyway({ type, database, member }: StepEffect): boolean {
     if (type !== "start" || this.#site.profile.control !== "together") return false;
+    // Today's state does not show which servers were down before a plan that was begun.
+    if (this.#task.state !== undefined) return false;
     const was = this.#stages.find((stage) => stage.database === database)?.machine(member)?.member;
     return was?.process === "stopped" || was?.afterStop !== undefined;
   }
@@ -150,12 +199,16 @@ class Trial {
     if (effects.length === 0) return;
     // Clients write all the time.
     for (const { world } of this.#stages) for (const id of world.withMajority()) world.write(id, 0);
-    const apply = (effect: StepEffect): void =>
+    this.#harm ??= this.#northd.look(where);
+    const apply = (effect: StepEffect): void => {
       this.#stages.find(({ database }) => database === effect.database)?.apply(effect);
+      this.#northd.apply(effect);
+    };
     // A file that joins needs the id of a cluster that the same step creates.
     for (const effect of effects) if (effect.type !== "start" && effect.type !== "join") apply(effect);
     for (const effect of effects) if (effect.type === "join") apply(effect);
     this.#checker.pass(COMMAND_MS);
+    this.#harm ??= this.#northd.look(where);
     const down = this.#guarded.find((stage) => !hasMajority(stage));
     if (down !== undefined) this.#harm ??= `${down.database} loses its quorum in ${where}`;
     // Members start side by side, and one of them may need longer than an election.
@@ -168,6 +221,7 @@ class Trial {
       for (const { database, member } of starts) if (member === name) apply({ type: "start", database, member });
     }
     if (order.length > 0) this.#checker.pass(this.#roundMs() / 4);
+    this.#harm ??= this.#northd.look(where);
   }
 }
 

@@ -27,11 +27,19 @@ export class LoadedMachine {
   #afterStop: Stored | undefined;
   #aside: Stored | undefined;
 
-  constructor(world: World, host: Host<Server>, member: LoadedMember, stored: Stored, afterStop: Stored | undefined) {
+  constructor(
+    world: World,
+    host: Host<Server>,
+    member: LoadedMember,
+    stored: Stored,
+    afterStop: Stored | undefined,
+    aside?: Stored,
+  ) {
     this.member = member;
     this.host = host;
     this.#world = world;
     this.#afterStop = afterStop;
+    this.#aside = aside;
     this.#put(stored);
   }
 
@@ -101,13 +109,17 @@ export class LoadedMachine {
     this.#store({ image: joinClusterImage({ sid: host.newSid(), cid, name, address: host.address, remotes }) });
   }
 
-  /** Stores the file of a new cluster with the entries of another file. Returns the id of the cluster. */
-  create(from: FileContent | undefined): string {
+  /**
+   * Stores the file of a new cluster with the entries of another file. Returns the id of the cluster. With `cluster`, it is a
+   * finished file for one of several servers; see `LoadedWorld.newCluster`.
+   */
+  create(from: FileContent | undefined, cluster?: Pick<FileContent, "clusterId" | "servers">): string {
     const { address } = this.host;
     const { name } = this.#world.scenario;
-    const [sid, cid] = [this.host.newSid(), uuidOf(0xc2, this.#world.clusters++)];
+    const sid = Object.entries(cluster?.servers ?? {}).find(([, at]) => at === address)?.[0] ?? this.host.newSid();
+    const cid = cluster?.clusterId ?? uuidOf(0xc2, this.#world.clusters++);
     const { entries = [], electionTimerMs = ELECTION_TIMER_DEFAULT_MS } = from ?? {};
-    const identity = { sid, cid, name, address, servers: { [sid]: address }, electionTimerMs };
+    const identity = { sid, cid, name, address, servers: cluster?.servers ?? { [sid]: address }, electionTimerMs };
     this.#store({
       image: memberImage(
         identity,

@@ -33,6 +33,8 @@ export type LoadedMember = {
   readonly file: LoadedFile | undefined;
   /** What the disk holds once the server has ended, if its file was deleted, replaced or damaged under it. */
   readonly afterStop?: { readonly file: LoadedFile | undefined } | undefined;
+  /** What was moved aside before, and can be put back. */
+  readonly aside?: { readonly file: LoadedFile | undefined } | undefined;
   readonly leads?: boolean;
   readonly isLeaving?: boolean;
   readonly isDiskFull?: boolean;

@@ -12,7 +12,7 @@ import {
 } from "@ovnha/raft";
 import { Recorder } from "../run/recorder.ts";
 import { DATABASE_BYTES, type Setting } from "../scenario/types.ts";
-import { eidOf } from "../world/ids.ts";
+import { eidOf, uuidOf } from "../world/ids.ts";
 import type { Server } from "../world/server.ts";
 import { World } from "../world/world.ts";
 import { ClusterLogs } from "./images.ts";
@@ -36,7 +36,9 @@ export class LoadedWorld {
     // Of two files that end at the same entry, the first one gives the list of servers.
     const files = members
       .toSorted((a, b) => Number(b.leads === true) - Number(a.leads === true))
-      .flatMap(({ file, afterStop }) => [file, afterStop?.file].filter((each) => each !== undefined));
+      .flatMap(({ file, afterStop, aside }) =>
+        [file, afterStop?.file, aside?.file].filter((each) => each !== undefined),
+      );
     const clusters = new Map<string | undefined, ClusterLogs>();
     for (const id of new Set(files.map(({ clusterId }) => clusterId))) {
       const logs = new ClusterLogs(
@@ -49,14 +51,21 @@ export class LoadedWorld {
     const versions = new Set(members.map(({ version }) => version));
     const profiles = new Map([...versions].map((version) => [version, profileOrDefault(version)]));
     this.machines = members.map((member) => {
-      const { address, file, afterStop } = member;
+      const { address, file, afterStop, aside } = member;
       const stored = (of: LoadedFile | undefined): Stored => ({
         image: of && clusters.get(of.clusterId)?.imageOf(of, database, address, members),
         isRefused: of?.isRefused,
       });
       const host = world.addHost(profiles.get(member.version));
       host.address = address;
-      return new LoadedMachine(world, host, member, stored(file), afterStop && stored(afterStop.file));
+      return new LoadedMachine(
+        world,
+        host,
+        member,
+        stored(file),
+        afterStop && stored(afterStop.file),
+        aside && stored(aside.file),
+      );
     });
     this.#begin();
   }
@@ -91,6 +100,12 @@ export class LoadedWorld {
       machine.active?.stepWith({ type: "disk", writable: false });
     }
     this.run(MOMENT_MS);
+  }
+
+  /** Draws the ids of a cluster that starts with all of these machines. Each gets its file from `LoadedMachine.create`. */
+  newCluster(machines: readonly LoadedMachine[]): { clusterId: string; servers: Record<string, string> } {
+    const servers = Object.fromEntries(machines.map(({ host }) => [host.newSid(), host.address]));
+    return { clusterId: uuidOf(0xc2, this.#world.clusters++), servers };
   }
 
   get nowMs(): number {

@@ -2,11 +2,11 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { Observation, Site } from "@ovnha/cluster/core";
 import type { Plan } from "../../plan/plan.ts";
-import type { Knowledge } from "../known.ts";
-import { rehearse } from "../rehearsal.ts";
+import { VARIATIONS_MIN } from "../../plan/render.ts";
+import { type RehearsalOptions, rehearse } from "../rehearsal.ts";
 import { hasEffects } from "../variation.ts";
 
-export interface RehearsePlanOptions extends Knowledge {
+export interface RehearsePlanOptions extends RehearsalOptions {
   /** No variation begins after this time, in ms. Default: 2,000. */
   readonly budgetMs?: number | undefined;
   /** The most variations. Default: 1,000. */
@@ -17,7 +17,7 @@ export interface RehearsePlanOptions extends Knowledge {
 /**
  * Runs a plan and its undo on simulated servers that begin in the observed state, and varies what is not known. Returns the
  * plan with `rehearsal`, and with the blocker `REHEARSAL` if it can lose a quorum, an acknowledged write or a member that doing
- * nothing would keep. A plan that is refused already, or that changes no server, is returned as it is.
+ * nothing would keep, or let ovn-northd erase Southbound. A plan that is refused already, or that changes no server, is returned as it is.
  */
 export async function rehearsePlan<P extends Plan>(
   plan: P,
@@ -35,5 +35,14 @@ export async function rehearsePlan<P extends Plan>(
     signal?.throwIfAborted();
     if (++count >= variationsMax || performance.now() >= endMs) break;
   }
-  return result;
+  const { variations = 0, reason } = result.rehearsal ?? {};
+  if (variations >= VARIATIONS_MIN || reason !== undefined || result.blockers.length > 0) return result;
+  const limit = count >= variationsMax ? "the limit of variations" : "the time limit";
+  return {
+    ...result,
+    rehearsal: {
+      variations,
+      reason: `${limit} ended it after ${variations} of the ${VARIATIONS_MIN} variations that it needs`,
+    },
+  };
 }
