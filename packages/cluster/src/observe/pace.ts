@@ -32,3 +32,8 @@ export function dueMs({ firstMs, lastMs, updateMs }: Pace, options: PaceOptions)
   if (firstMs === undefined || lastMs === undefined) return beat;
   return Math.min(lastMs + options.debounceMs, firstMs + options.delayMaxMs, beat);
 }
+
+/** Returns the time until the next multiple of `everyMs`. Loops that wait for it ask at the same moment, and so share commands. */
+export function untilBeat(nowMs: number, everyMs: number): number {
+  return everyMs > 0 ? Math.ceil(everyMs - (nowMs % everyMs)) : 0;
+}

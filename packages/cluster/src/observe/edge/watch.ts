@@ -6,7 +6,7 @@ import { ClusterError } from "../../error.ts";
 import { type ObservedChange, changesSince, hasChanged, type Known } from "../changes.ts";
 import type { Site } from "../../site/site.ts";
 import { type Target, targetsOf } from "../members.ts";
-import { changed, dueMs, newPace, type Pace, type PaceOptions } from "../pace.ts";
+import { changed, dueMs, newPace, type Pace, type PaceOptions, untilBeat } from "../pace.ts";
 import type { MemberObservation, Observation } from "../types.ts";
 import { askDisk, withDisk } from "./ask-disk.ts";
 import { isThere } from "./ask.ts";
@@ -200,7 +200,7 @@ export class Watch implements AsyncIterableIterator<WatchUpdate>, AsyncDisposabl
     while (!signal.aborted) {
       live.disk = await askDisk(live.target, { timeoutMs, signal }, fileBytesMax);
       first();
-      await pause(POLLS_PER_DISK * pollMs, signal);
+      await pause(untilBeat(performance.now(), POLLS_PER_DISK * pollMs), signal);
     }
   }
 
@@ -220,7 +220,7 @@ export class Watch implements AsyncIterableIterator<WatchUpdate>, AsyncDisposabl
       this.#take(live, { ...observed, ...kept, asked: live.observation.asked });
       first();
       await pause(POLL_GAP_MS, signal);
-      await pause((this.#options.pollMs ?? 1_000) - POLL_GAP_MS, signal, (poke) => {
+      await pause(untilBeat(performance.now(), this.#options.pollMs ?? 1_000), signal, (poke) => {
         live.poke = poke;
       });
     }
