@@ -19,11 +19,11 @@ const SILENCE: readonly FindingCode[] = ["peer-down", "member-silent", "peer-lin
 /** What the id of a server with a lost file leaves behind. These name the old id or other members. */
 const OLD_ID: readonly FindingCode[] = [
   ...(["quorum-lost-to-dead-ids", "duplicate-address", "misrouted-messages", "foreign-inbound"] as const),
-  ...(["missing-members", "unexpected-members", "even-members"] as const),
+  ...(["foreign-server-at-address", "missing-members", "unexpected-members", "even-members"] as const),
 ];
 /** What a server shows that tries to join in vain. */
 const JOINING: readonly FindingCode[] = ["joining", "joining-stuck", "joiner-disconnects", "remotes-unreachable"];
-const NEW_FILE: readonly FindingCode[] = [...SILENCE, ...JOINING, "identity-changed", "foreign-server-at-address"];
+const NEW_FILE: readonly FindingCode[] = [...SILENCE, ...JOINING, "identity-changed"];
 
 type Rule = {
   readonly cause: FindingCode;
@@ -79,10 +79,13 @@ export function causesOf(findings: readonly Finding[]): Cause[] {
         if (isOwn || any.includes(other.code)) causeOf.set(other, finding);
       }
     }
-  const causes = alike(findings.filter((finding) => !causeOf.has(finding))).map((group): Cause => {
+  const causes = alike(
+    findings.filter((finding) => !causeOf.has(finding)),
+    true,
+  ).map((group): Cause => {
     const following = findings.filter((finding) => group.some((cause) => causeOf.get(finding) === cause));
     const [weight = "info"] = [...group, ...following].map(weightOf).sort(compareSeverity);
-    return { finding: merged(group), consequences: alike(following).map(merged), weight };
+    return { finding: merged(group), consequences: alike(following, false).map(merged), weight };
   });
   return causes.sort((one, other) => compareSeverity(one.weight, other.weight));
 }
@@ -94,11 +97,16 @@ export function urgentRemedy({ finding, consequences: [worst], weight }: Cause):
 
 type Group = [Finding, ...Finding[]];
 
-/** Groups the findings that differ only in their members and their evidence. */
-function alike(findings: readonly Finding[]): Group[] {
+/** Groups the findings that differ only in their members, their evidence, and a remedy that is not shown. */
+function alike(findings: readonly Finding[], showsRemedy: boolean): Group[] {
   const groups = new Map<string, Group>();
   for (const finding of findings) {
-    const key = JSON.stringify([finding.code, finding.severity, finding.isConfirmed, finding.remedy.text]);
+    const key = JSON.stringify([
+      finding.code,
+      finding.severity,
+      finding.isConfirmed,
+      showsRemedy && finding.remedy.text,
+    ]);
     const group = groups.get(key);
     if (group === undefined) groups.set(key, [finding]);
     else group.push(finding);

@@ -2,7 +2,7 @@
 import { hostOf } from "../address.ts";
 import type { Line } from "../observe/log-lines.ts";
 import { failureText } from "../quorum/view.ts";
-import type { FindingDefinition } from "./definition.ts";
+import { advice, type FindingDefinition } from "./definition.ts";
 import { inServerRow, inStatus, unanswered } from "./evidence.ts";
 import { quote } from "./logs.ts";
 import type { Answer } from "../observe/types.ts";
@@ -28,6 +28,11 @@ export const clientPortSilent: FindingDefinition<"client-port-silent"> = {
     ),
 };
 
+const NO_COMMANDS = advice(
+  "repair",
+  "No command reaches this member, so ovnha cannot repair it. Correct what ssh, sudo or kubectl reports.",
+);
+
 export const controlSilent: FindingDefinition<"control-silent"> = {
   code: "control-silent",
   area: "clients",
@@ -38,11 +43,12 @@ export const controlSilent: FindingDefinition<"control-silent"> = {
   sources: ["observer"],
   sightings: 2,
   check: ({ view }) =>
-    view.members.flatMap(({ member, seen: { server, status } }) =>
-      server?.ok === true && isNoAnswer(status)
-        ? [{ members: [member], evidence: [unanswered(failureText(status))] }]
-        : [],
-    ),
+    view.members.flatMap(({ member, seen: { server, status } }) => {
+      if (server?.ok !== true || status?.ok !== false) return [];
+      const subject = { members: [member], evidence: [unanswered(failureText(status))] };
+      if (status.error.reason === "TRANSPORT_FAILED") return [{ ...subject, remedy: NO_COMMANDS }];
+      return isNoAnswer(status) ? [subject] : [];
+    }),
 };
 
 export const partialCapture: FindingDefinition<"partial-capture"> = {

@@ -51,3 +51,10 @@ it("a clock that is off is reported from a minute on, and does not change the he
   ]);
   expect(assess(off(3_600_000).observation()).health).toBe("ok");
 });
+
+it("the reason is shown why no command reaches a member that serves its clients", () => {
+  const built = new SampleCluster(3);
+  const error = { code: "RUNNER", reason: "TRANSPORT_FAILED", message: "sudo: a password is required" } as const;
+  built.at(3).status = { ok: false, error, via: "sudo", atMs: 0, tookMs: 1 };
+  expect(found(built, "control-silent")).toMatchObject([{ evidence: [{ text: error.message }] }]);
+});

@@ -35,11 +35,10 @@ export function kubectlRunner(options: KubectlOptions): Runner {
       if (hasFailed || result.exitCode === 0) return result;
       // A stream of input cannot be sent twice.
       const isRepeatable = !(Symbol.asyncIterator in Object(runOptions?.input));
-      if (hasStarted || !isRepeatable || !NO_SHELL.test(result.stderr))
-        throw unreachable(name, command, result, hasStarted);
+      if (hasStarted || !isRepeatable || !NO_SHELL.test(result.stderr)) throw unreachable(name, result, hasStarted);
       // Without a shell, exit code 1 can be that of kubectl, so it counts as unknown.
       const plain = await run(command, args);
-      if (plain.exitCode === 1 || plain.exitCode === undefined) throw unreachable(name, command, plain);
+      if (plain.exitCode === 1 || plain.exitCode === undefined) throw unreachable(name, plain);
       return plain;
     },
   };
@@ -58,8 +57,7 @@ export function sshRunner(options: SshOptions): Runner {
       };
       const marked = await (sharesConnection(options) ? connectionOf(options).use(run, runOptions?.signal) : run());
       const { result, hasFailed } = unmark("ssh", marked);
-      if (!hasFailed && (result.exitCode === 255 || result.exitCode === undefined))
-        throw unreachable(name, command, result);
+      if (!hasFailed && (result.exitCode === 255 || result.exitCode === undefined)) throw unreachable(name, result);
       return result;
     },
   };
@@ -88,6 +86,6 @@ export function sudoRunner(runner: Runner): Runner {
   };
 }
 
-function unreachable(name: string, command: string, result: RunResult, hasStarted?: boolean): RunnerError {
-  return new RunnerError("UNREACHABLE", `${name}: ${command} could not be run: ${reasonOf(result)}`, { hasStarted });
+function unreachable(name: string, result: RunResult, hasStarted?: boolean): RunnerError {
+  return new RunnerError("UNREACHABLE", `${name}: the command could not be run: ${reasonOf(result)}`, { hasStarted });
 }
