@@ -1,5 +1,5 @@
 /** How long it takes from a fault until a real Prometheus fires its alert, with the settings of MONITORING.md. */
-import { ALARMS, canMake, commandOf, monitorLab, startLoopback } from "@ovnha/testkit/loopback";
+import { ALARMS, canLab, commandOf, monitorLab, startLab } from "@ovnha/testkit/lab";
 import { hasProgram } from "@ovnha/testkit/prometheus";
 import { absent, type Row, verdict } from "./support/table.ts";
 
@@ -9,14 +9,15 @@ const BAR_S = 30;
 
 export async function run(): Promise<Row[]> {
   const bar = `≤ ${BAR_S} s`;
-  if (!hasProgram("prometheus") || !canMake("full-disk")) return [absent("alerts", "Prometheus, as root", bar, "")];
+  if (!hasProgram("prometheus") || !canLab()) return [absent("alerts", "Prometheus, as root", bar, "")];
   const worst = ALARMS.map(() => 0);
   for (let round = 0; round < ROUNDS; round++) {
-    await using lab = await startLoopback({ northd: true, disks: true });
+    await using lab = await startLab();
+    lab.operator.describe(lab.members);
     // This resolves just after a scrape, which is the worst moment for a fault.
     await using prometheus = await monitorLab(lab, SCRAPE_S);
     const startMs = performance.now();
-    for (const { make } of ALARMS) await make(lab);
+    await Promise.all(ALARMS.map(({ make }) => make(lab)));
     await Promise.all(
       ALARMS.map(async (alarm, index) => {
         await commandOf(prometheus, alarm);

@@ -2,7 +2,6 @@
 export { writesOn } from "./loopback/content.ts";
 export { canMake, fault, type FaultName, foundingDisaster } from "./loopback/faults.ts";
 export { type Loopback, type LoopbackOptions, startLoopback } from "./loopback/loopback.ts";
-export { ALARMS, commandOf, monitorLab } from "./loopback/monitored.ts";
 export { ovnha } from "./loopback/ovnha.ts";
 export { LoopbackServer } from "./loopback/server.ts";
 export { ovnhaProgram } from "./ovnha-program.ts";

@@ -1,10 +1,9 @@
 /** Real servers, ovn-northd, the exporter and Prometheus with the project's rules. `bench/alerts.ts` measures the times. */
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
-import { join } from "node:path";
-import { readSite } from "@ovnha/cluster";
-import { realOvs, waitFor } from "@ovnha/testkit";
-import { ALARMS, canMake, commandOf, monitorLab, ovnha, startLoopback } from "@ovnha/testkit/loopback";
+import { parseSite } from "@ovnha/cluster";
+import { waitFor } from "@ovnha/testkit";
+import { ALARMS, canLab, commandOf, monitorLab, SITE_FILE, startLab } from "@ovnha/testkit/lab";
 import { makePki } from "@ovnha/testkit/pki";
 import { hasProgram } from "@ovnha/testkit/prometheus";
 import { expect, test } from "vitest";
@@ -12,21 +11,36 @@ import { keepDrill } from "../../src/drill/records.ts";
 import { storeDecision } from "../../src/keep/decision-file.ts";
 
 const DASHBOARD = new URL("../../../cluster/grafana/ovn-cluster.json", import.meta.url);
-const canRun = realOvs() === "present" && hasProgram("prometheus") && canMake("full-disk");
+const canRun = canLab() && hasProgram("prometheus");
 
 test.skipIf(!canRun)(
   "five faults fire alerts with the next command, and every panel has data",
   { timeout: 230_000 },
   async () => {
-    await using lab = await startLoopback({ northd: true, disks: true });
-    const { client } = await makePki(join(lab.folder, "pki"));
-    await using prometheus = await monitorLab(lab, 3, {
-      tls: { ca: client.ca, certificate: client.cert, key: client.key },
+    await using lab = await startLab();
+    const { operator } = lab;
+    const { client } = await makePki(operator.host.path("root/pki"));
+    const [ca, certificate, key] = [client.ca, client.cert, client.key].map((path) =>
+      path.replace(operator.host.path("root"), "/root"),
+    );
+    // The certificates are only there for the panel of their expiry. The lab's servers speak plain TCP.
+    const members = lab.members.map(({ name, address }) => ({
+      ...{ name, ssh: `root@${address}` },
+      nb: { remote: `tcp:${address}:6641`, address: `tcp:${address}:6643` },
+      sb: { remote: `tcp:${address}:6642`, address: `tcp:${address}:6644` },
+    }));
+    operator.siteText = JSON.stringify({
+      profile: "debian",
+      members,
+      backups: "/var/backups",
+      tls: { ca, certificate, key },
     });
-    const site = await readSite(lab.path);
+    await using prometheus = await monitorLab(lab, 3);
+    const site = { ...parseSite(operator.siteText, SITE_FILE), path: SITE_FILE };
+    const environment = { HOME: operator.host.path("root") };
     const atMs = Date.now();
-    await storeDecision(site, lab.environment, { atMs, state: "idle", text: "", actionsToday: 0, actionsPerDay: 3 });
-    await keepDrill(site, lab.environment, {
+    await storeDecision(site, environment, { atMs, state: "idle", text: "", actionsToday: 0, actionsPerDay: 3 });
+    await keepDrill(site, environment, {
       atMs,
       outcome: "passed",
       pauses: [{ database: "OVN_Northbound", fault: "hand-over", member: "m1", writeMs: 80, readMs: 90 }],
@@ -51,14 +65,8 @@ test.skipIf(!canRun)(
     const { status, stderr } = spawnSync("promtool", ["check", "metrics"], { input: text, encoding: "utf8" });
     expect([0, 3], stderr).toContain(status);
 
-    const { output } = await ovnha(lab, ["doctor"]);
-    for (const words of [
-      "peer-down",
-      "file-missing",
-      "disk-full",
-      "systemctl start ovn-northd",
-      "ovnha backup take --site",
-    ])
+    const { output } = await operator.ovnha(["doctor"]);
+    for (const words of ["peer-down", "file-missing", "disk-full", "systemctl start ovn-northd", "ovnha backup take"])
       expect(output).toContain(words);
   },
 );

@@ -1,13 +1,12 @@
 /** What can go wrong with one server. The lab has the faults of hosts and networks. */
 import { spawnSync } from "node:child_process";
-import { appendFileSync, copyFileSync, readdirSync, rmSync, statfsSync } from "node:fs";
+import { copyFileSync, readdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { createFirstFile } from "../ovsdb-tool.ts";
 import { startProcess } from "../processes.ts";
 import type { SiteDatabase } from "../site.ts";
 import { waitFor } from "../wait-for.ts";
 import { type Loopback, oldFileOf } from "./loopback.ts";
-import { canMount } from "./machine.ts";
 import { type LoopbackServer, textOf } from "./server.ts";
 
 /** A server logs a sync that takes more than 1 s. */
@@ -20,17 +19,6 @@ const FAULTS = {
     const delay = ["--trace=fsync", `--inject=fsync:delay_exit=${SLOW_MS}ms`];
     startProcess("strace", ["--follow-forks", ...delay, `--attach=${pid}`], `${server.log}.strace`);
     await waitFor(() => /^TracerPid:\s+[1-9]/m.test(textOf(`/proc/${pid}/status`)), { what: "strace to attach" });
-  },
-  "full-disk"({ file }) {
-    const disk = dirname(file);
-    if (!textOf("/proc/mounts").includes(` ${disk} `))
-      throw new Error("start the servers with disks: true to fill one");
-    try {
-      const { bavail, bsize } = statfsSync(disk);
-      appendFileSync(join(disk, "ballast"), Buffer.alloc((bavail + 1) * bsize));
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== "ENOSPC") throw error;
-    }
   },
   dead: (server) => server.kill(),
   /** All servers are killed, and their sockets and pid files are gone. */
@@ -59,10 +47,9 @@ const FAULTS = {
 
 export type FaultName = keyof typeof FAULTS;
 
-/** Whether this machine can make a fault. A full disk needs root, and a slow disk needs root and strace. */
+/** Whether this machine can make a fault. A slow disk needs root and strace. */
 export function canMake(name: FaultName): boolean {
-  if (name === "slow-disk") return process.getuid?.() === 0 && spawnSync("strace", ["true"]).status === 0;
-  return name !== "full-disk" || canMount();
+  return name !== "slow-disk" || (process.getuid?.() === 0 && spawnSync("strace", ["true"]).status === 0);
 }
 
 /** Makes a fault on a member, by default in all databases. A server that was killed stays down. */

@@ -1,16 +1,14 @@
 /** Clusters with a site file, whose acknowledged writes are recorded. `faults.ts` breaks them. */
-import type { ChildProcess } from "node:child_process";
 import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { userInfo } from "node:os";
 import { join } from "node:path";
 import { parseSite, type Site } from "@ovnha/cluster";
 import { createFirstFile, createJoiningFile } from "../ovsdb-tool.ts";
-import { startProcess } from "../processes.ts";
 import { serverPath } from "../server-path.ts";
 import type { SiteDatabase } from "../site.ts";
 import { waitFor } from "../wait-for.ts";
 import { firstRows, writeOf, writesOn } from "./content.ts";
-import { mountDisk, type Place, reservePlace } from "./machine.ts";
+import { type Place, reservePlace } from "./machine.ts";
 import { type Host, LoopbackServer } from "./server.ts";
 
 export type LoopbackOptions = {
@@ -20,10 +18,6 @@ export type LoopbackOptions = {
   readonly databases?: readonly SiteDatabase[];
   /** Default: 3. */
   readonly switches?: number;
-  /** Runs ovn-northd, with its control socket in the run folder of m1. Faults do not touch it. */
-  readonly northd?: boolean;
-  /** Mounts a disk for each member, which the fault "full-disk" needs. */
-  readonly disks?: boolean;
 };
 
 export class Loopback implements AsyncDisposable {
@@ -32,13 +26,12 @@ export class Loopback implements AsyncDisposable {
   readonly path: string;
   readonly keys: readonly SiteDatabase[];
   readonly members: readonly string[];
-  /** For `ovnha`: keeps its journals in the lab, and lets `ovn-appctl` find ovn-northd. */
+  /** For `ovnha`: keeps its journals in the folder. */
   readonly environment: Readonly<Record<string, string>>;
   /** The names of all writes that were acknowledged. */
   readonly acknowledged: Record<SiteDatabase, string[]> = { nb: [], sb: [] };
   readonly #place: Place;
   readonly #servers: readonly LoopbackServer[];
-  #northd: ChildProcess | undefined;
   #hosts = 0;
   #writes = 0;
 
@@ -47,7 +40,7 @@ export class Loopback implements AsyncDisposable {
     this.folder = place.folder;
     this.path = join(this.folder, "site.yaml");
     this.keys = databases;
-    this.environment = { XDG_STATE_HOME: join(this.folder, "operator"), OVN_RUNDIR: join(this.folder, "m1", "run") };
+    this.environment = { XDG_STATE_HOME: join(this.folder, "operator") };
     const hosts = Array.from({ length: members }, () => this.addHost());
     this.members = hosts.map(({ name }) => name);
     this.#servers = databases.flatMap((key) => hosts.map((host) => new LoopbackServer(host, key, hosts[0] ?? host)));
@@ -118,29 +111,7 @@ export class Loopback implements AsyncDisposable {
       await waitFor(async () => (await writesOn(server)).includes(name), { what: `${name} on ${server.remote}` });
   }
 
-  /** Changes Northbound, and waits until ovn-northd reports that Southbound has the change. */
-  async translated(deadlineMs = 60_000): Promise<void> {
-    const global = { table: "NB_Global", where: [] };
-    let wanted: number | undefined;
-    const hasArrived = async (): Promise<boolean> => {
-      const raise = wanted === undefined ? [{ op: "mutate", ...global, mutations: [["nb_cfg", "+=", 1]] }] : [];
-      const results = await (await this.leader("nb", 0)).transact([...raise, { op: "select", ...global }]);
-      const row = results.at(-1)?.rows?.[0];
-      wanted ??= Number(row?.["nb_cfg"]);
-      return Number(row?.["sb_cfg"]) >= wanted;
-    };
-    await waitFor(hasArrived, { what: "ovn-northd to translate a change", deadlineMs });
-  }
-
-  async startNorthd(): Promise<void> {
-    const remotes = this.keys.map((key) => `--ovn${key}-db=${this.servers(key).map(({ remote }) => remote)}`);
-    const command = [`OVN_RUNDIR=${this.environment["OVN_RUNDIR"]}`, "ovn-northd", "--pidfile", ...remotes];
-    this.#northd = startProcess("env", command, join(this.folder, "m1", "log", "ovn-northd.log"));
-    await this.translated();
-  }
-
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#northd?.kill("SIGKILL");
     this.#place.release();
   }
 }
@@ -162,8 +133,6 @@ export async function startLoopback(options: LoopbackOptions = {}): Promise<Loop
   const lab = new Loopback(await reservePlace(), options);
   try {
     writeFileSync(join(lab.folder, "path"), await serverPath());
-    for (const member of options.disks === true ? lab.members : [])
-      if (!mountDisk(join(lab.folder, member, "state"))) throw new Error("cannot mount a disk; run the lab as root");
     for (const key of lab.keys) {
       await createFiles(lab.servers(key));
       // A single member cannot lose its leadership in the middle of this transaction.
@@ -171,9 +140,6 @@ export async function startLoopback(options: LoopbackOptions = {}): Promise<Loop
       await (await lab.leader(key)).transact(firstRows(key, options.switches ?? 3), 60_000);
     }
     for (const member of lab.members.slice(1)) await Promise.all(lab.keys.map((key) => lab.server(member, key).join()));
-    // The first chassis would make ovn-northd replace some of its flows.
-    for (const key of lab.keys) await lab.write(key);
-    if (options.northd === true) await lab.startNorthd();
     for (const key of lab.keys) {
       await lab.writeToAll(key);
       for (const server of lab.servers(key)) copyFileSync(server.file, oldFileOf(server));

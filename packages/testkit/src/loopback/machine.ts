@@ -1,4 +1,4 @@
-/** What loopback servers need from this machine: addresses, the right to mount, and a cleanup that always happens. */
+/** What loopback servers need from this machine: addresses, and a cleanup that always happens. */
 import { spawn, spawnSync } from "node:child_process";
 import { randomInt } from "node:crypto";
 import { once } from "node:events";
@@ -9,22 +9,6 @@ import { removeFolder, temporaryFolder } from "../processes.ts";
 const beside = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
 const RESERVATION_PORT = 7640;
 
-/** Mounts a small disk on a folder, and returns whether that was allowed. */
-export function mountDisk(folder: string): boolean {
-  return spawnSync("mount", ["-t", "tmpfs", "-o", "size=64m,mode=755", "tmpfs", folder]).status === 0;
-}
-
-let mayMount: boolean | undefined;
-
-/** Whether this process may mount file systems. */
-export function canMount(): boolean {
-  if (mayMount === undefined) {
-    const folder = temporaryFolder();
-    mayMount = mountDisk(folder) && spawnSync("umount", ["-l", folder]).status === 0;
-  }
-  return mayMount;
-}
-
 export type Place = {
   readonly folder: string;
   /** Such as "127.83.5". No other lab has addresses that begin with it. */
@@ -33,12 +17,12 @@ export type Place = {
 };
 
 const releases = new Set<() => void>();
-// Disks must be unmounted before temporary folders are deleted.
+// Servers must end before temporary folders are deleted.
 process.prependListener("exit", () => {
   for (const release of releases) release();
 });
 
-/** Reserves a folder and loopback addresses. Servers and disks in the folder end with this process, even if it is killed. */
+/** Reserves a folder and loopback addresses. Servers in the folder end with this process, even if it is killed. */
 export async function reservePlace(): Promise<Place> {
   for (let tries = 0; tries < 100; tries++) {
     const network = `127.${randomInt(64, 255)}.${randomInt(256)}`;

@@ -1,8 +1,8 @@
 /** The faults have their effects on loopback servers. */
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { serverRow, waitFor } from "../../src/index.ts";
-import { canMake, fault, startLoopback } from "../../src/loopback.ts";
+import { fault, startLoopback } from "../../src/loopback.ts";
 
 describe.concurrent("loopback servers", { timeout: 180_000 }, () => {
   test("a frozen one is restarted, and nothing is left behind", async () => {
@@ -16,14 +16,5 @@ describe.concurrent("loopback servers", { timeout: 180_000 }, () => {
       (await serverRow(server.remote, server.database).catch(() => "ended")) === "ended";
     await waitFor(hasEnded, { what: "m2 to end" });
     expect(existsSync(all.folder)).toBe(false);
-  });
-
-  test.skipIf(!canMake("full-disk"))("a disk is filled", async () => {
-    await using all = await startLoopback({ databases: ["nb"], disks: true });
-    const { log, file } = all.server("m3");
-    await fault(all, "full-disk", "m3");
-    const name = await all.write();
-    await waitFor(() => readFileSync(log, "utf8").includes("No space left"), { what: "the error in the log" });
-    expect(readFileSync(file, "utf8").split("\n").slice(0, -1).join()).not.toContain(name);
   });
 });
