@@ -50,8 +50,10 @@ export interface Knowledge {
   readonly accept?: readonly string[] | undefined;
   /** Members, or Raft addresses, that the operator has confirmed as stopped. */
   readonly stopped?: readonly string[] | undefined;
-  /** What ovn-northd does on each member. One that is not listed runs. Without this, ovn-northd is not simulated. */
-  readonly northd?: Readonly<Record<string, "active" | "standby" | "paused" | "stopped" | "unknown">> | undefined;
+  /** What ovn-northd does on each member. One that is not listed runs. Without any, ovn-northd is not simulated. */
+  readonly northd?:
+    | Readonly<Record<string, "active" | "standby" | "cut off" | "silent" | "paused" | "stopped" | "unknown">>
+    | undefined;
   /** By cluster id, the number of rows that clients have stored. Of a cluster that has no file left: those of its backup. */
   readonly rows?: Readonly<Partial<Record<DatabaseKey, Readonly<Record<string, number>> | undefined>>> | undefined;
 }

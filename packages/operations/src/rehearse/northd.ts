@@ -24,9 +24,9 @@ interface Possibility {
 const FRESH: Possibility = { isPaused: false, holds: undefined, isConnected: false, index: 0, southbound: undefined };
 
 /** Returns both databases if ovn-northd is known and there can be a second Northbound, and otherwise none. */
-export function besideNorthd(all: readonly KnownDatabase[], { northd }: Knowledge): KnownDatabase[] {
+export function besideNorthd(all: readonly KnownDatabase[], { northd = {} }: Knowledge): KnownDatabase[] {
   const [nb, sb] = [DATABASE_NAMES.nb, DATABASE_NAMES.sb].map((name) => all.find(({ seen }) => seen.database === name));
-  if (northd === undefined || nb === undefined || sb === undefined) return [];
+  if (Object.keys(northd).length === 0 || nb === undefined || sb === undefined) return [];
   const ids = nb.members.flatMap(({ file, afterStop }) => [file?.clusterId, (afterStop ?? { file }).file?.clusterId]);
   const id = nb.clusterId ?? ids[0];
   return nb.givesUp.length === 0 && ids.every((each) => id !== undefined && each?.startsWith(id)) ? [] : [nb, sb];

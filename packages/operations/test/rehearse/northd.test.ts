@@ -36,7 +36,7 @@ describe("the first member was wiped and has its own clusters, and the others ar
   });
 
   it("passes that if no instance is known to run, or the other Northbound is not emptier", async () => {
-    for (const northd of [undefined, all("stopped"), all("unknown")])
+    for (const northd of [undefined, {}, all("stopped"), all("unknown")])
       expect(await outcome(state, onlySouthbound, { plan, northd })).toBe("passed");
     expect(await outcome(state, onlySouthbound, { plan, rows: { nb: { ...counted, [OTHER]: 200 } } })).toBe("passed");
   });
