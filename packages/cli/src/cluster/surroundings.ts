@@ -8,7 +8,7 @@ import { reachOf } from "../monitor/reach.ts";
 /** Includes the login, because this may be the first command for a host. In ms. */
 const CLAIMS_MS = 10_000;
 
-export type Surroundings = { readonly operations: readonly UnderWay[]; readonly northds: NorthdStates };
+export type Surroundings = { readonly operations: UnderWay[]; readonly northds: NorthdStates };
 
 /** Call this together with `observe`, so that each host gets one command for both. `databases`: those that are observed. */
 export async function askSurroundings(

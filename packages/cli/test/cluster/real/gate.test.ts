@@ -132,10 +132,11 @@ describe.sequential("the gate", { timeout: 180_000 }, () => {
     test("waits for the pods of the node that restarted last", async () => {
       using _ = usePath(clientPath());
       const kubectl = join(lab.folder, "kubectl");
+      const items = ["m1", "m2", "m3"].map((name) => ({ metadata: { name }, spec: { nodeName: name } }));
       const script = `#!/bin/sh
 case "$*" in
 *" exec "*|exec*) while [ "$1" != -- ]; do shift; done; shift; exec "$@" ;;
-*--output=name*) echo pod/central ;;
+*--sort-by*) echo '${JSON.stringify({ items })}' ;;
 *--all-namespaces*nodeName=m3*) cat "$0.json" ;;
 *) exit 1 ;;
 esac`;
