@@ -1,5 +1,6 @@
 /** Makes the faults of a case, runs `ovnha recover`, and asks the oracle. */
 import { readFileSync } from "node:fs";
+import { reinstall } from "../damage.ts";
 import { RECOVER, recoverInterrupted } from "../interruptions.ts";
 import type { Lab } from "../lab.ts";
 import { happens } from "../oracle/measure.ts";
@@ -72,7 +73,7 @@ async function recover({ lab, repairs, ghosts }: Scene, one: Case, oracle: Oracl
   };
 }
 
-async function makeFaults(lab: Lab, { hits, restarts, isKnown, hasBackup }: Case): Promise<Scene> {
+async function makeFaults(lab: Lab, { hits, restarts, isKnown, hasBackup, interruption }: Case): Promise<Scene> {
   const pathOf = ({ host, file }: Server): string => host.path(file);
   const oldFiles = new Map(
     KEYS.flatMap((key) => lab.servers(key).map(pathOf)).map((path) => [path, readFileSync(path)]),
@@ -90,6 +91,11 @@ async function makeFaults(lab: Lab, { hits, restarts, isKnown, hasBackup }: Case
     repairs: [],
     oldFileOf: (server) => oldFiles.get(pathOf(server)) ?? Buffer.of(),
   };
+  if (interruption !== undefined) {
+    // One after the other, the first member could join again in time, and no rebuild would be needed.
+    await reinstall(lab, ...hits.map(({ member }) => member));
+    return scene;
+  }
   for (const { fault, member, keys } of hits) {
     lab.note(`fault: ${fault} on ${member} [${keys}]`);
     await faultOf(fault).make(scene, lab.member(member), keys);
