@@ -64,9 +64,9 @@ export function harmOf(comparison: Comparison): string | undefined {
     before.working.has(id) || (comparison.undo !== false && stage.wasObserved(id));
   const serving = [...after.working].filter(([id]) => id === clusters.own || !wasThere(id));
   if (serving.length > 1) return `two clusters of ${database} accept writes`;
-  // A restore ends servers whose files were deleted under them. Whoever asks for it has given up those rows.
+  // No undo brings back a server whose file was deleted under it, and the plan has announced that it gives up those rows.
   const isBeyondUndo =
-    comparison.plan.kind === "restore" && stage.members.some(({ afterStop }) => afterStop !== undefined);
+    givesUpRows(comparison.plan, database) && stage.members.some(({ afterStop }) => afterStop !== undefined);
   if (comparison.undo !== false && isBeyondUndo) return undefined;
   const had = before.working.get(clusters.own ?? "");
   const has = serving[0]?.[1];
@@ -79,6 +79,14 @@ export function harmOf(comparison: Comparison): string | undefined {
   return lost && `${database} loses its member ${lost.name}`;
 }
 
+/** Whether the plan replaces the rows of a database with others on purpose. */
+function givesUpRows({ kind, databases, steps }: Plan, database: string): boolean {
+  if (kind === "restore" && databases.includes(database)) return true;
+  return steps.some(({ effects = [] }) =>
+    effects.some((effect) => effect.database === database && effect.type === "create" && effect.from === undefined),
+  );
+}
+
 /** `had` and `has`: what the database serves after doing nothing, and after the plan. */
 function losesEntries({ plan, stage, before, after, undo }: Comparison, had?: Content, has?: Content): boolean {
   const {
@@ -86,13 +94,9 @@ function losesEntries({ plan, stage, before, after, undo }: Comparison, had?: Co
     created = "",
     clusters: { own = "" },
   } = stage;
-  const isRestored = plan.kind === "restore" && plan.databases.includes(database);
-  const restoresBackup = plan.steps.some(({ effects = [] }) =>
-    effects.some((effect) => effect.database === database && effect.type === "create" && effect.from === undefined),
-  );
   const old = before.acknowledged.get(own) ?? [];
   const owed = [
-    ...((isRestored || restoresBackup) && undo === false ? [] : (after.acknowledged.get(own) ?? [])),
+    ...(givesUpRows(plan, database) && undo === false ? [] : (after.acknowledged.get(own) ?? [])),
     ...(undo === "lose writes" ? [] : (after.acknowledged.get(created) ?? [])),
   ];
   return owed.some((entry) => {
@@ -112,6 +116,9 @@ function losesSeat({ plan, stage, before, after, undo }: Comparison, member: Kno
   if (member.isOutside === true && member.mayRun === true) return false;
   // A server with a full disk fails at the next election, whatever causes it.
   if (member.isDiskFull === true && now !== undefined) return false;
+  // Such a member cannot join a new cluster yet, and it was of little use to the old one.
+  const isImpaired = member.isDiskFull === true || (member.cutFrom ?? []).length > 0;
+  if (isImpaired && has !== undefined && has.clusterId === stage.created) return false;
   // No undo brings back a file that was lost before the plan.
   if (member.isGivenUp === true || member.isLeaving === true || (undo !== false && member.afterStop !== undefined))
     return false;

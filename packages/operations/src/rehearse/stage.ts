@@ -35,11 +35,13 @@ export class Stage {
     this.members = varied.members;
     this.assumed = varied.assumed;
     this.world = new LoadedWorld(seen.database, varied.members, draw(2 ** 30));
+    // An undo drops the cluster that the plan has created.
+    const dropped = created === undefined || created === clusterId ? givesUp : [...givesUp, created];
     this.clusters = clustersOf(
       varied.members
         .filter(({ isOutside, mayRun, isGivenUp }) => !(isOutside && (mayRun || isGivenUp)))
         .map((member) => ({ ...member, file: member.aside?.file ?? member.file }))
-        .filter(({ file }) => !givesUp.includes(file?.clusterId ?? "")),
+        .filter(({ file }) => !dropped.includes(file?.clusterId ?? "")),
       clusterId,
     );
     this.created = created;

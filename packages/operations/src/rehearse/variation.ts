@@ -96,12 +96,10 @@ class Trial {
     this.#before = own.map((stage) => [stage, standingOf(stage, ROUNDS.before)]);
     this.#northd = new Northd(site, plan, this.#stages, knowledge);
     this.#checker = new Checker(site, this.#stages, plan.databases);
-    // A plan that creates a cluster announces that it stops all servers.
-    const stopsAll = plan.steps.some(({ effects }) => effects?.some(({ type }) => type === "create"));
     this.#guarded = this.#before.flatMap(([stage, { working }]) => {
       const { own = "" } = stage.clusters;
       const hasLeader = stage.members.some(({ leads, file }) => leads === true && file?.clusterId === own);
-      return !stopsAll && hasLeader && working.has(own) ? [stage] : [];
+      return !stopsAll(plan) && hasLeader && working.has(own) ? [stage] : [];
     });
   }
 
@@ -168,7 +166,9 @@ class Trial {
     this.#harm ??= this.#northd.look(`step ${this.#begun}`);
     this.#northd.beginUndo(this.#task.state === undefined ? [] : begun);
     // Clients use a cluster as soon as it works again, so a quorum that the plan has brought back must stay.
-    const working = this.#stages.filter(hasMajority);
+    // Where one command stops all servers, the undo of a rebuild cannot spare the other database.
+    const isShared = this.#site.profile.control === "together" && stopsAll(this.#plan);
+    const working = isShared ? [] : this.#stages.filter(hasMajority);
     for (const step of begun.toReversed()) {
       const { undo, waitMs } = step;
       if (undo.kind !== "actions") continue;
@@ -223,6 +223,11 @@ class Trial {
     if (order.length > 0) this.#checker.pass(this.#roundMs() / 4);
     this.#harm ??= this.#northd.look(where);
   }
+}
+
+/** A plan that creates a cluster announces that it stops all servers. */
+function stopsAll({ steps }: Plan): boolean {
+  return steps.some(({ effects }) => effects?.some(({ type }) => type === "create"));
 }
 
 function hasMajority({ world, clusters }: Stage): boolean {

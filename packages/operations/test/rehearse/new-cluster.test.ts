@@ -37,6 +37,12 @@ describe("finished files", () => {
     expect(await outcome(state, [...rebuild([NB], "m1", [], [1]), then])).toBe("stuck");
   });
 
+  it("may come from a backup while the last old server runs without its file", async () => {
+    expect(await outcome(new State().with("wiped", 1, 2).with("deleted", 3), rebuild([NB], undefined, []))).toBe(
+      "passed",
+    );
+  });
+
   it("may replace a cluster that the plan gives up, and no other", async () => {
     const state = new State().cluster(OTHER, ALL, 9).with("dead", 3);
     state.set(3, { file: new State().members[2]?.file });
@@ -53,6 +59,15 @@ describe("a restore", () => {
     expect(await outcome(new State(), rebuild([NB], undefined), { plan })).toBe("passed");
     expect(await outcome(new State().with("old", 3), rebuild([NB], "m3", [1, 2]), { plan })).toBe("passed");
     expect(await outcome(new State().with("deleted", 1, 2), rebuild([NB], undefined, [3]), { plan })).toBe("passed");
+  });
+
+  it("is not blamed for a member that a cut link keeps from joining", async () => {
+    const effects: Part["effects"] = [
+      { type: "create", database: NB, member: "m1" },
+      ...["m2", "m3"].map((member) => ({ type: "join", database: NB, member, through: ["m1"] }) as const),
+    ];
+    const parts = rebuild([NB], undefined).map((part) => (part.id === "place" ? { ...part, effects } : part));
+    expect(await outcome(new State().with("isolated", 3), parts, { plan })).toBe("passed");
   });
 
   it("gives up no member, and its undo no quorum", async () => {
@@ -84,6 +99,12 @@ describe.each(["recovery", "restore"] as const)("a %s that was begun", (kind) =>
     expect(await outcome(state, parts, { plan, done })).toBe("passed");
     expect(await outcome(state, parts, { plan, done, undo: true })).toBe("passed");
   });
+});
+
+it("a restore can be undone although some members had no files before it", async () => {
+  const members = ALL.map((n) => ({ name: `m${n}`, where: "", addresses: {}, bootstraps: false, hadFiles: n === 3 }));
+  const more = { plan: { kind: "restore", members }, done: 4, undo: "lose writes" } as const;
+  expect(await outcome(new State().cluster(NEW, ALL), rebuild([NB], undefined, [3]), more)).toBe("passed");
 });
 
 describe("what has changed since a plan was begun", () => {
