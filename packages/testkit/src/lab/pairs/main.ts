@@ -6,7 +6,7 @@ import { startLab } from "../lab.ts";
 import { exit, inParallel, needLab, readArguments, readCount } from "../script.ts";
 import { type Case, caseOf, namesOfRun, sampleOf } from "./cases.ts";
 import { FAULT_NAMES } from "./faults.ts";
-import { RunRecord, revision } from "./record.ts";
+import { RunRecord, revision, sourcesHash } from "./record.ts";
 import { type CaseResult, OUTCOMES, runCase } from "./run-case.ts";
 import { pageOf, summaryOf } from "./table.ts";
 
@@ -15,7 +15,7 @@ const LABS_PER_CORE = 6;
 const USAGE = `Usage: npm run pairs -- [OPTIONS] [TEXT...]
 
 Makes faults on labs of hosts, runs "ovnha recover --yes", and asks the oracle.
-Without TEXT, it continues the last run of the same commit, and writes
+Without TEXT, it continues the last run of the same sources, and writes
 packages/operations/PAIRS.md when every case has a result.
 
   TEXT          a case, such as 3:dead+wiped, 5:ghost+dead+hung or 3:disk-fills@put,
@@ -23,7 +23,8 @@ packages/operations/PAIRS.md when every case has a result.
   --part I/N    only the I-th of N parts
   --sample N    only N cases, chosen by the commit
   --seed TEXT   chooses the triples and the pairs for 5 members. Default: 1
-  --fresh       forget the results of this commit
+  --fresh       forget the results of these sources
+  --write       run nothing, and write the page with the results so far
   --parallel N  labs at the same time. Default: ${LABS_PER_CORE} for each core
   --verbose     print the transcript of each case
 
@@ -31,7 +32,7 @@ Faults: ${FAULT_NAMES.join(" ")}`;
 
 const [text, flag] = [{ type: "string" }, { type: "boolean" }] as const;
 const { values, positionals } = readArguments(
-  { part: text, sample: text, seed: text, parallel: text, fresh: flag, verbose: flag },
+  { part: text, sample: text, seed: text, parallel: text, fresh: flag, write: flag, verbose: flag },
   USAGE,
 );
 const parallel = readCount("--parallel", values.parallel, LABS_PER_CORE * availableParallelism());
@@ -54,7 +55,7 @@ const named = positionals.length === 0 ? all : [...new Set(positionals.flatMap(n
 const sampled = values.sample === undefined ? named : sampleOf(named, readCount("--sample", values.sample, 1), commit);
 const wanted = sampled.filter((_name, index) => index % parts === part - 1);
 const version = needLab();
-const record = new RunRecord(`${commit}-${version}`, values.fresh === true);
+const record = new RunRecord(`${sourcesHash()}-${version}`, values.fresh === true);
 
 /** A case that has run more than once counts with its worst result, so that running it again cannot hide a failure. */
 function resultsOf(names: readonly string[]): CaseResult[] {
@@ -62,9 +63,24 @@ function resultsOf(names: readonly string[]): CaseResult[] {
   return names.flatMap((name) => worstFirst.find((result) => result.name === name) ?? []);
 }
 
+function writePage(): void {
+  const results = resultsOf(all);
+  const about = [
+    `Date: ${new Date().toISOString().slice(0, 10)}. Commit ${commit}, seed ${seed}, Open vSwitch ${version}, ${availableParallelism()} cores.`,
+    ...(results.length < all.length ? [`Only ${results.length} of the ${all.length} cases have run.`] : []),
+  ];
+  writeFileSync(new URL("../../../../operations/PAIRS.md", import.meta.url), pageOf(results, about.join(" ")));
+  console.log("Written: packages/operations/PAIRS.md");
+}
+
+if (values.write) {
+  writePage();
+  process.exit(0);
+}
+
 const done = positionals.length === 0 ? resultsOf(wanted).map(({ name }) => name) : [];
 if (done.length > 0)
-  console.log(`${done.length} cases have a result from an earlier run of ${commit}; --fresh runs them again.`);
+  console.log(`${done.length} cases have a result from an earlier run of these sources; --fresh runs them again.`);
 const chosen = wanted.filter((name) => !done.includes(name)).flatMap((name) => caseOf(name) ?? []);
 let count = done.length;
 
@@ -103,8 +119,4 @@ if (results.length < wanted.length)
   console.log(`${wanted.length - results.length} cases have no result; run the same command again.`);
 if (results.length < wanted.length || results.some(({ worse, short }) => worse.length + short.length > 0))
   process.exitCode = 1;
-if (resultsOf(all).length === all.length) {
-  const about = `Date: ${new Date().toISOString().slice(0, 10)}. Commit ${commit}, seed ${seed}, Open vSwitch ${version}, ${availableParallelism()} cores, ${parallel} labs at a time.`;
-  writeFileSync(new URL("../../../../operations/PAIRS.md", import.meta.url), pageOf(resultsOf(all), about));
-  console.log("Written: packages/operations/PAIRS.md");
-}
+if (resultsOf(all).length === all.length) writePage();

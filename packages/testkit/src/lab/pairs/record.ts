@@ -13,15 +13,21 @@ function git(...args: readonly string[]): string {
   return spawnSync("git", args, { cwd: TOP, encoding: "utf8", maxBuffer: 2 ** 28 }).stdout?.trim() ?? "";
 }
 
-/** Returns the short hash of the commit, with "+" and a hash of the changes if the sources differ from it. */
+const SOURCES = ["--", ":(glob)packages/*/src/**"];
+
+/** Returns the short hash of the commit, with "+" if the sources differ from it. */
 export function revision(): string {
-  const sources = ["--", ":(glob)packages/*/src/**"];
-  const added = git("ls-files", "--others", "--exclude-standard", ...sources)
+  return `${git("rev-parse", "--short", "HEAD") || "unknown"}${git("status", "--porcelain", ...SOURCES) === "" ? "" : "+"}`;
+}
+
+/** Returns a hash of the sources of all packages. A commit that changes only tests or documents keeps it. */
+export function sourcesHash(): string {
+  const hash = createHash("sha256");
+  for (const path of git("ls-files", "--cached", "--others", "--exclude-standard", ...SOURCES)
     .split("\n")
-    .filter((path) => path !== "");
-  const changes = git("diff", "HEAD", ...sources) + added.map((path) => textOf(join(TOP, path))).join("");
-  const suffix = changes === "" ? "" : `+${createHash("sha256").update(changes).digest("hex").slice(0, 7)}`;
-  return `${git("rev-parse", "--short", "HEAD") || "unknown"}${suffix}`;
+    .sort())
+    hash.update(`${path}\n${textOf(join(TOP, path))}`);
+  return hash.digest("hex").slice(0, 12);
 }
 
 export class RunRecord {
