@@ -37,6 +37,11 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   testkit: ["@ovnha/"],
 };
 
+/** Packages whose folders are layers: each imports only from those before it. */
+export const FOLDER_ORDER: Readonly<Record<string, readonly string[]>> = {
+  operations: ["plan", "survey", "steps", "planners", "rehearse", "execute", "keeper"],
+};
+
 export const LINES_MAX = 400;
 
 /** Packages that are an edge from end to end: one starts processes, the other reads arguments and prints. */
@@ -89,7 +94,15 @@ export function findComplaints(files: Files): Complaint[] {
     // No syntax tree outlives its turn: the garbage collector would need more time than all rules.
     const source = readSource(path, text);
     graph.set(path, { path, place: source.place, imports: source.imports });
-    for (const check of [checkImports, checkPurity, checkLength, checkTests, checkSuppressions, checkOutput])
+    for (const check of [
+      checkImports,
+      checkFolders,
+      checkPurity,
+      checkLength,
+      checkTests,
+      checkSuppressions,
+      checkOutput,
+    ])
       complaints.push(...check(source));
   }
   return [...checkCycles(graph), ...[...graph.values()].flatMap((links) => checkCore(links, graph)), ...complaints];
@@ -188,6 +201,22 @@ function homeOf(place: Place): string | undefined {
   return place.kind === "top" ? undefined : place.kind;
 }
 
+function checkFolders({ path, place, imports }: Source): Complaint[] {
+  const order = place.kind === "src" ? FOLDER_ORDER[place.package] : undefined;
+  const folderOf = (file: string): string | undefined => /^packages\/[^/]+\/src\/([^/]+)\//.exec(file)?.[1];
+  const own = folderOf(path);
+  // The entries are in no folder, and may export from all.
+  if (order === undefined || own === undefined) return [];
+  const layers = `the folders are ${order.join(", ")}`;
+  if (!order.includes(own)) return [{ rule: "imports", path, line: 1, message: `${own} is not a layer; ${layers}` }];
+  return imports.flatMap(({ specifier, line }): Complaint[] => {
+    const target = specifier.startsWith(".") ? folderOf(resolve(path, specifier)) : own;
+    if (target !== undefined && order.indexOf(target) <= order.indexOf(own)) return [];
+    const message = `${own} imports ${specifier}, but may import only from folders before it; ${layers}`;
+    return [{ rule: "imports", path, line, message }];
+  });
+}
+
 function checkImports({ path, place, imports }: Source): Complaint[] {
   const complaints: Complaint[] = [];
   const complain = (line: number, message: string): unknown =>
@@ -251,7 +280,7 @@ function checkPurity(source: Source): Complaint[] {
   const complaints: Complaint[] = [];
   const complain = (line: number, what: string): unknown =>
     complaints.push({ rule: "purity", path, line, message: `${what} belongs in a folder named edge` });
-  const isIndex = /^packages\/[^/]+\/src\/(index|transport|twin|watch)\.ts$/.test(path);
+  const isIndex = /^packages\/[^/]+\/src\/(index|site|transport|twin|watch)\.ts$/.test(path);
   for (const { specifier, line } of imports) {
     if (isNodeModule(specifier)) complain(line, specifier);
     if (specifier.startsWith(".") && !isIndex && isEdge(resolve(path, specifier)))

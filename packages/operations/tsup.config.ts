@@ -1,7 +1,7 @@
 import { defineConfig, type Options } from "tsup";
 
 const all: Options = {
-  entry: { index: "src/index.ts", core: "src/core.ts", watch: "src/watch.ts" },
+  entry: { index: "src/index.ts", core: "src/core.ts", site: "src/site.ts", watch: "src/watch.ts" },
   format: ["esm", "cjs"],
   dts: true,
   target: "node20",

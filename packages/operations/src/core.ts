@@ -14,3 +14,4 @@ export { isHalfDone } from "./plan/unfinished.ts";
 export { outlineRecovery } from "./planners/recover/plan.ts";
 export type { RecoverySummary } from "./planners/recover/summary.ts";
 export { ACCEPTABLE } from "./planners/findings.ts";
+export { PlanError } from "./plan/error.ts";

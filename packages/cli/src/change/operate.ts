@@ -1,7 +1,7 @@
 /** Prints a plan, asks once, and carries it out. Every command that changes a cluster ends here. */
 import type { Observation } from "@ovnha/cluster/core";
 import { execute, type ExecuteOptions, type Plan, type Progress, renderPlan, type Result } from "@ovnha/operations";
-import { isByHand } from "@ovnha/operations/core";
+import { isByHand, isHalfDone } from "@ovnha/operations/core";
 import type { Command } from "commander";
 import { addSiteOptions, type SiteFlags } from "../site/options.ts";
 import { quoted, siteArguments } from "../site/site.ts";
@@ -60,18 +60,26 @@ export async function carryOut(
   return exitOf(result, terminal);
 }
 
+/** How long a start may take before the reason for the wait is shown, in ms. */
+const START_MS = 15_000;
+
 /** Executes a plan, and prints its progress. */
 export async function executeShown(plan: Plan, terminal: Terminal, options: ShownOptions): Promise<Result> {
   const { signal } = terminal;
   const onAbort = (): void =>
     terminal.err("ovnha: the command that runs is finished first; press Ctrl-C again to stop it too\n");
   signal.addEventListener("abort", onAbort, { once: true });
+  let sinceMs = 0;
   try {
     const onProgress = (progress: Progress): void => {
       // The journal of a recovery has the details, and its end repeats the proof.
       const isDetail =
         plan.kind === "recovery" && progress.type === "done" && !["start", "restart"].includes(progress.step.phase);
-      const text = isDetail ? undefined : progressText(progress);
+      if (progress.type === "acted" || progress.type === "step") sinceMs = performance.now();
+      // A server that has just been started does not answer yet, and that is no news.
+      const isUsual =
+        progress.type === "waiting" && progress.step.phase === "start" && performance.now() - sinceMs < START_MS;
+      const text = isDetail || isUsual ? undefined : progressText(progress);
       if (text !== undefined) print({ ...terminal, out: terminal.err }, `${text}\n`);
     };
     return await execute(plan, { ...options, signal, onProgress });
@@ -135,10 +143,13 @@ function printResult(terminal: Terminal, plan: Plan, result: Result): void {
       say(`Stopped at ${result.step}: ${result.reason}`);
       say(`No later step was begun. What to do: ${result.remedy}`);
       const { workFolder } = plan;
+      if (result.isTakenBack === true) return say("The plan was undone, so the servers that it had stopped run again.");
       if (workFolder === undefined) return;
       if (result.canResume) terminal.out(`To go on:\n  ovnha restore --resume ${quoted(workFolder)}\n`);
       if (result.canUndo !== false)
         terminal.out(`To take everything back:\n  ${undoCommand(workFolder, result.canUndo)}\n`);
+      if (isHalfDone(plan, result.state))
+        terminal.out("To bring the site back from the newest files, on any machine:\n  ovnha recover\n");
     }
   }
 }

@@ -1,15 +1,13 @@
 /** What `recover` and `runbook` plan from. */
 import type { Site } from "@ovnha/cluster";
-import { DATABASE_NAMES, databasesOf } from "@ovnha/cluster/core";
-import { surveyRecovery } from "@ovnha/operations";
+import { DATABASE_NAMES, type DatabaseKey, databasesOf, type History } from "@ovnha/cluster/core";
 import type { Command } from "commander";
-import { recall, trackSite } from "../cluster/memory.ts";
+import { acceptedClusters, recall } from "../cluster/memory.ts";
 import { databaseNamed, memberNamed } from "../site/members.ts";
 import { addSiteOptions, type SiteFlags } from "../site/options.ts";
 import { collect } from "../terminal/arguments.ts";
 import { UsageError } from "../terminal/errors.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { newWorkFolder } from "./recover-journal.ts";
 
 export type RecoveryFlags = SiteFlags & { readonly stopped?: readonly string[] };
 
@@ -17,26 +15,20 @@ export function addRecoveryOptions(command: Command): Command {
   return addSiteOptions(command).option("--stopped <member>", "it cannot be reached, is off, and stays off", collect);
 }
 
-export async function recoveryFacts(
-  site: Site,
-  flags: RecoveryFlags,
-  terminal: Terminal,
-): ReturnType<typeof surveyRecovery> {
+export interface Known {
+  readonly databases: readonly DatabaseKey[];
+  readonly history: History;
+  readonly accepted: readonly string[];
+  readonly signal: AbortSignal;
+}
+
+/** Checks the flags, and returns the options of a survey with what this machine remembers. */
+export async function knownOf(site: Site, flags: RecoveryFlags, { environment, signal }: Terminal): Promise<Known> {
   for (const name of flags.stopped ?? []) if (!name.includes(":")) memberNamed(name, site);
-  const { environment, progress, signal } = terminal;
   const wanted = flags.db?.map((name) => databaseNamed(name, site));
   const databases = databasesOf(site).filter((key) => wanted?.includes(DATABASE_NAMES[key]) !== false);
   if (databases.length === 0) throw new UsageError("recover works on OVN's two databases; give --db nb or --db sb");
-  progress.show("asking the members and reading their files …");
-  const known = await recall(
-    site,
-    environment,
-    databases.map((key) => DATABASE_NAMES[key]),
-  );
-  const workFolder = await newWorkFolder(site, terminal);
-  const facts = await surveyRecovery(site, { databases, history: known, workFolder, signal });
-  const { observation, history } = facts;
-  await trackSite(site, environment, history, observation);
-  progress.clear();
-  return facts;
+  const all = databasesOf(site).map((key) => DATABASE_NAMES[key]);
+  const [history, accepted] = await Promise.all([recall(site, environment, all), acceptedClusters(site, environment)]);
+  return { databases, history, accepted, signal };
 }

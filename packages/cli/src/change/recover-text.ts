@@ -3,12 +3,13 @@ import type { Site } from "@ovnha/cluster";
 import type { PlanFinding, RecoveryPlan, Result } from "@ovnha/operations";
 import { isHalfDone, rehearsalText } from "@ovnha/operations/core";
 import { colours, type Terminal } from "../terminal/terminal.ts";
-import { stoppedInVain } from "./recover-journal.ts";
+import { quoted, siteArguments } from "../site/site.ts";
+import type { RiskFlags } from "../terminal/risk.ts";
+import type { RecoveryFlags } from "./recover-facts.ts";
 import { count, duration, print } from "../terminal/text.ts";
 
-/** At most ten lines: two each for problems, actions and losses, and one each for clients, questions and the time. */
 export function printSummary(terminal: Terminal, plan: RecoveryPlan): void {
-  const { problems, actions, losses, questions, blockers, steps } = plan;
+  const { problems, comparison = [], actions, losses, questions, blockers } = plan;
   const { bold } = colours(terminal);
   const say = (label: string, lines: readonly string[]): void => {
     for (const [index, line] of lines.entries())
@@ -20,64 +21,76 @@ export function printSummary(terminal: Terminal, plan: RecoveryPlan): void {
     return say("Note", notes.length === 0 ? [] : [...notes, '"ovnha doctor" has the remedies']);
   }
   say("Wrong", problems);
+  for (const [index, line] of comparison.entries())
+    terminal.out(`${bold((index === 0 ? "Found" : "").padEnd(7))}${line}\n`);
   if (blockers.length > 0) return print(terminal, "Nothing was changed.\n");
-  const more = steps.filter(({ id }) => id === "reset" || (id === "thaw" && actions.length === 0));
-  say("Plan", [...actions, ...more.map(({ title }) => `then ${title.replace(/^./, (first) => first.toLowerCase())}`)]);
+  say("Plan", actions);
   say("Loses", losses.length > 0 ? losses : ["nothing"]);
   if (questions.length > 0) say("Leaves", [`${count(questions.length, "problem")} for you, listed at the end`]);
   say("Takes", [`about ${duration(Math.ceil(plan.estimatedMs / 10_000 || 1) * 10_000)}; ${rehearsalText(plan)}`]);
 }
 
-/** `command`: how to run the recovery again. */
-export function printQuestions(terminal: Terminal, questions: readonly PlanFinding[], command: string): void {
+type Flags = RecoveryFlags & RiskFlags;
+
+/** The command again, with the answers that were given before and those that the questions offer. */
+function commandOf(flags: Flags, questions: readonly PlanFinding[]): string {
+  const given = [
+    ...(flags.stopped ?? []).map((name) => ["--stopped", name]),
+    ...(flags.accept ?? []).filter((risk) => risk !== "lose-writes").map((risk) => ["--accept", risk]),
+  ];
+  const answers = [...given, ...questions.flatMap((question) => (question.flags ? [question.flags] : []))];
+  return [`ovnha recover${siteArguments(flags)}`, ...new Set(answers.map((words) => words.map(quoted).join(" ")))].join(
+    " ",
+  );
+}
+
+export function printQuestions(terminal: Terminal, questions: readonly PlanFinding[], flags: Flags): void {
   if (questions.length === 0) return;
   terminal.out("\nLeft for you:\n");
   for (const { text, remedy } of questions)
     print(terminal, `  ${text}\n${remedy === undefined ? "" : `    → ${remedy}\n`}`);
-  terminal.out(`Then run:\n  ${command}\n`);
+  const [again, agreeing] = [commandOf(flags, []), commandOf(flags, questions)];
+  if (again === agreeing) terminal.out(`When that is done, run:\n  ${again}\n`);
+  else
+    terminal.out(
+      `When that is done, run:\n  ${again}\nOr, only if you agree to what is offered above:\n  ${agreeing}\n`,
+    );
 }
 
-/** `isTakenBack`: the plan has failed, and was undone automatically. */
-export function printEnd(
-  terminal: Terminal,
-  plan: RecoveryPlan,
-  site: Site,
-  result: Result,
-  { command, isTakenBack }: { readonly command: string; readonly isTakenBack: boolean },
-): void {
+export function printEnd(terminal: Terminal, plan: RecoveryPlan, site: Site, result: Result, flags: Flags): void {
   const say = (text: string): void => print(terminal, `${text}\n`);
-  if (result.outcome === "undone") return say("Undone. Servers that were started with their own files keep running.");
-  for (const note of result.notes) say(note);
-  if (result.outcome === "stopped") {
-    const step = plan.steps.find(({ id }) => id === result.step);
-    say(`Stopped at "${step?.title}": ${result.reason.replace(`${step?.title}: `, "")}`);
-    for (const database of stoppedInVain(plan, result.state))
-      say(
-        isTakenBack
-          ? `The plan was undone, so that the servers of ${database} run again.`
-          : `The servers of ${database} were stopped for the rebuild. To start them, run "${command} --db ${database}".`,
-      );
-    if (isHalfDone(plan, result.state) && result.state.steps.get("place") === "done")
-      say(
-        `The new files are in place. If "ovnha status" shows a leader of the new cluster, do not undo: run "ovnha gate --release", and then a new recovery. Otherwise stop all servers, and run "${command} --undo --accept lose-writes" first.`,
-      );
-    else if (isHalfDone(plan, result.state))
-      say(
-        `The rebuild is half done. If a server has changed or made a file meanwhile, stop it, and run "${command} --undo" first. If a host is lost for good, take it out of the site file, run "ovnha gate --release", and give ${plan.workFolder}/*.standalone.db to "ovnha restore".`,
-      );
-    // Otherwise an undo is not offered: it cannot bring the service back.
-    const own = result.remedy.replace(/, then (resume|continue).*$/, "");
-    const remedy = own === "solve the problem" ? "ovnha doctor shows the cause" : own;
-    return printQuestions(terminal, [...plan.questions, { code: "NOT_HEALTHY", text: remedy }], command);
-  }
+  for (const note of result.notes)
+    if (result.outcome !== "undone" || note.includes("ovn-northd") || note.includes("reset")) say(note);
+  if (result.outcome === "undone" || (result.outcome === "done" && plan.undoes !== undefined))
+    return say("Undone. Servers that were started with their own files keep running.");
+  if (result.outcome === "stopped") return printStopped(terminal, plan, result, flags);
   if (plan.steps.some(({ phase }) => phase === "move away"))
     say(`Old files are kept in ovnha-restore-${plan.id}/old beside the databases.`);
   if (plan.rebuilt.some((database) => site.expected?.clusterIds?.[database] !== undefined))
     say("Write the new ids, which ovnha status shows, as expected.clusterIds into the site file.");
   if (plan.questions.length === 0) say("Recovered.");
-  printQuestions(terminal, plan.questions, command);
+  printQuestions(terminal, plan.questions, flags);
   if (plan.rebuilt.length > 0 && plan.questions.length === 0)
     terminal.out(
-      `Take a backup of the new cluster now:\n  ${command.replace("recover", "backup take")}${site.backups === undefined ? " --into ." : ""}\n`,
+      `Take a backup of the new cluster now:\n  ovnha backup take${siteArguments(flags)}${site.backups === undefined ? " --into ." : ""}\n`,
     );
+}
+
+/** An undo is not offered: it cannot bring the service back, and the next plan begins with what it finds. */
+function printStopped(
+  terminal: Terminal,
+  plan: RecoveryPlan,
+  result: Extract<Result, { readonly outcome: "stopped" }>,
+  flags: Flags,
+): void {
+  const say = (text: string): void => print(terminal, `${text}\n`);
+  const step = plan.steps.find(({ id }) => id === result.step);
+  say(`Stopped at "${step?.title}": ${result.reason.replace(`${step?.title}: `, "")}`);
+  if (result.isTakenBack === true) say("The plan was undone, so the servers that it had stopped run again.");
+  if (isHalfDone(plan, result.state))
+    say(`The rebuild is half done, and no file is lost. The next recovery finishes it, from any machine.`);
+  const own = result.remedy.replace(/, (then|and) (resume|continue).*$/, "");
+  const remedy =
+    own === "solve the problem" ? `repair the cause; ovnha doctor${siteArguments(flags)} helps to find it` : own;
+  printQuestions(terminal, [...plan.questions, { code: "NOT_HEALTHY", text: remedy }], flags);
 }

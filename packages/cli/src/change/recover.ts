@@ -1,9 +1,13 @@
 /** `ovnha recover`: one command from a broken cluster to one that works, for both databases. */
-import { ClusterError, type Site } from "@ovnha/cluster";
-import { operationsUnderWay, type PlanFinding, planRecovery, type RecoveryPlan, renderPlan } from "@ovnha/operations";
+import type { Site } from "@ovnha/cluster";
+import { DATABASE_NAMES } from "@ovnha/cluster/core";
+import { type PlanFinding, type RecoveryPlan, renderPlan } from "@ovnha/operations";
+import { type PreparedRecovery, prepareRecovery } from "@ovnha/operations/site";
+import { PlanError } from "@ovnha/operations/core";
 import { type Command, Option } from "commander";
+import { recordClusterId, stateFolder, trackSite } from "../cluster/memory.ts";
 import type { CommandContext } from "../command.ts";
-import { resolveSite, siteArguments } from "../site/site.ts";
+import { resolveSite } from "../site/site.ts";
 import { addConfirmOptions, confirm } from "../terminal/confirm.ts";
 import { UsageError } from "../terminal/errors.ts";
 import { EXIT } from "../terminal/exit.ts";
@@ -12,19 +16,8 @@ import { addRiskOption, type RiskFlags, riskName } from "../terminal/risk.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { print } from "../terminal/text.ts";
 import { type ChangeFlags, executeShown, exitOf, resultJson } from "./operate.ts";
-import { addRecoveryOptions, type RecoveryFlags, recoveryFacts } from "./recover-facts.ts";
-import {
-  hasStaleClients,
-  isFrozen,
-  movedFiles,
-  type LastRecovery,
-  lastRecovery,
-  mustResume,
-  recordIds,
-  stoppedInVain,
-} from "./recover-journal.ts";
+import { addRecoveryOptions, knownOf, type RecoveryFlags } from "./recover-facts.ts";
 import { printEnd, printQuestions, printSummary } from "./recover-text.ts";
-import { rehearsed } from "./rehearsed.ts";
 
 type Flags = ChangeFlags & RecoveryFlags & RiskFlags & { readonly resume?: boolean; readonly undo?: boolean };
 
@@ -32,7 +25,9 @@ const LOSSES = ["SECOND_CLUSTER", "NEWER_FILE"] as const;
 
 const HELP = `
 Starts or restarts members, removes old ids, replaces members, rebuilds from the
-best file, or restores a backup. "ovnha runbook" prints every step.`;
+best file, restores a backup, and brings ovn-northd back. It also finishes a
+recovery that was interrupted, on any machine.
+"ovnha runbook" prints every step.`;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   const risks = [...LOSSES.map(riskName), "lose-writes"];
@@ -45,86 +40,64 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
 }
 
 async function recover(flags: Flags, terminal: Terminal): Promise<number> {
-  const site = await resolveSite(flags, terminal);
-  const last = await lastRecovery(site, terminal);
-  if (flags.undo === true && last === undefined)
-    throw new UsageError("this user has begun no recovery of this site on this machine, so there is nothing to undo");
-  if (last !== undefined && (flags.undo === true || (await mustResume(last, site, flags.resume === true))))
-    return goOn(last, site, flags, terminal);
-  const [plan, [other]] = await Promise.all([makePlan(site, last, flags, terminal), operationsUnderWay(site)]);
-  // What looks broken may be the work of that operation.
-  if (other !== undefined && !plan.isDone) throw new ClusterError("LOCKED", `${other.text}; ${other.remedy}`);
-  const show = (to: Terminal): void => printSummary(to, plan);
+  const prepared = await prepare(await resolveSite(flags, terminal), flags, terminal);
+  const { plan, state, undo } = prepared;
+  const show = (to: Terminal): void =>
+    state === undefined
+      ? printSummary(to, plan)
+      : print(to, `Begun on ${new Date(plan.createdMs).toISOString()}: ${renderPlan(plan, { brief: true, state })}`);
   if (flags.json !== true) show(terminal);
+  const question =
+    state === undefined ? "Do this?" : undo === false ? "Continue?" : "Take back the steps that were done?";
   const idle = plan.blockers.length > 0 ? EXIT.warning : plan.isDone ? EXIT.good : undefined;
-  const code = idle ?? (await confirm(terminal, flags, "Do this?", show));
-  if (code === undefined) return run(plan, site, false, flags, terminal);
+  const code = idle ?? (await confirm(terminal, flags, question, show));
+  if (code === undefined) return run(prepared, flags, terminal);
   if (flags.json === true) printJson(terminal, { plan });
-  else printQuestions(terminal, [...new Set([...plan.blockers, ...plan.questions])], commandOf(flags));
+  else if (state === undefined) printQuestions(terminal, [...new Set([...plan.blockers, ...plan.questions])], flags);
   return code;
 }
 
-async function makePlan(
-  site: Site,
-  last: LastRecovery | undefined,
-  flags: Flags,
-  terminal: Terminal,
-): Promise<RecoveryPlan> {
-  const facts = await recoveryFacts(site, flags, terminal);
-  const { observation, history } = facts;
-  const answers = { stopped: flags.stopped, accept: LOSSES.filter((code) => flags.accept?.includes(riskName(code))) };
-  const plan = planRecovery(site, facts, {
-    ...answers,
-    resetClients: true,
-    thaw: last !== undefined && isFrozen(last),
-    hasStaleClients: last !== undefined && hasStaleClients(last),
-  });
-  const isLost = plan.rebuilt.length > 0 || plan.blockers.length > 0;
-  const blockers = [...(isLost && last !== undefined ? movedFiles(last) : []), ...plan.blockers];
-  return rehearsed({ ...plan, blockers }, site, terminal, { observation, history, ...answers });
-}
-
-async function goOn(
-  { plan, site: stored, state }: LastRecovery,
-  now: Site,
-  flags: Flags,
-  terminal: Terminal,
-): Promise<number> {
-  const isUndo = flags.undo === true;
-  // The operator may have corrected the access to a host.
-  const site = stored.members.every(({ name }) => now.members.some((member) => member.name === name)) ? now : stored;
-  const show = (to: Terminal): void => {
-    print(to, `Begun on ${new Date(plan.createdMs).toISOString()}: ${renderPlan(plan, { brief: true, state })}`);
-  };
-  if (flags.json !== true) show(terminal);
-  const declined = await confirm(terminal, flags, isUndo ? "Take back the steps that were done?" : "Continue?", show);
-  if (declined === undefined) return run(plan, site, isUndo, flags, terminal);
-  if (flags.json === true) printJson(terminal, { plan });
-  return declined;
-}
-
-async function run(plan: RecoveryPlan, site: Site, isUndo: boolean, flags: Flags, terminal: Terminal): Promise<number> {
-  const result = await executeShown(plan, terminal, {
-    site,
-    undo: isUndo && (flags.accept?.includes("lose-writes") === true ? "lose writes" : true),
-    // Before the new cluster runs, so that no interruption leaves this machine with the old id.
-    confirm: async ({ id }) => {
-      if (id === "place") await recordIds(plan, site, terminal, "new");
-      return true;
+async function prepare(site: Site, flags: Flags, terminal: Terminal): Promise<PreparedRecovery> {
+  const { environment, progress, variationsMax } = terminal;
+  const known = await knownOf(site, flags, terminal);
+  progress.show("asking the members and reading their files …");
+  const prepared = await prepareRecovery(site, {
+    ...known,
+    stateFolder: stateFolder(site, environment),
+    stopped: flags.stopped,
+    accept: LOSSES.filter((code) => flags.accept?.includes(riskName(code))),
+    resume: flags.resume,
+    undo: flags.undo === true && (flags.accept?.includes("lose-writes") === true ? "lose writes" : true),
+    variationsMax,
+    onNote: (text) => {
+      progress.clear();
+      print({ ...terminal, out: terminal.err }, `${text}\n`);
     },
-  });
-  if (result.outcome === "undone") await recordIds(plan, site, terminal, "old");
-  const isTakenBack =
-    result.outcome === "stopped" &&
-    !isUndo &&
-    result.canUndo === true &&
-    stoppedInVain(plan, result.state).length > 0 &&
-    (await executeShown(plan, terminal, { site, undo: true })).outcome === "undone";
+  })
+    .catch((error: unknown) => {
+      const hasNothingToUndo = flags.undo === true && error instanceof PlanError && error.code === "NOT_FOUND";
+      throw hasNothingToUndo ? new UsageError(error.message) : error;
+    })
+    .finally(progress.clear);
+  await trackSite(site, environment, prepared.survey.history, prepared.survey.observation);
+  return prepared;
+}
+
+async function run({ plan, site, undo }: PreparedRecovery, flags: Flags, terminal: Terminal): Promise<number> {
+  const result = await executeShown(plan, terminal, { site, undo, takesBack: true });
+  if (result.outcome === "done") await rememberIds(plan, site, terminal);
   const questions = result.outcome === "done" ? await stillOpen(plan, site, flags, terminal) : plan.questions;
   const ended = { ...plan, questions };
   if (flags.json === true) printJson(terminal, { plan: ended, result: resultJson(plan, result) });
-  else printEnd(terminal, ended, site, result, { command: commandOf(flags), isTakenBack });
-  return exitOf(result, terminal) || (isUndo || questions.length === 0 ? EXIT.good : EXIT.warning);
+  else printEnd(terminal, ended, site, result, flags);
+  return exitOf(result, terminal) || (undo !== false || questions.length === 0 ? EXIT.good : EXIT.warning);
+}
+
+/** The members remember the new ids too, but they may lose their disks before this machine looks again. */
+async function rememberIds({ steps }: RecoveryPlan, site: Site, { environment }: Terminal): Promise<void> {
+  const created = steps.flatMap((step) => step.do).filter((action) => action.kind === "create-cluster");
+  for (const [database, cid] of new Map(created.map((action) => [DATABASE_NAMES[action.database], action.cid])))
+    await recordClusterId(site, environment, database, cid);
 }
 
 /** Servers use a repaired link again after up to 8 s, so a link that was down before the plan may work by its end. */
@@ -136,9 +109,5 @@ async function stillOpen(
 ): Promise<readonly PlanFinding[]> {
   const { questions } = plan;
   if (questions.length === 0 || questions.some(({ code }) => code !== "CUT_OFF")) return questions;
-  return planRecovery(site, await recoveryFacts(site, flags, terminal)).isDone ? [] : questions;
-}
-
-function commandOf(flags: Flags): string {
-  return `ovnha recover${siteArguments(flags)}`;
+  return (await prepare(site, { ...flags, resume: false }, terminal)).plan.isDone ? [] : questions;
 }

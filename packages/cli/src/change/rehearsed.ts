@@ -9,14 +9,14 @@ type Evidence = NonNullable<Parameters<typeof rehearsePlan>[3]> & {
   readonly observation?: Observation | undefined;
 };
 
-/** Returns the plan with the result of its rehearsal. A restore is left out: it gives up the present cluster on purpose. */
+/** Returns the plan with the result of its rehearsal. */
 export async function rehearsed<P extends Plan>(
   plan: P,
   site: Site,
   terminal: Terminal,
   evidence: Evidence,
 ): Promise<P> {
-  if (plan.kind === "restore" || plan.rehearsal !== undefined || plan.blockers.length > 0 || plan.isDone) return plan;
+  if (plan.rehearsal !== undefined || plan.blockers.length > 0 || plan.isDone) return plan;
   const { signal, progress, variationsMax } = terminal;
   try {
     const { observation, history } =

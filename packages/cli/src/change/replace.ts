@@ -1,8 +1,8 @@
 /** `ovnha replace` and `ovnha join`: give a member new files, with which it joins the others. */
 import { resolve } from "node:path";
-import { observe } from "@ovnha/cluster";
 import { DATABASE_NAMES } from "@ovnha/cluster/core";
-import { planReplace, surveyRestore } from "@ovnha/operations";
+import { planReplace } from "@ovnha/operations";
+import { rehearseInSurvey, surveySite } from "@ovnha/operations/site";
 import { ACCEPTABLE } from "@ovnha/operations/core";
 import type { Command } from "commander";
 import type { CommandContext } from "../command.ts";
@@ -19,7 +19,7 @@ type Flags = ChangeFlags & RiskFlags & { readonly work?: string };
 const HELP = `
 The other members must have a quorum. The member joins again and gets its rows
 from them. Without a quorum, use "ovnha recover" or "ovnha restore".
-For a host at a new address: "ovnha kick all OLD", then "ovnha join NEW".`;
+For a host at a new address, correct the site file and run "ovnha recover".`;
 
 const JOIN_HELP = `
 First install OVN on the host, and add the member to the site file. It gets its
@@ -44,10 +44,10 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       const { signal } = terminal;
       const workFolder = flags.work === undefined ? undefined : resolve(flags.work);
       terminal.progress.show("asking the members …");
-      const facts = await surveyRestore(site, { databases, workFolder, signal });
-      const observation = await observe(site, { extras: ["disk", "version"], signal });
-      terminal.progress.clear();
-      const plan = planReplace(site, observation, facts, name, { accept: acceptedCodes(flags.accept), isNew });
+      const survey = await surveySite(site, { databases, workFolder, signal }).finally(terminal.progress.clear);
+      const { observation, hosts } = survey;
+      const planned = planReplace(site, observation, hosts, name, { accept: acceptedCodes(flags.accept), isNew });
+      const plan = await rehearseInSurvey(planned, site, survey, { signal, variationsMax: terminal.variationsMax });
       end(await operate(plan, flags, terminal, { site, observation, freshBackup: freshBackup(plan.workFolder, site) }));
     });
 }

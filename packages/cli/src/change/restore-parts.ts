@@ -1,7 +1,7 @@
 /** What a restore and a replacement share. */
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
-import { takeBackup } from "@ovnha/backup";
+import { takeBackup, verifyBackup } from "@ovnha/backup";
 import { type Site, tlsOf } from "@ovnha/cluster";
 import { DATABASE_KEYS, DATABASE_NAMES } from "@ovnha/cluster/core";
 import type { FreshBackup, PlanCode } from "@ovnha/operations";
@@ -13,10 +13,13 @@ export function acceptedCodes(names: readonly string[] = []): PlanCode[] {
   return [...ACCEPTABLE].filter((code) => names.includes(riskName(code)));
 }
 
-/** Backs up the new cluster into the work folder, not compressed, because the files are compared with the source. */
+/**
+ * Backs up the new cluster where `recover` looks for backups, or else into the work folder. The files are not compressed, because
+ * they are compared with the source.
+ */
 export function freshBackup(workFolder: string, site: Site): FreshBackup {
   return async (databases, signal) => {
-    const into = join(workFolder, "backup");
+    const into = site.backups ?? join(workFolder, "backup");
     await mkdir(into, { recursive: true, mode: 0o700 });
     const keys = DATABASE_KEYS.filter((key) => databases[key] !== undefined);
     const { backups } = await takeBackup({
@@ -26,6 +29,8 @@ export function freshBackup(workFolder: string, site: Site): FreshBackup {
       into,
       signal,
     });
+    // The operator has chosen these rows, however few they are.
+    for (const { path } of backups) await verifyBackup(path, { record: true, acceptLoss: true, signal });
     return Object.fromEntries(keys.map((key, index) => [key, backups[index]?.path]));
   };
 }

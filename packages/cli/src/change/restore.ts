@@ -2,11 +2,13 @@
 import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { findSite, readSite, type Site } from "@ovnha/cluster";
-import { planRestore, readOperation, readSource, renderPlan, surveyRestore } from "@ovnha/operations";
-import { ACCEPTABLE } from "@ovnha/operations/core";
+import { DATABASE_NAMES, diskOf, type Observation, statusOf } from "@ovnha/cluster/core";
+import { planRestore, readOperation, readSource, renderPlan } from "@ovnha/operations";
+import { rehearseInSurvey, surveySite } from "@ovnha/operations/site";
+import { ACCEPTABLE, PlanError } from "@ovnha/operations/core";
 import type { Command } from "commander";
 import { findBackups } from "../backup/folder.ts";
-import { acceptClusters, recordClusterId } from "../cluster/memory.ts";
+import { acceptClusters, recall, recordClusterId } from "../cluster/memory.ts";
 import type { CommandContext } from "../command.ts";
 import { addConfirmOptions, confirm } from "../terminal/confirm.ts";
 import { UsageError } from "../terminal/errors.ts";
@@ -68,18 +70,35 @@ async function begin(given: readonly string[], flags: Flags, terminal: Terminal)
   terminal.progress.show("asking the members …");
   const workFolder = flags.work === undefined ? undefined : resolve(flags.work);
   const all = flags.rebuildSb === true ? (["nb", "sb"] as const) : databases;
-  const facts = await surveyRestore(site, { sources, databases: all, workFolder, signal });
-  terminal.progress.clear();
+  const history = await recall(site, terminal.environment, Object.values(DATABASE_NAMES));
+  const survey = await surveySite(site, { sources, databases: all, history, workFolder, signal }).finally(
+    terminal.progress.clear,
+  );
   const timer = site.expected?.electionTimerMs;
-  const plan = planRestore(site, facts, {
+  const remembered = Object.entries(history.databases).map(([database, { clusterId }]) => [database, clusterId]);
+  const planned = planRestore(site, survey.hosts, {
     accept: acceptedCodes(flags.accept),
+    clusterIds: { ...Object.fromEntries(remembered), ...site.expected?.clusterIds },
     includeUncommitted: flags.committedOnly !== true,
     rebuildSouthbound: flags.rebuildSb,
-    electionTimerMs: typeof timer === "number" ? timer : undefined,
+    electionTimerMs: typeof timer === "number" ? timer : timerIn(survey.observation),
   });
-  const code = await operate(plan, flags, terminal, { site, freshBackup: freshBackup(plan.workFolder, site) });
+  const plan = await rehearseInSurvey(planned, site, survey, { signal, variationsMax: terminal.variationsMax });
+  const code = await operate(plan, flags, terminal, {
+    site,
+    takesBack: true,
+    freshBackup: freshBackup(plan.workFolder, site),
+  });
   if (code === EXIT.good && flags.dryRun !== true) await recordClusters(site, plan.databases, terminal);
   return code;
+}
+
+/** The longest election timer that a member has, so that a restore never makes a cluster less patient than it was. */
+function timerIn({ databases }: Observation): number | undefined {
+  const timers = databases
+    .flatMap(({ members }) => members)
+    .flatMap((seen) => statusOf(seen)?.electionTimer?.ms ?? diskOf(seen)?.file?.electionTimerMs ?? []);
+  return timers.length === 0 ? undefined : Math.max(...timers);
 }
 
 /** The former ids are no longer valid, even if a member does not answer now and the new ones are learned later. */
@@ -114,12 +133,19 @@ async function goOn(workFolder: string, flags: Flags, terminal: Terminal): Promi
     return state.closed === undefined ? EXIT.unknown : EXIT.good;
   }
   const isUndo = flags.undo !== undefined;
+  const undo = isUndo && (flags.accept?.includes("lose-writes") === true ? "lose writes" : true);
+  const { signal, variationsMax } = terminal;
+  const survey = await surveySite(site, { hostsOnly: true, signal });
+  const [harm] = (await rehearseInSurvey(plan, site, survey, { state, undo, signal, variationsMax })).blockers;
+  if (harm !== undefined)
+    throw new PlanError("REFUSED", harm.text, {
+      remedy: "to repair the site from what is there, run: ovnha recover",
+    });
   const declined = await confirm(terminal, flags, isUndo ? "Take back the steps that were done?" : "Continue?", show);
   if (declined !== undefined) {
     print();
     return declined;
   }
-  const undo = isUndo && (flags.accept?.includes("lose-writes") === true ? "lose writes" : true);
   const code = await carryOut(plan, isJson, terminal, {
     site,
     undo,

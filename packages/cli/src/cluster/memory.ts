@@ -13,6 +13,8 @@ import {
   type Site,
   track,
 } from "@ovnha/cluster/core";
+import { followClusters } from "@ovnha/operations/site";
+import { z } from "zod";
 import { readText } from "../terminal/read.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { knownSchema, replaceFile } from "./history.ts";
@@ -83,6 +85,20 @@ export function recordClusterId(
   return write(site, environment, database, { clusterId });
 }
 
+/** A machine also learns the id of an accidental cluster if that is the first that it sees. These ids a person has confirmed. */
+const ACCEPTED = "accepted-clusters";
+const ACCEPTED_MAX = 20;
+
+/** Returns the ids of the clusters of which an operator has said on this machine that they are meant to be as they are. */
+export async function acceptedClusters(site: Site, environment: Environment): Promise<string[]> {
+  try {
+    const path = await fileIn(stateFolder(site, environment), ACCEPTED);
+    return z.array(z.string()).parse(JSON.parse((await readText(path, { bytesMax: 4_096, remedy: "" })) ?? ""));
+  } catch {
+    return [];
+  }
+}
+
 /** Records the clusters that run now as the valid ones. Returns one message for each database where that failed. */
 export async function acceptClusters(
   site: Site,
@@ -97,6 +113,10 @@ export async function acceptClusters(
     else if (!(await write(site, environment, database, known)))
       failures.push(`${database}: ${stateFolder(site, environment)} cannot be written; set XDG_STATE_HOME`);
   }
+  const ids = Object.values(history.databases).flatMap(({ clusterId }) => clusterId ?? []);
+  const accepted = [...new Set([...ids, ...(await acceptedClusters(site, environment))])].slice(0, ACCEPTED_MAX);
+  if (ids.length > 0 && failures.length === 0)
+    await replaceFile(await fileIn(stateFolder(site, environment), ACCEPTED), `${JSON.stringify(accepted)}\n`);
   return failures;
 }
 
@@ -119,7 +139,8 @@ export async function trackSite(
     const { clusterId, content } = known;
     databases[database] = { ...(databases[database] ?? EMPTY_DATABASE), clusterId, content };
   }
-  const before: History = { version: 1, databases };
+  // Another operator may have rebuilt the cluster.
+  const before = await followClusters(site, { version: 1, databases }, observation);
   const tracked = track(before, observation, { expected: site.expected });
   for (const [database, text] of stored) {
     const known = tracked.history.databases[database] ?? {};

@@ -1,7 +1,7 @@
 /** `ovnha runbook`: every step of a repair, with the real ids and paths, to be followed by hand; or one page to print. */
-import { renderRunbook, runbook } from "@ovnha/operations";
+import { renderRunbook, runbook, surveyRecovery } from "@ovnha/operations";
 import { type Command, Option } from "commander";
-import { addRecoveryOptions, type RecoveryFlags, recoveryFacts } from "../change/recover-facts.ts";
+import { addRecoveryOptions, knownOf, type RecoveryFlags } from "../change/recover-facts.ts";
 import type { CommandContext } from "../command.ts";
 import { onePage } from "../page/one-page.ts";
 import { resolveSite } from "../site/site.ts";
@@ -35,7 +35,10 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
         terminal.out(onePage(site, site.path, Date.now()));
         return end(EXIT.good);
       }
-      const book = runbook(site, await recoveryFacts(site, flags, terminal), { stopped: flags.stopped });
+      const known = await knownOf(site, flags, terminal);
+      terminal.progress.show("asking the members and reading their files …");
+      const survey = await surveyRecovery(site, known).finally(terminal.progress.clear);
+      const book = runbook(site, survey, { stopped: flags.stopped });
       if (flags.json === true) printJson(terminal, { runbook: book });
       else terminal.out(renderRunbook(book, flags.markdown === true ? "markdown" : "text"));
       end(exitOfHealth(book.health));

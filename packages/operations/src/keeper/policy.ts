@@ -92,9 +92,10 @@ function examine(
   site: Site,
   facts: RecoveryFacts & Pick<KeeperFacts, "actions">,
 ): { readonly proposals: Proposal[]; readonly problem?: string } {
-  const { observation, history, rows } = facts;
+  const { observation, history, rows, hosts } = facts;
   const retired = retiredAddresses(site, observation);
-  const decisions = decide(site, observation, { history, rows, stopped: retired });
+  // Without the births of clusters, one with rows is never taken for an accident: only a person gives up rows.
+  const decisions = decide(site, observation, { history, rows, hosts, stopped: retired });
   const [reason] = decisions.flatMap(
     (decision) =>
       reasonForPerson(decision, (key) => triesOf(key, facts.actions) === "unfinished") ??

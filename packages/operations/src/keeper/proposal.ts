@@ -5,10 +5,12 @@ import { makePlan, type Plan, type PlanFinding } from "../plan/plan.ts";
 import { isByHand, type Step } from "../plan/step.ts";
 import { proofSteps } from "../steps/proof.ts";
 import { handOverBlockers, handOverStep } from "../steps/hand-over.ts";
-import { contextOf, missingCommands, type RecoveryFacts, stepsOf } from "../planners/recover/plan.ts";
+import { NO_NORTHD_NEEDS } from "../planners/recover/northd.ts";
+import { pictureOf } from "../planners/recover/picture.ts";
+import { clusterFields, missingCommands, type RecoveryFacts, stepsOf } from "../planners/recover/plan.ts";
 import { summarize } from "../planners/recover/summary.ts";
 import type { Decision } from "../steps/decision.ts";
-import type { RestoreFacts } from "../survey/facts.ts";
+import { type RestoreFacts, uuidsFor } from "../survey/facts.ts";
 import type { Wanted } from "./wanted.ts";
 
 export interface Proposal extends Pick<Wanted, "right" | "key"> {
@@ -21,31 +23,27 @@ export function proposeRepair(site: Site, facts: RecoveryFacts, whole: readonly 
   const { observation, hosts } = facts;
   const { right, key, decisions } = wanted;
   const summary = summarize(decisions);
-  const steps = stepsOf(contextOf(site, hosts, summary), hosts, decisions, []);
+  // An interrupted rebuild is for a person to finish.
+  const steps = stepsOf(pictureOf(site, { ...hosts, records: [] }, decisions, { northd: NO_NORTHD_NEEDS }));
   const changed = decisions.filter(({ database }) =>
-    steps.some(({ effects }) => effects?.some((one) => one.database === database)),
+    steps.some(({ effects }) => effects?.some((one) => one.database === database && !one.type.endsWith("northd"))),
   );
   const members = Object.fromEntries(changed.map(({ key: of, proved = [] }) => [of, proved]));
-  const proof = proofSteps(site, { members, isNewCluster: false, resetClients: false }).filter((step) =>
-    step.do.every((action) => action.kind === "prove" && action.proof.type === "write"),
-  );
+  const proof = proofSteps(site, { members, databasesOnly: true });
   const blockers = [
     ...missingCommands(site, decisions),
     ...steps.flatMap((step) => overreach(site, whole, wanted, step)),
   ];
-  const plan = planOf(observation, whole, summary.actions.join("; "), [...steps, ...proof]);
+  const plan = planOf(observation, decisions, summary.actions.join("; "), [...steps, ...proof]);
   return { right, key, plan: { ...plan, id: hosts.id, workFolder: hosts.workFolder, blockers } };
 }
 
 function planOf(observation: Observation, decisions: readonly Decision[], title: string, steps: readonly Step[]): Plan {
-  const clusterIds = Object.fromEntries(
-    decisions.flatMap(({ database, clusterId }) => (clusterId ? [[database, clusterId]] : [])),
-  );
   return makePlan(observation, {
     kind: "keeper",
     title,
     databases: decisions.map(({ database }) => database),
-    clusterIds,
+    ...clusterFields(decisions),
     steps,
   });
 }
@@ -94,8 +92,8 @@ export function proposeHandOvers(
 }
 
 /** Stands in for a survey of the hosts. Plans that are made with it have the right steps, but made-up ids and folders. */
-export function unsurveyed({ members }: Site): RestoreFacts {
-  const uuids = Array.from({ length: 2 * (members.length + 1) }, () => "00000000-0000-0000-0000-000000000000");
+export function unsurveyed(site: Site): RestoreFacts {
+  const uuids = Array.from({ length: uuidsFor(site) }, () => "00000000-0000-0000-0000-000000000000");
   return {
     id: "00000000",
     atMs: 0,

@@ -117,14 +117,16 @@ function part(
   pick: (repair: ClusterRepair, decision: Decision) => Partial<ClusterRepair>,
 ): Wanted[] {
   const decisions = all.map((decision): Decision => {
-    if (decision.repair === undefined) return decision;
+    if (decision.repair === undefined) return { ...decision, givenUp: [] };
     const voters = decision.repair.voters.filter(({ state }) => state === "answers");
     const repair = { first: [], later: [], ghosts: [], renewals: [], voters, ...pick(decision.repair, decision) };
     const proved = [...repair.voters, ...repair.renewals.map(({ server }) => server)].map(({ name }) => name);
+    // The keeper stops only the server that it renews.
+    const givenUp = (decision.givenUp ?? []).filter((server) => repair.renewals.some((one) => one.server === server));
     // A database without a leader is neither waited for nor proved, unless this action gives it one.
-    if (decision.works || itemsOf(repair).length > 0) return { ...decision, repair, proved };
+    if (decision.works || itemsOf(repair).length > 0) return { ...decision, repair, proved, givenUp };
     const { repair: _repair, proved: _proved, ...rest } = decision;
-    return rest;
+    return { ...rest, givenUp };
   });
   const items = [...new Set(decisions.flatMap(({ repair }) => (repair ? itemsOf(repair) : [])))];
   return items.length === 0 ? [] : [{ right, key: `${right} ${items.sort().join(", ")}`, decisions }];

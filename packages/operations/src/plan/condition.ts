@@ -23,7 +23,10 @@ export type Condition =
   | { readonly type: "has-file"; readonly database: string; readonly member: string; readonly serverId: string }
   /** The file of the named member, if it has one with content, is still of this cluster. */
   | { readonly type: "same-cluster"; readonly database: string; readonly member: string; readonly clusterId: string }
-  /** The named member has no log of this cluster that ends after `index` and is newer than that of the member `than`. */
+  /**
+   * The named member has no log of this cluster that ends after `index` and is newer than that of the member `than`. Entries
+   * without a transaction, which elections add, do not count if the last transaction is still that of `lastWriteMs`.
+   */
   | {
       readonly type: "no-newer-file";
       readonly database: string;
@@ -31,6 +34,7 @@ export type Condition =
       readonly clusterId: string;
       readonly index: number;
       readonly than?: string;
+      readonly lastWriteMs?: number;
     }
   /** Without this server (`short@address`), the live members are still a majority of the others. */
   | { readonly type: "quorum-without"; readonly database: string; readonly server: string }

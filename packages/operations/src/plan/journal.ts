@@ -1,6 +1,6 @@
 /** The journal of a restore: one JSON line per event, only ever appended to, so that a crash loses at most its last line. */
 import { z } from "zod";
-import { OperationError } from "./error.ts";
+import { PlanError } from "./error.ts";
 
 /** Facts that a step found or made, such as the id of the new cluster. */
 export type Facts = Readonly<Record<string, string>>;
@@ -61,7 +61,7 @@ export interface ParsedJournal {
  * the next process began. The process that wrote it had not begun to act on it. A complete last line without its line feed
  * counts, because the next process adds the line feed.
  *
- * @throws OperationError `JOURNAL` for damage anywhere else.
+ * @throws PlanError `JOURNAL` for damage anywhere else.
  */
 export function parseJournal(text: string, path: string): ParsedJournal {
   const lines = text.split("\n");
@@ -76,7 +76,7 @@ export function parseJournal(text: string, path: string): ParsedJournal {
       continue;
     }
     if (damaged !== undefined && read.type !== "opened")
-      throw new OperationError("JOURNAL", `${path}:${damaged.at}: a line in the middle is damaged: ${damaged.reason}`, {
+      throw new PlanError("JOURNAL", `${path}:${damaged.at}: a line in the middle is damaged: ${damaged.reason}`, {
         path,
         remedy: "the disk lost what was written; go by the plan and by what is on the hosts, by hand",
       });

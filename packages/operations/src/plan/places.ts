@@ -21,3 +21,14 @@ export function placeOfAction(
 export function hashOf(file: string): FactRef {
   return { fact: `sha256 of ${baseName(file)}` };
 }
+
+/** The rows of each table in a standalone file of the work folder, as JSON. */
+export function rowsIn(file: string): FactRef {
+  return { fact: `rows of ${baseName(file)}` };
+}
+
+/** Where a plan keeps files of a member: beside the database, so that moving a file is renaming it. */
+export function asideFolder(plan: string, databaseFile: string): string {
+  const folder = folderOf(databaseFile);
+  return `${folder === "/" ? "" : folder}/${ASIDE}${plan}`;
+}

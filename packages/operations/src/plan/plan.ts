@@ -14,6 +14,8 @@ export interface PlanFinding {
   readonly text: string;
   /** What the operator can do about it. */
   readonly remedy?: string | undefined;
+  /** The words to add to the command, if the operator agrees to what the remedy offers. */
+  readonly flags?: readonly string[] | undefined;
 }
 
 export interface Plan {
@@ -31,6 +33,10 @@ export interface Plan {
   readonly clusterIds?: Readonly<Record<string, string>>;
   /** The clusters that it gives up on purpose, by schema name. Their files are kept. */
   readonly givesUp?: Readonly<Record<string, readonly string[]>>;
+  /** The ids of unfinished plans whose work it takes over. Those can then be neither resumed nor undone. */
+  readonly supersedes?: readonly string[];
+  /** The id of the plan that it takes back, from what the members remember of it. */
+  readonly undoes?: string;
   /** Nothing is left to do: the cluster is already in the state that the plan leads to. */
   readonly isDone: boolean;
   /** Reasons why the plan must not be executed. Empty: it may be. */
@@ -57,7 +63,7 @@ export interface PlannedMember {
   /** How the member is reached, for people. */
   readonly where: string;
   readonly addresses: Readonly<Partial<Record<DatabaseKey, string>>>;
-  /** Creates the cluster, which the others join. */
+  /** Its start script creates the cluster, which the others join. False for all members if each gets a finished file. */
   readonly bootstraps: boolean;
   /** Whether there are old files to keep and to go back to. True if the member cannot be reached. */
   readonly hadFiles: boolean;

@@ -1,7 +1,8 @@
 /** How far an execution has come, according to its journal, and what comes next. A pure function of the plan and the events. */
-import { OperationError } from "./error.ts";
+import { PlanError } from "./error.ts";
 import type { Plan } from "./plan.ts";
 import type { Step } from "./step.ts";
+import type { SiteStepId } from "./step-id.ts";
 import type { Facts, JournalEvent } from "./journal.ts";
 
 export type StepState = "waiting" | "begun" | "done" | "undo begun" | "undone";
@@ -40,7 +41,7 @@ export function initialState(plan: Plan): PlanState {
 
 /**
  * Returns the state after all events.
- * @throws OperationError `JOURNAL` if an event cannot have happened: an unknown step, one out of order, another plan.
+ * @throws PlanError `JOURNAL` if an event cannot have happened: an unknown step, one out of order, another plan.
  */
 export function foldJournal(plan: Plan, planSha256: string, events: readonly JournalEvent[]): PlanState {
   let state = initialState(plan);
@@ -114,8 +115,8 @@ function checkOrder(plan: Plan, state: PlanState, id: string): void {
   }
 }
 
-function journalError(what: string, remedy: string): OperationError {
-  return new OperationError("JOURNAL", `the journal ${what}`, { remedy });
+function journalError(what: string, remedy: string): PlanError {
+  return new PlanError("JOURNAL", `the journal ${what}`, { remedy });
 }
 
 /** The steps of which one comes next. Several only in a rolling restart, where `execute` chooses; one that was begun first. */
@@ -130,6 +131,15 @@ export function attemptOf(state: PlanState, { id }: Step): number {
   return (state.attempts.get(id) ?? 0) + 1;
 }
 
+/** Whether the step was begun or done, and not undone. False if the plan has no such step. */
+export function hasBegun({ steps }: PlanState, id: SiteStepId): boolean {
+  return !["waiting", "undone"].includes(steps.get(id) ?? "waiting");
+}
+
+export function hasFinished({ steps }: PlanState, id: SiteStepId): boolean {
+  return steps.get(id) === "done";
+}
+
 /** Whether a step was begun that changes anything outside of the work folder. */
 export function hasActed(plan: Plan, state: PlanState): boolean {
   return plan.steps.some(({ id, acts }) => acts && !["waiting", "undone"].includes(state.steps.get(id) ?? "waiting"));
@@ -138,7 +148,7 @@ export function hasActed(plan: Plan, state: PlanState): boolean {
 /** Whether clients may have written to a new cluster, so that an undo would lose their writes. */
 export function hasServed({ kind, steps }: Plan, state: PlanState): boolean {
   // A supervisor may start the new files as soon as they are in place, also after an interrupted undo.
-  if (kind === "recovery") return !["waiting", "undone"].includes(state.steps.get("place") ?? "waiting");
+  if (kind === "recovery") return hasBegun(state, "place");
   const isStarted = steps.some(
     // One of several servers may serve clients before the step is done.
     ({ id, phase, undo }) =>

@@ -20,6 +20,7 @@ const server = z.strictObject({
 
 const proof = z.discriminatedUnion("type", [
   z.strictObject({ type: z.literal("write"), servers: z.array(server) }),
+  z.strictObject({ type: z.literal("rows"), server, counted: z.strictObject({ fact: text }) }),
   z.strictObject({ type: z.literal("northd"), nb: server, sb: server }),
   z.strictObject({ type: z.literal("pods"), selector: text, absent: z.array(text) }),
   z.strictObject({ type: z.literal("ping"), command }),
@@ -57,7 +58,14 @@ const action = z.discriminatedUnion("kind", [
     owner: z.strictObject({ user: text, group: text }),
     mode: count.max(0o777),
   }),
-  z.strictObject({ ...at, kind: z.literal("fetch"), from: path, to: path }),
+  z.strictObject({ ...at, kind: z.literal("fetch"), from: path, to: path, mayGrow: z.literal(true).optional() }),
+  z.strictObject({
+    ...at,
+    kind: z.literal("northd"),
+    verb: z.enum(["pause", "resume"]),
+    folder: path,
+    settleMs: count,
+  }),
   z.strictObject({
     kind: z.literal("convert"),
     lane: text.optional(),
@@ -66,6 +74,8 @@ const action = z.discriminatedUnion("kind", [
     to: path,
     expect: z.strictObject({
       databaseName: text,
+      clusterId: text.optional(),
+      index: count.optional(),
       sha256: text.optional(),
       sizeBytes: count,
       contentBytes: count.optional(),
@@ -74,7 +84,15 @@ const action = z.discriminatedUnion("kind", [
     }),
     includeUncommitted: z.boolean(),
   }),
-  z.strictObject({ ...member, kind: z.literal("create-cluster"), from: path, electionTimerMs: count.optional() }),
+  z.strictObject({
+    ...member,
+    kind: z.literal("create-cluster"),
+    from: path,
+    electionTimerMs: count.optional(),
+    finished: z
+      .strictObject({ servers: z.record(text, text), index: count, entryId: text, dateMs: z.number() })
+      .optional(),
+  }),
   z.strictObject({ ...member, kind: z.literal("join-cluster"), remotes: z.array(text) }),
   z.strictObject({
     kind: z.literal("backup"),
@@ -122,6 +140,7 @@ const condition = z.strictObject({
   clusterId: text.optional(),
   away: z.array(text).optional(),
   than: text.optional(),
+  lastWriteMs: z.number().optional(),
   index: count.optional(),
   least: count.optional(),
   ms: count.optional(),
@@ -134,7 +153,7 @@ const check = z.discriminatedUnion("kind", [
   z.strictObject({ kind: z.literal("reachable"), at: text }),
   z.strictObject({ kind: z.literal("space"), at: text, path, bytes: count }),
   z.strictObject({ kind: z.literal("writable"), at: text, path }),
-  z.strictObject({ kind: z.literal("no rows"), at: text, database: key, path }),
+  z.strictObject({ kind: z.literal("no rows"), at: text, database: key, path, atMost: count.optional() }),
   z.strictObject({ kind: z.literal("copied"), at: text, path, copy: path }),
   z.strictObject({ kind: z.literal("placed"), at: text, path }),
   z.strictObject({ kind: z.literal("unlocked"), at: text, path }),
@@ -148,7 +167,7 @@ const check = z.discriminatedUnion("kind", [
 
 const checks = z.array(check);
 const actions = z.array(action);
-// Only rehearsals read effects, and a stored plan is not rehearsed again.
+// Only rehearsals read effects, and those change no server.
 const effects = z.array(z.looseObject({ type: text })).optional();
 const step = z.strictObject({
   id: text,
@@ -176,7 +195,9 @@ const step = z.strictObject({
 });
 
 const addresses = perDatabase(text);
-const findings = z.array(z.strictObject({ code: text, text, remedy: text.optional() }));
+const findings = z.array(
+  z.strictObject({ code: text, text, remedy: text.optional(), flags: z.array(text).optional() }),
+);
 
 /** Recipes add what is worth showing; only what `execute` reads is checked. */
 const plan = z.looseObject({
@@ -188,6 +209,9 @@ const plan = z.looseObject({
   title: text,
   databases: z.array(text),
   clusterIds: z.record(text, text).optional(),
+  givesUp: z.record(text, z.array(text)).optional(),
+  supersedes: z.array(text).optional(),
+  undoes: id.optional(),
   isDone: z.boolean(),
   blockers: findings,
   warnings: findings,

@@ -1,5 +1,5 @@
 /** What a server reports about itself, as far as plans need it. */
-import { DATABASE_NAMES, type DatabaseKey, type ServerRow, type SiteMember } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, type DatabaseKey, majorityOf, type ServerRow, type SiteMember } from "@ovnha/cluster/core";
 import type { ServerRef } from "./step.ts";
 
 /** The row of `_Server.Database` (ovsdb-server(5)). */
@@ -26,7 +26,7 @@ export function isWorking(server: ServerFacts | undefined): server is ServerFact
 
 /** Whether the connected servers are a majority of `size` members. If their leader is frozen, they elect another one soon. */
 export function hasQuorum(connected: readonly unknown[], size: number): boolean {
-  return connected.length * 2 > size;
+  return connected.length >= majorityOf(size);
 }
 
 /**

@@ -2,6 +2,7 @@
 import type { Command, DatabaseKey, Owner } from "@ovnha/cluster/core";
 import type { Condition } from "./condition.ts";
 import type { StepEffect } from "./effect.ts";
+import type { StepId } from "./step-id.ts";
 
 /** A value that is known only after a step has run, such as the hash of a file that it made: the name of a fact. */
 export interface FactRef {
@@ -28,6 +29,17 @@ export type Action = { readonly lane?: string } & (
       readonly who: string;
       readonly places: readonly string[];
       readonly commands: readonly Command[];
+    }
+  /**
+   * Pauses or resumes the ovn-northd whose control socket is in `folder`. A paused instance keeps the rows that it had, so it is
+   * resumed only after it has been connected to Northbound for `settleMs`. A failure is a note.
+   */
+  | {
+      readonly kind: "northd";
+      readonly verb: "pause" | "resume";
+      readonly at: string;
+      readonly folder: string;
+      readonly settleMs: number;
     }
   /** Copies a template from each member's tools to its host, if the folder of `file` is empty there. A failure is a note. */
   | { readonly kind: "refill"; readonly members: readonly string[]; readonly template: string; readonly file: string }
@@ -56,8 +68,17 @@ export type Action = { readonly lane?: string } & (
       readonly owner: Owner;
       readonly mode: number;
     }
-  /** Copies a member's file to a new file here, and compares the SHA-256. */
-  | { readonly kind: "fetch"; readonly at: string; readonly from: string; readonly to: string }
+  /**
+   * Copies a member's file to a new file here, and compares the SHA-256. `mayGrow`: a server may append to it meanwhile, so the
+   * hashes of its records take the place of that comparison.
+   */
+  | {
+      readonly kind: "fetch";
+      readonly at: string;
+      readonly from: string;
+      readonly to: string;
+      readonly mayGrow?: true;
+    }
   /** Copies the source, compares the copy with the plan, and makes the standalone file that is restored. */
   | {
       readonly kind: "convert";
@@ -68,7 +89,10 @@ export type Action = { readonly lane?: string } & (
       /** Of a member's file: include the entries that it does not mark as committed, as a new leader would. */
       readonly includeUncommitted: boolean;
     }
-  /** Makes the file of a new cluster with one member, and compares every value with the standalone file. */
+  /**
+   * Makes a member's file of a new cluster, and compares every value with the standalone file. Without `finished`, the cluster
+   * has only this member, and its log begins at index 1.
+   */
   | {
       readonly kind: "create-cluster";
       readonly database: DatabaseKey;
@@ -79,6 +103,7 @@ export type Action = { readonly lane?: string } & (
       readonly electionTimerMs: number | undefined;
       readonly cid: string;
       readonly sid: string;
+      readonly finished?: FinishedCluster;
     }
   /** Makes the file with which a member joins. */
   | {
@@ -101,6 +126,16 @@ export type Action = { readonly lane?: string } & (
     }
 );
 
+/** What the files of all members of a new cluster have in common, so that no member has to join. */
+export interface FinishedCluster {
+  /** Raft addresses by server id. */
+  readonly servers: Readonly<Record<string, string>>;
+  /** The log index of the snapshot. It is above every index that a client has seen, so that no client calls the cluster stale. */
+  readonly index: number;
+  readonly entryId: string;
+  readonly dateMs: number;
+}
+
 /** A program with its arguments; never a line for a shell. */
 export interface RunAction {
   readonly kind: "run";
@@ -120,6 +155,10 @@ export interface RunAction {
 /** What the source is known to contain. */
 export interface ExpectedContent {
   readonly databaseName: string;
+  /** The cluster that it is from. */
+  readonly clusterId?: string | undefined;
+  /** The log index of its last entry. A member's file must reach at least this far. */
+  readonly index?: number | undefined;
   /** Of the first `sizeBytes` bytes: a running server may append to its file. Undefined: the plan fetches the file itself. */
   readonly sha256: string | undefined;
   readonly sizeBytes: number;
@@ -145,6 +184,8 @@ export interface ServerRef {
 export type Proof =
   /** The servers are together in one cluster, and it commits a write. */
   | { readonly type: "write"; readonly servers: readonly ServerRef[] }
+  /** The server has the switches and routers, or their datapaths, that the step `convert` has counted in the source. */
+  | { readonly type: "rows"; readonly server: ServerRef; readonly counted: FactRef }
   /** ovn-northd carries a new `nb_cfg` to the southbound database, and reports it back. */
   | { readonly type: "northd"; readonly nb: ServerRef; readonly sb: ServerRef }
   /** The pods with these labels are ready, except those that `absent` nodes cannot run. */
@@ -162,8 +203,14 @@ export type Check =
   /** The file system of the folder has that many bytes free. */
   | { readonly kind: "space"; readonly at: string; readonly path: string; readonly bytes: number }
   | { readonly kind: "writable"; readonly at: string; readonly path: string }
-  /** The database file does not exist, or clients have stored nothing in it. */
-  | { readonly kind: "no rows"; readonly at: string; readonly database: DatabaseKey; readonly path: string }
+  /** The database file does not exist, or clients have stored no more than `atMost` rows in it. Default: none. */
+  | {
+      readonly kind: "no rows";
+      readonly at: string;
+      readonly database: DatabaseKey;
+      readonly path: string;
+      readonly atMost?: number;
+    }
   /** The file has been moved away, or it equals its copy on this machine. */
   | { readonly kind: "copied"; readonly at: string; readonly path: string; readonly copy: string }
   /** The new database file is still in its place. */
@@ -224,7 +271,7 @@ export type Undo =
   | { readonly kind: "impossible"; readonly reason: string };
 
 export interface Step {
-  /** Unique in its plan, such as `start.first`. */
+  /** Unique in its plan, such as `start.m2`. */
   readonly id: string;
   readonly phase: Phase;
   readonly title: string;
@@ -270,7 +317,7 @@ const WAIT_MS = 60_000;
 export const PATIENCE_MS = 10_000;
 
 /** Fills in what most steps have in common. */
-export function step(fields: Pick<Step, "id" | "phase" | "title"> & Partial<Step>): Step {
+export function step(fields: { readonly id: StepId } & Pick<Step, "phase" | "title"> & Partial<Step>): Step {
   return {
     before: [],
     do: [],

@@ -53,14 +53,22 @@ export function actionText(action: Action): string {
       return `${line(action.at, how)} <from here: ${commandText([from])}> ${commandText([to])}   # SHA-256 compared`;
     }
     case "fetch":
-      return `${line(action.at, ["cat", action.from])} > <here: ${commandText([action.to])}>   # SHA-256 compared`;
+      return `${line(action.at, ["cat", action.from])} > <here: ${commandText([action.to])}>   # hashes compared`;
     case "convert":
       return line(
         HERE,
         ["ovsdb-tool", "cluster-to-standalone", action.to, action.from],
         "built in; by hand only with 2.17.7, 3.0.5, 3.1.2 or later, because older releases can empty sets",
       );
+    case "northd":
+      return line(
+        action.at,
+        ["ovn-appctl", "-t", "ovn-northd", action.verb],
+        action.verb === "resume" ? "only when nb-connection-status says connected" : "",
+      );
     case "create-cluster": {
+      if (action.finished !== undefined)
+        return `write ${commandText([action.to])}: server ${action.sid} at ${action.address}, one of ${Object.keys(action.finished.servers).length} in cluster ${action.cid}, at log index ${action.finished.index}   # built in; ovsdb-tool has no such command`;
       const timer = action.electionTimerMs === undefined ? [] : [`--election-timer=${action.electionTimerMs}`];
       return line(
         HERE,
@@ -97,6 +105,8 @@ function proofText(proof: Proof): string {
   switch (proof.type) {
     case "write":
       return `${checkText({ kind: "together", servers: proof.servers, cid: undefined })}; then a write that changes no data`;
+    case "rows":
+      return `count the rows on ${proof.server.member}, and compare them with the source   # built in`;
     case "northd":
       return `[${proof.nb.member}] $ ovn-nbctl --no-leader-only --wait=sb sync   # built in`;
     case "pods":
@@ -123,7 +133,7 @@ export function checkText(check: Check): string {
     case "writable":
       return `${check.path} can be written, ${placeText(check.at)}`;
     case "no rows":
-      return `clients have stored nothing in ${check.path}, ${placeText(check.at)}`;
+      return `clients have stored ${check.atMost === undefined ? "nothing" : `at most ${check.atMost} rows`} in ${check.path}, ${placeText(check.at)}`;
     case "copied":
       return `${check.path} has not changed since it was fetched, ${placeText(check.at)}`;
     case "placed":

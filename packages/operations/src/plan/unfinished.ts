@@ -1,20 +1,21 @@
 /** When a plan that has stopped must keep other operations out, and how it is continued. */
-import type { PlanState } from "./progress.ts";
+import { hasBegun, type PlanState } from "./progress.ts";
 import type { Plan, PlanKind } from "./plan.ts";
 import { commandText } from "./text.ts";
 
 /**
- * Whether a restore or a rebuild has moved files, and has not started all new servers yet. Another plan would take the members
+ * Whether a restore or a rebuild has moved files, and the new cluster does not serve yet. Another plan would take the members
  * for wiped ones, or start an old file beside the new cluster.
  */
 export function isHalfDone({ steps }: Plan, state: PlanState): boolean {
   if (!makesCluster(steps)) return false;
   let isMoved = false;
-  for (const { id, phase } of steps) {
+  for (const { id, phase, after } of steps) {
     const now = state.steps.get(id);
     // The files of a single member that joins the other database are moved in steps with other ids.
     if (id === "move" && now !== "waiting" && now !== "undone") isMoved = true;
-    if (["verify", "after", "prove"].includes(phase) && !state.undoing) isMoved = false;
+    const serves = now === "done" && after.some(({ kind }) => kind === "majority");
+    if ((serves || ["verify", "after", "prove"].includes(phase)) && !state.undoing) isMoved = false;
     if (now !== "done") break;
   }
   return isMoved && state.closed === undefined;
@@ -26,8 +27,12 @@ function makesCluster(steps: Plan["steps"]): boolean {
 
 /** Whether files are about to be moved. The claims say so in advance, while the servers still run and time does not count. */
 export function isAboutToMove({ steps }: Plan, state: PlanState): boolean {
-  const isStopping = ["begun", "done"].includes(state.steps.get("stop") ?? "") && state.steps.get("move") === "waiting";
-  return makesCluster(steps) && isStopping && state.lastFailure === undefined;
+  return makesCluster(steps) && hasOnlyStopped(state) && state.lastFailure === undefined;
+}
+
+/** Whether the servers were stopped for a new cluster, and no file has been moved yet. */
+export function hasOnlyStopped(state: PlanState): boolean {
+  return hasBegun(state, "stop") && !hasBegun(state, "move") && !state.undoing;
 }
 
 /** Returns the command that resumes a plan, or takes it back. */

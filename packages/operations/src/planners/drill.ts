@@ -1,7 +1,7 @@
 /** Plans a drill: each leader hands over, and one member may be restarted. The gate must open before and after each of these. */
 import type { Observation, Site } from "@ovnha/cluster/core";
 import { expectedBy, judge, type JudgeOptions } from "../survey/conditions.ts";
-import { settleTimeOf } from "../execute/gate/gate.ts";
+import { settleTimeOf } from "../survey/settle-time.ts";
 import { makePlan, type Plan, type PlanFinding } from "../plan/plan.ts";
 import { isByHand, PATIENCE_MS, type Step, step } from "../plan/step.ts";
 import { handOverBlockers, handOverStep } from "../steps/hand-over.ts";

@@ -2,7 +2,13 @@
 import { DATABASE_NAMES, type DatabaseKey, HERE, type Site } from "@ovnha/cluster/core";
 import type { PlanCode, PlanFinding } from "../plan/plan.ts";
 import { diskNeeds } from "../steps/disk-needs.ts";
-import type { MemberDatabaseFacts, MemberFacts, RestoreFacts, SourceFacts } from "../survey/facts.ts";
+import {
+  hostFacts,
+  type MemberDatabaseFacts,
+  type MemberFacts,
+  type RestoreFacts,
+  type SourceFacts,
+} from "../survey/facts.ts";
 
 /** Blockers that an operator can accept by their codes. All others must be solved. */
 export const ACCEPTABLE: ReadonlySet<PlanCode> = new Set<PlanCode>([
@@ -18,6 +24,8 @@ export const ACCEPTABLE: ReadonlySet<PlanCode> = new Set<PlanCode>([
   "SECOND_CLUSTER",
   "MEMBER_COUNT",
 ]);
+
+const riskOf = (code: PlanCode): string => code.toLowerCase().replaceAll("_", "-");
 
 export interface FindingOptions {
   readonly nowMs: number;
@@ -40,13 +48,15 @@ export class Findings {
   }
 
   refuse(code: PlanCode, text: string, remedy: string): void {
+    if (this.blockers.some((known) => known.text === text)) return;
     if (!ACCEPTABLE.has(code)) this.blockers.push({ code, text, remedy });
     else if (this.#accept.has(code)) this.warnings.push({ code, text: `${text} (accepted)`, remedy });
     else
       this.blockers.push({
         code,
         text,
-        remedy: `${remedy}; or accept it: --accept ${code.toLowerCase().replaceAll("_", "-")}`,
+        remedy: `${remedy}; or accept it: --accept ${riskOf(code)}`,
+        flags: ["--accept", riskOf(code)],
       });
   }
 
@@ -168,6 +178,7 @@ export function judgeMembers(
       addresses.set(address, member.name);
     }
   }
+  for (const key of options.databases) judgePlaces(facts, findings, key);
   for (const member of facts.members) {
     if (only !== undefined && member.name !== only) continue;
     judgeMember(member, findings, options);
@@ -193,6 +204,22 @@ export function judgeMembers(
         `${at === HERE ? "this machine" : at}: the disk of ${path} has ${freeBytes} bytes free, and ${bytes} are needed (${what})`,
         "free space there, or choose another disk for the work folder (--work)",
       );
+}
+
+/** With a mistyped ssh target, a plan would stop one member twice, and leave the real one running. */
+function judgePlaces(facts: RestoreFacts, findings: Findings, key: DatabaseKey): void {
+  const seen = new Map<string, string>();
+  for (const { name } of facts.members) {
+    const place = hostFacts(facts, name, key)?.place;
+    const other = place === undefined ? undefined : seen.get(place);
+    if (other !== undefined)
+      findings.refuse(
+        "AMBIGUOUS",
+        `the site file leads to the same file on the same machine for ${other} and ${name}`,
+        "correct their ssh or pod entries, or their paths, in the site file",
+      );
+    else if (place !== undefined) seen.set(place, name);
+  }
 }
 
 function judgeMember(member: MemberFacts, findings: Findings, options: FindingOptions): void {
@@ -257,11 +284,11 @@ export function compareVersions(a: string, b: string): number {
 }
 
 /** The schema in the source against the one that is installed where the cluster begins. */
-export function judgeVersions(facts: RestoreFacts, bootstrap: string, findings: Findings): void {
+export function judgeVersions(facts: RestoreFacts, bootstrap: string, othersJoin: boolean, findings: Findings): void {
   const member = facts.members.find(({ name }) => name === bootstrap);
   if (member === undefined || !member.reachable) return;
   for (const source of facts.sources) {
-    if (source.contentBytes >= LARGE_BYTES && facts.members.length > 1)
+    if (source.contentBytes >= LARGE_BYTES && othersJoin && facts.members.length > 1)
       findings.warn(
         "SOURCE_LARGE",
         `${source.path} has ${Math.round(source.contentBytes / 1e6)} MB; before Open vSwitch 2.17.10, 3.0.7, 3.1.5, 3.2.3 and 3.3.1, no member can join while ${bootstrap} needs more than 4 s to prepare the snapshot`,

@@ -4,6 +4,7 @@ import { expectedBy, isDead, judge, type Judged, quorumWithout, silenceMs } from
 import { makePlan, type Plan, type PlanFinding } from "../plan/plan.ts";
 import { appctl, pathsOf, runAt } from "../plan/site.ts";
 import { observed, type Step, step } from "../plan/step.ts";
+import { removeIdStep } from "../steps/remove-id.ts";
 import { statusLook } from "../steps/looks.ts";
 import { type QuorumAfter, removalBlockers, type RemoveOptions, sizeWarnings } from "./removal.ts";
 
@@ -133,9 +134,6 @@ function kickBlockers(judged: Judged, voter: Voter, serverId: string | undefined
   return blockers;
 }
 
-/** An id that was removed never comes back (ovsdb(7)). */
-export const REMOVED = "a removed server never comes back; its member joins again with a new file and a new id";
-
 function kickSteps(site: Site, { view }: Judged, voter: Voter, options: RemoveOptions): Step[] {
   const { database } = options;
   const leader = view.leader?.member;
@@ -156,29 +154,27 @@ function kickSteps(site: Site, { view }: Judged, voter: Voter, options: RemoveOp
       statusLook(site, member, database, `Check on ${member} that ${voter.short} at ${voter.address} is silent`),
     ),
     ...(voter.serverId === undefined ? [find] : []),
-    step({
-      id: `kick.${voter.short}`,
-      phase: "remove",
-      title: `Remove ${id}, on the leader`,
-      database,
+    {
+      ...removeIdStep(site, {
+        id: `kick.${voter.short}`,
+        title: `Remove ${id}, on the leader`,
+        database,
+        serverId: voter.serverId ?? voter.short,
+        address: voter.address,
+        through: [leader],
+        evidence: observed(
+          { type: "leads", database, member: leader },
+          { type: "no-change-under-way", database },
+          { type: "silent", database, server: voter.key },
+        ),
+        patienceMs: silenceMs(view),
+        waitMs: options.withinMs ?? 60_000,
+      }),
       member: leader,
-      before: observed(
-        { type: "one-leader", database },
-        { type: "leads", database, member: leader },
-        { type: "no-change-under-way", database },
-        { type: "silent", database, server: voter.key },
-        { type: "quorum-without", database, server: voter.key },
-      ),
-      patienceMs: silenceMs(view),
-      do: [appctl(site, leader, database, "cluster/kick", database, id)],
-      effects: [{ type: "kick", database, member: leader, serverId: voter.serverId ?? voter.short }],
-      after: observed({ type: "absent", database, server: voter.key }, { type: "one-leader", database }),
-      waitMs: options.withinMs ?? 60_000,
-      ifDone: "skip",
-      isDestructive: true,
       note: `${voter.address} is silent to ${voter.silentTo.join(", ") || "no member"}`,
-      undo: { kind: "impossible", reason: REMOVED },
-    }),
+      // A plan without the full id is refused. Its text must not offer a command with four digits, which may fit two servers.
+      ...(voter.serverId === undefined ? { do: [appctl(site, leader, database, "cluster/kick", database, id)] } : {}),
+    },
   ];
 }
 

@@ -3,18 +3,15 @@ import {
   type Command,
   DATABASE_NAMES,
   type DatabaseKey,
-  type DatabaseLayout,
-  folderOf,
   HERE,
   type LayoutProfile,
   type Site,
   type SiteMember,
 } from "@ovnha/cluster/core";
 import type { StepEffect } from "../plan/effect.ts";
-import { ASIDE } from "../plan/places.ts";
 import { serviceActions, serviceEffects } from "../plan/site.ts";
 import type { Action, Check } from "../plan/step.ts";
-import type { MemberFacts, RestoreFacts } from "../survey/facts.ts";
+import { hostFacts, type MemberFacts, type RestoreFacts } from "../survey/facts.ts";
 
 /** How long a service manager may take for one command, in ms. */
 const SERVICE_MS = 240_000;
@@ -29,6 +26,8 @@ export interface PlanContext {
   readonly ids: NewIds;
   /** How long a member may take to be connected after its start, in ms; more for large databases. */
   readonly connectMs: number;
+  /** Servers that an earlier step has stopped. Only the undo of that step decides whether they start again. */
+  readonly stoppedBefore?: readonly Target[];
 }
 
 /** One database of one member. */
@@ -37,15 +36,9 @@ export interface Target {
   readonly key: DatabaseKey;
 }
 
-/** The members that serve a database. The first one creates a new cluster of it. */
+/** The members that serve a database. */
 export function serving({ members }: Site, key: DatabaseKey): SiteMember[] {
   return members.filter(({ serves }) => serves.includes(key));
-}
-
-/** Where a restore keeps files of a member: beside the database, so that moving a file is renaming it. */
-export function asideFolder(context: PlanContext, layout: DatabaseLayout): string {
-  const folder = folderOf(layout.file);
-  return `${folder === "/" ? "" : folder}/${ASIDE}${context.id}`;
 }
 
 export function workFile(context: PlanContext, name: string): string {
@@ -129,11 +122,12 @@ export function commandsAt(profile: LayoutProfile, member: SiteMember): string {
 /** The ids of what is made: one cluster per database, one server per member and database. */
 export interface NewIds {
   readonly cid: (key: DatabaseKey) => string;
+  readonly entryId: (key: DatabaseKey) => string;
   readonly sid: (key: DatabaseKey, member: string) => string;
 }
 
 /** Takes a new uuid from the survey whenever an id is asked for that has none. */
-export function newIds({ uuids }: Pick<RestoreFacts, "uuids">): NewIds {
+function newIds({ uuids }: Pick<RestoreFacts, "uuids">): NewIds {
   const used = new Map<string, string>();
   const id = (name: string): string => {
     const known = used.get(name) ?? uuids[used.size];
@@ -141,13 +135,16 @@ export function newIds({ uuids }: Pick<RestoreFacts, "uuids">): NewIds {
     used.set(name, known);
     return known;
   };
-  return { cid: (key) => id(`cluster ${key}`), sid: (key, member) => id(`server ${key} ${member}`) };
+  return {
+    cid: (key) => id(`cluster ${key}`),
+    entryId: (key) => id(`entry ${key}`),
+    sid: (key, member) => id(`server ${key} ${member}`),
+  };
 }
 
 /** Whether the server of a database ran when the plan was made. */
 export function wasRunning(context: PlanContext, member: string, key: DatabaseKey): boolean {
-  const facts = context.members.find(({ name }) => name === member);
-  const found = facts?.reachable === true ? facts.databases[key] : undefined;
+  const found = hostFacts(context, member, key);
   return found?.server !== undefined || found?.lock === "held";
 }
 
@@ -158,4 +155,10 @@ export function placed({ member, key }: Target): Check {
 
 export function unlocked({ member, key }: Target): Check {
   return { kind: "unlocked", at: member.name, path: member.databases[key].file };
+}
+
+/** Returns what the steps of a plan share. `connectMs`: how long a member may take to be connected after its start. */
+export function contextOf(site: Site, hosts: RestoreFacts, connectMs: number): PlanContext {
+  const { id, members, workFolder } = hosts;
+  return { id, site, members, workFolder, connectMs, ids: newIds(hosts) };
 }

@@ -1,20 +1,8 @@
-/** The way out for one database, as a decision without commands. */
+/** What is to happen to one database, without commands. Planners make decisions, and the step library turns them into steps. */
 import type { DatabaseKey } from "@ovnha/cluster/core";
-import type { JudgeOptions } from "../survey/conditions.ts";
-import type { PlanCode, PlanFinding } from "../plan/plan.ts";
+import type { PlanFinding } from "../plan/plan.ts";
 import type { SourceFacts } from "../survey/facts.ts";
 import type { Listed, Server } from "../survey/server.ts";
-
-export type DecisionOptions = JudgeOptions & {
-  /** Members, or Raft addresses, whose servers cannot be reached and of which the operator knows that they stay stopped. */
-  readonly stopped?: readonly string[] | undefined;
-  /** Losses that the operator accepts: `SECOND_CLUSTER`, `NEWER_FILE`. */
-  readonly accept?: readonly PlanCode[] | undefined;
-  /** Rows that clients have stored, by cluster id. A cluster that is missing here counts as one with rows. */
-  readonly rows?: Readonly<Partial<Record<DatabaseKey, Readonly<Record<string, number>>>>> | undefined;
-  /** The best backup of each database. */
-  readonly backups?: readonly SourceFacts[] | undefined;
-};
 
 /** A member that gets a new file and a new id. */
 export interface Renewal {
@@ -44,6 +32,8 @@ export interface Rebuild {
   readonly members: readonly Server[];
   /** The members that are left out, because the operator has confirmed that they stay stopped. */
   readonly away: readonly string[];
+  /** The highest log index of which anything is known. */
+  readonly highestIndex: number;
 }
 
 export interface Decision {
@@ -58,6 +48,14 @@ export interface Decision {
   readonly problems: readonly string[];
   /** The members on which clients have stored nothing. */
   readonly empty?: readonly Server[];
+  /** The servers of other clusters than the site's own that are given up. They are stopped before anything else. */
+  readonly givenUp?: readonly Server[];
+  /** How many rows clients may have stored in those and in the empty ones when they are stopped. Default: as many as now. */
+  readonly strayRowsMax?: number | undefined;
+  /** Of Northbound: it is not settled which one is the real one, so nothing is done to Southbound or to ovn-northd. */
+  readonly isOpen?: boolean;
+  /** A table of the clusters that were found, if there are several. */
+  readonly comparison?: readonly string[];
   readonly repair?: ClusterRepair;
   readonly rebuild?: Rebuild;
   /** The members that must be connected at the end. Undefined: the database cannot be made to work. */

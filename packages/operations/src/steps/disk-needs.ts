@@ -12,8 +12,8 @@ export interface DiskNeed {
   readonly what: string;
 }
 
-/** For the files of an empty database. */
-const LEAST_BYTES = 1 << 20;
+/** Room for the files of an empty database. A server that cannot write its log never becomes connected. */
+export const ROOM_BYTES: number = 1 << 20;
 
 /** `only`: the one member that is replaced. */
 export function diskNeeds(
@@ -35,7 +35,9 @@ export function diskNeeds(
     if (source !== undefined || only === undefined) return source?.contentBytes ?? 0;
     const files = facts.members.flatMap((member) => {
       const found = member.reachable && member.name !== only ? member.databases[key] : undefined;
-      return found?.file !== undefined && found.server?.connected === true ? [found.file.sizeBytes] : [];
+      return found?.file !== undefined && (found.server?.connected ?? found.lock === "held")
+        ? [found.file.sizeBytes]
+        : [];
     });
     return files.length === 0 ? 0 : Math.min(...files);
   };
@@ -46,13 +48,14 @@ export function diskNeeds(
       const { disk, freeBytes } = found.databases[key] ?? {};
       if (freeBytes === undefined) continue;
       // The new file, and what its server writes when members join or the log is compacted.
-      const bytes = Math.max(LEAST_BYTES, contentBytes(key) * 2);
+      const bytes = Math.max(ROOM_BYTES, contentBytes(key) * 2);
       const need = { at: name, path: folderOf(layouts[key].file), bytes, freeBytes };
       add(disk ?? `${name} ${key}`, { ...need, what: `${name}'s ${DATABASE_NAMES[key]}` });
     }
   }
-  // A copy of the source, the standalone file, the first member's file and the fresh backup.
-  const bytes = facts.sources.reduce((sum, source) => sum + source.sizeBytes + source.contentBytes * 3, 0);
+  // A copy of the source, the standalone file, a file for each member, and the fresh backup.
+  const copies = site.members.length + 2;
+  const bytes = facts.sources.reduce((sum, source) => sum + source.sizeBytes + source.contentBytes * copies, 0);
   const work = { at: HERE, path: workFolder, bytes, freeBytes: facts.workFreeBytes, what: "the work folder" };
   if (bytes > 0) add(facts.workDisk ?? "work", work);
   return [...needs.values()];

@@ -1,23 +1,16 @@
 /** Steps that change files of the members. */
-import { baseName, DATABASE_NAMES, folderOf, type SiteMember } from "@ovnha/cluster/core";
+import { baseName, folderOf, type SiteMember } from "@ovnha/cluster/core";
 import type { StepEffect } from "../plan/effect.ts";
 import { type Action, type Check, type Step, step } from "../plan/step.ts";
-import { ASIDE, hashOf } from "../plan/places.ts";
-import {
-  type PlanContext,
-  type Target,
-  asideFolder,
-  effectsOn,
-  inLane,
-  serving,
-  targetText,
-  unlocked,
-} from "./context.ts";
+import { ASIDE, asideFolder, hashOf } from "../plan/places.ts";
+import type { StepId } from "../plan/step-id.ts";
+import { hostFacts } from "../survey/facts.ts";
+import { type PlanContext, type Target, effectsOn, inLane, targetText, unlocked } from "./context.ts";
 
 /** Sends the new files to their hosts, beside the old ones: this needs time, and no downtime. */
 export function stageStep(
   context: PlanContext,
-  id: string,
+  id: StepId,
   files: readonly (Target & { readonly from: string })[],
 ): Step {
   return step({
@@ -27,9 +20,8 @@ export function stageStep(
     do: files.flatMap((target) => {
       const { member, key, from } = target;
       const layout = member.databases[key];
-      const facts = context.members.find(({ name }) => name === member.name);
-      const old = facts?.reachable === true ? facts.databases[key]?.file : undefined;
-      const aside = asideFolder(context, layout);
+      const old = hostFacts(context, member.name, key)?.file;
+      const aside = asideFolder(context.id, layout.file);
       const to = staged(context, target);
       const owner = old?.owner ?? context.site.profile.owner;
       const mode = (old?.mode ?? context.site.profile.fileMode) & 0o777;
@@ -53,13 +45,13 @@ export function stageStep(
 
 function staged(context: PlanContext, { member, key }: Target): string {
   const layout = member.databases[key];
-  return `${asideFolder(context, layout)}/ready/${baseName(layout.file)}`;
+  return `${asideFolder(context.id, layout.file)}/ready/${baseName(layout.file)}`;
 }
 
 /** Moves the old files out of the way. */
 export function moveStep(
   context: PlanContext,
-  id: string,
+  id: StepId,
   targets: readonly Target[],
   before: readonly Check[] = [],
 ): Step {
@@ -69,7 +61,7 @@ export function moveStep(
     return [...companions, file];
   };
   const old = ({ member, key }: Target, path: string): string =>
-    `${asideFolder(context, member.databases[key])}/old/${baseName(path)}`;
+    `${asideFolder(context.id, member.databases[key].file)}/old/${baseName(path)}`;
   return step({
     id,
     phase: "move away",
@@ -79,7 +71,7 @@ export function moveStep(
     effects: effectsOn(targets, "take file"),
     do: targets.flatMap((target) => {
       const at = target.member.name;
-      const aside = asideFolder(context, target.member.databases[target.key]);
+      const aside = asideFolder(context.id, target.member.databases[target.key].file);
       return inLane(target, [
         { kind: "folder", at, path: aside },
         { kind: "folder", at, path: `${aside}/old` },
@@ -137,22 +129,13 @@ export function forgetSteps(context: PlanContext, members: readonly SiteMember[]
   ];
 }
 
-/** The member gets a file with which it joins through all other members. */
-export function joinEffect({ site }: PlanContext, { member, key }: Target): StepEffect {
-  const through = serving(site, key).flatMap(({ name }) => (name === member.name ? [] : [name]));
-  return { type: "join", database: DATABASE_NAMES[key], member: member.name, through };
-}
-
-/**
- * Gives the new files their names. `left`: members whose start script makes the file. `effectOf`: what a new file is.
- * Default: a file with which the member joins.
- */
-export function placeStep(
+/** Gives the new files their names. `effectOf`: what a new file is. `left`: members whose start script makes the file. */
+export function placeStep<T extends Target>(
   context: PlanContext,
-  id: string,
-  targets: readonly Target[],
-  left: readonly Target[] = [],
-  effectOf = (target: Target): StepEffect => joinEffect(context, target),
+  id: StepId,
+  targets: readonly T[],
+  effectOf: (target: T) => StepEffect,
+  left: readonly T[] = [],
 ): Step {
   const all = [...targets, ...left];
   const scripts = left.length === 0 ? "" : `; leave ${targetText(left)} to the start script, which makes new files`;
@@ -175,7 +158,7 @@ export function placeStep(
       actions: all.flatMap((target) => {
         const at = target.member.name;
         const { file, companions } = target.member.databases[target.key];
-        const aside = asideFolder(context, target.member.databases[target.key]);
+        const aside = asideFolder(context.id, target.member.databases[target.key].file);
         return inLane(target, [
           { kind: "folder", at, path: aside },
           { kind: "folder", at, path: `${aside}/new` },

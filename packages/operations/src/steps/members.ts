@@ -1,13 +1,14 @@
 /** The steps that bring members back into a cluster that keeps its id. */
 import { silenceMs } from "../survey/conditions.ts";
 import type { Condition } from "../plan/condition.ts";
-import { alsoDown, appctl, serviceActions, serviceEffects } from "../plan/site.ts";
+import { alsoDown, serviceActions, serviceEffects } from "../plan/site.ts";
 import { type Action, type Check, observed, type Step, step } from "../plan/step.ts";
-import { REMOVED } from "../planners/kick.ts";
+import { removeIdStep } from "./remove-id.ts";
+import { memberFile } from "./new-files.ts";
 import { forgetSteps, moveStep, placeStep, stageStep } from "./files.ts";
-import { fileWord, type PlanContext, placed, type Target, unlocked, workFile } from "./context.ts";
+import { type PlanContext, placed, type Target, unlocked } from "./context.ts";
 import { startStep, stopStep } from "./servers.ts";
-import { isInPod, podActions } from "../planners/recover/pods.ts";
+import { isInPod, podActions } from "./pods.ts";
 import { isLeaving, type Listed, type Server } from "../survey/server.ts";
 import type { Renewal, Decision } from "./decision.ts";
 
@@ -78,33 +79,23 @@ export function electionStep(decision: Decision): Step {
   });
 }
 
-/** Removes an id through every member that works. Each passes the request on to the leader, and one of them reaches it. */
+/** Removes an id that no server has any more. `of`: the member that had it, whose server is stopped. */
 export function removeStep({ site }: PlanContext, decision: Decision, { id, address }: Listed, of?: Target): Step {
-  const { key, database, repair } = decision;
-  const server = `${id.slice(0, 4)}@${address}`;
-  const through = (repair?.voters ?? []).map(({ name }) => name).filter((name) => name !== of?.member.name);
-  return step({
+  const { key, database, repair, timerMs } = decision;
+  return removeIdStep(site, {
     id: `remove.${key}.${id.slice(0, 8)}`,
-    phase: "remove",
     title: `Remove the old id ${id.slice(0, 4)} of ${of?.member.name ?? address} from ${database}`,
     database,
-    before: [
+    serverId: id,
+    address,
+    through: (repair?.voters ?? []).map(({ name }) => name).filter((name) => name !== of?.member.name),
+    evidence: [
       ...(of === undefined ? [] : [unlocked(of)]),
-      ...observed(
-        { type: "one-leader", database },
-        { type: "unheard", database, server },
-        { type: "quorum-without", database, server },
-      ),
+      ...observed({ type: "unheard", database, server: `${id.slice(0, 4)}@${address}` }),
     ],
     patienceMs: electionMs(decision) + silenceMs(decision),
-    do: through.map((name) => ({ ...appctl(site, name, database, "cluster/kick", database, id), mayFail: true })),
-    effects: through.map((member) => ({ type: "kick", database, member, serverId: id })),
-    after: observed({ type: "absent", database, server }),
     waitMs: electionMs(decision),
-    repeatMs: 2 * decision.timerMs + 1_000,
-    ifDone: "skip",
-    isDestructive: true,
-    undo: { kind: "impossible", reason: REMOVED },
+    repeatMs: 2 * timerMs + 1_000,
   });
 }
 
@@ -112,12 +103,7 @@ export function removeStep({ site }: PlanContext, decision: Decision, { id, addr
 export type MemberRenewal = readonly (Renewal & Target & { readonly decision: Decision })[];
 
 /** Stops the member's servers. Every database in which they vote must keep its majority. */
-export function retireStep(
-  context: PlanContext,
-  decisions: readonly Decision[],
-  name: string,
-  parts: MemberRenewal,
-): Step {
+function retireStep(context: PlanContext, decisions: readonly Decision[], name: string, parts: MemberRenewal): Step {
   const own = parts.map(({ decision }) => decision.database);
   const beside = own.flatMap((database) => alsoDown(context.site, "stop", name, database));
   const voting = decisions.filter(
@@ -146,10 +132,13 @@ function unchanged({ decision: { database, clusterId = "" }, server, isVoting }:
 }
 
 /** Since the plan was made, clients may have written to a new database, or another operator may have rebuilt the cluster. */
-export function stillDispensable({ key, database, empty = [] }: Decision, server: Server): Check[] {
+export function stillDispensable(decision: Decision, server: Server): Check[] {
+  const { key, database, empty = [], givenUp = [], strayRowsMax } = decision;
   const { name: member, disk, file } = server;
-  if (empty.includes(server))
-    return [{ kind: "no rows", at: member, database: key, path: server.member.databases[key].file }];
+  const path = server.member.databases[key].file;
+  if (strayRowsMax !== undefined && (empty.includes(server) || givenUp.includes(server)))
+    return [{ kind: "no rows", at: member, database: key, path, atMost: strayRowsMax }];
+  if (empty.includes(server)) return [{ kind: "no rows", at: member, database: key, path }];
   return disk === undefined
     ? []
     : observed({ type: "same-cluster", database, member, clusterId: file?.clusterId ?? "" });
@@ -162,7 +151,7 @@ export function renewSteps(
   name: string,
   parts: MemberRenewal,
 ): Step[] {
-  const files = parts.map((part) => ({ ...part, from: workFile(context, `${part.key}.${fileWord(name)}.db`) }));
+  const files = parts.map((part) => ({ ...part, from: memberFile(context, part) }));
   const others = ({ repair }: Decision): Server[] => (repair?.voters ?? []).filter((voter) => voter.name !== name);
   const join = files.map(
     ({ key, decision, server, from }): Action => ({
@@ -170,8 +159,9 @@ export function renewSteps(
       database: key,
       member: name,
       to: from,
-      address: server.address ?? "",
-      remotes: others(decision).flatMap(({ address }) => address ?? []),
+      address: server.movedTo ?? server.address ?? "",
+      // A voter at a new address is asked at both: it may have been renewed by now.
+      remotes: others(decision).flatMap(({ address, movedTo }) => [address ?? [], movedTo ?? []].flat()),
       cid: decision.clusterId ?? "",
       sid: context.ids.sid(key, name),
     }),
@@ -192,17 +182,12 @@ export function renewSteps(
       context,
       context.site.members.filter((member) => member.name === name),
     ),
-    {
-      ...placeStep(context, `place.${name}`, parts),
-      effects: parts.map(({ decision }) => {
-        return {
-          type: "join",
-          database: decision.database,
-          member: name,
-          through: others(decision).map((voter) => voter.name),
-        };
-      }),
-    },
+    placeStep(context, `place.${name}`, parts, ({ decision }) => ({
+      type: "join",
+      database: decision.database,
+      member: name,
+      through: others(decision).map((voter) => voter.name),
+    })),
     {
       ...startStep(context, `start.${name}`, parts, clusterOf),
       before: parts.map(placed),

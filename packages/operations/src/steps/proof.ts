@@ -10,16 +10,17 @@ import {
   type SiteMember,
 } from "@ovnha/cluster/core";
 import { serverRef } from "../plan/server.ts";
-import { type Action, type Proof, type ServerRef, type Step, step } from "../plan/step.ts";
+import { type Action, type FactRef, type Proof, type ServerRef, type Step, step } from "../plan/step.ts";
+import type { StepId } from "../plan/step-id.ts";
 import { commandText } from "../plan/text.ts";
 
 export interface ProofOptions {
   /** The members that must be in the cluster of each database. A database that is absent is not proved. */
   readonly members: Readonly<Partial<Record<DatabaseKey, readonly string[]>>>;
-  /** Clients remember the log index of the old cluster, and refuse a new one with a lower index as stale. */
-  readonly isNewCluster: boolean;
-  /** Runs the resets that the site can reach. The others are always left to the operator. */
-  readonly resetClients: boolean;
+  /** Leaves out ovn-northd, the pods and the network. */
+  readonly databasesOnly?: boolean;
+  /** By database, what the step that made a new cluster has counted in its source. */
+  readonly counted?: Readonly<Partial<Record<DatabaseKey, FactRef>>>;
 }
 
 /** For members that catch up, and for ovn-northd, which reconnects after up to 8 s and then computes everything again. */
@@ -35,10 +36,8 @@ export function proofSteps(site: Site, options: ProofOptions): Step[] {
   const servers = (key: DatabaseKey): ServerRef[] => membersOf(key).map((member) => serverRef(member, key));
   const keys = DATABASE_KEYS.filter((key) => membersOf(key).length > 0);
   const present = [...new Set(keys.flatMap(membersOf))];
-  const clients = options.isNewCluster ? site.profile.clients : [];
-  const reached = clients.filter(({ at }) => options.resetClients && at !== undefined);
   const [[nb], [sb]] = [servers("nb"), servers("sb")];
-  return [
+  const ofDatabases = [
     ...keys.map((key) =>
       proving(
         key,
@@ -48,9 +47,12 @@ export function proofSteps(site: Site, options: ProofOptions): Step[] {
         "find the cause with ovnha doctor",
       ),
     ),
+    ...keys.flatMap((key) => rowsSteps(key, servers(key)[0], options.counted?.[key])),
+  ];
+  if (options.databasesOnly === true) return ofDatabases;
+  return [
+    ...ofDatabases,
     ...refillSteps(site, present),
-    ...resetSteps(reached, present),
-    ...tellSteps(clients.filter((client) => !reached.includes(client))),
     ...(nb === undefined || sb === undefined
       ? []
       : [
@@ -60,21 +62,49 @@ export function proofSteps(site: Site, options: ProofOptions): Step[] {
   ];
 }
 
+function rowsSteps(key: DatabaseKey, server: ServerRef | undefined, counted: FactRef | undefined): Step[] {
+  if (server === undefined || counted === undefined) return [];
+  const remedy =
+    "find out which client has deleted them, and stop it; the old files are kept, and ovnha restore takes one";
+  return [
+    proving(
+      `rows.${key}`,
+      `${DATABASE_NAMES[key]} has the rows of its source`,
+      { type: "rows", server, counted },
+      DATABASES_MS,
+      remedy,
+    ),
+  ];
+}
+
 function proving(id: string, claim: string, proof: Proof, waitMs: number, remedy: string): Step {
   return last(`prove.${id}`, `Prove that ${claim}`, [{ kind: "prove", proof, waitMs, remedy }], false);
 }
 
-function last(id: string, title: string, actions: readonly Action[], acts: boolean): Step {
+function last(id: StepId, title: string, actions: readonly Action[], acts: boolean): Step {
   return step({ id, phase: "prove", title, do: actions, effects: [], acts });
 }
 
 function northdRemedy({ profile }: Site): string {
+  if (profile.northd === true)
+    return "the databases work, so leave them as they are; the next recovery starts or resets ovn-northd";
   const resets = profile.clients.filter(({ who }) => who === "ovn-northd").map(({ command }) => commandText(command));
   const cure = resets.length === 0 ? "restart it" : `reset every instance (${resets.join("; ")})`;
   return `the databases work, so leave them as they are; start ovn-northd, or if it runs, ${cure}`;
 }
 
-function resetSteps(clients: readonly ClientReset[], present: readonly SiteMember[]): Step[] {
+/**
+ * Makes clients forget the log index that they have seen. Only a cluster that was made without finished files needs this.
+ * `runs`: the resets that the site can reach are run. The others are always left to the operator.
+ */
+export function resetSteps(site: Site, members: readonly string[], runs: boolean): Step[] {
+  const { clients } = site.profile;
+  const reached = clients.filter(({ at }) => runs && at !== undefined);
+  const present = site.members.filter(({ name }) => members.includes(name));
+  return [...runResets(reached, present), ...tellSteps(clients.filter((client) => !reached.includes(client)))];
+}
+
+function runResets(clients: readonly ClientReset[], present: readonly SiteMember[]): Step[] {
   const groups = new Map(clients.map(({ who, at }) => [`${at} ${who}`, { who, at }]));
   const actions = [...groups.values()].map(
     ({ who, at }): Action => ({
@@ -84,7 +114,10 @@ function resetSteps(clients: readonly ClientReset[], present: readonly SiteMembe
       commands: clients.filter((client) => client.who === who && client.at === at).map(({ command }) => command),
     }),
   );
-  return actions.length === 0 ? [] : [last("reset", `Reset ${namesOf(clients)}`, actions, true)];
+  const effects = clients.some(({ who }) => who === "ovn-northd")
+    ? present.map(({ name }) => ({ type: "reset northd", database: DATABASE_NAMES.nb, member: name }) as const)
+    : [];
+  return actions.length === 0 ? [] : [{ ...last("reset", `Reset ${namesOf(clients)}`, actions, true), effects }];
 }
 
 function tellSteps(clients: readonly ClientReset[]): Step[] {

@@ -1,7 +1,8 @@
 /** Steps that stop, start and check servers. */
-import { DATABASE_NAMES, type DatabaseKey, folderOf } from "@ovnha/cluster/core";
-import type { DiskNeed } from "./disk-needs.ts";
+import { DATABASE_NAMES, type DatabaseKey, folderOf, type SiteMember } from "@ovnha/cluster/core";
+import { type DiskNeed, ROOM_BYTES } from "./disk-needs.ts";
 import { hadFiles } from "../survey/facts.ts";
+import type { StepId } from "../plan/step-id.ts";
 import { serverRef } from "../plan/server.ts";
 import { type Check, NOTHING, type Step, step } from "../plan/step.ts";
 import {
@@ -16,10 +17,13 @@ import {
 } from "./context.ts";
 
 /** Stops servers. Undone by starting again those that ran. */
-export function stopStep(context: PlanContext, id: string, targets: readonly Target[], before: readonly Check[]): Step {
+export function stopStep(context: PlanContext, id: StepId, targets: readonly Target[], before: readonly Check[]): Step {
   // A server that finds no file may create a cluster of its own.
   const ran = targets.filter(
-    ({ member, key }) => wasRunning(context, member.name, key) && hadFiles(context, member.name, [key]),
+    ({ member, key }) =>
+      wasRunning(context, member.name, key) &&
+      hadFiles(context, member.name, [key]) &&
+      context.stoppedBefore?.some((other) => other.member.name === member.name && other.key === key) !== true,
   );
   return step({
     id,
@@ -47,9 +51,6 @@ export function stopStep(context: PlanContext, id: string, targets: readonly Tar
   });
 }
 
-/** A server that cannot write its log never becomes connected. */
-export const ROOM_BYTES: number = 1 << 20;
-
 export function hasRoom({ member, key }: Target): Check {
   return { kind: "space", at: member.name, path: folderOf(member.databases[key].file), bytes: ROOM_BYTES };
 }
@@ -57,7 +58,7 @@ export function hasRoom({ member, key }: Target): Check {
 /** Starts servers, and waits until each is part of its cluster. */
 export function startStep(
   context: PlanContext,
-  id: string,
+  id: StepId,
   targets: readonly Target[],
   cid: (key: DatabaseKey) => string | undefined,
 ): Step {
@@ -85,8 +86,12 @@ export function startStep(
 }
 
 /** All members of a database in one cluster, caught up. */
-export function togetherStep(context: PlanContext, key: DatabaseKey, cid: string | undefined): Step {
-  const members = serving(context.site, key);
+export function togetherStep(
+  context: PlanContext,
+  key: DatabaseKey,
+  cid: string | undefined,
+  members: readonly SiteMember[] = serving(context.site, key),
+): Step {
   return step({
     id: `verify.${key}`,
     phase: "verify",

@@ -7,7 +7,11 @@ const CLIENT_TABLES = {
   sb: /^(Chassis|Chassis_Private|Encap|MAC_Binding|FDB|IGMP_Group|Controller_Event|Learned_Route)$/,
 };
 
+export function isClientTable(key: DatabaseKey, table: string): boolean {
+  return CLIENT_TABLES[key].test(table);
+}
+
 /** Returns how many rows clients have stored, from the rows of each table. */
 export function clientRows(key: DatabaseKey, rows: Readonly<Record<string, number>>): number {
-  return Object.entries(rows).reduce((sum, [table, count]) => sum + (CLIENT_TABLES[key].test(table) ? count : 0), 0);
+  return Object.entries(rows).reduce((sum, [table, count]) => sum + (isClientTable(key, table) ? count : 0), 0);
 }

@@ -1,5 +1,6 @@
-/** What a restore is planned from: what was found on the members and in the source. */
-import { DATABASE_KEYS, type DatabaseKey, type SiteMember } from "@ovnha/cluster/core";
+/** What a survey finds on the hosts of the members, and in the files from which a cluster can be made. */
+import { DATABASE_KEYS, type DatabaseKey, type Site, type SiteMember } from "@ovnha/cluster/core";
+import type { PlanRecord } from "../plan/record.ts";
 import type { HostFile } from "@ovnha/backup/core";
 import type { ConfiguredServer, ServerFacts } from "../plan/server.ts";
 
@@ -20,6 +21,18 @@ export function stoppedWith(members: readonly SiteMember[], databases: readonly 
   );
 }
 
+/** A database file in the folder of a plan: moved away (`old`), prepared (`ready`), or moved away by an undo (`new`). */
+export interface AsideFile {
+  readonly plan: string;
+  readonly state: "old" | "ready" | "new";
+  readonly path: string;
+  readonly sizeBytes: number;
+  readonly modifiedMs: number;
+}
+
+/** `cut off`: it runs, but one of its connections is down. `silent`: it runs and does not answer, as during a long computation. */
+export type NorthdState = "active" | "standby" | "cut off" | "paused" | "silent" | "stopped" | "unknown";
+
 export interface MemberDatabaseFacts {
   readonly file: HostFile | undefined;
   /** Server id that the file names, where that could be found out. */
@@ -35,6 +48,12 @@ export interface MemberDatabaseFacts {
   readonly freeBytes: number | undefined;
   /** Folders with the same text are on the same disk. */
   readonly disk?: string | undefined;
+  /** Two members with the same text have one and the same file. Undefined if the host does not show it. */
+  readonly place?: string | undefined;
+  /** When a server first opened a database file in this folder, in ms since 1970. A wipe of the folder sets it back. */
+  readonly firstUsedMs?: number | undefined;
+  /** The files that plans have left beside the database. */
+  readonly aside?: readonly AsideFile[] | undefined;
   /** Undefined if the server does not answer. */
   readonly server: ServerFacts | undefined;
   readonly configured: readonly ConfiguredServer[];
@@ -52,6 +71,8 @@ export type MemberFacts =
       readonly missingTools: readonly string[];
       /** The file in which the host remembers who the member is, if there is one. */
       readonly identity?: string | undefined;
+      /** The IP addresses of the host. Undefined if it does not show them. */
+      readonly ipAddresses?: readonly string[] | undefined;
       readonly databases: Readonly<Partial<Record<DatabaseKey, MemberDatabaseFacts>>>;
     };
 
@@ -86,6 +107,8 @@ export interface SourceFacts {
   readonly uncommitted: number;
   /** The file of a server that left or was kicked. */
   readonly left: boolean;
+  /** The Raft addresses of its cluster: from a member's file, or from the copy of the site file beside a backup. */
+  readonly addresses?: readonly string[] | undefined;
   /** The pair that it was taken in. */
   readonly setId: string | undefined;
 }
@@ -116,6 +139,10 @@ export interface RestoreFacts {
   readonly members: readonly MemberFacts[];
   readonly sources: readonly SourceFacts[];
   readonly references?: readonly RowReference[] | undefined;
+  /** What the members remember of earlier plans, the newest first. */
+  readonly records?: readonly PlanRecord[] | undefined;
+  /** By member. Empty if ovn-northd does not run on the members. */
+  readonly northd?: Readonly<Record<string, NorthdState>> | undefined;
   /** Free bytes of the work folder's file system. */
   readonly workFreeBytes: number;
   /** As {@link MemberDatabaseFacts.disk}. */
@@ -130,4 +157,19 @@ export function hadFiles(
 ): boolean {
   const found = members.find((member) => member.name === name);
   return found?.reachable !== true || databases.some((key) => found.databases[key]?.file !== undefined);
+}
+
+/** What the host of a member shows about one database. Undefined if the host cannot be reached. */
+export function hostFacts(
+  hosts: Pick<RestoreFacts, "members"> | undefined,
+  name: string,
+  key: DatabaseKey,
+): MemberDatabaseFacts | undefined {
+  const found = hosts?.members.find((member) => member.name === name);
+  return found?.reachable === true ? found.databases[key] : undefined;
+}
+
+/** How many uuids a plan may need: for each database one cluster id, one entry id, and one server id for each member. */
+export function uuidsFor({ members }: Pick<Site, "members">): number {
+  return DATABASE_KEYS.length * (members.length + 2);
 }

@@ -39,6 +39,7 @@ export function fileFailure(condition: FileCondition, { members, leader }: Datab
   }
   const { lastTerm = 0, lastIndex = 0 } = file ?? {};
   if (file?.clusterId !== condition.clusterId || lastIndex <= condition.index) return undefined;
+  if (condition.lastWriteMs !== undefined && file.lastWriteMs === condition.lastWriteMs) return undefined;
   const other = diskAt(condition.than)?.file;
   const isOlder = other !== undefined && (lastTerm - (other.lastTerm ?? 0) || lastIndex - (other.lastIndex ?? 0)) <= 0;
   return isOlder ? undefined : `the file of ${member} now has entries up to ${lastIndex}, which the plan did not know`;

@@ -5,11 +5,13 @@ import {
   type DiskFacts,
   diskOf,
   type FileFacts,
+  hostOf,
   isFrozen,
   type MemberView,
   type SiteMember,
 } from "@ovnha/cluster/core";
 import { isStopped } from "./conditions.ts";
+import { hostFacts, type RestoreFacts } from "./facts.ts";
 import { flawOf } from "./file-conditions.ts";
 
 /** A server in a list of members. `id` is whole if a file has it, and otherwise its first four digits. */
@@ -28,6 +30,10 @@ export interface Server {
   /** A standalone database counts as a cluster of its own. */
   readonly clusterId: string | undefined;
   readonly address: string | undefined;
+  /** The Raft address of the site file, if the host has that one now, and no longer the one in `address`. */
+  readonly movedTo: string | undefined;
+  /** Equal for two members that are one and the same; see `MemberDatabaseFacts.place`. */
+  readonly place: string | undefined;
   readonly isJoining: boolean;
   /** The members of its cluster, as it knows them. */
   readonly listed: readonly Listed[];
@@ -42,7 +48,12 @@ export interface Server {
 export const STANDALONE = "standalone on ";
 
 /** What a running server says about itself counts before its file, which may have been replaced. */
-export function serverOf(member: SiteMember, key: DatabaseKey, view: MemberView): Server {
+export function serverOf(
+  member: SiteMember,
+  key: DatabaseKey,
+  view: MemberView,
+  hosts: Pick<RestoreFacts, "members"> | undefined,
+): Server {
   const { status, seen } = view;
   const disk = diskOf(seen);
   const file = disk?.file;
@@ -53,6 +64,8 @@ export function serverOf(member: SiteMember, key: DatabaseKey, view: MemberView)
     address,
   }));
   const isStandalone = view.hasAnswered && view.row !== undefined ? view.isStandalone : file?.format === "standalone";
+  const address = view.address ?? file?.address ?? member.addresses[key];
+  const has = (of: string | undefined): boolean | undefined => hasAddress(hosts, member.name, of);
   return {
     name: member.name,
     member,
@@ -62,7 +75,9 @@ export function serverOf(member: SiteMember, key: DatabaseKey, view: MemberView)
     file,
     id: view.serverId ?? file?.serverId,
     clusterId: isStandalone ? `${STANDALONE}${member.name}` : (view.clusterId ?? file?.clusterId),
-    address: view.address ?? file?.address ?? member.addresses[key],
+    address,
+    movedTo: has(address) === false && has(member.addresses[key]) === true ? member.addresses[key] : undefined,
+    place: hostFacts(hosts, member.name, key)?.place,
     isJoining: status === undefined ? file?.format === "joining" : status.state === "joining cluster",
     listed: listed ?? inFile,
     log:
@@ -72,6 +87,27 @@ export function serverOf(member: SiteMember, key: DatabaseKey, view: MemberView)
     committed: status?.log === undefined ? (file?.commitIndex ?? 0) : status.log.end - 1 - (status.uncommitted ?? 0),
     flaw,
   };
+}
+
+/** Whether the host of a member has the IP address of a Raft address. Undefined if that is not known, as for a host name. */
+export function hasAddress(
+  hosts: Pick<RestoreFacts, "members"> | undefined,
+  name: string,
+  address: string | undefined,
+): boolean | undefined {
+  const found = hosts?.members.find((member) => member.name === name);
+  const ip = plainAddress(hostOf(address ?? "") ?? "");
+  if (ip === undefined || found?.reachable !== true || found.ipAddresses === undefined) return undefined;
+  return ip.startsWith("127.") || found.ipAddresses.includes(ip);
+}
+
+/** Returns an IPv4 address as it is, and an IPv6 address as 32 digits, as /proc/net/if_inet6 has it. */
+function plainAddress(host: string): string | undefined {
+  if (/^\d+(\.\d+){3}$/.test(host)) return host;
+  if (!/^[0-9a-f]*(:[0-9a-f]*){2,7}$/.test(host)) return undefined;
+  const [head = [], tail = []] = host.split("::").map((part) => part.split(":").filter((group) => group !== ""));
+  const zeros = Array.from({ length: 8 - head.length - tail.length }, () => "0");
+  return [...head, ...zeros, ...tail].map((group) => group.padStart(4, "0")).join("");
 }
 
 function stateOf(view: MemberView, disk: DiskFacts | undefined): Server["state"] {

@@ -2,6 +2,7 @@
 import {
   DATABASE_NAMES,
   type DatabaseKey,
+  majorityOf,
   type Observation,
   type Site,
   viewDatabase,
@@ -9,7 +10,8 @@ import {
 } from "@ovnha/cluster/core";
 import { expectedBy, judge, type Judged } from "./conditions.ts";
 import { memberOf } from "../plan/site.ts";
-import { likeliestCluster } from "./clusters.ts";
+import { Lineage } from "./lineage.ts";
+import { type Identity, identify } from "./own-cluster.ts";
 import {
   isListedAs,
   isSameAddress,
@@ -20,17 +22,15 @@ import {
   type Server,
   serverOf,
 } from "./server.ts";
-import type { DecisionOptions } from "../steps/decision.ts";
+import type { Evidence } from "./survey.ts";
 
-export interface Situation {
+export interface Situation extends Identity {
   readonly key: DatabaseKey;
   readonly database: string;
-  readonly options: DecisionOptions;
+  readonly options: Evidence;
   readonly judged: Judged;
   readonly servers: readonly Server[];
-  readonly clusterId: string | undefined;
-  /** The site file or an earlier observation names the cluster. Otherwise it is the likeliest one. */
-  readonly isKnown: boolean;
+  readonly lineage: Lineage;
   /** The leader, if it has a quorum. */
   readonly leader: Server | undefined;
   /** The valid list of members: that of the leader, or else that of the newest log. */
@@ -38,15 +38,22 @@ export interface Situation {
   readonly timerMs: number;
 }
 
-/** Undefined if the database was not observed. */
-export function situationOf(
+/** Returns the situation of each of OVN's databases that was observed, Northbound first. */
+export function situationsOf(site: Site, observation: Observation, evidence: Evidence): Situation[] {
+  const options = expectedBy(site, evidence);
+  const north = situationOf(site, observation, "nb", options, false);
+  const south = situationOf(site, observation, "sb", options, north !== undefined && north.accidental.length > 0);
+  return [north, south].filter((situation) => situation !== undefined);
+}
+
+function situationOf(
   site: Site,
   observation: Observation,
   key: DatabaseKey,
-  given: DecisionOptions,
+  options: Evidence,
+  isDerivedFromAccident: boolean,
 ): Situation | undefined {
-  const options = expectedBy(site, given);
-  const { expected, history } = options;
+  const { expected, history, hosts } = options;
   const database = DATABASE_NAMES[key];
   const seen = observation.databases.find((one) => one.database === database);
   if (seen === undefined) return undefined;
@@ -54,9 +61,12 @@ export function situationOf(
   const known = expected?.clusterIds?.[database] ?? past?.clusterId;
   const found = viewDatabase(seen, { ...past, clusterId: known }).members.flatMap((view) => {
     const member = memberOf(site, view.member);
-    return member === undefined ? [] : [serverOf(member, key, view)];
+    return member === undefined ? [] : [serverOf(member, key, view, hosts)];
   });
-  const clusterId = known ?? likeliestCluster(found, options.rows?.[key] ?? {});
+  const lineage = new Lineage(hosts?.records, key);
+  const nowMs = observation.endedMs;
+  const identity = identify({ key, servers: found, lineage, evidence: options, nowMs, isDerivedFromAccident });
+  const { clusterId } = identity;
   const pinned = clusterId === undefined ? expected : { ...expected, clusterIds: { [database]: clusterId } };
   const judged = judge({ ...observation, databases: [seen] }, { ...options, expected: pinned }).get(database);
   if (judged === undefined) return undefined;
@@ -72,19 +82,12 @@ export function situationOf(
         address,
       },
   );
-  const timerMs = authority?.view.status?.electionTimer?.ms ?? authority?.file?.electionTimerMs ?? judged.view.timerMs;
-  return {
-    key,
-    database,
-    options,
-    judged,
-    servers: withOwnAddresses(found, key),
-    clusterId,
-    isKnown: known !== undefined,
-    leader,
-    listed,
-    timerMs,
-  };
+  // If no file of the cluster is left, one that a start script has created shows which timer the site is set up with.
+  const [timerMs = judged.view.timerMs] = [authority ?? [], found]
+    .flat()
+    .flatMap(({ view, file }) => view.status?.electionTimer?.ms ?? file?.electionTimerMs ?? []);
+  const servers = withOwnAddresses(found, key);
+  return { ...identity, key, database, options, judged, servers, lineage, leader, listed, timerMs };
 }
 
 /** A copy of another member's file says nothing about the address of this one. */
@@ -124,4 +127,22 @@ export function hasFinding({ judged }: Situation, { name, address }: Server, ...
     ({ code, members, isConfirmed }) =>
       isConfirmed && codes.includes(code) && members.some((text) => text === name || text.endsWith(`(${address})`)),
   );
+}
+
+/** Whether the server has met an entry that it cannot apply. It then refuses every write until it gets another file. */
+export function isInconsistent({ view: { seen } }: Server): boolean {
+  return seen.storage?.ok === true && !seen.storage.value.ok && seen.storage.value.text.includes("inconsistent");
+}
+
+/** Whether the members' own files may be too few, or too broken, to bring the cluster back. */
+export function mayNeedSource(situation: Situation): boolean {
+  const { servers, listed } = situation;
+  const usable = servers.filter(
+    (server) =>
+      isListed(situation, server) &&
+      server.flaw === undefined &&
+      server.movedTo === undefined &&
+      !isInconsistent(server),
+  );
+  return listed.length === 0 || usable.length < majorityOf(listed.length);
 }

@@ -82,7 +82,9 @@ describe.each<Kind>(["each", "together"])(
       const sources = [kind === "each" ? { ...source, path: join(folder, "source.db") } : source];
       const workFolder = join(home, "work");
       const facts = await surveyRestore(site, { runners, sources, workFolder });
-      plan = planRestore(site, { ...facts, id: ID }, { accept: ["STILL_ALIVE"], connectMs: 1_000 });
+      const whole = planRestore(site, { ...facts, id: ID }, { accept: ["STILL_ALIVE"], connectMs: 1_000 });
+      // These servers take no writes, and the proofs change no file.
+      plan = { ...whole, steps: whole.steps.filter(({ phase }) => phase !== "prove") };
       expect(plan.blockers).toEqual([]);
       expect(world.running.size).toBe(3);
     });
@@ -173,9 +175,9 @@ describe.each<Kind>(["each", "together"])(
       expect(commands.length).toBeGreaterThan(50);
       if (kind === "together")
         expect(commands.flatMap((command) => /controllers .|scale .|ovnha send/.exec(command) ?? [])).toEqual([
+          "ovnha send",
           "controllers 0",
           "scale 0",
-          "ovnha send",
           "scale 3",
           "controllers 3",
         ]);

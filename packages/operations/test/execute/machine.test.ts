@@ -1,19 +1,16 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { BackupError } from "@ovnha/backup/core";
-import { type Plan, planRestore } from "../../src/index.ts";
+import { type Plan, planReplace, planRestore } from "../../src/index.ts";
 import type { JournalEvent } from "../../src/plan/journal.ts";
 import { applyEvent, foldJournal, initialState, nextMove } from "../../src/plan/progress.ts";
-import { DOWN, makeFacts, makeSite, planMember, sidOf, up } from "../support/scene.ts";
+import { hostsOf, observed, State, siteOf } from "../rehearse/states.ts";
+import { DOWN, makeFacts, makeSite } from "../support/scene.ts";
 
 const SHA = "sha";
 const plan = planRestore(makeSite(), makeFacts());
-const member = planMember(
-  makeSite(),
-  makeFacts((name) => (name === "n3" ? { ...DOWN, fileSid: sidOf("n3") } : up(name))),
-  "n3",
-  ["nb"],
-);
+const seen = observed(new State().with("dead", 3));
+const member = planReplace(siteOf(3), seen, hostsOf(siteOf(3), seen), "m3");
 
 /** What happens to each move: it is done, it fails, or the process dies with the event written before or not. */
 type Luck = "done" | "failed" | "killed" | "killed late";

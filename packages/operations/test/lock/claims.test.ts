@@ -158,7 +158,7 @@ describe.skipIf(process.platform !== "linux").sequential("the operation lock", (
     await expect(take()).rejects.toThrow(command);
     chmodSync(join(workFolder, "plan.json"), 0o666);
     const message = await take().catch(String);
-    expect(message).toContain("ask the operator");
+    expect(message).toContain("finish it: ovnha recover;");
     for (const text of [workFolder, "\u001b"]) expect(message).not.toContain(text);
   });
 });

@@ -132,7 +132,10 @@ describe("nothing is taken from anybody", () => {
     const expected = { clusterIds: { [DATABASE]: OTHER } };
     expect(takenBy(recoveryOf(split().observation(), { expected }))).toEqual([]);
     const told = recoveryOf(split().observation(), { expected, accept: ["SECOND_CLUSTER"] });
-    expect(told.actions).toEqual([expect.stringContaining("replace node1")]);
+    expect(told.actions).toEqual([
+      expect.stringContaining("stop the other cluster"),
+      expect.stringContaining("replace node1"),
+    ]);
   });
 
   it("to which any member has a link, or which it has heard just now, though the leader has not", () => {

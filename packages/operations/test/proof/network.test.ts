@@ -5,19 +5,25 @@ import { parseSite } from "@ovnha/cluster";
 import { localRunner, type Runner, type RunResult } from "@ovnha/runner";
 import { temporaryFolder } from "@ovnha/testkit";
 import { describe, expect, it } from "vitest";
-import { type ProofOptions, proofSteps } from "../../src/steps/proof.ts";
+import { type ProofOptions, proofSteps, resetSteps } from "../../src/steps/proof.ts";
 import { hasty, runSteps } from "../support/proof.ts";
 
 const ALL = ["a", "b"];
 const ONLY_A = { members: { nb: ["a"], sb: ["a"] } };
 
-function scene(options: Partial<ProofOptions> = {}, layout: object = {}) {
+function scene(
+  { resetClients = true, ...options }: Partial<ProofOptions> & { resetClients?: boolean } = {},
+  layout: object = {},
+) {
   const members = ALL.map((name) => ({ name, ssh: name }));
   const site = parseSite(
     JSON.stringify({ profile: "kube-ovn", values: { joinGateway: "10.9.0.1" }, members, layout }),
     "site.yaml",
   );
-  const steps = proofSteps(site, { members: { nb: ALL, sb: ALL }, isNewCluster: true, resetClients: true, ...options });
+  const steps = [
+    ...resetSteps(site, ALL, resetClients),
+    ...proofSteps(site, { members: { nb: ALL, sb: ALL }, ...options }),
+  ];
   const run = (id: string, answer: Partial<RunResult> = {}) => {
     const here: Runner = {
       name: "here",
@@ -42,16 +48,16 @@ describe("the proof in Kube-OVN", () => {
 
   it("repairs before it waits, and waits for nothing that needs a database that is not proved", () => {
     expect(scene().ids).toEqual([
+      "reset",
       "prove.nb",
       "prove.sb",
       "refill",
-      "reset",
       "prove.northd",
       CENTRAL,
       "prove.pods.app=kube-ovn-controller",
       "prove.ping",
     ]);
-    expect(scene({ members: { sb: ALL }, isNewCluster: false }).ids).toEqual(["prove.sb", "refill"]);
+    expect(scene({ members: { sb: ALL } }).ids).toEqual(["reset", "prove.sb", "refill"]);
     expect(scene({}, { clients: [], proof: { cni: false, pods: [], ping: false } }).ids).toEqual([
       "prove.nb",
       "prove.sb",

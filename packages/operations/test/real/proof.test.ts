@@ -21,7 +21,7 @@ import { clientPath, usePath } from "@ovnha/testkit/client-path";
 import { startLoopback } from "@ovnha/testkit/loopback";
 import { serverPath } from "@ovnha/testkit/server-path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { proofSteps } from "../../src/steps/proof.ts";
+import { proofSteps, resetSteps } from "../../src/steps/proof.ts";
 import { hasty, runSteps } from "../support/proof.ts";
 
 const isBare = realOvs() === "skip";
@@ -61,7 +61,7 @@ describe.sequential("the proof", { timeout: 120_000 }, () => {
     return parseSite(JSON.stringify({ members, layout: { clients } }), "site.yaml");
   }
   const site = siteWith();
-  const usual = { members: { nb: ["a"], sb: ["a"] }, isNewCluster: false, resetClients: false };
+  const usual = { members: { nb: ["a"], sb: ["a"] } };
   // With another name, the sockets are reached through ovsdb-client.
   const far = { runners: { a: { ...localRunner(), name: "far" } } };
 
@@ -129,13 +129,13 @@ describe.sequential("the proof", { timeout: 120_000 }, () => {
         what: "ovn-northd to refuse the new cluster",
         deadlineMs: 60_000,
       });
-      const steps = proofSteps(site, { ...usual, isNewCluster: true, resetClients: true });
+      const steps = [...resetSteps(site, usual.members.nb, true), ...proofSteps(site, usual)];
       expect(await runSteps(site, hasty(steps, "prove.northd", 200), { workFolder: inside("work") })).toMatchObject({
         reason: expect.stringContaining("ovn-northd does not translate"),
-        remedy: expect.stringMatching(/nb-cluster-state-reset.*then resume the plan$/),
+        remedy: expect.stringMatching(/starts or resets ovn-northd, then resume the plan$/),
         canUndo: false,
       });
-      expect((await runSteps(site, steps)).notes.slice(2)).toEqual([
+      expect((await runSteps(site, steps)).notes.filter((note) => note.startsWith("ovn-northd"))).toEqual([
         "ovn-northd: reset on a",
         expect.stringContaining("translates"),
       ]);

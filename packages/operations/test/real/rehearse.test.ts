@@ -11,7 +11,7 @@ it("predicts that two old files elect each other and lose writes", async () => {
   const outcome = async (type: "start" | "restart", ...members: string[]): Promise<string> => {
     const seen = await observe(lab.site, { databases: [NB], extras: ["disk", "version"] });
     const effects = members.map((member) => ({ type, database: NB, member }));
-    const steps = [step({ id: type, phase: type, title: "", effects })];
+    const steps = [step({ id: `${type}.all`, phase: type, title: "", effects })];
     return outcomeOf(makePlan(seen, { kind: "recovery", title: "", databases: [NB], steps }), lab.site, seen);
   };
   expect(await outcome("restart", "m2")).toBe("passed");

@@ -51,7 +51,7 @@ describe("another cluster", () => {
     for (const known of [undefined, history, other])
       expect(codes(plan(split, {}, { history: known, rows }))).toEqual(["SECOND_CLUSTER"]);
     expect(plan(split, { accept: ["SECOND_CLUSTER"] }, { rows })).toMatchObject({
-      actions: ["[nb] replace m3"],
+      actions: ["stop the other cluster on m3", "[nb] replace m3"],
       losses: [`[nb] 400 rows of cluster ${OTHER}`],
     });
   });
@@ -64,7 +64,7 @@ describe("another cluster", () => {
   it("gives way to the one old file if it is empty, although it has more members", () => {
     const wiped = new State().cluster(OTHER, [1, 2]);
     const { actions } = plan(wiped, {}, { rows: { nb: { [CLUSTER]: 500, [OTHER]: 0 } } });
-    expect(actions).toEqual(["[nb] rebuild from the file of m3"]);
+    expect(actions).toEqual(["stop the other cluster on m1, m2", "[nb] rebuild from the file of m3"]);
   });
 });
 
@@ -159,9 +159,9 @@ describe("a rebuild", () => {
 
   it("stops if a leader or a newer file has appeared since the plan was made", () => {
     const planned = plan(new State().with("old", 1).with("wiped", 2, 3));
-    expect(objections(planned, "compare", new State().with("old", 1).with("wiped", 2, 3))).toEqual([]);
-    expect(objections(planned, "compare", new State().with("old", 1).with("dead", 2).with("wiped", 3))).toHaveLength(1);
-    expect(objections(planned, "stop", new State())).toEqual(["m1 leads"]);
+    expect(objections(planned, "move", new State().with("old", 1).with("wiped", 2, 3))).toEqual([]);
+    expect(objections(planned, "move", new State().with("old", 1).with("dead", 2).with("wiped", 3))).toHaveLength(1);
+    expect(objections(planned, "stop", new State())).toContain("m1 leads");
   });
 
   it("stops if a member that was confirmed as stopped answers again", () => {

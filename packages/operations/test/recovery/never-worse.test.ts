@@ -59,7 +59,7 @@ describe("a rebuild", () => {
   });
 
   it("moves no file if a lost one has come back", () => {
-    const guards = guardsOf(recoveryOf(alone().observation()), "compare");
+    const guards = guardsOf(recoveryOf(alone().observation()), "move");
     expect(allHold(guards, alone().kill(1))).toBe(true);
     expect(allHold(guards, withFile(alone().kill(1), 2, { lastIndex: 101 }))).toBe(false);
   });
@@ -131,11 +131,14 @@ describe("a rebuild", () => {
     expect(["place", "start.node3"].map(isHalfDoneAt)).toEqual([true, false]);
   });
 
-  it("copies the best file after all servers have stopped, and before any file is moved", () => {
-    const { steps } = recoveryOf(alone().observation());
-    const copy = steps.findIndex((step) => step.do.some(({ kind }) => kind === "fetch"));
-    expect(copy).toBeGreaterThan(steps.findLastIndex(({ phase }) => phase === "stop"));
-    expect(copy).toBeLessThan(steps.findIndex(({ phase }) => phase === "move away"));
+  it("copies the best file before any server stops, and moves no file if that one has grown since", () => {
+    const plan = recoveryOf(withFile(alone(), 1, { lastWriteMs: 5 }).observation());
+    const sent = plan.steps.findLastIndex((step) => step.do.some(({ kind }) => kind === "fetch" || kind === "put"));
+    expect(sent).toBeLessThan(plan.steps.findIndex(({ phase }) => phase === "stop"));
+    const guards = guardsOf(plan, "move");
+    expect(allHold(guards, withFile(alone().kill(1), 1, { lastIndex: 101, lastWriteMs: 6 }))).toBe(false);
+    // An election adds an entry without a transaction.
+    expect(allHold(guards, withFile(alone().kill(1), 1, { lastIndex: 101, lastWriteMs: 5 }))).toBe(true);
   });
 
   it("never stops a cluster that works for what is left of the old one", () => {

@@ -35,7 +35,7 @@ test("a member whose pod an election needs is renewed by the next run", async ()
 test("a rebuild leaves no file to the start script, and does not wait for the pod of a lost node", async () => {
   const lost = (database: string): State => off(database).with("unreachable", 1).with("wiped", 2);
   const { text } = await planned(lost(NB), lost(SB), ["m1"]);
-  expect(text.match(/ (create|join)-cluster /g)).toHaveLength(4);
+  expect(text.match(/one of 2 in cluster/g)).toHaveLength(4);
   expect(text).not.toContain("kubectl wait");
 });
 
@@ -59,13 +59,13 @@ test("a rebuild follows the renewal of a member of the other database", async ()
 });
 
 test.each([
-  ["is not observed", []],
-  ["has a full disk", [new State(3, NB).with("full", 2)]],
-  ["has a second cluster", [new State(3, NB).with("bootstrap", 3)]],
-])("no rebuild while the other database %s", (_, others) => {
+  ["is not observed", [], "ALSO_DOWN"],
+  ["has a full disk", [new State(3, NB).with("full", 2)], "ALSO_DOWN"],
+  ["has a second cluster", [new State(3, NB).with("bootstrap", 3)], "SECOND_CLUSTER"],
+])("no rebuild while the other database %s", (_, others, expected) => {
   const observation = observed(...others, lostSouth());
   const plan = planRecovery(site, { observation, hosts: hostsOf(site, observation) });
-  expect(plan.blockers.map(({ code }) => code)).toEqual(["ALSO_DOWN"]);
+  expect([...new Set(plan.blockers.map(({ code }) => code))]).toEqual([expected]);
 });
 
 test("the files on the volumes of a StatefulSet are left to the operator", () => {

@@ -12,7 +12,7 @@ import {
 import type { Condition } from "../../src/plan/condition.ts";
 import type { Plan } from "../../src/plan/plan.ts";
 import { planRecovery, type RecoveryFacts, type RecoveryPlan } from "../../src/planners/recover/plan.ts";
-import type { DecisionOptions } from "../../src/steps/decision.ts";
+import type { Evidence } from "../../src/survey/survey.ts";
 import { hostsOf } from "../rehearse/states.ts";
 import { SITE } from "../support/planned.ts";
 
@@ -87,7 +87,7 @@ export function surveyed(seen: Observation, whole: Site = SITE): [site: Site, fa
   return [site, { observation, hosts: hostsOf(site, observation) }];
 }
 
-export type SampleOptions = DecisionOptions & { readonly site?: Site };
+export type SampleOptions = Evidence & { readonly site?: Site };
 
 export function recoveryOf(seen: Observation, options: SampleOptions = {}): RecoveryPlan {
   const [site, facts] = surveyed(seen, options.site);

@@ -152,9 +152,9 @@ describe("a member that made a cluster of its own", () => {
 
   it("is stopped first; its former id goes, and it joins the old cluster", () => {
     const plan = recovery(alone(3), { rows });
-    expect([plan.blockers, actsOf(plan)]).toEqual([[], renewal(3)]);
+    expect([plan.blockers, actsOf(plan)]).toEqual([[], ["stop-accidental", ...renewal(3)]]);
     const taking = plan.steps.filter(({ isDestructive }) => isDestructive);
-    expect(taking.map(({ undo }) => undo.kind)).toEqual(["actions", "impossible", "actions"]);
+    expect(taking.map(({ undo }) => undo.kind)).toEqual(["actions", "nothing", "impossible", "actions"]);
     const text = renderPlan(plan);
     expect(text).toMatch(/Stop .*node3.* {2}\(takes something away\)/);
     expect(text).toMatch(/Remove the old id 3333.* {2}\(cannot be undone\)/);
@@ -162,7 +162,7 @@ describe("a member that made a cluster of its own", () => {
   });
 
   it("is one of two: one after the other", () => {
-    expect(actsOf(recovery(alone(4, 5), { rows }, 5))).toEqual([4, 5].flatMap(renewal));
+    expect(actsOf(recovery(alone(4, 5), { rows }, 5))).toEqual(["stop-accidental", ...[4, 5].flatMap(renewal)]);
   });
 
   it("is not stopped unless its database is known to be empty", () => {

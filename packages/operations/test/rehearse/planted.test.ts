@@ -42,7 +42,7 @@ type Options = RehearsePlanOptions & { readonly kind?: PlanKind; readonly sb?: S
 
 function outcome(state: State, parts: readonly Part[], { kind = "recovery", sb, clusterId, ...options }: Options = {}) {
   const seen = observed(state, ...(sb === undefined ? [] : [sb]));
-  const steps = parts.map((part) => step({ id: "step", phase: "change", title: "", ...part }));
+  const steps = parts.map((part) => ({ ...step({ id: "stop", phase: "change", title: "" }), ...part }));
   const site = { ...siteOf(state.members.length), ...(clusterId && { expected: { clusterIds: { [NB]: clusterId } } }) };
   return outcomeOf(makePlan(seen, { kind, title: "", databases: [NB], steps }), site, seen, options);
 }

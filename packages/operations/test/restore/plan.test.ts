@@ -5,7 +5,7 @@ import { planRestore, type RestorePlan, renderPlan } from "../../src/index.ts";
 import { initialState } from "../../src/plan/progress.ts";
 import { checkPlan } from "../../src/plan/schema.ts";
 import type { MemberDatabaseFacts, RestoreFacts, RowReference, SourceFacts } from "../../src/survey/facts.ts";
-import { CID, DOWN, makeFacts, makeSite, NOW_MS, planMember, SOURCE, sidOf, up } from "../support/scene.ts";
+import { CID, DOWN, makeFacts, makeSite, NOW_MS, SOURCE, sidOf, up } from "../support/scene.ts";
 
 const ids = (plan: RestorePlan): string[] => plan.steps.map(({ id }) => id);
 const codes = ({ blockers, warnings }: RestorePlan): string[] => [
@@ -23,9 +23,7 @@ describe("the plan for a lost cluster", () => {
     const plan = planRestore(makeSite(), makeFacts());
     expect(codes(plan)).toEqual([]);
     expect(ids(plan)).toEqual(
-      "preflight convert.nb create.nb send stop move place start.first start.others verify.nb backup clients".split(
-        " ",
-      ),
+      "preflight convert.nb create.nb send stop move place start verify.nb backup prove.nb prove.rows.nb".split(" "),
     );
     const sent = actionsOf(plan, "send").filter(({ kind }) => kind === "put");
     expect(sent).toHaveLength(3);
@@ -34,17 +32,18 @@ describe("the plan for a lost cluster", () => {
       owner: { user: "ovn" },
       mode: 0o600,
     });
-    expect(actionsOf(plan, "create.nb")[2]).toMatchObject({
-      remotes: ["tcp:10.0.0.1:6643"],
-      address: "tcp:10.0.0.3:6643",
-    });
+    const files = actionsOf(plan, "create.nb").filter((action) => action.kind === "create-cluster");
+    const servers = Object.fromEntries(files.map(({ sid, address }) => [sid, address]));
+    expect(Object.values(servers)).toEqual([1, 2, 3].map((n) => `tcp:10.0.0.${n}:6643`));
+    for (const { finished } of files) expect(finished).toEqual({ ...files[0]?.finished, servers, index: NOW_MS });
+    expect(plan.clients).toEqual([]);
   });
 
   test("while servers are stopped, files are only renamed, and all members of both databases side by side", () => {
     const plan = planRestore(makeSite(), makeFacts(undefined, [SOURCE, SB]));
     expect(codes(plan)).toEqual([]);
     const order = ids(plan);
-    const stopped = plan.steps.slice(order.indexOf("stop") + 1, order.indexOf("start.first"));
+    const stopped = plan.steps.slice(order.indexOf("stop") + 1, order.indexOf("start"));
     expect(stopped.map(({ id }) => id)).toEqual(["move", "place"]);
     for (const { do: actions } of stopped) {
       expect([...new Set(actions.map(({ kind }) => kind))].filter((kind) => kind !== "folder")).toEqual(["move"]);
@@ -58,7 +57,9 @@ describe("the plan for a lost cluster", () => {
     const plan = planRestore(makeSite(profile), makeFacts(missing), { rebuildSouthbound: true });
     expect(codes(plan)).toEqual(["warn OWNER_UNKNOWN"]);
     expect(ids(plan)).toEqual(
-      "preflight convert.nb send freeze stop move place start verify.nb thaw backup clients".split(" "),
+      "preflight convert.nb send freeze stop move place start thaw verify.nb backup clients prove.nb prove.rows.nb".split(
+        " ",
+      ),
     );
     expect(actionsOf(plan, "send").filter(({ kind }) => kind === "put")).toMatchObject([
       {
@@ -77,10 +78,10 @@ describe("the plan for a lost cluster", () => {
     );
   });
 
-  test("from a member's own file, which is fetched once all are stopped", () => {
+  test("from a member's own file, which is fetched before any server stops", () => {
     const source: SourceFacts = { ...SOURCE, at: "n2", path: "/var/lib/ovn/ovnnb_db.db", kind: "clustered file" };
     const order = ids(planRestore(makeSite(), makeFacts(undefined, [source])));
-    expect(order.slice(1, 7)).toEqual(["stop", "fetch.nb", "convert.nb", "create.nb", "send.fetched", "move"]);
+    expect(order.slice(1, 7)).toEqual(["fetch.nb", "convert.nb", "create.nb", "send", "stop", "move"]);
   });
 
   const changed = (change: Partial<SourceFacts>): SourceFacts[] => [{ ...SOURCE, ...change }];
@@ -220,10 +221,10 @@ describe("the plan for a lost cluster", () => {
       workFreeBytes: freeBytes,
       workDisk: "local 8",
     });
-    // Six new files, twice as large in the end; and in the work folder four files for each database.
-    expect(planRestore(makeSite(), free(20 * GIGA)).blockers).toEqual([]);
-    const [full, ...others] = planRestore(makeSite(), free(20 * GIGA - 1)).blockers;
-    expect(full).toMatchObject({ code: "SPACE", text: expect.stringContaining("20000000000 are needed") });
+    // Six new files, twice as large in the end; and in the work folder six files for each database.
+    expect(planRestore(makeSite(), free(24 * GIGA)).blockers).toEqual([]);
+    const [full, ...others] = planRestore(makeSite(), free(24 * GIGA - 1)).blockers;
+    expect(full).toMatchObject({ code: "SPACE", text: expect.stringContaining("24000000000 are needed") });
     expect(others).toEqual([]);
   });
 
@@ -245,106 +246,12 @@ describe("the plan for a lost cluster", () => {
   });
 });
 
-describe("the plan for one member", () => {
-  const facts = makeFacts((name) => (name === "n3" ? { ...DOWN, fileSid: sidOf("n3") } : up(name)));
-  test("removes its full id through the leader, and cannot be undone from there on", () => {
-    const plan = planMember(makeSite(), facts, "n3", ["nb"]);
-    expect(codes(plan)).toEqual(["warn POINT_OF_NO_RETURN"]);
-    expect(ids(plan)).toEqual(
-      `preflight join.nb.n3 send.nb stop.nb remove.nb.${sidOf("n3")} move.nb place.nb start.nb verify.nb backup`.split(
-        " ",
-      ),
-    );
-    const remove = plan.steps.find(({ phase }) => phase === "remove");
-    expect(remove).toMatchObject({ undo: { kind: "impossible" } });
-    const needed = remove?.before.flatMap((check) => (check.kind === "connected" ? [check.server.member] : []));
-    expect(needed, "the members that must be connected").toEqual(["n1", "n2"]);
-    expect(remove?.do[0]).toMatchObject({
-      at: "n1",
-      command: ["ovs-appctl", "-t", "/var/run/ovn/ovnnb_db.ctl", "cluster/kick", "OVN_Northbound", sidOf("n3")],
-    });
-  });
-  test("never removes a server that works, if the addresses of two members are exchanged", () => {
-    const cluster = makeSite();
-    const [first, second, third] = cluster.members;
-    if (first === undefined || second === undefined || third === undefined) throw new Error("three members are needed");
-    const members = [first, { ...second, addresses: third.addresses }, { ...third, addresses: second.addresses }];
-    const plan = planMember({ ...cluster, members }, facts, "n3", ["nb"]);
-    expect(codes(plan)).toContain("refuse ADDRESS");
-  });
-  test("is refused at a new address while the dead server at the old one counts", () => {
-    const cluster = makeSite();
-    const members = cluster.members.map((member) =>
-      member.name === "n3" ? { ...member, addresses: { nb: "tcp:10.0.0.33:6643" } } : member,
-    );
-    const plan = planMember({ ...cluster, members }, facts, "n3", ["nb"]);
-    expect(codes(plan)).toEqual(["refuse QUORUM_AFTER", "warn ADDRESS", "warn MEMBER_COUNT"]);
-    expect(plan.blockers[0]?.remedy).toContain("ovnha kick nb tcp:10.0.0.3:6643");
-  });
-  test.each<[string, RestoreFacts, string]>([
-    ["no member leads", makeFacts((name) => (name === "n2" ? up(name) : DOWN)), "refuse NO_QUORUM"],
-    ["too few are connected", makeFacts((name) => (name === "n1" ? up(name) : DOWN)), "refuse NO_QUORUM"],
-    [
-      "the others are of two clusters",
-      makeFacts((name) =>
-        name === "n3"
-          ? DOWN
-          : { ...up(name), server: { ...(up(name).server as never as object), cid: sidOf(name) } as never },
-      ),
-      "refuse NO_QUORUM",
-    ],
-    ["it is connected itself", makeFacts((name) => up(name)), "refuse STILL_ALIVE"],
-  ])("is refused if %s", (_what, found, code) => {
-    expect(codes(planMember(makeSite(), found, "n3", ["nb"]))).toContain(code);
-  });
-  test("is refused if that would stop the other database, which needs this member for its quorum", () => {
-    const broken = makeFacts((name, key) => (name === (key === "nb" ? "n3" : "n2") ? DOWN : up(name)));
-    const plan = (profile: string, found: RestoreFacts) =>
-      codes(planMember(makeSite(findProfile(profile)), found, "n3", ["nb"]));
-    expect(plan("kube-ovn", broken)).toContain("refuse NO_QUORUM");
-    expect(plan("debian", broken)).not.toContain("refuse NO_QUORUM");
-    expect(
-      plan(
-        "kube-ovn",
-        makeFacts((name, key) => (name === "n3" && key === "nb" ? DOWN : up(name))),
-      ),
-    ).not.toContain("refuse NO_QUORUM");
-  });
-  test("names the other database if only that one is broken", () => {
-    const half = makeFacts((name, key) => (name === "n3" && key === "sb" ? DOWN : up(name)));
-    const { blockers } = planMember(makeSite(), half, "n3", ["nb", "sb"]);
-    expect(blockers.find(({ code }) => code === "STILL_ALIVE")?.remedy).toContain("--db sb");
-  });
-  test("gives a pod both new files before it starts, and stops it once", () => {
-    const plan = planMember(makeSite(findProfile("kube-ovn")), facts, "n3", ["nb", "sb"]);
-    expect(ids(plan).filter((id) => /^(stop|place|start)/.test(id))).toEqual([
-      "stop.nb.sb",
-      "place.nb.sb",
-      "start.nb.sb",
-    ]);
-    expect(plan.steps.find(({ phase }) => phase === "stop")?.do).toHaveLength(2);
-  });
-  test("adds a member without waiting for the next one, and never takes its vote away by an undo", () => {
-    const alone = makeFacts((name) => (name === "n1" ? up(name, ["n1"]) : DOWN));
-    const { blockers, steps } = planMember(makeSite(), alone, "n2", ["nb"], { isNew: true });
-    expect(blockers).toEqual([]);
-    expect(steps.find(({ phase }) => phase === "start")?.undo.kind).toBe("impossible");
-    expect(steps.find(({ phase }) => phase === "verify")?.after).toMatchObject([
-      { servers: [{ member: "n1" }, { member: "n2" }] },
-    ]);
-  });
-  test("does not add a member that the cluster has", () => {
-    expect(codes(planMember(makeSite(), facts, "n3", ["nb"], { isNew: true }))).toContain("refuse ADDRESS");
-  });
-  test("is refused for a member that there is not", () => {
-    expect(() => planMember(makeSite(), facts, "n9", ["nb"])).toThrow(/no member "n9"; name one of n1, n2, n3/);
-  });
-});
-
-test("members get more time to connect for a large source, and the operator gets a warning", () => {
-  const { steps, warnings } = planRestore(makeSite(), makeFacts(undefined, [{ ...SOURCE, contentBytes: 1e9 }]));
-  expect(steps.find(({ id }) => id === "start.others")?.waitMs).toBe(1_180_000);
-  expect(warnings.map(({ code }) => code)).toContain("SOURCE_LARGE");
+test("members get more time to connect for a large source; where they have to join, the operator gets a warning", () => {
+  const facts = makeFacts(undefined, [{ ...SOURCE, contentBytes: 1e9 }]);
+  const { steps, warnings } = planRestore(makeSite(), facts);
+  expect(steps.find(({ id }) => id === "start")?.waitMs).toBe(1_180_000);
+  expect(warnings).toEqual([]);
+  expect(codes(planRestore(makeSite(findProfile("kube-ovn")), facts))).toContain("warn SOURCE_LARGE");
 });
 
 test("two backups of different sets are not said to be 0 minutes apart", () => {
@@ -371,13 +278,13 @@ describe("a plan in print", () => {
     expect(renderPlan(plan, { brief: true }).length).toBeLessThan(text.length / 2);
   });
   test("shows how far it has come, and what is left to the operator", () => {
-    const good = planRestore(makeSite(), makeFacts());
+    const good = planRestore(makeSite(findProfile("kube-ovn")), makeFacts());
     const steps = new Map(good.steps.map(({ id }) => [id, "done" as const]));
     const state = { ...initialState(good), steps, closed: "done" as const };
     const after = renderPlan(good, { state, brief: true });
     expect(after).toMatch(/\[yours\] Reset the \d kinds of clients/);
     expect(good.clients.length).toBeGreaterThan(0);
-    expect(after.match(/^ +run {4}.*-cluster-state-reset.*#/gm)?.length).toBeGreaterThan(0);
+    expect(after.match(/^ +run {4}.*rollout restart.*#/gm)?.length).toBeGreaterThan(0);
     expect(after.match(/\[done\]/g)).toHaveLength(good.steps.length - 1);
   });
   test("as Markdown keeps its lists whole", () => {

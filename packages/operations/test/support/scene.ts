@@ -1,9 +1,6 @@
 /** A site and what was found on its members, as values, for tests of planning. */
 import { type DatabaseKey, findProfile, type LayoutProfile, type Site, type SiteMember } from "@ovnha/cluster/core";
-import { planReplace, type RestorePlan } from "../../src/index.ts";
 import type { MemberDatabaseFacts, RestoreFacts, SourceFacts } from "../../src/survey/facts.ts";
-import type { ReplaceOptions } from "../../src/planners/restore/options.ts";
-import { CLUSTER, NB, observed, SB, State } from "../rehearse/states.ts";
 
 export const NOW_MS: number = Date.UTC(2026, 10, 25, 20);
 export const CID = "c0000000-0000-4000-8000-000000000000";
@@ -28,24 +25,6 @@ export function makeSite(profile: LayoutProfile = findProfile("debian"), names: 
     }),
   );
   return { source: "test", profile, members, here: LOCAL };
-}
-
-/** The plan that replaces a member in some of the databases that were surveyed. */
-export function planMember(
-  site: Site,
-  facts: RestoreFacts,
-  name: string,
-  databases: readonly DatabaseKey[],
-  options?: ReplaceOptions,
-): RestorePlan {
-  // The leader's log is ahead of every file.
-  const { databases: seen, ...times } = observed(
-    ...[NB, SB].map((database) => new State(3, database).with("wiped", 3)),
-  );
-  const text = JSON.stringify(seen)
-    .replace(/"m(\d)"/g, '"n$1"')
-    .replaceAll(CLUSTER, CID);
-  return planReplace(site, { ...times, databases: JSON.parse(text) }, { ...facts, databases }, name, options);
 }
 
 export const DOWN: MemberDatabaseFacts = {

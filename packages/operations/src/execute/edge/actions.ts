@@ -1,8 +1,8 @@
 /** Performs the actions of a plan. Every action can be repeated, wherever it was cut off. */
 import { createHash } from "node:crypto";
 import { writeSync } from "node:fs";
-import { link, open, unlink } from "node:fs/promises";
-import { OperationError } from "../../plan/error.ts";
+import { link, open, rm, unlink } from "node:fs/promises";
+import { PlanError } from "../../plan/error.ts";
 import { folderOf, HERE } from "@ovnha/cluster/core";
 import type { FileOperation } from "@ovnha/backup/core";
 import { placeOfAction } from "../../plan/places.ts";
@@ -12,15 +12,18 @@ import { prove } from "../proof/edge/prove.ts";
 import type { Facts } from "../../plan/journal.ts";
 import { digestFile } from "@ovnha/backup";
 import { ioError } from "@ovnha/backup";
-import { compareBackup, convertSource, makeFirst, makeJoining } from "./content.ts";
+import { compareBackup, convertSource, makeMemberFile, makeJoining } from "./content.ts";
 import type { Context } from "./context.ts";
 import { isThere } from "./local.ts";
+import { switchNorthd } from "./northd.ts";
 import { runCommand } from "./command.ts";
 
 /** What an action leaves for the journal. */
 export interface Outcome {
   readonly facts: Facts;
   readonly notes: readonly string[];
+  /** Notes that the operator must also see at the end. */
+  readonly warnings?: readonly string[];
 }
 
 const NOTHING: Outcome = { facts: {}, notes: [] };
@@ -64,10 +67,11 @@ function joined(outcomes: readonly Outcome[]): Outcome {
   return {
     facts: Object.fromEntries(outcomes.flatMap(({ facts }) => Object.entries(facts))),
     notes: outcomes.flatMap(({ notes }) => notes),
+    warnings: outcomes.flatMap(({ warnings = [] }) => warnings),
   };
 }
 
-/** Performs one action. @throws OperationError, or the runner's error; then the step has failed, and can be tried again. */
+/** Performs one action. @throws PlanError, or the runner's error; then the step has failed, and can be tried again. */
 async function perform(action: Action, context: Context): Promise<Outcome> {
   switch (action.kind) {
     case "run":
@@ -83,7 +87,7 @@ async function perform(action: Action, context: Context): Promise<Outcome> {
     case "convert":
       return convertSource(action, context.signal);
     case "create-cluster":
-      return makeFirst(action, context.signal);
+      return makeMemberFile(action, context.signal);
     case "join-cluster":
       return makeJoining(action, context.signal);
     case "backup":
@@ -92,12 +96,14 @@ async function perform(action: Action, context: Context): Promise<Outcome> {
       return note(await prove(action, context));
     case "reset":
       return { facts: {}, notes: await resetClient(action, context) };
+    case "northd":
+      return { facts: {}, notes: [], warnings: await switchNorthd(action, context) };
     case "refill":
       return { facts: {}, notes: await refill(action, context) };
     case "tell":
       return note(action.text);
     case "by hand":
-      throw new OperationError("REFUSED", `an operator has to do this: ${action.text}`);
+      throw new PlanError("REFUSED", `an operator has to do this: ${action.text}`);
     default:
       return action satisfies never;
   }
@@ -163,7 +169,7 @@ async function putFile(action: Of<"put">, context: Context): Promise<Outcome> {
   const sha256 = context.fact(action.sha256);
   const local = await digestFile(from, context.signal);
   if (local.sha256 !== sha256)
-    throw new OperationError("DAMAGED", `${from} has the SHA-256 ${local.sha256}, and was made with ${sha256}`, {
+    throw new PlanError("DAMAGED", `${from} has the SHA-256 ${local.sha256}, and was made with ${sha256}`, {
       path: from,
       remedy: "make a new plan",
     });
@@ -172,10 +178,11 @@ async function putFile(action: Of<"put">, context: Context): Promise<Outcome> {
 }
 
 /** Reads a file of a member into one here that appears when it is whole. */
-async function fetchFile({ at, from, to }: Of<"fetch">, context: Context): Promise<Outcome> {
+async function fetchFile({ at, from, to, mayGrow }: Of<"fetch">, context: Context): Promise<Outcome> {
   const host = context.host(at);
-  const wanted = await host.hash(from);
-  if (wanted === undefined) throw host.error("NOT_FOUND", from, `${from} does not exist`);
+  if (mayGrow === true) await rm(to, { force: true });
+  const wanted = mayGrow === true ? undefined : await host.hash(from);
+  if (wanted === undefined && mayGrow !== true) throw host.error("NOT_FOUND", from, `${from} does not exist`);
   if (await isThere(to)) {
     const { sha256 } = await digestFile(to, context.signal);
     if (sha256 === wanted) return NOTHING;
@@ -203,7 +210,7 @@ async function fetchFile({ at, from, to }: Of<"fetch">, context: Context): Promi
     });
     if (refused !== undefined) throw refused;
     const arrived = hash.digest("hex");
-    if (arrived !== wanted)
+    if (arrived !== (wanted ?? arrived))
       throw host.error(
         "DAMAGED",
         from,
@@ -219,5 +226,5 @@ async function fetchFile({ at, from, to }: Of<"fetch">, context: Context): Promi
     await file.close().catch(() => {});
     await unlink(partial).catch(() => {});
   }
-  return note(`${to} has the SHA-256 ${wanted}`);
+  return wanted === undefined ? NOTHING : note(`${to} has the SHA-256 ${wanted}`);
 }

@@ -53,10 +53,12 @@ async function look(check: HostCheck, context: Context): Promise<Verdict> {
       const host = context.host(check.at);
       const file = await host.find(check.path);
       if (file === undefined) return undefined;
-      const counted = await countRows(host, check.path, file.sizeBytes, context.signal);
+      const counted = await countRows(host, check.path, file.sizeBytes);
       if (counted === undefined) return `this machine has no room for a copy of ${check.path} of ${check.at}`;
       const rows = clientRows(check.database, counted.rows);
-      return rows === 0 ? undefined : `${check.at}: ${check.path} now has ${rows} rows that the plan did not know`;
+      return rows <= (check.atMost ?? 0)
+        ? undefined
+        : `${check.at}: ${check.path} now has ${rows} rows that the plan did not know`;
     }
     case "copied": {
       const now = await context.host(check.at).hash(check.path);

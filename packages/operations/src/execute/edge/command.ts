@@ -1,7 +1,7 @@
 /** One command of a step, at its place. If it fails, the error says how much of it may have taken effect. */
 import { RunnerError, type RunResult } from "@ovnha/runner";
 import { BackupError } from "@ovnha/backup/core";
-import { OperationError } from "../../plan/error.ts";
+import { PlanError } from "../../plan/error.ts";
 import type { Host } from "@ovnha/backup";
 import type { RunAction } from "../../plan/step.ts";
 import { commandText } from "../../plan/text.ts";
@@ -17,7 +17,7 @@ const NOT_STARTED: ReadonlySet<string> = new Set(["NOT_FOUND", "NOT_STARTED", "B
 
 /**
  * Runs a command to its end. Returns notes: of a command that may fail, its failure.
- * @throws OperationError `TOOL_FAILED`; if the signal was raised and the command may be interrupted, its reason.
+ * @throws PlanError `TOOL_FAILED`; if the signal was raised and the command may be interrupted, its reason.
  */
 export async function runCommand(action: RunAction, context: Context): Promise<string[]> {
   const host = (action.tools === true ? context.tools : context.host)(action.at);
@@ -26,7 +26,7 @@ export async function runCommand(action: RunAction, context: Context): Promise<s
     const { exitCode, signal, stdout, stderr } = await run(action, host);
     if (exitCode === 0) return [];
     const output = `${stderr.trim() || stdout.trim()}`.slice(0, 1000) || "it printed nothing";
-    throw new OperationError(
+    throw new PlanError(
       "TOOL_FAILED",
       exitCode === undefined
         ? `${text} was ended by ${signal ?? "a signal"}: ${output}; ${UNKNOWN}`
@@ -40,10 +40,10 @@ export async function runCommand(action: RunAction, context: Context): Promise<s
   }
 }
 
-function notRun(text: string, error: unknown): OperationError {
+function notRun(text: string, error: unknown): PlanError {
   const { message } = error as Error;
   const isNothing = error instanceof RunnerError && NOT_STARTED.has(error.code);
-  return new OperationError("TOOL_FAILED", `${text}: ${message}; ${isNothing ? "nothing was done" : UNKNOWN}`, {
+  return new PlanError("TOOL_FAILED", `${text}: ${message}; ${isNothing ? "nothing was done" : UNKNOWN}`, {
     cause: error,
   });
 }

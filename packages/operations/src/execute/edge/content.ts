@@ -15,9 +15,9 @@ import {
   type TableRows,
 } from "@ovnha/dbfile";
 import type { JsonObject } from "@ovnha/ovsdb/core";
-import { OperationError } from "../../plan/error.ts";
+import { PlanError } from "../../plan/error.ts";
 import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/core";
-import { hashOf } from "../../plan/places.ts";
+import { hashOf, rowsIn } from "../../plan/places.ts";
 import type { Action, ExpectedContent } from "../../plan/step.ts";
 import type { Facts } from "../../plan/journal.ts";
 import { runPaced } from "@ovnha/backup";
@@ -26,7 +26,7 @@ import { ioError } from "@ovnha/backup";
 import { isThere } from "./local.ts";
 
 type Of<K extends Action["kind"]> = Extract<Action, { readonly kind: K }>;
-type Outcome = { readonly facts: Facts; readonly notes: readonly string[] };
+type Outcome = { readonly facts: Facts; readonly notes: readonly string[]; readonly warnings?: readonly string[] };
 type Content = Replayed["content"];
 
 const PIECE_BYTES = 1 << 20;
@@ -39,12 +39,13 @@ export async function convertSource(
   { from, to, expect, includeUncommitted }: Of<"convert">,
   signal: AbortSignal | undefined,
 ): Promise<Outcome> {
+  let skipped: Replayed["skipped"] = [];
   if (!(await isThere(to))) {
     const copy = `${to}.source`;
     await rm(copy, { force: true });
     try {
       await copySource(from, copy, expect, signal);
-      await makeStandalone(from, copy, to, expect, includeUncommitted, signal);
+      skipped = await makeStandalone(from, copy, to, expect, includeUncommitted, signal);
     } finally {
       await rm(copy, { force: true });
     }
@@ -52,7 +53,11 @@ export async function convertSource(
   const content = await readWhole(to, expect, signal);
   const made = await digestFile(to, signal);
   return {
-    facts: { [hashOf(to).fact]: made.sha256 },
+    facts: { [hashOf(to).fact]: made.sha256, [rowsIn(to).fact]: JSON.stringify(content.counts()) },
+    warnings: skipped.map(
+      ({ index, reason }) =>
+        `${expect.databaseName}: log entry ${index} is left out, as ovsdb-server leaves it out: ${reason}`,
+    ),
     notes: [
       `${to}: ${content.size} rows, schema ${content.schema.version ?? "without a version"}, SHA-256 ${made.sha256}`,
     ],
@@ -81,14 +86,10 @@ async function copySource(
   const now = hash.digest("hex");
   const isBackup = contentBytes !== undefined;
   if (sha256 === undefined || (now === sha256 && (bytes === sizeBytes || !isBackup))) return;
-  throw new OperationError(
-    "INCONSISTENT",
-    `${from} has changed since the plan was made (SHA-256 ${now}, not ${sha256})`,
-    {
-      path: from,
-      remedy: "make a new plan",
-    },
-  );
+  throw new PlanError("INCONSISTENT", `${from} has changed since the plan was made (SHA-256 ${now}, not ${sha256})`, {
+    path: from,
+    remedy: "make a new plan",
+  });
 }
 
 async function makeStandalone(
@@ -98,15 +99,26 @@ async function makeStandalone(
   expect: ExpectedContent,
   includeUncommitted: boolean,
   signal: AbortSignal | undefined,
-): Promise<void> {
-  if (from.endsWith(".gz")) return unpack(from, copy, to, expect.contentBytes, signal);
+): Promise<Replayed["skipped"]> {
+  if (from.endsWith(".gz")) return unpack(from, copy, to, expect.contentBytes, signal).then(() => []);
   const found = await inspect(copy, { signal });
-  if (found.format === "standalone" && found.damage === undefined) {
-    await link(copy, to);
-    return;
-  }
+  if (found.format === "standalone" && found.damage === undefined) return link(copy, to).then(() => []);
   // Leaves out what a later leader has overwritten, and what follows damage: the plan refuses damage that was not accepted.
-  const { content } = await replay(copy, { includeUncommitted, untilBad: true, signal });
+  const { content, index, skipped, stoppedBy } = await replay(copy, { includeUncommitted, untilBad: true, signal });
+  // A file that was fetched has no hash in the plan. It must be the one that was surveyed, and reach as far.
+  const isOther = found.format !== "clustered" || found.clusterId !== expect.clusterId || index < (expect.index ?? 0);
+  if (expect.sha256 === undefined && expect.clusterId !== undefined && isOther)
+    throw new PlanError(
+      "INCONSISTENT",
+      `${from} cannot be read up to entry ${expect.index} of cluster ${expect.clusterId}: ${stoppedBy?.message ?? "it has changed since the plan was made"}`,
+      {
+        path: from,
+        remedy:
+          stoppedBy === undefined
+            ? "make a new plan"
+            : "check the file with ovnha file inspect, and give it to ovnha restore",
+      },
+    );
   await createStandalone({
     path: to,
     schema: content.schema,
@@ -114,6 +126,7 @@ async function makeStandalone(
     comment: `converted from ${basename(from)} for a restore`,
     signal,
   });
+  return skipped;
 }
 
 /** Decompresses a backup, but never more than its manifest says. */
@@ -124,8 +137,8 @@ async function unpack(
   bytesMax: number | undefined,
   signal: AbortSignal | undefined,
 ): Promise<void> {
-  const damaged = (what: string, cause?: unknown): OperationError =>
-    new OperationError("DAMAGED", `${from} ${what}`, { path: from, remedy: "use another backup", cause });
+  const damaged = (what: string, cause?: unknown): PlanError =>
+    new PlanError("DAMAGED", `${from} ${what}`, { path: from, remedy: "use another backup", cause });
   const partial = `${to}.partial`;
   await rm(partial, { force: true });
   const source = createReadStream(copy, { highWaterMark: PIECE_BYTES });
@@ -175,8 +188,8 @@ async function writeNew(
 
 async function readWhole(path: string, expect: ExpectedContent, signal: AbortSignal | undefined): Promise<Content> {
   const { name, damage, format } = await inspect(path, { signal });
-  const bad = (what: string): OperationError =>
-    new OperationError("DAMAGED", `${path} ${what}`, { path, remedy: "take another backup" });
+  const bad = (what: string): PlanError =>
+    new PlanError("DAMAGED", `${path} ${what}`, { path, remedy: "take another backup" });
   if (format !== "standalone") throw bad(`is ${format}, not standalone`);
   if (damage !== undefined) throw bad(`is damaged at offset ${damage.offset}`);
   if (name !== expect.databaseName) throw bad(`holds ${name}, not ${expect.databaseName}`);
@@ -195,9 +208,9 @@ async function* rowsOf(content: Content): AsyncGenerator<FileRow> {
     for (const uuid of table.uuids()) yield { table: table.name, uuid, columns: table.json(uuid) ?? {} };
 }
 
-/** Makes the file of a cluster of one, and compares every row with the standalone file. */
-export async function makeFirst(action: Of<"create-cluster">, signal: AbortSignal | undefined): Promise<Outcome> {
-  const { from, to, address, cid, sid, electionTimerMs } = action;
+/** Makes a member's file of a new cluster, and compares every row with the standalone file. */
+export async function makeMemberFile(action: Of<"create-cluster">, signal: AbortSignal | undefined): Promise<Outcome> {
+  const { from, to, address, cid, sid, electionTimerMs, finished } = action;
   const { content } = await replay(from, { signal });
   if (!(await isThere(to)))
     await createCluster({
@@ -206,6 +219,7 @@ export async function makeFirst(action: Of<"create-cluster">, signal: AbortSigna
       clusterId: cid,
       serverId: sid,
       electionTimerMs,
+      ...finished,
       schema: content.schema,
       rows: rowsOf(content),
       comment: `restored from ${basename(from)}`,
@@ -215,7 +229,7 @@ export async function makeFirst(action: Of<"create-cluster">, signal: AbortSigna
   const { content: made } = await replay(to, { signal });
   const differences = await runPaced(compareContents(content, made), signal);
   if (differences.length > 0)
-    throw new OperationError("INCONSISTENT", `${to} differs from ${from}: ${differences.join(", ")}`, {
+    throw new PlanError("INCONSISTENT", `${to} differs from ${from}: ${differences.join(", ")}`, {
       path: to,
       remedy: "report this; restore with ovsdb-tool create-cluster by hand",
     });
@@ -258,7 +272,7 @@ async function checkIds(
     found.serverId === wanted.sid &&
     found.damage === undefined;
   if (!isRight)
-    throw new OperationError("INCONSISTENT", `${path} is not the file that this plan makes`, {
+    throw new PlanError("INCONSISTENT", `${path} is not the file that this plan makes`, {
       path,
       remedy: "choose another work folder, and make a new plan",
     });

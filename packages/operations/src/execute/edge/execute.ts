@@ -1,11 +1,13 @@
 /** Executes a plan, or takes it back, with a journal from which any later process can continue. */
 import { isAbsolute } from "node:path";
 import { BackupError } from "@ovnha/backup/core";
-import { OperationError } from "../../plan/error.ts";
+import { PlanError } from "../../plan/error.ts";
 import { observe } from "@ovnha/cluster";
 import { ClusterError, HERE, type Observation } from "@ovnha/cluster/core";
 import { GATE_EXTRAS, reasonsAtHosts } from "../gate/edge/hosts.ts";
-import { isAboutToMove, isHalfDone, resumeCommand } from "../../plan/unfinished.ts";
+import { MemberRecords } from "./member-records.ts";
+import { restartedServers } from "../lock/edge/starts.ts";
+import { hasOnlyStopped, isAboutToMove, isHalfDone, resumeCommand } from "../../plan/unfinished.ts";
 import { protect } from "../lock/edge/protect.ts";
 import type { Plan } from "../../plan/plan.ts";
 import type { Step } from "../../plan/step.ts";
@@ -39,6 +41,8 @@ export type Result = { readonly state: PlanState; readonly notes: readonly strin
       readonly remedy: string;
       readonly canResume: boolean;
       readonly canUndo: CanUndo;
+      /** The plan was undone at once, see `ExecuteOptions.takesBack`. */
+      readonly isTakenBack?: boolean;
     }
 );
 
@@ -49,15 +53,15 @@ export type CanUndo = boolean | "lose writes";
  * Executes a plan from where its journal ends: the beginning, or the point at which an earlier process was interrupted.
  * Holds the operation lock while it works, checks the conditions of each step, and stops at the first one that fails.
  *
- * @throws OperationError `REFUSED` for a plan with blockers, or an undo that is not possible; `JOURNAL`, `BUSY`, `IO`; `ABORTED`
+ * @throws PlanError `REFUSED` for a plan with blockers, or an undo that is not possible; `JOURNAL`, `BUSY`, `IO`; `ABORTED`
  * if the signal was raised. ClusterError `LOCKED` if another operation is under way, `UNREACHABLE` if too few members answer.
  */
 export async function execute(plan: Plan, options: ExecuteOptions): Promise<Result> {
   const { site, runners, signal, freshBackup } = options;
   const workFolder = options.workFolder ?? plan.workFolder;
   if (workFolder !== undefined && !isAbsolute(workFolder))
-    throw new OperationError("ARGUMENT", `the work folder ${workFolder} is not an absolute path`);
-  const direction: Direction = options.undo === undefined || options.undo === false ? "forward" : "undo";
+    throw new PlanError("ARGUMENT", `the work folder ${workFolder} is not an absolute path`);
+  let direction: Direction = options.undo === undefined || options.undo === false ? "forward" : "undo";
   const sha256 = planHash(plan);
   const places = placesOf(site, runners, signal);
   // Every place is looked up before anything is begun.
@@ -89,7 +93,13 @@ export async function execute(plan: Plan, options: ExecuteOptions): Promise<Resu
     signal,
   });
   const onNote = (text: string): void => options.onProgress?.({ type: "note", text });
-  const purpose = { kind: plan.kind, plan: plan.id, workFolder, isHalfDone: isHalfDone(plan, state) };
+  const purpose = {
+    kind: plan.kind,
+    plan: plan.id,
+    supersedes: plan.supersedes,
+    workFolder,
+    isHalfDone: isHalfDone(plan, state),
+  };
   // The old file of a member that was being replaced may be what brings the majority back.
   const isRescue = ["recovery", "restore"].includes(plan.kind) || (plan.kind === "replace" && direction === "undo");
   await using own =
@@ -104,13 +114,16 @@ export async function execute(plan: Plan, options: ExecuteOptions): Promise<Resu
       : undefined;
   const isLocked = async (): Promise<boolean> => (await own?.isHeld()) ?? options.lock?.signal.aborted !== true;
 
+  const members = new MemberRecords(plan, places);
+  await members.refuseOvertaken(state);
   await using journal = await openJournal(plan, site, workFolder);
   if (workFolder !== undefined) state = foldJournal(plan, sha256, journal.events);
   const record = async (event: JournalEvent): Promise<void> => {
     await journal.append(event, Date.now());
     state = applyEvent(plan, sha256, state, event);
-    if (workFolder !== undefined)
-      await own?.change({ isHalfDone: isHalfDone(plan, state) || isAboutToMove(plan, state) });
+    if (workFolder === undefined) return;
+    const isUnfinished = isHalfDone(plan, state) || isAboutToMove(plan, state);
+    await Promise.all([own?.change({ isHalfDone: isUnfinished }), members.update(state)]);
   };
   await record({ type: "opened", planId: plan.id, planSha256: sha256, by: `process ${process.pid}` });
   const context: Context = {
@@ -120,7 +133,7 @@ export async function execute(plan: Plan, options: ExecuteOptions): Promise<Resu
     fact: ({ fact }) => {
       const value = state.facts.get(fact);
       if (value !== undefined) return value;
-      throw new OperationError("JOURNAL", `the journal does not have the ${fact}`, { remedy: "make a new plan" });
+      throw new PlanError("JOURNAL", `the journal does not have the ${fact}`, { remedy: "make a new plan" });
     },
   };
   const run: Run = {
@@ -130,21 +143,28 @@ export async function execute(plan: Plan, options: ExecuteOptions): Promise<Resu
     watcher,
     record,
     state: () => state,
+    startsOf: options.observe === undefined ? (step) => restartedServers(places, step) : undefined,
     isLocked,
     notes,
     confirmed: [],
     placed: new Set(),
   };
+  let failure: End | undefined;
   for (;;) {
     if (signal?.aborted === true) throw interrupted(signal, plan, workFolder);
     const move = nextMove(plan, state, direction);
     refuse(move);
     if (move.kind === "close") await record({ type: "closed", outcome: move.outcome });
+    if (move.kind === "close" && failure?.outcome === "stopped")
+      return { ...failure, canResume: false, canUndo: false, isTakenBack: true, state, notes };
     if (move.kind === "close" || move.kind === "closed")
       return { outcome: move.outcome, canUndo: undoOf(plan, state, workFolder), state, notes };
     if (move.kind === "refused") continue;
     const end = await tryMove(move, run, workFolder);
-    if (end !== undefined) return { ...end, state, notes };
+    if (end === undefined) continue;
+    const isInVain = end.outcome === "stopped" && end.canUndo === true && hasOnlyStopped(state);
+    if (options.takesBack !== true || !isInVain) return { ...end, state, notes };
+    [failure, direction] = [end, "undo"];
   }
 }
 
@@ -172,11 +192,11 @@ function undoOf(plan: Plan, state: PlanState, workFolder: string | undefined): C
 }
 
 function refuse(move: Move): void {
-  if (move.kind === "refused") throw new OperationError("REFUSED", move.reason, { remedy: move.remedy });
+  if (move.kind === "refused") throw new PlanError("REFUSED", move.reason, { remedy: move.remedy });
 }
 
-function wouldLoseWrites(): OperationError {
-  return new OperationError(
+function wouldLoseWrites(): PlanError {
+  return new PlanError(
     "REFUSED",
     "new servers have been started, and an undo loses what clients have written to them",
     {
@@ -185,8 +205,8 @@ function wouldLoseWrites(): OperationError {
   );
 }
 
-function interrupted(signal: AbortSignal, plan: Plan, workFolder: string | undefined): OperationError {
-  return new OperationError("ABORTED", "the operation was interrupted", {
+function interrupted(signal: AbortSignal, plan: Plan, workFolder: string | undefined): PlanError {
+  return new PlanError("ABORTED", "the operation was interrupted", {
     cause: signal.reason,
     remedy:
       workFolder === undefined

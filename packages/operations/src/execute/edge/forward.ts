@@ -1,5 +1,5 @@
 /** One step of a plan, done or taken back. */
-import { OperationError } from "../../plan/error.ts";
+import { PlanError } from "../../plan/error.ts";
 import { type Action, type Check, isObserved, PATIENCE_MS, type Step } from "../../plan/step.ts";
 import { attemptOf, openSteps } from "../../plan/progress.ts";
 import { type Outcome, performAll, sideBySide } from "./actions.ts";
@@ -12,7 +12,7 @@ import { firstMissing, isHostCheck, waitUntil } from "./wait.ts";
 const ALREADY_MS = 5_000;
 
 /** Thrown if a cluster that was lost works again. A resume must not replace it. */
-export class AliveError extends OperationError {}
+export class AliveError extends PlanError {}
 
 /** Does the next step. Returns the step, and whether the operator declined it. `onStep` is told which step it is. */
 export async function forward(
@@ -63,11 +63,11 @@ function openCount({ plan, state }: Run): number {
   return plan.steps.filter(({ id }) => state().steps.get(id) !== "done").length;
 }
 
-function refused(reason: string): OperationError {
-  return new OperationError("REFUSED", reason);
+function refused(reason: string): PlanError {
+  return new PlanError("REFUSED", reason);
 }
 
-/** Waits until one of the steps can begin. @throws OperationError `REFUSED` if none can in time. */
+/** Waits until one of the steps can begin. @throws PlanError `REFUSED` if none can in time. */
 async function ready(steps: readonly [Step, ...Step[]], { watcher, options }: Run): Promise<Step> {
   let told: string | undefined;
   const patienceMs = steps[0].patienceMs ?? PATIENCE_MS;
@@ -119,13 +119,15 @@ async function act(step: Step, attempt: number, run: Run): Promise<void> {
       const soon = { ...step, waitMs: Math.min(step.waitMs, ALREADY_MS) };
       const isMet = isTelling && (await waitUntil(step.after, soon, run, onWaiting)) === undefined;
       const cause = isMet ? undefined : await firstMissing(step.during, run);
-      if (cause !== undefined) throw new OperationError("TOOL_FAILED", `${(error as Error).message}; ${cause}`);
+      if (cause !== undefined) throw new PlanError("TOOL_FAILED", `${(error as Error).message}; ${cause}`);
       if (!isMet) throw error;
       return { facts: {}, notes: [`${(error as Error).message}; but the result is as it should be`] };
     });
   };
   const actions = attempt > 1 ? await withoutMade(step.do, context) : step.do;
-  const { facts, notes } = await sideBySide(actions, perform);
+  const before = await run.startsOf?.(step);
+  const { facts, notes, warnings = [] } = await sideBySide(actions, perform);
+  run.notes.push(...warnings);
   onProgress?.({ type: "acted", step });
   const { waitMs, repeatMs = waitMs } = step;
   const wait = (): Promise<string | undefined> => waitUntil(step.after, { ...step, waitMs: repeatMs }, run, onWaiting);
@@ -134,7 +136,13 @@ async function act(step: Step, attempt: number, run: Run): Promise<void> {
     if ((await firstMissing(step.before, run)) === undefined) await sideBySide(actions, perform);
     still = await wait();
   }
-  if (still !== undefined) throw new OperationError("TOOL_FAILED", `${step.title}: ${still}`);
+  if (still !== undefined) throw new PlanError("TOOL_FAILED", `${step.title}: ${still}`);
+  // A service manager may take a restart for done although it has not ended the server.
+  const same = (await run.startsOf?.(step))?.find((start) => before?.includes(start));
+  if (same !== undefined)
+    throw new PlanError("TOOL_FAILED", `${step.title}: the command has ended, and the same server still runs`, {
+      remedy: "correct the restart command in the site file; another unit may have started that server",
+    });
   for (const action of step.do) if (action.kind === "move") run.placed.add(`${action.at} ${action.to}`);
   run.confirmed.push(...step.after.filter(isHostCheck).map((check) => JSON.stringify(check)));
   await record({ type: "done", step: step.id, how: "acted", facts, ...(notes.length === 0 ? {} : { notes }) });
@@ -168,7 +176,8 @@ export async function back(step: Step, attempt: number, run: Run): Promise<void>
     const unmet = await waitUntil(step.undo.before, step, run, onWaiting);
     if (unmet !== undefined) throw refused(unmet);
     const own = step.undo.actions.filter(({ kind }) => kind !== "by hand");
-    notes = (await sideBySide(own, (actions) => performAll(actions, context))).notes;
+    const outcome = await sideBySide(own, (actions) => performAll(actions, context));
+    notes = [...outcome.notes, ...(outcome.warnings ?? [])];
     for (const action of step.undo.actions)
       if (action.kind === "by hand") run.notes.push(`to do by hand: ${action.text}`);
   }

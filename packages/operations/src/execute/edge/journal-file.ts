@@ -3,7 +3,7 @@ import { type FileHandle, open, unlink } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { Site } from "@ovnha/cluster/core";
 import { BackupError } from "@ovnha/backup/core";
-import { OperationError } from "../../plan/error.ts";
+import { PlanError } from "../../plan/error.ts";
 import { ioError } from "@ovnha/backup";
 import type { Plan } from "../../plan/plan.ts";
 import { formatLine, type JournalEvent, type JournalLine, parseJournal } from "../../plan/journal.ts";
@@ -27,7 +27,7 @@ const IN_MEMORY: Journal = {
 
 /**
  * Makes the work folder if there is none, and writes the plan into it, or checks that it has the same one.
- * @throws OperationError `BUSY` if another process works in it, `JOURNAL` if it belongs to another plan, `IO`.
+ * @throws PlanError `BUSY` if another process works in it, `JOURNAL` if it belongs to another plan, `IO`.
  */
 export async function openJournal(plan: Plan, site: Site, workFolder: string | undefined): Promise<Journal> {
   if (workFolder === undefined) return IN_MEMORY;
@@ -75,7 +75,7 @@ class JournalFile implements Journal {
   async write(text: string): Promise<void> {
     this.#bytes += Buffer.byteLength(text);
     if (this.#bytes > WORK_BYTES_MAX)
-      throw new OperationError("LIMIT", `${this.#path} would grow beyond ${WORK_BYTES_MAX} bytes`, {
+      throw new PlanError("LIMIT", `${this.#path} would grow beyond ${WORK_BYTES_MAX} bytes`, {
         path: this.#path,
         remedy: "find out why the plan is begun again and again",
       });
@@ -83,7 +83,7 @@ class JournalFile implements Journal {
       await this.#file.writeFile(text);
       await this.#file.datasync();
     } catch (cause) {
-      throw new OperationError("IO", `${this.#path} cannot be written: ${(cause as Error).message}`, {
+      throw new PlanError("IO", `${this.#path} cannot be written: ${(cause as Error).message}`, {
         path: this.#path,
         remedy: "repair the disk, or free space on it, then resume or undo the plan",
         cause,

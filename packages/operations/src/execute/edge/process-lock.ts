@@ -1,6 +1,6 @@
 /** The mark of the process that works in a work folder. The mark of a process that has ended does not count. */
 import { link, open, readFile, readlink, rename, unlink } from "node:fs/promises";
-import { OperationError } from "../../plan/error.ts";
+import { PlanError } from "../../plan/error.ts";
 import { ioError } from "@ovnha/backup";
 import { readOwn } from "../../plan/edge/own-files.ts";
 
@@ -27,7 +27,7 @@ async function pidNamespace(): Promise<string> {
   return readlink("/proc/self/ns/pid").catch(() => "");
 }
 
-/** @throws OperationError `BUSY` if another process works in the folder. */
+/** @throws PlanError `BUSY` if another process works in the folder. */
 export async function takeLock(path: string): Promise<void> {
   const mine = (await processMark(process.pid)) ?? `${process.pid}`;
   const draft = `${path}.${process.pid}`;
@@ -53,7 +53,7 @@ export async function takeLock(path: string): Promise<void> {
       await clearStale(path, theirs);
     }
     const holder = (await readOwn(path, MARK_BYTES_MAX))?.split(" ")[0] ?? "another process";
-    throw new OperationError("BUSY", `process ${holder} works on this plan (${path})`, {
+    throw new PlanError("BUSY", `process ${holder} works on this plan (${path})`, {
       path,
       remedy: "wait for it, or end it; if it was in a container that is gone, remove that file",
     });

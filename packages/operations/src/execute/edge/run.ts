@@ -44,6 +44,8 @@ export interface ExecuteOptions {
    * since, and needs `lose writes`.
    */
   readonly undo?: boolean | "lose writes" | undefined;
+  /** If a step fails after servers were stopped for a new cluster, and before a file is moved, the plan is undone at once. */
+  readonly takesBack?: boolean | undefined;
   /** For the journal, so that a later process can resume or undo the plan. Default: that of the plan, if it has one. */
   readonly workFolder?: string | undefined;
   readonly freshBackup?: FreshBackup | undefined;
@@ -74,6 +76,8 @@ export interface Run {
   readonly watcher: Watcher;
   readonly record: (event: JournalEvent) => Promise<void>;
   readonly state: () => PlanState;
+  /** Returns one text for each running server that the step restarts. It changes with each start. */
+  readonly startsOf?: ((step: Step) => Promise<string[]>) | undefined;
   /** Whether the operation lock is still held. */
   readonly isLocked: () => Promise<boolean>;
   readonly notes: string[];

@@ -9,6 +9,9 @@ const POLL_MS = { least: 20, most: 1_000 } as const;
 /** When to check whether waiting is pointless, in ms. */
 const PATIENCE_MS = 3_000;
 
+/** A reason that lasts is reported again after this time, in ms. */
+const REMIND_MS = 20_000;
+
 /** How long to pause before the next try, in ms. */
 export function pauseAfter(waitedMs: number): number {
   return Math.max(POLL_MS.least, Math.min(POLL_MS.most, waitedMs / 10));
@@ -36,6 +39,7 @@ export async function waitUntil(
   const leastMs = checks.some(isObserved) ? (run.options.pollMs ?? 500) : POLL_MS.least;
   const startMs = performance.now();
   let told: string | undefined;
+  let toldMs = 0;
   for (;;) {
     const reason = await firstMissing(checks, run);
     if (reason === undefined) return undefined;
@@ -43,8 +47,10 @@ export async function waitUntil(
     const pointless = waitedMs < PATIENCE_MS ? undefined : await firstMissing(step.during, run);
     if (pointless !== undefined) return `${reason}; ${pointless}`;
     if (waitedMs > step.waitMs) return `${reason}, after ${Math.round(waitedMs / 1000)} s`;
-    if (reason !== told) onWaiting(reason);
-    told = reason;
+    if (reason !== told || waitedMs - toldMs > REMIND_MS) {
+      onWaiting(reason);
+      [told, toldMs] = [reason, waitedMs];
+    }
     const pauseMs = Math.max(leastMs, pauseAfter(waitedMs));
     await pause(pauseMs, undefined, signal === undefined ? {} : { signal });
   }

@@ -10,7 +10,8 @@ import {
   remember,
 } from "@ovnha/cluster/core";
 import { checkCondition } from "../../survey/conditions.ts";
-import { gate, type GateReason, PROGRESS, settleTimeOf } from "../gate/gate.ts";
+import { gate, type GateReason, PROGRESS } from "../gate/gate.ts";
+import { settleTimeOf } from "../../survey/settle-time.ts";
 import { type Check, isObserved, type Step } from "../../plan/step.ts";
 import { nextMember } from "../../planners/restart.ts";
 

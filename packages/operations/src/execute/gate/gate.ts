@@ -5,7 +5,7 @@
  */
 import { SETTLE_TIMERS, soundElapsedBetween } from "@ovnha/cluster/core";
 import type { Observation } from "@ovnha/cluster/core";
-import { type ClusterStatus, statusOf } from "@ovnha/cluster/core";
+import type { ClusterStatus } from "@ovnha/cluster/core";
 import { weightOf } from "@ovnha/cluster/core";
 import { lineOf, nameOf } from "@ovnha/cluster/core";
 import { whyCrashing, whyNotBack } from "./coming-back.ts";
@@ -58,17 +58,6 @@ export type GateOptions = JudgeOptions & {
   /** Only the servers go down and the host stays up, so a file system in memory keeps its files. Default: false. */
   readonly keepsMemory?: boolean | undefined;
 };
-
-/** The election timer of ovsdb-server if a member reports none, in ms. */
-const TIMER_MS = 1_000;
-
-/** How long everything must have been healthy before a member may go down: two of the longest election timer, in ms. */
-export function settleTimeOf(observation: Observation): number {
-  const timers = observation.databases.flatMap(({ members }) =>
-    members.map((member) => statusOf(member)?.electionTimer?.ms ?? TIMER_MS),
-  );
-  return SETTLE_TIMERS * Math.max(TIMER_MS, ...timers);
-}
 
 /** Returns whether a member may go down now, and why not. */
 export function gate(observation: Observation, options: GateOptions = {}): GateVerdict {

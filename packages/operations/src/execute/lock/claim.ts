@@ -7,9 +7,12 @@
  */
 import { DATABASE_KEYS, folderOf, type Site, type SiteMember } from "@ovnha/cluster/core";
 import { z } from "zod";
+import { parseListed } from "../../survey/small-files.ts";
 
 /** How long the claim of a process counts after its last renewal, in ms. */
 export const LIFE_MS = 60_000;
+/** How often a process renews its claim, in ms. */
+export const RENEW_MS: number = LIFE_MS / 6;
 /** The longest time for which the gate can be held, in ms. */
 export const HOLD_MS_MAX = 86_400_000;
 
@@ -32,6 +35,8 @@ export interface Claim {
   readonly by: string;
   /** The id of the plan. */
   readonly plan?: string | undefined;
+  /** The ids of unfinished plans whose claims this one replaces. */
+  readonly supersedes?: readonly string[] | undefined;
   readonly workFolder?: string | undefined;
   /** Files were moved, and the new cluster does not run yet. Such a claim never expires. */
   readonly isHalfDone?: boolean | undefined;
@@ -64,28 +69,6 @@ export type Copy = { readonly token: string; readonly ageMs: number; readonly cl
 /** Parses what the file operation `claims` prints. */
 export function parseCopies(lines: readonly string[]): Copy[] {
   return parseListed(lines, schema).map(({ token, ageMs, value }) => ({ token, ageMs, claim: value }));
-}
-
-/** The same for files with any JSON. A file whose text is not valid has no `value`. */
-export function parseListed<T>(
-  lines: readonly string[],
-  form: z.ZodType<T>,
-): { readonly token: string; readonly ageMs: number; readonly value: T | undefined }[] {
-  return lines.flatMap((line) => {
-    const [, token, seconds, text = ""] = /^([0-9a-f-]{1,80}) (-?\d{1,19}) (.*)$/s.exec(line) ?? [];
-    // A time in the future must not make a claim last for ever.
-    return token === undefined
-      ? []
-      : [{ token, ageMs: Math.abs(Number(seconds)) * 1_000, value: parseText(text, form) }];
-  });
-}
-
-function parseText<T>(text: string, form: z.ZodType<T>): T | undefined {
-  try {
-    return form.safeParse(JSON.parse(text)).data;
-  } catch {
-    return undefined;
-  }
 }
 
 /** Why a claim counts: its process works, a rebuild waits to be resumed, or a member has the right to be down. */

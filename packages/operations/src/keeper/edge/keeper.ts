@@ -6,9 +6,10 @@ import { databasesOf, type History, type Observation, type Site, track } from "@
 import { execute } from "../../execute/edge/execute.ts";
 import type { Progress } from "../../execute/edge/run.ts";
 import { operationsUnderWay } from "../../execute/lock/edge/under-way.ts";
-import { decide } from "../../planners/recover/decide.ts";
-import { rowsOf, surveyRecovery } from "../../survey/edge/survey-site.ts";
-import { clustersOf } from "../../survey/clusters.ts";
+import { surveyRecovery } from "../../planners/recover/edge/survey-recovery.ts";
+import { placesOf } from "../../survey/edge/places.ts";
+import { followClusters } from "../../survey/edge/records.ts";
+import { SiteFiles } from "../../survey/edge/site-files.ts";
 import { rehearsePlan } from "../../rehearse/edge/rehearse-plan.ts";
 import { hasEffects } from "../../rehearse/variation.ts";
 import { retiredAddresses } from "../wanted.ts";
@@ -50,7 +51,7 @@ export class Keeper {
   #history: History | undefined;
   #previous: Observation | undefined;
   #evidence: KeeperEvidence | undefined;
-  #rows: KeeperFacts["rows"];
+  #files: SiteFiles | undefined;
   /** An action that its rehearsal has refused. It is not tried again while it is needed. */
   #refused: { readonly key: string; readonly text: string } | undefined;
 
@@ -66,7 +67,7 @@ export class Keeper {
     let decision = this.#decide(site, facts);
     if (decision.state === "acting") {
       const survey = await surveyRecovery(site, { history: this.#history, workFolder: work, signal });
-      this.#rows = survey.rows;
+      this.#files = undefined;
       // The time that the survey took is not a gap in the evidence.
       this.#evidence &&= { ...this.#evidence, last: survey.observation };
       facts = { ...survey, ...(await othersWork(site)) };
@@ -102,16 +103,15 @@ export class Keeper {
       othersWork(site),
     ]);
     const tracked = await this.#options.track?.(this.#history, observation);
-    const history = tracked?.before ?? this.#history;
+    const history =
+      tracked?.before ?? (this.#history && (await followClusters(site, this.#history, observation, signal)));
     this.#history = (tracked ?? track(history, observation, { expected: site.expected })).history;
     this.#previous = observation;
     // Counting reads whole files, so it is done once while a second cluster exists, and again before an action.
-    const split = decide(site, observation, { history }).filter(({ servers }) => clustersOf(servers).size > 1);
-    const rows = split.map(
-      async (decision) => [decision.key, await rowsOf(site, decision, this.#rows?.[decision.key], signal)] as const,
-    );
-    this.#rows = Object.fromEntries(await Promise.all(rows));
-    return { observation, history, rows: this.#rows, ...others };
+    this.#files ??= new SiteFiles(placesOf(site, undefined, signal));
+    const rows = await this.#files.countSplit({ observation, history });
+    if (Object.keys(rows ?? {}).length === 0) this.#files = undefined;
+    return { observation, history, rows, ...others };
   }
 
   async #rehearsed(site: Site, decision: Acting, { observation, history }: Facts): Promise<KeeperDecision> {

@@ -6,7 +6,8 @@ import type { FileOperation } from "@ovnha/backup/core";
 import { ClusterError, majorityOf, type Site } from "@ovnha/cluster/core";
 import { z } from "zod";
 import { placesOf } from "../../survey/edge/places.ts";
-import { claimFolders, parseListed } from "../../execute/lock/claim.ts";
+import { claimFolders } from "../../execute/lock/claim.ts";
+import { parseListed } from "../../survey/small-files.ts";
 import { COMMAND_MS } from "../../execute/lock/edge/folder.ts";
 import { DAY_MS, type PastAction } from "../policy.ts";
 

@@ -2,7 +2,7 @@
 import { constants } from "node:fs";
 import { lstat, mkdir, open, readlink } from "node:fs/promises";
 import { resolve } from "node:path";
-import { OperationError } from "../error.ts";
+import { PlanError } from "../error.ts";
 import { commandText } from "../text.ts";
 import { followLink, checkPath, pathParts, type PathPart, type Trusted } from "@ovnha/backup/core";
 import { ioError } from "@ovnha/backup";
@@ -20,12 +20,12 @@ function trustedHere(): Trusted {
 /**
  * Reads a file that another user could not have written. Undefined if it does not exist.
  *
- * @throws OperationError `REFUSED` if another user owns it or may write it, `LIMIT`, `IO`
+ * @throws PlanError `REFUSED` if another user owns it or may write it, `LIMIT`, `IO`
  */
 export async function readOwn(path: string, bytesMax: number): Promise<string | undefined> {
   const trusted = trustedHere();
-  const refuse = (what: string): OperationError =>
-    new OperationError("REFUSED", `${path} ${what}, so its content is not trusted`, {
+  const refuse = (what: string): PlanError =>
+    new PlanError("REFUSED", `${path} ${what}, so its content is not trusted`, {
       path,
       remedy: `use it as the user who made it; or check what it says, and make it yours: chown ${process.getuid?.() ?? 0} ${commandText([path])} && chmod go-w ${commandText([path])}`,
     });
@@ -44,14 +44,14 @@ export async function readOwn(path: string, bytesMax: number): Promise<string | 
     if ((mode & 0o002) !== 0 || ((mode & 0o020) !== 0 && !trusted.gids.has(gid)))
       throw refuse(`can be written by other users (mode 0${(mode & 0o777).toString(8)})`);
     if (size > bytesMax)
-      throw new OperationError("LIMIT", `${path} has ${size} bytes; at most ${bytesMax} are read`, { path });
+      throw new PlanError("LIMIT", `${path} has ${size} bytes; at most ${bytesMax} are read`, { path });
     return await file.readFile("utf8");
   } finally {
     await file.close();
   }
 }
 
-/** Makes a folder for this user alone, or checks the one that exists. @throws OperationError `REFUSED`, `IO` */
+/** Makes a folder for this user alone, or checks the one that exists. @throws PlanError `REFUSED`, `IO` */
 export async function makeOwnFolder(folder: string): Promise<void> {
   await requireOwnFolder(folder);
   await mkdir(folder, { recursive: true, mode: 0o700 }).catch((error: unknown) => {
@@ -66,7 +66,7 @@ const LINKS_MAX = 40;
  * Refuses a folder that another user could exchange for a link while this process writes into it. Parts of the path that do
  * not exist yet are ignored.
  *
- * @throws OperationError `REFUSED`, `IO`
+ * @throws PlanError `REFUSED`, `IO`
  */
 async function requireOwnFolder(folder: string): Promise<void> {
   let path = resolve(folder);
@@ -80,12 +80,12 @@ async function requireOwnFolder(folder: string): Promise<void> {
       continue;
     }
     const reason = verdict.kind === "refused" ? verdict.reason : `${verdict.base} belongs to user ${verdict.uid}`;
-    throw new OperationError("REFUSED", `${folder} cannot be the work folder: ${reason}`, {
+    throw new PlanError("REFUSED", `${folder} cannot be the work folder: ${reason}`, {
       path: folder,
       remedy: "choose a work folder that only you can change, such as one below /var/lib/ovnha (--work)",
     });
   }
-  throw new OperationError("IO", `${folder} leads through too many symbolic links`, { path: folder });
+  throw new PlanError("IO", `${folder} leads through too many symbolic links`, { path: folder });
 }
 
 async function lookAt(path: string): Promise<PathPart[]> {

@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { open, rename, stat } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import type { Site } from "@ovnha/cluster/core";
-import { OperationError } from "../error.ts";
+import { PlanError } from "../error.ts";
 import { type Plan, PLAN_VERSION } from "../plan.ts";
 import { checkPlan } from "../schema.ts";
 import { type JournalLine, type ParsedJournal, parseJournal } from "../journal.ts";
@@ -37,7 +37,7 @@ export interface Operation {
 /**
  * Reads a plan that was begun, and how far it has come. To resume it, pass the plan and the site to `execute`.
  *
- * @throws OperationError `NOT_FOUND`; `REFUSED` if another user could have written a file; `JOURNAL` if a file is not valid.
+ * @throws PlanError `NOT_FOUND`; `REFUSED` if another user could have written a file; `JOURNAL` if a file is not valid.
  */
 export async function readOperation(workFolder: string): Promise<Operation> {
   const folder = resolve(workFolder);
@@ -54,43 +54,43 @@ async function readPlanFile(workFolder: string): Promise<Pick<Operation, "plan" 
   try {
     stored = JSON.parse(text) as typeof stored;
   } catch (cause) {
-    throw new OperationError("JOURNAL", `${path} is not valid JSON: ${(cause as Error).message}`, { path, cause });
+    throw new PlanError("JOURNAL", `${path} is not valid JSON: ${(cause as Error).message}`, { path, cause });
   }
   const plan = checkPlan(stored?.plan);
   const site = stored?.site as Site | undefined;
   if (typeof plan !== "string" && Array.isArray(site?.members)) return { plan, site };
   const why = typeof plan === "string" ? plan : "it has no site";
-  throw new OperationError("JOURNAL", `${path} is not a plan of format version ${PLAN_VERSION}: ${why}`, {
+  throw new PlanError("JOURNAL", `${path} is not a plan of format version ${PLAN_VERSION}: ${why}`, {
     path,
     remedy: "use the version of ovnha that made it",
   });
 }
 
-async function noPlan(workFolder: string, path: string): Promise<OperationError> {
+async function noPlan(workFolder: string, path: string): Promise<PlanError> {
   const isFolder = await stat(workFolder).then(
     (found) => found.isDirectory(),
     () => false,
   );
   const why = isFolder ? `has no ${PLAN_FILE}: no plan was begun in it, and nothing was changed` : "does not exist";
-  return new OperationError("NOT_FOUND", `${workFolder} ${why}`, {
+  return new PlanError("NOT_FOUND", `${workFolder} ${why}`, {
     path,
     remedy: "name the work folder of a plan that was begun",
   });
 }
 
-/** Reads a journal without opening it for writing. Empty if nothing was begun. @throws OperationError `REFUSED`, `JOURNAL` */
+/** Reads a journal without opening it for writing. Empty if nothing was begun. @throws PlanError `REFUSED`, `JOURNAL` */
 export async function readJournal(workFolder: string): Promise<ParsedJournal> {
   const path = journalPath(workFolder);
   return parseJournal((await readOwn(path, WORK_BYTES_MAX)) ?? "", path);
 }
 
-/** Writes the plan and its site, or checks that the folder has the same plan. @throws OperationError `JOURNAL` */
+/** Writes the plan and its site, or checks that the folder has the same plan. @throws PlanError `JOURNAL` */
 export async function keepPlan(plan: Plan, site: Site, workFolder: string): Promise<void> {
   const path = join(workFolder, PLAN_FILE);
   if ((await readOwn(path, WORK_BYTES_MAX)) !== undefined) {
     const found = await readPlanFile(workFolder);
     if (planHash(found.plan) === planHash(plan)) return;
-    throw new OperationError("JOURNAL", `${path} is another plan`, {
+    throw new PlanError("JOURNAL", `${path} is another plan`, {
       path,
       remedy: "resume that one, or choose another work folder",
     });

@@ -1,54 +1,121 @@
-/** Chooses the way out for one database: the smallest change that brings all members back. */
-import { DATABASE_KEYS, majorityOf, type Observation, type Severity, type Site, weightOf } from "@ovnha/cluster/core";
+/** Decides for both databases together: the smallest change that brings all members back, and none that endangers the other. */
+import {
+  type DatabaseKey,
+  majorityOf,
+  type Observation,
+  type Severity,
+  type Site,
+  weightOf,
+} from "@ovnha/cluster/core";
 import type { PlanFinding } from "../../plan/plan.ts";
-import { rebuildCluster } from "./rebuild-cluster.ts";
-import { keepCluster, isVoting } from "./keep-cluster.ts";
+import type { Decision } from "../../steps/decision.ts";
 import { clustersOf } from "../../survey/clusters.ts";
-import { type MemberRepair, chooseRepair } from "./member-repair.ts";
-import { guardOldRows, lostContent } from "./lost-content.ts";
-import { fitPods } from "./pods.ts";
 import { namesOf, STANDALONE } from "../../survey/server.ts";
-import { isHeard, type Situation, situationOf } from "../../survey/situation.ts";
-import type { Decision, DecisionOptions } from "../../steps/decision.ts";
+import { isHeard, isInconsistent, type Situation, situationsOf } from "../../survey/situation.ts";
+import type { Evidence } from "../../survey/survey.ts";
+import { isVoting, keepCluster } from "./keep-cluster.ts";
+import { guardOldRows, lostContent } from "./lost-content.ts";
+import { chooseRepair } from "./member-repair.ts";
+import { comparisonOf, mayRival, strayRowsMax } from "./other-clusters.ts";
+import { fitPods } from "./pods.ts";
+import { rebuildCluster } from "./rebuild-cluster.ts";
+import type { MemberRepair } from "./repair.ts";
 
-/** Returns the way out for each of OVN's databases that was observed. */
-export function decide(site: Site, observation: Observation, options: DecisionOptions = {}): Decision[] {
-  const decisions = DATABASE_KEYS.flatMap((key) => {
-    const situation = situationOf(site, observation, key, options);
-    return situation === undefined ? [] : [decideDatabase(situation)];
-  });
+/** Returns a decision for each of OVN's databases that was observed, Northbound first. `only`: those that may be changed. */
+export function decide(
+  site: Site,
+  observation: Observation,
+  evidence: Evidence = {},
+  only?: readonly DatabaseKey[],
+): Decision[] {
+  const all = situationsOf(site, observation, evidence).map(decideDatabase);
+  const north = all.find(({ key }) => key === "nb");
+  const isChanged = (key: DatabaseKey): boolean => only?.includes(key) !== false;
+  const isOpen = north?.isOpen === true || (!isChanged("nb") && (north?.givenUp?.length ?? 0) > 0);
+  const decisions = all
+    .filter(({ key }) => isChanged(key))
+    .map((decision) => (decision.key === "sb" && isOpen ? leftAlone(decision, isChanged("nb")) : decision));
   return fitPods(site, decisions);
 }
 
+/** ovn-northd derives Southbound from whichever Northbound it reaches, so a Southbound that comes back could be erased. */
+function leftAlone(decision: Decision, isNorthAsked: boolean): Decision {
+  const { repair: _repair, rebuild: _rebuild, proved: _proved, givenUp: _givenUp, ...rest } = decision;
+  const held: PlanFinding = {
+    code: "SECOND_CLUSTER",
+    text: "left as it is, because ovn-northd could erase it from the wrong Northbound",
+    remedy: isNorthAsked ? "settle Northbound first" : "leave out --db",
+  };
+  return { ...rest, losses: [], questions: decision.problems.length === 0 ? decision.questions : [held] };
+}
+
 function decideDatabase(situation: Situation): Decision {
-  const { key, database, clusterId, servers, leader, listed, timerMs } = situation;
+  const { key, database, clusterId, servers, leader, timerMs } = situation;
   const works = leader !== undefined;
-  const decision = { key, database, clusterId, servers, works, timerMs, problems: [], losses: [], questions: [] };
+  const comparison = comparisonOf(situation);
+  const decision = {
+    key,
+    database,
+    clusterId,
+    servers,
+    works,
+    timerMs,
+    comparison,
+    problems: [],
+    losses: [],
+    questions: [],
+  };
   if (!situation.isKnown && servers.every(({ view }) => view.isStandalone)) return decision;
   if (clusterId === undefined && clustersOf(servers).size > 0)
-    return { ...decision, problems: ["it is not known which cluster is yours"], questions: [whichCluster(situation)] };
+    return {
+      ...decision,
+      isOpen: true,
+      problems: ["it is not known which cluster is yours"],
+      questions: [whichCluster(situation)],
+    };
   const lost = works ? lostContent(situation) : [];
   const repairs = servers.map((server) => chooseRepair(situation, server)).map((repair) => guardOldRows(lost, repair));
   const problems = [...(works ? [] : [outageOf(situation)]), ...problemsOf(repairs)];
+  const hasRival = repairs.some((repair) => mayRival(situation, repair));
   // A start of this cluster would give clients two databases to write to.
-  if (!works && repairs.some(({ question }) => question?.code === "SECOND_CLUSTER"))
-    return { ...decision, problems, questions: repairs.flatMap(({ question }) => question ?? []) };
+  if (!works && hasRival)
+    return { ...decision, isOpen: true, problems, questions: repairs.flatMap(({ question }) => question ?? []) };
+  const chosen = canKeep(situation, repairs) ? keepCluster(situation, repairs) : rebuildCluster(situation, repairs);
+  const rows = situation.options.rows?.[key] ?? {};
+  const empty = servers.filter(({ clusterId: id, file, isJoining }) =>
+    id === undefined ? file === undefined || isJoining : id !== clusterId && rows[id] === 0,
+  );
+  const givenUp = repairs.filter(({ isGivenUp }) => isGivenUp === true).map(({ server }) => server);
+  const comesBack = works || chosen.proved !== undefined;
+  const isLost = givenUp.length > 0 || chosen.questions?.some(({ code }) => code === "NO_FILE") === true;
+  const found = {
+    ...decision,
+    ...chosen,
+    empty,
+    givenUp: comesBack ? givenUp : [],
+    strayRowsMax: strayRowsMax(situation),
+    isOpen: hasRival || lost.length > 0 || (!comesBack && isLost),
+    problems: [...problems, ...(chosen.problems ?? [])],
+  };
+  if (found.problems.length + found.questions.length + lost.length > 0)
+    return { ...found, questions: [...found.questions, ...lost] };
+  return { ...found, questions: findingsOf(situation, "critical"), warnings: findingsOf(situation, "warning") };
+}
+
+/** Whether a majority of the listed servers can commit writes with their own files, now or after a start. */
+function canKeep(situation: Situation, repairs: readonly MemberRepair[]): boolean {
+  const { leader, listed, servers } = situation;
+  const needed = majorityOf(listed.length);
+  // Such a leader refuses every write, and would send its own rows to a member that joins.
+  const isBeyondRepair = listed.length - servers.filter(isInconsistent).length < needed;
+  if (leader !== undefined) return !(isInconsistent(leader) && isBeyondRepair);
   const able = repairs.filter((repair) => repair.kind === "start" || isVoting(situation, repair));
   const onlyHeard = listed.filter(
     (line) =>
       isHeard(situation, line) &&
       !servers.some(({ view }) => view.status !== undefined && view.serverId?.startsWith(line.id)),
   );
-  const hasMajority = works || (able.length > 0 && able.length + onlyHeard.length >= majorityOf(listed.length));
-  const chosen = hasMajority ? keepCluster(situation, repairs) : rebuildCluster(situation, repairs);
-  const rows = situation.options.rows?.[key] ?? {};
-  const empty = servers.filter(({ clusterId: id, file, isJoining }) =>
-    id === undefined ? file === undefined || isJoining : id !== clusterId && rows[id] === 0,
-  );
-  const found = { ...decision, ...chosen, empty, problems: [...problems, ...(chosen.problems ?? [])] };
-  if (found.problems.length + found.questions.length + lost.length > 0)
-    return { ...found, questions: [...found.questions, ...lost] };
-  return { ...found, questions: findingsOf(situation, "critical"), warnings: findingsOf(situation, "warning") };
+  return able.length > 0 && able.length + onlyHeard.length >= needed;
 }
 
 /** What is wrong although all members are in, such as deleted rows or a slow disk. */

@@ -1,7 +1,8 @@
 /** The way out while a majority of the listed servers runs or can be started: the cluster keeps its id. */
 import { majorityOf } from "@ovnha/cluster/core";
 import type { PlanFinding } from "../../plan/plan.ts";
-import { ask, hasFailed, type MemberRepair } from "./member-repair.ts";
+import { hasFailed } from "./member-repair.ts";
+import { ask, type MemberRepair } from "./repair.ts";
 import { guardNewerFile } from "./newer-file.ts";
 import { isLeaving, isListedAs, isWhole, type Listed, namesOf, newestFirst, type Server } from "../../survey/server.ts";
 import { idsAt, isHeard, isListed, type Situation, strangersOf, voterOf } from "../../survey/situation.ts";
@@ -13,8 +14,15 @@ export function isVoting(situation: Situation, { server, kind }: MemberRepair): 
     kind !== "person" &&
     server.view.status !== undefined &&
     isListed(situation, server) &&
-    !hasFailed(situation, server)
+    !hasFailed(situation, server) &&
+    (server.movedTo === undefined || isHeardByLeader(situation, server))
   );
+}
+
+/** A server at a new address cannot listen, but it can still connect to the others. */
+function isHeardByLeader(situation: Situation, server: Server): boolean {
+  const line = situation.listed.find((other) => isListedAs(server, other));
+  return situation.leader !== undefined && line !== undefined && voterOf(situation, line)?.liveness === "live";
 }
 
 export function keepCluster(situation: Situation, given: readonly MemberRepair[]): Partial<Decision> {
@@ -58,7 +66,7 @@ export function keepCluster(situation: Situation, given: readonly MemberRepair[]
     problems: ghosts.length === 0 ? [] : [`ghost ids: ${ghosts.map(({ id }) => id.slice(0, 4)).join(", ")}`],
     repair: { first, later: starts.filter((server) => !first.includes(server)), ghosts, renewals, voters },
     proved: [...new Set((proved.length > 0 ? proved : voters).map(({ name }) => name))],
-    losses: repairs.flatMap(({ loss }) => loss ?? []),
+    losses: [...new Set(repairs.flatMap(({ loss }) => loss ?? []))],
     questions: [...questions, ...unconfirmed, ...refused],
   };
 }
@@ -140,6 +148,7 @@ export function askAboutStranger({ id, address }: Listed): PlanFinding {
     code: "ADDRESS",
     text: `the cluster lists server ${id.slice(0, 4)} at ${address}, and no member of the site file has that address`,
     remedy: `add its host to the site file; if the host is gone for good, add --stopped ${address}`,
+    flags: ["--stopped", address],
   };
 }
 

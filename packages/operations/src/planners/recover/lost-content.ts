@@ -1,18 +1,19 @@
 /** A cluster that works, but has lost its rows. Only the operator knows whether that was intended. */
 import type { PlanFinding } from "../../plan/plan.ts";
 import { clientRows } from "../../survey/client-rows.ts";
-import { ask, type MemberRepair } from "./member-repair.ts";
+import { ask, type MemberRepair } from "./repair.ts";
 import type { Situation } from "../../survey/situation.ts";
 
 /** The rows were deleted, or all disks were wiped and only a backup shows that there was another cluster. */
 export function lostContent({ judged, options, key, clusterId = "" }: Situation): PlanFinding[] {
   const finding = judged.verdict.findings.find(({ code }) => code === "content-lost");
   if (finding !== undefined) return [{ code: "NOT_HEALTHY", text: finding.title, remedy: finding.remedy.text }];
+  if (options.accepted?.includes(clusterId) === true) return [];
   const backup = options.backups?.find(({ database, cid }) => database === key && cid !== clusterId);
   const rows = clientRows(key, backup?.rows ?? {});
   if (backup === undefined || rows === 0 || options.rows?.[key]?.[clusterId] !== 0) return [];
   const text = `the database is empty, and its newest backup has ${rows} rows of another cluster`;
-  const remedy = `if all disks were wiped, run: ovnha restore ${backup.path}; if it is meant to be empty, run: ovnha backup take`;
+  const remedy = `if all disks were wiped, run: ovnha restore ${backup.path}; if it is meant to be empty, run: ovnha backup take --accept rows-lost`;
   return [{ code: "NOT_HEALTHY", text, remedy }];
 }
 

@@ -1,20 +1,20 @@
-/** What each member needs, judged alone. `choose.ts` decides what the cluster can afford. */
+/** What each member needs. `decide.ts` decides what the cluster can afford. */
 import { arrivalsOf, type Finding, folderOf, majorityOf } from "@ovnha/cluster/core";
-import type { PlanCode, PlanFinding } from "../../plan/plan.ts";
-import { ROOM_BYTES } from "../../steps/servers.ts";
-import { judgeOther, lists } from "../../survey/clusters.ts";
-import { isListedAs, isSameAddress, namesOf, ownerOf, type Server, STANDALONE } from "../../survey/server.ts";
-import { hasFinding, idsAt, isHeard, isListed, type Situation, strangersOf, voterOf } from "../../survey/situation.ts";
-
-export interface MemberRepair {
-  readonly server: Server;
-  /** `start` also stands for a restart. `renew`: a new file and a new id. `wait`: it is joining. */
-  readonly kind: "nothing" | "start" | "renew" | "wait" | "person";
-  /** In a few words. */
-  readonly problem?: string;
-  readonly question?: PlanFinding;
-  readonly loss?: string;
-}
+import { findContradiction } from "./contradictions.ts";
+import { repairOfOutsider } from "./other-clusters.ts";
+import { ask, type MemberRepair } from "./repair.ts";
+import { ROOM_BYTES } from "../../steps/disk-needs.ts";
+import { lists } from "../../survey/clusters.ts";
+import { isListedAs, isSameAddress, namesOf, type Server } from "../../survey/server.ts";
+import {
+  hasFinding,
+  isHeard,
+  isInconsistent,
+  isListed,
+  type Situation,
+  strangersOf,
+  voterOf,
+} from "../../survey/situation.ts";
 
 export function chooseRepair(situation: Situation, server: Server): MemberRepair {
   const repair = findContradiction(situation, server) ?? repairByIdentity(situation, server);
@@ -22,56 +22,8 @@ export function chooseRepair(situation: Situation, server: Server): MemberRepair
   const isFull = (server.disk?.freeBytes ?? ROOM_BYTES) < ROOM_BYTES;
   if (isDoubtful || !isFull) return repair;
   const folder = folderOf(server.member.databases[situation.key].file);
-  return ask(server, "disk full", "SPACE", `free space in ${folder}, and do not restart its server before that`);
-}
-
-export function ask(
-  server: Server,
-  problem: string,
-  code: PlanCode,
-  remedy: string,
-  detail: string = problem,
-): MemberRepair {
-  return { server, kind: "person", problem, question: { code, text: `${server.name}: ${detail}`, remedy } };
-}
-
-/** Nothing is done to a member about which the observations are incomplete or contradict each other. */
-function findContradiction(situation: Situation, server: Server): MemberRepair | undefined {
-  const { key, database, servers } = situation;
-  const { name, state, disk, file, view, member } = server;
-  if (file?.database !== undefined && file.database !== database)
-    return ask(server, `file of ${file.database}`, "FILE_MISMATCH", "correct the paths of nb and sb in the site file");
-  const twin = isSameAddress(member.addresses[key], view.address ?? file?.address)
-    ? undefined
-    : (ownerOf(server, servers, key) ??
-      servers.find((other) => other !== server && other.id !== undefined && other.id === server.id));
-  if (twin !== undefined) {
-    const remedy = `check both hosts and addresses in the site file; only if they are right, ${member.databases[key].file} on ${name} is a copy: move it away`;
-    return ask(server, `has the identity of ${twin.name}`, "AMBIGUOUS", remedy);
-  }
-  if (state === "unknown") {
-    const reason = [view.seen.disk, view.seen.status].flatMap((answer) => (answer?.ok === false ? [answer.error] : []));
-    const detail = `it is not known whether its server runs (${reason[0]?.message ?? "no access to its host"})`;
-    const remedy = "bring the host back, or correct its ssh or pod entry and its paths in the site file";
-    return ask(server, "cannot be reached", "MEMBER_UNREACHABLE", remedy, detail);
-  }
-  if (state !== "answers" && idsAt(situation, server).some((line) => isHeard(situation, line)))
-    return ask(
-      server,
-      "no answer, but other members hear it",
-      "NOT_SILENT",
-      "wait for one election timer; if that does not help, correct its paths in the site file",
-    );
-  if (situation.leader === undefined && state === "hung" && disk?.isOpenFile === false) {
-    const remedy = "copy the deleted file from /proc/PID/fd/ of that server back to its place, then kill the server";
-    return ask(server, "only its hung server still has its file open", "NO_FILE", remedy);
-  }
-  if (disk !== undefined && file === undefined && disk.freeBytes === undefined) {
-    const folder = folderOf(member.databases[key].file);
-    const remedy = `mount the disk of ${folder}; if the data is lost, create the folder with its old owner`;
-    return ask(server, "no database folder", "FOLDER", remedy);
-  }
-  return undefined;
+  const full = ask(server, "disk full", "SPACE", `free space in ${folder}, and do not restart its server before that`);
+  return { ...full, isGivenUp: repair.isGivenUp };
 }
 
 function repairByIdentity(situation: Situation, server: Server): MemberRepair {
@@ -80,6 +32,8 @@ function repairByIdentity(situation: Situation, server: Server): MemberRepair {
   if (isJoining && !(isMember && state === "answers")) return repairOfJoiner(situation, server);
   if (clusterId === undefined) return renewWithoutData(situation, server, flaw ?? "not in the cluster");
   if (clusterId !== situation.clusterId) return repairOfOutsider(situation, server, clusterId);
+  // Its address is part of its file, and it cannot listen there any more.
+  if (server.movedTo !== undefined) return { server, kind: "renew", problem: "new address" };
   if (isMember && hasFailed(situation, server))
     return {
       server,
@@ -114,7 +68,10 @@ function repairOfMember(situation: Situation, server: Server): MemberRepair {
   // Before 3.6 it starts no election, and it leaves as soon as there is a leader. A restart cancels the request.
   if (view.status?.state === "leaving cluster" && leader === undefined)
     return { server, kind: "start", problem: "cannot leave" };
-  if (has("storage-inconsistent") && leader?.view.seen.storage?.ok === true && leader.view.seen.storage.value.ok)
+  if (
+    isInconsistent(server) ||
+    (has("storage-inconsistent") && leader?.view.seen.storage?.ok === true && leader.view.seen.storage.value.ok)
+  )
     return { server, kind: "renew", problem: "cannot apply entries" };
   if (has("leader-while-joining", "stuck-candidate") && !has("slow-disk") && file?.format === "clustered")
     return { server, kind: "start", problem: "stuck" };
@@ -187,31 +144,4 @@ function renewWithoutData(situation: Situation, server: Server, problem: string)
   const hint = strangers.length === 0 ? "" : `; the cluster lists ${[...new Set(strangers)].join(", ")}`;
   const detail = `${problem}, and the site file does not have a Raft address of this cluster for it`;
   return ask(server, problem, "ADDRESS", `give its address in the site file${hint}`, detail);
-}
-
-function repairOfOutsider(situation: Situation, server: Server, clusterId: string): MemberRepair {
-  const { servers, listed, options, key, database } = situation;
-  const rows = options.rows?.[key] ?? {};
-  const kind = judgeOther(server, servers, listed, rows);
-  const isStandalone = clusterId.startsWith(STANDALONE);
-  const what = isStandalone ? "a standalone database" : `cluster ${clusterId}`;
-  if (kind === "foreign") {
-    const remedy = "remove it from the site file, or correct its entry";
-    return ask(server, "another cluster", "NOT_THE_MEMBER", remedy, `it belongs to ${what}, not to this one`);
-  }
-  if (kind === "empty") return { server, kind: "renew", problem: "empty new database" };
-  // Even a single file of a cluster that has ended can have the newest rows: what this machine remembers may be out of date.
-  const content = `${rows[clusterId] ?? "the"} rows`;
-  if (options.accept?.includes("SECOND_CLUSTER") === true)
-    return { server, kind: "renew", problem: "second cluster", loss: `${content} of ${what}` };
-  const keep = isStandalone
-    ? "restore its file with ovnha restore"
-    : `write that id as expected.clusterIds.${database} into the site file`;
-  return ask(
-    server,
-    "second cluster",
-    "SECOND_CLUSTER",
-    `to keep those rows instead of the rows of cluster ${situation.clusterId}, ${keep}; to give them up, add --accept second-cluster`,
-    `it has ${content} of ${what}, and two databases cannot be merged`,
-  );
 }

@@ -1,6 +1,6 @@
 /** Finds a file with committed entries that the rest of the cluster lacks. A start would overwrite them, and a new file hide them. */
 import { sharedUntil } from "../../survey/file-conditions.ts";
-import { ask, type MemberRepair } from "./member-repair.ts";
+import { ask, type MemberRepair } from "./repair.ts";
 import type { Situation } from "../../survey/situation.ts";
 
 /** `lastIndex`: the end of the log with which the cluster goes on. */
@@ -16,5 +16,8 @@ export function guardNewerFile(situation: Situation, repair: MemberRepair, lastI
       ? "do not stop its server; save its rows with ovsdb-client backup, then run: ovnha restore FILE"
       : `do not start its server; copy ${server.file?.path} to this machine, then run: ovnha restore FILE`;
   const remedy = `${keep}. To give the entries up, add --accept newer-file`;
-  return ask(server, "newer log", "NEWER_FILE", remedy, `it has ${missing} committed entries that no usable file has`);
+  return ask(server, "newer log", "NEWER_FILE", remedy, `it has ${missing} committed entries that no usable file has`, [
+    "--accept",
+    "newer-file",
+  ]);
 }

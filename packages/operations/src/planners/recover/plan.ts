@@ -1,33 +1,32 @@
-/** One plan for both databases and all their faults. */
+/** One plan for both databases, ovn-northd, and all their faults. */
 import type { Observation, Site } from "@ovnha/cluster/core";
+import { rowsIn } from "../../plan/places.ts";
 import { makePlan, type Plan, type PlanFinding } from "../../plan/plan.ts";
-import { alsoDown } from "../../plan/site.ts";
 import type { Step } from "../../plan/step.ts";
+import type { Decision } from "../../steps/decision.ts";
+import { standaloneFile } from "../../steps/new-files.ts";
 import { proofSteps } from "../../steps/proof.ts";
-import type { RestoreFacts } from "../../survey/facts.ts";
-import { newIds, type PlanContext } from "../../steps/context.ts";
-import { thawStep } from "../../steps/new-cluster.ts";
+import type { Evidence, Survey } from "../../survey/survey.ts";
+import { CASES } from "./cases.ts";
 import { decide } from "./decide.ts";
-import { oncePerPod, scaleSteps } from "./pods.ts";
-import { type Rebuilt, rebuildSteps } from "./rebuild-steps.ts";
-import { electionStep, type MemberRenewal, removeStep, renewSteps, retireStep, wakeStep } from "../../steps/members.ts";
-import { sharedStop, withSharedEffects } from "./shared-stop.ts";
-import { actionsOf, type RecoverySummary, summarize } from "./summary.ts";
-import type { Decision, DecisionOptions } from "../../steps/decision.ts";
+import { northdNeeds } from "./northd.ts";
+import { type Picture, pictureOf } from "./picture.ts";
+import { oncePerPod } from "./pods.ts";
+import { isRebuilt } from "./rebuild-steps.ts";
+import { type RecoverySummary, summarize } from "./summary.ts";
 
 /** What a recovery is planned from; `surveyRecovery` collects it. */
-export type RecoveryFacts = Pick<DecisionOptions, "history" | "rows" | "backups"> & {
-  readonly observation: Observation;
-  readonly hosts: RestoreFacts;
-};
+export type RecoveryFacts = Survey;
 
-export type RecoveryOptions = Pick<DecisionOptions, "stopped" | "accept"> & {
-  /** After a rebuild, runs the commands that reset clients, instead of printing them. */
+export type RecoveryOptions = Pick<Evidence, "stopped" | "accept"> & {
+  /** Runs the commands that reset stale clients, instead of printing them. */
   readonly resetClients?: boolean | undefined;
   /** An earlier rebuild has stopped the controllers and was given up, so this plan starts them again. */
   readonly thaw?: boolean | undefined;
-  /** An earlier rebuild stopped before it reset the clients, so this plan does that. */
+  /** An earlier rebuild with a low log index stopped before it reset the clients, so this plan does that. */
   readonly hasStaleClients?: boolean | undefined;
+  /** Ids of interrupted plans that the members have no record of, such as those of the first release. This plan finishes them. */
+  readonly unfinished?: readonly string[] | undefined;
 };
 
 export interface RecoveryPlan extends Plan, RecoverySummary {
@@ -37,126 +36,90 @@ export interface RecoveryPlan extends Plan, RecoverySummary {
   readonly rebuilt: readonly string[];
 }
 
-/** Says in a few words what `planRecovery` would do, from an observation alone. */
-export function outlineRecovery(site: Site, observation: Observation, options: DecisionOptions = {}): RecoverySummary {
+/** Says in a few words what `planRecovery` would do to the databases, from an observation alone. */
+export function outlineRecovery(site: Site, observation: Observation, options: Evidence = {}): RecoverySummary {
   return summarize(decide(site, observation, options));
 }
 
 /**
  * Plans the way out of an outage: wait, start or restart members, remove old ids, replace members, rebuild from the best file,
- * or restore a backup. What only a person can decide is left alone and listed in `questions`.
+ * restore a backup, or bring ovn-northd back. What only a person can decide is left alone and listed in `questions`.
  */
 export function planRecovery(site: Site, facts: RecoveryFacts, options: RecoveryOptions = {}): RecoveryPlan {
-  const { observation, hosts, ...known } = facts;
-  const { id, workFolder } = hosts;
-  const decisions = decide(site, observation, { ...known, ...options });
-  const summary = summarize(decisions);
-  const context = contextOf(site, hosts, summary);
-  const rebuilt = decisions.filter((decision): decision is Rebuilt => decision.rebuild !== undefined);
-  const thaw = options.thaw === true && rebuilt.length === 0 ? [thawStep(context)] : [];
-  const isIdle =
-    thaw.length === 0 &&
-    !(options.hasStaleClients === true && decisions.every(({ works }) => works)) &&
-    decisions.every((decision) => actionsOf(decision).length === 0);
-  const shared = sharedStop(site, decisions);
-  const proof = proofSteps(site, {
-    members: Object.fromEntries(decisions.flatMap(({ key, proved }) => (proved === undefined ? [] : [[key, proved]]))),
-    isNewCluster: rebuilt.length > 0 || options.hasStaleClients === true,
-    resetClients: options.resetClients === true,
+  const { observation, hosts } = facts;
+  const only = hosts.databases.length === 0 ? undefined : hosts.databases;
+  const decisions = decide(site, observation, { ...facts, ...options }, only);
+  const needs = northdNeeds(site, facts, decisions);
+  const isSettled = decisions.every(({ proved, isOpen, rebuild }) => proved && isOpen !== true && !rebuild);
+  const picture = pictureOf(site, hosts, decisions, {
+    northd: { ...needs, isStale: needs.isStale || (options.hasStaleClients === true && isSettled) },
+    unfinished: options.unfinished,
+    isFrozen: options.thaw,
+    resetsClients: options.resetClients,
   });
+  const cases = CASES.filter((one) => one.applies(picture));
+  const own = summarize(decisions);
+  const isIdle = cases.length + own.actions.length === 0;
+  // Starting the databases may start ovn-northd too. The proof at the end shows that.
+  const questions = [...own.questions, ...(isIdle ? needs.questions : [])];
   const plan = makePlan(observation, {
-    id,
+    id: hosts.id,
     kind: "recovery",
     title: `Recover ${decisions.map(({ database }) => database).join(" and ")}`,
     databases: decisions.map(({ database }) => database),
-    clusterIds: Object.fromEntries(
-      decisions.flatMap(({ database, clusterId }) => (clusterId ? [[database, clusterId]] : [])),
-    ),
-    isDone: isIdle && summary.questions.length === 0,
-    blockers: isIdle ? summary.questions : [...missingCommands(site, decisions), ...shared.blockers],
-    steps: isIdle
-      ? []
-      : [...scaleSteps(context, decisions), ...stepsOf(context, hosts, decisions, rebuilt), ...thaw, ...proof],
+    ...clusterFields(decisions),
+    ...(picture.unfinished.length === 0 ? {} : { supersedes: picture.unfinished }),
+    isDone: isIdle && questions.length === 0,
+    blockers: isIdle ? questions : [...missingCommands(site, decisions), ...picture.shared.blockers],
+    steps: isIdle ? [] : [...stepsOf(picture), ...proofsOf(picture)],
   });
+  const firstOfDatabase = cases.findIndex(({ says }) => says === undefined);
+  const line = (some: typeof cases): string[] =>
+    [some.flatMap(({ says }) => says?.(picture) ?? []).join("; ")].filter(Boolean);
   return {
     ...plan,
-    ...summary,
-    actions: [...summary.actions, ...shared.actions],
+    ...own,
+    problems: [...own.problems, ...needs.problems],
+    actions: [
+      ...line(cases.slice(0, Math.max(0, firstOfDatabase))),
+      ...own.actions,
+      ...picture.shared.actions,
+      ...line(cases.slice(Math.max(0, firstOfDatabase))),
+    ],
+    questions,
     kind: "recovery",
-    workFolder,
-    rebuilt: rebuilt.map(({ database }) => database),
+    workFolder: hosts.workFolder,
+    rebuilt: decisions.filter(isRebuilt).map(({ database }) => database),
   };
 }
 
-export function contextOf(site: Site, hosts: RestoreFacts, { estimatedMs }: RecoverySummary): PlanContext {
-  const { id, members, workFolder } = hosts;
-  return { id, site, members, workFolder, connectMs: Math.ceil(60_000 + 10 * estimatedMs), ids: newIds(hosts) };
+/** Returns the steps of all cases that apply. */
+export function stepsOf(picture: Picture): Step[] {
+  return oncePerPod(CASES.filter((one) => one.applies(picture)).flatMap((one) => one.steps(picture)));
 }
 
-/** Service comes first, in both databases; tolerance of the next fault comes after it. */
-export function stepsOf(
-  context: PlanContext,
-  hosts: RestoreFacts,
-  decisions: readonly Decision[],
-  rebuilt: readonly Rebuilt[],
-): Step[] {
-  const { site } = context;
-  const renewals = renewalsByMember(decisions);
-  // One command may start both servers. The one without a usable file must not run before it has its new file.
-  const startsRenewed = ({ database }: Decision, name: string): boolean =>
-    renewals.some(
-      ([renewed, parts]) =>
-        renewed === name &&
-        parts.some(({ decision }) => alsoDown(site, "start", name, decision.database).includes(database)),
-    );
-  const wake = (decision: Decision, when: "first" | "later"): Step[] =>
-    (decision.repair?.[when] ?? [])
-      .filter(({ name }) => when === "first" || !startsRenewed(decision, name))
-      .map((server) => wakeStep(context, decisions, decision, server));
-  // Clients must never have two databases to write to.
-  const silence = renewals.flatMap(([name, parts]) => {
-    const serving = parts.filter(
-      ({ decision, server }) =>
-        !decision.works && server.clusterId !== decision.clusterId && server.view.row?.connected === true,
-    );
-    const own = serving.map(({ decision }) => decision.database);
-    const isAlone = own.flatMap((database) => alsoDown(site, "stop", name, database)).every((of) => own.includes(of));
-    return serving.length > 0 && isAlone ? [retireStep(context, decisions, name, serving)] : [];
+function proofsOf({ context, decisions }: Picture): Step[] {
+  return proofSteps(context.site, {
+    members: Object.fromEntries(decisions.flatMap(({ key, proved }) => (proved === undefined ? [] : [[key, proved]]))),
+    counted: Object.fromEntries(
+      decisions.filter(isRebuilt).map(({ key }) => [key, rowsIn(standaloneFile(context, key))]),
+    ),
   });
-  const starts = [...silence, ...decisions.flatMap((decision) => wake(decision, decision.works ? "later" : "first"))];
-  const repairs = [
-    ...decisions.flatMap((decision) =>
-      decision.works || decision.repair === undefined ? [] : [electionStep(decision), ...wake(decision, "later")],
-    ),
-    ...decisions.flatMap((decision) =>
-      (decision.repair?.ghosts ?? []).map((ghost) => removeStep(context, decision, ghost)),
-    ),
-    ...renewals.flatMap(([name, parts]) => renewSteps(context, decisions, name, parts)),
-  ];
-  const shared = sharedStop(site, decisions);
-  const rebuild = rebuildSteps(context, hosts, rebuilt, shared.checks).map((step) =>
-    withSharedEffects(site, shared, step),
-  );
-  // Such a platform restarts both databases for a rebuild, so every file of the other one must be usable before.
-  return oncePerPod(
-    shared.actions.length > 0 ? [...starts, ...repairs, ...rebuild] : [...starts, ...rebuild, ...repairs],
-  );
 }
 
-/** Members that vote nowhere come first: each of them adds a vote. */
-function renewalsByMember(decisions: readonly Decision[]): (readonly [name: string, parts: MemberRenewal])[] {
-  const all = decisions.flatMap((decision) =>
-    (decision.repair?.renewals ?? []).map((renewal) => ({
-      ...renewal,
-      decision,
-      key: decision.key,
-      member: renewal.server.member,
-    })),
+/** Which clusters a plan is about, and which it gives up. */
+export function clusterFields(decisions: readonly Decision[]): Pick<Plan, "clusterIds" | "givesUp"> {
+  const givesUp = decisions.flatMap(({ database, givenUp = [] }) =>
+    givenUp.length === 0
+      ? []
+      : [[database, [...new Set(givenUp.flatMap(({ clusterId }) => clusterId ?? []))]] as const],
   );
-  const votes = (parts: MemberRenewal): number => parts.filter(({ isVoting }) => isVoting).length;
-  return [...new Set(all.map(({ server }) => server.name))]
-    .map((name) => [name, all.filter(({ server }) => server.name === name)] as const)
-    .sort(([, a], [, b]) => votes(a) - votes(b));
+  return {
+    clusterIds: Object.fromEntries(
+      decisions.flatMap(({ database, clusterId }) => (clusterId ? [[database, clusterId]] : [])),
+    ),
+    ...(givesUp.length === 0 ? {} : { givesUp: Object.fromEntries(givesUp) }),
+  };
 }
 
 /** Files are exchanged while a server is stopped, so the plan must be able to stop it and to reach its host without it. */

@@ -1,16 +1,11 @@
 /** What differs where one pod runs both servers of a member, and its start script makes any file that it does not find. */
 import { HERE, majorityOf, type Site } from "@ovnha/cluster/core";
 import type { PlanFinding } from "../../plan/plan.ts";
-import { alsoDown, serviceActions } from "../../plan/site.ts";
+import { isInPod } from "../../steps/pods.ts";
 import { type Step, step } from "../../plan/step.ts";
 import { control, type PlanContext, run, unlocked } from "../../steps/context.ts";
 import { newestFirst, type Server } from "../../survey/server.ts";
 import type { Decision } from "../../steps/decision.ts";
-
-/** Whether a restart of the server replaces a pod with both databases. */
-export function isInPod(site: Site, { database }: Decision, { name }: Server): boolean {
-  return site.profile.pods !== undefined && alsoDown(site, "restart", name, database).length > 0;
-}
 
 /**
  * A pod that needs a new file of one database must not start before it has that file: its server would join under an id that
@@ -54,12 +49,6 @@ function nextRun(name: string): PlanFinding {
   return { code: "NOT_HEALTHY", text, remedy: "a second recovery does the rest" };
 }
 
-/** Kubernetes starts a crashed container only after up to 5 minutes, and a new pod at once. */
-export function podActions(site: Site, { database }: Decision, { name }: Server): Step["do"] {
-  const allow = serviceActions(site, "start", name, [database]).filter(({ kind }) => kind === "run");
-  return [...serviceActions(site, "restart", name, [database]), ...allow];
-}
-
 /** Leaves out the start of a pod that an earlier step has started for the other database. */
 export function oncePerPod(steps: readonly Step[]): Step[] {
   return steps.filter(
@@ -67,23 +56,25 @@ export function oncePerPod(steps: readonly Step[]): Step[] {
   );
 }
 
-/** After an interrupted rebuild the platform runs no pod at all. Each node is closed first, so that the pods start in order. */
-export function scaleSteps(context: PlanContext, decisions: readonly Decision[]): Step[] {
-  const hasNoPod = ({ view: { seen } }: Server): boolean =>
+/** After an interrupted rebuild, the platform runs no pod at all. */
+export function hasNoPod(decisions: readonly Decision[]): boolean {
+  const isMissing = ({ view: { seen } }: Server): boolean =>
     seen.status?.ok === false && seen.status.error.reason === "NO_POD";
   const hasStarts = decisions.some(({ repair }) => (repair?.first.length ?? 0) > 0);
-  if (!hasStarts || !decisions.every(({ servers }) => servers.every(hasNoPod))) return [];
+  return hasStarts && decisions.every(({ servers }) => servers.every(isMissing));
+}
+
+/** Each node is closed first, so that the pods start in order. */
+export function scaleStep(context: PlanContext, decisions: readonly Decision[]): Step {
   const all = decisions.flatMap(({ key, servers }) => servers.map(({ member, disk }) => ({ key, member, disk })));
-  return [
-    step({
-      id: "scale",
-      phase: "prepare",
-      title: "Let the platform run database pods again, one node after the other",
-      before: all.filter(({ disk }) => disk !== undefined).map(unlocked),
-      do: [...control(context, all, "stop"), ...context.site.profile.startAll.map((command) => run(HERE, command))].map(
-        (action) => ({ ...action, lane: HERE }),
-      ),
-      effects: [],
-    }),
-  ];
+  return step({
+    id: "scale",
+    phase: "prepare",
+    title: "Let the platform run database pods again, one node after the other",
+    before: all.filter(({ disk }) => disk !== undefined).map(unlocked),
+    do: [...control(context, all, "stop"), ...context.site.profile.startAll.map((command) => run(HERE, command))].map(
+      (action) => ({ ...action, lane: HERE }),
+    ),
+    effects: [],
+  });
 }

@@ -3,22 +3,18 @@ import type { PlanFinding } from "../../plan/plan.ts";
 import type { SourceFacts } from "../../survey/facts.ts";
 import { askAboutStranger } from "./keep-cluster.ts";
 import { clientRows } from "../../survey/client-rows.ts";
-import { ask, type MemberRepair } from "./member-repair.ts";
+import { ask, type MemberRepair } from "./repair.ts";
 import { guardNewerFile } from "./newer-file.ts";
-import { namesOf, newestFirst, type Server } from "../../survey/server.ts";
+import { chooseSource } from "./source.ts";
+import { timeText } from "./time-text.ts";
+import { namesOf, type Server } from "../../survey/server.ts";
 import { idsAt, isHeard, type Situation, strangersOf } from "../../survey/situation.ts";
 import type { Decision } from "../../steps/decision.ts";
 
 export function rebuildCluster(situation: Situation, given: readonly MemberRepair[]): Partial<Decision> {
-  const { options, key, clusterId } = situation;
+  const { options } = situation;
   const stopped = options.stopped ?? [];
-  const [best] = given
-    .map(({ server }) => server)
-    .filter(({ file, flaw }) => flaw === undefined && file?.format === "clustered" && file.clusterId === clusterId)
-    .sort(newestFirst);
-  const backup = options.backups?.find(({ database, cid }) => database === key && cid === (clusterId ?? cid));
-  const source = best === undefined || (backup?.index ?? 0) > best.log.index ? backup : best;
-  const lastIndex = Math.max(best?.log.index ?? 0, backup?.index ?? 0);
+  const { source, lastIndex, highestIndex } = chooseSource(situation);
   const isSpare = (server: Server): boolean =>
     server.state === "stopped" && server !== source && server.committed <= lastIndex;
   const isAway = ({ server }: MemberRepair): boolean =>
@@ -37,7 +33,7 @@ export function rebuildCluster(situation: Situation, given: readonly MemberRepai
   const isMisled = foreign.some(({ server }) => idsAt(situation, server).length > 0) || repairs.length === 0;
   if (open.length > 0 || (isMisled && foreign.length > 0)) return { questions: [...open, ...aboutForeign] };
   if (source === undefined || repairs.length === 0) return { questions: [noContent(situation), ...aboutForeign] };
-  const later = source === backup ? laterBackup(situation, backup) : [];
+  const later = "takenMs" in source && source.kind === "backup" ? laterBackup(situation, source) : [];
   if (later.length > 0) return { questions: [...later, ...aboutForeign] };
   const members = repairs.map(({ server }) => server);
   const away = given.filter(isAway).map(({ server }) => server);
@@ -46,9 +42,13 @@ export function rebuildCluster(situation: Situation, given: readonly MemberRepai
     ...strangers.map(({ address }) => ({ name: address })),
   ];
   return {
-    rebuild: { source, members, away: away.map(({ name }) => name) },
+    rebuild: { source, members, away: away.map(({ name }) => name), highestIndex },
     proved: members.map(({ name }) => name),
-    losses: [...lossesOf(source, unread), ...behindDamage(members), ...repairs.flatMap(({ loss }) => loss ?? [])],
+    losses: [
+      ...lossesOf(source, unread),
+      ...behindDamage(members),
+      ...new Set(repairs.flatMap(({ loss }) => loss ?? [])),
+    ],
     questions: [...(away.length === 0 ? [] : [keepStopped(away)]), ...aboutForeign],
   };
 }
@@ -66,11 +66,12 @@ function noContent({ options, key }: Situation): PlanFinding {
 }
 
 /** Another operator may have rebuilt the cluster, so that this machine remembers a former id. */
-function laterBackup({ options, key }: Situation, own: SourceFacts | undefined): PlanFinding[] {
+function laterBackup({ options, key, lineage, accidental }: Situation, own: SourceFacts): PlanFinding[] {
+  const known = [...lineage.generations(own.cid ?? ""), ...accidental];
   const later = options.backups?.find(
-    ({ database, cid, rows = {} }) => database === key && cid !== own?.cid && clientRows(key, rows) > 0,
+    ({ database, cid = "", rows = {} }) => database === key && !known.includes(cid) && clientRows(key, rows) > 0,
   );
-  if (own === undefined || later === undefined || later.takenMs <= own.takenMs) return [];
+  if (later === undefined || later.takenMs <= own.takenMs) return [];
   const text = `the newest backup, ${later.path}, has another cluster id than ${own.path}`;
   return [{ code: "AMBIGUOUS", text, remedy: "choose one of them, and run: ovnha restore FILE" }];
 }
@@ -86,7 +87,7 @@ function mustBeKnown(situation: Situation, repair: MemberRepair): MemberRepair {
   const { server, question } = repair;
   if (question !== undefined && mayBeStopped(situation, server)) {
     const remedy = `${question.remedy}. It may still work and have newer data; only if it is switched off and stays off, add --stopped ${server.name}`;
-    return { ...repair, question: { ...question, remedy } };
+    return { ...repair, question: { ...question, remedy, flags: ["--stopped", server.name] } };
   }
   if (question !== undefined) return repair;
   const { disk } = server.view.seen;
@@ -96,15 +97,15 @@ function mustBeKnown(situation: Situation, repair: MemberRepair): MemberRepair {
 }
 
 function lossesOf(source: Server | SourceFacts, away: readonly { readonly name: string }[]): string[] {
-  const timeOf = (ms: number): string => new Date(ms).toJSON()?.replace(/T(.{8}).*/, " $1 UTC") ?? "an unknown time";
-  if ("takenMs" in source) {
+  if ("takenMs" in source && source.kind === "backup") {
     const rows = Object.values(source.rows ?? {}).reduce((sum, count) => sum + count, 0);
-    return [`writes since ${timeOf(source.takenMs)} (the backup has ${rows} rows)`];
+    return [`writes since ${timeText(source.takenMs)} (the backup has ${rows} rows)`];
   }
   // A server without a leader goes on writing votes, so the time of its file can be much later than that of its rows.
-  const { modifiedMs = 0, lastWriteMs = modifiedMs } = source.file ?? {};
+  const { modifiedMs = 0, lastWriteMs = modifiedMs } =
+    "takenMs" in source ? { modifiedMs: source.takenMs, lastWriteMs: undefined } : (source.file ?? {});
   return [
-    `writes after ${timeOf(lastWriteMs)}, if ${away.length === 0 ? "a lost file had" : `${namesOf(away)} took`} any`,
+    `writes after ${timeText(lastWriteMs)}, if ${away.length === 0 ? "a lost file had" : `${namesOf(away)} took`} any`,
   ];
 }
 
@@ -120,7 +121,6 @@ function keepStopped(away: readonly { readonly name: string }[]): PlanFinding {
   return {
     code: "LEFT_OUT",
     text: `${namesOf(away)}: not in the new cluster`,
-    remedy:
-      "when a host returns, keep its servers from starting with the old files, and add it with: ovnha recover --accept second-cluster",
+    remedy: "when a host returns, keep its servers from starting with the old files; the next recovery adds it",
   };
 }

@@ -1,14 +1,17 @@
-/** The steps of a rebuild: those of a restore, from a member's file or a backup, with checks that nothing newer is left behind. */
-import { baseName, folderOf, type Site } from "@ovnha/cluster/core";
-import { ASIDE } from "../../plan/places.ts";
-import { type Check, observed, type Step, step } from "../../plan/step.ts";
-import type { RestoreFacts, SourceFacts } from "../../survey/facts.ts";
+/** The steps of a rebuild: a new cluster from the best file, with checks that nothing newer is left behind. */
+import type { Site } from "@ovnha/cluster/core";
+import { type Check, observed, type Step } from "../../plan/step.ts";
 import type { PlanContext } from "../../steps/context.ts";
-import { wholeSteps } from "../../steps/new-cluster.ts";
+import type { Decision, Rebuild } from "../../steps/decision.ts";
 import { electionMs, stillDispensable } from "../../steps/members.ts";
-import type { Rebuild, Decision } from "../../steps/decision.ts";
+import { newClusterSteps } from "../../steps/new-cluster.ts";
+import type { RestoreFacts, SourceFacts } from "../../survey/facts.ts";
 
 export type Rebuilt = Decision & { readonly rebuild: Rebuild };
+
+export function isRebuilt(decision: Decision): decision is Rebuilt {
+  return decision.rebuild !== undefined;
+}
 
 export function rebuildSteps(
   context: PlanContext,
@@ -16,98 +19,101 @@ export function rebuildSteps(
   decisions: readonly Rebuilt[],
   beforeStop: readonly Check[],
 ): Step[] {
-  if (decisions.length === 0) return [];
-  const facts = { ...hosts, sources: decisions.map(sourceOf) };
-  const compare = step({
-    id: "compare",
-    phase: "look",
-    title: "Check that no stopped member has a newer log",
-    before: decisions.flatMap(noNewerFile),
-    acts: false,
-  });
-  const keys = decisions.map(({ key }) => key);
-  const steps = wholeSteps(
-    { ...context, site: siteOf(context.site, decisions) },
-    facts,
-    {},
-    keys,
-    [],
-    decisions.flatMap(noLeader),
-  );
-  // A leader without a majority needs two election timers to give up.
-  const patienceMs = Math.max(...decisions.map(electionMs));
-  // After an interruption, the old servers may have run again.
-  const copied = steps
-    .flatMap((each) => each.do)
-    .flatMap((action): Check[] =>
-      action.kind === "fetch" ? [{ kind: "copied", at: action.at, path: action.from, copy: action.to }] : [],
-    );
-  const inOldFolder = (check: Check): Check =>
-    check.kind === "copied"
-      ? { ...check, path: `${folderOf(check.path)}/${ASIDE}${context.id}/old/${baseName(check.path)}` }
-      : check;
-  return steps.flatMap((each) => {
-    // The proof takes their place.
-    if (each.id === "backup" || each.id === "clients") return [];
-    if (each.phase === "freeze") return [{ ...each, patienceMs }];
-    if (each.id === "place") return [{ ...each, before: [...each.before, ...copied.map(inOldFolder)] }];
-    if (each.id === "move") return [{ ...each, before: [...each.before, ...copied] }];
-    return each.phase === "stop" ? [{ ...each, before: [...each.before, ...beforeStop], patienceMs }, compare] : [each];
+  const newest = decisions.flatMap(noNewerFile);
+  return newClusterSteps({ ...context, site: siteOf(context.site, decisions) }, hosts, {
+    clusters: decisions.map((decision) => ({
+      source: sourceOf(decision),
+      includeUncommitted: true,
+      highestIndex: decision.rebuild.highestIndex,
+      atMs: hosts.atMs,
+    })),
+    cleared: [],
+    freezes: true,
+    lost: decisions.flatMap(stillLost),
+    // A leader without a majority needs two election timers to give up.
+    patienceMs: Math.max(...decisions.map(electionMs)),
+    beforeStop: [...beforeStop, ...decisions.flatMap(hasSource), ...newest],
+    // The source was copied while its server ran.
+    beforeMove: newest,
   });
 }
 
-/** The members of the new clusters, at the Raft addresses that they had. */
+/** The members of the new clusters, at the Raft addresses that they have. */
 function siteOf(site: Site, decisions: readonly Rebuilt[]): Site {
   const members = site.members.flatMap((member) => {
     const own = decisions.flatMap(({ key, rebuild }) =>
-      rebuild.members.filter(({ name }) => name === member.name).map(({ address = "" }) => [key, address] as const),
+      rebuild.members
+        .filter(({ name }) => name === member.name)
+        .map(({ address = "", movedTo }) => [key, movedTo ?? address] as const),
     );
     return own.length === 0 ? [] : [{ ...member, serves: own.map(([key]) => key), addresses: Object.fromEntries(own) }];
   });
-  if (site.profile.pods === undefined) return { ...site, members };
   // The pod of a node that is away never ends, so a stop of all pods would wait in vain.
-  const control = members.length < site.members.length ? "each" : site.profile.control;
+  const isPartial = site.profile.pods !== undefined && members.length < site.members.length;
   // Kube-OVN makes a cluster from a standalone file only on its first node, and only while Northbound has no leader. Otherwise
   // it sets that file aside. Finished files need neither, and keep the election timer.
-  return { ...site, members, profile: { ...site.profile, control, form: "cluster" } };
+  return {
+    ...site,
+    members,
+    profile: { ...site.profile, control: isPartial ? "each" : site.profile.control, form: "cluster" },
+  };
 }
 
-function noLeader(decision: Rebuilt): Check[] {
-  const { database, clusterId = "", rebuild } = decision;
+/** A cluster whose members cannot apply its log has a leader, and still commits nothing. */
+function stillLost(decision: Rebuilt): Check[] {
+  const { database, clusterId = "", rebuild, works } = decision;
   return [
-    ...observed({ type: "no-leader", database, clusterId, away: rebuild.away }),
+    ...(works ? [] : observed({ type: "no-leader", database, clusterId, away: rebuild.away })),
     ...rebuild.members.flatMap((server) => stillDispensable(decision, server)),
   ];
+}
+
+function hasSource({ database, rebuild: { source } }: Rebuilt): Check[] {
+  return "takenMs" in source
+    ? []
+    : observed({ type: "has-file", database, member: source.name, serverId: source.id ?? "" });
 }
 
 function noNewerFile({ database, clusterId: known, rebuild: { source, members } }: Rebuilt): Check[] {
   const clusterId = known ?? ("cid" in source ? source.cid : undefined) ?? "";
   return members.flatMap((server) => {
-    const { name: member, id: serverId = "" } = server;
-    if (server === source) return observed({ type: "has-file", database, member, serverId });
-    const index = server.clusterId === clusterId ? server.log.index : 0;
-    const than = "takenMs" in source ? {} : { than: source.name };
-    return observed({ type: "no-newer-file", database, member, clusterId, index, ...than });
+    const isOwn = server.clusterId === clusterId;
+    const lastWriteMs = isOwn ? server.file?.lastWriteMs : undefined;
+    return observed({
+      type: "no-newer-file",
+      database,
+      member: server.name,
+      clusterId,
+      index: isOwn ? server.log.index : 0,
+      ...("takenMs" in source || server === source ? {} : { than: source.name }),
+      ...(lastWriteMs === undefined ? {} : { lastWriteMs }),
+    });
   });
 }
 
 function sourceOf({ key, database, timerMs, rebuild: { source } }: Rebuilt): SourceFacts {
-  if ("takenMs" in source) return { ...source, electionTimerMs: timerMs };
-  const { sizeBytes = 0, modifiedMs = 0 } = source.file ?? {};
+  if ("takenMs" in source) return { ...source, electionTimerMs: source.electionTimerMs ?? timerMs };
+  const { sizeBytes = 0, modifiedMs = 0, lastWriteMs = modifiedMs } = source.file ?? {};
   return {
     database: key,
     databaseName: database,
     at: source.name,
     path: source.member.databases[key].file,
     kind: "clustered file",
+    schemaVersion: undefined,
     sizeBytes,
     contentBytes: sizeBytes,
-    takenMs: modifiedMs,
+    sha256: undefined,
+    electionTimerMs: timerMs,
+    takenMs: lastWriteMs,
+    rows: undefined,
+    verifiedMs: undefined,
+    problems: [],
     cid: source.clusterId,
     index: source.log.index,
     term: source.log.term,
-    electionTimerMs: timerMs,
-    ...{ sha256: undefined, schemaVersion: undefined, rows: undefined, verifiedMs: undefined, setId: undefined },
-    ...{ problems: [], uncommitted: 0, left: false },
+    uncommitted: 0,
+    left: false,
+    setId: undefined,
   };
 }

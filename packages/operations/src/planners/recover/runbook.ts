@@ -3,6 +3,7 @@ import { assess, type Observation, type Site, type Verdict, weightOf } from "@ov
 import { type RenderFormat, stepLines, styleOf } from "../../plan/render.ts";
 import { pathsOf, runAt } from "../../plan/site.ts";
 import { type Step, step } from "../../plan/step.ts";
+import type { StepId } from "../../plan/step-id.ts";
 import { statusLook } from "../../steps/looks.ts";
 import { planRecovery, type RecoveryFacts, type RecoveryOptions } from "./plan.ts";
 
@@ -76,7 +77,7 @@ function summaryOf({ databases }: Verdict): string[] {
 /** Every member of every database in every possible way. */
 function lookSteps(site: Site, verdict: Verdict, observation: Observation): Step[] {
   const steps: Step[] = [];
-  const look = (id: string, title: string, action: ReturnType<typeof runAt>): Step =>
+  const look = (id: StepId, title: string, action: ReturnType<typeof runAt>): Step =>
     step({ id, phase: "look", title, do: [{ ...action, mayFail: true }], acts: false });
   for (const { database, health } of verdict.databases) {
     if (health === "not-applicable") continue;

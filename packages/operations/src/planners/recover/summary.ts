@@ -7,6 +7,8 @@ import type { Decision } from "../../steps/decision.ts";
 /** One text for each database, or one for both if they are equal. */
 export interface RecoverySummary {
   readonly problems: readonly string[];
+  /** The lines of a table that shows rival clusters side by side. */
+  readonly comparison?: readonly string[];
   readonly actions: readonly string[];
   /** Empty: nothing is lost that a disk still has. */
   readonly losses: readonly string[];
@@ -24,12 +26,31 @@ export function summarize(decisions: readonly Decision[]): RecoverySummary {
     );
   return {
     problems: lines(({ problems }) => problems),
+    comparison: [...new Set(decisions.flatMap(({ comparison = [] }) => comparison))],
     actions: lines(actionsOf),
     losses: lines(({ losses }) => losses),
-    estimatedMs: decisions.reduce((sum, decision) => sum + estimateMs(decision), 0),
-    questions: merged(decisions, ({ questions }) => questions),
+    estimatedMs: estimateMs(decisions),
+    questions: merged(decisions, ({ questions }) => byCause(questions)),
     warnings: merged(decisions, ({ warnings = [] }) => warnings),
   };
+}
+
+/** Makes one question of those that differ only in their member: `m1, m2: disk full`. */
+function byCause(questions: readonly PlanFinding[]): PlanFinding[] {
+  const causes = new Map<
+    string,
+    { readonly question: PlanFinding; readonly cause: string; readonly members: Set<string> }
+  >();
+  for (const question of questions) {
+    const [, member, cause = question.text] = /^([^\s:,]+): (.*)$/s.exec(question.text) ?? [];
+    const id = JSON.stringify({ ...question, text: cause });
+    const known = causes.get(id) ?? { question, cause, members: new Set<string>() };
+    if (member !== undefined) known.members.add(member);
+    causes.set(id, known);
+  }
+  return [...causes.values()].map(({ question, cause, members }) =>
+    members.size === 0 ? question : { ...question, text: `${[...members].join(", ")}: ${cause}` },
+  );
 }
 
 /** Puts `[nb]`, `[sb]` or `[nb, sb]` before each text. */
@@ -41,7 +62,7 @@ function merged<T extends { readonly text: string }>(
   for (const decision of decisions)
     for (const item of of(decision)) {
       const id = JSON.stringify(item);
-      found.set(id, { item, keys: [...(found.get(id)?.keys ?? []), decision.key] });
+      found.set(id, { item, keys: [...new Set([...(found.get(id)?.keys ?? []), decision.key])] });
     }
   return [...found.values()].map(({ item, keys }) => ({ ...item, text: `[${keys.join(", ")}] ${item.text}` }));
 }
@@ -49,7 +70,9 @@ function merged<T extends { readonly text: string }>(
 export function actionsOf({ repair, rebuild, works, servers, proved }: Decision): string[] {
   if (rebuild !== undefined) {
     const { source } = rebuild;
-    return ["takenMs" in source ? `restore ${baseName(source.path)}` : `rebuild from the file of ${source.name}`];
+    if (!("takenMs" in source)) return [`rebuild from the file of ${source.name}`];
+    if (source.kind === "backup") return [`restore ${baseName(source.path)}`];
+    return [`rebuild from the file in ${source.path.split("/").slice(-3, -1).join("/")} on ${source.at}`];
   }
   if (repair === undefined) return [];
   const { first, later, ghosts, renewals } = repair;
@@ -81,12 +104,16 @@ export function actionsOf({ repair, rebuild, works, servers, proved }: Decision)
 /** A server loads or receives about this many bytes of a database in one millisecond. */
 const BYTES_PER_MS = 10_000;
 
-function estimateMs(decision: Decision): number {
+export function estimateMs(decisions: readonly Decision[]): number {
+  return decisions.reduce((sum, decision) => sum + databaseMs(decision), 0);
+}
+
+function databaseMs(decision: Decision): number {
   const { repair, rebuild, works, servers, timerMs } = decision;
   if (actionsOf(decision).length === 0) return 0;
   const backupBytes = rebuild !== undefined && "takenMs" in rebuild.source ? rebuild.source.contentBytes : 0;
   const loadMs = 1_000 + Math.max(backupBytes, ...servers.map(({ file }) => file?.sizeBytes ?? 0)) / BYTES_PER_MS;
-  if (repair === undefined) return 5 * loadMs;
+  if (repair === undefined) return 2 * timerMs + 4 * loadMs;
   const { first, later, ghosts, renewals } = repair;
   return (
     (works ? 0 : 2 * timerMs) +

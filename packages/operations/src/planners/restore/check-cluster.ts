@@ -44,25 +44,7 @@ export function judgeCluster(
           "add stop and start to the site file",
         );
     }
-  for (const key of restored) {
-    judgeAlive(context, facts, findings, key);
-    judgeOrigin(facts, findings, key);
-  }
-}
-
-/** A folder can hold backups of several clusters. */
-function judgeOrigin({ members, sources }: RestoreFacts, findings: Findings, key: DatabaseKey): void {
-  const source = sources.find(({ database }) => database === key);
-  const known = members.flatMap((member) => {
-    const found = member.reachable ? member.databases[key] : undefined;
-    return [found?.fileCid, found?.server?.cid].filter((cid) => cid !== undefined);
-  });
-  if (source?.cid === undefined || known.length === 0 || known.includes(source.cid)) return;
-  findings.refuse(
-    "SOURCE_CLUSTER",
-    `${source.path} is from cluster ${source.cid}, but the members belong to ${[...new Set(known)].join(", ")}`,
-    "choose a backup of this cluster (ovnha backup list); backups from before an earlier restore or installation also have another cluster id",
-  );
+  for (const key of restored) judgeAlive(context, facts, findings, key);
 }
 
 const DAY_MS = 24 * 3_600_000;
@@ -123,13 +105,19 @@ function judgeAlive(context: PlanContext, facts: RestoreFacts, findings: Finding
         "take a backup of that member first, or restore from its file (ovnha file rank)",
       );
   }
-  const newer = facts.references?.find(
-    ({ database, cid, index = 0 }) => database === key && cid === source?.cid && index > (source?.index ?? index),
-  );
-  if (servers.length === 0 && newer?.index !== undefined && source?.index !== undefined)
+  const [newer] = (facts.references ?? [])
+    .filter(
+      ({ database, cid, index = 0 }) => database === key && cid === source?.cid && index > (source?.index ?? index),
+    )
+    .sort((a, b) => (b.index ?? 0) - (a.index ?? 0));
+  if (
+    servers.every(({ server }) => server.cid !== source?.cid) &&
+    newer?.index !== undefined &&
+    source?.index !== undefined
+  )
     findings.warn(
       "SOURCE_BEHIND",
       `${newer.what} ends at index ${newer.index}, and ${source.path} at ${source.index}: ${newer.index - source.index} entries will be lost`,
-      "if most members still have their files, start them first, because the cluster may then return without any loss; or restore from the best file (ovnha file rank)",
+      "ovnha recover finds the newest file, and may bring the cluster back without any loss",
     );
 }

@@ -11,6 +11,8 @@ export interface ReplaceOptions {
 }
 
 export interface RestoreOptions extends Omit<ReplaceOptions, "isNew"> {
+  /** The clusters that the site is known to have had, by schema name. Default: `expected.clusterIds` of the site. */
+  readonly clusterIds?: Readonly<Record<string, string | undefined>> | undefined;
   /** A source that is older is refused, in ms. Default: 24 hours. */
   readonly sourceAgeMsMax?: number | undefined;
   /** Of the new cluster, in ms. Default: 1,000, as ovsdb-server has it. */

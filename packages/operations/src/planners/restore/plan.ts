@@ -1,13 +1,21 @@
-/** The restore of a whole cluster: all servers stop, one starts from the source, and the others join it. */
-import { DATABASE_NAMES, type DatabaseKey, type Site } from "@ovnha/cluster/core";
-import { PLAN_VERSION, type RestorePlan } from "../../plan/plan.ts";
-import { hadFiles, type RestoreFacts } from "../../survey/facts.ts";
+/** The restore of a whole cluster: every member gets a file of a new cluster with the rows of the source. */
+import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey, type Site } from "@ovnha/cluster/core";
+import { rowsIn } from "../../plan/places.ts";
+import { PLAN_VERSION, type Plan, type RestorePlan } from "../../plan/plan.ts";
+import type { Step } from "../../plan/step.ts";
+import { contextOf, type PlanContext, serving } from "../../steps/context.ts";
+import { newClusterSteps } from "../../steps/new-cluster.ts";
+import { type NewCluster, standaloneFile } from "../../steps/new-files.ts";
+import { pausable, pauseSteps, resumeSteps, startNorthdStep } from "../../steps/northd.ts";
+import { proofSteps } from "../../steps/proof.ts";
+import { backupStep, clientsStep, togetherStep } from "../../steps/servers.ts";
+import { hadFiles, hostFacts, type RestoreFacts, type SourceFacts } from "../../survey/facts.ts";
+import { Lineage } from "../../survey/lineage.ts";
 import { Findings, judgeMembers, judgeSources, judgeVersions } from "../findings.ts";
-import { judgeCluster } from "./check-cluster.ts";
+import { judgeCluster, lostChecks } from "./check-cluster.ts";
+import { checkNorthbound, checkOrigin, clustersOnHosts } from "./check-origin.ts";
 import { judgeRows } from "./check-rows.ts";
 import type { RestoreOptions } from "./options.ts";
-import { newIds, type PlanContext } from "../../steps/context.ts";
-import { wholeSteps } from "../../steps/new-cluster.ts";
 
 const DAY_MS = 24 * 3_600_000;
 
@@ -17,21 +25,32 @@ const DAY_MS = 24 * 3_600_000;
  */
 export function planRestore(site: Site, facts: RestoreFacts, options: RestoreOptions = {}): RestorePlan {
   const { id, atMs, workFolder } = facts;
-  const { sourceAgeMsMax = DAY_MS, accept = [], includeUncommitted = true } = options;
+  const {
+    sourceAgeMsMax = DAY_MS,
+    accept = [],
+    includeUncommitted = true,
+    clusterIds = site.expected?.clusterIds,
+  } = options;
   const megabytes = Math.floor(facts.sources.reduce((sum, { contentBytes }) => sum + contentBytes, 0) / 1e6);
   const { connectMs = 180_000 + megabytes * 1_000 } = options;
-  const restored = (["nb", "sb"] as const).filter((key) => facts.sources.some(({ database }) => database === key));
+  const sources = DATABASE_KEYS.flatMap((key) => facts.sources.find(({ database }) => database === key) ?? []);
+  const restored = sources.map(({ database }) => database);
   const cleared: DatabaseKey[] = options.rebuildSouthbound === true && !restored.includes("sb") ? ["sb"] : [];
   const databases = [...restored, ...cleared];
-  const context: PlanContext = { id, site, members: facts.members, workFolder, connectMs, ids: newIds(facts) };
+  const context = contextOf(site, facts, connectMs);
   const findings = new Findings(accept);
   const judging = { nowMs: atMs, sourceAgeMsMax, accept, databases, includeUncommitted };
   judgeSources(facts.sources, findings, judging);
   judgeRows(facts, findings);
   judgeMembers(site, facts, findings, judging, workFolder);
   judgeCluster(context, facts, findings, restored, cleared);
+  for (const source of sources)
+    checkOrigin(site, facts, findings, source, clusterIds?.[DATABASE_NAMES[source.database]]);
+  checkNorthbound(facts, findings);
   const [first] = site.members;
-  if (first !== undefined) judgeVersions(facts, first.name, findings);
+  const isFinished = site.profile.form === "cluster";
+  if (first !== undefined) judgeVersions(facts, first.name, !isFinished, findings);
+  const clusters = sources.map((source) => newCluster(facts, source, options));
   return {
     format: "ovnha-plan",
     formatVersion: PLAN_VERSION,
@@ -40,10 +59,11 @@ export function planRestore(site: Site, facts: RestoreFacts, options: RestoreOpt
     kind: "restore",
     title: `Restore ${restored.map((key) => DATABASE_NAMES[key]).join(" and ")} on ${site.members.length} members from ${facts.sources.map(({ path }) => path).join(" and ")}`,
     databases: databases.map((key) => DATABASE_NAMES[key]),
+    ...replacedClusters(facts, sources),
     isDone: false,
     blockers: findings.blockers,
     warnings: findings.warnings,
-    steps: wholeSteps(context, facts, options, databases, cleared),
+    steps: restoreSteps(context, facts, clusters, cleared, options.freeze !== false),
     witnesses: [],
     profile: site.profile.name,
     workFolder,
@@ -51,7 +71,7 @@ export function planRestore(site: Site, facts: RestoreFacts, options: RestoreOpt
       name,
       where: facts.members.find((member) => member.name === name)?.where ?? "",
       addresses,
-      bootstraps: index === 0,
+      bootstraps: !isFinished && index === 0,
       hadFiles: hadFiles(facts, name, databases),
     })),
     sources: facts.sources.map((source) => ({
@@ -61,6 +81,79 @@ export function planRestore(site: Site, facts: RestoreFacts, options: RestoreOpt
       what: `${source.kind}, schema ${source.schemaVersion ?? "without a version"}, of ${new Date(source.takenMs).toISOString()}`,
       sha256: source.sha256,
     })),
-    clients: site.profile.clients,
+    clients: isFinished ? [] : site.profile.clients,
   };
+}
+
+function newCluster(facts: RestoreFacts, source: SourceFacts, options: RestoreOptions): NewCluster {
+  const { database: key } = source;
+  const indexes = [
+    source.index,
+    new Lineage(facts.records, key).highestIndex,
+    ...facts.members.map(({ name }) => hostFacts(facts, name, key)?.server?.index),
+    ...(facts.references ?? []).map(({ database, index }) => (database === key ? index : 0)),
+  ];
+  const electionTimerMs = options.electionTimerMs ?? source.electionTimerMs;
+  return {
+    source: { ...source, ...(electionTimerMs === undefined ? {} : { electionTimerMs }) },
+    includeUncommitted: options.includeUncommitted !== false,
+    highestIndex: Math.max(...indexes.map((index) => index ?? 0)),
+    atMs: facts.atMs,
+  };
+}
+
+/** The cluster that the members have, which is that of the source if one of them has it, and any others beside it. */
+function replacedClusters(facts: RestoreFacts, sources: readonly SourceFacts[]): Pick<Plan, "clusterIds" | "givesUp"> {
+  const clusterIds: Record<string, string> = {};
+  const givesUp: Record<string, string[]> = {};
+  for (const { database: key, cid } of sources) {
+    const [own, ...others] = clustersOnHosts(facts, key).sort((a, b) => Number(b === cid) - Number(a === cid));
+    if (own !== undefined) clusterIds[DATABASE_NAMES[key]] = own;
+    if (others.length > 0) givesUp[DATABASE_NAMES[key]] = others;
+  }
+  return { clusterIds, givesUp };
+}
+
+function restoreSteps(
+  context: PlanContext,
+  facts: RestoreFacts,
+  clusters: readonly NewCluster[],
+  cleared: readonly DatabaseKey[],
+  freezes: boolean,
+): Step[] {
+  const { site, ids } = context;
+  const { profile } = site;
+  const restored = clusters.map(({ source }) => source.database);
+  const databases = [...restored, ...cleared];
+  const isFinished = profile.form === "cluster";
+  // An instance keeps the rows of the former Northbound, and would write them to the restored Southbound.
+  const pause = restored.includes("nb") && profile.control === "each" ? pausable(context, facts) : [];
+  const states = Object.values(facts.northd ?? {});
+  const isDown = databases.length === DATABASE_KEYS.length && states.every((state) => state === "stopped");
+  const stopped = site.members.filter(
+    ({ name, northd }) => isDown && facts.northd?.[name] !== undefined && northd !== undefined,
+  );
+  const hasNorthd =
+    isFinished &&
+    (stopped.length > 0 || states.some((state) => state === "active" || state === "standby" || state === "cut off"));
+  const connected = (key: DatabaseKey): string[] =>
+    serving(site, key)
+      .filter(
+        ({ name }) => restored.includes(key) || (hasNorthd && hostFacts(facts, name, key)?.server?.connected === true),
+      )
+      .map(({ name }) => name);
+  const lost = lostChecks(context, facts, databases, facts.atMs);
+  return [
+    ...newClusterSteps(context, facts, { clusters, cleared, freezes, lost, onceReady: pauseSteps(context, pause) }),
+    ...resumeSteps(context, pause),
+    ...restored.map((key) => togetherStep(context, key, isFinished ? ids.cid(key) : undefined)),
+    backupStep(context, databases, Object.fromEntries(restored.map((key) => [key, standaloneFile(context, key)]))),
+    ...(stopped.length === 0 ? [] : [startNorthdStep(stopped)]),
+    ...(isFinished || profile.clients.length === 0 ? [] : [clientsStep(profile.clients.length)]),
+    ...proofSteps(site, {
+      members: Object.fromEntries(DATABASE_KEYS.map((key) => [key, connected(key)])),
+      counted: Object.fromEntries(restored.map((key) => [key, rowsIn(standaloneFile(context, key))])),
+      databasesOnly: !hasNorthd,
+    }),
+  ];
 }

@@ -1,11 +1,19 @@
-/** Collects the facts that a restore is planned from. Asks all members at the same time, and changes nothing. */
+/** The part of a survey that is about the hosts: folders, tools, ovn-northd, and what earlier plans have left. Asks all members at the same time, and changes nothing. */
 import { randomBytes, randomUUID } from "node:crypto";
 import { dirname, resolve } from "node:path";
 import { inspect } from "@ovnha/dbfile";
 import type { Host } from "@ovnha/backup";
 import { BackupError } from "@ovnha/backup/core";
-import { OperationError } from "../../plan/error.ts";
-import { type DatabaseKey, type DatabaseLayout, folderOf, HERE, type Site, type SiteMember } from "@ovnha/cluster/core";
+import { PlanError } from "../../plan/error.ts";
+import {
+  baseName,
+  type DatabaseKey,
+  type DatabaseLayout,
+  folderOf,
+  HERE,
+  type Site,
+  type SiteMember,
+} from "@ovnha/cluster/core";
 import { type Places, placesOf, type Runners } from "./places.ts";
 import { askServer, configuredServers, isNear } from "./servers.ts";
 import { type ConfiguredServer, type ServerFacts, serverRef } from "../../plan/server.ts";
@@ -15,8 +23,13 @@ import {
   type MemberFacts,
   type RestoreFacts,
   type SourceFacts,
-  stoppedWith,
+  uuidsFor,
 } from "../facts.ts";
+import { asideFolder } from "../../plan/places.ts";
+import { mergeRecords, type PlanRecord } from "../../plan/record.ts";
+import { type FolderReport, MACHINE_SCRIPT, parseMachine } from "../machine.ts";
+import { readNorthd } from "./northd.ts";
+import { recordsIn } from "./records.ts";
 import { rowReferences } from "./rows.ts";
 
 /** What the script of host-script.ts and the checks use. */
@@ -38,27 +51,31 @@ export interface SurveyOptions {
 }
 
 /**
- * Surveys the members and the sources of a restore. A host that cannot be reached is a fact, not an error.
- * @throws OperationError `ABORTED`; ClusterError `INVALID_CONFIG` if a member has no runner.
+ * Surveys the hosts of the members, and compares the sources of a restore with their files. A host that cannot be reached is a fact, not an error.
+ * @throws PlanError `ABORTED`; ClusterError `INVALID_CONFIG` if a member has no runner.
  */
-export async function surveyRestore(site: Site, options: SurveyOptions = {}): Promise<RestoreFacts> {
+export async function surveyHosts(site: Site, options: SurveyOptions = {}): Promise<RestoreFacts> {
   const { sources = [], runners, signal } = options;
   const id = randomBytes(4).toString("hex");
   const workFolder = resolve(options.workFolder ?? `ovnha-${id}`);
   const databases = options.databases ?? sources.map(({ database }) => database);
-  const asked = [...databases, ...stoppedWith(site.members, databases)];
   const places = placesOf(site, runners, signal);
   const hosts = new Map(site.members.map(({ name }) => [name, places.host(name)]));
-  const members = await Promise.all(
-    site.members.map((member) => askMember(site, member, places, asked, options.hostsOnly === true)),
+  const answers = await Promise.all(
+    site.members.map((member) => askMember(site, member, places, options.hostsOnly === true)),
   );
-  const references = await rowReferences(site, members, sources, hosts, signal);
+  const members = answers.map(({ facts }) => facts);
+  const records = mergeRecords(answers.flatMap((answer) => answer.records));
+  const reachable = members.filter((member) => member.reachable).map(({ name }) => name);
+  const [references, northd] = await Promise.all([
+    rowReferences(site, members, sources, hosts, signal),
+    readNorthd(places, reachable).catch(() => ({})),
+  ]);
   if (signal?.aborted === true)
-    throw new OperationError("ABORTED", "the survey of the hosts was interrupted", { cause: signal.reason });
+    throw new PlanError("ABORTED", "the survey of the hosts was interrupted", { cause: signal.reason });
   const { freeBytes, disk } = await diskOf(places.host(HERE), workFolder);
-  // One cluster id for each database, and one server id for each member of it.
-  const uuids = Array.from({ length: 2 * (site.members.length + 1) }, () => randomUUID());
-  const found = { members, sources, references, workFreeBytes: freeBytes, workDisk: disk };
+  const uuids = Array.from({ length: uuidsFor(site) }, () => randomUUID());
+  const found = { members, sources, references, records, northd, workFreeBytes: freeBytes, workDisk: disk };
   return { id, atMs: Date.now(), uuids, workFolder, databases, ...found };
 }
 
@@ -77,37 +94,56 @@ async function askMember(
   site: Site,
   member: SiteMember,
   places: Places,
-  databases: readonly DatabaseKey[],
   hostsOnly: boolean,
-): Promise<MemberFacts> {
+): Promise<{ readonly facts: MemberFacts; readonly records: readonly PlanRecord[] }> {
   const host = places.host(member.name);
-  const served = databases.filter((key) => member.serves.includes(key));
-  const common = { name: member.name, where: host.runner.name };
+  const { name, serves } = member;
+  const where = host.runner.name;
+  const unreachable = (reason: string) => ({ facts: { name, where, reachable: false, reason } as const, records: [] });
   try {
     const { exitCode, stdout, stderr } = await host.run(["sh", "-c", MISSING, "ovnha", ...TOOLS]);
-    if (exitCode !== 0) return { ...common, reachable: false, reason: stderr.trim() || `exit code ${exitCode}` };
-    const missingTools = [
-      ...stdout.split("\n").filter((tool) => tool !== ""),
-      ...(await attempt(() => missingClients(member, served, places.tools(member.name)), [])),
-    ];
+    if (exitCode !== 0) return unreachable(stderr.trim() || `exit code ${exitCode}`);
+    const files = serves.map((key) => member.databases[key].file);
+    const [clients, report] = await Promise.all([
+      attempt(() => missingClients(member, serves, places.tools(name)), []),
+      host.run(["sh", "-c", MACHINE_SCRIPT, "ovnha", ...files]),
+    ]);
+    const missingTools = [...stdout.split("\n").filter((tool) => tool !== ""), ...clients];
+    const { ipAddresses, folders } = parseMachine(report.stdout);
+    const withRecords = new Set(files.filter((file) => folders.get(file)?.hasRecords === true).map(folderOf));
     const identityPath = site.identity ?? IDENTITY_PATH;
     const isKnown = missingTools.length === 0;
-    const [found, identity] = await Promise.all([
-      Promise.all(
-        (isKnown ? served : []).map(async (key) => [key, await askDatabase(member, key, places, hostsOnly)] as const),
-      ),
+    const ask = async (key: DatabaseKey): Promise<[DatabaseKey, MemberDatabaseFacts]> => {
+      const { file } = member.databases[key];
+      return [key, { ...(await askDatabase(member, key, places, hostsOnly)), ...folderFacts(file, folders.get(file)) }];
+    };
+    const [found, identity, records] = await Promise.all([
+      Promise.all((isKnown ? serves : []).map(ask)),
       isKnown ? attempt(() => host.find(identityPath), undefined) : undefined,
+      Promise.all([...withRecords].map((folder) => recordsIn(host, folder))),
     ]);
-    return {
-      ...common,
+    const facts: MemberFacts = {
+      name,
+      where,
       reachable: true,
       missingTools,
+      ipAddresses,
       databases: Object.fromEntries(found),
       ...(identity === undefined ? {} : { identity: identityPath }),
     };
+    return { facts, records: records.flat() };
   } catch (error) {
-    return { ...common, reachable: false, reason: (error as Error).message };
+    return unreachable((error as Error).message);
   }
+}
+
+function folderFacts(file: string, report: FolderReport | undefined): Partial<MemberDatabaseFacts> {
+  if (report === undefined) return {};
+  const aside = report.aside.map((found) => ({
+    ...found,
+    path: `${asideFolder(found.plan, file)}/${found.state}/${baseName(file)}`,
+  }));
+  return { place: report.place, firstUsedMs: report.firstUsedMs, aside };
 }
 
 /** env(1) reports a program that does not exist with the exit code 127. A pod that does not run has no tools to miss. */

@@ -1,18 +1,15 @@
 /** Counts the rows that a restore would replace, and those of the newest verified backup beside the source. */
-import { open, mkdtemp, rm, statfs } from "node:fs/promises";
-import { writeSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { basename, dirname, join } from "node:path";
+import { basename, dirname } from "node:path";
+import { type Host, listBackups } from "@ovnha/backup";
+import { DATABASE_NAMES, HERE, type Site } from "@ovnha/cluster/core";
 import { inspect, replay } from "@ovnha/dbfile";
-import { DATABASE_NAMES, folderOf, HERE, type Site } from "@ovnha/cluster/core";
 import type { MemberFacts, RowReference, SourceFacts } from "../facts.ts";
-import { listBackups } from "@ovnha/backup";
-import type { Host } from "@ovnha/backup";
+import { withMemberFile } from "./member-file.ts";
 
-/** A member's disk may hang. Its file is copied within this time, or left out: 30 s, and 1 s for each 5 MB. */
-const fetchMs = (sizeBytes: number): number => 30_000 + sizeBytes / 5_000;
-
-/** Of each database that has a source: one member's file, and one backup. What cannot be read is left out. */
+/**
+ * Of each database that has a source: one member's file, and one backup. What cannot be read is left out. A source of Southbound
+ * alone is also compared with the members' Northbound, from which ovn-northd will derive it.
+ */
 export async function rowReferences(
   site: Site,
   members: readonly MemberFacts[],
@@ -25,6 +22,8 @@ export async function rowReferences(
     found.push(await ofMembers(site, members, source, hosts, signal));
     if (source.at === HERE) found.push(await ofBackups(source).catch(() => undefined));
   }
+  if (sources.length > 0 && sources.every(({ database }) => database === "sb"))
+    found.push(await ofMembers(site, members, { database: "nb", path: "", at: HERE }, hosts, signal));
   return found.filter((reference) => reference !== undefined);
 }
 
@@ -32,7 +31,7 @@ export async function rowReferences(
 async function ofMembers(
   { members: described }: Site,
   members: readonly MemberFacts[],
-  { database, path, at }: SourceFacts,
+  { database, path, at }: Pick<SourceFacts, "database" | "path" | "at">,
   hosts: ReadonlyMap<string, Host>,
   signal: AbortSignal | undefined,
 ): Promise<RowReference | undefined> {
@@ -48,46 +47,24 @@ async function ofMembers(
   for (const { name, file, sizeBytes, cid } of files.sort((a, b) => b.sizeBytes - a.sizeBytes)) {
     const host = hosts.get(name);
     if (host === undefined || signal?.aborted === true) break;
-    const counted = await countRows(host, file, sizeBytes, signal).catch(() => undefined);
+    const counted = await countRows(host, file, sizeBytes).catch(() => undefined);
     if (counted !== undefined) return { database, what: `${name}'s file ${file}`, cid, ...counted };
   }
   return undefined;
 }
 
 /** Counts the rows in the file of a member. Undefined if this machine has no room for a copy. */
-export async function countRows(
+export function countRows(
   host: Host,
   path: string,
   sizeBytes: number,
-  signal: AbortSignal | undefined,
 ): Promise<Pick<RowReference, "rows" | "index"> | undefined> {
-  const count = async (file: string): Promise<Pick<RowReference, "rows" | "index">> => {
+  const { signal } = host;
+  return withMemberFile(host, path, sizeBytes, async (file) => {
     if ((await inspect(file, { signal })).format === "joining") return { rows: {} };
     const { content, index } = await replay(file, { signal, includeUncommitted: true, untilBad: true });
     return { rows: content.counts(), index };
-  };
-  if (host.runner.name === "local") return count(path);
-  const { bavail, bsize } = await statfs(tmpdir());
-  if (bavail * bsize < sizeBytes * 2) return undefined;
-  const folder = await mkdtemp(join(tmpdir(), "ovn-restore-"));
-  try {
-    const copy = join(folder, "member.db");
-    const file = await open(copy, "wx", 0o600);
-    try {
-      await host.files(folderOf(path), [["send", path]], {
-        timeoutMs: fetchMs(sizeBytes),
-        // Written at once, so that a slow disk slows the sender.
-        onStdout: (chunk) => {
-          for (let done = 0; done < chunk.length; ) done += writeSync(file.fd, chunk, done);
-        },
-      });
-    } finally {
-      await file.close();
-    }
-    return await count(copy);
-  } finally {
-    await rm(folder, { recursive: true, force: true });
-  }
+  });
 }
 
 /**

@@ -1,6 +1,6 @@
 /** Questions to servers: over a socket from this machine, or through `ovsdb-client` and `ovs-appctl` at the member. */
 import { type Json, openSession, type TlsSource } from "@ovnha/ovsdb";
-import { OperationError } from "../../plan/error.ts";
+import { PlanError } from "../../plan/error.ts";
 import type { Host } from "@ovnha/backup";
 import { readServerAnswer, readStatusAnswer, serverQuestion } from "@ovnha/cluster/core";
 import type { ConfiguredServer, ServerFacts } from "../../plan/server.ts";
@@ -62,7 +62,7 @@ async function askAt(
   ];
   const { exitCode, stdout, stderr } = await tools.exec(command, { timeoutMs: limitMs + 5_000 });
   if (exitCode !== 0)
-    throw new OperationError(
+    throw new PlanError(
       "TOOL_FAILED",
       `${serverText(server)} does not answer at ${remote}: ${stderr.trim() || `exit code ${exitCode}`}`,
     );
@@ -71,7 +71,7 @@ async function askAt(
 
 /**
  * Returns what the server reports about itself. Undefined: it does not serve the database.
- * @throws OperationError, ClusterError, or the runner's error, if it does not answer.
+ * @throws PlanError, ClusterError, or the runner's error, if it does not answer.
  */
 export async function askServer(tools: Host, server: ServerRef, tls?: TlsSource): Promise<ServerFacts | undefined> {
   const answer = await callServer(tools, server, ["query", serverQuestion(server.databaseName)], tls);
@@ -89,7 +89,7 @@ export async function configuredServers(tools: Host, server: ServerRef): Promise
   ];
   const { exitCode, stdout, stderr } = await tools.exec(command, { timeoutMs: ASK_MS + 5_000 });
   if (exitCode !== 0)
-    throw new OperationError("TOOL_FAILED", `${serverText(server)}: cluster/status fails: ${stderr.trim()}`);
+    throw new PlanError("TOOL_FAILED", `${serverText(server)}: cluster/status fails: ${stderr.trim()}`);
   const answer = readStatusAnswer(stdout);
   return (answer.type === "status" ? (answer.status.servers ?? []) : []).map(({ short, address, isSelf }) => ({
     shortId: short,

@@ -4,10 +4,11 @@ import { readFile, stat } from "node:fs/promises";
 import { resolve } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { type DatabaseContent, DbFileError, inspect, type Inspection, openDbFile, replay } from "@ovnha/dbfile";
-import { OperationError } from "../../plan/error.ts";
+import { PlanError } from "../../plan/error.ts";
 import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey, HERE } from "@ovnha/cluster/core";
 import { type Manifest, parseManifest } from "@ovnha/backup/core";
-import { manifestName, verifiedName } from "@ovnha/backup/core";
+import { manifestName, siteName, verifiedName } from "@ovnha/backup/core";
+import { parseSite } from "@ovnha/cluster";
 import type { SourceFacts } from "../facts.ts";
 import { parseMark } from "@ovnha/backup/core";
 import { digestFile } from "@ovnha/backup";
@@ -30,7 +31,7 @@ type TimedOptions = SourceOptions & { readonly nowMs: number };
 /**
  * Reads a backup with its manifest, a standalone file, or a copy of a member's file. Its `problems` say what is wrong with it.
  *
- * @throws OperationError `NOT_FOUND`, `IO`, or `DAMAGED` if not even the database's name can be read.
+ * @throws PlanError `NOT_FOUND`, `IO`, or `DAMAGED` if not even the database's name can be read.
  */
 export async function readSource(path: string, given: SourceOptions = {}): Promise<SourceFacts> {
   const options = { ...given, nowMs: given.nowMs ?? Date.now() };
@@ -53,7 +54,7 @@ async function readManifest(path: string): Promise<Manifest | undefined> {
 function keyOf(database: string, path: string): DatabaseKey {
   const key = DATABASE_KEYS.find((candidate) => DATABASE_NAMES[candidate] === database);
   if (key !== undefined) return key;
-  throw new OperationError("ARGUMENT", `${path} holds ${database}, which is neither of OVN's two databases`, {
+  throw new PlanError("ARGUMENT", `${path} holds ${database}, which is neither of OVN's two databases`, {
     path,
     remedy: `restore ${Object.values(DATABASE_NAMES).join(" and ")}`,
   });
@@ -71,8 +72,10 @@ async function backup(
     problems.push(`it has the SHA-256 ${digest.sha256}, and its manifest says ${file.sha256}`);
   if (digest.bytes !== file.bytes) problems.push(`it has ${digest.bytes} bytes, and its manifest says ${file.bytes}`);
   const verifiedMs = problems.length > 0 ? undefined : await verifiedAt(path, digest.sha256, options, problems);
+  const key = keyOf(database, path);
   return {
-    database: keyOf(database, path),
+    database: key,
+    addresses: await addressesBeside(path, key),
     at: HERE,
     path,
     kind: "backup",
@@ -93,6 +96,24 @@ async function backup(
     setId: set.id,
   };
 }
+
+/** The Raft addresses in the copy of the site file that was in use when the backup was taken. No command of it is run. */
+async function addressesBeside(path: string, key: DatabaseKey): Promise<string[] | undefined> {
+  const copy = siteName(path);
+  try {
+    const found = await stat(copy);
+    if (!found.isFile() || found.size > SITE_BYTES_MAX) return undefined;
+    const addresses = parseSite(await readFile(copy, "utf8"), copy).members.flatMap(
+      (member) => member.addresses[key] ?? [],
+    );
+    return addresses.length === 0 ? undefined : addresses;
+  } catch {
+    // A backup is whole without that copy.
+    return undefined;
+  }
+}
+
+const SITE_BYTES_MAX = 1 << 20;
 
 /** When it was found whole, in ms since 1970. What is wrong with it goes to `problems`. */
 async function verifiedAt(
@@ -116,7 +137,7 @@ async function verifiedAt(
 /** A file without a manifest is verified by reading all of it. */
 async function bareFile(path: string, { nowMs, signal }: TimedOptions): Promise<SourceFacts> {
   if (path.endsWith(".gz"))
-    throw new OperationError("MANIFEST", `${path} is compressed and has no manifest beside it`, {
+    throw new PlanError("MANIFEST", `${path} is compressed and has no manifest beside it`, {
       path,
       remedy: "decompress it, or bring its manifest",
     });
@@ -180,7 +201,7 @@ async function readBare(path: string, signal: AbortSignal | undefined): Promise<
     const read = await readOnce(path, signal).catch((error: unknown) => {
       if (!(error instanceof DbFileError)) throw error;
       const code = error.code === "NOT_FOUND" ? "NOT_FOUND" : "DAMAGED";
-      throw new OperationError(code, error.message, { path, cause: error });
+      throw new PlanError(code, error.message, { path, cause: error });
     });
     if (read.found.damage === undefined || tries === TRIES) return read;
     const { size } = await stat(path);

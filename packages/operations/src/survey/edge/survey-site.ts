@@ -1,160 +1,114 @@
-/** Collects what a recovery is planned from. It changes nothing. */
+/** Takes one picture of the whole site: every member, every file, every backup, and ovn-northd. It changes nothing. */
 import { setTimeout as pause } from "node:timers/promises";
-import { listBackups } from "@ovnha/backup";
 import { observe } from "@ovnha/cluster";
-import { databasesOf, emptyHistory, type History, type Observation, type Site, track } from "@ovnha/cluster/core";
-import { placesOf } from "./places.ts";
-import { countRows } from "./rows.ts";
-import { readSource } from "./source.ts";
-import { type SurveyOptions, surveyRestore } from "./hosts.ts";
-import type { SourceFacts } from "../facts.ts";
-import { decide } from "../../planners/recover/decide.ts";
-import { clientRows } from "../client-rows.ts";
-import { clustersOf } from "../clusters.ts";
-import type { RecoveryFacts } from "../../planners/recover/plan.ts";
-import { newestFirst } from "../server.ts";
-import type { Decision } from "../../steps/decision.ts";
+import {
+  type DatabaseKey,
+  databasesOf,
+  emptyHistory,
+  type History,
+  type Observation,
+  type Site,
+  track,
+} from "@ovnha/cluster/core";
+import { mergeRecords, type PlanRecord } from "../../plan/record.ts";
+import { serverRef } from "../../plan/server.ts";
+import type { RestoreFacts } from "../facts.ts";
+import { situationsOf } from "../situation.ts";
+import type { Survey } from "../survey.ts";
+import { type SurveyOptions, surveyHosts } from "./hosts.ts";
+import { globalRowIn, readNorthd } from "./northd.ts";
+import { type Places, placesOf } from "./places.ts";
+import { callServer } from "./servers.ts";
+import { SiteFiles } from "./site-files.ts";
 
-type Options = Pick<SurveyOptions, "databases" | "workFolder" | "signal"> & {
+export interface SiteSurveyOptions extends Omit<SurveyOptions, "runners" | "databases"> {
+  /** The databases that a plan may change. Both are surveyed in any case. Default: those of the sources, or else all. */
+  readonly databases?: readonly DatabaseKey[] | undefined;
   /** What earlier observations have shown, above all the ids of the clusters. */
   readonly history?: History | undefined;
-};
-
-/** Findings need three samples, a second apart. A repaired link is used again within 8 s, and a join is stuck after 10 s. */
-const SAMPLES = { least: 3, links: 12, most: 21, intervalMs: 1_000 };
-/** How many backups of a database are verified before the search is given up. */
-const BACKUPS_MAX = 3;
-
-/**
- * Observes all members several times, reads their files, and looks for backups if a database has no quorum. A host that cannot
- * be reached is a fact, not an error.
- */
-export async function surveyRecovery(site: Site, options: Options = {}): Promise<RecoveryFacts> {
-  const { databases = databasesOf(site), workFolder, signal } = options;
-  const [hosts, { observation, history, rows }] = await Promise.all([
-    surveyRestore(site, { databases, workFolder, signal, hostsOnly: true }),
-    sample(site, { ...options, databases }),
-  ]);
-  const backups: SourceFacts[] = [];
-  for (const decision of decide(site, observation, { history, rows })) {
-    const own = await backupOf(site, decision, signal);
-    const isNeeded = decision.works
-      ? rows[decision.key]?.[decision.clusterId ?? ""] === 0
-      : own.length > 0 || decision.questions.some(({ code }) => code === "NO_FILE");
-    backups.push(...own, ...(isNeeded ? await otherBackup(site, decision, signal) : []));
-  }
-  return { observation, history, hosts, rows, backups };
+  /** Ids of clusters of which the operator has said that they are meant to be as they are. */
+  readonly accepted?: readonly string[] | undefined;
+  /** What this machine knows of earlier plans, in addition to what the members remember. */
+  readonly records?: readonly PlanRecord[] | undefined;
+  /** Returns how many samples, a second apart, are needed to be sure of what the survey shows so far. Default: one. */
+  readonly samplesFor?: ((survey: Survey) => number) | undefined;
 }
 
-type Rows = Record<string, Record<string, number>>;
-type Sampled = { readonly observation: Observation; readonly history: History; readonly rows: Rows };
+/** Findings need three samples. Reading a disk costs far more than asking a server, so only every third sample reads them. */
+export const SAMPLES_LEAST = 3;
+const INTERVAL_MS = 1_000;
 
-async function sample(site: Site, options: Options): Promise<Sampled> {
-  const { databases, signal } = options;
+/** Surveys a site. A host that cannot be reached is a fact, not an error. */
+export async function surveySite(site: Site, options: SiteSurveyOptions = {}): Promise<Survey> {
+  const { signal, accepted, samplesFor, sources = [] } = options;
+  const databases =
+    options.databases ?? (sources.length > 0 ? sources.map(({ database }) => database) : databasesOf(site));
+  const places = placesOf(site, undefined, signal);
+  const asked = surveyHosts(site, { ...options, databases }).then((hosts) => ({
+    ...hosts,
+    records: mergeRecords([...(options.records ?? []), ...(hosts.records ?? [])]),
+  }));
+  // An error of the first observation must not leave this one unhandled.
+  asked.catch(() => {});
+  const files = new SiteFiles(places);
   let history = options.history ?? emptyHistory();
   let previous: Observation | undefined;
-  const rows: Rows = {};
   for (let number = 1; ; number++) {
-    // Reading a disk costs far more than asking a server, so only every third sample can be the last.
-    const isWhole = number % SAMPLES.least === 0;
+    const isWhole = samplesFor === undefined || number % SAMPLES_LEAST === 0;
     const observation = await observe(site, {
-      databases,
+      databases: databasesOf(site),
       extras: isWhole ? ["storage", "memory", "version", "log", "disk"] : ["storage", "memory", "log"],
       previous,
       signal,
     });
     if (isWhole) {
-      for (const decision of decide(site, observation, { history }))
-        rows[decision.key] = await rowsOf(site, decision, rows[decision.key], signal);
-      if (number >= samplesFor(decide(site, observation, { history, rows }))) return { observation, history, rows };
+      const hosts = number > SAMPLES_LEAST ? await withNorthdAgain(places, await asked) : await asked;
+      const survey = await withNorthdPast(places, await files.add({ observation, history, hosts, accepted }));
+      if (number >= (samplesFor?.(survey) ?? 1)) return withAsideReferences(survey);
     }
     history = track(history, observation, { expected: site.expected }).history;
     previous = observation;
-    await pause(SAMPLES.intervalMs, undefined, { signal });
+    await pause(INTERVAL_MS, undefined, { signal });
   }
 }
 
-function samplesFor(decisions: readonly Decision[]): number {
-  if (decisions.some(isChanging)) return SAMPLES.most;
-  const isUrgent = decisions.some(({ repair, rebuild }) => rebuild !== undefined || (repair?.first.length ?? 0) > 0);
-  const hasCut = decisions.some(({ questions }) => questions.some(({ code }) => code === "CUT_OFF"));
-  if (hasCut && !isUrgent) return SAMPLES.links;
-  // The host of a server that answers is up. It may only have been too busy to show its disk.
-  const isUnread = decisions.some(({ servers }) =>
-    servers.some(({ state, view }) => state === "answers" && view.seen.disk?.ok === false),
-  );
-  return isUnread ? 2 * SAMPLES.least : SAMPLES.least;
+/** A restore compares its source with the members' files, and so also with those that a plan has moved away. */
+function withAsideReferences(survey: Survey): Survey {
+  const { hosts, setAside = [] } = survey;
+  const aside = setAside.map(({ database, at, path, cid, index }) => ({
+    database,
+    what: `${at}'s file ${path}`,
+    rows: {},
+    cid,
+    index,
+  }));
+  return hosts.sources.length === 0
+    ? survey
+    : { ...survey, hosts: { ...hosts, references: [...(hosts.references ?? []), ...aside] } };
 }
 
-/** A server is joining, or one has only just gone silent. */
-function isChanging({ works, servers, repair, questions }: Decision): boolean {
-  const isJoining = servers.some(
-    (server) =>
-      server.isJoining && server.state === "answers" && !repair?.renewals.some((one) => one.server === server),
-  );
-  return (works && isJoining) || questions.some(({ code }) => code === "NOT_SILENT");
+async function withNorthdAgain(places: Places, hosts: RestoreFacts): Promise<RestoreFacts> {
+  const reachable = hosts.members.filter((member) => member.reachable).map(({ name }) => name);
+  return { ...hosts, northd: await readNorthd(places, reachable) };
 }
 
-/** Counts what clients have stored in each cluster, if a member or the newest backup has another one than the operator's. */
-export async function rowsOf(
-  site: Site,
-  decision: Decision,
-  known: Rows[string] | undefined,
-  signal: AbortSignal | undefined,
-): Promise<Rows[string]> {
-  const clusters = [...clustersOf(decision.servers)];
-  const isAlone = clusters.every(([id]) => id === decision.clusterId);
-  if (isAlone && (!decision.works || (await otherPath(site, decision)) === undefined)) return {};
-  const { host } = placesOf(site, undefined, signal);
-  const rows = { ...known };
-  // Any file will do, because the plan counts each one again before it moves it.
-  for (const [id, own] of clusters)
-    for (const { name, file, flaw } of own.sort(newestFirst)) {
-      if (id in rows || file === undefined || flaw !== undefined) continue;
-      const counted = await countRows(host(name), file.path, file.sizeBytes ?? 0, signal).catch(() => undefined);
-      if (counted !== undefined) rows[id] = clientRows(decision.key, counted.rows);
-    }
-  signal?.throwIfAborted();
-  return rows;
-}
-
-/** The path of the newest backup, if it is of another cluster than the operator's. */
-async function otherPath({ backups: folder }: Site, { database, clusterId }: Decision): Promise<string | undefined> {
-  if (folder === undefined || clusterId === undefined) return undefined;
-  const { backups } = await listBackups(folder).catch(() => ({ backups: [] }));
-  const newest = backups.find(({ manifest }) => manifest.database === database);
-  return newest?.manifest.cluster?.cid === clusterId ? undefined : newest?.path;
-}
-
-/** If the operator's cluster is empty or gone, a backup of another one may have the rows. It is named, and never used. */
-async function otherBackup(site: Site, decision: Decision, signal: AbortSignal | undefined): Promise<SourceFacts[]> {
-  const path = await otherPath(site, decision);
-  const source = path === undefined ? undefined : await readSource(path, { signal }).catch(() => undefined);
-  signal?.throwIfAborted();
-  return source === undefined ? [] : [source];
-}
-
-/** The newest sound backup of this cluster, if it has more than the members' files. */
-async function backupOf(
-  { backups: folder }: Site,
-  decision: Decision,
-  signal: AbortSignal | undefined,
-): Promise<SourceFacts[]> {
-  const { database, clusterId, servers, repair } = decision;
-  if (folder === undefined || repair !== undefined) return [];
-  const { backups } = await listBackups(folder).catch(() => ({ backups: [] }));
-  const own = backups.filter(
-    ({ manifest }) => manifest.database === database && manifest.cluster?.cid === (clusterId ?? manifest.cluster?.cid),
-  );
-  if (new Set(own.map(({ manifest }) => manifest.cluster?.cid)).size !== 1) return [];
-  const usable = servers.filter(
-    (server) => server.clusterId === clusterId && server.flaw === undefined && !server.isJoining,
-  );
-  const newer = own.filter(({ manifest }) => usable.every(({ log }) => (manifest.cluster?.index ?? 0) > log.index));
-  for (const { path } of newer.slice(0, BACKUPS_MAX)) {
-    const source = await readSource(path, { signal }).catch(() => undefined);
-    signal?.throwIfAborted();
-    if (source?.problems.length === 0) return [source];
-  }
-  return [];
+/** Databases that ovn-northd has never served do not miss it. That is asked only if no instance is active. */
+async function withNorthdPast(places: Places, survey: Survey): Promise<Survey> {
+  const states = Object.values(survey.hosts.northd ?? {});
+  if (states.length === 0 || states.includes("active")) return survey;
+  const north = situationsOf(places.site, survey.observation, survey).find(({ key }) => key === "nb");
+  const server =
+    north?.leader ??
+    north?.servers.find(({ state, clusterId }) => state === "answers" && clusterId === north.clusterId);
+  if (north === undefined || server === undefined) return survey;
+  const select = [north.database, { op: "select", table: "NB_Global", where: [] }];
+  const hadNorthd = await callServer(
+    places.tools(server.name),
+    serverRef(server.member, "nb"),
+    ["query", select],
+    places.tls,
+  )
+    .then((reply) => globalRowIn(reply)?.hadNorthd === true)
+    .catch(() => undefined);
+  return { ...survey, hadNorthd };
 }

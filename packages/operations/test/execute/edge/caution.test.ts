@@ -1,11 +1,10 @@
 /** What can change between the making of a plan and its steps. */
-import { findProfile } from "@ovnha/cluster/core";
 import { temporaryFolder } from "@ovnha/testkit";
 import { expect, test } from "vitest";
 import { hasServed, initialState } from "../../../src/plan/progress.ts";
 import { execute, planRestart, planRestore, readOperation } from "../../../src/index.ts";
 import { siteWith } from "../../support/planned.ts";
-import { DOWN, makeFacts, makeSite, planMember, up } from "../../support/scene.ts";
+import { makeFacts, makeSite } from "../../support/scene.ts";
 import { LOOK_MS, World } from "../../support/world.ts";
 
 test("the settle time begins again when a member fails for a moment", async () => {
@@ -23,19 +22,11 @@ test("the settle time begins again when a member fails for a moment", async () =
   expect(restartedAt[0]).toBeGreaterThan(failedAt + settle);
 });
 
-test("a replacement stops a pod only while its other database tolerates that", () => {
-  const facts = makeFacts((name, key) => (name === "n3" && key === "nb" ? DOWN : up(name)));
-  const { steps } = planMember(makeSite(findProfile("kube-ovn")), facts, "n3", ["nb"]);
-  expect(steps.find(({ phase }) => phase === "stop")?.before).toContainEqual(
-    expect.objectContaining({ condition: { type: "tolerance", database: "OVN_Southbound", least: 1 } }),
-  );
-});
-
 test("clients may have written as soon as the start of a new server has begun", () => {
   const plan = planRestore(makeSite(), makeFacts());
   const state = initialState(plan);
   expect(hasServed(plan, state)).toBe(false);
-  expect(hasServed(plan, { ...state, steps: new Map(state.steps).set("start.first", "begun") })).toBe(true);
+  expect(hasServed(plan, { ...state, steps: new Map(state.steps).set("start", "begun") })).toBe(true);
 });
 
 test("the work folder of a process that was killed while planning says that nothing was changed", async () => {

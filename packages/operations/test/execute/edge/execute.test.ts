@@ -23,16 +23,18 @@ import { World } from "../../support/world.ts";
 const database = "OVN_Southbound";
 const [A, B] = [nameOf(1), nameOf(2)];
 
-const act = (number: number, more: Partial<Step> = {}): Step =>
-  step({
-    id: `do.${number}`,
+const act = (number: number, more: Partial<Step> = {}): Step => ({
+  ...step({
+    id: "stop",
     phase: "change",
     title: `do ${number}`,
     member: A,
     patienceMs: 20,
     do: [runAt(A, ["do", `${number}`])],
-    ...more,
-  });
+  }),
+  id: `do.${number}`,
+  ...more,
+});
 
 const planWith = (...steps: readonly Step[]): Plan =>
   makePlan(new SampleCluster().observation(), { kind: "recovery", title: "a plan", databases: [database], steps });

@@ -41,7 +41,7 @@ async function podsOfLastNode(
 ): Promise<GateReason[]> {
   // The pods of a StatefulSet with volumes belong to no node.
   if (site.profile.pods === undefined || site.profile.pods.statefulSets !== undefined) return [];
-  const [last] = (await readStarts(site, places, observation)).sort((a, b) => a.ageMs - b.ageMs);
+  const [last] = (await readStarts(places, observation)).sort((a, b) => a.ageMs - b.ageMs);
   // A second restart of the same node may be what its pods need. If no start is known, any other node may be the last one.
   const nodes = site.members.filter(
     ({ name }) => name !== member && (last === undefined || (name === last.member && last.ageMs < RECENT_MS)),

@@ -1,12 +1,11 @@
 /** The claim of this process: taken, renewed, and removed or left behind. `claim.ts` explains the protocol. */
 import { setTimeout as pause } from "node:timers/promises";
 import { ClusterError } from "@ovnha/cluster/core";
-import { type Claim, LIFE_MS } from "../claim.ts";
+import { type Claim, LIFE_MS, RENEW_MS } from "../claim.ts";
 import { type ClaimFolder, countMembers } from "./folder.ts";
 import { newToken } from "./token.ts";
 import { countingIn, refuseRivals, type Rival } from "./under-way.ts";
 
-const RENEW_MS: number = LIFE_MS / 6;
 /** How long the holder relies on a write, in ms. It stops well before others regard the claim as expired. */
 const TRUST_MS: number = LIFE_MS * 0.75;
 /** How often an operation tries again after it has met another one that began at the same moment. */
@@ -92,9 +91,10 @@ export class Claims {
   }
 
   async #rivals(): Promise<Rival[]> {
-    const { plan } = this.#claim;
+    const { plan, supersedes = [] } = this.#claim;
     const isOwn = ({ token, state, claim }: Rival): boolean =>
-      token === this.#token || (state === "unfinished" && plan !== undefined && claim?.plan === plan);
+      token === this.#token ||
+      (state === "unfinished" && claim?.plan !== undefined && [plan, ...supersedes].includes(claim.plan));
     return (await this.#findRivals()).filter((rival) => !isOwn(rival));
   }
 

@@ -29,7 +29,7 @@ export async function holdOf(
   mayReboot: boolean,
 ): Promise<GateHold> {
   const places = placesOf(site, undefined, undefined);
-  const starts = await readStarts(site, places, seen);
+  const starts = await readStarts(places, seen);
   const servers = seen.databases.flatMap(({ members }) => members);
   const candidatesIn = (runs: readonly Started[]): Hold["candidates"] =>
     (member === undefined ? site.members.map(({ name }) => name) : [member]).flatMap((name) => {
@@ -48,7 +48,7 @@ export async function holdOf(
   }
   const finish = async (): Promise<number> => {
     const now = await observe(site, { databases: seen.databases.map(({ database }) => database), extras: [] });
-    const started = await readStarts(site, places, now);
+    const started = await readStarts(places, now);
     if (!mayReboot && isBack(hold, started, now)) return release().then(() => 0);
     if (started.length !== starts.length) return forMs;
     // An upgrade may have restarted the servers before the reboot, which has not stopped them yet.

@@ -19,10 +19,12 @@ export type UnderWay = {
   readonly member?: string | undefined;
   /** The id of its plan. */
   readonly plan?: string | undefined;
+  /** The time since its process last renewed the claim, in ms. */
+  readonly ageMs?: number | undefined;
 };
 
 type Counting = Copy & { readonly state: ClaimState };
-export type Rival = Counting & UnderWay;
+export type Rival = Counting & Omit<UnderWay, "ageMs">;
 
 /** Limit for each question that only informs, in ms. */
 const QUICK_MS = 3_000;
@@ -62,8 +64,8 @@ export function refuseRivals([first]: readonly UnderWay[]): void {
   if (first !== undefined) throw new ClusterError("LOCKED", `${first.text}; ${first.remedy}`);
 }
 
-function shown({ state, text, remedy, claim }: Rival): UnderWay {
-  return { state, text, remedy, member: claim?.hold?.member, plan: claim?.plan };
+function shown({ state, text, remedy, claim, ageMs }: Rival): UnderWay {
+  return { state, text, remedy, member: claim?.hold?.member, plan: claim?.plan, ageMs };
 }
 
 /** Returns the claims that count by their files alone. A claim counts as long as its copy on any host does. */
@@ -96,7 +98,7 @@ export async function rivalsIn(
     const { state, claim } = found;
     if (state === "holding" && claim?.hold !== undefined) {
       observation ??= await observe(site, { extras: [], timeoutMs: QUICK_MS });
-      starts ??= await readStarts(site, placesOf(site, runners, undefined), observation);
+      starts ??= await readStarts(placesOf(site, runners, undefined), observation);
       if (isBack(claim.hold, starts, observation)) continue;
     }
     const own = state === "unfinished" ? await ownOperation(claim) : undefined;
@@ -119,7 +121,7 @@ function describe(
   { state, claim, ageMs, token }: Counting,
   own: Operation | undefined,
   members: readonly string[],
-): Omit<UnderWay, "state"> {
+): Omit<UnderWay, "state" | "ageMs"> {
   const quote = (text = "unknown"): string => JSON.stringify(visible(text));
   const what = `${claim?.kind ?? "operation"} by ${quote(claim?.by)}`;
   if (state === "running")
@@ -137,7 +139,7 @@ function describe(
   const folder = own?.plan.workFolder;
   const ways =
     own === undefined || folder === undefined
-      ? "ask the operator who began it to resume it or to undo it"
+      ? "finish it: ovnha recover; or undo it: ovnha recover --undo"
       : `finish it: ${resumeCommand(own.plan.kind, folder, "--resume")}; or undo it: ${resumeCommand(own.plan.kind, folder, "--undo")}`;
   return {
     text: `a ${what} has moved database files and is not finished`,

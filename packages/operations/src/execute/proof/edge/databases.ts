@@ -2,6 +2,7 @@
 import { randomUUID } from "node:crypto";
 import type { Json } from "@ovnha/ovsdb";
 import { z } from "zod";
+import { globalRowIn } from "../../../survey/edge/northd.ts";
 import { lookTogether } from "../../edge/checks.ts";
 import type { Context } from "../../edge/context.ts";
 import { callServer } from "../../../survey/edge/servers.ts";
@@ -55,22 +56,28 @@ async function writeAndDelete(server: ServerRef, context: Context): Promise<void
   await remove();
 }
 
-const globalRows = z.array(
-  z.object({
-    rows: z
-      .array(
-        z.object({
-          nb_cfg: z.number(),
-          sb_cfg: z.number().default(0),
-          options: z.tuple([z.literal("map"), z.array(z.tuple([z.string(), z.string()]))]),
-        }),
-      )
-      .default([]),
-  }),
-);
+/** The tables whose rows show that a database is the one with the network. They are small even in a large site. */
+const NETWORK_TABLES = ["Logical_Switch", "Logical_Router", "Datapath_Binding"];
+const selected = z.array(z.object({ rows: z.array(z.unknown()) }));
 
-/** Options of NB_Global that ovn-northd writes when it first runs. */
-const NORTHD_OPTIONS = ["northd_internal_version", "max_tunid", "svc_monitor_mac"];
+/**
+ * Shows that the server has the switches and routers, or their datapaths, of its source. `counted`: the rows of each table in
+ * the source, as JSON. Clients may have changed some since, but they do not delete most within seconds.
+ */
+export async function proveRows(server: ServerRef, counted: string, context: Context): Promise<string> {
+  const source = JSON.parse(counted) as Readonly<Record<string, number>>;
+  const total = Object.values(source).reduce((sum, count) => sum + count, 0);
+  const tables = NETWORK_TABLES.filter((table) => (source[table] ?? 0) > 0);
+  const note = `${server.databaseName}: made from all ${total} rows of its source`;
+  if (tables.length === 0) return note;
+  const selects = tables.map((table) => ({ op: "select", table, where: [], columns: ["_uuid"] }));
+  const reply = await transact(server, context, ...selects);
+  const has = selected.parse(reply).reduce((sum, { rows }) => sum + rows.length, 0);
+  const had = tables.reduce((sum, table) => sum + (source[table] ?? 0), 0);
+  const what = tables.includes("Datapath_Binding") ? "datapaths" : "switches and routers";
+  if (has * 2 < had) throw new Error(`${serverText(server)} has ${has} ${what}, and its source had ${had}`);
+  return `${note}; ${has} ${what}${has === had ? "" : `, ${had} before`}`;
+}
 
 /**
  * Returns one try of the proof that `ovn-nbctl --wait=sb sync` makes (ovn-nb(5), NB_Global). All tries together raise `nb_cfg`
@@ -78,21 +85,20 @@ const NORTHD_OPTIONS = ["northd_internal_version", "max_tunid", "svc_monitor_mac
  */
 export function northdProof(nb: ServerRef, sb: ServerRef, context: Context): () => Promise<string> {
   const read = async (server: ServerRef, table: string, ...first: readonly unknown[]) =>
-    globalRows.parse(await transact(server, context, ...first, { op: "select", table, where: [] })).at(-1)?.rows[0];
+    globalRowIn(await transact(server, context, ...first, { op: "select", table, where: [] }));
   let wanted: number | undefined;
   return async () => {
     const north = await read(nb, "NB_Global");
-    if (north === undefined || (north.sb_cfg === 0 && !north.options[1].some(([key]) => NORTHD_OPTIONS.includes(key))))
-      return "ovn-northd: not proved, because it has never written to these databases";
+    if (north?.hadNorthd !== true) return "ovn-northd: not proved, because it has never written to these databases";
     const raise = { op: "mutate", table: "NB_Global", where: [], mutations: [["nb_cfg", "+=", 1]] };
     try {
-      wanted ??= (await read(nb, "NB_Global", raise))?.nb_cfg;
+      wanted ??= (await read(nb, "NB_Global", raise))?.nbCfg;
     } catch (error) {
       if (error instanceof NotAllowedError) return `ovn-northd: not proved, because ${error.message}`;
       throw error;
     }
     // Each number alone can be left over from a database that was restored to another time.
-    const arrived = Math.min(north.nb_cfg, north.sb_cfg, (await read(sb, "SB_Global"))?.nb_cfg ?? 0);
+    const arrived = Math.min(north.nbCfg, north.sbCfg, (await read(sb, "SB_Global"))?.nbCfg ?? 0);
     if (wanted !== undefined && arrived >= wanted) return `ovn-northd: translates (nb_cfg ${wanted} arrived)`;
     throw new Error(`ovn-northd does not translate: nb_cfg ${wanted} has not arrived in ${sb.databaseName}`);
   };

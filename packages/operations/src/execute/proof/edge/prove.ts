@@ -1,18 +1,18 @@
 /** Tries a proof until it succeeds or its time is over. */
 import { setTimeout as pause } from "node:timers/promises";
-import { OperationError } from "../../../plan/error.ts";
+import { PlanError } from "../../../plan/error.ts";
 import { HERE } from "@ovnha/cluster/core";
 import type { Context } from "../../edge/context.ts";
 import { pauseAfter } from "../../edge/wait.ts";
 import type { Action, Proof } from "../../../plan/step.ts";
 import { commandText } from "../../../plan/text.ts";
 import { outputOf } from "./clients.ts";
-import { northdProof, proveWrite } from "./databases.ts";
+import { northdProof, proveRows, proveWrite } from "./databases.ts";
 import { provePods } from "./pods.ts";
 
 const PING_MS = 30_000;
 
-/** Returns the note of the proof. @throws OperationError `TOOL_FAILED` with the last reason and the remedy. */
+/** Returns the note of the proof. @throws PlanError `TOOL_FAILED` with the last reason and the remedy. */
 export async function prove(
   { proof, waitMs, remedy }: Extract<Action, { readonly kind: "prove" }>,
   context: Context,
@@ -27,7 +27,7 @@ export async function prove(
       signal?.throwIfAborted();
       const waitedMs = performance.now() - startMs;
       const reason = `${(cause as Error).message}, after ${Math.round(waitedMs / 1000)} s`;
-      if (waitedMs > waitMs) throw new OperationError("TOOL_FAILED", reason, { remedy, cause });
+      if (waitedMs > waitMs) throw new PlanError("TOOL_FAILED", reason, { remedy, cause });
       await pause(pauseAfter(waitedMs), undefined, { signal });
     }
   }
@@ -37,6 +37,10 @@ function attemptOf(proof: Proof, context: Context): () => Promise<string> {
   switch (proof.type) {
     case "write":
       return () => proveWrite(proof.servers, context);
+    case "rows": {
+      const counted = context.fact(proof.counted);
+      return () => proveRows(proof.server, counted, context);
+    }
     case "northd":
       return northdProof(proof.nb, proof.sb, context);
     case "pods":

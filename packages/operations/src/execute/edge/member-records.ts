@@ -1,0 +1,48 @@
+/** Keeps the members informed of how far a plan has come, and learns from them whether another plan has overtaken it. */
+import type { SiteMember } from "@ovnha/cluster/core";
+import { PlanError } from "../../plan/error.ts";
+import type { Plan } from "../../plan/plan.ts";
+import { hasActed, type PlanState } from "../../plan/progress.ts";
+import { follows, recordOf } from "../../plan/record.ts";
+import type { Places } from "../../survey/edge/places.ts";
+import { readRecords, writeRecord } from "../../survey/edge/records.ts";
+
+export class MemberRecords {
+  readonly #plan: Plan;
+  readonly #places: Places;
+  /** A host that is down would delay every step while the servers are stopped, so it is asked again only at the end. */
+  #reached: readonly SiteMember[];
+  #written: string | undefined;
+
+  constructor(plan: Plan, places: Places) {
+    this.#plan = plan;
+    this.#places = places;
+    this.#reached = places.site.members;
+  }
+
+  /** @throws PlanError `REFUSED` if a later plan has changed what this one has left, so that its journal is out of date. */
+  async refuseOvertaken(state: PlanState): Promise<void> {
+    const own = recordOf(this.#plan, this.#places.site, state);
+    if (own === undefined || !hasActed(this.#plan, state)) return;
+    const later = (await readRecords(this.#places)).find(
+      (other) => other.plan !== own.plan && other.stage !== "undone" && follows(other, own),
+    );
+    if (later !== undefined)
+      throw new PlanError(
+        "REFUSED",
+        `the ${later.kind} ${later.plan} of ${new Date(later.atMs).toISOString()} has gone on from this plan, so it can be neither resumed nor undone`,
+        { remedy: "to repair what is left, run: ovnha recover" },
+      );
+  }
+
+  /** Called before a step acts. A member that cannot store the record does not stop the plan: its files tell the rest. */
+  async update(state: PlanState): Promise<void> {
+    const { site } = this.#places;
+    const isSilent = this.#written === undefined && !hasActed(this.#plan, state) && !state.undoing;
+    const record = isSilent ? undefined : recordOf(this.#plan, site, state);
+    const text = JSON.stringify(record);
+    if (record === undefined || text === this.#written) return;
+    this.#written = text;
+    this.#reached = await writeRecord(this.#places, state.closed === undefined ? this.#reached : site.members, record);
+  }
+}

@@ -1,0 +1,45 @@
+/** Pauses and resumes the ovn-northd of a member. */
+import { setTimeout as pause } from "node:timers/promises";
+import type { Action } from "../../plan/step.ts";
+import { callNorthd } from "../../survey/edge/northd.ts";
+import type { Context } from "./context.ts";
+
+type NorthdAction = Extract<Action, { readonly kind: "northd" }>;
+
+/** How long it may compute before it answers, in s. */
+const BUSY_S = 20;
+/** It tries one member after the other, with pauses of up to 8 s. */
+const CONNECT_MS = 45_000;
+const POLL_MS = 500;
+/** For releases that do not tell whether they are connected. */
+const BLIND_MS = 15_000;
+
+/** Returns what the operator must know. An instance that does not run needs nothing. */
+export async function switchNorthd(action: NorthdAction, context: Context): Promise<string[]> {
+  const { at, folder, verb } = action;
+  if (verb === "resume" && !(await hasReadNorthbound(action, context)))
+    return [
+      `ovn-northd on ${at} stays paused, because it has not connected to Northbound; the next recovery resumes it`,
+    ];
+  const answer = await callNorthd(context.tools(at), folder, [verb], BUSY_S);
+  return answer === "silent" || answer === "unknown"
+    ? [`ovn-northd on ${at} has not answered the command ${verb}`]
+    : [];
+}
+
+/** It asks for the rows as soon as it is connected, and answers no question while it reads them. */
+async function hasReadNorthbound({ at, folder, settleMs }: NorthdAction, context: Context): Promise<boolean> {
+  const { signal } = context;
+  const endMs = performance.now() + CONNECT_MS + settleMs;
+  let sinceMs: number | undefined;
+  while (performance.now() < endMs) {
+    const answer = await callNorthd(context.tools(at), folder, ["nb-connection-status"], BUSY_S);
+    if (answer === "stopped") return true;
+    const [state] = typeof answer === "string" ? [answer] : answer;
+    sinceMs = state === "connected" || state === undefined ? (sinceMs ?? performance.now()) : undefined;
+    if (sinceMs !== undefined && performance.now() - sinceMs >= settleMs + (state === undefined ? BLIND_MS : 0))
+      return true;
+    await pause(POLL_MS, undefined, { signal });
+  }
+  return false;
+}

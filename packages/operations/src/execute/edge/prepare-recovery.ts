@@ -1,0 +1,142 @@
+/** Finds out what `recover` is to do now: a new plan from what is there, the rest of the last one, or an undo. */
+import { setTimeout as pause } from "node:timers/promises";
+import { ClusterError, type Site } from "@ovnha/cluster/core";
+import { PlanError } from "../../plan/error.ts";
+import { hasFinished, type PlanState } from "../../plan/progress.ts";
+import { follows, type PlanRecord, recordOf } from "../../plan/record.ts";
+import { isHalfDone } from "../../plan/unfinished.ts";
+import { surveyRecovery } from "../../planners/recover/edge/survey-recovery.ts";
+import { planRecovery, type RecoveryOptions, type RecoveryPlan } from "../../planners/recover/plan.ts";
+import { planTakeBack } from "../../planners/recover/take-back.ts";
+import type { RehearsePlanOptions } from "../../rehearse/edge/rehearse-plan.ts";
+import type { SiteSurveyOptions } from "../../survey/edge/survey-site.ts";
+import type { Survey } from "../../survey/survey.ts";
+import { LIFE_MS, RENEW_MS } from "../lock/claim.ts";
+import { operationsUnderWay, type UnderWay } from "../lock/edge/under-way.ts";
+import { type LastRecovery, lastRecovery, newWorkFolder } from "./recovery-journals.ts";
+import { rehearseInSurvey } from "./rehearse-survey.ts";
+
+export type RecoveryRequest = Pick<SiteSurveyOptions, "databases" | "history" | "accepted" | "signal"> &
+  Pick<RecoveryOptions, "stopped" | "accept"> &
+  Pick<RehearsePlanOptions, "variationsMax"> & {
+    /** An absolute folder on this machine for the journals of this site. */
+    readonly stateFolder: string;
+    /** Continues the last plan of this machine where that is safe. Default: a new plan, which also finishes an interrupted one. */
+    readonly resume?: boolean | undefined;
+    /** Takes back the last recovery, also one that another machine has begun. See `ExecuteOptions.undo`. */
+    readonly undo?: boolean | "lose writes" | undefined;
+    /** Called with what takes time, such as the wait for the claim of a machine that has died. */
+    readonly onNote?: ((text: string) => void) | undefined;
+  };
+
+/** Pass `plan`, `site` and `undo` to `execute`. */
+export interface PreparedRecovery {
+  /** It is rehearsed. */
+  readonly plan: RecoveryPlan;
+  readonly site: Site;
+  readonly undo: boolean | "lose writes";
+  /** How far the plan has come, if it was begun before. */
+  readonly state?: PlanState;
+  readonly survey: Survey;
+}
+
+/**
+ * Surveys the site, and returns the plan to execute. It changes nothing.
+ * @throws ClusterError `LOCKED` if another operation is under way; PlanError `NOT_FOUND` if there is nothing to undo.
+ */
+export async function prepareRecovery(site: Site, request: RecoveryRequest): Promise<PreparedRecovery> {
+  const { stateFolder, undo = false } = request;
+  const last = await lastRecovery(stateFolder);
+  const own = last && recordOf(last.plan, last.site, last.state);
+  const workFolder = await newWorkFolder(stateFolder);
+  const look = (): Promise<[Survey, UnderWay[]]> =>
+    Promise.all([surveyRecovery(site, { ...request, workFolder, records: own && [own] }), operationsUnderWay(site)]);
+  let [survey, others] = await look();
+  if (await outlive(site, others, request)) [survey, others] = await look();
+  const records = survey.hosts.records ?? [];
+  const isLatest = last !== undefined && !records.some((other) => isLater(other, last, own));
+  const goesOn =
+    isLatest && (undo === false ? request.resume === true && canResume(last) : last.plan.undoes === undefined);
+  if (goesOn) {
+    // The operator may have corrected the access to a host.
+    const hasMembers = last.site.members.every(({ name }) => site.members.some((member) => member.name === name));
+    const begun = { site: hasMembers ? site : last.site, undo, state: last.state, survey };
+    // The journal is tied to the plan as it was stored, so the result of the rehearsal is not added to it.
+    const [harm] = (await rehearseInSurvey(last.plan, begun.site, survey, { ...request, state: last.state })).blockers;
+    if (harm !== undefined)
+      throw new PlanError("REFUSED", harm.text, {
+        remedy: "to repair the site from what is there, run: ovnha recover",
+      });
+    return { ...begun, plan: last.plan };
+  }
+  const plan =
+    undo === false ? newPlan(site, survey, others, isLatest ? last : undefined, request) : takeBack(site, survey, undo);
+  // What looks broken may be the work of that operation.
+  const other = others.find(
+    ({ state, plan: id = "" }) => state !== "unfinished" || plan.supersedes?.includes(id) !== true,
+  );
+  if (other !== undefined && !plan.isDone) throw new ClusterError("LOCKED", `${other.text}; ${other.remedy}`);
+  return { plan: await rehearseInSurvey(plan, site, survey, { ...request, undo: false }), site, undo: false, survey };
+}
+
+/**
+ * Waits until the claim of a process that no longer renews it has expired, as after the death of a colleague's machine. Returns
+ * whether it has. A claim that is renewed meanwhile is left to the caller.
+ */
+async function outlive(site: Site, found: readonly UnderWay[], { signal, onNote }: RecoveryRequest): Promise<boolean> {
+  let running = found.find(({ state }) => state === "running");
+  if (running === undefined) return false;
+  onNote?.(`${running.text}; waiting up to ${LIFE_MS / 1_000} s to see whether its process still lives`);
+  for (const endMs = performance.now() + LIFE_MS + RENEW_MS; performance.now() < endMs; ) {
+    const ageMs = running.ageMs ?? 0;
+    await pause(POLL_MS, undefined, { signal });
+    running = (await operationsUnderWay(site)).find(({ state }) => state === "running");
+    if (running === undefined) return true;
+    if ((running.ageMs ?? 0) < ageMs) return false;
+  }
+  return false;
+}
+
+const POLL_MS = 2_000;
+
+/** Whether another plan has come after the last one of this machine. */
+function isLater(other: PlanRecord, { plan }: LastRecovery, own: PlanRecord | undefined): boolean {
+  if (other.plan === plan.id || other.stage === "undone" || (own !== undefined && follows(own, other))) return false;
+  return (own !== undefined && follows(other, own)) || other.atMs > plan.createdMs;
+}
+
+/** A rebuild that has not moved a file is planned again, because its copy of the best file may be out of date. */
+function canResume({ plan, state }: LastRecovery): boolean {
+  if (state.closed !== undefined || state.undoing) return false;
+  return plan.rebuilt.length === 0 || isHalfDone(plan, state) || hasFinished(state, "move");
+}
+
+function newPlan(
+  site: Site,
+  survey: Survey,
+  others: readonly UnderWay[],
+  last: LastRecovery | undefined,
+  { stopped, accept }: RecoveryRequest,
+): RecoveryPlan {
+  const unfinished = others.flatMap(({ state, plan }) => (state === "unfinished" && plan !== undefined ? [plan] : []));
+  const hasStaleClients = last !== undefined && owesReset(last);
+  return planRecovery(site, survey, { stopped, accept, resetClients: true, unfinished, hasStaleClients });
+}
+
+/** Whether a cluster with a low log index was put in place, and its clients were not reset. */
+function owesReset({ plan, state }: LastRecovery): boolean {
+  const isPlaced = plan.rebuilt.length === 0 || hasFinished(state, "place");
+  const isOwed = plan.steps.some(
+    ({ id, phase }) => phase === "prove" && ["reset", "clients"].includes(id) && state.steps.get(id) === "waiting",
+  );
+  return isPlaced && !state.undoing && isOwed;
+}
+
+function takeBack(site: Site, survey: Survey, undo: true | "lose writes"): RecoveryPlan {
+  const [newest] = (survey.hosts.records ?? []).filter(({ undoes }) => undoes === undefined);
+  if (newest === undefined || newest.stage === "undone")
+    throw new PlanError("NOT_FOUND", "neither this machine nor the members know of a recovery that could be undone", {
+      remedy: "to repair the site, run: ovnha recover",
+    });
+  return planTakeBack(site, survey, newest, undo === "lose writes");
+}

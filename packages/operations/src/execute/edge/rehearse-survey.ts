@@ -1,0 +1,19 @@
+/** The rehearsal of a plan that was made from a survey. */
+import type { Site } from "@ovnha/cluster/core";
+import type { Plan } from "../../plan/plan.ts";
+import { type RehearsePlanOptions, rehearsePlan } from "../../rehearse/edge/rehearse-plan.ts";
+import type { Survey } from "../../survey/survey.ts";
+
+/**
+ * Rehearses a plan against the survey that it was made from, ovn-northd included. The plan has decided which cluster is the site's
+ * own, whatever this machine remembers.
+ */
+export function rehearseInSurvey<P extends Plan>(
+  plan: P,
+  site: Site,
+  { observation, history, rows, hosts }: Survey,
+  options: RehearsePlanOptions = {},
+): Promise<P> {
+  const expected = { ...site.expected, clusterIds: { ...site.expected?.clusterIds, ...plan.clusterIds } };
+  return rehearsePlan(plan, { ...site, expected }, observation, { ...options, history, rows, northd: hosts.northd });
+}

@@ -1,0 +1,171 @@
+/**
+ * What the members remember of a plan: how far it has come, and which cluster has become which. It is a small file beside the
+ * databases, so any operator on any machine can finish the plan, take it back, or follow it.
+ *
+ * The user of the database server can write such a file too. So it holds no command and no path that is ever used.
+ */
+import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey, HERE, type Site } from "@ovnha/cluster/core";
+import { z } from "zod";
+import type { Plan } from "./plan.ts";
+import { hasBegun, hasFinished, type PlanState } from "./progress.ts";
+
+/** The beginning of the file's name; the id of the plan follows. Start scripts change the mode of entries without a dot. */
+export const RECORD_PREFIX = ".ovnha-plan.";
+
+/** One cluster has taken the place of others. */
+export interface Succession {
+  readonly database: DatabaseKey;
+  /** The cluster that the members had, first; then that of the source, and those that were given up. */
+  readonly from: readonly string[];
+  readonly to: string;
+  /** Of a new cluster: its first log index, and the file that it was made from. */
+  readonly index?: number | undefined;
+  readonly source?:
+    | { readonly name: string; readonly clusterId?: string | undefined; readonly index?: number | undefined }
+    | undefined;
+}
+
+const STAGES = ["prepared", "stopped", "moved", "placed", "done", "undone"] as const;
+
+export interface PlanRecord {
+  readonly version: 1;
+  readonly plan: string;
+  readonly kind: string;
+  /** When the plan was made, in ms since 1970. */
+  readonly atMs: number;
+  /** The last stage that was begun. */
+  readonly stage: (typeof STAGES)[number];
+  readonly successions: readonly Succession[];
+  /** The Raft addresses of the servers that an undo starts again. */
+  readonly ran: readonly string[];
+  /** The plan has paused ovn-northd, or stopped the controllers, and has not let them go on yet. */
+  readonly isPaused: boolean;
+  readonly isFrozen: boolean;
+  readonly supersedes: readonly string[];
+  readonly undoes?: string | undefined;
+}
+
+const id = z.string().regex(/^[0-9a-f]{8}$/);
+const clusterId = z.string().regex(/^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/);
+const index = z
+  .number()
+  .int()
+  .min(0)
+  .max(2 ** 50);
+
+export const recordSchema: z.ZodType<PlanRecord> = z.object({
+  version: z.literal(1),
+  plan: id,
+  kind: z.string().regex(/^[a-z]{1,12}$/),
+  atMs: z
+    .number()
+    .min(0)
+    .max(2 ** 50),
+  stage: z.enum(STAGES),
+  successions: z.array(
+    z.object({
+      database: z.enum(["nb", "sb"]),
+      from: z.array(clusterId),
+      to: clusterId,
+      index: index.optional(),
+      source: z.object({ name: z.string(), clusterId: clusterId.optional(), index: index.optional() }).optional(),
+    }),
+  ),
+  ran: z.array(z.string()),
+  isPaused: z.boolean(),
+  isFrozen: z.boolean(),
+  supersedes: z.array(id),
+  undoes: id.optional(),
+});
+
+/** Returns what the members are to remember now. Undefined if the plan leaves nothing that a survey could not see. */
+export function recordOf(plan: Plan, site: Site, state: PlanState): PlanRecord | undefined {
+  const { supersedes = [], undoes, steps } = plan;
+  const successions = DATABASE_KEYS.flatMap((key) => successionOf(plan, key) ?? []);
+  if (successions.length + supersedes.length === 0 && !state.steps.has("pause")) return undefined;
+  const restarts = steps.flatMap(({ phase, undo }) =>
+    phase === "stop" && undo.kind === "actions" ? (undo.effects ?? []) : [],
+  );
+  const ran = site.members.flatMap(({ name, addresses }) =>
+    DATABASE_KEYS.filter((key) =>
+      restarts.some(({ member, database }) => member === name && database === DATABASE_NAMES[key]),
+    ).flatMap((key) => addresses[key] ?? []),
+  );
+  return {
+    version: 1,
+    plan: plan.id,
+    kind: plan.kind,
+    atMs: plan.createdMs,
+    stage: stageOf(state),
+    successions,
+    ran,
+    isPaused: hasBegun(state, "pause") && !hasFinished(state, "resume"),
+    isFrozen: hasBegun(state, "freeze") && !hasFinished(state, "thaw"),
+    supersedes,
+    undoes,
+  };
+}
+
+function stageOf(state: PlanState): PlanRecord["stage"] {
+  if (state.closed !== undefined) return state.closed;
+  if (hasBegun(state, "place")) return "placed";
+  if (hasBegun(state, "move")) return "moved";
+  return hasBegun(state, "stop") || hasBegun(state, "stop-accidental") ? "stopped" : "prepared";
+}
+
+/** A record is read as one line of limited length. */
+const NAME_LENGTH_MAX = 300;
+
+/** Returns which cluster the plan puts in the place of which others. Undefined if the members keep what they have. */
+export function successionOf({ steps, clusterIds, givesUp }: Plan, key: DatabaseKey): Succession | undefined {
+  const database = DATABASE_NAMES[key];
+  const actions = steps.flatMap((step) => step.do);
+  const created = actions.find((action) => action.kind === "create-cluster" && action.database === key);
+  const converted = actions.find((action) => action.kind === "convert" && action.database === key);
+  const own = clusterIds?.[database];
+  const isId = (text: string | undefined): text is string => clusterId.safeParse(text).success;
+  const others = (givesUp?.[database] ?? []).filter(isId);
+  if (created?.kind !== "create-cluster" || converted?.kind !== "convert")
+    return isId(own) && others.length > 0 ? { database: key, from: others, to: own } : undefined;
+  const { expect, from: path } = converted;
+  const fetched = actions.find((action) => action.kind === "fetch" && action.to === path);
+  const name = fetched?.kind === "fetch" && fetched.at !== HERE ? `${fetched.at}:${fetched.from}` : path;
+  return {
+    database: key,
+    from: [...new Set([own, expect.clusterId, ...others].filter(isId))],
+    to: created.cid,
+    index: created.finished?.index,
+    source: { name: name.slice(-NAME_LENGTH_MAX), clusterId: expect.clusterId, index: expect.index },
+  };
+}
+
+/** Returns one record for each plan, the newest first. A member that was away has an earlier stage of it, so the latest counts. */
+export function mergeRecords(copies: readonly PlanRecord[]): PlanRecord[] {
+  const byStage = copies.toSorted((a, b) => STAGES.indexOf(a.stage) - STAGES.indexOf(b.stage));
+  const records = [...new Map(byStage.map((record) => [record.plan, record])).values()];
+  const isTakenBack = ({ plan }: PlanRecord): boolean =>
+    records.some(({ undoes, stage }) => undoes === plan && stage === "done");
+  return records
+    .map((record): PlanRecord => (isTakenBack(record) ? { ...record, stage: "undone" } : record))
+    .sort((a, b) => Number(follows(b, a)) - Number(follows(a, b)) || b.atMs - a.atMs);
+}
+
+/** Whether a plan has built on another one. This is certain, whereas the clocks of two operators may disagree. */
+export function follows(later: PlanRecord, earlier: PlanRecord): boolean {
+  const created = earlier.successions.filter(({ source }) => source !== undefined).map(({ to }) => to);
+  return (
+    later.supersedes.includes(earlier.plan) ||
+    later.successions.some(({ from }) => from.some((former) => created.includes(former)))
+  );
+}
+
+/** Returns the plans that have changed something and have not ended, unless a later plan has ended their work. */
+export function unfinishedRecords(records: readonly PlanRecord[]): PlanRecord[] {
+  const hasEnded = ({ stage }: PlanRecord): boolean => stage === "done" || stage === "undone";
+  return records.filter(
+    (record) =>
+      !hasEnded(record) &&
+      (record.stage !== "prepared" || record.isPaused || record.isFrozen) &&
+      !records.some((later) => later.stage === "done" && later.supersedes.includes(record.plan)),
+  );
+}

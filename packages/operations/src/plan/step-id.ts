@@ -1,0 +1,49 @@
+/** The ids of steps. Journals store them, and the code that reads a plan's progress asks for them, so they never change. */
+import type { DatabaseKey } from "@ovnha/cluster/core";
+
+/** Each occurs at most once in a plan, and is about the whole site. */
+export type SiteStepId =
+  | "preflight"
+  | "pause"
+  | "stop-accidental"
+  | "scale"
+  | "send"
+  | "freeze"
+  | "stop"
+  | "move"
+  | "forget"
+  | "place"
+  | "return"
+  | "start"
+  | "resume"
+  | "thaw"
+  | "start-northd"
+  | "refill"
+  | "reset"
+  | "clients"
+  | "backup"
+  | "gate"
+  | "find";
+
+type OfDatabase = "fetch" | "convert" | "create" | "elect" | "verify";
+/** The rest of the id names a member, a server id, a database or a value. */
+type OfPart =
+  | "look"
+  | "row"
+  | "log"
+  | "join"
+  | "send"
+  | "stop"
+  | "remove"
+  | "move"
+  | "place"
+  | "start"
+  | "restart"
+  | "pod"
+  | "kick"
+  | "leave"
+  | "timer"
+  | "hand-over"
+  | "prove";
+
+export type StepId = SiteStepId | `${OfDatabase}.${DatabaseKey}` | `${OfPart}.${string}`;

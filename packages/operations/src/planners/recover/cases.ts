@@ -1,0 +1,113 @@
+/**
+ * What `recover` can repair, in the order in which it does so: danger first, then service, then tolerance of the next fault.
+ * A plan consists of the steps of every case that applies, and ends with the proofs.
+ */
+import type { Step } from "../../plan/step.ts";
+import { electionStep, removeStep, renewSteps } from "../../steps/members.ts";
+import { thawStep } from "../../steps/new-cluster.ts";
+import { pauseSteps, resumeSteps, startNorthdStep } from "../../steps/northd.ts";
+import { resetSteps } from "../../steps/proof.ts";
+import { namesOf } from "../../survey/server.ts";
+import { type Picture, rebuildOf, renewalsOf, startsOf, stopAccidental } from "./picture.ts";
+import { hasNoPod, scaleStep } from "./pods.ts";
+
+export interface RecoveryCase {
+  readonly name: string;
+  readonly applies: (picture: Picture) => boolean;
+  readonly steps: (picture: Picture) => readonly Step[];
+  /** Its line under "Plan". The cases that are about one database are summed up by `summary.ts`. */
+  readonly says?: (picture: Picture) => string;
+}
+
+const rebuild = (isLate: boolean): RecoveryCase => ({
+  name: isLate ? "too few files, and one command stops both databases" : "too few files for a majority",
+  applies: ({ decisions, shared }) => decisions.some(({ rebuild }) => rebuild) && (shared.key !== undefined) === isLate,
+  steps: rebuildOf,
+});
+
+const resume = (isLate: boolean): RecoveryCase => ({
+  name: isLate ? "ovn-northd is paused, and only now the real Northbound is alone" : "ovn-northd is paused",
+  applies: ({ pause, northd, resumesLate }) => pause.length + northd.paused.length > 0 && resumesLate === isLate,
+  steps: ({ context, pause, northd }) => resumeSteps(context, [...pause, ...northd.paused]),
+  says: () => "resume ovn-northd",
+});
+
+export const CASES: readonly RecoveryCase[] = [
+  {
+    name: "ovn-northd may have the rows of another Northbound",
+    applies: ({ pause }) => pause.length > 0,
+    steps: ({ context, pause }) => pauseSteps(context, pause),
+    says: () => "pause ovn-northd",
+  },
+  {
+    name: "a cluster that is given up still serves clients",
+    applies: ({ accidental }) => accidental.length > 0,
+    steps: (picture) => [stopAccidental(picture)],
+    says: ({ accidental }) =>
+      `stop the other cluster on ${namesOf([...new Set(accidental.map(({ member }) => member))])}`,
+  },
+  {
+    name: "the platform runs no database pod",
+    applies: ({ decisions }) => hasNoPod(decisions),
+    steps: ({ context, decisions }) => [scaleStep(context, decisions)],
+  },
+  {
+    name: "members are down or hung",
+    applies: ({ decisions }) => decisions.some(({ repair }) => repair && repair.first.length + repair.later.length > 0),
+    steps: (picture) => picture.decisions.flatMap((one) => startsOf(picture, one, one.works ? "later" : "first")),
+  },
+  rebuild(false),
+  {
+    name: "a majority has no leader yet",
+    applies: ({ decisions }) => decisions.some(({ repair, works }) => repair && !works),
+    steps: (picture) =>
+      picture.decisions.flatMap((one) =>
+        one.works || !one.repair ? [] : [electionStep(one), ...startsOf(picture, one, "later")],
+      ),
+  },
+  resume(false),
+  {
+    name: "the cluster lists ids that no machine has",
+    applies: ({ decisions }) => decisions.some(({ repair }) => repair?.ghosts.length),
+    steps: ({ context, decisions }) =>
+      decisions.flatMap((one) => (one.repair?.ghosts ?? []).map((ghost) => removeStep(context, one, ghost))),
+  },
+  {
+    name: "members need a new file",
+    applies: ({ decisions }) => renewalsOf(decisions).length > 0,
+    steps: ({ context, decisions }) =>
+      renewalsOf(decisions).flatMap(([name, parts]) => renewSteps(context, decisions, name, parts)),
+  },
+  rebuild(true),
+  resume(true),
+  {
+    name: "an earlier plan has left the controllers stopped",
+    applies: ({ isFrozen, decisions }) => isFrozen && decisions.every(({ rebuild }) => rebuild === undefined),
+    steps: ({ context }) => [thawStep(context)],
+    says: () => "start the controllers again",
+  },
+  {
+    name: "ovn-northd is stopped",
+    applies: ({ northd }) => northd.stopped.length > 0,
+    steps: ({ northd }) => [startNorthdStep(northd.stopped)],
+    says: ({ northd }) => `start ovn-northd on ${namesOf(northd.stopped)}`,
+  },
+  {
+    name: "clients refuse a cluster that was rebuilt with a low log index",
+    applies: ({ northd }) => northd.isStale,
+    steps: ({ context: { site }, decisions, resetsClients }) =>
+      resetSteps(
+        site,
+        decisions.flatMap(({ proved = [] }) => proved),
+        resetsClients,
+      ),
+    says: ({ resetsClients }) =>
+      resetsClients ? "reset the clients that refuse the cluster" : "print how to reset the clients",
+  },
+  {
+    name: "an earlier plan was interrupted",
+    applies: ({ unfinished, decisions }) => unfinished.length > 0 && decisions.every(({ proved }) => proved),
+    steps: () => [],
+    says: ({ unfinished }) => `finish the interrupted plan ${unfinished.join(", ")}`,
+  },
+];

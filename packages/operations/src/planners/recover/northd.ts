@@ -1,0 +1,73 @@
+/** What ovn-northd needs, once it is settled which Northbound is the real one. */
+import type { Site, SiteMember } from "@ovnha/cluster/core";
+import type { PlanFinding } from "../../plan/plan.ts";
+import { unfinishedRecords } from "../../plan/record.ts";
+import type { Decision } from "../../steps/decision.ts";
+import type { NorthdState } from "../../survey/facts.ts";
+import type { Survey } from "../../survey/survey.ts";
+
+export interface NorthdNeeds {
+  /** The instances to start, and those to resume. */
+  readonly stopped: readonly SiteMember[];
+  readonly paused: readonly SiteMember[];
+  /** No instance translates, because each refuses a database as stale: it was rebuilt with a lower log index. */
+  readonly isStale: boolean;
+  readonly problems: readonly string[];
+  /** What keeps it from translating that no step can repair. */
+  readonly questions: readonly PlanFinding[];
+}
+
+export const NO_NORTHD_NEEDS: NorthdNeeds = { stopped: [], paused: [], isStale: false, problems: [], questions: [] };
+
+export function northdNeeds(site: Site, { hosts, hadNorthd }: Survey, decisions: readonly Decision[]): NorthdNeeds {
+  const [north, south] = decisions;
+  if (north?.proved === undefined || south?.proved === undefined || north.isOpen === true) return NO_NORTHD_NEEDS;
+  const inState = (...states: readonly NorthdState[]): SiteMember[] =>
+    site.members.filter(({ name }) => states.includes(hosts.northd?.[name] ?? "unknown"));
+  const runs = inState("active", "standby", "silent", "cut off").length > 0;
+  const wasPaused = unfinishedRecords(hosts.records ?? []).some(({ isPaused }) => isPaused);
+  const paused = wasPaused || !runs ? inState("paused") : [];
+  // While Northbound does not answer, the site's commands for ovn-northd are what says that it belongs on the members.
+  const missing = inState("stopped").filter(
+    ({ name, northd }) =>
+      (hadNorthd ?? northd !== undefined) && north.proved?.includes(name) && (!runs || isStarted(north, name)),
+  );
+  const stopped = missing.filter(({ northd }) => northd !== undefined);
+  const isCutOff =
+    north.works && south.works && inState("active", "silent").length === 0 && inState("cut off").length > 0;
+  // A reset takes away what keeps an instance from an accidental cluster, so every member must be known to have none.
+  const isStale = isCutOff && decisions.every(hasOneCluster);
+  const isDown = !runs && paused.length + missing.length > 0;
+  const problems = [
+    ...(isDown && missing.length > 0 ? ["ovn-northd is stopped"] : []),
+    ...(paused.length > 0 ? ["ovn-northd is paused"] : []),
+    ...(isCutOff ? ["ovn-northd does not connect to the databases"] : []),
+  ];
+  const questions = [
+    ...(isDown && paused.length + stopped.length === 0 ? [NOT_STARTED] : []),
+    ...(isCutOff && !isStale ? [NOT_RESET] : []),
+  ];
+  return { stopped, paused, isStale, problems, questions };
+}
+
+/** The host of such a member may have come up without its services. */
+function isStarted({ servers }: Decision, name: string): boolean {
+  return servers.some((server) => server.name === name && server.state === "stopped");
+}
+
+function hasOneCluster({ servers, clusterId }: Decision): boolean {
+  return servers.every((server) => server.state !== "unknown" && (server.clusterId ?? clusterId) === clusterId);
+}
+
+const NOT_STARTED: PlanFinding = {
+  code: "NO_COMMANDS",
+  text: "ovn-northd runs on no member, so no change reaches Southbound",
+  remedy:
+    "start it, or write its commands as northd.start into the site file; if it runs elsewhere, set layout.northd to false",
+};
+
+const NOT_RESET: PlanFinding = {
+  code: "NOT_HEALTHY",
+  text: "no ovn-northd is connected to both databases, so no change reaches Southbound",
+  remedy: "it is reset once every member is known to have the site's own cluster; repair the members first",
+};

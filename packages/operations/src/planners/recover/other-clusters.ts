@@ -1,0 +1,98 @@
+/** Members that have another cluster than the site's own: when it is given up, and what a person needs to decide otherwise. */
+import { clustersOf, judgeOther } from "../../survey/clusters.ts";
+import { SMALL_PART } from "../../survey/own-cluster.ts";
+import { namesOf, type Server, STANDALONE } from "../../survey/server.ts";
+import type { Situation } from "../../survey/situation.ts";
+import { ask, type MemberRepair } from "./repair.ts";
+import { timeText } from "./time-text.ts";
+
+/** How many of the rows that are given up are named in the summary. */
+const NAMED_MAX = 8;
+
+export function repairOfOutsider(situation: Situation, server: Server, clusterId: string): MemberRepair {
+  const { servers, listed, options, key, database, accidental, lineage } = situation;
+  const rows = options.rows?.[key] ?? {};
+  const kind = judgeOther(server, servers, listed, rows);
+  const isStandalone = clusterId.startsWith(STANDALONE);
+  const what = isStandalone ? "a standalone database" : `cluster ${clusterId}`;
+  if (kind === "foreign") {
+    const remedy = "remove it from the site file, or correct its entry";
+    return ask(server, "another cluster", "NOT_THE_MEMBER", remedy, `it belongs to ${what}, not to this one`);
+  }
+  const giveUp = (problem: string, loss?: string): MemberRepair => ({
+    server,
+    kind: "renew",
+    problem,
+    loss,
+    isGivenUp: true,
+  });
+  if (kind === "empty") return giveUp("empty new database");
+  if (accidental.includes(clusterId)) return giveUp("new cluster from a wiped disk", strayRows(situation, clusterId));
+  const isCarriedOver =
+    lineage.generations(situation.clusterId ?? "").includes(clusterId) &&
+    server.log.index <= (lineage.carriedUntil(clusterId) ?? -1);
+  if (kind === "ended" && isCarriedOver) return giveUp("file from before a rebuild");
+  // Even a single file of a cluster that has ended can have the newest rows: what this machine remembers may be out of date.
+  const content = `${rows[clusterId] ?? "the"} rows`;
+  if (options.accept?.includes("SECOND_CLUSTER") === true) return giveUp("second cluster", `${content} of ${what}`);
+  const keep = isStandalone
+    ? "restore its file with ovnha restore"
+    : `write that id as expected.clusterIds.${database} into the site file`;
+  return ask(
+    server,
+    "second cluster",
+    "SECOND_CLUSTER",
+    `to keep those rows instead of the rows of cluster ${situation.clusterId}, ${keep}; to give them up, add --accept second-cluster`,
+    `it has ${content} of ${what}, and two databases cannot be merged`,
+    ["--accept", "second-cluster"],
+  );
+}
+
+/** Chassis register again with the real Southbound, so its rows need no list. */
+function strayRows({ key, options }: Situation, clusterId: string): string {
+  const rows = options.rows?.[key]?.[clusterId] ?? 0;
+  const written = options.clusters?.[key]?.[clusterId]?.written ?? [];
+  const what = `the new cluster ${clusterId.slice(0, 8)}`;
+  if (key === "sb") return `${what}, whose rows ovn-northd and the chassis write again`;
+  const more = rows > NAMED_MAX ? `, and ${rows - NAMED_MAX} more` : "";
+  const names = `${written.slice(0, NAMED_MAX).join(", ")}${more}`;
+  return `${what}, with the ${rows === 1 ? "row" : `${rows} rows`} that clients wrote to it (${names}) and any that follow; its file is kept`;
+}
+
+/** Clients go on writing to an accidental cluster until it is stopped. It must still be small then. */
+export function strayRowsMax({ key, accidental, options, clusterId = "", lineage }: Situation): number | undefined {
+  if (accidental.length === 0) return undefined;
+  if (key === "sb") return Number.MAX_SAFE_INTEGER;
+  const counts = lineage.generations(clusterId).map((id) => options.rows?.nb?.[id] ?? 0);
+  return Math.floor(Math.max(...counts) * SMALL_PART * 1.5);
+}
+
+/** Whether a cluster that is not given up could serve clients beside the site's own, or in its place. */
+export function mayRival(
+  { servers, listed, options, key, leader }: Situation,
+  { server, question }: MemberRepair,
+): boolean {
+  if (question?.code !== "SECOND_CLUSTER") return false;
+  return leader === undefined || judgeOther(server, servers, listed, options.rows?.[key] ?? {}) !== "ended";
+}
+
+/** Returns a table of the clusters, if there are several with known rows. The site's own is first. */
+export function comparisonOf({ key, servers, clusterId, options }: Situation): string[] {
+  const present = clustersOf(servers);
+  const ids = [...new Set([clusterId ?? [], ...present.keys()].flat())];
+  const known = options.clusters?.[key] ?? {};
+  if (ids.length < 2 || ids.every((id) => known[id] === undefined)) return [];
+  const lines = ids.map((id) => {
+    const { totalRows, bornMs, began, lastWriteMs } = known[id] ?? {};
+    return [
+      `[${key}] ${id.startsWith(STANDALONE) ? "single" : id.slice(0, 8)}`,
+      `${totalRows ?? "?"}`,
+      bornMs === undefined || began === "unknown" ? "?" : timeText(bornMs).slice(5, 16),
+      lastWriteMs === undefined ? "?" : timeText(lastWriteMs).slice(5, 19),
+      namesOf(present.get(id) ?? []) || "none",
+    ];
+  });
+  const table = [["cluster", "rows", "born (UTC)", "last write", "members"], ...lines];
+  const widths = [0, 1, 2, 3].map((column) => Math.max(...table.map((line) => line[column]?.length ?? 0)));
+  return table.map((line) => line.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join("  "));
+}

@@ -1,0 +1,135 @@
+/** The site as the cases of a recovery see it: the decision for each database, and what follows from both together. */
+import type { Site, SiteMember } from "@ovnha/cluster/core";
+import { unfinishedRecords } from "../../plan/record.ts";
+import { alsoDown } from "../../plan/site.ts";
+import { NOTHING, type Step } from "../../plan/step.ts";
+import { contextOf, type PlanContext, type Target, targetText } from "../../steps/context.ts";
+import type { Decision } from "../../steps/decision.ts";
+import { electionMs, type MemberRenewal, stillDispensable, wakeStep } from "../../steps/members.ts";
+import { pausable } from "../../steps/northd.ts";
+import { stopStep } from "../../steps/servers.ts";
+import type { RestoreFacts } from "../../survey/facts.ts";
+import type { Server } from "../../survey/server.ts";
+import type { NorthdNeeds } from "./northd.ts";
+import { isRebuilt, rebuildSteps } from "./rebuild-steps.ts";
+import { type SharedStop, sharedStop, withSharedEffects } from "./shared-stop.ts";
+import { estimateMs } from "./summary.ts";
+
+type Accidental = Target & { readonly server: Server; readonly decision: Decision };
+
+export interface Picture {
+  readonly context: PlanContext;
+  readonly hosts: RestoreFacts;
+  readonly decisions: readonly Decision[];
+  readonly northd: NorthdNeeds;
+  /** The instances of ovn-northd that are paused while another Northbound is given up. */
+  readonly pause: readonly SiteMember[];
+  /** The other Northbound runs until its member is renewed, or the real one comes back late. */
+  readonly resumesLate: boolean;
+  /** The running servers of clusters that are given up, as far as they can be stopped alone. */
+  readonly accidental: readonly Accidental[];
+  readonly shared: SharedStop;
+  /** The ids of interrupted plans. */
+  readonly unfinished: readonly string[];
+  readonly isFrozen: boolean;
+  readonly resetsClients: boolean;
+}
+
+export interface Circumstances {
+  readonly northd: NorthdNeeds;
+  readonly unfinished?: readonly string[] | undefined;
+  readonly isFrozen?: boolean | undefined;
+  readonly resetsClients?: boolean | undefined;
+  /** How long a member may take to be connected after its start, in ms. Default: by the sizes of the files. */
+  readonly connectMs?: number | undefined;
+}
+
+export function pictureOf(
+  site: Site,
+  hosts: RestoreFacts,
+  decisions: readonly Decision[],
+  more: Circumstances,
+): Picture {
+  // Such a platform ends every server and every ovn-northd with the one command of the rebuild.
+  const stopsAll = site.profile.control === "together" && decisions.some(isRebuilt);
+  const running = decisions.flatMap((decision) =>
+    (stopsAll ? [] : (decision.givenUp ?? []))
+      .filter(({ state }) => state !== "stopped")
+      .map((server): Accidental => ({ member: server.member, key: decision.key, server, decision })),
+  );
+  const accidental = running.filter(({ member, decision }) =>
+    alsoDown(site, "stop", member.name, decision.database).every((database) =>
+      running.some((other) => other.member === member && other.decision.database === database),
+    ),
+  );
+  const { connectMs = Math.ceil(60_000 + 10 * estimateMs(decisions)) } = more;
+  const context = { ...contextOf(site, hosts, connectMs), stoppedBefore: accidental };
+  const north = decisions.find(({ key }) => key === "nb");
+  const shared = sharedStop(site, decisions);
+  const records = unfinishedRecords(hosts.records ?? []);
+  return {
+    context,
+    hosts,
+    decisions,
+    northd: more.northd,
+    pause: stopsAll || !north?.givenUp?.length ? [] : pausable(context, hosts),
+    resumesLate: shared.key !== undefined || running.some((one) => one.key === "nb" && !accidental.includes(one)),
+    accidental,
+    shared,
+    unfinished: [...new Set([...records.map(({ plan }) => plan), ...(more.unfinished ?? [])])],
+    isFrozen: more.isFrozen === true || records.some(({ isFrozen }) => isFrozen),
+    resetsClients: more.resetsClients === true,
+  };
+}
+
+/** Clients must never have two databases to write to. */
+export function stopAccidental({ context, accidental, decisions }: Picture): Step {
+  const before = accidental.flatMap(({ decision, server }) => stillDispensable(decision, server));
+  const stop = stopStep({ ...context, stoppedBefore: [] }, "stop-accidental", accidental, before);
+  // From the other Northbound, ovn-northd would erase the real Southbound. So an undo starts it only if there is none.
+  const endangers = decisions.some(
+    ({ key, servers, clusterId }) => key === "sb" && servers.some((server) => server.clusterId === clusterId),
+  );
+  return {
+    ...stop,
+    title: `Stop the other cluster: ${targetText(accidental)}`,
+    patienceMs: Math.max(...decisions.map(electionMs)),
+    undo: endangers && accidental.some(({ key }) => key === "nb") ? NOTHING : stop.undo,
+  };
+}
+
+/** Starts or restarts the members of one database that have their own files. */
+export function startsOf({ context, decisions }: Picture, decision: Decision, when: "first" | "later"): Step[] {
+  // One command may start both servers. The one without a usable file must not run before it has its new file.
+  const startsRenewed = (name: string): boolean =>
+    renewalsOf(decisions).some(
+      ([renewed, parts]) =>
+        renewed === name &&
+        parts.some((part) => alsoDown(context.site, "start", name, part.decision.database).includes(decision.database)),
+    );
+  return (decision.repair?.[when] ?? [])
+    .filter(({ name }) => when === "first" || !startsRenewed(name))
+    .map((server) => wakeStep(context, decisions, decision, server));
+}
+
+export function rebuildOf({ context, hosts, decisions, shared }: Picture): Step[] {
+  return rebuildSteps(context, hosts, decisions.filter(isRebuilt), shared.checks).map((step) =>
+    withSharedEffects(context.site, shared, step),
+  );
+}
+
+/** Returns the renewals by member. Members that vote nowhere come first: each of them adds a vote. */
+export function renewalsOf(decisions: readonly Decision[]): (readonly [name: string, parts: MemberRenewal])[] {
+  const all = decisions.flatMap((decision) =>
+    (decision.repair?.renewals ?? []).map((renewal) => ({
+      ...renewal,
+      decision,
+      key: decision.key,
+      member: renewal.server.member,
+    })),
+  );
+  const votes = (parts: MemberRenewal): number => parts.filter(({ isVoting }) => isVoting).length;
+  return [...new Set(all.map(({ server }) => server.name))]
+    .map((name) => [name, all.filter(({ server }) => server.name === name)] as const)
+    .sort(([, a], [, b]) => votes(a) - votes(b));
+}

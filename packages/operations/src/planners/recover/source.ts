@@ -1,0 +1,70 @@
+/** Chooses the file from which a lost cluster is made again. Every file counts: in use, set aside, prepared, or a backup. */
+import type { SourceFacts } from "../../survey/facts.ts";
+import { sparesOf } from "../../survey/own-cluster.ts";
+import { isSameAddress, newestFirst, type Server } from "../../survey/server.ts";
+import type { Situation } from "../../survey/situation.ts";
+
+export interface Chosen {
+  readonly source: Server | SourceFacts | undefined;
+  /** Up to this index, the source has the log of the site's cluster. */
+  readonly lastIndex: number;
+  /** The highest log index of any cluster that was found. */
+  readonly highestIndex: number;
+}
+
+interface Ranked {
+  readonly source: Server | SourceFacts;
+  /** The place of its cluster among those that have come from each other. The oldest is 0. */
+  readonly generation: number;
+  /** Of the last entry. Undefined for a backup. */
+  readonly term: number | undefined;
+  readonly index: number;
+}
+
+export function chooseSource(situation: Situation): Chosen {
+  const { key, clusterId, servers, lineage, options } = situation;
+  const spares = sparesOf(key, options);
+  // With nothing else to go by, the survey offers only backups that all belong together.
+  const family = lineage.generations(clusterId ?? spares[0]?.cid ?? "");
+  const own = family.indexOf(clusterId ?? "");
+  const inUse = servers
+    .filter(({ file, flaw }) => flaw === undefined && file?.format === "clustered" && file.clusterId === clusterId)
+    .sort(newestFirst)
+    .map((server): Ranked => ({ source: server, generation: own, ...server.log }));
+  const ranked = spares.flatMap((spare) => rank(situation, family, spare));
+  // Of equal files, one in use is first. Terms tell which of two logs is newer; a backup has only its index.
+  const [log] = [...inUse, ...ranked.filter(({ term }) => term !== undefined)].sort(
+    (a, b) => b.generation - a.generation || (b.term ?? 0) - (a.term ?? 0) || b.index - a.index,
+  );
+  const [best] = [...(log === undefined ? [] : [log]), ...ranked.filter(({ term }) => term === undefined)].sort(
+    (a, b) => b.generation - a.generation || b.index - a.index,
+  );
+  const indexes = [...servers.map(({ log }) => log.index), ...spares.map(({ index = 0 }) => index)];
+  return {
+    source: best?.source ?? lastResort(situation, spares),
+    lastIndex: best === undefined ? 0 : best.generation > own ? Number.POSITIVE_INFINITY : best.index,
+    highestIndex: Math.max(lineage.highestIndex, ...indexes),
+  };
+}
+
+function rank({ lineage }: Situation, family: readonly string[], spare: SourceFacts): Ranked[] {
+  const { cid = "", index = 0, kind } = spare;
+  const term = kind === "backup" ? undefined : spare.term;
+  if (family.includes(cid) || (spare.cid === undefined && family.includes("")))
+    return [{ source: spare, generation: family.indexOf(cid), term, index }];
+  // A file that was prepared and never used has the rows of its source, whatever its own index says.
+  const origin = lineage.originOf(cid);
+  const generation = family.indexOf(origin?.source?.clusterId ?? "");
+  const isUnused = origin?.index !== undefined && index === origin.index;
+  return generation >= 0 && isUnused
+    ? [{ source: spare, generation, term: undefined, index: origin.source?.index ?? 0 }]
+    : [];
+}
+
+/** The members may have lost their records with their disks. A file of a cluster at the site's addresses is better than none. */
+function lastResort({ servers, accidental }: Situation, spares: readonly SourceFacts[]): SourceFacts | undefined {
+  const isOfSite = ({ addresses = [], cid = "" }: SourceFacts): boolean =>
+    !accidental.includes(cid) &&
+    servers.every(({ address }) => addresses.some((other) => isSameAddress(other, address)));
+  return spares.filter(isOfSite).sort((a, b) => b.takenMs - a.takenMs)[0];
+}

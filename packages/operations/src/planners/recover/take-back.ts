@@ -1,0 +1,150 @@
+/** Takes back a rebuild or a restore from what the members remember of it, on a machine that does not have its journal. */
+import { baseName, DATABASE_NAMES, type Site } from "@ovnha/cluster/core";
+import { asideFolder } from "../../plan/places.ts";
+import { makePlan, type PlanFinding } from "../../plan/plan.ts";
+import type { PlanRecord } from "../../plan/record.ts";
+import { type Action, type Step, step } from "../../plan/step.ts";
+import {
+  contextOf,
+  inLane,
+  type PlanContext,
+  serving,
+  type Target,
+  targetText,
+  unlocked,
+} from "../../steps/context.ts";
+import { moveStep } from "../../steps/files.ts";
+import { controlAll, freezeStep, staleAfterUndo, stopAllStep, thawStep } from "../../steps/new-cluster.ts";
+import { pausable, pauseSteps, resumeSteps } from "../../steps/northd.ts";
+import { hostFacts } from "../../survey/facts.ts";
+import { isSameAddress } from "../../survey/server.ts";
+import { situationsOf } from "../../survey/situation.ts";
+import type { Survey } from "../../survey/survey.ts";
+import type { RecoveryPlan } from "./plan.ts";
+
+const CONNECT_MS = 180_000;
+
+/** `losesWrites`: the operator accepts the loss of what clients have written to the new cluster. */
+export function planTakeBack(site: Site, survey: Survey, record: PlanRecord, losesWrites: boolean): RecoveryPlan {
+  const { observation, hosts } = survey;
+  const context = contextOf(site, hosts, CONNECT_MS);
+  const created = record.successions.filter(({ source }) => source !== undefined);
+  const all = created.flatMap(({ database: key }) => serving(site, key).map((member): Target => ({ member, key })));
+  const servers = situationsOf(site, observation, survey);
+  const clusterOf = ({ member, key }: Target): string | undefined =>
+    servers.find((one) => one.key === key)?.servers.find(({ name }) => name === member.name)?.clusterId;
+  const hasOld = ({ member, key }: Target): boolean =>
+    hostFacts(hosts, member.name, key)?.aside?.some(({ plan, state }) => plan === record.plan && state === "old") ===
+    true;
+  // What is there decides, not the stage: an earlier attempt may have returned some files already.
+  const returned = all.filter(hasOld);
+  const changed = all.filter((target) => hasOld(target) || created.some(({ to }) => to === clusterOf(target)));
+  const ran = all.filter(({ member, key }) =>
+    record.ran.some((address) => isSameAddress(address, member.addresses[key])),
+  );
+  const freezes = site.profile.freeze.length > 0;
+  const paused = site.members.filter(({ name }) => record.isPaused && hosts.northd?.[name] === "paused");
+  const pause = changed.length === 0 ? [] : pausable(context, hosts);
+  const exchange = [
+    ...pauseSteps(context, pause),
+    ...(freezes ? [freezeStep(context, [])] : []),
+    stopAllStep(context, changed, []),
+    moveStep(context, "move", changed),
+    returnStep(record.plan, returned),
+  ];
+  const isPlaced = record.stage === "placed" || record.stage === "done";
+  const blockers = [
+    ...refusals(survey, record, created.length > 0),
+    ...(isPlaced && !losesWrites ? [LOSES_WRITES] : []),
+    ...(isPlaced && returned.length === 0 && changed.length > 0 ? [NOTHING_OLD] : []),
+  ];
+  const databases = created.map(({ database }) => DATABASE_NAMES[database]);
+  const plan = makePlan(observation, {
+    id: hosts.id,
+    kind: "recovery",
+    title: `Take back the ${record.kind} ${record.plan} of ${new Date(record.atMs).toISOString()}`,
+    databases,
+    supersedes: [record.plan],
+    undoes: record.plan,
+    blockers,
+    steps: [
+      ...(changed.length === 0 ? [] : exchange),
+      ...startAgain(context, ran, isPlaced),
+      ...resumeSteps(context, [...pause, ...paused]),
+      ...(freezes ? [thawStep(context)] : []),
+      // The simulator has no model of the files that another plan has set aside.
+    ].map(({ effects: _effects, ...rest }) => rest),
+  });
+  return {
+    ...plan,
+    kind: "recovery",
+    workFolder: hosts.workFolder,
+    rebuilt: [],
+    problems: [],
+    actions: [`put back the files from before the ${record.kind} ${record.plan}, and start the servers that ran`],
+    losses: isPlaced ? ["what clients have written to the new cluster; its files are kept"] : [],
+    estimatedMs: 10_000,
+    questions: [],
+    warnings: [],
+  };
+}
+
+function refusals({ hosts }: Survey, { kind, plan }: PlanRecord, hasMovedAll: boolean): PlanFinding[] {
+  if (!hasMovedAll) {
+    const text = `the ${kind} ${plan} has made no new cluster, and a member that has joined again cannot go back`;
+    return [{ code: "POINT_OF_NO_RETURN", text, remedy: "a recovery finishes it" }];
+  }
+  return hosts.members.flatMap((member) =>
+    member.reachable
+      ? []
+      : [
+          {
+            code: "MEMBER_UNREACHABLE",
+            text: `${member.name} cannot be reached: ${member.reason}`,
+            remedy: "bring its host back",
+          },
+        ],
+  );
+}
+
+const LOSES_WRITES: PlanFinding = {
+  code: "STILL_ALIVE",
+  text: "the new cluster has been started, and an undo loses what clients have written to it",
+  remedy: "take a backup first; to accept the loss, add --accept lose-writes",
+  flags: ["--undo", "--accept", "lose-writes"],
+};
+
+const NOTHING_OLD: PlanFinding = {
+  code: "NO_FILE",
+  text: "no member has a file from before that plan, so there is nothing to go back to",
+  remedy: "leave the servers as they are; to change their content, restore a backup",
+};
+
+function returnStep(plan: string, targets: readonly Target[]): Step {
+  return step({
+    id: "return",
+    phase: "place",
+    title: `Move the old files of ${targetText(targets)} back`,
+    before: targets.map(unlocked),
+    do: targets.flatMap((target) => {
+      const { file, companions } = target.member.databases[target.key];
+      const old = (path: string): string => `${asideFolder(plan, file)}/old/${baseName(path)}`;
+      const move = (to: string): Action => ({ kind: "move", at: target.member.name, from: old(to), to });
+      return inLane(target, [file, ...companions].map(move));
+    }),
+    undo: { kind: "impossible", reason: "the old files are in use again; a recovery repairs what is left" },
+  });
+}
+
+function startAgain(context: PlanContext, targets: readonly Target[], isPlaced: boolean): Step[] {
+  const { actions } = controlAll(context, targets, "start", true);
+  const start = step({
+    id: "start",
+    phase: "start",
+    title: `Start ${targetText(targets)} again, on the old files`,
+    do: actions,
+  });
+  const tell = staleAfterUndo(context);
+  const clients = step({ id: "clients", phase: "after", title: "Reset the clients", do: tell, acts: false });
+  return [...(targets.length === 0 ? [] : [start]), ...(isPlaced && tell.length > 0 ? [clients] : [])];
+}

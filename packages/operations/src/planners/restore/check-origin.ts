@@ -1,0 +1,66 @@
+/** Whether a source belongs to this site, and whether the two databases fit together afterwards. */
+import { DATABASE_NAMES, type DatabaseKey, type Site } from "@ovnha/cluster/core";
+import { hostFacts, type RestoreFacts, type SourceFacts } from "../../survey/facts.ts";
+import { Lineage } from "../../survey/lineage.ts";
+import { isSameAddress } from "../../survey/server.ts";
+import type { Findings } from "../findings.ts";
+
+/** Returns the ids of the clusters that the members have of a database. */
+export function clustersOnHosts(facts: RestoreFacts, key: DatabaseKey): string[] {
+  const ids = facts.members.flatMap(({ name }) => {
+    const found = hostFacts(facts, name, key);
+    return [found?.fileCid ?? [], found?.server?.cid ?? []].flat();
+  });
+  return [...new Set(ids)];
+}
+
+/** A folder can hold backups of several sites. `known`: the cluster that this site is known to have had. */
+export function checkOrigin(
+  site: Site,
+  facts: RestoreFacts,
+  findings: Findings,
+  { database: key, path, cid, addresses }: SourceFacts,
+  known: string | undefined,
+): void {
+  const present = clustersOnHosts(facts, key);
+  const family = cid === undefined ? [] : new Lineage(facts.records, key).generations(cid);
+  if ([...present, known].some((id) => id !== undefined && family.includes(id)) && present.length === 0) return;
+  if (present.some((id) => family.includes(id))) return;
+  const remedy =
+    "choose a backup of this cluster (ovnha backup list); backups from before an earlier installation also have another cluster id";
+  const own = site.members.flatMap((member) => member.addresses[key] ?? []);
+  if (addresses?.some((address) => own.some((other) => isSameAddress(address, other))) === false)
+    findings.refuse("SOURCE_CLUSTER", `${path} is from another site, with members at ${addresses.join(", ")}`, remedy);
+  else if (cid !== undefined && present.length > 0)
+    findings.refuse(
+      "SOURCE_CLUSTER",
+      `${path} is from cluster ${cid}, but the members belong to ${present.join(", ")}`,
+      remedy,
+    );
+  else if (cid !== undefined && known !== undefined)
+    findings.refuse("SOURCE_CLUSTER", `${path} is from cluster ${cid}, but this site has had cluster ${known}`, remedy);
+}
+
+/** Of fewer datapaths than this, a loss of most says nothing. */
+const DATAPATHS_MIN = 10;
+
+/** ovn-northd makes Southbound fit whichever Northbound it reaches, so Southbound alone is restored only beside the real one. */
+export function checkNorthbound(facts: RestoreFacts, findings: Findings): void {
+  const [source, ...others] = facts.sources;
+  if (source?.database !== "sb" || others.length > 0) return;
+  const clusters = clustersOnHosts(facts, "nb");
+  if (clusters.length > 1) {
+    const text = `the members have ${clusters.length} clusters of ${DATABASE_NAMES.nb}, and ovn-northd could erase Southbound from the wrong one`;
+    findings.refuse("SECOND_CLUSTER", text, "settle Northbound first: ovnha recover");
+  }
+  const north = facts.references?.find(({ database, rows }) => database === "nb" && Object.keys(rows).length > 0);
+  if (north === undefined) return;
+  const datapaths = source.rows?.["Datapath_Binding"] ?? 0;
+  const wanted = (north.rows["Logical_Switch"] ?? 0) + (north.rows["Logical_Router"] ?? 0);
+  if (datapaths >= DATAPATHS_MIN && wanted * 2 < datapaths)
+    findings.refuse(
+      "PAIR_INCOMPLETE",
+      `${source.path} has ${datapaths} datapaths, and ${north.what} has ${wanted} switches and routers; ovn-northd would delete the rest`,
+      "restore Northbound together with it",
+    );
+}

@@ -1,0 +1,116 @@
+/** Steps that make the files of a new cluster in the work folder, while the old servers still run. */
+import { DATABASE_NAMES, type DatabaseKey, HERE } from "@ovnha/cluster/core";
+import { type Action, type FinishedCluster, type Step, step } from "../plan/step.ts";
+import type { SourceFacts } from "../survey/facts.ts";
+import { fileWord, type PlanContext, serving, type Target, workFile } from "./context.ts";
+
+export interface NewCluster {
+  readonly source: SourceFacts;
+  /** Whether entries of a member's file count that it does not mark as committed. */
+  readonly includeUncommitted: boolean;
+  /** The highest log index of which anything is known. */
+  readonly highestIndex: number;
+  /** When the plan is made, in ms since 1970. */
+  readonly atMs: number;
+}
+
+/** More entries than any cluster has written since the newest file that is left of it. */
+const UNSEEN_ENTRIES = 1e9;
+
+/**
+ * Returns a log index above every one that a client has seen, also of clusters of which no file is left. No cluster writes an
+ * entry in every millisecond for long, so the time is above the index of any earlier cluster that began at its own time.
+ */
+export function firstIndex({ highestIndex, atMs }: Pick<NewCluster, "highestIndex" | "atMs">): number {
+  return Math.max(Math.floor(atMs), highestIndex + UNSEEN_ENTRIES);
+}
+
+/** In the work folder: the rows of the new cluster. */
+export function standaloneFile(context: PlanContext, key: DatabaseKey): string {
+  return workFile(context, `${key}.standalone.db`);
+}
+
+/** In the work folder: the new file of one member. */
+export function memberFile(context: PlanContext, { member, key }: Target): string {
+  return workFile(context, `${key}.${fileWord(member.name)}.db`);
+}
+
+/** Fetches the source, converts it, and makes a finished file for every member, unless a start script makes the cluster. */
+export function prepareSteps(context: PlanContext, cluster: NewCluster): Step[] {
+  const { source, includeUncommitted } = cluster;
+  const {
+    database: key,
+    databaseName,
+    sha256,
+    sizeBytes,
+    schemaVersion,
+    kind,
+    at,
+    path,
+    cid: clusterId,
+    index,
+  } = source;
+  const standalone = standaloneFile(context, key);
+  const fetched = at === HERE ? path : workFile(context, `${key}.source.db`);
+  // A server may append to its file until that is copied. A backup must have all its rows, also if its damage was accepted: it is
+  // one transaction, so damage leaves none of them.
+  const { contentBytes, rows } = kind === "backup" ? source : { contentBytes: undefined, rows: undefined };
+  const fetch = step({
+    id: `fetch.${key}`,
+    phase: "prepare",
+    title: `Fetch ${path} from ${at}`,
+    do: [{ kind: "fetch", at, from: path, to: fetched, mayGrow: true }],
+    acts: false,
+  });
+  const convert = step({
+    id: `convert.${key}`,
+    phase: "prepare",
+    title: `Read the rows of ${DATABASE_NAMES[key]} into ${standalone}`,
+    do: [
+      {
+        kind: "convert",
+        database: key,
+        from: fetched,
+        to: standalone,
+        expect: { databaseName, clusterId, index, sha256, sizeBytes, contentBytes, schemaVersion, rows },
+        includeUncommitted,
+      },
+    ],
+    acts: false,
+  });
+  const create = context.site.profile.form === "cluster" ? [createStep(context, cluster)] : [];
+  return [...(at === HERE ? [] : [fetch]), convert, ...create];
+}
+
+function createStep(context: PlanContext, cluster: NewCluster): Step {
+  const { database: key, electionTimerMs } = cluster.source;
+  const { ids, site } = context;
+  const members = serving(site, key);
+  const cid = ids.cid(key);
+  const finished: FinishedCluster = {
+    servers: Object.fromEntries(members.map(({ name, addresses }) => [ids.sid(key, name), addresses[key] ?? ""])),
+    index: firstIndex(cluster),
+    entryId: ids.entryId(key),
+    dateMs: cluster.source.takenMs,
+  };
+  return step({
+    id: `create.${key}`,
+    phase: "prepare",
+    title: `Make a finished file of ${DATABASE_NAMES[key]} for each member, and compare every value`,
+    do: members.map(
+      (member): Action => ({
+        kind: "create-cluster",
+        database: key,
+        member: member.name,
+        from: standaloneFile(context, key),
+        to: memberFile(context, { member, key }),
+        address: member.addresses[key] ?? "",
+        electionTimerMs,
+        cid,
+        sid: ids.sid(key, member.name),
+        finished,
+      }),
+    ),
+    acts: false,
+  });
+}

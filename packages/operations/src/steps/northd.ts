@@ -1,0 +1,94 @@
+/**
+ * Steps for ovn-northd. It derives whichever Southbound it reaches from the Northbound that it saw last, and keeps those rows
+ * while it is disconnected. So it is paused while Northbound changes hands.
+ */
+import { DATABASE_NAMES, type SiteMember } from "@ovnha/cluster/core";
+import type { StepEffect } from "../plan/effect.ts";
+import { northdFolder } from "../plan/site.ts";
+import { type Action, type Step, step } from "../plan/step.ts";
+import { hostFacts, type RestoreFacts } from "../survey/facts.ts";
+import { type PlanContext, run } from "./context.ts";
+
+/** ovn-northd receives about this many bytes of Northbound in one millisecond. */
+const BYTES_PER_MS = 10_000;
+
+/** The members whose ovn-northd runs, or may run, and can be paused. */
+export function pausable({ site }: PlanContext, { northd, members }: RestoreFacts): SiteMember[] {
+  return site.members.filter((member) => {
+    const state = northd?.[member.name];
+    if (northdFolder(site, member) !== undefined)
+      return state !== undefined && !["stopped", "unknown", "paused"].includes(state);
+    return member.northd !== undefined && members.some(({ name, reachable }) => name === member.name && reachable);
+  });
+}
+
+function actionsFor(context: PlanContext, members: readonly SiteMember[], verb: "pause" | "resume"): Action[] {
+  const sizes = context.members.map(({ name }) => hostFacts(context, name, "nb")?.file?.sizeBytes ?? 0);
+  const settleMs = 1_000 + Math.ceil(Math.max(0, ...sizes) / BYTES_PER_MS);
+  return members.flatMap((member): Action[] => {
+    const folder = northdFolder(context.site, member);
+    if (folder !== undefined) return [{ kind: "northd", verb, at: member.name, folder, settleMs }];
+    // An instance that is stopped and started again has forgotten its rows.
+    return (member.northd?.[verb === "pause" ? "stop" : "start"] ?? []).map((command) =>
+      run(member.name, command, true),
+    );
+  });
+}
+
+function effectsFor(members: readonly SiteMember[], type: `${"pause" | "resume" | "start"} northd`): StepEffect[] {
+  return members.map(({ name }) => ({ type, database: DATABASE_NAMES.nb, member: name }));
+}
+
+const namesOf = (members: readonly SiteMember[]): string => members.map(({ name }) => name).join(", ");
+
+export function pauseSteps(context: PlanContext, members: readonly SiteMember[]): Step[] {
+  if (members.length === 0) return [];
+  return [
+    step({
+      id: "pause",
+      phase: "freeze",
+      title: `Pause ovn-northd on ${namesOf(members)}`,
+      do: actionsFor(context, members, "pause"),
+      effects: effectsFor(members, "pause northd"),
+      undo: {
+        kind: "actions",
+        title: "Resume ovn-northd",
+        before: [],
+        actions: actionsFor(context, members, "resume"),
+        effects: effectsFor(members, "resume northd"),
+      },
+    }),
+  ];
+}
+
+/** Only the real Northbound may be served by now. */
+export function resumeSteps(context: PlanContext, members: readonly SiteMember[]): Step[] {
+  if (members.length === 0) return [];
+  return [
+    step({
+      id: "resume",
+      phase: "after",
+      title: `Resume ovn-northd on ${namesOf(members)}, once it has read Northbound`,
+      do: actionsFor(context, members, "resume"),
+      effects: effectsFor(members, "resume northd"),
+      undo: {
+        kind: "actions",
+        title: "Pause ovn-northd",
+        before: [],
+        actions: actionsFor(context, members, "pause"),
+        effects: effectsFor(members, "pause northd"),
+      },
+    }),
+  ];
+}
+
+/** A failure on one member does not keep the others from starting; the proof shows whether one translates. */
+export function startNorthdStep(members: readonly SiteMember[]): Step {
+  return step({
+    id: "start-northd",
+    phase: "after",
+    title: `Start ovn-northd on ${namesOf(members)}`,
+    do: members.flatMap(({ name, northd }) => (northd?.start ?? []).map((command) => run(name, command, true))),
+    effects: effectsFor(members, "start northd"),
+  });
+}

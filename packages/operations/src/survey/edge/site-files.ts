@@ -1,0 +1,131 @@
+/** The part of a survey that reads whole files: the rows of rival clusters, files that were set aside, and backups. */
+import { type DatabaseKey, HERE } from "@ovnha/cluster/core";
+import { clientRows } from "../client-rows.ts";
+import { clustersOf } from "../clusters.ts";
+import { hostFacts, type RestoreFacts, type SourceFacts } from "../facts.ts";
+import { newestFirst } from "../server.ts";
+import { mayNeedSource, type Situation, situationsOf } from "../situation.ts";
+import type { ClusterFacts, Survey } from "../survey.ts";
+import { type Counted, readCluster } from "./cluster-facts.ts";
+import type { Places } from "./places.ts";
+import { asideFiles, backupsOf, otherBackup, ownBackup, readBackup, readSetAside } from "./spares.ts";
+
+/** Reads the files that a decision may need. Each is read once, because that takes long for a large database. */
+export class SiteFiles {
+  readonly #places: Places;
+  readonly #counted = new Map<string, Counted | undefined>();
+  readonly #setAside = new Map<DatabaseKey, SourceFacts[]>();
+  /** By what was looked for. */
+  readonly #backups = new Map<string, SourceFacts | undefined>();
+
+  constructor(places: Places) {
+    this.#places = places;
+  }
+
+  /** Returns the survey with the rows of rival clusters, and with the files from which a lost cluster could be made. */
+  async add(survey: Survey): Promise<Survey> {
+    const { site } = this.#places;
+    for (const situation of situationsOf(site, survey.observation, survey))
+      await this.#readRivals(situation, survey.hosts);
+    // The rivals may have shown that the site's own cluster is another one.
+    for (const situation of situationsOf(site, survey.observation, this.#addedTo(survey)))
+      if (mayNeedSource(situation)) await this.#readSources(situation, survey.hosts);
+    return this.#addedTo(survey);
+  }
+
+  /** Counts what clients have stored in each cluster that the members have, if there are several. */
+  async countSplit(survey: Pick<Survey, "observation" | "history">): Promise<Survey["rows"]> {
+    const split = situationsOf(this.#places.site, survey.observation, survey).filter(
+      ({ servers }) => clustersOf(servers).size > 1,
+    );
+    for (const situation of split) await this.#countPresent(situation, undefined);
+    return split.length === 0 ? {} : this.#byCluster(({ rows }) => rows);
+  }
+
+  #addedTo(survey: Survey): Survey {
+    return {
+      ...survey,
+      rows: this.#byCluster(({ rows }) => rows),
+      clusters: this.#byCluster(({ facts }): ClusterFacts => facts),
+      backups: [...new Map([...this.#backups.values()].flatMap((one) => (one ? [[one.path, one]] : []))).values()],
+      setAside: [...this.#setAside.values()].flat(),
+    };
+  }
+
+  #byCluster<T>(of: (counted: Counted) => T): Record<string, Record<string, T>> {
+    const found: Record<string, Record<string, T>> = {};
+    for (const [name, counted] of this.#counted) {
+      const [key, id] = [name.slice(0, 2), name.slice(3)];
+      if (counted !== undefined) found[key] = { ...found[key], [id]: of(counted) };
+    }
+    return found;
+  }
+
+  async #readRivals(situation: Situation, hosts: RestoreFacts): Promise<void> {
+    const { key, database, servers, clusterId = "", lineage } = situation;
+    const present = [...clustersOf(servers).keys()];
+    const backup = otherBackup(await backupsOf(this.#places.site, database), situation);
+    const isAlone = present.every((id) => id === clusterId);
+    // The members may have been started without a file, after a plan had moved the real ones away.
+    const mayHideFiles =
+      asideFiles(situation, hosts).length > 0 && !lineage.wasChosen(clusterId) && mayBeNew(situation);
+    if (isAlone && !mayHideFiles && backup === undefined) return;
+    if (isAlone && lineage.wasChosen(clusterId)) return;
+    await this.#countPresent(situation, hosts);
+    if (backup !== undefined) await this.#addBackup(`${key} ${backup.path}`, () => readBackup(backup, this.#signal));
+    if (mayHideFiles) await this.#readSetAside(situation, hosts);
+  }
+
+  async #readSources(situation: Situation, hosts: RestoreFacts): Promise<void> {
+    const backups = await backupsOf(this.#places.site, situation.database);
+    await this.#addBackup(`${situation.key} ${situation.clusterId}`, () => ownBackup(backups, situation, this.#signal));
+    await this.#readSetAside(situation, hosts);
+  }
+
+  get #signal(): AbortSignal | undefined {
+    return this.#places.host(HERE).signal;
+  }
+
+  /** Any file of a cluster will do, because the plan counts each one again before it moves it. */
+  async #countPresent({ key, servers }: Situation, hosts: RestoreFacts | undefined): Promise<void> {
+    for (const [id, own] of clustersOf(servers))
+      for (const { name, file, flaw } of own.sort(newestFirst)) {
+        if (this.#counted.get(`${key} ${id}`) !== undefined || file === undefined || flaw !== undefined) continue;
+        const firstUsedMs = hostFacts(hosts, name, key)?.firstUsedMs;
+        this.#counted.set(`${key} ${id}`, await readCluster(this.#places.host(name), key, file, firstUsedMs));
+      }
+  }
+
+  async #addBackup(name: string, read: () => Promise<SourceFacts | undefined>): Promise<void> {
+    if (this.#backups.has(name)) return;
+    const backup = await read();
+    this.#backups.set(name, backup);
+    if (backup?.cid === undefined || this.#counted.has(`${backup.database} ${backup.cid}`)) return;
+    const { database, cid, rows = {}, takenMs } = backup;
+    const totalRows = Object.values(rows).reduce((sum, count) => sum + count, 0);
+    const facts: ClusterFacts = { totalRows, bornMs: undefined, began: "unknown", lastWriteMs: takenMs, written: [] };
+    this.#counted.set(`${database} ${cid}`, { rows: clientRows(database, rows), facts });
+  }
+
+  async #readSetAside(situation: Situation, hosts: RestoreFacts): Promise<void> {
+    const { key, servers } = situation;
+    if (this.#setAside.has(key)) return;
+    const sources = await readSetAside(this.#places, situation, hosts);
+    this.#setAside.set(key, sources);
+    // Their rows matter only if a cluster in place competes with them.
+    if (clustersOf(servers).size === 0 || !mayBeNew(situation)) return;
+    for (const source of sources) {
+      const name = `${key} ${source.cid}`;
+      if (!this.#counted.has(name))
+        this.#counted.set(name, await readCluster(this.#places.host(source.at), key, source, undefined));
+    }
+  }
+}
+
+/** A cluster that began empty within the last days is below this log index. One that ovnha has made is far above it. */
+const NEW_INDEX_MAX = 1_000_000;
+
+/** Whether a cluster in place may have been created by a wiped member. */
+function mayBeNew({ servers }: Situation): boolean {
+  return [...clustersOf(servers).values()].some((own) => own.every(({ log }) => log.index < NEW_INDEX_MAX));
+}

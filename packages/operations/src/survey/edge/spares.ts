@@ -1,0 +1,113 @@
+/** The files that no server uses, and that may have a database's rows: those that plans have set aside, and backups. */
+import { type ListedBackup, listBackups } from "@ovnha/backup";
+import type { Site } from "@ovnha/cluster/core";
+import { inspect } from "@ovnha/dbfile";
+import { type AsideFile, hostFacts, type RestoreFacts, type SourceFacts } from "../facts.ts";
+import { isListed, type Situation } from "../situation.ts";
+import { withMemberFile } from "./member-file.ts";
+import type { Places } from "./places.ts";
+import { readSource } from "./source.ts";
+
+/** How many backups of one cluster are verified before the search is given up. */
+const BACKUPS_MAX = 3;
+/** How many files that were set aside are read, for each database. The newest come first. */
+const ASIDE_MAX = 15;
+
+/** Lists the backups of a database. A folder that cannot be read has none. */
+export async function backupsOf({ backups: folder }: Site, database: string): Promise<ListedBackup[]> {
+  const { backups } = folder === undefined ? { backups: [] } : await listBackups(folder).catch(() => ({ backups: [] }));
+  return backups.filter(({ manifest }) => manifest.database === database);
+}
+
+/**
+ * Returns the backup that shows what the site last had, if it is of another cluster than the present one and those before it.
+ * A backup of a cluster that has lost its rows is not marked as verified, so it does not hide the good ones.
+ */
+export function otherBackup(
+  backups: readonly ListedBackup[],
+  { clusterId, lineage }: Situation,
+): ListedBackup | undefined {
+  const family = clusterId === undefined ? [] : lineage.generations(clusterId);
+  const isOwn = ({ manifest }: ListedBackup): boolean => family.includes(manifest.cluster?.cid ?? "");
+  const newest = backups.find(({ verified }) => verified !== undefined) ?? backups.find((backup) => !isOwn(backup));
+  return newest === undefined || isOwn(newest) ? undefined : newest;
+}
+
+/** Returns the newest sound backup of the cluster or of its family, unless a member's file has all that it has. */
+export async function ownBackup(
+  backups: readonly ListedBackup[],
+  situation: Situation,
+  signal: AbortSignal | undefined,
+): Promise<SourceFacts | undefined> {
+  const { clusterId, lineage, servers } = situation;
+  const cidOf = ({ manifest }: ListedBackup): string => manifest.cluster?.cid ?? "";
+  const all = [...new Set(backups.map(cidOf))];
+  const family = clusterId === undefined ? lineage.generations(all[0] ?? "") : lineage.generations(clusterId);
+  if (clusterId === undefined && all.some((cid) => !family.includes(cid))) return undefined;
+  const usable = servers.filter((server) => isListed(situation, server) && server.flaw === undefined);
+  const newer = backups
+    .filter((backup) => family.includes(cidOf(backup)))
+    .sort((a, b) => family.indexOf(cidOf(b)) - family.indexOf(cidOf(a)))
+    .filter((backup) => {
+      const later = family.indexOf(cidOf(backup)) - family.indexOf(clusterId ?? "");
+      return usable.every(({ log }) => (later || (backup.manifest.cluster?.index ?? 0) - log.index) > 0);
+    });
+  for (const backup of newer.slice(0, BACKUPS_MAX)) {
+    const source = await readBackup(backup, signal);
+    if (source?.problems.length === 0) return source;
+  }
+  return undefined;
+}
+
+export async function readBackup(
+  { path }: ListedBackup,
+  signal: AbortSignal | undefined,
+): Promise<SourceFacts | undefined> {
+  const source = await readSource(path, { signal }).catch(() => undefined);
+  signal?.throwIfAborted();
+  return source;
+}
+
+/** Returns the files of a database that plans have left on the members, the newest first. */
+export function asideFiles({ servers, key }: Situation, hosts: RestoreFacts): (AsideFile & { readonly at: string })[] {
+  return servers
+    .flatMap(({ name: at }) => (hostFacts(hosts, at, key)?.aside ?? []).map((file) => ({ ...file, at })))
+    .sort((a, b) => b.modifiedMs - a.modifiedMs);
+}
+
+/** Reads the files that plans have left. Those that a server could not use are left out. */
+export async function readSetAside(places: Places, situation: Situation, hosts: RestoreFacts): Promise<SourceFacts[]> {
+  const { key, database } = situation;
+  const sources: SourceFacts[] = [];
+  for (const { at, path, sizeBytes, modifiedMs } of asideFiles(situation, hosts).slice(0, ASIDE_MAX)) {
+    const host = places.host(at);
+    const { signal } = host;
+    const found = await withMemberFile(host, path, sizeBytes, (file) => inspect(file, { signal })).catch(() => {});
+    signal?.throwIfAborted();
+    if (found?.format !== "clustered" || found.name !== database || found.damage?.isTorn === false) continue;
+    sources.push({
+      database: key,
+      databaseName: database,
+      at,
+      path,
+      kind: "clustered file",
+      schemaVersion: found.schemaVersion,
+      sizeBytes,
+      contentBytes: sizeBytes,
+      sha256: undefined,
+      electionTimerMs: found.electionTimerMs,
+      takenMs: found.lastDateMs ?? modifiedMs,
+      rows: undefined,
+      verifiedMs: undefined,
+      problems: [],
+      cid: found.clusterId,
+      index: found.logEnd - 1,
+      term: found.lastTerm,
+      uncommitted: found.uncommitted,
+      left: found.left,
+      addresses: Object.values(found.members),
+      setId: undefined,
+    });
+  }
+  return sources;
+}

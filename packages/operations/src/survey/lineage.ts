@@ -1,0 +1,70 @@
+/** Which cluster has become which, according to what the members remember. */
+import type { DatabaseKey } from "@ovnha/cluster/core";
+import type { PlanRecord, Succession } from "../plan/record.ts";
+
+export class Lineage {
+  readonly #valid: readonly Succession[];
+  /** Those of plans that were taken back, or that never put their files in place. */
+  readonly #void: readonly Succession[];
+
+  constructor(records: readonly PlanRecord[] | undefined, key: DatabaseKey) {
+    const of = (isValid: boolean): Succession[] =>
+      (records ?? []).flatMap(({ successions, stage }) =>
+        successions.filter(
+          ({ database, source }) =>
+            database === key &&
+            isValid === (source === undefined ? stage !== "undone" : stage === "placed" || stage === "done"),
+        ),
+      );
+    this.#valid = of(true);
+    this.#void = of(false);
+  }
+
+  /** Returns the cluster that has taken the place of `id`. `present`: the clusters whose files the members use now. */
+  follow(id: string, present: ReadonlySet<string>): string {
+    // A record may have missed its last update, so a new cluster also counts if its files are in use.
+    const all = [...this.#valid, ...this.#void.filter(({ source, to }) => source !== undefined && present.has(to))];
+    const isRebuilt = all.some(({ from, source }) => source !== undefined && from.includes(id));
+    if (present.has(id) && !isRebuilt) return id;
+    const later = descendants(id, all).findLast((other) => present.has(other));
+    if (later !== undefined) return later;
+    return present.has(id) ? id : (this.#void.find(({ to, source }) => to === id && source)?.from[0] ?? id);
+  }
+
+  /** Returns the clusters whose rows went into `id` or came from it, and `id` itself. The oldest is first. */
+  generations(id: string): string[] {
+    const steps = this.#valid.flatMap((succession) => {
+      const parent = succession.source?.clusterId;
+      return parent === undefined ? [] : [{ from: [parent], to: succession.to }];
+    });
+    const back = steps.map(({ from: [parent = ""], to }) => ({ from: [to], to: parent }));
+    return [...new Set([...descendants(id, back).reverse(), id, ...descendants(id, steps)])];
+  }
+
+  /** Whether a plan has created this cluster, or has kept it in favour of another one. */
+  wasChosen(id: string): boolean {
+    return this.#valid.some(({ to }) => to === id);
+  }
+
+  /** Returns how the cluster was made, also if its files were never used. */
+  originOf(id: string): Succession | undefined {
+    return [...this.#valid, ...this.#void].find(({ to, source }) => to === id && source !== undefined);
+  }
+
+  /** Returns the log index up to which the rows of the cluster went into a new one. Undefined if they never did. */
+  carriedUntil(id: string): number | undefined {
+    return this.#valid.find(({ source }) => source?.clusterId === id)?.source?.index;
+  }
+
+  /** The highest log index with which a cluster has begun. */
+  get highestIndex(): number {
+    return Math.max(0, ...[...this.#valid, ...this.#void].map(({ index = 0 }) => index));
+  }
+}
+
+/** The nearest is first. Two operators may have decided in opposite ways, so the successions can form a circle. */
+function descendants(id: string, successions: readonly Pick<Succession, "from" | "to">[]): string[] {
+  const found = new Set([id]);
+  for (const known of found) for (const { from, to } of successions) if (from.includes(known)) found.add(to);
+  return [...found].slice(1);
+}

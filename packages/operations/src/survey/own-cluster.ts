@@ -1,0 +1,110 @@
+/** Which of the clusters in the members' files and in the backups is the site's own, and which were born by accident. */
+import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/core";
+import { unfinishedRecords } from "../plan/record.ts";
+import { clustersOf, likeliestCluster } from "./clusters.ts";
+import type { SourceFacts } from "./facts.ts";
+import type { Lineage } from "./lineage.ts";
+import { isSameAddress, type Server } from "./server.ts";
+import type { Evidence } from "./survey.ts";
+
+/** An accidental cluster has at most this part of the rows of the real one. */
+export const SMALL_PART: number = 1 / 3;
+/** A cluster that has been the only working one for longer than this is in use, however small it is. In ms. */
+const YOUNG_MS = 7 * 86_400_000;
+
+export interface Identity {
+  /** Undefined if the members have no cluster, or several of which none is likelier. */
+  readonly clusterId: string | undefined;
+  /** The site file or an earlier observation names the cluster, or one that it has come from. */
+  readonly isKnown: boolean;
+  /** Clusters that wiped members have created beside the site's own. */
+  readonly accidental: readonly string[];
+}
+
+export interface Candidates {
+  readonly key: DatabaseKey;
+  readonly servers: readonly Server[];
+  readonly lineage: Lineage;
+  readonly evidence: Evidence;
+  readonly nowMs: number;
+  /** Northbound has an accidental cluster. Whatever ovn-northd has written to a new Southbound beside it is worth nothing. */
+  readonly isDerivedFromAccident: boolean;
+}
+
+export function identify(candidates: Candidates): Identity {
+  const { key, servers, lineage, evidence } = candidates;
+  const database = DATABASE_NAMES[key];
+  const present = new Set(clustersOf(servers).keys());
+  const pinned = evidence.expected?.clusterIds?.[database];
+  const known = pinned ?? evidence.history?.databases[database]?.clusterId;
+  const spares = sparesOf(key, evidence);
+  const first =
+    known ?? (present.size > 0 ? likeliestCluster(servers, evidence.rows?.[key] ?? {}) : movedCluster(key, evidence));
+  const assumed = first === undefined ? undefined : lineage.follow(first, present);
+  // A machine that sees the site for the first time learns the id of whichever cluster runs, so what it remembers can be wrong.
+  const others = [...new Set([...present, ...spares.flatMap(({ cid }) => cid ?? [])])];
+  const real =
+    assumed === undefined || pinned !== undefined
+      ? undefined
+      : others.find((other) => isAccident(assumed, other, candidates));
+  const clusterId = real ?? assumed;
+  const accidental = [...present].filter((id) => clusterId !== undefined && isAccident(id, clusterId, candidates));
+  return { clusterId, isKnown: known !== undefined || real !== undefined, accidental };
+}
+
+/** The cluster whose files an unfinished plan has moved away. Without a record, the one that lists most members. */
+function movedCluster(key: DatabaseKey, { hosts, setAside = [] }: Evidence): string | undefined {
+  const [recorded] = unfinishedRecords(hosts?.records ?? []).flatMap(({ successions }) =>
+    successions.filter(({ database }) => database === key),
+  );
+  if (recorded !== undefined) return recorded.source?.clusterId ?? recorded.to;
+  const size = ({ addresses = [] }: SourceFacts): number => addresses.length;
+  const files = setAside.filter(({ database }) => database === key);
+  return files.sort((a, b) => size(b) - size(a) || b.takenMs - a.takenMs)[0]?.cid;
+}
+
+/** Returns the files of a database that no server uses: those that plans have set aside, and backups. */
+export function sparesOf(key: DatabaseKey, { setAside = [], backups = [] }: Evidence): SourceFacts[] {
+  return [...setAside, ...backups].filter(({ database }) => database === key);
+}
+
+/** Whether the cluster `id` was born on wiped disks of the cluster `real`, and has a small part of its rows. */
+function isAccident(id: string, real: string, candidates: Candidates): boolean {
+  const { key, servers, lineage, evidence, nowMs, isDerivedFromAccident } = candidates;
+  const facts = evidence.clusters?.[key]?.[id];
+  if (id === real || facts?.bornMs === undefined || facts.began === "with rows") return false;
+  if (lineage.wasChosen(id) || evidence.accepted?.includes(id) === true) return false;
+  const realWorks = servers.some(({ clusterId, view }) => clusterId === real && view.row?.leader === true);
+  const isYoung = nowMs - facts.bornMs < YOUNG_MS || (realWorks && facts.began === "empty");
+  if (!isYoung || !hasTakenPlaces(id, real, candidates)) return false;
+  // Every chassis registers with a new Southbound, and ovn-northd fills it, so its size says little.
+  if (key === "sb" && (realWorks || isDerivedFromAccident)) return true;
+  const size = (of: string): number | undefined =>
+    key === "nb" ? evidence.rows?.nb?.[of] : familyRows(of, candidates);
+  const [own, others] = [size(id), size(real) ?? familyRows(real, candidates)];
+  return own !== undefined && others !== undefined && others > 0 && own <= others * SMALL_PART;
+}
+
+/** The rows of a cluster, or of the newest one before it whose rows are known. */
+function familyRows(id: string, { key, lineage, evidence }: Candidates): number | undefined {
+  const counts = lineage
+    .generations(id)
+    .map((each) => (key === "nb" ? evidence.rows?.nb?.[each] : evidence.clusters?.sb?.[each]?.totalRows));
+  return counts.findLast((count) => count !== undefined);
+}
+
+/** Whether every server of the cluster `id` is at an address that the cluster `real` had. */
+function hasTakenPlaces(id: string, real: string, { key, servers, lineage, evidence }: Candidates): boolean {
+  const database = DATABASE_NAMES[key];
+  const family = lineage.generations(real);
+  const remembered = evidence.expected?.clusterIds?.[database] ?? evidence.history?.databases[database]?.clusterId;
+  const places = [
+    ...servers.flatMap(({ clusterId, listed }) => (clusterId === real ? listed.map(({ address }) => address) : [])),
+    ...sparesOf(key, evidence).flatMap(({ cid = "", addresses = [] }) => (family.includes(cid) ? addresses : [])),
+  ];
+  // A backup without a copy of the site file belongs to this site only if this machine has seen its cluster here.
+  if (places.length === 0) return remembered !== undefined && family.includes(remembered);
+  return servers
+    .filter(({ clusterId }) => clusterId === id)
+    .every(({ address }) => places.some((place) => isSameAddress(place, address)));
+}

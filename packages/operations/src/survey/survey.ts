@@ -1,0 +1,52 @@
+/** One picture of the whole site. `surveySite` takes it, and every planner that moves files works from it. */
+import type { DatabaseKey, History, Observation } from "@ovnha/cluster/core";
+import type { PlanCode } from "../plan/plan.ts";
+import type { JudgeOptions } from "./conditions.ts";
+import type { RestoreFacts, SourceFacts } from "./facts.ts";
+
+/** By database, and then by cluster id. */
+export type ByCluster<T> = Readonly<Partial<Record<DatabaseKey, Readonly<Record<string, T>>>>>;
+
+/** What the newest file of a cluster, or its backup, shows about it. */
+export interface ClusterFacts {
+  /** The rows of all tables. */
+  readonly totalRows: number;
+  /** When it was created, or a time before that, in ms since 1970. Undefined if that is not known. */
+  readonly bornMs: number | undefined;
+  /** How it began. `unknown`: its log was compacted. */
+  readonly began: "empty" | "with rows" | "unknown";
+  readonly lastWriteMs: number | undefined;
+  /** Some rows that clients have stored, such as `Logical_Switch sw0`. */
+  readonly written: readonly string[];
+}
+
+export interface Survey {
+  /** What the servers answer, and the files that they use. */
+  readonly observation: Observation;
+  /** What earlier observations have shown, above all the ids of the clusters. */
+  readonly history?: History | undefined;
+  /** The hosts, with ovn-northd and what they remember of earlier plans. Its `databases` are those that a plan may change. */
+  readonly hosts: RestoreFacts;
+  /** Rows that clients have stored. A cluster that is missing here counts as one with rows. */
+  readonly rows?: ByCluster<number> | undefined;
+  /** Only of databases of which more than one cluster was found. */
+  readonly clusters?: ByCluster<ClusterFacts> | undefined;
+  /** The best backups of the databases that may need one. */
+  readonly backups?: readonly SourceFacts[] | undefined;
+  /** The usable files that earlier plans have set aside or prepared, of the databases that may need one. */
+  readonly setAside?: readonly SourceFacts[] | undefined;
+  /** Clusters of which the operator has said that they are meant to be as they are. */
+  readonly accepted?: readonly string[] | undefined;
+  /** Whether ovn-northd has ever written to this Northbound database. Undefined if that was not asked, or is not known. */
+  readonly hadNorthd?: boolean | undefined;
+}
+
+/** What is known beside the observation. Any part can be missing; the decision is then more careful. */
+export type Evidence = JudgeOptions &
+  Pick<Survey, "rows" | "clusters" | "backups" | "setAside" | "accepted"> & {
+    readonly hosts?: Pick<RestoreFacts, "members" | "records"> | undefined;
+    /** Members, or Raft addresses, whose servers cannot be reached and of which the operator knows that they stay stopped. */
+    readonly stopped?: readonly string[] | undefined;
+    /** Losses that the operator accepts: `SECOND_CLUSTER`, `NEWER_FILE`. */
+    readonly accept?: readonly PlanCode[] | undefined;
+  };
