@@ -66,5 +66,15 @@ function northboundRows(site: string, count: number): RawJson {
     ports[port] = { name: `${site}-port${number}`, addresses: address };
     switches[randomUUID()] = { name: `${site}-switch${number}`, ports: ["uuid", port] };
   }
-  return { NB_Global: { [randomUUID()]: {} }, Logical_Switch: switches, Logical_Switch_Port: ports };
+  // A real site has far more rows than a writer adds in a minute. These cost ovn-northd no time, because no port uses them.
+  const subnets = Array.from({ length: 20 * count }, (_none, index) => [
+    randomUUID(),
+    { cidr: `10.${index >> 8}.${index & 255}.0/24` },
+  ]);
+  return {
+    NB_Global: { [randomUUID()]: {} },
+    Logical_Switch: switches,
+    Logical_Switch_Port: ports,
+    DHCP_Options: Object.fromEntries(subnets),
+  };
 }
