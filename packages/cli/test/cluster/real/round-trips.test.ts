@@ -82,7 +82,8 @@ describe.skipIf(process.platform !== "linux").sequential("a round of observation
   it("is one command for each pod, after one list of the pods", async () => {
     const site = await readSite(pods);
     expect(await commandsOf(() => observe(site, { extras }))).toEqual(["list", ...times(1)]);
-    expect(await commandsOf(() => observe(site, { extras }))).toEqual(times(1));
+    const each = () => Promise.all(["nb", "sb"].map((key) => observe(site, { databases: [key], extras })));
+    expect(await commandsOf(each)).toEqual(["list", ...times(1)]);
   });
 
   it.each([

@@ -71,8 +71,11 @@ function isDown(pod: Pod | undefined, container: string | undefined): boolean {
   return hasEnded || (own.length > 0 && own.every(({ state }) => state?.running === undefined));
 }
 
+/** `forget` makes the next command look for the newest pod, even if the one before can still be entered. */
+export type PodRunner = Runner & { readonly forget: () => void };
+
 /** Returns the runner of a pod. A restart gives a pod with labels a new name, and the runner follows it. */
-export function podRunner(spec: PodSpec): Runner {
+export function podRunner(spec: PodSpec): PodRunner {
   const { selector = "", node = "", container } = spec;
   let known = spec.pod;
   const nameOf = (pod: Pod | undefined): string => {
@@ -82,10 +85,14 @@ export function podRunner(spec: PodSpec): Runner {
   };
   return {
     name: spec.pod === undefined ? `pod ${selector} on ${node}` : kubectlRunner({ ...spec, pod: spec.pod }).name,
+    forget() {
+      known = spec.pod;
+    },
     async run(command, args, options) {
-      let pod = known === undefined ? await currentPod(spec, options?.signal) : undefined;
-      let isFresh = known === undefined;
-      for (let name = known ?? nameOf(pod); ; isFresh = true) {
+      const last = known;
+      let isFresh = last === undefined;
+      let pod = isFresh ? await currentPod(spec, options?.signal) : undefined;
+      for (let name = last ?? nameOf(pod); ; isFresh = true) {
         try {
           return await kubectlRunner({ ...spec, pod: name }).run(command, args, options);
         } catch (error) {

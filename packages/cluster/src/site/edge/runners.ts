@@ -6,12 +6,17 @@ import { placeOf } from "./this-machine.ts";
 
 /** With more, the runner that was made first is forgotten. */
 const RUNNERS_MAX = 512;
-const runners = new Map<string, Runner>();
+type Shared = Runner & { readonly forget?: () => void };
+const runners = new Map<string, Shared>();
 
-/** Returns the runner for a place. All callers in this process get the same, so that it can join their questions. */
+/**
+ * Returns the runner for a place. All callers in this process get the same, so that it can join their questions. Each call makes
+ * it look for the newest pod again.
+ */
 export function runnerOf(spec: RunnerSpec): Runner {
   const key = JSON.stringify(spec);
   const runner = runners.get(key) ?? newRunner(spec);
+  runner.forget?.();
   runners.set(key, runner);
   for (const old of [...runners.keys()].slice(0, -RUNNERS_MAX)) runners.delete(old);
   return runner;
@@ -22,14 +27,16 @@ export function isDirect(spec: RunnerSpec): boolean {
   return spec.kind === "local" && (spec.sudo !== true || process.getuid?.() === 0);
 }
 
-function newRunner(spec: RunnerSpec): Runner {
+function newRunner(spec: RunnerSpec): Shared {
   switch (spec.kind) {
     case "local":
       return isDirect(spec) ? localRunner() : joiningRunner(sudoRunner(localRunner()));
     case "ssh":
       return joiningRunner(spec.sudo === true ? sudoRunner(sshRunner(spec)) : sshRunner(spec));
-    case "pod":
-      return joiningRunner(podRunner(spec));
+    case "pod": {
+      const pod = podRunner(spec);
+      return { ...joiningRunner(pod), forget: pod.forget };
+    }
     case "none":
       return unreachable("the member", "it has neither ssh nor pod");
     default:
