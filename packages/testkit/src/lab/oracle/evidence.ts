@@ -13,6 +13,7 @@ const STABLE: Readonly<Record<Key, Readonly<Record<string, readonly string[]>>>>
     NB_Global: ["_uuid"],
     Logical_Switch: ["_uuid", "name", "ports"],
     Logical_Switch_Port: ["_uuid", "name", "addresses"],
+    DHCP_Options: ["_uuid", "cidr"],
   },
   sb: {
     SB_Global: ["_uuid"],
