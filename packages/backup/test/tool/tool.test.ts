@@ -1,6 +1,6 @@
 import { copyFileSync, existsSync, readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { replay } from "@ovnha/dbfile";
+import { inspect, replay } from "@ovnha/dbfile";
 import { appliesSchemaChanges } from "@ovnha/dbfile/core";
 import { openDatabase } from "@ovnha/ovsdb";
 import { fileFact, ovsdbTransact, ovsHas, realOvs, startCluster, temporaryFolder, waitFor } from "@ovnha/testkit";
@@ -38,6 +38,16 @@ describe("ovsdb-tool", () => {
         () => true,
       );
     await waitFor(isGone, { what: "the member to be removed" });
+    // The removed member may be gone before the leader has noted that the removal is committed.
+    const isCommitted = async (): Promise<boolean> => {
+      const about = await inspect(cluster.file(leader));
+      return (
+        about.format === "clustered" &&
+        Object.keys(about.members).length === 2 &&
+        about.commitIndex === about.logEnd - 1
+      );
+    };
+    await waitFor(isCommitted, { what: "the removal to be committed" });
     [good, kicked] = [join(folder, "good.db"), join(folder, "kicked.db")];
     copyFileSync(cluster.file(leader), good);
     copyFileSync(cluster.file(victim), kicked);
