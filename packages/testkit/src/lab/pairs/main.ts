@@ -10,7 +10,7 @@ import { RunRecord, revision, sourcesHash } from "./record.ts";
 import { type CaseResult, OUTCOMES, runCase } from "./run-case.ts";
 import { pageOf, summaryOf } from "./table.ts";
 
-const LABS_PER_CORE = 6;
+const LABS_PER_CORE = 8;
 
 const USAGE = `Usage: npm run pairs -- [OPTIONS] [TEXT...]
 
