@@ -26,8 +26,8 @@ export interface PlanContext {
   readonly ids: NewIds;
   /** How long a member may take to be connected after its start, in ms; more for large databases. */
   readonly connectMs: number;
-  /** Servers that an earlier step has stopped. Only the undo of that step decides whether they start again. */
-  readonly stoppedBefore?: readonly Target[];
+  /** Servers of clusters that are given up. The undo of an ordinary stop does not start them again. */
+  readonly staysStopped?: readonly Target[];
 }
 
 /** One database of one member. */

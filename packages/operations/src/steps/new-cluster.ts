@@ -132,7 +132,11 @@ export function stopAllStep(context: PlanContext, all: readonly Target[], before
   const { profile } = context.site;
   const each = stopStep(context, "stop", all, before);
   if (profile.control === "each") return each;
-  const ran = all.some(({ member, key }) => wasRunning(context, member.name, key));
+  // A database that gets no new files is stopped too, and an earlier step may have started it.
+  const stopsOthers = context.site.members.some((member) =>
+    member.serves.some((key) => !all.some((target) => target.key === key)),
+  );
+  const ran = stopsOthers || all.some(({ member, key }) => wasRunning(context, member.name, key));
   return {
     ...each,
     title: "Stop all members of both databases",

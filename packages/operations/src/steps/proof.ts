@@ -12,6 +12,8 @@ import {
 import { serverRef } from "../plan/server.ts";
 import { type Action, type FactRef, type Proof, type ServerRef, type Step, step } from "../plan/step.ts";
 import type { StepId } from "../plan/step-id.ts";
+import type { Target } from "./context.ts";
+import { hasRoom } from "./servers.ts";
 import { commandText } from "../plan/text.ts";
 
 export interface ProofOptions {
@@ -49,7 +51,9 @@ export function proofSteps(site: Site, options: ProofOptions): Step[] {
     ),
     ...keys.flatMap((key) => rowsSteps(key, servers(key)[0], options.counted?.[key])),
   ];
-  if (options.databasesOnly === true) return ofDatabases;
+  const created = keys.filter((key) => options.counted?.[key] !== undefined);
+  const room = roomSteps(created.flatMap((key) => membersOf(key).map((member) => ({ member, key }))));
+  if (options.databasesOnly === true) return [...ofDatabases, ...room];
   return [
     ...ofDatabases,
     ...refillSteps(site, present),
@@ -59,7 +63,14 @@ export function proofSteps(site: Site, options: ProofOptions): Step[] {
           proving("northd", "ovn-northd translates", { type: "northd", nb, sb }, DATABASES_MS, northdRemedy(site)),
           ...networkSteps(site, present),
         ]),
+    ...room,
   ];
+}
+
+/** A server on a full disk is connected and looks caught up, although it stores nothing. */
+function roomSteps(targets: readonly Target[]): Step[] {
+  const title = "Prove that every member can store what it receives";
+  return targets.length === 0 ? [] : [{ ...last("prove.room", title, [], false), before: targets.map(hasRoom) }];
 }
 
 function rowsSteps(key: DatabaseKey, server: ServerRef | undefined, counted: FactRef | undefined): Step[] {

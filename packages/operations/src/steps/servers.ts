@@ -23,7 +23,7 @@ export function stopStep(context: PlanContext, id: StepId, targets: readonly Tar
     ({ member, key }) =>
       wasRunning(context, member.name, key) &&
       hadFiles(context, member.name, [key]) &&
-      context.stoppedBefore?.some((other) => other.member.name === member.name && other.key === key) !== true,
+      context.staysStopped?.some((other) => other.member.name === member.name && other.key === key) !== true,
   );
   return step({
     id,

@@ -128,6 +128,10 @@ export function isSameAddress(a: string | undefined, b: string | undefined): boo
   return a !== undefined && b !== undefined && comparable(a) === comparable(b);
 }
 
+export function sharesAddress(some: readonly string[], others: readonly string[]): boolean {
+  return some.some((address) => others.some((other) => isSameAddress(address, other)));
+}
+
 /** Returns the other member whose Raft address is in the file of a server that does not answer. */
 export function ownerOf(
   { name, state, file }: Server,

@@ -23,7 +23,9 @@ describe("the plan for a lost cluster", () => {
     const plan = planRestore(makeSite(), makeFacts());
     expect(codes(plan)).toEqual([]);
     expect(ids(plan)).toEqual(
-      "preflight convert.nb create.nb send stop move place start verify.nb backup prove.nb prove.rows.nb".split(" "),
+      "preflight convert.nb create.nb send stop move place start verify.nb backup prove.nb prove.rows.nb prove.room".split(
+        " ",
+      ),
     );
     const sent = actionsOf(plan, "send").filter(({ kind }) => kind === "put");
     expect(sent).toHaveLength(3);
@@ -57,7 +59,7 @@ describe("the plan for a lost cluster", () => {
     const plan = planRestore(makeSite(profile), makeFacts(missing), { rebuildSouthbound: true });
     expect(codes(plan)).toEqual(["warn OWNER_UNKNOWN"]);
     expect(ids(plan)).toEqual(
-      "preflight convert.nb send freeze stop move place start thaw verify.nb backup clients prove.nb prove.rows.nb".split(
+      "preflight convert.nb send freeze stop move place start thaw verify.nb backup clients prove.nb prove.rows.nb prove.room".split(
         " ",
       ),
     );

@@ -129,9 +129,11 @@ function findingsOf({ judged }: Situation, severity: Severity): PlanFinding[] {
     }));
 }
 
-function outageOf({ servers, clusterId }: Situation): string {
+function outageOf({ key, servers, clusterId, options }: Situation): string {
   if (servers.some(({ state }) => state === "unknown")) return "no leader found";
-  return clusterId !== undefined && clustersOf(servers).has(clusterId) ? "no quorum" : "content lost";
+  if (clusterId !== undefined && clustersOf(servers).has(clusterId)) return "no quorum";
+  const isAside = options.setAside?.some(({ database, cid }) => database === key && cid === clusterId) === true;
+  return isAside ? "its files were moved away" : "content lost";
 }
 
 /** Such as `m1, m2: no file`. */

@@ -38,12 +38,25 @@ export function repairOfOutsider(situation: Situation, server: Server, clusterId
   const keep = isStandalone
     ? "restore its file with ovnha restore"
     : `write that id as expected.clusterIds.${database} into the site file`;
+  // Another operator may have rebuilt the site by hand. Its present rows must not give way to a backup because of one flag.
+  if (
+    !isStandalone &&
+    !clustersOf(servers).has(situation.clusterId ?? "") &&
+    !options.setAside?.some((file) => file.database === key)
+  )
+    return ask(
+      server,
+      "another cluster than the known one",
+      "SECOND_CLUSTER",
+      `if it is yours, as after a rebuild by hand, ${keep}, or confirm it with ovnha doctor --accept content-lost; if not, run: ovnha restore BACKUP`,
+      `${content} of ${what}; no member has a file of cluster ${situation.clusterId} any more`,
+    );
   return ask(
     server,
     "second cluster",
     "SECOND_CLUSTER",
     `to keep those rows instead of the rows of cluster ${situation.clusterId}, ${keep}; to give them up, add --accept second-cluster`,
-    `it has ${content} of ${what}, and two databases cannot be merged`,
+    `${content} of ${what}, and two databases cannot be merged`,
     ["--accept", "second-cluster"],
   );
 }

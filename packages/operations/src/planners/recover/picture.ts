@@ -63,7 +63,7 @@ export function pictureOf(
     ),
   );
   const { connectMs = Math.ceil(60_000 + 10 * estimateMs(decisions)) } = more;
-  const context = { ...contextOf(site, hosts, connectMs), stoppedBefore: accidental };
+  const context = { ...contextOf(site, hosts, connectMs), staysStopped: accidental };
   const north = decisions.find(({ key }) => key === "nb");
   const shared = sharedStop(site, decisions);
   const records = unfinishedRecords(hosts.records ?? []);
@@ -85,7 +85,7 @@ export function pictureOf(
 /** Clients must never have two databases to write to. */
 export function stopAccidental({ context, accidental, decisions }: Picture): Step {
   const before = accidental.flatMap(({ decision, server }) => stillDispensable(decision, server));
-  const stop = stopStep({ ...context, stoppedBefore: [] }, "stop-accidental", accidental, before);
+  const stop = stopStep({ ...context, staysStopped: [] }, "stop-accidental", accidental, before);
   // From the other Northbound, ovn-northd would erase the real Southbound. So an undo starts it only if there is none.
   const endangers = decisions.some(
     ({ key, servers, clusterId }) => key === "sb" && servers.some((server) => server.clusterId === clusterId),

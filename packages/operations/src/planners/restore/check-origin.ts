@@ -2,7 +2,7 @@
 import { DATABASE_NAMES, type DatabaseKey, type Site } from "@ovnha/cluster/core";
 import { hostFacts, type RestoreFacts, type SourceFacts } from "../../survey/facts.ts";
 import { Lineage } from "../../survey/lineage.ts";
-import { isSameAddress } from "../../survey/server.ts";
+import { sharesAddress } from "../../survey/server.ts";
 import type { Findings } from "../findings.ts";
 
 /** Returns the ids of the clusters that the members have of a database. */
@@ -24,12 +24,11 @@ export function checkOrigin(
 ): void {
   const present = clustersOnHosts(facts, key);
   const family = cid === undefined ? [] : new Lineage(facts.records, key).generations(cid);
-  if ([...present, known].some((id) => id !== undefined && family.includes(id)) && present.length === 0) return;
-  if (present.some((id) => family.includes(id))) return;
+  if ((present.length > 0 ? present : [known]).some((id) => family.includes(id ?? ""))) return;
   const remedy =
     "choose a backup of this cluster (ovnha backup list); backups from before an earlier installation also have another cluster id";
   const own = site.members.flatMap((member) => member.addresses[key] ?? []);
-  if (addresses?.some((address) => own.some((other) => isSameAddress(address, other))) === false)
+  if (addresses !== undefined && !sharesAddress(addresses, own))
     findings.refuse("SOURCE_CLUSTER", `${path} is from another site, with members at ${addresses.join(", ")}`, remedy);
   else if (cid !== undefined && present.length > 0)
     findings.refuse(

@@ -3,7 +3,7 @@ import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey, type Site } from "@ovn
 import { rowsIn } from "../../plan/places.ts";
 import { PLAN_VERSION, type Plan, type RestorePlan } from "../../plan/plan.ts";
 import type { Step } from "../../plan/step.ts";
-import { contextOf, type PlanContext, serving } from "../../steps/context.ts";
+import { contextOf, type PlanContext, serving, type Target } from "../../steps/context.ts";
 import { newClusterSteps } from "../../steps/new-cluster.ts";
 import { type NewCluster, standaloneFile } from "../../steps/new-files.ts";
 import { pausable, pauseSteps, resumeSteps, startNorthdStep } from "../../steps/northd.ts";
@@ -37,7 +37,8 @@ export function planRestore(site: Site, facts: RestoreFacts, options: RestoreOpt
   const restored = sources.map(({ database }) => database);
   const cleared: DatabaseKey[] = options.rebuildSouthbound === true && !restored.includes("sb") ? ["sb"] : [];
   const databases = [...restored, ...cleared];
-  const context = contextOf(site, facts, connectMs);
+  const replaced = replacedClusters(facts, sources);
+  const context = { ...contextOf(site, facts, connectMs), staysStopped: otherNorthbound(site, facts, replaced) };
   const findings = new Findings(accept);
   const judging = { nowMs: atMs, sourceAgeMsMax, accept, databases, includeUncommitted };
   judgeSources(facts.sources, findings, judging);
@@ -59,7 +60,7 @@ export function planRestore(site: Site, facts: RestoreFacts, options: RestoreOpt
     kind: "restore",
     title: `Restore ${restored.map((key) => DATABASE_NAMES[key]).join(" and ")} on ${site.members.length} members from ${facts.sources.map(({ path }) => path).join(" and ")}`,
     databases: databases.map((key) => DATABASE_NAMES[key]),
-    ...replacedClusters(facts, sources),
+    ...replaced,
     isDone: false,
     blockers: findings.blockers,
     warnings: findings.warnings,
@@ -112,6 +113,14 @@ function replacedClusters(facts: RestoreFacts, sources: readonly SourceFacts[]):
     if (others.length > 0) givesUp[DATABASE_NAMES[key]] = others;
   }
   return { clusterIds, givesUp };
+}
+
+/** An undo does not start these servers again: from their rows, ovn-northd would erase the Southbound that it brings back. */
+function otherNorthbound({ members }: Site, facts: RestoreFacts, { givesUp }: Pick<Plan, "givesUp">): Target[] {
+  return members.flatMap((member): Target[] => {
+    const { fileCid, server } = hostFacts(facts, member.name, "nb") ?? {};
+    return givesUp?.[DATABASE_NAMES.nb]?.includes(server?.cid ?? fileCid ?? "") === true ? [{ member, key: "nb" }] : [];
+  });
 }
 
 function restoreSteps(

@@ -7,7 +7,7 @@ import { type RehearsalOptions, rehearse } from "../rehearsal.ts";
 import { hasEffects } from "../variation.ts";
 
 export interface RehearsePlanOptions extends RehearsalOptions {
-  /** No variation begins after this time, in ms. Default: 2,000. */
+  /** No variation begins after this time, in ms. Default: 2,000, and up to 6,000 on a machine that needs it for 50 variations. */
   readonly budgetMs?: number | undefined;
   /** The most variations. Default: 1,000. */
   readonly variationsMax?: number | undefined;
@@ -26,14 +26,15 @@ export async function rehearsePlan<P extends Plan>(
   options: RehearsePlanOptions = {},
 ): Promise<P> {
   if (plan.blockers.length > 0 || !plan.steps.some(hasEffects)) return plan;
-  const { budgetMs = 2_000, variationsMax = 1_000, signal } = options;
-  const endMs = performance.now() + budgetMs;
+  const { budgetMs, variationsMax = 1_000, signal } = options;
+  const startMs = performance.now();
   let result: P = { ...plan, rehearsal: { variations: 0 } };
   let count = 0;
   for (result of rehearse(plan, site, observation, options)) {
     await nextTurn();
     signal?.throwIfAborted();
-    if (++count >= variationsMax || performance.now() >= endMs) break;
+    const limitMs = budgetMs ?? (count + 1 < VARIATIONS_MIN ? 6_000 : 2_000);
+    if (++count >= variationsMax || performance.now() - startMs >= limitMs) break;
   }
   const { variations = 0, reason } = result.rehearsal ?? {};
   if (variations >= VARIATIONS_MIN || reason !== undefined || result.blockers.length > 0) return result;

@@ -60,7 +60,10 @@ async function askAt(
       : [method, remote, JSON.stringify(params)]),
     ...(params[0] === "_Server" ? [] : ["--no-leader-only"]),
   ];
-  const { exitCode, stdout, stderr } = await tools.exec(command, { timeoutMs: limitMs + 5_000 });
+  const { exitCode, stdout, stderr } = await tools.exec(command, {
+    timeoutMs: limitMs + 5_000,
+    readsOnly: method !== "transact",
+  });
   if (exitCode !== 0)
     throw new PlanError(
       "TOOL_FAILED",
@@ -87,7 +90,7 @@ export async function configuredServers(tools: Host, server: ServerRef): Promise
     ...server.toolPrefix,
     ...["ovs-appctl", "--timeout=10", "-t", server.control, "cluster/status", server.databaseName],
   ];
-  const { exitCode, stdout, stderr } = await tools.exec(command, { timeoutMs: ASK_MS + 5_000 });
+  const { exitCode, stdout, stderr } = await tools.exec(command, { timeoutMs: ASK_MS + 5_000, readsOnly: true });
   if (exitCode !== 0)
     throw new PlanError("TOOL_FAILED", `${serverText(server)}: cluster/status fails: ${stderr.trim()}`);
   const answer = readStatusAnswer(stdout);

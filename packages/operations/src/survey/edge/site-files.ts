@@ -62,9 +62,9 @@ export class SiteFiles {
   }
 
   async #readRivals(situation: Situation, hosts: RestoreFacts): Promise<void> {
-    const { key, database, servers, clusterId = "", lineage } = situation;
+    const { key, servers, clusterId = "", lineage } = situation;
     const present = [...clustersOf(servers).keys()];
-    const backup = otherBackup(await backupsOf(this.#places.site, database), situation);
+    const backup = otherBackup(await backupsOf(this.#places.site, situation), situation);
     const isAlone = present.every((id) => id === clusterId);
     // The members may have been started without a file, after a plan had moved the real ones away.
     const mayHideFiles =
@@ -77,7 +77,7 @@ export class SiteFiles {
   }
 
   async #readSources(situation: Situation, hosts: RestoreFacts): Promise<void> {
-    const backups = await backupsOf(this.#places.site, situation.database);
+    const backups = await backupsOf(this.#places.site, situation);
     await this.#addBackup(`${situation.key} ${situation.clusterId}`, () => ownBackup(backups, situation, this.#signal));
     await this.#readSetAside(situation, hosts);
   }

@@ -98,7 +98,7 @@ async function backup(
 }
 
 /** The Raft addresses in the copy of the site file that was in use when the backup was taken. No command of it is run. */
-async function addressesBeside(path: string, key: DatabaseKey): Promise<string[] | undefined> {
+export async function addressesBeside(path: string, key: DatabaseKey): Promise<string[] | undefined> {
   const copy = siteName(path);
   try {
     const found = await stat(copy);

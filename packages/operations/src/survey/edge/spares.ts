@@ -3,20 +3,33 @@ import { type ListedBackup, listBackups } from "@ovnha/backup";
 import type { Site } from "@ovnha/cluster/core";
 import { inspect } from "@ovnha/dbfile";
 import { type AsideFile, hostFacts, type RestoreFacts, type SourceFacts } from "../facts.ts";
+import { sharesAddress } from "../server.ts";
 import { isListed, type Situation } from "../situation.ts";
 import { withMemberFile } from "./member-file.ts";
 import type { Places } from "./places.ts";
-import { readSource } from "./source.ts";
+import { addressesBeside, readSource } from "./source.ts";
 
 /** How many backups of one cluster are verified before the search is given up. */
 const BACKUPS_MAX = 3;
 /** How many files that were set aside are read, for each database. The newest come first. */
 const ASIDE_MAX = 15;
 
-/** Lists the backups of a database. A folder that cannot be read has none. */
-export async function backupsOf({ backups: folder }: Site, database: string): Promise<ListedBackup[]> {
-  const { backups } = folder === undefined ? { backups: [] } : await listBackups(folder).catch(() => ({ backups: [] }));
-  return backups.filter(({ manifest }) => manifest.database === database);
+/** Lists the backups of a database, without those of other sites. A folder that cannot be read has none. */
+export async function backupsOf(
+  site: Site,
+  { key, database, clusterId = "", lineage }: Situation,
+): Promise<ListedBackup[]> {
+  const listed = site.backups === undefined ? undefined : await listBackups(site.backups).catch(() => undefined);
+  const backups = listed?.backups.filter(({ manifest }) => manifest.database === database) ?? [];
+  const own = site.members.flatMap(({ addresses }) => addresses[key] ?? []);
+  const family = lineage.generations(clusterId);
+  const foreign = new Set<string | undefined>();
+  // The list has the newest backup of each cluster first.
+  for (const [cid, { path }] of new Map(backups.toReversed().map((backup) => [backup.manifest.cluster?.cid, backup]))) {
+    const addresses = family.includes(cid ?? "") ? undefined : await addressesBeside(path, key);
+    if (addresses !== undefined && !sharesAddress(addresses, own)) foreign.add(cid);
+  }
+  return backups.filter(({ manifest }) => !foreign.has(manifest.cluster?.cid));
 }
 
 /**

@@ -24,12 +24,14 @@ export class ClaimFolder {
   /** The claim of that write, unless the disk had no room for its text. */
   stored: Claim | undefined;
   readonly #path: string;
+  readonly #usesSudo: boolean;
   readonly #host: Host;
   readonly #closed = new AbortController();
   #queue: Promise<unknown> = Promise.resolve();
   #calls = 0;
 
-  constructor(member: string, path: string, runner: Runner, timeoutMs: number) {
+  constructor(member: string, path: string, runner: Runner, timeoutMs: number, usesSudo: boolean) {
+    this.#usesSudo = usesSudo;
     this.member = member;
     this.#path = path;
     const run: Runner["run"] = (program, args, options) =>
@@ -37,8 +39,9 @@ export class ClaimFolder {
     this.#host = new Host(member, { name: runner.name, run }, this.#closed.signal);
   }
 
+  /** False if no command reaches the member by design. A refusal of sudo is a fault, and no reason for a weaker lock. */
   get hasRunner(): boolean {
-    return !(this.failure instanceof RunnerError && this.failure.code === "NOT_STARTED");
+    return this.#usesSudo || !(this.failure instanceof RunnerError && this.failure.code === "NOT_STARTED");
   }
 
   get isBusy(): boolean {
@@ -118,7 +121,16 @@ export async function listFolders(
 ): Promise<ClaimFolder[]> {
   const { host } = placesOf(site, runners, undefined);
   const folders = site.members.flatMap((member) =>
-    claimFolders(site, member).map((path) => new ClaimFolder(member.name, path, host(member.name).runner, timeoutMs)),
+    claimFolders(site, member).map(
+      (path) =>
+        new ClaimFolder(
+          member.name,
+          path,
+          host(member.name).runner,
+          timeoutMs,
+          "sudo" in member.host && member.host.sudo === true,
+        ),
+    ),
   );
   const close = (): void => {
     for (const folder of folders) folder.close();
