@@ -1,6 +1,7 @@
 /** Two masters were restarted too fast, and their disks were wiped. How does the cluster come back? */
 import { join } from "node:path";
-import { execute, planRecovery, rehearsePlan, surveyRecovery } from "@ovnha/operations";
+import { execute } from "@ovnha/operations";
+import { prepareRecovery } from "@ovnha/operations/site";
 import { inLab } from "./lab.ts";
 
 const SWITCHES = 100;
@@ -14,12 +15,11 @@ await inLab({ about, onSite: "only prints what a recovery would do" }, async (la
     for (const name of lab.members) if (name !== survivor) await lab.act("wipe", name);
   }
 
-  const facts = await surveyRecovery(site, { workFolder: join(lab.folder, "work") });
-  const plan = await rehearsePlan(planRecovery(site, facts), site, facts.observation);
+  const { plan } = await prepareRecovery(site, { stateFolder: join(lab.folder, "state") });
   console.log(plan.isDone ? "nothing has to be recovered" : [...plan.problems, ...plan.actions].join("\n"));
   if (!lab.isOwn) return;
 
-  const result = await execute(plan, { site });
+  const result = await execute(plan, { site, takesBack: true });
   if (result.outcome === "stopped") throw new Error(`${result.reason}; ${result.remedy}`);
   const { size } = await lab.switches();
   console.log(`${size} of ${SWITCHES} switches are back`);
