@@ -1,9 +1,12 @@
 /** What `npm run lab` and `npm run pairs` share. */
+import { availableParallelism, cpus } from "node:os";
 import { type ParseArgsConfig, parseArgs } from "node:util";
 import { pace } from "../pace.ts";
 import { labVersion, whyNoLab } from "./machine.ts";
 
-const STAGGER_MS = 3_000;
+/** The time between two starts, and the share of it that the processors must have been idle. */
+const GAP_MS = 4_000;
+const SPARE = 0.2;
 
 export function exit(code: number, text: string): never {
   (code === 0 ? console.log : console.error)(text);
@@ -38,13 +41,30 @@ export function needLab(): string {
   }
 }
 
+function processorTimes(): { readonly idle: number; readonly all: number } {
+  const times = cpus().map((cpu) => cpu.times);
+  const sum = (numbers: readonly number[]): number => numbers.reduce((a, b) => a + b, 0);
+  return { idle: sum(times.map(({ idle }) => idle)), all: sum(times.flatMap((each) => Object.values(each))) };
+}
+
+/**
+ * Runs up to `count` at a time. Beyond the first few, another starts only while the processors have time to spare: on an
+ * overloaded machine, every wait of ovnha polls for longer, which adds to the load.
+ */
 export async function inParallel<T>(all: readonly T[], count: number, run: (each: T) => Promise<void>): Promise<void> {
-  const queue = all.values();
-  await Promise.all(
-    all.slice(0, count).map(async (_each, index) => {
-      // Labs that start together also need the processor at the same moments.
-      await pace(index * STAGGER_MS);
-      for (const each of queue) await run(each);
-    }),
-  );
+  const running = new Set<Promise<void>>();
+  const hasRoom = async (): Promise<boolean> => {
+    if (running.size === 0) return true;
+    const from = processorTimes();
+    await pace(GAP_MS);
+    const to = processorTimes();
+    const isCalm = to.idle - from.idle >= SPARE * (to.all - from.all);
+    return running.size < count && (isCalm || running.size < 2 * availableParallelism());
+  };
+  for (const each of all) {
+    while (!(await hasRoom()));
+    const task = run(each).finally(() => running.delete(task));
+    running.add(task);
+  }
+  await Promise.all(running);
 }

@@ -25,7 +25,7 @@ packages/operations/PAIRS.md when every case has a result.
   --seed TEXT   chooses the triples and the pairs for 5 members. Default: 1
   --fresh       forget the results of these sources
   --write       run nothing, and write the page with the results so far
-  --parallel N  labs at the same time. Default: ${LABS_PER_CORE} for each core
+  --parallel N  most labs at the same time. Default: ${LABS_PER_CORE} for each core
   --verbose     print the transcript of each case
 
 Faults: ${FAULT_NAMES.join(" ")}`;

@@ -16,7 +16,7 @@ Makes each situation on a lab of hosts, runs ovnha, and asks the oracle.
   --keep         keep the labs up afterwards, until Ctrl-C
   --by-hand      only make the situation, and keep the lab up
   --logs         copy the logs and disks of a failed trial to a folder
-  --parallel N   labs at the same time. Default: 4
+  --parallel N   most labs at the same time. Default: 4
 
 ${Object.entries(TRIALS)
   .map(([name, { about }]) => `  ${name}\n      ${about}`)
