@@ -5,6 +5,7 @@ import { planReplace } from "@ovnha/operations";
 import { rehearseInSurvey, surveySite } from "@ovnha/operations/site";
 import { ACCEPTABLE } from "@ovnha/operations/core";
 import type { Command } from "commander";
+import { acceptedClusters, recall } from "../cluster/memory.ts";
 import type { CommandContext } from "../command.ts";
 import { databaseNamed, memberNamed } from "../site/members.ts";
 import { resolveSite } from "../site/site.ts";
@@ -41,12 +42,20 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       const databases = serves.filter((key) => wanted?.includes(DATABASE_NAMES[key]) !== false);
       if (databases.length === 0)
         throw new UsageError(`${name} does not serve ${flags.db?.join(" or ")}; it serves ${serves.join(" and ")}`);
-      const { signal } = terminal;
+      const { signal, environment } = terminal;
       const workFolder = flags.work === undefined ? undefined : resolve(flags.work);
       terminal.progress.show("asking the members …");
-      const survey = await surveySite(site, { databases, workFolder, signal }).finally(terminal.progress.clear);
+      const history = await recall(site, environment, Object.values(DATABASE_NAMES));
+      const accepted = await acceptedClusters(site, environment);
+      const survey = await surveySite(site, { databases, history, accepted, workFolder, signal }).finally(
+        terminal.progress.clear,
+      );
       const { observation, hosts } = survey;
-      const planned = planReplace(site, observation, hosts, name, { accept: acceptedCodes(flags.accept), isNew });
+      const planned = planReplace(site, observation, hosts, name, {
+        accept: acceptedCodes(flags.accept),
+        isNew,
+        survey,
+      });
       const plan = await rehearseInSurvey(planned, site, survey, { signal, variationsMax: terminal.variationsMax });
       end(await operate(plan, flags, terminal, { site, observation, freshBackup: freshBackup(plan.workFolder, site) }));
     });

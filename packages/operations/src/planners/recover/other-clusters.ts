@@ -10,7 +10,7 @@ import { timeText } from "./time-text.ts";
 const NAMED_MAX = 8;
 
 export function repairOfOutsider(situation: Situation, server: Server, clusterId: string): MemberRepair {
-  const { servers, listed, options, key, database, accidental, lineage } = situation;
+  const { servers, listed, options, key, database, accidental } = situation;
   const rows = options.rows?.[key] ?? {};
   const kind = judgeOther(server, servers, listed, rows);
   const isStandalone = clusterId.startsWith(STANDALONE);
@@ -28,10 +28,7 @@ export function repairOfOutsider(situation: Situation, server: Server, clusterId
   });
   if (kind === "empty") return giveUp("empty new database");
   if (accidental.includes(clusterId)) return giveUp("new cluster from a wiped disk", strayRows(situation, clusterId));
-  const isCarriedOver =
-    lineage.generations(situation.clusterId ?? "").includes(clusterId) &&
-    server.log.index <= (lineage.carriedUntil(clusterId) ?? -1);
-  if (kind === "ended" && isCarriedOver) return giveUp("file from before a rebuild");
+  if (kind === "ended" && isCarriedOver(situation, server)) return giveUp("file from before a rebuild");
   // Even a single file of a cluster that has ended can have the newest rows: what this machine remembers may be out of date.
   const content = `${rows[clusterId] ?? "the"} rows`;
   if (options.accept?.includes("SECOND_CLUSTER") === true) return giveUp("second cluster", `${content} of ${what}`);
@@ -59,6 +56,11 @@ export function repairOfOutsider(situation: Situation, server: Server, clusterId
     `${content} of ${what}, and two databases cannot be merged`,
     ["--accept", "second-cluster"],
   );
+}
+
+/** Whether a rebuild has taken all that the file of this server has into the site's own cluster. */
+export function isCarriedOver({ lineage, clusterId: own = "" }: Situation, { clusterId = "", log }: Server): boolean {
+  return lineage.generations(own).includes(clusterId) && log.index <= (lineage.carriedUntil(clusterId) ?? -1);
 }
 
 /** Chassis register again with the real Southbound, so its rows need no list. */

@@ -12,7 +12,7 @@ import { NO_NORTHD_NEEDS } from "../recover/northd.ts";
 import { pictureOf } from "../recover/picture.ts";
 import { clusterFields, stepsOf } from "../recover/plan.ts";
 import type { ReplaceOptions } from "../restore/options.ts";
-import { checkNeighbour, decideRenewal } from "./renewal.ts";
+import { checkJoined, checkNeighbour, decideRenewal } from "./renewal.ts";
 
 /**
  * Plans the replacement of one member: stop it, keep its files, let the cluster forget its old id, and let it join again.
@@ -33,12 +33,12 @@ export function planReplace(
       remedy: `name one of ${site.members.map((member) => member.name).join(", ")}`,
     });
   const { id, atMs, workFolder } = facts;
-  const { accept = [], connectMs = 180_000 } = options;
+  const { accept = [], connectMs = 180_000, survey } = options;
   const databases = facts.databases.filter((key) => target.serves.includes(key));
   const findings = new Findings(accept);
   const judging = { nowMs: atMs, sourceAgeMsMax: 0, accept, databases, includeUncommitted: false };
   judgeMembers(site, facts, findings, judging, workFolder, name);
-  // The operator has named the member, so the cluster of the others is the one to join.
+  // The operator has named the member, so the cluster of the others is the one to join, unless the whole site speaks against it.
   const others = {
     ...observation,
     databases: observation.databases.map((seen) => ({
@@ -51,8 +51,12 @@ export function planReplace(
   );
   const situations = situationsOf(site, observation, {
     hosts: facts,
+    rows: survey?.rows,
     expected: { ...site.expected, clusterIds: Object.fromEntries(joined) },
   });
+  for (const whole of situationsOf(site, observation, { ...survey, hosts: facts }))
+    if (databases.includes(whole.key))
+      checkJoined(whole, situations.find(({ key }) => key === whole.key)?.clusterId, findings);
   const decisions = databases.flatMap((key) => {
     const { stop, start } = target.databases[key];
     if (stop.length === 0 || start.length === 0)

@@ -16,6 +16,7 @@ import { isListed, type Situation } from "../../survey/situation.ts";
 import type { Findings } from "../findings.ts";
 import { findContradiction } from "../recover/contradictions.ts";
 import { guardNewerFile } from "../recover/newer-file.ts";
+import { isCarriedOver } from "../recover/other-clusters.ts";
 
 /** The members that are connected to the site's own cluster. */
 export function connectedIn(situation: Situation): Server[] {
@@ -135,9 +136,20 @@ function checkQuorum(
     );
 }
 
-/** A replacement gives up only what belongs to the cluster, or to no cluster that could work. */
+/** No member joins a cluster that a recovery would give up. `whole`: the situation according to all that is known of the site. */
+export function checkJoined(whole: Situation, joined: string | undefined, findings: Findings): void {
+  const { database, clusterId, accidental } = whole;
+  if (joined === undefined || !accidental.includes(joined)) return;
+  findings.refuse(
+    "AMBIGUOUS",
+    `${database}: the other members have cluster ${joined}, which was created on wiped disks; the site's own is ${clusterId}`,
+    `to bring that back, run: ovnha recover; if the new one is meant, write its id as expected.clusterIds.${database} into the site file`,
+  );
+}
+
+/** A replacement gives up only what belongs to the cluster, or has gone into it. */
 function checkIdentity(situation: Situation, server: Server, findings: Findings): void {
-  const { database, servers, listed, leader, clusterId: own } = situation;
+  const { key, database, servers, listed, leader, options, clusterId: own } = situation;
   const { clusterId = own ?? "", isJoining, name } = server;
   const what = `${database} on ${name}`;
   const { question: doubt } = findContradiction(situation, server) ?? {};
@@ -159,9 +171,17 @@ function checkIdentity(situation: Situation, server: Server, findings: Findings)
         `${database} on ${question.text}`,
         "ovnha recover says how to keep them, or to give them up",
       );
-  } else if (!isJoining && server.file?.hasLeft !== true && judgeOther(server, servers, listed, {}) !== "ended") {
+  } else if (!isJoining && server.file?.hasLeft !== true) {
+    if (judgeOther(server, servers, listed, {}) === "ended") {
+      if (!isCarriedOver(situation, server) && options.rows?.[key]?.[clusterId] !== 0)
+        findings.refuse(
+          "SECOND_CLUSTER",
+          `${what} has cluster ${clusterId}, whose rows are not known to be in cluster ${own}, and they would be set aside`,
+          "ovnha recover compares the two clusters",
+        );
+    }
     // Packages and start scripts make such a database on a new host.
-    if (server.listed.length <= 1)
+    else if (server.listed.length <= 1)
       findings.refuse(
         "SECOND_CLUSTER",
         `${what} is ${clusterId.startsWith(STANDALONE) ? "a standalone database" : "a cluster of its own"}, and its rows would be set aside`,

@@ -1,5 +1,6 @@
 /** Options of restores. */
 import type { PlanCode } from "../../plan/plan.ts";
+import type { Survey } from "../../survey/survey.ts";
 
 export interface ReplaceOptions {
   /** Refusals that the operator accepts, by code. */
@@ -8,9 +9,11 @@ export interface ReplaceOptions {
   readonly connectMs?: number | undefined;
   /** Only adds the member: the plan is refused if the cluster has a server at its address. */
   readonly isNew?: boolean | undefined;
+  /** The survey that the observation and the facts come from. Without it, a cluster that was born by accident is not recognized. */
+  readonly survey?: Partial<Survey> | undefined;
 }
 
-export interface RestoreOptions extends Omit<ReplaceOptions, "isNew"> {
+export interface RestoreOptions extends Omit<ReplaceOptions, "isNew" | "survey"> {
   /** The clusters that the site is known to have had, by schema name. Default: `expected.clusterIds` of the site. */
   readonly clusterIds?: Readonly<Record<string, string | undefined>> | undefined;
   /** A source that is older is refused, in ms. Default: 24 hours. */
