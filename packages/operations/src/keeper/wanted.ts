@@ -1,5 +1,6 @@
 /** Which parts of a recovery a keeper can do alone. If any part needs a person, it does none of them. */
 import {
+  DATABASE_KEYS,
   diskOf,
   hostOf,
   type KeeperRight,
@@ -111,12 +112,31 @@ export function wantedRepairs(decisions: readonly Decision[]): Wanted[] {
   return joining?.isRival === true ? [...rejoin, ...start, ...remove] : [...start, ...remove, ...rejoin];
 }
 
-function part(
-  right: KeeperRight,
-  all: readonly Decision[],
-  pick: (repair: ClusterRepair, decision: Decision) => Partial<ClusterRepair>,
-): Wanted[] {
-  const decisions = all.map((decision): Decision => {
+type Picker = (repair: ClusterRepair, decision: Decision) => Partial<ClusterRepair>;
+
+function part(right: KeeperRight, all: readonly Decision[], pick: Picker): Wanted[] {
+  const wanted = partOf(all, pick);
+  const decisions =
+    withPause(all, wanted) ?? partOf(all, (repair, decision) => (decision.key === "sb" ? {} : pick(repair, decision)));
+  const items = [...new Set(decisions.flatMap(({ repair }) => (repair ? itemsOf(repair) : [])))];
+  return items.length === 0 ? [] : [{ right, key: `${right} ${items.sort().join(", ")}`, decisions }];
+}
+
+/**
+ * ovn-northd may have the rows of a Northbound that is given up, and would erase Southbound with them. A plan that gives that
+ * Northbound up pauses it. Returns undefined if the part must leave Southbound alone, because no pause could end safely.
+ */
+function withPause(all: readonly Decision[], part: readonly Decision[]): readonly Decision[] | undefined {
+  const givenUp = all.find(({ key }) => key === "nb")?.givenUp ?? [];
+  const [north, south] = DATABASE_KEYS.map((key) => part.find((decision) => decision.key === key));
+  const startsSouth = south?.repair !== undefined && itemsOf({ ...south.repair, ghosts: [] }).length > 0;
+  if (givenUp.length === 0 || !startsSouth || north?.givenUp?.length) return part;
+  if (north?.proved === undefined || givenUp.some(({ state }) => state !== "stopped")) return undefined;
+  return part.map((decision) => (decision === north ? { ...north, givenUp } : decision));
+}
+
+function partOf(all: readonly Decision[], pick: Picker): Decision[] {
+  return all.map((decision): Decision => {
     if (decision.repair === undefined) return { ...decision, givenUp: [] };
     const voters = decision.repair.voters.filter(({ state }) => state === "answers");
     const repair = { first: [], later: [], ghosts: [], renewals: [], voters, ...pick(decision.repair, decision) };
@@ -128,8 +148,6 @@ function part(
     const { repair: _repair, proved: _proved, ...rest } = decision;
     return { ...rest, givenUp };
   });
-  const items = [...new Set(decisions.flatMap(({ repair }) => (repair ? itemsOf(repair) : [])))];
-  return items.length === 0 ? [] : [{ right, key: `${right} ${items.sort().join(", ")}`, decisions }];
 }
 
 function itemsOf({ first, later, ghosts, renewals }: ClusterRepair): string[] {

@@ -4,14 +4,15 @@ import { join } from "node:path";
 import { observe } from "@ovnha/cluster";
 import { databasesOf, type History, type Observation, type Site, track } from "@ovnha/cluster/core";
 import { execute } from "../../execute/edge/execute.ts";
+import { rehearseInSurvey } from "../../execute/edge/rehearse-survey.ts";
 import type { Progress } from "../../execute/edge/run.ts";
 import { operationsUnderWay } from "../../execute/lock/edge/under-way.ts";
 import { surveyRecovery } from "../../planners/recover/edge/survey-recovery.ts";
 import { placesOf } from "../../survey/edge/places.ts";
 import { followClusters } from "../../survey/edge/records.ts";
 import { SiteFiles } from "../../survey/edge/site-files.ts";
-import { rehearsePlan } from "../../rehearse/edge/rehearse-plan.ts";
 import { hasEffects } from "../../rehearse/variation.ts";
+import type { Survey } from "../../survey/survey.ts";
 import { retiredAddresses } from "../wanted.ts";
 import {
   DAY_MS,
@@ -72,8 +73,8 @@ export class Keeper {
       this.#evidence &&= { ...this.#evidence, last: survey.observation };
       facts = { ...survey, ...(await othersWork(site)) };
       decision = this.#decide(site, facts);
+      if (decision.state === "acting") decision = await this.#rehearsed(site, decision, survey);
     }
-    if (decision.state === "acting") decision = await this.#rehearsed(site, decision, facts);
     const actionsToday = facts.actions.filter(({ ageMs }) => ageMs < DAY_MS).length;
     await this.#options.onDecision?.(decision, { actionsToday, actionsPerDay: limitsOf(site).actionsPerDay });
     if (decision.state !== "acting") return undefined;
@@ -114,9 +115,9 @@ export class Keeper {
     return { observation, history, rows, ...others };
   }
 
-  async #rehearsed(site: Site, decision: Acting, { observation, history }: Facts): Promise<KeeperDecision> {
-    const known = { history, stopped: retiredAddresses(site, observation), signal: this.#options.signal };
-    const [blocker] = (await rehearsePlan(decision.plan, site, observation, known)).blockers;
+  async #rehearsed(site: Site, decision: Acting, survey: Survey): Promise<KeeperDecision> {
+    const known = { stopped: retiredAddresses(site, survey.observation), signal: this.#options.signal };
+    const [blocker] = (await rehearseInSurvey(decision.plan, site, survey, known)).blockers;
     if (blocker === undefined) return decision;
     this.#refused = { key: decision.key, text: `${decision.text}: ${blocker.text}` };
     return { state: "needs-person", text: this.#refused.text };
