@@ -50,7 +50,7 @@ export interface Knowledge {
   readonly accept?: readonly string[] | undefined;
   /** Members, or Raft addresses, that the operator has confirmed as stopped. */
   readonly stopped?: readonly string[] | undefined;
-  /** What ovn-northd does on each member. One that is not listed runs. Without any, ovn-northd is not simulated. */
+  /** What ovn-northd does on each member. One that is not listed runs. Default: what the steps of the plan show. */
   readonly northd?:
     | Readonly<Record<string, "active" | "standby" | "cut off" | "silent" | "paused" | "stopped" | "unknown">>
     | undefined;

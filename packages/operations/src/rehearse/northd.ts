@@ -32,6 +32,24 @@ export function besideNorthd(all: readonly KnownDatabase[], { northd = {} }: Kno
   return nb.givesUp.length === 0 && ids.every((each) => id !== undefined && each?.startsWith(id)) ? [] : [nb, sb];
 }
 
+/** Returns what a plan shows about ovn-northd, by the first thing that it does to each instance. Undefined if it touches none. */
+export function northdIn({ steps }: Plan, { members }: Site): Knowledge["northd"] {
+  const effects = steps.flatMap(({ effects = [] }) => effects).filter(({ type }) => STATE_BEFORE[type] !== undefined);
+  if (effects.length === 0) return undefined;
+  return Object.fromEntries(
+    members.map(({ name }) => {
+      const first = effects.find(({ member }) => member === name);
+      return [name, (first && STATE_BEFORE[first.type]) ?? "unknown"];
+    }),
+  );
+}
+
+const STATE_BEFORE: Partial<Record<StepEffect["type"], "active" | "paused" | "stopped">> = {
+  "pause northd": "active",
+  "resume northd": "paused",
+  "start northd": "stopped",
+};
+
 export class Northd {
   /** The first harm. */
   harm: string | undefined;

@@ -55,6 +55,13 @@ describe("the first member was wiped and has its own clusters, and the others ar
     expect(await outcome(state, [forgotten, ...parts, resume], { plan: { givesUp } })).toMatch(/on m3 can erase/);
   });
 
+  it("simulates the instances that the plan pauses, if the caller knows nothing of them", async () => {
+    const parts = [act("stop", BOTH, [1]), start(SB), start(NB)];
+    const blind = { plan: { givesUp }, northd: undefined, rows: undefined };
+    expect(await outcome(state, [pause, ...parts, resume], blind)).toBe("passed");
+    expect(await outcome(state, [...parts, pause, resume], blind)).toMatch(ERASES);
+  });
+
   it("refuses an undo that brings the emptier Northbound back to a Southbound that the plan has started", async () => {
     const parts = [pause, act("stop", BOTH, [1], "start"), start(SB), start(NB), resume];
     expect(await outcome(state, parts, { plan: { givesUp } })).toMatch(/can erase .* in the undo/);

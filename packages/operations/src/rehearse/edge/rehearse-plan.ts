@@ -3,6 +3,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import type { Observation, Site } from "@ovnha/cluster/core";
 import type { Plan } from "../../plan/plan.ts";
 import { VARIATIONS_MIN } from "../../plan/render.ts";
+import { northdIn } from "../northd.ts";
 import { type RehearsalOptions, rehearse } from "../rehearsal.ts";
 import { hasEffects } from "../variation.ts";
 
@@ -27,10 +28,12 @@ export async function rehearsePlan<P extends Plan>(
 ): Promise<P> {
   if (plan.blockers.length > 0 || !plan.steps.some(hasEffects)) return plan;
   const { budgetMs, variationsMax = 1_000, signal } = options;
+  // A plan that has begun no longer shows what the instances do now.
+  const northd = options.northd ?? (options.state === undefined ? northdIn(plan, site) : undefined);
   const startMs = performance.now();
   let result: P = { ...plan, rehearsal: { variations: 0 } };
   let count = 0;
-  for (result of rehearse(plan, site, observation, options)) {
+  for (result of rehearse(plan, site, observation, { ...options, northd })) {
     await nextTurn();
     signal?.throwIfAborted();
     const limitMs = budgetMs ?? (count + 1 < VARIATIONS_MIN ? 6_000 : 2_000);
