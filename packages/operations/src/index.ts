@@ -29,4 +29,4 @@ export { rehearsePlan } from "./rehearse/edge/rehearse-plan.ts";
 export { planReplace } from "./planners/replace/plan.ts";
 export { planRestore } from "./planners/restore/plan.ts";
 export { readSource } from "./survey/edge/source.ts";
-export { surveyHosts as surveyRestore } from "./survey/edge/hosts.ts";
+export { surveyRestore } from "./planners/restore/edge/survey-restore.ts";

@@ -18,6 +18,7 @@ export const ACCEPTABLE: ReadonlySet<PlanCode> = new Set<PlanCode>([
   "SOURCE_LEFT",
   "SOURCE_CLUSTER",
   "SOURCE_SMALLER",
+  "SOURCE_BEHIND",
   "PAIR_APART",
   "PAIR_INCOMPLETE",
   "STILL_ALIVE",

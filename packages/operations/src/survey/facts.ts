@@ -123,6 +123,8 @@ export interface RowReference {
   /** Of a member's file: its cluster id, and the log index of its last entry. */
   readonly cid?: string | undefined;
   readonly index?: number | undefined;
+  /** An earlier plan has moved the file away, or prepared it. */
+  readonly isSetAside?: boolean | undefined;
 }
 
 export interface RestoreFacts {

@@ -2,7 +2,7 @@
 import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/core";
 import { hasQuorum, isWorking, type ServerFacts, serverRef } from "../../plan/server.ts";
 import type { Check } from "../../plan/step.ts";
-import type { RestoreFacts } from "../../survey/facts.ts";
+import { hostFacts, type RestoreFacts } from "../../survey/facts.ts";
 import type { Findings } from "../findings.ts";
 import { type PlanContext, serving } from "../../steps/context.ts";
 
@@ -49,7 +49,10 @@ export function judgeCluster(
 
 const DAY_MS = 24 * 3_600_000;
 
-function serversOf(facts: RestoreFacts, key: DatabaseKey): { readonly name: string; readonly server: ServerFacts }[] {
+export function serversOf(
+  facts: RestoreFacts,
+  key: DatabaseKey,
+): { readonly name: string; readonly server: ServerFacts }[] {
   return facts.members.flatMap((member) => {
     const server = member.reachable ? member.databases[key]?.server : undefined;
     return server === undefined ? [] : [{ name: member.name, server }];
@@ -73,8 +76,7 @@ export function lostChecks(
 
 /** A cluster that still has its quorum has newer data than any backup. */
 function judgeAlive(context: PlanContext, facts: RestoreFacts, findings: Findings, key: DatabaseKey): void {
-  const servers = serversOf(facts, key);
-  const connected = servers.filter(({ server }) => isWorking(server));
+  const connected = serversOf(facts, key).filter(({ server }) => isWorking(server));
   const leader = connected.find(({ server }) => server.leader);
   const size = serving(context.site, key).length;
   if (hasQuorum(connected, size))
@@ -83,41 +85,23 @@ function judgeAlive(context: PlanContext, facts: RestoreFacts, findings: Finding
       `${DATABASE_NAMES[key]} is alive: ${leader === undefined ? "its members elect a leader" : `${leader.name} leads`}, ${connected.length} of ${size} members are connected; everything newer than the source will be lost`,
       "if only one member is broken, replace it (ovnha replace NAME); to return to an old state on purpose, take a backup first",
     );
-  else {
-    const silent = facts.members.filter((member) => {
-      const found = member.reachable ? member.databases[key] : undefined;
-      return found?.lock === "held" && found.server === undefined;
-    });
-    if (hasQuorum([...connected, ...silent], size))
-      findings.refuse(
-        "STILL_ALIVE",
-        `${DATABASE_NAMES[key]} may work: the servers of ${silent.map(({ name }) => name).join(", ")} run, but do not answer`,
-        "check the client addresses, the certificates and the load; to restore all the same, stop these servers first",
-      );
-  }
-  const source = facts.sources.find(({ database }) => database === key);
-  for (const { name, server } of servers) {
-    if (source?.index === undefined || server.index === undefined || server.cid !== source.cid) continue;
-    if (server.index > source.index)
-      findings.warn(
-        "SOURCE_BEHIND",
-        `${name} has applied index ${server.index}, and ${source.path} ends at ${source.index}: ${server.index - source.index} entries will be lost`,
-        "take a backup of that member first, or restore from its file (ovnha file rank)",
-      );
-  }
-  const [newer] = (facts.references ?? [])
-    .filter(
-      ({ database, cid, index = 0 }) => database === key && cid === source?.cid && index > (source?.index ?? index),
-    )
-    .sort((a, b) => (b.index ?? 0) - (a.index ?? 0));
-  if (
-    servers.every(({ server }) => server.cid !== source?.cid) &&
-    newer?.index !== undefined &&
-    source?.index !== undefined
-  )
-    findings.warn(
-      "SOURCE_BEHIND",
-      `${newer.what} ends at index ${newer.index}, and ${source.path} at ${source.index}: ${newer.index - source.index} entries will be lost`,
-      "ovnha recover finds the newest file, and may bring the cluster back without any loss",
+  else if (isAlive(facts, key, size))
+    findings.refuse(
+      "STILL_ALIVE",
+      `${DATABASE_NAMES[key]} may work: the servers of ${silentMembers(facts, key).join(", ")} run, but do not answer`,
+      "check the client addresses, the certificates and the load; to restore all the same, stop these servers first",
     );
+}
+
+/** Whether a majority of `size` members is connected, or may be. */
+export function isAlive(facts: RestoreFacts, key: DatabaseKey, size: number): boolean {
+  const connected = serversOf(facts, key).filter(({ server }) => isWorking(server));
+  return hasQuorum([...connected, ...silentMembers(facts, key)], size);
+}
+
+function silentMembers(facts: RestoreFacts, key: DatabaseKey): string[] {
+  return facts.members.flatMap(({ name }) => {
+    const found = hostFacts(facts, name, key);
+    return found?.lock === "held" && found.server === undefined ? [name] : [];
+  });
 }

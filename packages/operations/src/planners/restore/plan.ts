@@ -2,9 +2,10 @@
 import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey, type Site } from "@ovnha/cluster/core";
 import { rowsIn } from "../../plan/places.ts";
 import { PLAN_VERSION, type Plan, type RestorePlan } from "../../plan/plan.ts";
+import type { PlanRecord } from "../../plan/record.ts";
 import type { Step } from "../../plan/step.ts";
 import { contextOf, type PlanContext, serving, type Target } from "../../steps/context.ts";
-import { newClusterSteps } from "../../steps/new-cluster.ts";
+import { newClusterSteps, thawStep } from "../../steps/new-cluster.ts";
 import { type NewCluster, standaloneFile } from "../../steps/new-files.ts";
 import { pausable, pauseSteps, resumeSteps, startNorthdStep } from "../../steps/northd.ts";
 import { proofSteps } from "../../steps/proof.ts";
@@ -12,9 +13,11 @@ import { backupStep, clientsStep, togetherStep } from "../../steps/servers.ts";
 import { hadFiles, hostFacts, type RestoreFacts, type SourceFacts } from "../../survey/facts.ts";
 import { Lineage } from "../../survey/lineage.ts";
 import { Findings, judgeMembers, judgeSources, judgeVersions } from "../findings.ts";
+import { checkBehind } from "./check-behind.ts";
 import { judgeCluster, lostChecks } from "./check-cluster.ts";
 import { checkNorthbound, checkOrigin, clustersOnHosts } from "./check-origin.ts";
 import { judgeRows } from "./check-rows.ts";
+import { finishedPlans } from "./left-over.ts";
 import type { RestoreOptions } from "./options.ts";
 
 const DAY_MS = 24 * 3_600_000;
@@ -45,9 +48,12 @@ export function planRestore(site: Site, facts: RestoreFacts, options: RestoreOpt
   judgeRows(facts, findings);
   judgeMembers(site, facts, findings, judging, workFolder);
   judgeCluster(context, facts, findings, restored, cleared);
-  for (const source of sources)
+  for (const source of sources) {
+    checkBehind(facts, findings, source, serving(site, source.database).length, accept);
     checkOrigin(site, facts, findings, source, clusterIds?.[DATABASE_NAMES[source.database]]);
+  }
   checkNorthbound(facts, findings);
+  const finished = finishedPlans(site, facts, databases, findings);
   const [first] = site.members;
   const isFinished = site.profile.form === "cluster";
   if (first !== undefined) judgeVersions(facts, first.name, !isFinished, findings);
@@ -61,10 +67,11 @@ export function planRestore(site: Site, facts: RestoreFacts, options: RestoreOpt
     title: `Restore ${restored.map((key) => DATABASE_NAMES[key]).join(" and ")} on ${site.members.length} members from ${facts.sources.map(({ path }) => path).join(" and ")}`,
     databases: databases.map((key) => DATABASE_NAMES[key]),
     ...replaced,
+    ...(finished.length === 0 ? {} : { supersedes: finished.map(({ plan }) => plan) }),
     isDone: false,
     blockers: findings.blockers,
     warnings: findings.warnings,
-    steps: restoreSteps(context, facts, clusters, cleared, options.freeze !== false),
+    steps: restoreSteps(context, facts, clusters, cleared, options.freeze !== false, finished),
     witnesses: [],
     profile: site.profile.name,
     workFolder,
@@ -129,6 +136,7 @@ function restoreSteps(
   clusters: readonly NewCluster[],
   cleared: readonly DatabaseKey[],
   freezes: boolean,
+  finished: readonly PlanRecord[],
 ): Step[] {
   const { site, ids } = context;
   const { profile } = site;
@@ -138,13 +146,19 @@ function restoreSteps(
   // An instance keeps the rows of the former Northbound, and would write them to the restored Southbound.
   const pause = restored.includes("nb") && profile.control === "each" ? pausable(context, facts) : [];
   const states = Object.values(facts.northd ?? {});
-  const isDown = databases.length === DATABASE_KEYS.length && states.every((state) => state === "stopped");
+  const wasPaused = finished.some(({ isPaused }) => isPaused) && profile.control === "each";
+  const resume = site.members.filter(
+    (member) => pause.includes(member) || (wasPaused && facts.northd?.[member.name] === "paused"),
+  );
+  const isWhole = databases.length === DATABASE_KEYS.length || finished.length > 0;
+  const isDown = isWhole && states.every((state) => state === "stopped");
   const stopped = site.members.filter(
     ({ name, northd }) => isDown && facts.northd?.[name] !== undefined && northd !== undefined,
   );
   const hasNorthd =
     isFinished &&
-    (stopped.length > 0 || states.some((state) => state === "active" || state === "standby" || state === "cut off"));
+    (stopped.length > 0 ||
+      states.some((state) => ["active", "standby", "cut off"].includes(state) || (wasPaused && state === "paused")));
   const connected = (key: DatabaseKey): string[] =>
     serving(site, key)
       .filter(
@@ -154,7 +168,8 @@ function restoreSteps(
   const lost = lostChecks(context, facts, databases, facts.atMs);
   return [
     ...newClusterSteps(context, facts, { clusters, cleared, freezes, lost, onceReady: pauseSteps(context, pause) }),
-    ...resumeSteps(context, pause),
+    ...(!freezes && finished.some(({ isFrozen }) => isFrozen) ? [thawStep(context)] : []),
+    ...resumeSteps(context, resume),
     ...restored.map((key) => togetherStep(context, key, isFinished ? ids.cid(key) : undefined)),
     backupStep(context, databases, Object.fromEntries(restored.map((key) => [key, standaloneFile(context, key)]))),
     ...(stopped.length === 0 ? [] : [startNorthdStep(stopped)]),

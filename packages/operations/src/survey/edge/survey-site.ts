@@ -79,6 +79,7 @@ function withAsideReferences(survey: Survey): Survey {
     database,
     what: `${at}'s file ${path}`,
     rows: {},
+    isSetAside: true,
     cid,
     index,
   }));

@@ -1,0 +1,69 @@
+/** Whether the members have newer rows than the source. As in a rebuild, a later cluster ranks first, and then the log index. */
+import type { PlanCode } from "../../plan/plan.ts";
+import { hostFacts, type RestoreFacts, type RowReference, type SourceFacts } from "../../survey/facts.ts";
+import { Lineage } from "../../survey/lineage.ts";
+import type { Findings } from "../findings.ts";
+import { isAlive, serversOf } from "./check-cluster.ts";
+
+type File = Pick<RowReference, "what" | "cid" | "index" | "isSetAside">;
+
+const REMEDY = "ovnha recover finds the newest file, and may bring the cluster back without any loss";
+
+/** `size`: how many members serve the database. */
+export function checkBehind(
+  facts: RestoreFacts,
+  findings: Findings,
+  source: SourceFacts,
+  size: number,
+  accept: readonly PlanCode[],
+): void {
+  const { database: key, path, cid, index } = source;
+  if (cid === undefined) return;
+  const servers = serversOf(facts, key).filter(({ server }) => server.cid === cid);
+  for (const { name, server } of servers)
+    if (index !== undefined && server.index !== undefined && server.index > index)
+      findings.warn(
+        "SOURCE_BEHIND",
+        `${name} has applied index ${server.index}, and ${path} ends at ${index}: ${server.index - index} entries will be lost`,
+        "take a backup of that member first, or restore from its file (ovnha file rank)",
+      );
+  const newer = newerFiles(facts, source);
+  const [newest] = newer;
+  if (newest === undefined) return;
+  const text =
+    newest.cid === cid
+      ? `${newest.what} ends at index ${newest.index}, and ${path} at ${index}: ${(newest.index ?? 0) - (index ?? 0)} entries will be lost`
+      : `${newest.what} is of cluster ${newest.cid}, which was made from the cluster of ${path}: what was written since will be lost`;
+  // Whoever restores over a cluster that works, or over one with a later id, has had to accept this loss under that name.
+  const isReplaced = newer.some((file) => file.cid !== cid && file.isSetAside !== true);
+  const isCovered = isAlive(facts, key, size) || (isReplaced && accept.includes("SOURCE_CLUSTER"));
+  if (!isCovered && (isReplaced || newer.some(({ isSetAside }) => isSetAside)))
+    findings.refuse("SOURCE_BEHIND", text, REMEDY);
+  else if (newest.cid !== cid || servers.length === 0) findings.warn("SOURCE_BEHIND", text, REMEDY);
+}
+
+/** Returns the files on the members that are ahead of the source, the newest first. */
+function newerFiles(facts: RestoreFacts, source: SourceFacts): File[] {
+  const { database: key } = source;
+  const lineage = new Lineage(facts.records, key);
+  const own = withUsedRows(lineage, { ...source, what: source.path });
+  const family = lineage.generations(own.cid ?? "");
+  const order = (a: File, b: File): number =>
+    family.indexOf(a.cid ?? "") - family.indexOf(b.cid ?? "") || (a.index ?? 0) - (b.index ?? Number.MAX_SAFE_INTEGER);
+  const inUse = facts.members.map(({ name }): File => {
+    const { fileCid, server } = hostFacts(facts, name, key) ?? {};
+    return { what: `the file of ${name}`, cid: fileCid ?? server?.cid };
+  });
+  const read = (facts.references ?? []).filter(({ database }) => database === key);
+  return [...read.map((file) => withUsedRows(lineage, file)), ...inUse]
+    .filter((file) => order(file, own) > 0)
+    .sort((a, b) => order({ index: 0, ...b }, { index: 0, ...a }));
+}
+
+/** A file that was prepared and never used has the rows of its source, whatever its own index says. */
+function withUsedRows(lineage: Lineage, file: File): File {
+  const { cid = "" } = file;
+  const { index, source } = lineage.originOf(cid) ?? {};
+  const isUnused = index !== undefined && index === file.index && !lineage.wasChosen(cid);
+  return isUnused ? { ...file, cid: source?.clusterId, index: source?.index } : file;
+}

@@ -1,0 +1,24 @@
+/** The survey that a restore is planned from. */
+import type { Site } from "@ovnha/cluster/core";
+import { PlanError } from "../../../plan/error.ts";
+import { type SurveyOptions, surveyHosts } from "../../../survey/edge/hosts.ts";
+import { surveySite } from "../../../survey/edge/survey-site.ts";
+import type { RestoreFacts } from "../../../survey/facts.ts";
+
+/**
+ * Surveys the hosts of the members, and compares the sources of a restore with their files, also with those that earlier plans
+ * have set aside. With `runners` or `hostsOnly`, those are not read. A host that cannot be reached is a fact, not an error.
+ *
+ * @throws PlanError `ABORTED`; ClusterError `INVALID_CONFIG` if a member has no runner.
+ */
+export async function surveyRestore(site: Site, options: SurveyOptions = {}): Promise<RestoreFacts> {
+  const { sources = [], runners, hostsOnly, signal } = options;
+  // The survey of the whole site asks every server, and in the ways of the site file.
+  if (sources.length === 0 || runners !== undefined || hostsOnly === true) return surveyHosts(site, options);
+  try {
+    return (await surveySite(site, options)).hosts;
+  } catch (error) {
+    if (signal?.aborted !== true) throw error;
+    throw new PlanError("ABORTED", "the survey of the hosts was interrupted", { cause: signal.reason });
+  }
+}
