@@ -35,6 +35,7 @@ type Flags = RecoveryFlags & RiskFlags;
 /** The command again, with the answers that were given before and those that the questions offer. */
 function commandOf(flags: Flags, questions: readonly PlanFinding[]): string {
   const given = [
+    ...(flags.db === undefined ? [] : [["--db", ...flags.db]]),
     ...(flags.stopped ?? []).map((name) => ["--stopped", name]),
     ...(flags.accept ?? []).filter((risk) => risk !== "lose-writes").map((risk) => ["--accept", risk]),
   ];

@@ -65,18 +65,14 @@ export function northdNotice(
     remedy: `${advice} If it runs on other hosts, write "layout: { northd: false }" into the site file.`,
     command,
   });
-  if (Object.values(states).includes("paused"))
-    return notice("Resume it on the members.", "ovn-appctl -t ovn-northd resume");
-  // The unit of RPM packages also starts the databases. On a member that has lost its files, that creates a second cluster.
-  const down = databases.flatMap(({ members }) => members.filter((seen) => serverRowOf(seen) === undefined));
-  const safe = Object.keys(states).filter((name) => !down.some(({ member }) => member === name));
-  const [first] = safe;
-  if (first === undefined) return notice("Repair the databases first.", `ovnha recover${siteArguments(flags)}`);
+  // Only a survey of the files shows whether ovn-northd would meet an accidental Northbound, and erase Southbound from it.
+  const recover = notice("A recovery starts or resumes it once that is safe.", `ovnha recover${siteArguments(flags)}`);
+  const isAllUp = databases.every(({ members }) => members.every((seen) => serverRowOf(seen) !== undefined));
+  const [first] = Object.keys(states);
   // In a pod, only the start script of the servers knows the options of ovn-northd.
-  if (site.profile.pods !== undefined)
-    return notice("Restart a member.", `ovnha restart ${quoted(first)}${siteArguments(flags)}`);
-  const only = down.length === 0 ? "" : " only: on other members, the command may also start the databases";
-  return notice(`Start it on ${safe.join(", ")}${only}.`, "systemctl start ovn-northd");
+  return site.profile.pods !== undefined && isAllUp && first !== undefined && !Object.values(states).includes("paused")
+    ? notice("Restart a member.", `ovnha restart ${quoted(first)}${siteArguments(flags)}`)
+    : recover;
 }
 
 export function printNotices(terminal: Terminal, notices: readonly Notice[]): void {

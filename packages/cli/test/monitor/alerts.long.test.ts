@@ -66,7 +66,7 @@ test.skipIf(!canRun)(
     expect([0, 3], stderr).toContain(status);
 
     const { output } = await operator.ovnha(["doctor"]);
-    for (const words of ["peer-down", "file-missing", "disk-full", "systemctl start ovn-northd", "ovnha backup take"])
+    for (const words of ["peer-down", "file-missing", "disk-full", "northd-down", "ovnha backup take"])
       expect(output).toContain(words);
   },
 );

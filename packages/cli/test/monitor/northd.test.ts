@@ -62,7 +62,7 @@ test.skipIf(realOvs() === "skip").each(["socket", "commands"])("ovn-northd on an
   expect(await readNorthd(elsewhere, observation)).toEqual({ states: {}, progress: { nbCfg: 2, sbCfg: 1 } });
 });
 
-test("the advice to start ovn-northd leaves out members whose databases are down", async () => {
+test("no advice starts or resumes ovn-northd without a survey of the files", async () => {
   await using server = await startStandalone({ schemas: [SCHEMAS.northbound, SCHEMAS.southbound] });
   const members = [
     { name: "up", nb: server.remote, sb: server.remote },
@@ -70,9 +70,6 @@ test("the advice to start ovn-northd leaves out members whose databases are down
   ];
   const site = parseSite(JSON.stringify({ profile: "rpm", members }), "site.yaml");
   const observation = await observe(site);
-  expect(northdNotice(site, observation, { up: "stopped", wiped: "stopped" }, {})).toMatchObject({
-    remedy: expect.stringMatching(/^Start it on up only: /),
-    command: "systemctl start ovn-northd",
-  });
+  expect(northdNotice(site, observation, { up: "paused", wiped: "stopped" }, {}).command).toBe("ovnha recover");
   expect(northdNotice(site, observation, { wiped: "stopped" }, {}).command).toBe("ovnha recover");
 });

@@ -19,7 +19,7 @@ export const contentLost: FindingDefinition<"content-lost"> = {
     "No member has the known cluster any more, as after all disks were wiped, or nine tenths of its rows are gone. An empty cluster looks healthy, and its clients take the network down.",
   remedy: {
     kind: "inspect",
-    text: `Check that the site file names the right hosts, and that their disks are mounted. If the data is gone, use a backup: "ovnha restore". ${CONFIRM}`,
+    text: `Check that the site file names the right hosts, and that their disks are mounted. If the data is gone, "ovnha recover" finds the newest file or backup. ${CONFIRM}`,
   },
   sources: ["status", "server", "memory", "file", "history", "expected"],
   sightings: 1,

@@ -106,8 +106,8 @@ export const storageInconsistent: FindingDefinition<"storage-inconsistent"> = {
   explanation: "The contents of its database differ from those of the other members.",
   remedy: {
     kind: "rejoin",
-    text: "Let that member join again with a new file. If all members report this, restore a backup.",
-    untilConfirmed: "Ask all members for their storage status (ovsdb-server/get-db-storage-status).",
+    text: 'Run "ovnha recover". It lets that member join again, or rebuilds the cluster if most members report this.',
+    untilConfirmed: 'Do not restart it. "ovnha recover" asks all members for their storage status, and shows a repair.',
   },
   sources: ["storage"],
   sightings: 1,

@@ -4,7 +4,7 @@
  *
  * The user of the database server can write such a file too. So it holds no command and no path that is ever used.
  */
-import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey, HERE, type Site } from "@ovnha/cluster/core";
+import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey, databasesOf, HERE, type Site } from "@ovnha/cluster/core";
 import { z } from "zod";
 import type { Plan } from "./plan.ts";
 import { hasBegun, hasFinished, type PlanState } from "./progress.ts";
@@ -42,16 +42,15 @@ export interface PlanRecord {
   readonly isPaused: boolean;
   readonly isFrozen: boolean;
   readonly supersedes: readonly string[];
+  /** It leaves a database as it is, so the work of the plans that it supersedes is not over with it. */
+  readonly isPartial?: boolean | undefined;
   readonly undoes?: string | undefined;
 }
 
 const id = z.string().regex(/^[0-9a-f]{8}$/);
 const clusterId = z.string().regex(/^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/);
-const index = z
-  .number()
-  .int()
-  .min(0)
-  .max(2 ** 50);
+export const INDEX_MAX: number = 2 ** 50;
+const index = z.number().int().min(0).max(INDEX_MAX);
 
 export const recordSchema: z.ZodType<PlanRecord> = z.object({
   version: z.literal(1),
@@ -75,6 +74,7 @@ export const recordSchema: z.ZodType<PlanRecord> = z.object({
   isPaused: z.boolean(),
   isFrozen: z.boolean(),
   supersedes: z.array(id),
+  isPartial: z.boolean().optional(),
   undoes: id.optional(),
 });
 
@@ -102,6 +102,7 @@ export function recordOf(plan: Plan, site: Site, state: PlanState): PlanRecord |
     isPaused: hasBegun(state, "pause") && !hasFinished(state, "resume"),
     isFrozen: hasBegun(state, "freeze") && !hasFinished(state, "thaw"),
     supersedes,
+    isPartial: plan.kind === "recovery" && !undoes && databasesOf(site).some((key) => !state.steps.has(`prove.${key}`)),
     undoes,
   };
 }
@@ -166,6 +167,8 @@ export function unfinishedRecords(records: readonly PlanRecord[]): PlanRecord[] 
     (record) =>
       !hasEnded(record) &&
       (record.stage !== "prepared" || record.isPaused || record.isFrozen) &&
-      !records.some((later) => later.stage === "done" && later.supersedes.includes(record.plan)),
+      !records.some(
+        (later) => later.stage === "done" && later.isPartial !== true && later.supersedes.includes(record.plan),
+      ),
   );
 }

@@ -15,10 +15,10 @@ const BYTES_PER_MS = 10_000;
 /** The members whose ovn-northd runs, or may run, and can be paused. */
 export function pausable({ site }: PlanContext, { northd, members }: RestoreFacts): SiteMember[] {
   return site.members.filter((member) => {
+    if (!members.some(({ name, reachable }) => name === member.name && reachable)) return false;
+    if (northdFolder(site, member) === undefined) return member.northd !== undefined;
     const state = northd?.[member.name];
-    if (northdFolder(site, member) !== undefined)
-      return state !== undefined && !["stopped", "unknown", "paused"].includes(state);
-    return member.northd !== undefined && members.some(({ name, reachable }) => name === member.name && reachable);
+    return state !== undefined && state !== "stopped" && state !== "paused";
   });
 }
 

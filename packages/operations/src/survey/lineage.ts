@@ -1,6 +1,6 @@
 /** Which cluster has become which, according to what the members remember. */
 import type { DatabaseKey } from "@ovnha/cluster/core";
-import type { PlanRecord, Succession } from "../plan/record.ts";
+import { INDEX_MAX, type PlanRecord, type Succession } from "../plan/record.ts";
 
 export class Lineage {
   readonly #valid: readonly Succession[];
@@ -26,9 +26,10 @@ export class Lineage {
     const all = [...this.#valid, ...this.#void.filter(({ source, to }) => source !== undefined && present.has(to))];
     const isRebuilt = all.some(({ from, source }) => source !== undefined && from.includes(id));
     if (present.has(id) && !isRebuilt) return id;
-    const later = descendants(id, all).findLast((other) => present.has(other));
-    if (later !== undefined) return later;
-    return present.has(id) ? id : (this.#void.find(({ to, source }) => to === id && source)?.from[0] ?? id);
+    const later = descendants(id, all).filter((other) => present.has(other));
+    if (later.length > 0 || present.has(id)) return newestOf(later, all) ?? id;
+    const original = this.#void.find(({ to, source }) => to === id && source)?.from[0] ?? id;
+    return newestOf(descendants(original, this.#valid), this.#valid) ?? original;
   }
 
   /** Returns the clusters whose rows went into `id` or came from it, and `id` itself. The oldest is first. */
@@ -58,8 +59,15 @@ export class Lineage {
 
   /** The highest log index with which a cluster has begun. */
   get highestIndex(): number {
-    return Math.max(0, ...[...this.#valid, ...this.#void].map(({ index = 0 }) => index));
+    const indexes = [...this.#valid, ...this.#void].map(({ index = 0 }) => index);
+    // No plan goes near the limit, so such a record is wrong. The record of the next plan would not fit above it.
+    return Math.max(0, ...indexes.filter((index) => index < INDEX_MAX / 2));
   }
+}
+
+/** Returns the cluster that none of the others has come from. Two restores of one backup are two branches, and one ends the other. */
+function newestOf(ids: readonly string[], successions: readonly Succession[]): string | undefined {
+  return ids.find((id) => !descendants(id, successions).some((later) => ids.includes(later))) ?? ids.at(-1);
 }
 
 /** The nearest is first. Two operators may have decided in opposite ways, so the successions can form a circle. */

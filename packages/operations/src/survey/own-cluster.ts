@@ -9,8 +9,9 @@ import type { Evidence } from "./survey.ts";
 
 /** An accidental cluster has at most this part of the rows of the real one. */
 export const SMALL_PART: number = 1 / 3;
+const DAY_MS = 86_400_000;
 /** A cluster that has been the only working one for longer than this is in use, however small it is. In ms. */
-const YOUNG_MS = 7 * 86_400_000;
+const YOUNG_MS = 7 * DAY_MS;
 
 export interface Identity {
   /** Undefined if the members have no cluster, or several of which none is likelier. */
@@ -75,14 +76,32 @@ function isAccident(id: string, real: string, candidates: Candidates): boolean {
   if (id === real || facts?.bornMs === undefined || facts.began === "with rows") return false;
   if (lineage.wasChosen(id) || evidence.accepted?.includes(id) === true) return false;
   const realWorks = servers.some(({ clusterId, view }) => clusterId === real && view.row?.leader === true);
-  const isYoung = nowMs - facts.bornMs < YOUNG_MS || (realWorks && facts.began === "empty");
+  const isYoung = Math.abs(nowMs - facts.bornMs) < YOUNG_MS || (realWorks && facts.began === "empty");
   if (!isYoung || !hasTakenPlaces(id, real, candidates)) return false;
+  // An old backup may be of an earlier installation on the same hosts.
+  if (!clustersOf(servers).has(real) && facts.bornMs - lastSeenMs(real, candidates) > YOUNG_MS) return false;
   // Every chassis registers with a new Southbound, and ovn-northd fills it, so its size says little.
   if (key === "sb" && (realWorks || isDerivedFromAccident)) return true;
+  if (isBeingGivenUp(id, real, candidates)) return true;
   const size = (of: string): number | undefined =>
     key === "nb" ? evidence.rows?.nb?.[of] : familyRows(of, candidates);
   const [own, others] = [size(id), size(real) ?? familyRows(real, candidates)];
   return own !== undefined && others !== undefined && others > 0 && own <= others * SMALL_PART;
+}
+
+/** Whether a plan of the last day had found the cluster small, and was interrupted. Clients have gone on writing to it since. */
+function isBeingGivenUp(id: string, real: string, { evidence, nowMs }: Candidates): boolean {
+  return unfinishedRecords(evidence.hosts?.records ?? []).some(
+    ({ atMs, successions }) =>
+      Math.abs(nowMs - atMs) < DAY_MS &&
+      successions.some(({ from, to, source }) => from.includes(id) && (source?.clusterId ?? to) === real),
+  );
+}
+
+/** The time of the newest backup or set-aside file of a cluster, or of one before it. */
+function lastSeenMs(id: string, { key, lineage, evidence }: Candidates): number {
+  const family = lineage.generations(id);
+  return Math.max(...sparesOf(key, evidence).flatMap(({ cid = "", takenMs }) => (family.includes(cid) ? takenMs : [])));
 }
 
 /** The rows of a cluster, or of the newest one before it whose rows are known. */

@@ -20,6 +20,14 @@ export interface ClusterFacts {
   readonly written: readonly string[];
 }
 
+/** A file that the plan `plan` has left on the member `at`. */
+export type UnreadFile = {
+  readonly database: DatabaseKey;
+  readonly at: string;
+  readonly path: string;
+  readonly plan: string;
+};
+
 export interface Survey {
   /** What the servers answer, and the files that they use. */
   readonly observation: Observation;
@@ -35,6 +43,8 @@ export interface Survey {
   readonly backups?: readonly SourceFacts[] | undefined;
   /** The usable files that earlier plans have set aside or prepared, of the databases that may need one. */
   readonly setAside?: readonly SourceFacts[] | undefined;
+  /** Those that could not be copied to this machine. */
+  readonly unread?: readonly UnreadFile[] | undefined;
   /** Clusters of which the operator has said that they are meant to be as they are. */
   readonly accepted?: readonly string[] | undefined;
   /** Whether ovn-northd has ever written to this Northbound database. Undefined if that was not asked, or is not known. */
@@ -43,7 +53,7 @@ export interface Survey {
 
 /** What is known beside the observation. Any part can be missing; the decision is then more careful. */
 export type Evidence = JudgeOptions &
-  Pick<Survey, "rows" | "clusters" | "backups" | "setAside" | "accepted"> & {
+  Pick<Survey, "rows" | "clusters" | "backups" | "setAside" | "unread" | "accepted"> & {
     readonly hosts?: Pick<RestoreFacts, "members" | "records"> | undefined;
     /** Members, or Raft addresses, whose servers cannot be reached and of which the operator knows that they stay stopped. */
     readonly stopped?: readonly string[] | undefined;

@@ -2,7 +2,9 @@
 import { EMPTY_DATABASE, type History } from "@ovnha/cluster/core";
 import { describe, expect, it } from "vitest";
 import { planRecovery, type RecoveryPlan } from "../../src/index.ts";
-import type { PlanRecord } from "../../src/plan/record.ts";
+import { initialState } from "../../src/plan/progress.ts";
+import { type PlanRecord, recordOf, unfinishedRecords } from "../../src/plan/record.ts";
+import { planTakeBack } from "../../src/planners/recover/take-back.ts";
 import type { RecoveryOptions } from "../../src/planners/recover/plan.ts";
 import { rehearseInSurvey } from "../../src/site.ts";
 import type { MemberFacts, NorthdState, RestoreFacts, SourceFacts } from "../../src/survey/facts.ts";
@@ -139,6 +141,35 @@ describe("a cluster that was born from wiped disks", () => {
     expect([alone.steps, alone.questions[0]?.remedy]).toEqual([[], "leave out --db"]);
   });
 
+  it("is not replaced by the old backup of an earlier installation, or because a clock is far behind", () => {
+    const all = (state: State): State => state.cluster(OTHER, [1, 2, 3]);
+    expect(plan(surveyOf(all, { ...rivals(), backups: spares({ takenMs: -DAY_MS }) })).rebuilt).toEqual([NB, SB]);
+    expect(plan(surveyOf(all, { ...rivals(), backups: spares({ takenMs: -400 * DAY_MS }) })).rebuilt).toEqual([]);
+    const backups = spares({ takenMs: 400 * DAY_MS });
+    expect(plan(surveyOf(all, { ...rivals(2, { bornMs: 400 * DAY_MS }), backups })).rebuilt).toEqual([]);
+  });
+
+  it("may have grown since an interrupted plan has begun to give it up, but not for days", () => {
+    const successions = record("stopped").successions.map((one) => ({ ...one, from: [CLUSTER, OTHER] }));
+    const after = (atMs: number): RecoveryPlan => {
+      const hosts = { records: [record("stopped", { successions, atMs, isPaused: true })] };
+      return plan(surveyOf((state) => state.cluster(OTHER, [1, 2]), { ...rivals(800), hosts }));
+    };
+    expect([after(0).rebuilt, after(-2 * DAY_MS).rebuilt]).toEqual([[NB, SB], []]);
+  });
+
+  it("pauses an ovn-northd whose state is not known", () => {
+    const hosts = { northd: { ...RUNNING, m1: "unknown" } } as const;
+    expect(plan(surveyOf((state) => state.cluster(OTHER, [1]), { ...rivals(), hosts })).steps[0]?.title).toBe(
+      "Pause ovn-northd on m1, m2, m3",
+    );
+  });
+
+  it("keeps stopped controllers stopped while a person has to decide", () => {
+    const hosts = { records: [record("stopped", { successions: [], isFrozen: true })] };
+    expect(plan(surveyOf((state) => state.cluster(OTHER, [1, 2]), { ...rivals(400), hosts })).steps).toEqual([]);
+  });
+
   it("is not replaced by a backup of another site", () => {
     const backups = spares({ addresses: [addressOf(7)] });
     expect(plan(surveyOf((state) => state.cluster(OTHER, [1, 2, 3]), { ...rivals(), backups })).rebuilt).toEqual([]);
@@ -163,6 +194,57 @@ describe("after an interrupted rebuild", () => {
       for (const action of actionsIn(planned))
         if (action.kind === "create-cluster") expect(action.finished?.index).toBeGreaterThan(9e12);
     }
+  });
+
+  it("a file that could not be copied is not passed over without a flag", () => {
+    const unread = [{ database: "nb", at: "m1", path: "/db/old/db", plan: "0000aaaa" }] as const;
+    const survey = surveyOf(wiped, { unread, backups: spares({}), hosts: { records: [record("moved")] } });
+    expect([plan(survey).steps, plan(survey).questions[0]?.flags]).toEqual([[], ["--accept", "newer-file"]]);
+    expect(plan(survey, { accept: ["NEWER_FILE"] }).losses[0]).toContain("any newer writes in m1:/db/old/db");
+  });
+
+  it("a restore is finished with its own files, and not with the newer ones that it was to replace", () => {
+    const setAside = [...aside("ready", { cid: NEXT, index: 9e12, term: 1 }), ...aside("old", { index: 6e9, term: 7 })];
+    const planned = plan(surveyOf(wiped, { setAside, hosts: { records: [record("moved", { kind: "restore" })] } }));
+    expect(sourceOf(planned)).toContain("/ready/");
+    expect(planned.losses[0]).toContain("the interrupted restore 0000aaaa");
+  });
+
+  it("of two restores of one backup, the second counts, whichever cluster a machine remembers", () => {
+    const again = record("done").successions.map((one) => ({
+      ...one,
+      from: [NEXT, CLUSTER],
+      to: OTHER,
+      index: 9.1e12,
+    }));
+    const records = [record("done", { plan: "0000bbbb", atMs: 1, successions: again }), record("done")];
+    const more = { setAside: aside("old", { cid: NEXT, index: 9e12 + 5, term: 2 }), hosts: { records } };
+    for (const known of [CLUSTER, NEXT, OTHER]) {
+      const backups = spares({ cid: OTHER, index: 9.1e12 + 1 });
+      expect(plan(surveyOf(wiped, { ...more, backups, history: remembers(known) })).actions[0]).toContain("restore");
+    }
+  });
+
+  it("a plan for one database does not end it", () => {
+    const records = [record("moved", { isPaused: true })];
+    const observation = observed(new State(3, NB).with("dead", 1), wiped(new State(3, SB)));
+    const partial = plan({ observation, hosts: { ...hostsOf(site, observation), databases: ["nb"], records } });
+    const done = recordOf(partial, site, { ...initialState(partial), closed: "done" });
+    expect(unfinishedRecords([...(done ? [done] : []), ...records])).toEqual(records);
+    expect(done?.supersedes).toEqual(["0000aaaa"]);
+  });
+
+  it("an undo from another machine goes by the files, and starts no server without one", () => {
+    const stale = record("moved", { ran: [1, 2].map((n) => addressOf(n)) });
+    const member = (facts: MemberFacts): MemberFacts => {
+      if (!facts.reachable || facts.name !== "m1" || facts.databases.nb === undefined) return facts;
+      const old = { plan: stale.plan, state: "old", path: "/db/old/db", sizeBytes: 9, modifiedMs: 9 } as const;
+      return { ...facts, databases: { ...facts.databases, nb: { ...facts.databases.nb, aside: [old] } } };
+    };
+    const survey = surveyOf((state) => state.cluster(NEXT, [1, 2, 3], 9e12), { member, hosts: { records: [stale] } });
+    expect(planTakeBack(site, survey, stale, false).blockers.map(({ code }) => code)).toEqual(["STILL_ALIVE"]);
+    const start = planTakeBack(site, survey, stale, true).steps.find(({ id }) => id === "start");
+    expect(start?.title).toMatch(/^Start OVN_Northbound on m1 again/);
   });
 
   it("a prepared file counts as much as its source, whatever its own index is", () => {
@@ -203,6 +285,11 @@ describe("after a colleague's rebuild", () => {
     expect(plan(surveyOf((state) => rebuilt(state).with("dead", 2), more)).actions).toEqual(["[nb, sb] start m2"]);
   });
 
+  it("an ovn-northd that the plan has left paused is resumed", () => {
+    const hosts = { ...more.hosts, northd: { ...RUNNING, m3: "paused" } } as const;
+    expect(acts(plan(surveyOf(rebuilt, { ...more, hosts })))).toEqual(["resume"]);
+  });
+
   it("a member that was away joins, unless its file has more than the new cluster was made from", () => {
     const back = (state: State): State => state.cluster(NEXT, [1, 2], 9e12).with("dead", 3);
     expect(plan(surveyOf(back, more)).actions).toContain("[nb, sb] replace m3");
@@ -212,6 +299,7 @@ describe("after a colleague's rebuild", () => {
     }));
     const { questions } = plan(surveyOf(back, { ...more, hosts: { records: [record("done", { successions })] } }));
     expect(questions.map(({ code }) => code)).toEqual(["SECOND_CLUSTER"]);
+    expect(questions[0]?.remedy).toContain("ovnha restore FILE");
   });
 
   it("no flag is offered that puts a backup in its place, even if the members remember nothing", () => {

@@ -160,8 +160,8 @@ async function answer(world: World, [program = "", ...args]: readonly string[]):
     case "true":
       return ok();
     case "sh":
-      // The survey asks for missing programs.
-      return ok();
+      // The survey asks for missing programs, and for ovn-northd.
+      return ok(args[1]?.includes("ovn-northd.pid") ? "stopped\n" : "");
     case "id":
       // Not root: then the path to a folder does not matter.
       return ok("1000\n");

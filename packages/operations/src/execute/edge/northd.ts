@@ -1,5 +1,6 @@
 /** Pauses and resumes the ovn-northd of a member. */
 import { setTimeout as pause } from "node:timers/promises";
+import { PlanError } from "../../plan/error.ts";
 import type { Action } from "../../plan/step.ts";
 import { callNorthd } from "../../survey/edge/northd.ts";
 import type { Context } from "./context.ts";
@@ -14,7 +15,7 @@ const POLL_MS = 500;
 /** For releases that do not tell whether they are connected. */
 const BLIND_MS = 15_000;
 
-/** Returns what the operator must know. An instance that does not run needs nothing. */
+/** Returns what the operator must know. An instance that does not run needs nothing. @throws PlanError if a pause fails. */
 export async function switchNorthd(action: NorthdAction, context: Context): Promise<string[]> {
   const { at, folder, verb } = action;
   if (verb === "resume" && !(await hasReadNorthbound(action, context)))
@@ -22,9 +23,10 @@ export async function switchNorthd(action: NorthdAction, context: Context): Prom
       `ovn-northd on ${at} stays paused, because it has not connected to Northbound; the next recovery resumes it`,
     ];
   const answer = await callNorthd(context.tools(at), folder, [verb], BUSY_S);
-  return answer === "silent" || answer === "unknown"
-    ? [`ovn-northd on ${at} has not answered the command ${verb}`]
-    : [];
+  if (answer === "stopped" || (typeof answer !== "string" && answer[0] !== undefined)) return [];
+  const text = `ovn-northd on ${at} has not answered the command ${verb}`;
+  if (verb === "resume") return [text];
+  throw new PlanError("REFUSED", `${text}, and could erase Southbound`, { remedy: `stop ovn-northd on ${at}` });
 }
 
 /** It asks for the rows as soon as it is connected, and answers no question while it reads them. */

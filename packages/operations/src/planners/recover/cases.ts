@@ -2,6 +2,7 @@
  * What `recover` can repair, in the order in which it does so: danger first, then service, then tolerance of the next fault.
  * A plan consists of the steps of every case that applies, and ends with the proofs.
  */
+import { databasesOf } from "@ovnha/cluster/core";
 import type { Step } from "../../plan/step.ts";
 import { electionStep, removeStep, renewSteps } from "../../steps/members.ts";
 import { thawStep } from "../../steps/new-cluster.ts";
@@ -82,7 +83,8 @@ export const CASES: readonly RecoveryCase[] = [
   resume(true),
   {
     name: "an earlier plan has left the controllers stopped",
-    applies: ({ isFrozen, decisions }) => isFrozen && decisions.every(({ rebuild }) => rebuild === undefined),
+    applies: ({ isFrozen, decisions }) =>
+      isFrozen && decisions.every(({ rebuild, isOpen }) => !rebuild && isOpen !== true),
     steps: ({ context }) => [thawStep(context)],
     says: () => "start the controllers again",
   },
@@ -106,7 +108,8 @@ export const CASES: readonly RecoveryCase[] = [
   },
   {
     name: "an earlier plan was interrupted",
-    applies: ({ unfinished, decisions }) => unfinished.length > 0 && decisions.every(({ proved }) => proved),
+    applies: ({ unfinished, decisions, context }) =>
+      unfinished.length > 0 && decisions.filter(({ proved }) => proved).length === databasesOf(context.site).length,
     steps: () => [],
     says: ({ unfinished }) => `finish the interrupted plan ${unfinished.join(", ")}`,
   },

@@ -46,7 +46,7 @@ function leftAlone(decision: Decision, isNorthAsked: boolean): Decision {
     text: "left as it is, because ovn-northd could erase it from the wrong Northbound",
     remedy: isNorthAsked ? "settle Northbound first" : "leave out --db",
   };
-  return { ...rest, losses: [], questions: decision.problems.length === 0 ? decision.questions : [held] };
+  return { ...rest, isOpen: true, losses: [], questions: decision.problems.length === 0 ? decision.questions : [held] };
 }
 
 function decideDatabase(situation: Situation): Decision {

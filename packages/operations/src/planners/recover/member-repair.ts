@@ -80,8 +80,10 @@ function repairOfMember(situation: Situation, server: Server): MemberRepair {
 
 /** After a failed write, a server may acknowledge nothing more, even when its disk has room again. */
 export function hasFailed(situation: Situation, server: Server): boolean {
-  const { status } = server.view;
-  if (status === undefined || status.state === "failed") return status !== undefined;
+  const { status, isUnknownCluster } = server.view;
+  // After some failed writes it closes the database, and the process runs on.
+  if (status === undefined) return isUnknownCluster;
+  if (status.state === "failed") return true;
   // A gap in its file shows that it has written again, so an election may need its vote.
   const isMissed = situation.leader === undefined ? server.flaw === undefined : cutOff(situation, server) !== undefined;
   return missesWrites(situation, server) || (isMissed && hasFinding(situation, server, "write-errors"));

@@ -1,7 +1,6 @@
 /** What ovn-northd needs, once it is settled which Northbound is the real one. */
 import type { Site, SiteMember } from "@ovnha/cluster/core";
 import type { PlanFinding } from "../../plan/plan.ts";
-import { unfinishedRecords } from "../../plan/record.ts";
 import type { Decision } from "../../steps/decision.ts";
 import type { NorthdState } from "../../survey/facts.ts";
 import type { Survey } from "../../survey/survey.ts";
@@ -25,8 +24,8 @@ export function northdNeeds(site: Site, { hosts, hadNorthd }: Survey, decisions:
   const inState = (...states: readonly NorthdState[]): SiteMember[] =>
     site.members.filter(({ name }) => states.includes(hosts.northd?.[name] ?? "unknown"));
   const runs = inState("active", "standby", "silent", "cut off").length > 0;
-  const wasPaused = unfinishedRecords(hosts.records ?? []).some(({ isPaused }) => isPaused);
-  const paused = wasPaused || !runs ? inState("paused") : [];
+  // Even a plan that has ended may have left an instance paused. On a site that no plan has touched, an operator did it.
+  const paused = hosts.records?.length || !runs ? inState("paused") : [];
   // While Northbound does not answer, the site's commands for ovn-northd are what says that it belongs on the members.
   const missing = inState("stopped").filter(
     ({ name, northd }) =>

@@ -32,9 +32,12 @@ export function repairOfOutsider(situation: Situation, server: Server, clusterId
   // Even a single file of a cluster that has ended can have the newest rows: what this machine remembers may be out of date.
   const content = `${rows[clusterId] ?? "the"} rows`;
   if (options.accept?.includes("SECOND_CLUSTER") === true) return giveUp("second cluster", `${content} of ${what}`);
-  const keep = isStandalone
-    ? "restore its file with ovnha restore"
-    : `write that id as expected.clusterIds.${database} into the site file`;
+  // A pinned id is followed to the cluster that was made from it, so it cannot choose the former one.
+  const isFormer = lineage.follow(clusterId, new Set(clustersOf(servers).keys())) !== clusterId;
+  const keep =
+    isStandalone || isFormer
+      ? "copy its file to this machine and run ovnha restore FILE"
+      : `write that id as expected.clusterIds.${database} into the site file`;
   // Another operator may have rebuilt the site by hand. Its present rows must not give way to a backup because of one flag.
   if (
     !isStandalone &&
@@ -79,7 +82,8 @@ export function strayRowsMax({ key, accidental, options, clusterId = "", lineage
   if (accidental.length === 0) return undefined;
   if (key === "sb") return Number.MAX_SAFE_INTEGER;
   const counts = lineage.generations(clusterId).map((id) => options.rows?.nb?.[id] ?? 0);
-  return Math.floor(Math.max(...counts) * SMALL_PART * 1.5);
+  const stray = accidental.map((id) => options.rows?.nb?.[id] ?? 0);
+  return Math.floor(Math.max(Math.max(...counts) * SMALL_PART, ...stray) * 1.5);
 }
 
 /** Whether a cluster that is not given up could serve clients beside the site's own, or in its place. */

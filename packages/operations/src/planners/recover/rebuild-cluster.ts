@@ -1,5 +1,6 @@
 /** The way out when too few usable files are left for a majority: a new cluster from the newest content (ovsdb(7)). */
 import type { PlanFinding } from "../../plan/plan.ts";
+import { unfinishedRecords } from "../../plan/record.ts";
 import type { SourceFacts } from "../../survey/facts.ts";
 import { askAboutStranger } from "./keep-cluster.ts";
 import { clientRows } from "../../survey/client-rows.ts";
@@ -14,7 +15,7 @@ import type { Decision } from "../../steps/decision.ts";
 export function rebuildCluster(situation: Situation, given: readonly MemberRepair[]): Partial<Decision> {
   const { options } = situation;
   const stopped = options.stopped ?? [];
-  const { source, lastIndex, highestIndex } = chooseSource(situation);
+  const { source, lastIndex, highestIndex, restore } = chooseSource(situation);
   const isSpare = (server: Server): boolean =>
     server.state === "stopped" && server !== source && server.committed <= lastIndex;
   const isAway = ({ server }: MemberRepair): boolean =>
@@ -23,7 +24,9 @@ export function rebuildCluster(situation: Situation, given: readonly MemberRepai
   const present = given.filter((repair) => !isAway(repair) && !isForeign(repair));
   const repairs = present.map((repair) => guardNewerFile(situation, mustBeKnown(situation, repair), lastIndex));
   const strangers = strangersOf(situation);
+  const missed = missedFiles(situation, source);
   const open = [
+    ...(missed.length === 0 || options.accept?.includes("NEWER_FILE") === true ? [] : [askAboutUnread(missed)]),
     ...repairs.flatMap(({ question }) => question ?? []),
     ...strangers.filter((line) => !stopped.includes(line.address) || isHeard(situation, line)).map(askAboutStranger),
   ];
@@ -45,11 +48,35 @@ export function rebuildCluster(situation: Situation, given: readonly MemberRepai
     rebuild: { source, members, away: away.map(({ name }) => name), highestIndex },
     proved: members.map(({ name }) => name),
     losses: [
-      ...lossesOf(source, unread),
+      ...(restore === undefined ? lossesOf(source, unread) : [restoreLoss(restore)]),
+      ...missed.map((file) => `any newer writes in ${file}`),
       ...behindDamage(members),
       ...new Set(repairs.flatMap(({ loss }) => loss ?? [])),
     ],
     questions: [...(away.length === 0 ? [] : [keepStopped(away)]), ...aboutForeign],
+  };
+}
+
+function restoreLoss(plan: string): string {
+  return `what the interrupted restore ${plan} was to replace; ovnha recover --undo puts that back instead`;
+}
+
+/** Returns the set-aside files that could not be read, and that may be newer than the source. */
+function missedFiles({ key, options }: Situation, source: Server | SourceFacts | undefined): string[] {
+  const unfinished = unfinishedRecords(options.hosts?.records ?? []).map(({ plan }) => plan);
+  const isInUse = source !== undefined && !("takenMs" in source);
+  return (options.unread ?? [])
+    .filter(({ database, plan }) => database === key && (!isInUse || unfinished.includes(plan)))
+    .map(({ at, path }) => `${at}:${path}`);
+}
+
+function askAboutUnread(files: readonly string[]): PlanFinding {
+  return {
+    code: "NO_FILE",
+    text: `${files.join(", ")} could not be copied to this machine, and may have the newest rows`,
+    remedy:
+      "check the host, and that $TMPDIR here has room for twice the file; to do without it, add --accept newer-file",
+    flags: ["--accept", "newer-file"],
   };
 }
 

@@ -1,4 +1,5 @@
 /** Chooses the file from which a lost cluster is made again. Every file counts: in use, set aside, prepared, or a backup. */
+import { unfinishedRecords } from "../../plan/record.ts";
 import type { SourceFacts } from "../../survey/facts.ts";
 import { sparesOf } from "../../survey/own-cluster.ts";
 import { isSameAddress, newestFirst, type Server } from "../../survey/server.ts";
@@ -10,6 +11,8 @@ export interface Chosen {
   readonly lastIndex: number;
   /** The highest log index of any cluster that was found. */
   readonly highestIndex: number;
+  /** The id of the interrupted restore that has prepared the source. */
+  readonly restore?: string | undefined;
 }
 
 interface Ranked {
@@ -40,11 +43,27 @@ export function chooseSource(situation: Situation): Chosen {
     (a, b) => b.generation - a.generation || b.index - a.index,
   );
   const indexes = [...servers.map(({ log }) => log.index), ...spares.map(({ index = 0 }) => index)];
+  const highestIndex = Math.max(lineage.highestIndex, ...indexes);
+  const wanted = preparedByRestore(situation, spares);
+  if (wanted !== undefined) return { ...wanted, lastIndex: Number.POSITIVE_INFINITY, highestIndex };
   return {
     source: best?.source ?? lastResort(situation, spares),
     lastIndex: best === undefined ? 0 : best.generation > own ? Number.POSITIVE_INFINITY : best.index,
-    highestIndex: Math.max(lineage.highestIndex, ...indexes),
+    highestIndex,
   };
+}
+
+/** A restore goes back in time on purpose. Once it has moved the files away, the newest ones are those that were not wanted. */
+function preparedByRestore(
+  { key, options }: Situation,
+  spares: readonly SourceFacts[],
+): Pick<Chosen, "source" | "restore"> | undefined {
+  const records = options.hosts?.records ?? [];
+  const [last] = records.filter(({ successions }) => successions.some(({ database }) => database === key));
+  if (last?.kind !== "restore" || last.stage !== "moved" || !unfinishedRecords(records).includes(last))
+    return undefined;
+  const source = spares.find(({ cid }) => last.successions.some(({ to }) => to === cid));
+  return source && { source, restore: last.plan };
 }
 
 function rank({ lineage }: Situation, family: readonly string[], spare: SourceFacts): Ranked[] {

@@ -36,12 +36,14 @@ export function planTakeBack(site: Site, survey: Survey, record: PlanRecord, los
   const hasOld = ({ member, key }: Target): boolean =>
     hostFacts(hosts, member.name, key)?.aside?.some(({ plan, state }) => plan === record.plan && state === "old") ===
     true;
+  const hasNew = (target: Target): boolean => created.some(({ to }) => to === clusterOf(target));
   // What is there decides, not the stage: an earlier attempt may have returned some files already.
   const returned = all.filter(hasOld);
-  const changed = all.filter((target) => hasOld(target) || created.some(({ to }) => to === clusterOf(target)));
-  const ran = all.filter(({ member, key }) =>
-    record.ran.some((address) => isSameAddress(address, member.addresses[key])),
-  );
+  const changed = all.filter((target) => hasOld(target) || hasNew(target));
+  // Without a file, a start script would create a new cluster.
+  const ran = all
+    .filter((target) => hasOld(target) || (!changed.includes(target) && clusterOf(target) !== undefined))
+    .filter(({ member, key }) => record.ran.some((address) => isSameAddress(address, member.addresses[key])));
   const freezes = site.profile.freeze.length > 0;
   const paused = site.members.filter(({ name }) => record.isPaused && hosts.northd?.[name] === "paused");
   const pause = changed.length === 0 ? [] : pausable(context, hosts);
@@ -52,7 +54,8 @@ export function planTakeBack(site: Site, survey: Survey, record: PlanRecord, los
     moveStep(context, "move", changed),
     returnStep(record.plan, returned),
   ];
-  const isPlaced = record.stage === "placed" || record.stage === "done";
+  // A member may have failed to store the last stage.
+  const isPlaced = record.stage === "placed" || record.stage === "done" || all.some(hasNew);
   const blockers = [
     ...refusals(survey, record, created.length > 0),
     ...(isPlaced && !losesWrites ? [LOSES_WRITES] : []),

@@ -9,7 +9,10 @@ import type { Places } from "./places.ts";
 /** It answers between two computations, in s. */
 const ANSWER_S = 3;
 
-/** Arguments: the folder of its pid file, the time limit, and commands. Prints one line for each command, or one word. */
+/**
+ * Arguments: the folder of its pid file, the time limit, and commands. Prints one line for each command, or one word. The id of a
+ * process that has died may belong to another program by now.
+ */
 const SCRIPT = `
 folder=$1 limit=$2; shift 2
 [ -d "$folder" ] && ! [ -x "$folder" ] && exit 1
@@ -18,7 +21,13 @@ socket=$folder/ovn-northd.$pid.ctl
 [ -S "$socket" ] || socket=$folder/ovn-northd.ctl
 for command; do
   answer=$(ovs-appctl "--timeout=$limit" -t "$socket" "$command" 2>/dev/null)
-  case $? in 0) echo "=$answer" ;; 2) echo unsupported ;; 1|126|127) exit 1 ;; *) echo silent; exit ;; esac
+  case $? in
+    0) echo "=$answer" ;;
+    2) echo unsupported ;;
+    1) grep -qs northd "/proc/$pid/cmdline"; [ $? = 1 ] && { echo stopped; exit; }; exit 1 ;;
+    126|127) exit 1 ;;
+    *) echo silent; exit ;;
+  esac
 done`;
 
 /** The answer to each command; undefined for one that this release does not have. */

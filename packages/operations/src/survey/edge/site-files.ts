@@ -8,13 +8,13 @@ import { mayNeedSource, type Situation, situationsOf } from "../situation.ts";
 import type { ClusterFacts, Survey } from "../survey.ts";
 import { type Counted, readCluster } from "./cluster-facts.ts";
 import type { Places } from "./places.ts";
-import { asideFiles, backupsOf, otherBackup, ownBackup, readBackup, readSetAside } from "./spares.ts";
+import { asideFiles, backupsOf, otherBackup, ownBackup, readBackup, readSetAside, type SetAside } from "./spares.ts";
 
 /** Reads the files that a decision may need. Each is read once, because that takes long for a large database. */
 export class SiteFiles {
   readonly #places: Places;
   readonly #counted = new Map<string, Counted | undefined>();
-  readonly #setAside = new Map<DatabaseKey, SourceFacts[]>();
+  readonly #setAside = new Map<DatabaseKey, SetAside>();
   /** By what was looked for. */
   readonly #backups = new Map<string, SourceFacts | undefined>();
 
@@ -48,7 +48,8 @@ export class SiteFiles {
       rows: this.#byCluster(({ rows }) => rows),
       clusters: this.#byCluster(({ facts }): ClusterFacts => facts),
       backups: [...new Map([...this.#backups.values()].flatMap((one) => (one ? [[one.path, one]] : []))).values()],
-      setAside: [...this.#setAside.values()].flat(),
+      setAside: [...this.#setAside.values()].flatMap(({ sources }) => sources),
+      unread: [...this.#setAside.values()].flatMap(({ unread }) => unread),
     };
   }
 
@@ -88,12 +89,16 @@ export class SiteFiles {
 
   /** Any file of a cluster will do, because the plan counts each one again before it moves it. */
   async #countPresent({ key, servers }: Situation, hosts: RestoreFacts | undefined): Promise<void> {
-    for (const [id, own] of clustersOf(servers))
+    for (const [id, own] of clustersOf(servers)) {
+      // One host may have been installed again, so the oldest folder tells the age of the cluster.
+      const [firstUsedMs] = own
+        .flatMap(({ name }) => hostFacts(hosts, name, key)?.firstUsedMs ?? [])
+        .sort((a, b) => a - b);
       for (const { name, file, flaw } of own.sort(newestFirst)) {
         if (this.#counted.get(`${key} ${id}`) !== undefined || file === undefined || flaw !== undefined) continue;
-        const firstUsedMs = hostFacts(hosts, name, key)?.firstUsedMs;
         this.#counted.set(`${key} ${id}`, await readCluster(this.#places.host(name), key, file, firstUsedMs));
       }
+    }
   }
 
   async #addBackup(name: string, read: () => Promise<SourceFacts | undefined>): Promise<void> {
@@ -110,11 +115,11 @@ export class SiteFiles {
   async #readSetAside(situation: Situation, hosts: RestoreFacts): Promise<void> {
     const { key, servers } = situation;
     if (this.#setAside.has(key)) return;
-    const sources = await readSetAside(this.#places, situation, hosts);
-    this.#setAside.set(key, sources);
+    const found = await readSetAside(this.#places, situation, hosts);
+    this.#setAside.set(key, found);
     // Their rows matter only if a cluster in place competes with them.
     if (clustersOf(servers).size === 0 || !mayBeNew(situation)) return;
-    for (const source of sources) {
+    for (const source of found.sources) {
       const name = `${key} ${source.cid}`;
       if (!this.#counted.has(name))
         this.#counted.set(name, await readCluster(this.#places.host(source.at), key, source, undefined));

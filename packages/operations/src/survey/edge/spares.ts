@@ -1,10 +1,11 @@
 /** The files that no server uses, and that may have a database's rows: those that plans have set aside, and backups. */
 import { type ListedBackup, listBackups } from "@ovnha/backup";
 import type { Site } from "@ovnha/cluster/core";
-import { inspect } from "@ovnha/dbfile";
+import { type Inspection, inspect } from "@ovnha/dbfile";
 import { type AsideFile, hostFacts, type RestoreFacts, type SourceFacts } from "../facts.ts";
 import { sharesAddress } from "../server.ts";
 import { isListed, type Situation } from "../situation.ts";
+import type { UnreadFile } from "../survey.ts";
 import { withMemberFile } from "./member-file.ts";
 import type { Places } from "./places.ts";
 import { addressesBeside, readSource } from "./source.ts";
@@ -88,15 +89,20 @@ export function asideFiles({ servers, key }: Situation, hosts: RestoreFacts): (A
     .sort((a, b) => b.modifiedMs - a.modifiedMs);
 }
 
+export type SetAside = { readonly sources: readonly SourceFacts[]; readonly unread: readonly UnreadFile[] };
+
 /** Reads the files that plans have left. Those that a server could not use are left out. */
-export async function readSetAside(places: Places, situation: Situation, hosts: RestoreFacts): Promise<SourceFacts[]> {
+export async function readSetAside(places: Places, situation: Situation, hosts: RestoreFacts): Promise<SetAside> {
   const { key, database } = situation;
   const sources: SourceFacts[] = [];
-  for (const { at, path, sizeBytes, modifiedMs } of asideFiles(situation, hosts).slice(0, ASIDE_MAX)) {
+  const unread: UnreadFile[] = [];
+  for (const { at, path, plan, sizeBytes, modifiedMs } of asideFiles(situation, hosts).slice(0, ASIDE_MAX)) {
     const host = places.host(at);
     const { signal } = host;
-    const found = await withMemberFile(host, path, sizeBytes, (file) => inspect(file, { signal })).catch(() => {});
+    const read = (file: string): Promise<Inspection | null> => inspect(file, { signal }).catch(() => null);
+    const found = await withMemberFile(host, path, sizeBytes, read).catch(() => undefined);
     signal?.throwIfAborted();
+    if (found === undefined) unread.push({ database: key, at, path, plan });
     if (found?.format !== "clustered" || found.name !== database || found.damage?.isTorn === false) continue;
     sources.push({
       database: key,
@@ -122,5 +128,5 @@ export async function readSetAside(places: Places, situation: Situation, hosts: 
       setId: undefined,
     });
   }
-  return sources;
+  return { sources, unread };
 }

@@ -49,13 +49,17 @@ export async function restartedServers(places: Places, step: Step): Promise<stri
   return (await Promise.all(starts)).flat();
 }
 
+/** A server that has run this long is back. Otherwise a later loss of the leader would revive a hold that had ended. In ms. */
+const BACK_MS = 120_000;
+
 /** Whether all servers of the member have been started again since the hold was taken, and have caught up. */
 export function isBack({ candidates }: Hold, starts: readonly Started[], observation: Observation): boolean {
   return candidates.some((servers) =>
     servers.every(({ database, address, start }) => {
       const now = starts.find((found) => found.database === database && found.address === address);
       if (now === undefined || now.start === start) return false;
-      return checkCondition({ type: "caught-up", database, member: now.member }, observation, {}).isHeld;
+      const caughtUp = { type: "caught-up", database, member: now.member } as const;
+      return now.ageMs > BACK_MS || checkCondition(caughtUp, observation, {}).isHeld;
     }),
   );
 }
