@@ -27,6 +27,11 @@ export function rowsIn(file: string): FactRef {
   return { fact: `rows of ${baseName(file)}` };
 }
 
+/** The id of the cluster that has committed the write of a proof. `database`: the schema name. */
+export function provedCluster(database: string): FactRef {
+  return { fact: `cluster of ${database}` };
+}
+
 /** Where a plan keeps files of a member: beside the database, so that moving a file is renaming it. */
 export function asideFolder(plan: string, databaseFile: string): string {
   const folder = folderOf(databaseFile);

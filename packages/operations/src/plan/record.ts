@@ -6,6 +6,7 @@
  */
 import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey, databasesOf, HERE, type Site } from "@ovnha/cluster/core";
 import { z } from "zod";
+import { provedCluster } from "./places.ts";
 import type { Plan } from "./plan.ts";
 import { hasBegun, hasFinished, type PlanState } from "./progress.ts";
 
@@ -81,7 +82,7 @@ export const recordSchema: z.ZodType<PlanRecord> = z.object({
 /** Returns what the members are to remember now. Undefined if the plan leaves nothing that a survey could not see. */
 export function recordOf(plan: Plan, site: Site, state: PlanState): PlanRecord | undefined {
   const { supersedes = [], undoes, steps } = plan;
-  const successions = DATABASE_KEYS.flatMap((key) => successionOf(plan, key) ?? []);
+  const successions = DATABASE_KEYS.flatMap((key) => successionOf(plan, key, state.facts) ?? []);
   if (successions.length + supersedes.length === 0 && !state.steps.has("pause")) return undefined;
   const restarts = steps.flatMap(({ phase, undo }) =>
     phase === "stop" && undo.kind === "actions" ? (undo.effects ?? []) : [],
@@ -118,7 +119,11 @@ function stageOf(state: PlanState): PlanRecord["stage"] {
 const NAME_LENGTH_MAX = 300;
 
 /** Returns which cluster the plan puts in the place of which others. Undefined if the members keep what they have. */
-export function successionOf({ steps, clusterIds, givesUp }: Plan, key: DatabaseKey): Succession | undefined {
+export function successionOf(
+  { kind, steps, clusterIds, givesUp }: Plan,
+  key: DatabaseKey,
+  facts?: PlanState["facts"],
+): Succession | undefined {
   const database = DATABASE_NAMES[key];
   const actions = steps.flatMap((step) => step.do);
   const created = actions.find((action) => action.kind === "create-cluster" && action.database === key);
@@ -126,7 +131,13 @@ export function successionOf({ steps, clusterIds, givesUp }: Plan, key: Database
   const own = clusterIds?.[database];
   const isId = (text: string | undefined): text is string => clusterId.safeParse(text).success;
   const others = (givesUp?.[database] ?? []).filter(isId);
-  if (created?.kind !== "create-cluster" || converted?.kind !== "convert")
+  const made = created?.kind === "create-cluster" ? created : undefined;
+  // The id of a cluster that a start script makes is known only once it is proved.
+  const to = made?.cid ?? facts?.get(provedCluster(database).fact);
+  // Without a source, a restore names a cluster only if it lets ovn-northd fill a new one.
+  if (kind === "restore" && converted === undefined && isId(own) && isId(to) && to !== own)
+    return { database: key, from: [own, ...others], to, source: { name: "ovn-northd" } };
+  if (!isId(to) || converted?.kind !== "convert")
     return isId(own) && others.length > 0 ? { database: key, from: others, to: own } : undefined;
   const { expect, from: path } = converted;
   const fetched = actions.find((action) => action.kind === "fetch" && action.to === path);
@@ -134,8 +145,8 @@ export function successionOf({ steps, clusterIds, givesUp }: Plan, key: Database
   return {
     database: key,
     from: [...new Set([own, expect.clusterId, ...others].filter(isId))],
-    to: created.cid,
-    index: created.finished?.index,
+    to,
+    index: made?.finished?.index,
     source: { name: name.slice(-NAME_LENGTH_MAX), clusterId: expect.clusterId, index: expect.index },
   };
 }

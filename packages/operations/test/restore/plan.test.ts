@@ -59,7 +59,7 @@ describe("the plan for a lost cluster", () => {
     const plan = planRestore(makeSite(profile), makeFacts(missing), { rebuildSouthbound: true });
     expect(codes(plan)).toEqual(["warn OWNER_UNKNOWN"]);
     expect(ids(plan)).toEqual(
-      "preflight convert.nb send freeze stop move place start thaw verify.nb backup clients prove.nb prove.rows.nb prove.room".split(
+      "preflight convert.nb send freeze stop move place start thaw verify.nb verify.sb backup clients prove.nb prove.sb prove.rows.nb prove.room".split(
         " ",
       ),
     );

@@ -2,7 +2,10 @@
 import { findProfile } from "@ovnha/cluster/core";
 import { describe, expect, test } from "vitest";
 import { type PlanCode, planRestore, type RestorePlan } from "../../src/index.ts";
-import type { PlanRecord, Succession } from "../../src/plan/record.ts";
+import { provedCluster } from "../../src/plan/places.ts";
+import { initialState } from "../../src/plan/progress.ts";
+import { type PlanRecord, recordOf, recordSchema, type Succession } from "../../src/plan/record.ts";
+import { Lineage } from "../../src/survey/lineage.ts";
 import type { MemberDatabaseFacts, RestoreFacts, RowReference, SourceFacts } from "../../src/survey/facts.ts";
 import { CID, DOWN, makeFacts, makeSite, SOURCE, up } from "../support/scene.ts";
 
@@ -114,4 +117,22 @@ describe("after an interrupted recovery", () => {
         ids(planRestore(makeSite(findProfile("kube-ovn")), facts, { freeze })).filter((id) => id === "thaw"),
       ).toEqual(["thaw"]);
   });
+});
+
+test.each([
+  ["the members have the old files", { ...DOWN, fileCid: CID }, {}],
+  ["only this machine remembers the old clusters", WIPED, { OVN_Southbound: CID }],
+])("other machines follow the clusters that a start script has made, if %s", (_what, found, clusterIds) => {
+  const site = makeSite(findProfile("kube-ovn"));
+  const plan = planRestore(
+    site,
+    makeFacts(() => found),
+    { rebuildSouthbound: true, clusterIds },
+  );
+  const made = { OVN_Northbound: NEXT, OVN_Southbound: NEXT.replace("b", "e") };
+  const facts = new Map(Object.entries(made).map(([database, id]) => [provedCluster(database).fact, id]));
+  const records = [recordSchema.parse(recordOf(plan, site, { ...initialState(plan), facts, closed: "done" }))];
+  const present = new Set(Object.values(made));
+  expect((["nb", "sb"] as const).map((key) => new Lineage(records, key).follow(CID, present))).toEqual([...present]);
+  expect(new Lineage(records, "nb").generations(CID)).toEqual([CID, NEXT]);
 });

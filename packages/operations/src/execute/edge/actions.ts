@@ -8,7 +8,7 @@ import type { FileOperation } from "@ovnha/backup/core";
 import { placeOfAction } from "../../plan/places.ts";
 import type { Action } from "../../plan/step.ts";
 import { refill, resetClient } from "../proof/edge/clients.ts";
-import { prove } from "../proof/edge/prove.ts";
+import { prove, provedFacts } from "../proof/edge/prove.ts";
 import type { Facts } from "../../plan/journal.ts";
 import { digestFile } from "@ovnha/backup";
 import { ioError } from "@ovnha/backup";
@@ -93,7 +93,7 @@ async function perform(action: Action, context: Context): Promise<Outcome> {
     case "backup":
       return backupAndCompare(action, context);
     case "prove":
-      return note(await prove(action, context));
+      return { notes: [await prove(action, context)], facts: await provedFacts(action.proof, context) };
     case "reset":
       return { facts: {}, notes: await resetClient(action, context) };
     case "northd":

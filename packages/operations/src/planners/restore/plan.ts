@@ -40,7 +40,10 @@ export function planRestore(site: Site, facts: RestoreFacts, options: RestoreOpt
   const restored = sources.map(({ database }) => database);
   const cleared: DatabaseKey[] = options.rebuildSouthbound === true && !restored.includes("sb") ? ["sb"] : [];
   const databases = [...restored, ...cleared];
-  const replaced = replacedClusters(facts, sources);
+  const replaced = replacedClusters(facts, [
+    ...sources,
+    ...cleared.map((database) => ({ database, cid: clusterIds?.[DATABASE_NAMES[database]], isCleared: true })),
+  ]);
   const context = { ...contextOf(site, facts, connectMs), staysStopped: otherNorthbound(site, facts, replaced) };
   const findings = new Findings(accept);
   const judging = { nowMs: atMs, sourceAgeMsMax, accept, databases, includeUncommitted };
@@ -110,12 +113,17 @@ function newCluster(facts: RestoreFacts, source: SourceFacts, options: RestoreOp
   };
 }
 
-/** The cluster that the members have, which is that of the source if one of them has it, and any others beside it. */
-function replacedClusters(facts: RestoreFacts, sources: readonly SourceFacts[]): Pick<Plan, "clusterIds" | "givesUp"> {
+/** `cid`: the cluster of the source, or the one that the site is known to have had of a database without a source. */
+type Replaced = Pick<SourceFacts, "database" | "cid"> & { readonly isCleared?: boolean };
+
+/** The cluster that the members have, which is `cid` if one of them has it, and any others beside it. */
+function replacedClusters(facts: RestoreFacts, databases: readonly Replaced[]): Pick<Plan, "clusterIds" | "givesUp"> {
   const clusterIds: Record<string, string> = {};
   const givesUp: Record<string, string[]> = {};
-  for (const { database: key, cid } of sources) {
-    const [own, ...others] = clustersOnHosts(facts, key).sort((a, b) => Number(b === cid) - Number(a === cid));
+  for (const { database: key, cid, isCleared } of databases) {
+    const [own = isCleared ? cid : undefined, ...others] = clustersOnHosts(facts, key).sort(
+      (a, b) => Number(b === cid) - Number(a === cid),
+    );
     if (own !== undefined) clusterIds[DATABASE_NAMES[key]] = own;
     if (others.length > 0) givesUp[DATABASE_NAMES[key]] = others;
   }
@@ -162,7 +170,7 @@ function restoreSteps(
   const connected = (key: DatabaseKey): string[] =>
     serving(site, key)
       .filter(
-        ({ name }) => restored.includes(key) || (hasNorthd && hostFacts(facts, name, key)?.server?.connected === true),
+        ({ name }) => databases.includes(key) || (hasNorthd && hostFacts(facts, name, key)?.server?.connected === true),
       )
       .map(({ name }) => name);
   const lost = lostChecks(context, facts, databases, facts.atMs);
@@ -170,7 +178,7 @@ function restoreSteps(
     ...newClusterSteps(context, facts, { clusters, cleared, freezes, lost, onceReady: pauseSteps(context, pause) }),
     ...(!freezes && finished.some(({ isFrozen }) => isFrozen) ? [thawStep(context)] : []),
     ...resumeSteps(context, resume),
-    ...restored.map((key) => togetherStep(context, key, isFinished ? ids.cid(key) : undefined)),
+    ...databases.map((key) => togetherStep(context, key, isFinished ? ids.cid(key) : undefined)),
     backupStep(context, databases, Object.fromEntries(restored.map((key) => [key, standaloneFile(context, key)]))),
     ...(stopped.length === 0 ? [] : [startNorthdStep(stopped)]),
     ...(isFinished || profile.clients.length === 0 ? [] : [clientsStep(profile.clients.length)]),

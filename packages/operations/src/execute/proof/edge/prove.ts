@@ -4,6 +4,9 @@ import { PlanError } from "../../../plan/error.ts";
 import { HERE } from "@ovnha/cluster/core";
 import type { Context } from "../../edge/context.ts";
 import { pauseAfter } from "../../edge/wait.ts";
+import type { Facts } from "../../../plan/journal.ts";
+import { provedCluster } from "../../../plan/places.ts";
+import { askServer } from "../../../survey/edge/servers.ts";
 import type { Action, Proof } from "../../../plan/step.ts";
 import { commandText } from "../../../plan/text.ts";
 import { outputOf } from "./clients.ts";
@@ -31,6 +34,15 @@ export async function prove(
       await pause(pauseAfter(waitedMs), undefined, { signal });
     }
   }
+}
+
+/** Only its servers know the id of a cluster that a start script has made. The proof holds also if they do not tell it. */
+export async function provedFacts(proof: Proof, { tools, tls }: Pick<Context, "tools" | "tls">): Promise<Facts> {
+  for (const server of proof.type === "write" ? proof.servers : []) {
+    const { cid } = (await askServer(tools(server.member), server, tls).catch(() => undefined)) ?? {};
+    if (cid !== undefined) return { [provedCluster(server.databaseName).fact]: cid };
+  }
+  return {};
 }
 
 function attemptOf(proof: Proof, context: Context): () => Promise<string> {
