@@ -10,7 +10,7 @@ import { timeText } from "./time-text.ts";
 const NAMED_MAX = 8;
 
 export function repairOfOutsider(situation: Situation, server: Server, clusterId: string): MemberRepair {
-  const { servers, listed, options, key, database, accidental } = situation;
+  const { servers, listed, options, key, database, accidental, lineage } = situation;
   const rows = options.rows?.[key] ?? {};
   const kind = judgeOther(server, servers, listed, rows);
   const isStandalone = clusterId.startsWith(STANDALONE);
