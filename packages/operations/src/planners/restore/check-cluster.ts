@@ -26,7 +26,7 @@ export function judgeCluster(
     );
   if (cleared.length > 0 && profile.form !== "standalone")
     findings.refuse(
-      "PAIR_INCOMPLETE",
+      "NO_COMMANDS",
       `the profile ${profile.name} does not create a new southbound database`,
       "restore a backup of it too, or keep the present one: northd then corrects it",
     );
