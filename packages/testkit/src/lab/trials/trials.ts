@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { waitFor } from "../../wait-for.ts";
 import { markerOf } from "../content.ts";
 import { freeze, loseQuorum, plantEntry, reinstall, settle } from "../damage.ts";
-import { RECOVER, recoverInterrupted } from "../interruptions.ts";
+import { INTERRUPTIONS, RECOVER, recoverInterrupted } from "../interruptions.ts";
 import { type Lab, NETWORK, pauseMs } from "../lab.ts";
 import type { Operator } from "../operator.ts";
 import type { Demand } from "../oracle/verdict.ts";
@@ -75,6 +75,28 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
     about: "the operator's machine dies during a rebuild; a colleague with an older backup takes over",
     damage: loseQuorumAfterColleaguesBackup,
     act: (lab) => recoverInterrupted(lab, "laptop-dies", "Put the new files", "m1"),
+  },
+  "colleague-undoes": {
+    about: "the operator's machine dies during a rebuild; a colleague undoes it, and then recovers",
+    damage: loseQuorumAfterColleaguesBackup,
+    async act(lab) {
+      await dieAfterMove(lab, RECOVER);
+      const { code, output } = await lab.colleague.ovnha(UNDO);
+      // The steps that were under way decide whether the undo asks for a flag.
+      if (code !== 0) await lab.colleague.must(...UNDO, ...(output.match(/--accept [\w,-]+/)?.[0].split(" ") ?? []));
+      await lab.colleague.must(...RECOVER);
+    },
+  },
+  "operator-returns": {
+    about: "a colleague has finished the rebuild of a dead machine; its operator returns with --resume and --undo",
+    damage: loseQuorumAfterColleaguesBackup,
+    async act(lab) {
+      await dieAfterMove(lab, RECOVER);
+      await lab.colleague.must(...RECOVER);
+      await lab.operator.host.plug();
+      await touchingNothing(lab, () => lab.operator.ovnha([...RECOVER, "--resume"]));
+      await touchingNothing(lab, () => lab.operator.ovnha(UNDO));
+    },
   },
   "second-operator": {
     about: "after a rebuild, a colleague who knew the old clusters sees a healthy site",
@@ -208,6 +230,7 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
   },
 };
 
+const UNDO = [...RECOVER, "--undo"];
 const REPLACE = ["replace", "m3", "--yes", "--accept", "still-alive"];
 
 /** Lets the operator meet the healthy site. */
@@ -226,6 +249,18 @@ async function loseQuorumAfterColleaguesBackup(lab: Lab): Promise<void> {
   await lab.colleague.must("backup", "take");
   await lab.moreWrites(3);
   await loseQuorum(lab);
+}
+
+/** The operator's machine dies when the old files have been moved. Returns when the colleague takes over. */
+async function dieAfterMove(lab: Lab, args: readonly string[]): Promise<void> {
+  const { make, end } = INTERRUPTIONS["laptop-dies"];
+  const { host } = lab.operator;
+  const { isInterrupted } = await lab.operator.ovnha(args, {
+    at: ({ title }) => title.startsWith("Put the new files"),
+    make: () => make(host, lab),
+  });
+  if (!isInterrupted) throw new Error(`ovnha ${args[0]} never moved the old files`);
+  await end(host, lab);
 }
 
 async function move(lab: Lab, names: readonly string[]): Promise<void> {
