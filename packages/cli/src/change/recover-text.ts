@@ -35,11 +35,12 @@ type Flags = RecoveryFlags & RiskFlags;
 /** The command again, with the answers that were given before and those that the questions offer. */
 function commandOf(flags: Flags, questions: readonly PlanFinding[]): string {
   const given = [
-    ...(flags.db === undefined ? [] : [["--db", ...flags.db]]),
     ...(flags.stopped ?? []).map((name) => ["--stopped", name]),
     ...(flags.accept ?? []).filter((risk) => risk !== "lose-writes").map((risk) => ["--accept", risk]),
   ];
   const answers = [...given, ...questions.flatMap((question) => (question.flags ? [question.flags] : []))];
+  // An answer must not reach the other database. Without one, the whole site is the better choice.
+  if (answers.length > 0 && flags.db !== undefined) answers.push(["--db", ...flags.db]);
   return [`ovnha recover${siteArguments(flags)}`, ...new Set(answers.map((words) => words.map(quoted).join(" ")))].join(
     " ",
   );

@@ -134,6 +134,18 @@ describe("after a colleague's rebuild", () => {
     expect(acts(plan(surveyOf(rebuilt, { ...more, hosts })))).toEqual(["resume"]);
   });
 
+  it("after an undo, an ovn-northd that stays paused is reset first", () => {
+    const hosts = { records: [record("undone")], northd: { ...RUNNING, m3: "paused" } } as const;
+    expect(
+      acts(
+        plan(
+          surveyOf((state) => state, { hosts }),
+          { resetClients: true },
+        ),
+      ),
+    ).toEqual(["reset", "resume"]);
+  });
+
   it("a member that was away joins, unless its file has more than the new cluster was made from", () => {
     const back = (state: State): State => state.cluster(NEXT, [1, 2], 9e12).with("dead", 3);
     expect(plan(surveyOf(back, more)).actions).toContain("[nb, sb] replace m3");

@@ -120,7 +120,7 @@ describe("ovnha restore", { timeout: 120_000 }, () => {
     expect(stopped.out).toContain(`\n  ovnha restore --resume '${work}'\n`);
     expect(await run("restore", "--status", work)).toMatchObject({
       code: 3,
-      out: expect.stringContaining("[begun] Start"),
+      out: expect.stringContaining("[begun] OVN_Northbound: all 3 members"),
     });
     // One of several servers may have served clients.
     expect(stopped.out).toContain(`\n  ovnha restore --undo '${work}' --accept lose-writes\n`);

@@ -24,7 +24,8 @@ import {
 import type { Context } from "./context.ts";
 import { AliveError, back, forward } from "./forward.ts";
 import { openJournal } from "./journal-file.ts";
-import { placesOf } from "../../survey/edge/places.ts";
+import { NOTHING_OLD } from "../../planners/recover/take-back.ts";
+import { type Places, placesOf } from "../../survey/edge/places.ts";
 import type { ExecuteOptions, Run } from "./run.ts";
 import { Watcher } from "./watcher.ts";
 import { planHash, readJournal } from "../../plan/edge/work-folder.ts";
@@ -71,7 +72,14 @@ export async function execute(plan: Plan, options: ExecuteOptions): Promise<Resu
   refuse(first);
   if (first.kind === "closed")
     return { outcome: first.outcome, canUndo: undoOf(plan, state, workFolder), state, notes: [] };
-  if (direction === "undo" && options.undo !== "lose writes" && hasServed(plan, state)) throw wouldLoseWrites();
+  const members = new MemberRecords(plan, places);
+  // This comes before the claim, which would tell every operator that this plan is half done.
+  await members.refuseOvertaken(state);
+  if (direction === "undo" && hasServed(plan, state)) {
+    if (!state.undoing && !(await hasOldFiles(plan, places)))
+      throw new PlanError("REFUSED", NOTHING_OLD.text, { remedy: NOTHING_OLD.remedy });
+    if (options.undo !== "lose writes") throw wouldLoseWrites();
+  }
 
   const notes: string[] = [];
   const hasGate = plan.steps.some(({ before }) => before.some(({ kind }) => kind === "gate"));
@@ -114,7 +122,7 @@ export async function execute(plan: Plan, options: ExecuteOptions): Promise<Resu
       : undefined;
   const isLocked = async (): Promise<boolean> => (await own?.isHeld()) ?? options.lock?.signal.aborted !== true;
 
-  const members = new MemberRecords(plan, places);
+  // Another plan may have ended while this one waited for the claim.
   await members.refuseOvertaken(state);
   await using journal = await openJournal(plan, site, workFolder);
   if (workFolder !== undefined) state = foldJournal(plan, sha256, journal.events);
@@ -148,6 +156,7 @@ export async function execute(plan: Plan, options: ExecuteOptions): Promise<Resu
     notes,
     confirmed: [],
     placed: new Set(),
+    failedStarts: [],
   };
   let failure: End | undefined;
   for (;;) {
@@ -166,6 +175,20 @@ export async function execute(plan: Plan, options: ExecuteOptions): Promise<Resu
     if (options.takesBack !== true || !isInVain) return { ...end, state, notes };
     [failure, direction] = [end, "undo"];
   }
+}
+
+/** A rebuild on members without files has nothing to go back to. A host that cannot be asked may have one. */
+async function hasOldFiles({ kind, steps }: Plan, places: Places): Promise<boolean> {
+  const undo = steps.find(({ id }) => id === "move")?.undo;
+  if (kind !== "recovery" || undo?.kind !== "actions") return true;
+  const moves = undo.actions.filter((action) => action.kind === "move");
+  const found = moves.map(({ at, from }) =>
+    places
+      .host(at)
+      .find(from)
+      .catch(() => true),
+  );
+  return (await Promise.all(found)).some((file) => file !== undefined);
 }
 
 /** Every place that an action or a check of the plan names. */

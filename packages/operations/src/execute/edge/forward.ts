@@ -129,14 +129,19 @@ async function act(step: Step, attempt: number, run: Run): Promise<void> {
   const { facts, notes, warnings = [] } = await sideBySide(actions, perform);
   run.notes.push(...warnings);
   onProgress?.({ type: "acted", step });
-  const { waitMs, repeatMs = waitMs } = step;
+  if (step.id === "start") run.failedStarts.push(...notes);
+  // Nobody is kept waiting for a server whose start command has failed.
+  const isInVain = step.id === "start" ? notes.length >= actions.length : step.phase === "verify";
+  const failed = isInVain ? run.failedStarts : [];
+  const waitMs = failed.length > 0 ? Math.min(step.waitMs, ALREADY_MS) : step.waitMs;
+  const { repeatMs = waitMs } = step;
   const wait = (): Promise<string | undefined> => waitUntil(step.after, { ...step, waitMs: repeatMs }, run, onWaiting);
   let still = await wait();
   for (let waitedMs = repeatMs; still !== undefined && waitedMs < waitMs; waitedMs += repeatMs) {
     if ((await firstMissing(step.before, run)) === undefined) await sideBySide(actions, perform);
     still = await wait();
   }
-  if (still !== undefined) throw new PlanError("TOOL_FAILED", `${step.title}: ${still}`);
+  if (still !== undefined) throw new PlanError("TOOL_FAILED", [`${step.title}: ${still}`, ...failed].join("; "));
   // A service manager may take a restart for done although it has not ended the server.
   const same = (await run.startsOf?.(step))?.find((start) => before?.includes(start));
   if (same !== undefined)

@@ -85,4 +85,6 @@ export interface Run {
   readonly confirmed: string[];
   /** The places and paths to which this process has moved files. */
   readonly placed: Set<string>;
+  /** Why commands have failed that were to start the servers of a new cluster. */
+  readonly failedStarts: string[];
 }

@@ -66,6 +66,18 @@ export const CASES: readonly RecoveryCase[] = [
         one.works || !one.repair ? [] : [electionStep(one), ...startsOf(picture, one, "later")],
       ),
   },
+  {
+    name: "clients refuse the cluster, because they have seen a higher log index",
+    applies: ({ northd }) => northd.isStale,
+    steps: ({ context: { site }, decisions, resetsClients }) =>
+      resetSteps(
+        site,
+        decisions.flatMap(({ proved = [] }) => proved),
+        resetsClients,
+      ),
+    says: ({ resetsClients }) =>
+      resetsClients ? "reset the clients that refuse the cluster" : "print how to reset the clients",
+  },
   resume(false),
   {
     name: "the cluster lists ids that no machine has",
@@ -93,18 +105,6 @@ export const CASES: readonly RecoveryCase[] = [
     applies: ({ northd }) => northd.stopped.length > 0,
     steps: ({ northd }) => [startNorthdStep(northd.stopped)],
     says: ({ northd }) => `start ovn-northd on ${namesOf(northd.stopped)}`,
-  },
-  {
-    name: "clients refuse a cluster that was rebuilt with a low log index",
-    applies: ({ northd }) => northd.isStale,
-    steps: ({ context: { site }, decisions, resetsClients }) =>
-      resetSteps(
-        site,
-        decisions.flatMap(({ proved = [] }) => proved),
-        resetsClients,
-      ),
-    says: ({ resetsClients }) =>
-      resetsClients ? "reset the clients that refuse the cluster" : "print how to reset the clients",
   },
   {
     name: "an earlier plan was interrupted",

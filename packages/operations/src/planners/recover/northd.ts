@@ -34,8 +34,11 @@ export function northdNeeds(site: Site, { hosts, hadNorthd }: Survey, decisions:
   const stopped = missing.filter(({ northd }) => northd !== undefined);
   const isCutOff =
     north.works && south.works && inState("active", "silent").length === 0 && inState("cut off").length > 0;
+  // An undo leaves an instance paused if it refuses the old cluster, after it has seen the new one.
+  const [last] = hosts.records ?? [];
+  const isUndone = north.works && south.works && (last?.stage === "undone" || last?.undoes !== undefined);
   // A reset takes away what keeps an instance from an accidental cluster, so every member must be known to have none.
-  const isStale = isCutOff && decisions.every(hasOneCluster);
+  const isStale = (isCutOff || (isUndone && paused.length > 0)) && decisions.every(hasOneCluster);
   const isDown = !runs && paused.length + missing.length > 0;
   const problems = [
     ...(isDown && missing.length > 0 ? ["ovn-northd is stopped"] : []),

@@ -58,8 +58,11 @@ export function planTakeBack(site: Site, survey: Survey, record: PlanRecord, los
   const isPlaced = record.stage === "placed" || record.stage === "done" || all.some(hasNew);
   const blockers = [
     ...refusals(survey, record, created.length > 0),
-    ...(isPlaced && !losesWrites ? [LOSES_WRITES] : []),
-    ...(isPlaced && returned.length === 0 && changed.length > 0 ? [NOTHING_OLD] : []),
+    ...(isPlaced && returned.length === 0 && changed.length > 0
+      ? [NOTHING_OLD]
+      : isPlaced && !losesWrites
+        ? [LOSES_WRITES]
+        : []),
   ];
   const databases = created.map(({ database }) => DATABASE_NAMES[database]);
   const plan = makePlan(observation, {
@@ -82,6 +85,7 @@ export function planTakeBack(site: Site, survey: Survey, record: PlanRecord, los
     ...plan,
     kind: "recovery",
     workFolder: hosts.workFolder,
+    rehearsal: { variations: 0, reason: "the plan was begun on another machine" },
     rebuilt: [],
     problems: [],
     actions: [`put back the files from before the ${record.kind} ${record.plan}, and start the servers that ran`],
@@ -117,7 +121,7 @@ const LOSES_WRITES: PlanFinding = {
   flags: ["--undo", "--accept", "lose-writes"],
 };
 
-const NOTHING_OLD: PlanFinding = {
+export const NOTHING_OLD: PlanFinding = {
   code: "NO_FILE",
   text: "no member has a file from before that plan, so there is nothing to go back to",
   remedy: "leave the servers as they are; to change their content, restore a backup",

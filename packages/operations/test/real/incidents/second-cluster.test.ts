@@ -46,7 +46,10 @@ describe.sequential("members of five that lose their files and come back wrong",
     expect(finding).toMatchObject({ severity: "critical" });
     expect(finding.members.length).toBeLessThanOrEqual(2);
     expect(verdict).toMatchObject({ clusterId: cid, health: "critical", quorum: { state: "yes", configured: 5 } });
-    const plan = await lab.recovery([`[sb] replace ${lab.names(first, second)}`], { countsRows: true });
+    const plan = await lab.recovery(
+      [`stop the other cluster on ${lab.names(first, second)}`, `[sb] replace ${lab.names(first, second)}`],
+      { countsRows: true },
+    );
     await lab.recover(plan);
     expect(await Promise.all([first, second].map((index) => lab.cluster().cid(index)))).toEqual([cid, cid]);
   }, 120_000);

@@ -94,7 +94,10 @@ describe.sequential("incidents of a cluster of three, seen and healed", () => {
       remedy: { kind: "stop", isDestructive: true },
     });
     expect(verdict.health).toBe("critical");
-    const plan = await lab.recovery([`[sb] replace ${lab.name(index)}`], { countsRows: true });
+    const plan = await lab.recovery(
+      [`stop the other cluster on ${lab.name(index)}`, `[sb] replace ${lab.name(index)}`],
+      { countsRows: true },
+    );
     await lab.recover(plan);
   });
 

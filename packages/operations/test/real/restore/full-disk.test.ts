@@ -135,7 +135,7 @@ describe.skipIf(!mayMount)("a disk that fills up during a restore", { timeout: 1
   });
 
   test("the host's, while its server is started: the wait ends at once, with the reason", async () => {
-    const told = await runAndFill(disk, "step", (id) => id === "start.others");
+    const told = await runAndFill(disk, "step", (id) => id === "start");
     expect(told).toMatch(/has \d+ bytes free, and 1048576 are needed/);
     expect(kept()).toEqual(before);
   });
@@ -145,7 +145,7 @@ describe.skipIf(!mayMount)("a disk that fills up during a restore", { timeout: 1
     const onProgress = (progress: Progress): void => void (progress.type === "step" && begun.push(progress.step.id));
     const result = await execute(plan, { site: lab.site, onProgress });
     expect(result).toMatchObject({ outcome: "done" });
-    expect(begun[0]).toBe("start.others");
+    expect(begun[0]).toBe("verify.nb");
     await lab.connected();
     for (const remote of lab.remotes) expect((await dumpRows(remote, DATABASE)).get("Logical_Switch")?.size).toBe(1);
     expect(kept()).toEqual(before);
