@@ -50,6 +50,8 @@ export interface Knowledge {
   readonly accept?: readonly string[] | undefined;
   /** Members, or Raft addresses, that the operator has confirmed as stopped. */
   readonly stopped?: readonly string[] | undefined;
+  /** By schema name, the members on which no process holds the lock of the database file. */
+  readonly unlocked?: Readonly<Record<string, readonly string[]>> | undefined;
   /** What ovn-northd does on each member. One that is not listed runs. Default: what the steps of the plan show. */
   readonly northd?:
     | Readonly<Record<string, "active" | "standby" | "cut off" | "silent" | "paused" | "stopped" | "unknown">>
@@ -64,7 +66,7 @@ const BLOCK_BYTES = 4096;
 export function knownOf(
   site: Site,
   seen: DatabaseObservation,
-  { history, stopped = [], accept = [] }: Knowledge,
+  { history, stopped = [], accept = [], unlocked }: Knowledge,
   plan: Pick<Plan, "clusterIds" | "givesUp">,
 ): KnownDatabase {
   const past = history?.databases[seen.database];
@@ -94,6 +96,7 @@ export function knownOf(
     }),
   );
   const members = withUnread(read, views, version)
+    .map((member) => (unlocked?.[seen.database]?.includes(member.name) ? { ...member, mayRun: false } : member))
     .map((member) => asOthersSee(member, views))
     .map((member) =>
       // The operator's word counts only where no observation contradicts it.

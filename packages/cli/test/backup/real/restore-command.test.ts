@@ -3,7 +3,7 @@ import { randomUUID } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { takeBackup } from "@ovnha/backup";
-import { dumpRows, ovsdbTransact, removeFolder, serverRow, temporaryFolder } from "@ovnha/testkit";
+import { dumpRows, ovsdbTransact, removeFolder, serverRow, temporaryFolder, waitFor } from "@ovnha/testkit";
 import { readSite } from "@ovnha/cluster";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { recordClusterId } from "../../../src/cluster/memory.ts";
@@ -98,6 +98,12 @@ describe("ovnha restore", { timeout: 120_000 }, () => {
     const before = await serverRow(lab.remotes[victim] ?? "", DATABASE);
     await lab.service("stop", victim);
     rmSync(join(lab.folders[victim] ?? "", "db.db"));
+    const others = lab.remotes.filter((_remote, index) => index !== victim);
+    const rows = () => Promise.all(others.map((remote) => serverRow(remote, DATABASE)));
+    await waitFor(
+      async () => (await rows()).some((row) => row?.leader) && (await rows()).every((row) => row?.connected),
+      { what: "a leader" },
+    );
     const work = join(folder, "work member");
     const done = await run("replace", name, ...site, "--work", work, "--yes");
     expect(done.code, done.out + done.err).toBe(0);

@@ -50,8 +50,16 @@ export async function forward(
   await checkLock(step, run);
   // A step that is refused was not begun, so an undo has nothing to take back.
   await record({ type: "begun", step: step.id, attempt });
+  if (step.phase === "verify" && attempt > 1) await startAgain(run);
   await act(step, attempt, run);
   return { step, isDeclined: false };
+}
+
+/** The start of a new cluster is done once a majority works. A resume gives the other servers another chance. */
+async function startAgain({ plan, context, failedStarts }: Run): Promise<void> {
+  const start = plan.steps.find(({ id }) => id === "start");
+  if (start === undefined || (await firstFailure(start.before.filter(isHostCheck), context)) !== undefined) return;
+  failedStarts.push(...(await sideBySide(start.do, (actions) => performAll(actions, context))).notes);
 }
 
 async function checkLock({ acts }: Step, { isLocked }: Run): Promise<void> {

@@ -1,7 +1,8 @@
 /** The rehearsal of a plan that was made from a survey. */
-import type { Site } from "@ovnha/cluster/core";
+import { DATABASE_KEYS, DATABASE_NAMES, type Site } from "@ovnha/cluster/core";
 import type { Plan } from "../../plan/plan.ts";
 import { type RehearsePlanOptions, rehearsePlan } from "../../rehearse/edge/rehearse-plan.ts";
+import { hostFacts } from "../../survey/facts.ts";
 import type { Survey } from "../../survey/survey.ts";
 
 /**
@@ -15,5 +16,10 @@ export function rehearseInSurvey<P extends Plan>(
   options: RehearsePlanOptions = {},
 ): Promise<P> {
   const expected = { ...site.expected, clusterIds: { ...site.expected?.clusterIds, ...plan.clusterIds } };
-  return rehearsePlan(plan, { ...site, expected }, observation, { ...options, history, rows, northd: hosts.northd });
+  const unlocked = DATABASE_KEYS.map((key) => [
+    DATABASE_NAMES[key],
+    hosts.members.map(({ name }) => name).filter((name) => hostFacts(hosts, name, key)?.lock === "free"),
+  ]);
+  const known = { history, rows, northd: hosts.northd, unlocked: Object.fromEntries(unlocked) };
+  return rehearsePlan(plan, { ...site, expected }, observation, { ...options, ...known });
 }
