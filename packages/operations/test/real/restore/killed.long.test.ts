@@ -117,7 +117,7 @@ describe.skipIf(realOvs() === "skip")("a restore that is killed", () => {
     await using lab = await startServiceCluster(source);
     const before = await lab.cids();
     const { plan: made, file } = await plan(lab, "0000000b");
-    const last = "start.others";
+    const last = "start";
     expect((await run(file, "acted", last)).signal).toBe("SIGKILL");
     const begun = made.steps.slice(0, made.steps.findIndex(({ id }) => id === last) + 1);
     for (const step of begun.reverse()) {
@@ -138,7 +138,7 @@ describe.skipIf(realOvs() === "skip")("a restore that is killed", () => {
     await using lab = await startServiceCluster(source);
     for (const index of lab.folders.keys()) await lab.service("stop", index);
     const before = lab.folders.map((home) => hash(join(home, "db.db")));
-    for (const [number, kind] of ["move", "start.first", "verify.nb"].entries()) {
+    for (const [number, kind] of ["move", "start", "verify.nb"].entries()) {
       const { plan: made, file } = await plan(lab, `0000000${number}`);
       const step = made.steps.find(({ id }) => id === kind);
       expect((await run(file, "acted", step?.id ?? "")).signal, kind).toBe("SIGKILL");
