@@ -138,7 +138,7 @@ async function act(step: Step, attempt: number, run: Run): Promise<void> {
   run.notes.push(...warnings);
   onProgress?.({ type: "acted", step });
   if (step.id === "start") run.failedStarts.push(...notes);
-  // Nobody is kept waiting for a server whose start command has failed.
+  // A server whose start command has failed is not worth a long wait.
   const isInVain = step.id === "start" ? notes.length >= actions.length : step.phase === "verify";
   const failed = isInVain ? run.failedStarts : [];
   const waitMs = failed.length > 0 ? Math.min(step.waitMs, ALREADY_MS) : step.waitMs;

@@ -34,7 +34,7 @@ export function checkBehind(
     newest.cid === cid
       ? `${newest.what} ends at index ${newest.index}, and ${path} at ${index}: ${(newest.index ?? 0) - (index ?? 0)} entries will be lost`
       : `${newest.what} is of cluster ${newest.cid}, which was made from the cluster of ${path}: what was written since will be lost`;
-  // Whoever restores over a cluster that works, or over one with a later id, has had to accept this loss under that name.
+  // A restore over a cluster that works, or over one with a later id, needs a flag that already accepts this loss.
   const isReplaced = newer.some((file) => file.cid !== cid && file.isSetAside !== true);
   const isCovered = isAlive(facts, key, size) || (isReplaced && accept.includes("SOURCE_CLUSTER"));
   if (!isCovered && (isReplaced || newer.some(({ isSetAside }) => isSetAside)))
