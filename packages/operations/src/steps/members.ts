@@ -136,7 +136,9 @@ export function stillDispensable(decision: Decision, server: Server): Check[] {
   const { key, database, empty = [], givenUp = [], strayRowsMax } = decision;
   const { name: member, disk, file } = server;
   const path = server.member.databases[key].file;
-  if (strayRowsMax !== undefined && (empty.includes(server) || givenUp.includes(server)))
+  // The plan names no loss for an empty Northbound, so it must stay empty. A member without a cluster may join one that is given up.
+  const mayGrow = empty.includes(server) ? key === "sb" || server.clusterId === undefined : givenUp.includes(server);
+  if (strayRowsMax !== undefined && mayGrow)
     return [{ kind: "no rows", at: member, database: key, path, atMost: strayRowsMax }];
   if (empty.includes(server)) return [{ kind: "no rows", at: member, database: key, path }];
   return disk === undefined
