@@ -1,13 +1,11 @@
 /** `ovnha recover` with the commands of the profile kube-ovn, over real ssh, on real servers. */
-import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { readSite } from "@ovnha/cluster";
 import { DATABASE_KEYS } from "@ovnha/cluster/core";
-import { realOvs, runCommand, waitFor } from "@ovnha/testkit";
+import { realOvs, runCommand, SCHEMAS, waitFor } from "@ovnha/testkit";
 import { type KubeOvn, NODES, startKubeOvn } from "@ovnha/testkit/kube-ovn";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { stateFolder } from "../../src/cluster/memory.ts";
-import { run, runWith } from "../support/terminal.ts";
+import { run } from "../support/terminal.ts";
 
 describe.skipIf(realOvs() === "skip").sequential("Kube-OVN", { timeout: 600_000 }, () => {
   let kube: KubeOvn;
@@ -48,7 +46,8 @@ describe.skipIf(realOvs() === "skip").sequential("Kube-OVN", { timeout: 600_000 
     kube.wipe("master2");
     await kube.boot(...NODES);
     await expectWhole(await ovnha(0, "recover"));
-    expect(kube.changes()).toContain("rollout restart daemonset ovs-ovn");
+    // The new log begins above every index that a client has seen, so no agent is restarted.
+    expect(kube.changes().join()).not.toContain("rollout");
   });
 
   test("one wiped member joins again, and the other pods keep running", async () => {
@@ -83,16 +82,17 @@ describe.skipIf(realOvs() === "skip").sequential("Kube-OVN", { timeout: 600_000 
     await kube.crash("master2", "master3");
     for (const node of ["master2", "master3"]) kube.wipe(node, "sb");
     await kube.boot("master2", "master3");
-    const environment = { XDG_STATE_HOME: join(kube.folder, "operator") };
-    // The place for the copy of the best file is taken.
-    const answer = async (): Promise<boolean> => {
-      const work = join(stateFolder(await readSite(kube.path), environment), "recovery-1");
-      mkdirSync(work, { recursive: true, mode: 0o700 });
-      writeFileSync(join(work, "sb.source.db"), "");
-      return true;
-    };
-    const { code, out, err } = await runWith({ answer, environment }, "recover", "--site", kube.path);
-    expect([code, out], err).toEqual([3, expect.stringContaining("the servers of OVN_Northbound run again")]);
+    // While the pods are away, a file appears that the plan does not know.
+    const [stranger, kubectl] = [join(kube.folder, "stranger.db"), join(kube.folder, "bin", "kubectl")];
+    await runCommand("ovsdb-tool", ["create-cluster", stranger, SCHEMAS.southbound, "unix:stranger"]);
+    const appear = `[ "$1" != wait ] || mv '${stranger}' '${kube.file("master3", "sb")}'`;
+    writeFileSync(
+      kubectl,
+      readFileSync(kubectl, "utf8").replace("\n", () => `\n${appear}\n`),
+    );
+    const out = await ovnha(3, "recover");
+    expect(out).toMatch(/Stopped at "Move the old files.*master3\s+now\s+has\s+a\s+file\s+of\s+cluster/s);
+    expect(out).toContain("the servers that it had stopped run again");
     await waitFor(() => ctl("master1", "nb", "ls-add", "later").then(() => true), { what: "a write to Northbound" });
   });
 
