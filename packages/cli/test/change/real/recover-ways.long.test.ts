@@ -1,10 +1,10 @@
 /** Ways out that pairs of faults do not reach: backups, losses that the operator accepts, and an undo. */
-import { appendFileSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { realOvs, runCommand } from "@ovnha/testkit";
 import { fault, type Loopback, ovnha, startLoopback } from "@ovnha/testkit/loopback";
 import { describe, expect, it } from "vitest";
-import { execute, planRecovery, surveyRecovery } from "@ovnha/operations";
+import { execute, planRecovery, type RecoveryPlan, surveyRecovery } from "@ovnha/operations";
 import { stateFolder } from "../../../src/cluster/memory.ts";
 import { runWith } from "../../support/terminal.ts";
 
@@ -23,6 +23,14 @@ async function expectAllWrites(lab: Loopback): Promise<void> {
     expect(sets?.rows?.map((row) => row["name"])).toEqual(expect.arrayContaining(lab.acknowledged.nb));
     expect(ports?.rows).toHaveLength(3);
   }
+}
+
+/** Begins a rebuild, and leaves it before a step. */
+async function rebuildUntil({ site, environment }: Loopback, step: string): Promise<RecoveryPlan> {
+  const workFolder = join(stateFolder(site, environment), "recovery-1");
+  const plan = planRecovery(site, await surveyRecovery(site, { workFolder }));
+  expect(await execute(plan, { site, confirm: ({ id }) => id !== step })).toMatchObject({ outcome: "declined", step });
+  return plan;
 }
 
 describe.skipIf(realOvs() === "skip")("ovnha recover", () => {
@@ -50,7 +58,8 @@ describe.skipIf(realOvs() === "skip")("ovnha recover", () => {
     for (const member of lab.members) await fault(lab, "wiped", member);
     for (const server of lab.servers("nb")) await server.join();
     rmSync(stateFolder(lab.site, lab.environment), { recursive: true, force: true });
-    expect(await expectRun(lab, "recover --yes", 1)).toContain(`ovnha restore ${backups}/`);
+    expect(await expectRun(lab, "recover --yes", 0)).toMatch(/\[nb\] restore OVN_Northbound-\S+\.db/);
+    await expectAllWrites(lab);
   });
 
   it("does not take empty standalone databases for the cluster that it knows", async () => {
@@ -98,38 +107,50 @@ describe.skipIf(realOvs() === "skip")("ovnha recover", () => {
     expect(await lab.server("m1").status()).toContain("Election timer: 2000");
   });
 
-  it("never installs a copy that is out of date, and resumes no rebuild whose claims were released", async () => {
+  it("never installs a copy that is out of date", async () => {
     await using lab = await startLoopback({ databases: ["nb"] });
-    for (const member of ["m1", "m2"]) await fault(lab, "wiped", member);
-    const { site } = lab;
-    const workFolder = join(stateFolder(site, lab.environment), "recovery-1");
-    const plan = planRecovery(site, await surveyRecovery(site, { workFolder }));
-    await execute(plan, { site, confirm: ({ id }) => id !== "move" });
     const { file } = lab.server("m3");
-    const fetched = readFileSync(file);
-    appendFileSync(file, "OVSDB");
-    expect(await execute(plan, { site })).toMatchObject({ reason: expect.stringContaining("since it was fetched") });
-    writeFileSync(file, fetched);
-    await execute(plan, { site, confirm: ({ id }) => id !== "place" });
+    await lab.writeToAll();
+    const older = readFileSync(file);
+    await lab.writeToAll();
+    await fault(lab, "power-cut");
+    for (const member of ["m1", "m2"]) await fault(lab, "wiped", member);
+    const newer = readFileSync(file);
+    writeFileSync(file, older);
+    const plan = await rebuildUntil(lab, "move");
+    // To the plan, this is a write that the server has stored between the copy and the stop.
+    writeFileSync(file, newer);
+    expect(await execute(plan, { site: lab.site })).toMatchObject({
+      step: "move",
+      reason: expect.stringContaining("the file of m3 now has entries up to"),
+    });
+    await expectRun(lab, "recover --yes", 0);
+    await expectAllWrites(lab);
+  });
+
+  it("finishes a rebuild that has moved the files away, also after its claims were released", async () => {
+    await using lab = await startLoopback({ databases: ["nb"] });
+    await lab.writeToAll();
+    for (const member of ["m1", "m2"]) await fault(lab, "wiped", member);
+    const plan = await rebuildUntil(lab, "place");
     await expectRun(lab, "gate --release --yes", 0);
-    expect(await expectRun(lab, "recover --yes", 1)).toContain("an unfinished rebuild has moved files");
-    await expectRun(lab, "recover --resume --yes", 0);
+    await expectRun(lab, "recover --yes", 0);
+    await expect(execute(plan, { site: lab.site })).rejects.toThrow("has gone on from this plan");
     await expectAllWrites(lab);
   });
 
   it("starts no member that was wiped while a rebuild waited to be resumed", async () => {
     await using lab = await startLoopback({ databases: ["nb"] });
     for (const member of ["m1", "m2"]) await fault(lab, "wiped", member);
-    const { site } = lab;
-    const workFolder = join(stateFolder(site, lab.environment), "recovery-1");
-    const plan = planRecovery(site, await surveyRecovery(site, { workFolder }));
-    await execute(plan, { site, confirm: ({ id }) => id !== "start.first" });
-    for (const server of lab.servers("nb")) await server.join();
+    const plan = await rebuildUntil(lab, "start");
+    await Promise.all(lab.servers("nb").map((server) => server.join()));
     await lab.writeToAll();
     await fault(lab, "wiped", "m1");
-    expect(await expectRun(lab, "recover --yes", 3)).toContain('do not undo: run "ovnha gate --release"');
+    expect(await execute(plan, { site: lab.site })).toMatchObject({
+      step: "start",
+      reason: expect.stringContaining("a server without a file may create an empty cluster"),
+    });
     expect(lab.server("m1").pid()).toBeUndefined();
-    await expectRun(lab, "gate --release --yes", 0);
     await expectRun(lab, "recover --yes", 0);
     await expectAllWrites(lab);
   });
@@ -141,7 +162,7 @@ describe.skipIf(realOvs() === "skip")("ovnha recover", () => {
     await expectAllWrites(lab);
   });
 
-  it("asks before it gives up rows that a client wrote to a second cluster", async () => {
+  it("gives up no rows of a second cluster that the plan has not named", async () => {
     await using lab = await startLoopback({ databases: ["nb"] });
     await fault(lab, "second-bootstrap", "m3");
     // The database is still empty when the plan is made.
@@ -151,8 +172,7 @@ describe.skipIf(realOvs() === "skip")("ovnha recover", () => {
     };
     const { out } = await runWith({ answer, environment: { ...lab.environment } }, "recover", "--site", lab.path);
     expect(out).toContain("rows that the plan did not know");
-    expect(await expectRun(lab, "recover --yes", 1)).toContain("--accept second-cluster");
-    await expectRun(lab, "recover --yes --accept second-cluster", 0);
+    expect(await expectRun(lab, "recover --yes", 0)).toMatch(/Loses .*\(Logical_Switch\s+late\)/s);
     await expectAllWrites(lab);
   });
 
