@@ -54,7 +54,7 @@ export function compare<Name extends string>(
 }
 
 /** The schedules that end worse with the keeper. KEEPER.md explains each. */
-export const EXPLAINED: readonly number[] = [1081, 2836, 3166, 4398, 5539, 6395, 7546, 7710, 8979];
+export const EXPLAINED: readonly number[] = [1081, 2836, 3166, 5539, 6395, 7546, 7710, 8979];
 
 export function harmedIn({ destroyed, destroyedByOperator, lostWrites, lostMember }: Tally): number[] {
   return [...new Set([...destroyed, ...destroyedByOperator, ...lostWrites, ...lostMember])].sort((a, b) => a - b);
