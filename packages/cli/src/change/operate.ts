@@ -143,7 +143,7 @@ function printResult(terminal: Terminal, plan: Plan, result: Result): void {
       say(`Stopped at ${result.step}: ${result.reason}`);
       say(`No later step was begun. What to do: ${result.remedy}`);
       const { workFolder } = plan;
-      if (result.isTakenBack === true) return say("The plan was undone, so the servers that it had stopped run again.");
+      if (result.isTakenBack === true) return say("The plan was undone, so what it had stopped runs again.");
       if (workFolder === undefined) return;
       if (result.canResume) terminal.out(`To go on:\n  ovnha restore --resume ${quoted(workFolder)}\n`);
       if (result.canUndo !== false)

@@ -88,7 +88,7 @@ function printStopped(
   const say = (text: string): void => print(terminal, `${text}\n`);
   const step = plan.steps.find(({ id }) => id === result.step);
   say(`Stopped at "${step?.title}": ${result.reason.replace(`${step?.title}: `, "")}`);
-  if (result.isTakenBack === true) say("The plan was undone, so the servers that it had stopped run again.");
+  if (result.isTakenBack === true) say("The plan was undone, so what it had stopped runs again.");
   if (isHalfDone(plan, result.state))
     say(`The rebuild is half done, and no file is lost. The next recovery finishes it, from any machine.`);
   const own = result.remedy.replace(/, (then|and) (resume|continue).*$/, "");

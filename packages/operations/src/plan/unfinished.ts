@@ -35,6 +35,11 @@ export function hasOnlyStopped(state: PlanState): boolean {
   return hasBegun(state, "stop") && !hasBegun(state, "move") && !state.undoing;
 }
 
+/** Whether the plan has got no further than the pause of ovn-northd. */
+export function hasOnlyPaused({ steps }: Plan, state: PlanState): boolean {
+  return steps.findLast(({ id }) => state.steps.get(id) !== "waiting")?.id === "pause" && !state.undoing;
+}
+
 /** Returns the command that resumes a plan, or takes it back. */
 export function resumeCommand(kind: PlanKind, workFolder: string, flag: "--resume" | "--undo"): string {
   return kind === "recovery" ? `ovnha recover ${flag}` : `ovnha restore ${flag} ${commandText([workFolder])}`;

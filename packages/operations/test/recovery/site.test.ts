@@ -1,5 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { planRecovery, type RecoveryPlan } from "../../src/index.ts";
+import { initialState } from "../../src/plan/progress.ts";
+import { hasOnlyPaused } from "../../src/plan/unfinished.ts";
 import type { MemberFacts, NorthdState } from "../../src/survey/facts.ts";
 import { addressOf, CLUSTER, hostsOf, NB, OTHER, observed, SB, State } from "../rehearse/states.ts";
 import {
@@ -74,6 +76,16 @@ describe("a cluster that was born from wiped disks", () => {
       return plan(surveyOf((state) => state.cluster(OTHER, [1, 2]), { ...rivals(800), hosts }));
     };
     expect([after(0).rebuilt, after(-2 * DAY_MS).rebuilt]).toEqual([[NB, SB], []]);
+  });
+
+  it("is undone at once if it gets no further than the pause", () => {
+    const planned = plan(surveyOf((state) => state.cluster(OTHER, [1]), rivals()));
+    const after = (...ids: string[]): boolean => {
+      const begun = initialState(planned);
+      const steps = new Map([...begun.steps, ...ids.map((id) => [id, "done"] as const)]);
+      return hasOnlyPaused(planned, { ...begun, steps });
+    };
+    expect([after(), after("pause"), after("pause", "stop-accidental")]).toEqual([false, true, false]);
   });
 
   it("pauses an ovn-northd whose state is not known", () => {

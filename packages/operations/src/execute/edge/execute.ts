@@ -7,7 +7,7 @@ import { ClusterError, HERE, type Observation } from "@ovnha/cluster/core";
 import { GATE_EXTRAS, reasonsAtHosts } from "../gate/edge/hosts.ts";
 import { MemberRecords } from "./member-records.ts";
 import { restartedServers } from "../lock/edge/starts.ts";
-import { hasOnlyStopped, isAboutToMove, isHalfDone, resumeCommand } from "../../plan/unfinished.ts";
+import { hasOnlyPaused, hasOnlyStopped, isAboutToMove, isHalfDone, resumeCommand } from "../../plan/unfinished.ts";
 import { protect } from "../lock/edge/protect.ts";
 import type { Plan } from "../../plan/plan.ts";
 import type { Step } from "../../plan/step.ts";
@@ -171,7 +171,8 @@ export async function execute(plan: Plan, options: ExecuteOptions): Promise<Resu
     if (move.kind === "refused") continue;
     const end = await tryMove(move, run, workFolder);
     if (end === undefined) continue;
-    const isInVain = end.outcome === "stopped" && end.canUndo === true && hasOnlyStopped(state);
+    const isInVain =
+      end.outcome === "stopped" && end.canUndo === true && (hasOnlyStopped(state) || hasOnlyPaused(plan, state));
     if (options.takesBack !== true || !isInVain) return { ...end, state, notes };
     [failure, direction] = [end, "undo"];
   }

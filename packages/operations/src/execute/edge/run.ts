@@ -44,7 +44,7 @@ export interface ExecuteOptions {
    * since, and needs `lose writes`.
    */
   readonly undo?: boolean | "lose writes" | undefined;
-  /** If a step fails after servers were stopped for a new cluster, and before a file is moved, the plan is undone at once. */
+  /** Undoes the plan at once if it fails right after the pause of ovn-northd, or after the stop and before a file is moved. */
   readonly takesBack?: boolean | undefined;
   /** For the journal, so that a later process can resume or undo the plan. Default: that of the plan, if it has one. */
   readonly workFolder?: string | undefined;
