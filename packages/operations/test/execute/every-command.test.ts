@@ -185,7 +185,8 @@ describe.each<Kind>(["each", "together"])(
         const now = await scene();
         const what = `command ${after}: ${commands[after]}`;
         expect(await cutOff(now, after, false), what).toBe(true);
-        expect(await carryOut(), what).toMatchObject({ outcome: "done" });
+        const resumed = await carryOut();
+        expect(resumed, `${what}: ${"reason" in resumed ? resumed.reason : ""}`).toMatchObject({ outcome: "done" });
         await expectRestored(now, what);
       }
     });

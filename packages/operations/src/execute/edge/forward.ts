@@ -35,6 +35,11 @@ export async function forward(
   const number = isChosen ? of - openCount(run) + 1 : plan.steps.indexOf(step) + 1;
   options.onProgress?.({ type: "step", step, number, of, attempt });
   if (await isDone(step, attempt, run)) {
+    // The process before may have ended between the start commands of two members.
+    if (step.id === "start" && attempt > 1) {
+      await checkLock(step, run);
+      await startAgain(run);
+    }
     await record({ type: "begun", step: step.id, attempt });
     await record({ type: "done", step: step.id, how: "found", facts: {} });
     options.onProgress?.({ type: "done", step, how: "found", notes: [] });
