@@ -92,7 +92,7 @@ describe.skipIf(realOvs() === "skip").sequential("Kube-OVN", { timeout: 600_000 
     );
     const out = await ovnha(3, "recover");
     expect(out).toMatch(/Stopped at "Move the old files.*master3\s+now\s+has\s+a\s+file\s+of\s+cluster/s);
-    expect(out).toContain("the servers that it had stopped run again");
+    expect(out).toContain("what it had stopped runs again");
     await waitFor(() => ctl("master1", "nb", "ls-add", "later").then(() => true), { what: "a write to Northbound" });
   });
 
