@@ -68,8 +68,9 @@ export const FAULTS = {
     about: "the disk with both database files has no free block",
     lasts: true,
     hitsBoth: true,
-    async make({ repairs }, host) {
+    async make({ lab, repairs }, host) {
       await host.fillDisk();
+      await Promise.all(KEYS.map((key) => useLastBlock(lab, key)));
       repairs.push(() => host.freeDisk());
     },
   },
@@ -173,4 +174,20 @@ export const FAULT_NAMES = Object.keys(FAULTS) as readonly FaultName[];
 
 export function faultOf(name: FaultName): Fault {
   return FAULTS[name];
+}
+
+/** A block of the lab's disks holds fewer records than this. */
+const RECORDS_PER_BLOCK = 10;
+
+/** A server on a full disk works until the last block of its file is used up. That must not happen while a command is judged. */
+async function useLastBlock(lab: Lab, key: Key): Promise<void> {
+  const leader = await lab.leader(key);
+  const table = key === "nb" ? "NB_Global" : "SB_Global";
+  const write = (count: number): Promise<unknown> | undefined =>
+    leader?.transact([{ op: "update", table, where: [], row: { external_ids: ["map", [["n", `${count}`]]] } }]);
+  try {
+    for (let count = 0; count < RECORDS_PER_BLOCK; count++) await write(count);
+  } catch {
+    // The leader's own disk is full, or too many are.
+  }
 }
