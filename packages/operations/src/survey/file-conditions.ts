@@ -29,6 +29,10 @@ export function fileFailure(condition: FileCondition, { members, leader }: Datab
     if (flaw !== undefined) return `${member}: ${flaw}`;
     const isRunning = members.some((one) => one.member === member && one.hasAnswered);
     if (isRunning || leader?.status?.log === undefined || leader.clusterId !== file?.clusterId) return undefined;
+    // A leader that cannot store a later term stays in office, but it reaches no majority any more.
+    const { term = 0 } = leader.status;
+    const isDeposed = members.some((one) => one.clusterId === leader.clusterId && (one.status?.term ?? 0) > term);
+    if (isDeposed && (file?.lastTerm ?? 0) > term) return undefined;
     const isAhead = (file?.commitIndex ?? 0) > sharedUntil(leader.status, file?.lastTerm, leader.status.log.end - 1);
     return isAhead ? `${member} has committed entries that the leader, ${leader.member}, would overwrite` : undefined;
   }
