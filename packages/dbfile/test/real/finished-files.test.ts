@@ -47,7 +47,9 @@ describe("finished files for all members", () => {
     expect(new Set(shared).size).toBe(1);
     const [first = ""] = files;
     expect(await inspect(first)).toMatchObject({ logStart: INDEX + 1, commitIndex: INDEX, electionTimerMs: 500 });
-    expect(await checkCluster(files)).toMatchObject({ sound: true, findings: [{ code: "NO_RECORDS" }] });
+    expect(await checkCluster(files)).toMatchObject({ sound: true, findings: [] });
+    // A start script checks its own file alone.
+    if (realOvs() === "present") for (const file of files) expect(await toolCheck([file])).toMatchObject({ code: 0 });
     expect((await rank(files)).best).toBeDefined();
     expect(await replay(first)).toMatchObject({ index: INDEX });
     const [standalone, smaller] = [path(), path()];

@@ -103,9 +103,14 @@ export function createClusterImage(options: {
     prev_eid: options.eid,
     prev_election_timer: 0,
   };
+  if (servers !== undefined)
+    return {
+      // An entry counts only after an election. Several members need the timer for that election already.
+      header: { ...header, prev_election_timer: electionTimerMs ?? 0 },
+      // `ovsdb-tool check-cluster` fails for a file without a record, and Kube-OVN's start script then replaces that file.
+      records: [{ type: "term", term: header.prev_term, comment: undefined }],
+    };
   if (electionTimerMs === undefined) return { header, records: [] };
-  // An entry counts only after an election. Several members need the timer for that election already.
-  if (servers !== undefined) return { header: { ...header, prev_election_timer: electionTimerMs }, records: [] };
   const entry = {
     term: 1,
     data: undefined,
