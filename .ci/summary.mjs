@@ -12,6 +12,7 @@ for (const file of readdirSync(folder).filter((name) => name.endsWith(".status")
     console.log(`The run "${name}" failed outside of any test, or ran none; its output is above.`);
     run.failed = 1;
   }
+  for (const failure of run.failures ?? []) console.log(`FAILED in "${name}": ${failure}`);
   for (const key of Object.keys(total)) total[key] += run[key];
 }
 if (total.passed === 0 && total.failed === 0) total.failed = 1;
@@ -27,7 +28,18 @@ function countTests(report) {
   const failedFiles = testResults.filter(
     ({ status, assertionResults }) => status === "failed" && assertionResults.every((test) => test.status !== "failed"),
   );
+  // Only the end of a long output may be kept, so the failures are repeated there.
+  const firstLines = (text = "") => text.split("\n").slice(0, 6).join("\n    ").slice(0, 800);
+  const failures = [
+    ...failedFiles.map(({ name, message }) => `${name}\n    ${firstLines(message)}`),
+    ...testResults.flatMap(({ name, assertionResults }) =>
+      assertionResults
+        .filter(({ status }) => status === "failed")
+        .map(({ fullName, failureMessages }) => `${name}: ${fullName}\n    ${firstLines(failureMessages[0])}`),
+    ),
+  ];
   return {
+    failures: failures.slice(0, 10),
     passed: numPassedTests,
     failed: numFailedTests + failedFiles.length,
     skipped: numPendingTests + numTodoTests,
