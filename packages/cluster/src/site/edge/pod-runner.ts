@@ -1,6 +1,7 @@
 /** Runs commands in the pod of a member. What became of a pod is read from the list of pods, never from an error of kubectl. */
-import { kubectlRunner, localRunner, type Runner, RunnerError } from "@ovnha/runner";
+import { kubectlRunner, type Runner, RunnerError } from "@ovnha/runner";
 import { PodError } from "../../control/tool-failure.ts";
+import { kubectlGet } from "../kubernetes/edge/kubectl-get.ts";
 import { kubectlOptions, type PodSpec } from "../runner-spec.ts";
 
 export interface Pod {
@@ -17,30 +18,12 @@ export interface Pod {
   };
 }
 
-/** Limit for listing pods, in ms. */
-const FIND_MS = 15_000;
-
 /** The listings that are under way. All members of a site share one. */
 const listings = new Map<string, Promise<Pod[]>>();
 
 /** Returns what `kubectl get pods` lists. @throws RunnerError `UNREACHABLE` if it fails. */
 export async function getPods(spec: PodSpec, words: readonly string[], signal?: AbortSignal): Promise<Pod[]> {
-  const { kubectl = "kubectl" } = spec;
-  const args = [...kubectlOptions(spec), "get", "pods", ...words, "--output=json"];
-  const { exitCode, stdout, stderr } = await localRunner().run(kubectl, args, { timeoutMs: FIND_MS, signal });
-  if (exitCode !== 0) {
-    // kubectl logs each failed attempt before it prints the reason.
-    const reason = stderr.replace(/^[EW]\d{4} .*\n(?=.)/gm, "").trim();
-    throw new RunnerError("UNREACHABLE", `${kubectl} ${args.join(" ")} failed: ${reason.slice(0, 500)}`);
-  }
-  if (stdout === "" && words.includes("--ignore-not-found")) return [];
-  try {
-    const value = JSON.parse(stdout) as Pod & { readonly items?: readonly Pod[] };
-    return [...(value.items ?? [value])];
-  } catch (cause) {
-    const shown = JSON.stringify(stdout.slice(0, 100));
-    throw new RunnerError("UNREACHABLE", `${kubectl} printed ${shown} in place of JSON; is it kubectl?`, { cause });
-  }
+  return (await kubectlGet(spec, ["pods", ...words], signal)) as Pod[];
 }
 
 /** Returns the member's pod as it is now: the one with its name, or the newest with the labels on its node. */
