@@ -1,8 +1,8 @@
 #!/bin/bash
-# unpack-debian.sh SUITE FOLDER: unpacks Open vSwitch and OVN of another Debian suite, such as trixie, with their libraries.
+# unpack-debian.sh SUITE FOLDER [PACKAGE...]: unpacks Open vSwitch and OVN of another Debian suite, such as trixie, with their libraries.
 # FOLDER/usr gets programs that run on this machine. It needs patchelf, installs nothing, and leaves the state of apt alone.
 set -euo pipefail
-[ $# -eq 2 ] || { echo "usage: unpack-debian.sh SUITE FOLDER" >&2; exit 64; }
+[ $# -ge 2 ] || { echo "usage: unpack-debian.sh SUITE FOLDER [PACKAGE...]" >&2; exit 64; }
 command -v patchelf >/dev/null || { echo "patchelf is not installed; run: apt-get install patchelf" >&2; exit 1; }
 suite=$1
 mkdir -p "$2"
@@ -16,7 +16,7 @@ echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror $su
 apt=(apt-get -qq -o "Dir::Etc::sourcelist=$PWD/apt/sources.list" -o "Dir::Etc::sourceparts=$PWD/apt/none"
   -o "Dir::State::lists=$PWD/apt/lists" -o "Dir::Cache=$PWD/apt/cache" -o "Dir::State::status=$PWD/apt/status")
 "${apt[@]}" update
-"${apt[@]}" --download-only --no-install-recommends install openvswitch-switch ovn-central ovn-host
+"${apt[@]}" --download-only --no-install-recommends install openvswitch-switch ovn-central ovn-host "${@:3}"
 for package in apt/cache/archives/*.deb; do dpkg-deb --extract "$package" packages; done
 rm -r apt
 

@@ -3,7 +3,7 @@ import { createHash, randomUUID } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import type { RawJson } from "../raw-client.ts";
 import { releaseFolder } from "./machine.ts";
-import type { Key, Server } from "./server.ts";
+import { DATABASES, type Key, type Server } from "./server.ts";
 
 /** A site that has run for a while has a long log. Its clients refuse a cluster with a shorter one as stale. */
 export const FIRST_INDEX = 10_000;
@@ -30,28 +30,42 @@ export function recordOf(json: RawJson): string {
   return `OVSDB CLUSTER ${Buffer.byteLength(text)} ${createHash("sha1").update(text).digest("hex")}\n${text}`;
 }
 
-/** Writes the files of one new cluster. Southbound is empty: ovn-northd fills it with its first transaction. */
-export function writeClusterFiles(servers: readonly Server[], site: string, switches: number): void {
-  const [first] = servers;
-  if (first === undefined) return;
-  const text = readFileSync(`${releaseFolder() ?? ""}/usr/share/ovn/ovn-${first.key}.ovsschema`, "utf8");
+export type NewCluster = {
+  readonly key: Key;
+  readonly schemaText: string;
+  readonly raftAddresses: readonly string[];
+  readonly timerMs: number;
+  readonly site: string;
+  readonly switches: number;
+};
+
+/** Returns the text of each member's file. Southbound is empty: ovn-northd fills it with its first transaction. */
+export function clusterFiles({ key, schemaText, raftAddresses, timerMs, site, switches }: NewCluster): string[] {
   // A clustered database has no ephemeral columns.
-  const schema = JSON.parse(text, (name, value) => (name === "ephemeral" ? undefined : value)) as RawJson;
-  const members = servers.map((server) => ({ server, id: randomUUID() }));
+  const schema = JSON.parse(schemaText, (name, value) => (name === "ephemeral" ? undefined : value)) as RawJson;
+  const members = raftAddresses.map((address) => [randomUUID(), address] as const);
   const shared = {
-    name: first.database,
+    name: DATABASES[key].name,
     cluster_id: randomUUID(),
     prev_term: 1,
     prev_index: FIRST_INDEX,
     prev_eid: randomUUID(),
-    prev_election_timer: ELECTION_TIMER_MS,
-    prev_servers: Object.fromEntries(members.map(({ server, id }) => [id, server.raftAddress])),
-    prev_data: [schema, first.key === "nb" ? northboundRows(site, switches) : { SB_Global: { [randomUUID()]: {} } }],
+    prev_election_timer: timerMs,
+    prev_servers: Object.fromEntries(members),
+    prev_data: [schema, key === "nb" ? northboundRows(site, switches) : { SB_Global: { [randomUUID()]: {} } }],
   };
-  for (const { server, id } of members) {
-    const header = recordOf({ ...shared, server_id: id, local_address: server.raftAddress });
-    writeFileSync(server.host.path(server.file), header, { mode: 0o640 });
-  }
+  return members.map(([id, address]) => recordOf({ ...shared, server_id: id, local_address: address }));
+}
+
+/** Writes the files of one new cluster. */
+export function writeClusterFiles(servers: readonly Server[], site: string, switches: number): void {
+  const key = servers[0]?.key;
+  if (key === undefined) return;
+  const schemaText = readFileSync(`${releaseFolder() ?? ""}/usr/share/ovn/ovn-${key}.ovsschema`, "utf8");
+  const raftAddresses = servers.map((server) => server.raftAddress);
+  const texts = clusterFiles({ key, schemaText, raftAddresses, timerMs: ELECTION_TIMER_MS, site, switches });
+  for (const [index, server] of servers.entries())
+    writeFileSync(server.host.path(server.file), texts[index] ?? "", { mode: 0o640 });
 }
 
 function northboundRows(site: string, count: number): RawJson {

@@ -21,7 +21,7 @@ export type Ran = {
 
 const OUTPUT_MAX = 4_000_000;
 
-function start([program = "", ...args]: readonly string[]): Child {
+export function start([program = "", ...args]: readonly string[]): Child {
   const child = spawn(program, args, { env: { PATH, HOME: "/root", LANG: "C.UTF-8", NO_COLOR: "1" } });
   child.stdin.on("error", () => {});
   return child;

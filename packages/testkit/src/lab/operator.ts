@@ -97,7 +97,7 @@ export class Operator {
 }
 
 /** The printed plan has the same titles, but only the line of a running step starts with a counter such as "[3/9]". */
-function stepOf(line: string): Step | undefined {
+export function stepOf(line: string): Step | undefined {
   const [, number, count, title] = /^\s*\[\s*(\d+)\/(\d+)\]\s+(.*)/.exec(line) ?? [];
   return title === undefined ? undefined : { title, number: Number(number), count: Number(count) };
 }

@@ -1,0 +1,32 @@
+# What the scripts of the image share.
+scheme=tcp
+keys=()
+if [ "${ENABLE_SSL:-false}" = true ]; then
+  scheme=ssl
+  keys=(--private-key=/var/run/tls/key --certificate=/var/run/tls/cert --ca-cert=/var/run/tls/cacert)
+fi
+declare -A schema=([nb]=OVN_Northbound [sb]=OVN_Southbound) client_port=([nb]=6641 [sb]=6642) raft_port=([nb]=6643 [sb]=6644)
+
+# remotes ADDRESSES PORT: both lists have commas.
+remotes() { echo "$scheme:[${1//,/]:$2,$scheme:[}]:$2"; }
+
+# flag NAME ARGUMENT...: the value of --NAME=VALUE.
+flag() {
+  local each
+  for each in "${@:2}"; do [[ $each != "--$1="* ]] || echo "${each#*=}"; done
+}
+
+control() { ovn-appctl --timeout=10 --target="/var/run/ovn/ovn$1_db.ctl" "${@:2}"; }
+
+# Answers the kubelet's probes. /readyz succeeds while /tmp/probes/readyz exists.
+serve_probes() {
+  mkdir -p /tmp/probes
+  /kube-ovn/busybox httpd -p "$1" -h /tmp/probes
+}
+
+# The first process of a container ignores a signal that it has no handler for.
+trap exit TERM
+pause() {
+  sleep "$1" &
+  wait $!
+}

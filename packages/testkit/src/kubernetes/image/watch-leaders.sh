@@ -1,0 +1,33 @@
+#!/bin/bash
+# Keeps the header files, and the pod's labels that say which servers lead. It goes on when a server ends.
+. /kube-ovn/common.sh
+account=/var/run/secrets/kubernetes.io/serviceaccount
+
+label_pod() {
+  local body="{\"metadata\":{\"labels\":{$1}}}"
+  printf '%s\r\n' "PATCH /api/v1/namespaces/$POD_NAMESPACE/pods/$POD_NAME HTTP/1.0" "Authorization: Bearer $(<$account/token)" \
+    "Content-Type: application/merge-patch+json" "Content-Length: ${#body}" "" "$body" |
+    timeout 10 openssl s_client -quiet -CAfile $account/ca.crt "$KUBERNETES_SERVICE_HOST:$KUBERNETES_SERVICE_PORT" 2>/dev/null | grep -q '^HTTP/1.. 200'
+}
+
+keep_header() {
+  local file=/etc/ovn/ovn$1_db.hdr header
+  [[ $2 =~ Cluster\ ID:\ ....\ \(([^\)]+)\).Server\ ID:\ ....\ \(([^\)]+)\).Address:\ ([^[:space:]]+) ]] || return
+  printf -v header '{\n  "cluster_id": "%s",\n  "local_address": "%s",\n  "name": "%s",\n  "server_id": "%s"\n}' \
+    "${BASH_REMATCH[1]}" "${BASH_REMATCH[3]}" "${schema[$1]}" "${BASH_REMATCH[2]}"
+  [ -e "$file" ] && [ "$(<"$file")" = "$header" ] || (umask 077 && printf %s "$header" >"$file")
+}
+
+is() { if [[ $1 == *"$2"* ]]; then echo true; else echo false; fi; }
+
+written=
+while :; do
+  if nb=$(control nb cluster/status OVN_Northbound) && sb=$(control sb cluster/status OVN_Southbound) &&
+    northd=$(ovn-appctl --timeout=10 --target=ovn-northd status); then
+    keep_header nb "$nb"
+    keep_header sb "$sb"
+    labels="\"ovn-nb-leader\":\"$(is "$nb" "Role: leader")\",\"ovn-sb-leader\":\"$(is "$sb" "Role: leader")\",\"ovn-northd-leader\":\"$(is "$northd" active)\""
+    [ "$labels" = "$written" ] || { label_pod "$labels" && written=$labels; }
+  fi
+  pause "$OVN_LEADER_PROBE_INTERVAL"
+done

@@ -1,0 +1,268 @@
+/** A real Kubernetes of three nodes with an imitation of Kube-OVN, and two operators' machines. */
+import { copyFileSync, cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { clusterFiles, FIRST_INDEX, recordOf } from "../lab/content.ts";
+import { enter, type Hub, succeeded } from "../lab/hub.ts";
+import { SITE } from "../lab/lab.ts";
+import { textOf } from "../lab/machine.ts";
+import { DATABASES, KEYS, type Key, type Row } from "../lab/server.ts";
+import { type RawJson, rawCall, type ServerDatabaseRow, serverRow } from "../raw-client.ts";
+import { waitFor } from "../wait-for.ts";
+import { Api, isReady, NAMESPACE } from "./api.ts";
+import { LAB, Machine, startHub } from "./machine.ts";
+import { MANAGER, underOperator } from "./managed.ts";
+import { CNI_FOLDER, kubeOvn, type Manifest, manifest } from "./manifests.ts";
+import { Operator } from "./operator.ts";
+import { whyNoKubernetes } from "./programs.ts";
+import { CONTROL_PLANE, type Settings, settingsOf, type Variant } from "./variants.ts";
+
+export type KubernetesOptions = {
+  readonly variants?: readonly Variant[];
+  /** Tar files that every node imports, in the format of `docker save`. */
+  readonly images?: readonly string[];
+  /** Files with more objects. One with the kind and name of an object of the imitation replaces that. */
+  readonly manifests?: readonly string[];
+  /** Gets each line of the transcript at once. */
+  readonly onLine?: ((line: string) => void) | undefined;
+};
+
+const SWITCHES = 12;
+const ELECTION_TIMER_MS = 5_000;
+/** On a busy machine, a start takes several times as long as on an idle one. */
+const PATIENCE_MS = 420_000;
+
+export class KubernetesLab implements AsyncDisposable {
+  readonly settings: Settings;
+  /** master1 to master3, in the order of NODE_IPS. */
+  readonly nodes: readonly Machine[];
+  readonly operator: Operator;
+  readonly colleague: Operator;
+  readonly api: Api;
+  /** Where the nodes have the database files. */
+  hostFolder: string;
+  readonly #hub: Hub;
+  readonly #options: KubernetesOptions;
+  readonly #lines: string[] = [];
+  readonly #startMs = performance.now();
+
+  constructor(hub: Hub, options: KubernetesOptions) {
+    this.#hub = hub;
+    this.#options = options;
+    this.settings = settingsOf(options.variants ?? []);
+    this.hostFolder = this.settings.hostFolder;
+    this.nodes = [1, 2, 3].map((number) => new Machine(hub, "node", `master${number}`, number));
+    this.operator = new Operator(hub, "operator", 1, (text) => this.note(text));
+    this.colleague = new Operator(hub, "colleague", 2, (text) => this.note(text));
+    this.api = new Api(`${hub.folder}/api.sock`);
+  }
+
+  /** What has happened so far, with all output of ovnha. */
+  get transcript(): string {
+    return this.#lines.join("\n");
+  }
+
+  /** The lab's files, as this process reaches them. */
+  get folder(): string {
+    return this.#hub.folder;
+  }
+
+  note(text: string): void {
+    const line = `${((performance.now() - this.#startMs) / 1_000).toFixed(1).padStart(5)} ${text}`;
+    this.#lines.push(line);
+    this.#options.onLine?.(line);
+  }
+
+  node(name: string): Machine {
+    const found = this.nodes.find((node) => node.name === name);
+    if (found === undefined) throw new Error(`the lab has no node ${name}; it has master1 to master3`);
+    return found;
+  }
+
+  /** Runs kubectl in kube-system, and returns its output. The operators' count does not include it. */
+  kubectl(...args: readonly string[]): Promise<string> {
+    return this.#kubectl(args, "");
+  }
+
+  async apply(objects: readonly Manifest[]): Promise<void> {
+    const manager = `--field-manager=${this.settings.hasOperator ? MANAGER : "helm"}`;
+    const list = JSON.stringify({ apiVersion: "v1", kind: "List", items: objects });
+    await this.#kubectl(["apply", "--server-side", manager, "--validate=false", "--filename=-"], list);
+  }
+
+  /** Cuts a node's power, and empties its folder of the databases. */
+  async wipe(name: string): Promise<void> {
+    await this.node(name).powerOff();
+    empty(this.node(name).path(this.hostFolder));
+  }
+
+  /** The node then becomes NotReady, until a pod of kube-ovn-cni starts there or the file is put back. */
+  emptyCniFolder(name: string): void {
+    empty(this.node(name).path(CNI_FOLDER));
+  }
+
+  /** Asks a server about itself, through its Unix socket. Undefined: no answer. */
+  async row(node: Machine, key: Key): Promise<ServerDatabaseRow | undefined> {
+    return node.isOn ? serverRow(socketOf(node, key), DATABASES[key].name).catch(() => undefined) : undefined;
+  }
+
+  /** Returns the rows of each operation. Rejects unless all operations succeed. */
+  async transact(node: Machine, key: Key, operations: readonly RawJson[]): Promise<(readonly Row[])[]> {
+    const reply = await rawCall(socketOf(node, key), "transact", [DATABASES[key].name, ...operations]);
+    const results = reply as ({ readonly rows?: readonly Row[]; readonly error?: string } | null)[];
+    const failed = results.find((result) => result?.error !== undefined);
+    if (failed !== undefined) throw new Error(`${key} on ${node.name}: ${JSON.stringify(failed)}`);
+    return results.map((result) => result?.rows ?? []);
+  }
+
+  /** Returns the names of the controller's ports that were acknowledged: by a cluster with the site's content, or by another. */
+  acknowledged(by: "site" | "other" = "site"): string[] {
+    return this.nodes
+      .flatMap((node) => textOf(node.path("var/log/kube-ovn/writes")).split("\n"))
+      .flatMap((line) => (line.endsWith(` ${by}`) ? line.split(" ", 1) : []));
+  }
+
+  /** Waits until the controller has more acknowledgements. */
+  async moreWrites(count = 1, by: "site" | "other" = "site"): Promise<void> {
+    const wanted = this.acknowledged(by).length + count;
+    await this.until(`the controller's acknowledgements (${by})`, () => this.acknowledged(by).length >= wanted);
+  }
+
+  until<T>(what: string, condition: () => T | Promise<T>): Promise<NonNullable<T>> {
+    return waitFor(condition, { what, deadlineMs: PATIENCE_MS, pauseMs: () => 500 });
+  }
+
+  /** Copies the transcript, the logs, the databases, the operators' files and the state of all objects. */
+  async copyTo(folder: string): Promise<void> {
+    const copy = (from: string, to: string): void => {
+      if (existsSync(from)) cpSync(from, join(folder, to), { recursive: true, verbatimSymlinks: true });
+    };
+    for (const node of this.nodes)
+      for (const part of ["var/log", this.hostFolder]) copy(node.path(part), join(node.name, part));
+    for (const { machine } of [this.operator, this.colleague]) copy(machine.path("home"), machine.name);
+    copy(`${this.folder}/log`, "log");
+    writeFileSync(join(folder, "transcript.txt"), `${this.transcript}\n`);
+    writeFileSync(join(folder, "objects.yaml"), await this.kubectl("get", "nodes,all,events", "--output=yaml"));
+  }
+
+  async start(): Promise<void> {
+    for (const [index, image] of (this.#options.images ?? []).entries())
+      copyFileSync(image, `${this.folder}/images/more-${index}.tar`);
+    for (const operator of [this.operator, this.colleague]) operator.forget();
+    await this.until("the API server", async () => (await this.api.list("serviceaccounts")) !== undefined);
+    this.note("the API server answers");
+    await Promise.all(this.nodes.map((node) => node.powerOn()));
+    const objects = await this.#objects();
+    await this.#writeFiles(objects);
+    await this.until("the nodes", async () => (await this.api.list("nodes")).length === this.nodes.length);
+    const [key, value] = this.settings.masterLabel;
+    const labels = Object.entries({ [CONTROL_PLANE]: "", [key]: value }).map((pair) => pair.join("="));
+    await this.kubectl("label", "nodes", "--all", ...labels);
+    await this.apply(this.settings.hasOperator ? await underOperator(this, objects) : objects);
+    this.note("the nodes run, and the manifests are applied");
+    await this.until("all nodes and pods to be Ready", async () => (await this.notReady()).length === 0);
+    await this.moreWrites();
+    this.note("Kube-OVN is ready");
+  }
+
+  /** Returns a sentence for each node that is on and not Ready, and for each workload with too few Ready pods on such nodes. */
+  async notReady(): Promise<string[]> {
+    const [nodes = [], pods = [], ...workloads] = await Promise.all(
+      (["nodes", "pods", "deployments", "daemonsets"] as const).map((kind) => this.api.list(kind)),
+    );
+    const on = this.nodes.filter((node) => node.isOn).map(({ name }) => name);
+    const late = nodes.filter((node) => on.includes(node.metadata.name) && !isReady(node));
+    const lacking = workloads.flat().flatMap(({ metadata: { name }, spec }) => {
+      const own = pods.filter((pod) => workloadOf(pod.metadata.ownerReferences?.[0]) === name);
+      const count = own.filter((pod) => isReady(pod) && on.includes(pod.spec?.nodeName ?? "")).length;
+      // The pod of a Deployment stays on a node that is off for five minutes, or for ever.
+      const stranded = own.filter((pod) => this.nodes.some((node) => !node.isOn && node.name === pod.spec?.nodeName));
+      const wanted = Math.min(on.length, (spec?.replicas ?? this.nodes.length) - stranded.length);
+      return count < wanted ? [`${name} has ${count} of ${wanted} pods Ready`] : [];
+    });
+    return [...late.map(({ metadata }) => `the node ${metadata.name} is not Ready`), ...lacking];
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await Promise.all([...this.nodes, this.operator.machine, this.colleague.machine].map((each) => each.powerOff()));
+    await this.#hub.end();
+  }
+
+  #kubectl(args: readonly string[], input: string): Promise<string> {
+    const own = [`--kubeconfig=${LAB}/pki/inside.conf`, `--cache-dir=${LAB}/cache`, `--namespace=${NAMESPACE}`];
+    return succeeded(enter(this.#hub.pid, ["timeout", "300", "kubectl", ...own, ...args]), input);
+  }
+
+  async #objects(): Promise<Manifest[]> {
+    const addresses = this.nodes.map(({ address }) => address);
+    const objects = kubeOvn(this.settings, addresses);
+    if (this.settings.hasTls) {
+      const read = (name: string): string => readFileSync(`${this.folder}/pki/${name}`, "base64");
+      const data = { cacert: read("ovn-ca.crt"), cert: read("ovn.crt"), key: read("ovn.key") };
+      objects.unshift(manifest("v1", "Secret", "kube-ovn-tls", { data }));
+    }
+    for (const file of this.#options.manifests ?? []) {
+      const asJson = ["create", "--dry-run=client", "--validate=false", "--output=json", `--filename=${resolve(file)}`];
+      // kubectl prints one object after the other, each with its last brace at the start of a line.
+      objects.push(...(await this.kubectl(...asJson)).split(/(?<=^\})\n(?=\{)/m).map((text) => JSON.parse(text)));
+    }
+    return [...new Map(objects.map((each) => [`${each.kind}/${each.metadata.name}`, each])).values()];
+  }
+
+  /** Gives each node the files of a site that has run for a while, with the schemas of the image that ovn-central has. */
+  async #writeFiles(objects: readonly Manifest[]): Promise<void> {
+    const pod = objects.find(({ metadata, spec }) => metadata.name === "ovn-central" && spec?.template)?.spec?.template;
+    const container = pod?.spec.containers[0];
+    const volume = container?.volumeMounts?.find(({ mountPath }) => mountPath === "/etc/ovn")?.name;
+    const folder = pod?.spec.volumes?.find(({ name }) => name === volume)?.hostPath?.path;
+    if (container === undefined || folder === undefined)
+      throw new Error("the manifests' ovn-central has no folder of the host at /etc/ovn; the lab needs one");
+    this.hostFolder = folder;
+    const first = this.node("master1");
+    const ctr = ["ctr", "--namespace=k8s.io", "images"];
+    await first.run("mkdir", "/run/image");
+    await first.run(...ctr, "mount", container.image, "/run/image");
+    const scheme = container.env?.some(({ name, value }) => name === "ENABLE_SSL" && value === "true") ? "ssl" : "tcp";
+    for (const key of KEYS) {
+      const schemaText = readFileSync(first.runPath(`image/usr/share/ovn/ovn-${key}.ovsschema`), "utf8");
+      const raftAddresses = this.nodes.map(({ address }) => `${scheme}:[${address}]:${DATABASES[key].raftPort}`);
+      const cluster = { key, schemaText, raftAddresses, timerMs: ELECTION_TIMER_MS, site: SITE, switches: SWITCHES };
+      // The start script takes a file without a log entry for damaged.
+      const texts = clusterFiles(cluster).map((header) => header + recordOf({ term: 1, index: FIRST_INDEX + 1 }));
+      for (const [index, node] of this.nodes.entries()) {
+        mkdirSync(node.path(folder), { recursive: true });
+        writeFileSync(node.path(`${folder}/ovn${key}_db.db`), texts[index] ?? "", { mode: 0o600 });
+      }
+    }
+    await first.run(...ctr, "unmount", "/run/image");
+    if (this.settings.hasOperator)
+      for (const node of this.nodes)
+        copyFileSync(`${this.folder}/image/01-kube-ovn.conflist`, node.path(`${CNI_FOLDER}/10-primary.conflist`));
+  }
+}
+
+function socketOf(node: Machine, key: Key): string {
+  return `unix:${node.runPath(`ovn/ovn${key}_db.sock`)}`;
+}
+
+function empty(folder: string): void {
+  for (const name of readdirSync(folder)) rmSync(join(folder, name), { recursive: true });
+}
+
+/** Returns the name of the Deployment or DaemonSet that a pod with this owner belongs to. */
+export function workloadOf(owner: { readonly kind: string; readonly name: string } | undefined): string | undefined {
+  return owner?.kind === "ReplicaSet" ? owner.name.replace(/-[^-]*$/, "") : owner?.name;
+}
+
+/** Starts a healthy site. Any number of labs can run side by side. Check `canKubernetes()` first. */
+export async function startKubernetes(options: KubernetesOptions = {}): Promise<KubernetesLab> {
+  const why = whyNoKubernetes();
+  if (why !== undefined) throw new Error(why);
+  const lab = new KubernetesLab(await startHub(), options);
+  try {
+    await lab.start();
+    return lab;
+  } catch (error) {
+    await lab[Symbol.asyncDispose]();
+    throw error;
+  }
+}

@@ -1,0 +1,34 @@
+/** What other processes can ask of a lab that stays up. */
+import { createServer } from "node:http";
+import { text } from "node:stream/consumers";
+import { foundingStory } from "./damage.ts";
+import type { KubernetesLab } from "./lab.ts";
+
+export const ORDERS = `off NODE...        cut the power
+on NODE...         boot
+wipe NODE...       cut the power, and empty the folder of the databases
+empty-cni NODE...  empty the CNI folder
+founding           make the founding story, and return when it is complete
+ready              wait until all nodes and pods are Ready`;
+
+async function follow(lab: KubernetesLab, [verb, ...names]: readonly string[]): Promise<string> {
+  const nodes = (): ReturnType<typeof lab.node>[] => names.map((name) => lab.node(name));
+  if (verb === "off") await Promise.all(nodes().map((node) => node.powerOff()));
+  else if (verb === "on") await Promise.all(nodes().map((node) => node.powerOn()));
+  else if (verb === "wipe") await Promise.all(names.map((name) => lab.wipe(name)));
+  else if (verb === "empty-cni") for (const name of names) lab.emptyCniFolder(name);
+  else if (verb === "founding") await foundingStory(lab);
+  else if (verb === "ready") await lab.until("Ready", async () => (await lab.notReady()).length === 0);
+  else throw new Error(`The orders are:\n${ORDERS}`);
+  return "done";
+}
+
+export function takeOrders(lab: KubernetesLab): void {
+  createServer(async (request, response) => {
+    try {
+      response.end(await follow(lab, JSON.parse(await text(request))));
+    } catch (error) {
+      response.writeHead(400).end((error as Error).message);
+    }
+  }).listen(`${lab.folder}/orders.sock`);
+}
