@@ -1,7 +1,7 @@
 import { defineConfig, type Options } from "tsup";
 
 const all: Options = {
-  entry: { index: "src/index.ts", core: "src/core.ts", metrics: "src/metrics.ts" },
+  entry: { index: "src/index.ts", core: "src/core.ts", metrics: "src/metrics.ts", kubernetes: "src/kubernetes.ts" },
   format: ["esm", "cjs"],
   dts: true,
   target: "node20",

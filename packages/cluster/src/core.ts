@@ -63,6 +63,7 @@ export {
   viewDatabase,
 } from "./quorum/view.ts";
 export type { KeeperLimits, KeeperRight } from "./site/keeper.ts";
+export { type FilePodByHand, filePodByHand } from "./site/kubernetes/file-pod.ts";
 export {
   baseName,
   type ClientReset,

@@ -32,8 +32,8 @@ type Lines = (word: string) => string[];
  * Reads the output of `REPORT_SCRIPT`.
  * @throws ClusterError `PROTOCOL` if it is incomplete, `INVALID_CONFIG` if the path is not that of the server's file.
  */
-export function readHostReport(text: string, path: string, isPod: boolean): HostReport {
-  const all = text.split("\n");
+export function readHostReport(text: string, path: string, isPod: boolean, seesNode: boolean = false): HostReport {
+  const all = text.split("\n").filter((line) => !seesNode || line !== "nested");
   const lines: Lines = (word) =>
     all.flatMap((line) => (line === word || line.startsWith(`${word} `) ? [line.slice(word.length + 1)] : []));
   if (!text.endsWith("\nend\n") || lines("file").length > 1)

@@ -22,8 +22,14 @@ export type DatabaseAccess = {
   readonly toolPrefix?: readonly string[] | undefined;
 };
 
-/** How the machine with the database files is reached. `isPod`: the commands run in a pod, which may not see all processes. */
-export type HostAccess = { readonly runner: Runner; readonly isPod?: boolean | undefined };
+/** How the machine with the database files is reached. */
+export type HostAccess = {
+  readonly runner: Runner;
+  /** The commands run in a pod, which may not see all processes. */
+  readonly isPod?: boolean | undefined;
+  /** The commands run in a pod that sees all processes of its node, also if that node is a container itself. */
+  readonly seesNode?: boolean | undefined;
+};
 
 /** How one member is reached. */
 export type MemberAccess = {

@@ -42,6 +42,10 @@ export interface DatabaseLayout {
   readonly start: readonly Command[];
   /** Restarts it. Default: `stop`, then `start`. */
   readonly restart?: readonly Command[] | undefined;
+  /** While its host is off: keeps the server from starting when the host comes back, until `start`. Runs where `stop` does. */
+  readonly keepAway?: readonly Command[] | undefined;
+  /** Runs on the host when a file that joins a cluster is in place, before the server starts. Can be repeated. */
+  readonly beforeJoin?: readonly Command[] | undefined;
 }
 
 /** The commands for ovn-northd on the host of a member. Both can be repeated, and neither starts or stops a database. */

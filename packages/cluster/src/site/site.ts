@@ -4,6 +4,7 @@ import { ClusterError } from "../error.ts";
 import type { Expected } from "../observe/types.ts";
 import type { KeeperLimits } from "./keeper.ts";
 import {
+  type Command,
   DATABASE_KEYS,
   type DatabaseKey,
   type DatabaseLayout,
@@ -35,6 +36,8 @@ export type RunnerSpec =
       readonly context?: string | undefined;
       readonly kubeconfig?: string | undefined;
       readonly kubectl?: string | undefined;
+      /** The spec of a pod that is started on `node` for the commands, in place of the database pod; see `withWorkloads`. */
+      readonly filePod?: Readonly<Record<string, unknown>> | undefined;
     }
   /** No command reaches the place: only the addresses for clients are known. */
   | { readonly kind: "none" };
@@ -96,6 +99,18 @@ export interface Site {
   /** Where each host remembers which members it has (`backup check-dirs`). */
   readonly identity?: string | undefined;
   readonly keeper?: KeeperLimits | undefined;
+  /** Set by `withWorkloads`. */
+  readonly platform?: PlatformState | undefined;
+}
+
+/** What earlier plans have left in Kubernetes. */
+export interface PlatformState {
+  /** The members whose database pod is kept away. */
+  readonly held: readonly string[];
+  /** The controllers are kept away. */
+  readonly isFrozen: boolean;
+  /** Gives the workload of the databases its replicas back. Empty if it has them. */
+  readonly scaleUp: readonly Command[];
 }
 
 /** The name of the operator's machine among the places where commands run. */

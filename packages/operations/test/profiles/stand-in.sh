@@ -66,6 +66,8 @@ while [ $# -gt 0 ] && [ "$1" != -- ]; do
   esac
   shift
 done
+# The only pods of a set of apps are those of the first.
+case $selector in "app in ("*) selector=${selector#*(} selector=app=${selector%%[,)]*} ;; esac
 read -r own label <"$root/cluster"
 # Prints the pods that the arguments select.
 selected() {

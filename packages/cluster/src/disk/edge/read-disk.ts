@@ -39,12 +39,13 @@ export async function readDisk(place: Place, options: Options): Promise<DiskFact
   throw new ClusterError("LIMIT", `${place.path} was replaced each time that it was read; try again`);
 }
 
-async function askHost({ runner, path, control = "", isPod = false }: Place, options: Options): Promise<HostReport> {
+async function askHost({ runner, path, control = "", ...sight }: Place, options: Options): Promise<HostReport> {
   const { timeoutMs, signal } = options;
   const args = ["-c", REPORT_SCRIPT, "ovnha", path, control];
   const sentMs = Date.now();
   const { exitCode, stdout, stderr } = await runner.run("sh", args, { timeoutMs, signal, readsOnly: true });
-  if (exitCode === 0) return withClock(readHostReport(stdout, path, isPod), sentMs, Date.now());
+  if (exitCode === 0)
+    return withClock(readHostReport(stdout, path, sight.isPod === true, sight.seesNode), sentMs, Date.now());
   const reason = stderr.trim().slice(-500) || `exit code ${exitCode}`;
   throw new ClusterError(
     "RUNNER",

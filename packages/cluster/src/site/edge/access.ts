@@ -1,8 +1,8 @@
 /** How the members of a site are observed. */
 import { filesTls, type TlsSource } from "@ovnha/ovsdb";
-import type { DatabaseAccess, MemberAccess } from "../../observe/members.ts";
+import type { DatabaseAccess, HostAccess, MemberAccess } from "../../observe/members.ts";
 import type { DatabaseKey, DatabaseLayout } from "../profile.ts";
-import type { Site, SiteMember } from "../site.ts";
+import type { RunnerSpec, Site, SiteMember } from "../site.ts";
 import { isDirect, runnerOf } from "./runners.ts";
 import { placeOf } from "./this-machine.ts";
 
@@ -43,9 +43,13 @@ export function accessesOf(site: Site): MemberAccess[] {
         ]),
       ),
       runner,
-      host: host.kind === "none" ? undefined : { runner: runnerOf(host), isPod: host.kind === "pod" },
+      host: host.kind === "none" ? undefined : { runner: runnerOf(host), ...sightOf(host) },
     };
   });
+}
+
+function sightOf(host: RunnerSpec): Omit<HostAccess, "runner"> {
+  return host.kind === "pod" && host.filePod !== undefined ? { seesNode: true } : { isPod: host.kind === "pod" };
 }
 
 function accessOf({ databases, remotes, addresses }: SiteMember, key: DatabaseKey): DatabaseAccess {

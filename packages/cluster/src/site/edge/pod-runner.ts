@@ -37,7 +37,7 @@ async function currentPod(spec: PodSpec, signal: AbortSignal | undefined): Promi
 }
 
 /** An abort ends the wait, but not the listing, which other members need. */
-function unlessAborted<T>(work: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
+export function unlessAborted<T>(work: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
   return new Promise((resolve, reject) => {
     const onAbort = (): void => reject(new RunnerError("CANCELED", "kubectl was canceled", { cause: signal?.reason }));
     signal?.addEventListener("abort", onAbort);

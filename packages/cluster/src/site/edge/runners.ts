@@ -1,5 +1,6 @@
 /** Runners for the places that a site names. */
 import { joiningRunner, localRunner, type Runner, RunnerError, sshRunner, sudoRunner } from "@ovnha/runner";
+import { FilePodRunner } from "../kubernetes/edge/file-pod-runner.ts";
 import { HERE, type RunnerSpec, type Site } from "../site.ts";
 import { podRunner } from "./pod-runner.ts";
 import { placeOf } from "./this-machine.ts";
@@ -34,6 +35,7 @@ function newRunner(spec: RunnerSpec): Shared {
     case "ssh":
       return joiningRunner(spec.sudo === true ? sudoRunner(sshRunner(spec)) : sshRunner(spec));
     case "pod": {
+      if (spec.filePod !== undefined) return new FilePodRunner(spec, spec.filePod, runnerOf);
       const pod = podRunner(spec);
       return { ...joiningRunner(pod), forget: pod.forget };
     }

@@ -33,7 +33,8 @@ export const KUBE_OVN: LayoutProfile = {
     // The Deployment selects nodes by this label. Without it, no new pod starts on the node.
     stop: () => [["kubectl", "label", "node", "{node}", "kube-ovn/role-"], deletePod("app=ovn-central")],
     start: () => [["kubectl", "label", "node", "{node}", "kube-ovn/role=master", "--overwrite"]],
-    restart: () => [deletePod("app=ovn-central")],
+    // A hold that an interrupted plan has left would keep the new pod away.
+    restart: () => [deletePod("app in (ovn-central,ovnha-hold)")],
   }),
   pods: {
     namespace: "kube-system",

@@ -1,0 +1,57 @@
+/** Prepares a site of Kube-OVN for a plan that stops servers or changes files. */
+import { RunnerError } from "@ovnha/runner";
+import { z } from "zod";
+import { runnerOf } from "../../edge/runners.ts";
+import type { Site } from "../../site.ts";
+import { FREEZE, HOLD } from "../holds.ts";
+import { clusterOf, liveSite, type PlacedPod } from "../live-site.ts";
+import { kubectlGet } from "./kubectl-get.ts";
+import { readWorkloads } from "./read-workloads.ts";
+
+export interface WorkloadOptions {
+  readonly signal?: AbortSignal | undefined;
+  /** Called with the reason if the workloads cannot be read. */
+  readonly onNote?: ((text: string) => void) | undefined;
+}
+
+const placed = z.object({
+  metadata: z.object({ labels: z.object({ app: z.string().optional() }).optional() }).optional(),
+  spec: z.object({ nodeName: z.string().optional() }).optional(),
+});
+
+/**
+ * Returns a site of Kube-OVN with the paths and commands that fit its workloads now. For each member without ssh, it starts a
+ * pod that reaches the files of its node. These pods are removed a minute after their last use, or when the process ends.
+ *
+ * Any other site is returned as it is, and so is one whose workloads cannot be read.
+ */
+export async function withWorkloads(site: Site, { signal, onNote }: WorkloadOptions = {}): Promise<Site> {
+  const pod = clusterOf(site);
+  if (pod === undefined) return site;
+  if (site.platform !== undefined) return withFilePods(site, signal);
+  const { namespace, context, kubeconfig, kubectl } = pod;
+  const at = { namespace, context, kubeconfig, kubectl };
+  const found = await Promise.all([
+    readWorkloads(at, signal),
+    kubectlGet(at, ["pods", `--selector=app in (ovn-central,${HOLD},${FREEZE})`], signal),
+  ]).catch((error: unknown) => {
+    if (!(error instanceof RunnerError) || signal?.aborted === true) throw error;
+    onNote?.(`the workloads of Kube-OVN cannot be read, so only the site file counts: ${error.message}`);
+    return [];
+  });
+  const [workloads, listed = []] = found;
+  if (workloads?.hostFolder === undefined) return site;
+  const pods = listed.map((item): PlacedPod => {
+    const { metadata, spec } = placed.safeParse(item).data ?? {};
+    return { app: metadata?.labels?.app, node: spec?.nodeName };
+  });
+  return withFilePods(liveSite(site, at, workloads, pods), signal);
+}
+
+/** Those who wait for an answer have limits that are too short for the start of a pod. A failure shows when they ask. */
+async function withFilePods(site: Site, signal: AbortSignal | undefined): Promise<Site> {
+  const hosts = site.members.map(({ host }) => host).filter(({ kind }) => kind === "pod");
+  await Promise.allSettled(hosts.map((host) => runnerOf(host).run("true", [], { signal })));
+  signal?.throwIfAborted();
+  return site;
+}

@@ -1,0 +1,75 @@
+/** The short-lived pod through which the files of a member are reached, whether or not its database pod runs. */
+import type { Command } from "../profile.ts";
+import type { RunnerSpec } from "../site.ts";
+import { applyCommand, kubectl, type Manifest, mainContainer, podOnNode } from "./own-pods.ts";
+import type { Workload } from "./workloads.ts";
+
+/** The label `app` of these pods and their Jobs. */
+export const FILES = "ovnha-files";
+
+/** The pod ends if this file was not touched for {@link IDLE_S}, as after a crash of ovnha. */
+export const SIGN_OF_LIFE = "/dev/shm/ovnha";
+const IDLE_S = 60;
+/** A pod that never starts cannot end itself. */
+const DEADLINE_S = 7_200;
+
+const WHILE_USED = `idle=0; while [ $idle -lt ${IDLE_S} ]; do sleep 5; idle=$((idle + 5)); ! rm ${SIGN_OF_LIFE} 2>/dev/null || idle=0; done`;
+
+/** Returns the spec of the pod. It has the database pod's folders of the node at the same paths, and `cniFolder` at its own. */
+export function filePodOf(central: Workload, node: string, cniFolder: string | undefined): Manifest {
+  const { volumeMounts = [], securityContext } = mainContainer(central);
+  const ofNode = (central.podSpec.volumes ?? []).filter(({ hostPath }) => hostPath !== undefined);
+  const mounts = volumeMounts.filter(({ name, readOnly }) => !readOnly && ofNode.some((one) => one.name === name));
+  const cni = cniFolder === undefined ? [] : [{ name: "ovnha-cni", path: cniFolder }];
+  const container = {
+    command: ["sh", "-c", WHILE_USED],
+    // As root, it can use a folder that the node has just made. It tells a stopped server by the open files of the node's processes.
+    securityContext: {
+      runAsUser: 0,
+      capabilities: { add: ["SYS_PTRACE"] },
+      seLinuxOptions: securityContext?.["seLinuxOptions"] ?? central.podSpec.securityContext?.["seLinuxOptions"],
+    },
+    volumeMounts: [...mounts, ...cni.map(({ name, path }) => ({ name, mountPath: path }))],
+  };
+  return {
+    ...podOnNode(central, node, container),
+    hostPID: true,
+    restartPolicy: "Never",
+    volumes: [
+      ...ofNode.filter(({ name }) => mounts.some((mount) => mount.name === name)),
+      ...cni.map(({ name, path }) => ({ name, hostPath: { path, type: "DirectoryOrCreate" } })),
+    ],
+  };
+}
+
+/** Kubernetes deletes a Job that has ended, together with its pod. It would keep a bare pod. */
+export function fileJob(name: string, labels: Readonly<Record<string, string>>, spec: Manifest): Manifest {
+  const all = { app: FILES, ...labels };
+  return {
+    apiVersion: "batch/v1",
+    kind: "Job",
+    metadata: { name, labels: all },
+    spec: {
+      backoffLimit: 0,
+      ttlSecondsAfterFinished: 0,
+      activeDeadlineSeconds: DEADLINE_S,
+      template: { metadata: { labels: all }, spec },
+    },
+  };
+}
+
+/** The commands with which a person starts such a pod, opens a shell in it, and removes it. */
+export type FilePodByHand = Readonly<Record<"start" | "enter" | "remove", Command>>;
+
+/** Returns undefined if the files of this place are not reached through a pod of ovnha. `number` tells the members apart. */
+export function filePodByHand(host: RunnerSpec, number: number): FilePodByHand | undefined {
+  if (host.kind !== "pod" || host.filePod === undefined) return undefined;
+  const name = `${FILES}-${number}`;
+  const [container] = host.filePod["containers"] as readonly Manifest[];
+  const spec = { ...host.filePod, containers: [{ ...container, command: ["sleep", String(DEADLINE_S)] }] };
+  return {
+    start: applyCommand(host, [fileJob(name, {}, spec)]),
+    enter: kubectl(host, "exec", "--stdin", "--tty", `job/${name}`, "--", "sh"),
+    remove: kubectl(host, "delete", "job", name),
+  };
+}

@@ -1,0 +1,170 @@
+/** Fits a site of Kube-OVN to what its cluster says now. What the site file has changed stays as it is. */
+import { hostOf } from "../../address.ts";
+import { KUBE_OVN } from "../layouts/kubernetes.ts";
+import {
+  baseName,
+  type Command,
+  type DatabaseKey,
+  type DatabaseLayout,
+  folderOf,
+  type LayoutProfile,
+  type NetworkProof,
+} from "../profile.ts";
+import { resolveSite } from "../resolve.ts";
+import type { PodSpec } from "../runner-spec.ts";
+import type { Site, SiteMember } from "../site.ts";
+import { beforeJoin } from "./before-join.ts";
+import { filePodOf } from "./file-pod.ts";
+import { CentralHolds, FREEZE, freezeCommands, HOLD, thawCommands } from "./holds.ts";
+import { type Cluster, kubectl, selectorOf } from "./own-pods.ts";
+import type { Workload, Workloads } from "./workloads.ts";
+
+/** A database pod or a hold, on its node. */
+export type PlacedPod = { readonly app: string | undefined; readonly node: string | undefined };
+
+/** The only label that is Kube-OVN's own. The commands of the profile remove it to stop a member. */
+const OWN_LABEL = "kube-ovn/role";
+
+/** Returns the pod of the first member if all members are nodes of Kube-OVN. */
+export function clusterOf({ profile, members }: Site): PodSpec | undefined {
+  const pods = members.flatMap(({ tools }) => (tools.kind === "pod" && tools.node !== undefined ? [tools] : []));
+  return profile.name === KUBE_OVN.name && pods.length === members.length ? pods[0] : undefined;
+}
+
+function nodeOf({ name, tools }: SiteMember): string {
+  return (tools.kind === "pod" ? tools.node : undefined) ?? name;
+}
+
+function addressOf({ addresses }: SiteMember): string | undefined {
+  return hostOf(addresses.nb ?? addresses.sb ?? "");
+}
+
+/** Returns `live` where the site has what the profile says. */
+function unlessOwn<T>(has: T, usual: T, live: T): T {
+  return JSON.stringify(has) === JSON.stringify(usual) ? live : has;
+}
+
+/** Everything that the parts of a site are fitted to. */
+interface Fitting {
+  readonly at: Cluster;
+  readonly workloads: Workloads;
+  readonly holds: CentralHolds;
+  /** The site if its file had no commands and paths of its own. */
+  readonly usual: Site;
+  /** Gives a member back its label, if a plan with the commands of the profile may have taken it. */
+  readonly label: (member: SiteMember) => Command[];
+}
+
+export function liveSite(site: Site, at: Cluster, workloads: Workloads, pods: readonly PlacedPod[]): Site {
+  const { central, addresses } = workloads;
+  const written = site.members.map(({ name, tools }) => ({ name, pod: tools.kind === "pod" ? tools : undefined }));
+  const role = central.nodeSelector[OWN_LABEL];
+  const fitting: Fitting = {
+    at,
+    workloads,
+    holds: new CentralHolds(at, central),
+    usual: resolveSite({ profile: KUBE_OVN.name, values: site.profile.values, members: written }, site.source),
+    label: (member) =>
+      role === undefined || pods.some(({ app, node }) => app !== FREEZE && node === nodeOf(member))
+        ? []
+        : [kubectl(at, "label", "node", nodeOf(member), `${OWN_LABEL}=${role}`, "--overwrite")],
+  };
+  const scaleUp = central.replicas === 0 ? [scale(at, central, String(site.members.length))] : [];
+  const profile = fitProfile(site, fitting, scaleUp);
+  const cniFolder = profile.proof?.cni ? folderOf(profile.proof.cni.file) : undefined;
+  const members = site.members.map((member, index) => fitMember(member, index, fitting, cniFolder));
+  const rank = (member: SiteMember): number => addresses.indexOf(addressOf(member) ?? "");
+  const isHeld = (member: SiteMember): boolean => pods.some(({ app, node }) => app === HOLD && node === nodeOf(member));
+  return {
+    ...site,
+    profile,
+    // Only the first address creates a cluster from a standalone file.
+    members: members.some((member) => rank(member) < 0) ? members : members.sort((a, b) => rank(a) - rank(b)),
+    platform: {
+      held: site.members.filter(isHeld).map(({ name }) => name),
+      isFrozen: pods.some(({ app }) => app === FREEZE),
+      scaleUp,
+    },
+  };
+}
+
+function scale(at: Cluster, { name }: Workload, replicas: string): Command {
+  return kubectl(at, "scale", "deployment", name, `--replicas=${replicas}`);
+}
+
+function fitProfile({ profile, members }: Site, fitting: Fitting, scaleUp: readonly Command[]): LayoutProfile {
+  const { at, workloads, holds, label } = fitting;
+  const { central, controller, monitor, user } = workloads;
+  const usual = fitting.usual.profile;
+  const nodes = members.map(nodeOf);
+  // kube-ovn-monitor starts a restore of its own if it keeps finding a database in a bad state.
+  const writers = [controller, monitor].filter((one) => one !== undefined);
+  // A plan with the commands of the profile has scaled both down. A controller alone was scaled down on purpose.
+  const wake =
+    scaleUp.length > 0 && controller?.replicas === 0
+      ? [scale(at, controller, profile.values["controllerReplicas"] ?? "1")]
+      : [];
+  const hasOwnStop = JSON.stringify(profile.stopAll) !== JSON.stringify(usual.stopAll);
+  const hasOwnFreeze = JSON.stringify(profile.freeze) !== JSON.stringify(usual.freeze);
+  return {
+    ...profile,
+    owner: unlessOwn(profile.owner, usual.owner, user),
+    ...(hasOwnStop
+      ? {}
+      : { stopAll: holds.stopAll(nodes), startAll: [...members.flatMap(label), ...scaleUp, ...holds.start()] }),
+    ...(hasOwnFreeze
+      ? {}
+      : { freeze: freezeCommands(at, central, writers, nodes), thaw: [...wake, ...thawCommands(at, writers)] }),
+    proof: fitProof(profile.proof ?? {}, fitting, wake.length > 0),
+  };
+}
+
+function fitProof(proof: NetworkProof, { at, workloads, usual }: Fitting, wakesController: boolean): NetworkProof {
+  const { central, controller, cni, pinger, joinGateway } = workloads;
+  const was = usual.profile.proof ?? {};
+  const running = controller !== undefined && (controller.replicas > 0 || wakesController) ? [controller] : [];
+  const ping = joinGateway?.includes(":") === true ? "ping6" : "ping";
+  return {
+    // The file of a secondary network would become the primary one in an empty folder.
+    cni: unlessOwn(proof.cni, was.cni, cni?.isSecondary === false && { file: cni.file, template: cni.template }),
+    pods: unlessOwn(proof.pods, was.pods, [central, ...running].map(selectorOf)),
+    ping: unlessOwn(
+      proof.ping,
+      was.ping,
+      pinger !== undefined &&
+        joinGateway !== undefined &&
+        kubectl(at, "exec", `daemonset/${pinger}`, "--", ping, "-c1", "-W2", joinGateway),
+    ),
+  };
+}
+
+function fitMember(member: SiteMember, index: number, fitting: Fitting, cniFolder: string | undefined): SiteMember {
+  const { workloads, holds, label } = fitting;
+  const { host } = member;
+  const node = nodeOf(member);
+  const layout = (key: DatabaseKey): DatabaseLayout => {
+    const has = member.databases[key];
+    const usual = fitting.usual.members[index]?.databases[key] ?? has;
+    const { file, companions } = KUBE_OVN.databases[key];
+    const onHost = (path: string): string => `${workloads.hostFolder}/${baseName(path)}`;
+    const live = host.kind === "pod" ? has.file : unlessOwn(has.file, file, onHost(file));
+    const isUsual = JSON.stringify([has.stop, has.start]) === JSON.stringify([usual.stop, usual.start]);
+    const start = [...label(member), ...holds.start(node)];
+    return {
+      ...has,
+      file: live,
+      companions: unlessOwn(
+        has.companions,
+        companions,
+        companions.map((path) => `${folderOf(live)}/${baseName(path)}`),
+      ),
+      beforeJoin: [beforeJoin(workloads, key, { ...has, file: live }, addressOf(member))],
+      ...(isUsual ? { stop: holds.stop(node), start, keepAway: holds.keepAway(node) } : {}),
+    };
+  };
+  return {
+    ...member,
+    host: host.kind === "pod" ? { ...host, filePod: filePodOf(workloads.central, node, cniFolder) } : host,
+    databases: { nb: layout("nb"), sb: layout("sb") },
+  };
+}

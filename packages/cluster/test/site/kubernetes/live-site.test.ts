@@ -1,0 +1,140 @@
+/** A site of Kube-OVN, fitted to its workloads. The lab of Kubernetes carries out the commands. */
+import { execFileSync } from "node:child_process";
+import { readFileSync, statSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { realOvs, removeFolder, temporaryFolder } from "@ovnha/testkit";
+import { expect, test } from "vitest";
+import { parseSite } from "../../../src/index.ts";
+import { beforeJoin } from "../../../src/site/kubernetes/before-join.ts";
+import { liveSite, type PlacedPod } from "../../../src/site/kubernetes/live-site.ts";
+import type { Workload, Workloads } from "../../../src/site/kubernetes/workloads.ts";
+
+const workload = (name: string, more: Partial<Workload> = {}): Workload => ({
+  kind: "Deployment",
+  name,
+  replicas: 2,
+  labels: { app: name },
+  annotations: {},
+  nodeSelector: { "kube-ovn/role": "master" },
+  container: name,
+  podSpec: {
+    containers: [
+      {
+        name,
+        image: "registry.example/kube-ovn:1",
+        env: [{ name: "ENABLE_BIND_LOCAL_IP", value: "true" }],
+        volumeMounts: [
+          { name: "files", mountPath: "/etc/ovn" },
+          { name: "tls", mountPath: "/var/run/tls" },
+        ],
+      },
+    ],
+    volumes: [
+      { name: "files", hostPath: { path: "/var/lib/ovn" } },
+      { name: "tls", secret: { secretName: "kube-ovn-tls" } },
+    ],
+  },
+  ...more,
+});
+const WORKLOADS: Workloads = {
+  namespace: "kube-system",
+  central: workload("ovn-central", { replicas: 3 }),
+  controller: workload("kube-ovn-controller"),
+  monitor: workload("kube-ovn-monitor"),
+  addresses: ["10.0.0.3", "10.0.0.1", "10.0.0.2"],
+  hostFolder: "/var/lib/ovn",
+  user: { user: "65534", group: "65534" },
+  cni: { file: "/etc/cni/net.d/10-kube-ovn.conflist", template: "/kube-ovn/01-kube-ovn.conflist", isSecondary: false },
+  joinGateway: "fd00::1",
+  pinger: "kube-ovn-pinger",
+};
+const RUNNING: PlacedPod[] = [1, 2, 3].map((n) => ({ app: "ovn-central", node: `m${n}` }));
+
+function fitted(workloads: Partial<Workloads> = {}, pods = RUNNING, file: object = {}, member: object = {}) {
+  const members = [1, 2, 3].map((n) => ({ name: `m${n}`, address: `10.0.0.${n}`, ...member }));
+  const site = parseSite(JSON.stringify({ profile: "kube-ovn", members, ...file }), "site.yaml");
+  const live = liveSite(site, { namespace: "kube-system", context: "prod" }, { ...WORKLOADS, ...workloads }, pods);
+  const { stopAll, startAll, freeze, thaw } = live.profile;
+  const own = live.members.flatMap(({ databases: { nb } }) => [...nb.stop, ...nb.start]);
+  return { ...live, commands: [...stopAll, ...startAll, ...freeze, ...thaw, ...own].map((words) => words.join(" ")) };
+}
+
+test("no command changes a label or a replica count, and each goes to the same cluster", () => {
+  const { commands } = fitted();
+  expect(commands.filter((line) => / (label|scale|patch) /.test(line))).toEqual([]);
+  expect(commands.filter((line) => !line.includes("kubectl --context=prod --namespace=kube-system"))).toEqual([]);
+});
+
+test("members are in the order of NODE_IPS, and the proof has the facts of the workloads", () => {
+  const { members, profile } = fitted();
+  expect(members.map(({ name }) => name)).toEqual(["m3", "m1", "m2"]);
+  expect(profile.proof?.cni).toMatchObject({ file: "/etc/cni/net.d/10-kube-ovn.conflist" });
+  expect(profile.proof?.ping).toEqual(expect.arrayContaining(["ping6", "fd00::1"]));
+  const secondary = fitted({ cni: { file: "/etc/cni/net.d/90-x", template: "/x", isSecondary: true } });
+  expect(secondary.profile.proof?.cni).toBe(false);
+  expect(JSON.stringify(secondary.members[0]?.host)).not.toContain("/etc/cni");
+});
+
+test("the file pod has the folders of the node and no secret; over ssh, the paths are those of the node", () => {
+  const [inPod] = fitted().members;
+  expect(inPod?.databases.nb).toMatchObject({ file: "/etc/ovn/ovnnb_db.db", companions: ["/etc/ovn/ovnnb_db.hdr"] });
+  expect(inPod?.host).toMatchObject({
+    filePod: {
+      nodeName: "m3",
+      volumes: [{ hostPath: { path: "/var/lib/ovn" } }, { hostPath: { path: "/etc/cni/net.d" } }],
+    },
+  });
+  const [overSsh] = fitted({}, RUNNING, {}, { ssh: "root@host" }).members;
+  expect(overSsh?.host.kind).toBe("ssh");
+  expect(overSsh?.databases.sb).toMatchObject({
+    file: "/var/lib/ovn/ovnsb_db.db",
+    companions: ["/var/lib/ovn/ovnsb_db.hdr"],
+  });
+});
+
+test("what the site file sets itself is kept", () => {
+  const own = { stop: [["my-stop"]], start: [["my-start"]], file: "/data/nb.db" };
+  const layout = { freeze: [["my-freeze"]], thaw: [["my-thaw"]], proof: { ping: false } };
+  const { members, profile } = fitted({}, RUNNING, { nb: own, layout }, { ssh: "root@host" });
+  expect(members[0]?.databases.nb).toMatchObject(own);
+  expect(profile).toMatchObject(layout);
+});
+
+test("what a plan with the commands of the profile took away is given back, but never a label of others", () => {
+  const down = { central: workload("ovn-central", { replicas: 0 }), controller: workload("c", { replicas: 0 }) };
+  const text = fitted(down, []).commands.join("\n");
+  expect(text).toContain("scale deployment ovn-central --replicas=3");
+  expect(text).toContain("scale deployment c --replicas=3");
+  expect(text).toContain("label node m2 kube-ovn/role=master");
+  const nodeSelector = { "node-role.kubernetes.io/control-plane": "" };
+  const others = { central: workload("ovn-central", { nodeSelector }), controller: down.controller };
+  expect(fitted(others, []).commands.join("\n")).not.toMatch(/ (label|scale) /);
+});
+
+test("holds of earlier plans are found", () => {
+  const pods = [...RUNNING, { app: "ovnha-hold", node: "m2" }, { app: "ovnha-freeze", node: "m1" }];
+  expect(fitted({}, pods).platform).toEqual({ held: ["m2"], isFrozen: true, scaleUp: [] });
+});
+
+test("a file that joins is renewed and gets its listeners; any other file is left alone", ({ onTestFinished }) => {
+  const folder = temporaryFolder();
+  onTestFinished(() => removeFolder(folder));
+  const [file, listeners] = [join(folder, "ovnnb_db.db"), join(folder, "ovnnb_local_config.db")];
+  const tls = { secret: "kube-ovn-tls", folder: "/var/run/tls" };
+  const [program, ...args] = beforeJoin({ ...WORKLOADS, tls }, "nb", { file, clientPort: 6641 }, "10.0.0.1");
+  const isRenewed = (text: string): boolean => {
+    writeFileSync(file, text);
+    const { ino } = statSync(file);
+    execFileSync(program, args);
+    expect(readFileSync(file, "utf8")).toBe(text);
+    return statSync(file).ino !== ino;
+  };
+  expect(isRenewed("header\n{}\n")).toBe(true);
+  const query = '["Local_Config",{"op":"select","table":"Connection","where":[],"columns":["target"]}]';
+  const found =
+    realOvs() === "present" ? execFileSync("ovsdb-tool", ["query", listeners, query]) : readFileSync(listeners);
+  expect(`${found}`).toContain('"target":"pssl:6641:[10.0.0.1]"');
+  writeFileSync(listeners, "of the start script");
+  expect(isRenewed("header\n{}\nheader\n{}\n")).toBe(false);
+  expect(readFileSync(listeners, "utf8")).toBe("of the start script");
+});
