@@ -1,4 +1,5 @@
 /** `@ovnha/operations/core`: what programs need that show plans in their own way. Everything here is pure. */
+export { asideName } from "./plan/places.ts";
 export { checkCondition } from "./survey/conditions.ts";
 export {
   decideKeeper,

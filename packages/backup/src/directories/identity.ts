@@ -99,7 +99,7 @@ export interface IdentityFinding {
 }
 
 const REJOIN =
-  "do not start the server on it: if the cluster has a quorum, replace this member with ovnha replace; if not, restore the cluster";
+  "do not start the server on it; run ovnha recover, which gives this member a new file, or rebuilds from the newest one";
 const RESTORED = `if a restore has written it, run ovnha backup check-dirs --remember --accept new-identity; otherwise ${REJOIN}`;
 const REJOINED =
   "none is needed if this member has joined its cluster again; ovnha doctor shows whether the old id remains";

@@ -17,7 +17,7 @@ export type FileOperation =
   | readonly ["put", to: string, sha256: string, mode: string, owner: string]
   /** Gives a file this text and the present time. Prints `done`, or `touched` if the disk has no room for the text. */
   | readonly ["claim", path: string, text: string, sync: "sync" | ""]
-  /** Prints `SUFFIX SECONDS TEXT` for each file whose path begins so, with its age by this host's clock; only as the last operation. */
+  /** Prints `SUFFIX SECONDS TEXT` for each file whose path begins so, also with a dot before its name, with its age by this host's clock; only as the last operation. */
   | readonly ["claims", prefix: string]
   /** Prints the file as it is; only as the last operation. */
   | readonly ["send", path: string]
@@ -37,8 +37,16 @@ die() { code=$1; shift; printf '%s\\n' "$*" >&2; exit "$code"; }
 flush() { sync -- "$@" 2>/dev/null || sync; }
 folder_of() { case $1 in */*) folder=\${1%/*} ;; *) folder=. ;; esac; }
 line_of() { dd "if=$1" bs=8192 count=1 2>/dev/null | tr -d '\\000\\n'; }
+# Kube-OVN's start script sets mode 600 on the visible folders of plans, and their files would then seem to be missing.
+unlock() {
+  case $1 in */ovnha-restore-????????/*) ;; *) return ;; esac
+  kept=\${1##*/ovnha-restore-} kept=\${1%/ovnha-restore-*}/ovnha-restore-\${kept%%/*}
+  [ -x "$kept" ] || [ ! -d "$kept" ] || chmod u+x -- "$kept" || die 1 "$kept cannot be entered"
+}
 while [ $# -gt 0 ]; do
   verb=$1; shift
+  unlock "$1"
+  [ "$verb" != move ] || unlock "$2"
   case $verb in
   folder)
     [ -d "$1" ] || mkdir -m 0700 -- "$1" || [ -d "$1" ] || exit 1
@@ -94,8 +102,9 @@ while [ $# -gt 0 ]; do
   claims)
     folder_of "$1"
     [ -r "$folder" ] && [ -x "$folder" ] || die 1 "the folder does not exist, or this user may not read it"
-    for file in "$1"*; do
-      suffix=\${file#"$1"}
+    name=\${1##*/}
+    for file in "$1"* "$folder/.$name"*; do
+      suffix=\${file##*/} suffix=\${suffix#*"$name"}
       case $suffix in *[!0-9a-f-]*) continue ;; esac
       [ -f "$file" ] && ! [ -L "$file" ] && text=$(line_of "$file") && at=$(stat -c %Y -- "$file" 2>/dev/null) || continue
       printf '%s %s %s\\n' "$suffix" "$(($(date +%s) - at))" "$text"

@@ -1,7 +1,7 @@
 /** Prints a plan, asks once, and carries it out. Every command that changes a cluster ends here. */
-import type { Observation } from "@ovnha/cluster/core";
+import type { Observation, Site } from "@ovnha/cluster/core";
 import { execute, type ExecuteOptions, type Plan, type Progress, renderPlan, type Result } from "@ovnha/operations";
-import { isByHand, isHalfDone } from "@ovnha/operations/core";
+import { asideName, isByHand, isHalfDone } from "@ovnha/operations/core";
 import type { Command } from "commander";
 import { addSiteOptions, type SiteFlags } from "../site/options.ts";
 import { quoted, siteArguments } from "../site/site.ts";
@@ -56,7 +56,7 @@ export async function carryOut(
 ): Promise<number> {
   const result = await executeShown(plan, terminal, options);
   if (isJson) printJson(terminal, { plan, result: resultJson(plan, result) });
-  else printResult(terminal, plan, result);
+  else printResult(terminal, plan, result, options.site);
   return exitOf(result, terminal);
 }
 
@@ -129,12 +129,12 @@ export function resultJson(plan: Plan, { state, ...result }: Result): object {
   return { ...result, steps };
 }
 
-function printResult(terminal: Terminal, plan: Plan, result: Result): void {
+function printResult(terminal: Terminal, plan: Plan, result: Result, site: Site): void {
   const say = (text: string): void => print(terminal, `${text}\n`);
   for (const note of result.notes) say(note);
   switch (result.outcome) {
     case "done":
-      return printDone(terminal, plan, result.canUndo);
+      return printDone(terminal, plan, result.canUndo, site);
     case "undone":
       return say("Undone: the cluster has its old files again.");
     case "declined":
@@ -160,7 +160,7 @@ function undoCommand(workFolder: string, canUndo: CanUndo): string {
   return `ovnha restore --undo ${quoted(workFolder)}${canUndo === "lose writes" ? " --accept lose-writes" : ""}`;
 }
 
-function printDone(terminal: Terminal, { clients = [], workFolder, id }: Plan, canUndo: CanUndo): void {
+function printDone(terminal: Terminal, { clients = [], workFolder, id }: Plan, canUndo: CanUndo, site: Site): void {
   const say = (text: string): void => print(terminal, `${text}\n`);
   say("Done.");
   if (clients.length > 0) {
@@ -169,7 +169,7 @@ function printDone(terminal: Terminal, { clients = [], workFolder, id }: Plan, c
       terminal.out(`  ${command.map(quoted).join(" ")}   # ${who}, ${note}\n`);
   }
   if (workFolder === undefined) return;
-  say(`Keep the folders ovnha-restore-${id} on the members until a backup of the new cluster is verified.`);
+  say(`Keep the folders ${asideName(site, id)} on the members until a backup of the new cluster is verified.`);
   if (canUndo !== false)
     terminal.out(
       `To return to the old files, without anything written from now on:\n  ${undoCommand(workFolder, canUndo)}\n`,

@@ -1,7 +1,7 @@
 /** What `ovnha recover` prints before its question and at its end. */
 import type { Site } from "@ovnha/cluster";
 import type { PlanFinding, RecoveryPlan, Result } from "@ovnha/operations";
-import { isHalfDone, rehearsalText } from "@ovnha/operations/core";
+import { asideName, isHalfDone, rehearsalText } from "@ovnha/operations/core";
 import { colours, type Terminal } from "../terminal/terminal.ts";
 import { quoted, siteArguments } from "../site/site.ts";
 import type { RiskFlags } from "../terminal/risk.ts";
@@ -67,7 +67,7 @@ export function printEnd(terminal: Terminal, plan: RecoveryPlan, site: Site, res
     return say("Undone. Servers that were started with their own files keep running.");
   if (result.outcome === "stopped") return printStopped(terminal, plan, result, flags);
   if (plan.steps.some(({ phase }) => phase === "move away"))
-    say(`Old files are kept in ovnha-restore-${plan.id}/old beside the databases.`);
+    say(`Old files are kept in ${asideName(site, plan.id)}/old beside the databases.`);
   if (plan.rebuilt.some((database) => site.expected?.clusterIds?.[database] !== undefined))
     say("Write the new ids, which ovnha status shows, as expected.clusterIds into the site file.");
   if (plan.questions.length === 0) say("Recovered.");

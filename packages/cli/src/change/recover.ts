@@ -18,6 +18,7 @@ import { print } from "../terminal/text.ts";
 import { type ChangeFlags, executeShown, exitOf, resultJson } from "./operate.ts";
 import { addRecoveryOptions, knownOf, type RecoveryFlags } from "./recover-facts.ts";
 import { printEnd, printQuestions, printSummary } from "./recover-text.ts";
+import { reachFiles } from "./workloads.ts";
 
 type Flags = ChangeFlags & RecoveryFlags & RiskFlags & { readonly resume?: boolean; readonly undo?: boolean };
 
@@ -40,7 +41,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
 }
 
 async function recover(flags: Flags, terminal: Terminal): Promise<number> {
-  const prepared = await prepare(await resolveSite(flags, terminal), flags, terminal);
+  const prepared = await prepare(await reachFiles(await resolveSite(flags, terminal), terminal), flags, terminal);
   const { plan, state, undo } = prepared;
   const show = (to: Terminal): void =>
     state === undefined

@@ -14,6 +14,7 @@ import { UsageError } from "../terminal/errors.ts";
 import { addRiskOption, type RiskFlags, riskName } from "../terminal/risk.ts";
 import { type ChangeFlags, operate } from "./operate.ts";
 import { acceptedCodes, freshBackup } from "./restore-parts.ts";
+import { reachFiles } from "./workloads.ts";
 
 type Flags = ChangeFlags & RiskFlags & { readonly work?: string };
 
@@ -36,12 +37,13 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .option("--json", "print JSON")
     .addHelpText("after", isNew ? JOIN_HELP : HELP)
     .action(async (name: string, flags: Flags) => {
-      const site = await resolveSite(flags, terminal);
-      const { serves } = memberNamed(name, site);
-      const wanted = flags.db?.map((database) => databaseNamed(database, site));
+      const written = await resolveSite(flags, terminal);
+      const { serves } = memberNamed(name, written);
+      const wanted = flags.db?.map((database) => databaseNamed(database, written));
       const databases = serves.filter((key) => wanted?.includes(DATABASE_NAMES[key]) !== false);
       if (databases.length === 0)
         throw new UsageError(`${name} does not serve ${flags.db?.join(" or ")}; it serves ${serves.join(" and ")}`);
+      const site = await reachFiles(written, terminal);
       const { signal, environment } = terminal;
       const workFolder = flags.work === undefined ? undefined : resolve(flags.work);
       terminal.progress.show("asking the members …");

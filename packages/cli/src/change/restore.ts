@@ -18,6 +18,7 @@ import { addRiskOption, type RiskFlags, riskName } from "../terminal/risk.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { carryOut, type ChangeFlags, operate } from "./operate.ts";
 import { acceptedCodes, freshBackup } from "./restore-parts.ts";
+import { reachFiles } from "./workloads.ts";
 
 type Flags = ChangeFlags &
   RiskFlags & {
@@ -58,7 +59,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
 async function begin(given: readonly string[], flags: Flags, terminal: Terminal): Promise<number> {
   const { signal } = terminal;
   const paths = await findBackups(given, "newest", terminal, flags.site);
-  const site = await siteFor(paths, flags, terminal);
+  const written = await siteFor(paths, flags, terminal);
   const sources = [];
   for (const path of paths) {
     terminal.progress.show(`checking ${path} …`);
@@ -67,6 +68,7 @@ async function begin(given: readonly string[], flags: Flags, terminal: Terminal)
   const databases = sources.map(({ database }) => database);
   if (new Set(databases).size < databases.length)
     throw new UsageError(`two sources hold the same database: ${paths.join(", ")}; give one for each database`);
+  const site = await reachFiles(written, terminal);
   terminal.progress.show("asking the members …");
   const workFolder = flags.work === undefined ? undefined : resolve(flags.work);
   const all = flags.rebuildSb === true ? (["nb", "sb"] as const) : databases;
@@ -135,6 +137,7 @@ async function goOn(workFolder: string, flags: Flags, terminal: Terminal): Promi
   const isUndo = flags.undo !== undefined;
   const undo = isUndo && (flags.accept?.includes("lose-writes") === true ? "lose writes" : true);
   const { signal, variationsMax } = terminal;
+  await reachFiles(site, terminal);
   const survey = await surveySite(site, { hostsOnly: true, signal });
   const [harm] = (await rehearseInSurvey(plan, site, survey, { state, undo, signal, variationsMax })).blockers;
   if (harm !== undefined)

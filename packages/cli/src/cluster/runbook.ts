@@ -2,6 +2,7 @@
 import { renderRunbook, runbook, surveyRecovery } from "@ovnha/operations";
 import { type Command, Option } from "commander";
 import { addRecoveryOptions, knownOf, type RecoveryFlags } from "../change/recover-facts.ts";
+import { reachFiles } from "../change/workloads.ts";
 import type { CommandContext } from "../command.ts";
 import { onePage } from "../page/one-page.ts";
 import { resolveSite } from "../site/site.ts";
@@ -29,12 +30,13 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .option("--json", "print JSON")
     .addHelpText("after", HELP)
     .action(async (flags: Flags) => {
-      const site = await resolveSite(flags, terminal);
+      const written = await resolveSite(flags, terminal);
       if (flags.onePage === true) {
-        if (site.path === undefined) throw new UsageError("--one-page needs a site file; write one with ovnha init");
-        terminal.out(onePage(site, site.path, Date.now()));
+        if (written.path === undefined) throw new UsageError("--one-page needs a site file; write one with ovnha init");
+        terminal.out(onePage(written, written.path, Date.now()));
         return end(EXIT.good);
       }
+      const site = await reachFiles(written, terminal);
       const known = await knownOf(site, flags, terminal);
       terminal.progress.show("asking the members and reading their files …");
       const survey = await surveyRecovery(site, known).finally(terminal.progress.clear);

@@ -1,20 +1,32 @@
 /** Names that steps and their execution share: folders for files that are moved aside, and facts about files. */
-import { baseName, folderOf } from "@ovnha/cluster/core";
+import { baseName, folderOf, type Site } from "@ovnha/cluster/core";
 import type { Action, FactRef } from "./step.ts";
 
 /** The beginning of the names of folders in which a restore keeps old and new files, beside the database. */
 export const ASIDE = "ovnha-restore-";
+
+const INSIDE_ASIDE = new RegExp(`^(.*?)/\\.?${ASIDE}`, "s");
+
+/**
+ * Returns the name of something that ovnha keeps beside the databases. Kube-OVN's start script sets mode 600 on every visible
+ * entry there, and ends if it cannot. So where the servers run in pods, the name begins with a dot.
+ */
+export function ownName({ profile }: Pick<Site, "profile">, name: string): string {
+  return profile.pods === undefined ? name : `.${name}`;
+}
+
+/** The name of the folder in which a plan keeps old and new files. */
+export function asideName(site: Pick<Site, "profile">, plan: string): string {
+  return ownName(site, `${ASIDE}${plan}`);
+}
 
 /** The folder whose owner determines with whose rights an action changes files. */
 export function placeOfAction(
   action: Extract<Action, { readonly kind: "folder" | "move" | "remove" | "put" }>,
 ): string {
   const paths = action.kind === "move" ? [action.from, action.to] : [action.kind === "put" ? action.to : action.path];
-  const at = paths.map((path) => path.indexOf(`/${ASIDE}`)).find((found) => found >= 0);
-  const [path = ""] = paths;
-  return at === undefined
-    ? folderOf(path)
-    : (paths.find((each) => each.includes(`/${ASIDE}`)) ?? "").slice(0, at) || "/";
+  const [beside] = paths.flatMap((path) => INSIDE_ASIDE.exec(path)?.[1] ?? []);
+  return beside === undefined ? folderOf(paths[0] ?? "") : beside || "/";
 }
 
 /** The hash of a file in the work folder; the step that makes the file records it. */
@@ -32,8 +44,8 @@ export function provedCluster(database: string): FactRef {
   return { fact: `cluster of ${database}` };
 }
 
-/** Where a plan keeps files of a member: beside the database, so that moving a file is renaming it. */
-export function asideFolder(plan: string, databaseFile: string): string {
+/** Where a plan keeps files of a member: beside the database, so that moving a file is renaming it. `name`: see {@link asideName}. */
+export function asideFolder(name: string, databaseFile: string): string {
   const folder = folderOf(databaseFile);
-  return `${folder === "/" ? "" : folder}/${ASIDE}${plan}`;
+  return `${folder === "/" ? "" : folder}/${name}`;
 }

@@ -71,6 +71,20 @@ export function appctl(site: Site, member: string, database: string, ...words: r
   return runAt(member, [...toolPrefix, "ovs-appctl", "-t", control, ...words], { tools: true });
 }
 
+/** Whether a member's files are reached only through its database pod, so that nothing can be done with them once that is stopped. */
+export function isInDatabasePod({ host }: SiteMember): boolean {
+  return host.kind === "pod" && host.filePod === undefined;
+}
+
+/** What to do if the files of a member cannot be exchanged from here. */
+export function noFilesRemedy({ pods, caution }: Site["profile"]): string {
+  if (pods === undefined)
+    return "give ssh access to the hosts, and stop and start commands, in the site file; or follow: ovnha runbook";
+  if (pods.statefulSets !== undefined)
+    return `files on the volumes of a StatefulSet are exchanged by hand${caution === undefined ? "" : `. ${caution}`}`;
+  return "give ssh access to the nodes in the site file; on Kube-OVN, the rights to read its workloads and to create pods and jobs are enough";
+}
+
 export type ServiceVerb = "start" | "stop" | "restart";
 
 /** The commands that start, stop or restart a member's server. None: an operator has to do it. */
@@ -80,8 +94,7 @@ function serviceCommands(site: Site, verb: ServiceVerb, name: string, database: 
   if (member === undefined || key === undefined) return [];
   const { start, stop, restart } = member.databases[key];
   if (verb === "restart") return restart ?? (start.length === 0 || stop.length === 0 ? [] : [...stop, ...start]);
-  // If its files can only be reached through the pod, nothing could be done with them once the pod is stopped.
-  return member.host.kind === "pod" ? [] : { start, stop }[verb];
+  return isInDatabasePod(member) ? [] : { start, stop }[verb];
 }
 
 /** Starts, stops or restarts a member's servers of some databases. A command that several of them share runs once. */

@@ -8,6 +8,7 @@ export type SiteStepId =
   | "stop-accidental"
   | "scale"
   | "send"
+  | "keep-away"
   | "freeze"
   | "stop"
   | "move"
@@ -16,6 +17,7 @@ export type SiteStepId =
   | "return"
   | "start"
   | "resume"
+  | "release"
   | "thaw"
   | "start-northd"
   | "refill"
@@ -25,7 +27,7 @@ export type SiteStepId =
   | "gate"
   | "find";
 
-type OfDatabase = "fetch" | "convert" | "create" | "elect" | "verify";
+type OfDatabase = "fetch" | "convert" | "create" | "elect" | "verify" | "count";
 /** The rest of the id names a member, a server id, a database or a value. */
 type OfPart =
   | "look"

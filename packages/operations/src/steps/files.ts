@@ -2,10 +2,14 @@
 import { baseName, folderOf, type SiteMember } from "@ovnha/cluster/core";
 import type { StepEffect } from "../plan/effect.ts";
 import { type Action, type Check, type Step, step } from "../plan/step.ts";
-import { ASIDE, asideFolder, hashOf } from "../plan/places.ts";
+import { asideFolder, asideName, hashOf } from "../plan/places.ts";
 import type { StepId } from "../plan/step-id.ts";
 import { hostFacts } from "../survey/facts.ts";
-import { type PlanContext, type Target, effectsOn, inLane, targetText, unlocked } from "./context.ts";
+import { type PlanContext, type Target, effectsOn, inLane, run, targetText, unlocked } from "./context.ts";
+
+function asideOf({ site, id }: PlanContext): string {
+  return asideName(site, id);
+}
 
 /** Sends the new files to their hosts, beside the old ones: this needs time, and no downtime. */
 export function stageStep(
@@ -21,7 +25,7 @@ export function stageStep(
       const { member, key, from } = target;
       const layout = member.databases[key];
       const old = hostFacts(context, member.name, key)?.file;
-      const aside = asideFolder(context.id, layout.file);
+      const aside = asideFolder(asideOf(context), layout.file);
       const to = staged(context, target);
       const owner = old?.owner ?? context.site.profile.owner;
       const mode = (old?.mode ?? context.site.profile.fileMode) & 0o777;
@@ -45,7 +49,7 @@ export function stageStep(
 
 function staged(context: PlanContext, { member, key }: Target): string {
   const layout = member.databases[key];
-  return `${asideFolder(context.id, layout.file)}/ready/${baseName(layout.file)}`;
+  return `${asideFolder(asideOf(context), layout.file)}/ready/${baseName(layout.file)}`;
 }
 
 /** Moves the old files out of the way. */
@@ -61,17 +65,17 @@ export function moveStep(
     return [...companions, file];
   };
   const old = ({ member, key }: Target, path: string): string =>
-    `${asideFolder(context.id, member.databases[key].file)}/old/${baseName(path)}`;
+    `${asideFolder(asideOf(context), member.databases[key].file)}/old/${baseName(path)}`;
   return step({
     id,
     phase: "move away",
     isDestructive: true,
-    title: `Move the old files of ${targetText(targets)} to ${ASIDE}${context.id}/old beside them`,
+    title: `Move the old files of ${targetText(targets)} to ${asideOf(context)}/old beside them`,
     before: [...before, ...targets.map(unlocked)],
     effects: effectsOn(targets, "take file"),
     do: targets.flatMap((target) => {
       const at = target.member.name;
-      const aside = asideFolder(context.id, target.member.databases[target.key].file);
+      const aside = asideFolder(asideOf(context), target.member.databases[target.key].file);
       return inLane(target, [
         { kind: "folder", at, path: aside },
         { kind: "folder", at, path: `${aside}/old` },
@@ -148,17 +152,21 @@ export function placeStep<T extends Target>(
     do: targets.flatMap((target) => {
       const { member, key } = target;
       const to = member.databases[key].file;
-      return inLane(target, [{ kind: "move", at: member.name, from: staged(context, target), to, required: true }]);
+      const more = effectOf(target).type === "join" ? (member.databases[key].beforeJoin ?? []) : [];
+      return inLane(target, [
+        { kind: "move", at: member.name, from: staged(context, target), to, required: true },
+        ...more.map((command) => run(member.name, command)),
+      ]);
     }),
     undo: {
       kind: "actions",
-      title: `Move the new files of ${targetText(all)} to ${ASIDE}${context.id}/new`,
+      title: `Move the new files of ${targetText(all)} to ${asideOf(context)}/new`,
       before: all.map(unlocked),
       effects: effectsOn(all, "take file"),
       actions: all.flatMap((target) => {
         const at = target.member.name;
         const { file, companions } = target.member.databases[target.key];
-        const aside = asideFolder(context.id, target.member.databases[target.key].file);
+        const aside = asideFolder(asideOf(context), target.member.databases[target.key].file);
         return inLane(target, [
           { kind: "folder", at, path: aside },
           { kind: "folder", at, path: `${aside}/new` },

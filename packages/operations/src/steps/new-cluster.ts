@@ -1,6 +1,7 @@
 /** The steps that put new clusters in the place of the members' files, in their order. A rebuild and a restore both use them. */
 import { DATABASE_NAMES, type DatabaseKey, HERE } from "@ovnha/cluster/core";
 import type { StepEffect } from "../plan/effect.ts";
+import { rowsIn } from "../plan/places.ts";
 import { serverRef } from "../plan/server.ts";
 import { type Action, type Check, NOTHING, type Step, step } from "../plan/step.ts";
 import { commandText } from "../plan/text.ts";
@@ -20,6 +21,7 @@ import {
 import { diskNeeds } from "./disk-needs.ts";
 import { forgetSteps, moveStep, placeStep, stageStep } from "./files.ts";
 import { memberFile, type NewCluster, prepareSteps, standaloneFile } from "./new-files.ts";
+import { rowsSteps } from "./proof.ts";
 import { hasRoom, preflightStep, stopStep } from "./servers.ts";
 
 export interface Exchange {
@@ -71,8 +73,18 @@ export function newClusterSteps(context: PlanContext, hosts: RestoreFacts, excha
     ...forgetSteps(context, site.members),
     placeStep<Target>(context, "place", files, (target) => fileEffect(context, target, clusters), left),
     { ...startAllStep(context, withFile), before: files.map(placed) },
+    ...(isFinished ? [] : withFile.flatMap((target) => countSteps(context, target))),
     ...(freezes ? [thawStep(context)] : []),
   ];
+}
+
+/** A start script that ignores the standalone file makes an empty database. No controller may see that one. */
+function countSteps(context: PlanContext, { member, key }: Target): Step[] {
+  return rowsSteps(key, serverRef(member, key), rowsIn(standaloneFile(context, key))).map((one) => ({
+    ...one,
+    id: `count.${key}`,
+    phase: "verify",
+  }));
 }
 
 /** Whether the start script of this member creates the cluster, where a standalone file is restored. */

@@ -10,6 +10,7 @@ import {
   type SiteMember,
 } from "@ovnha/cluster/core";
 import { serverRef } from "../plan/server.ts";
+import { isInDatabasePod } from "../plan/site.ts";
 import { type Action, type FactRef, type Proof, type ServerRef, type Step, step } from "../plan/step.ts";
 import type { StepId } from "../plan/step-id.ts";
 import type { Target } from "./context.ts";
@@ -73,7 +74,7 @@ function roomSteps(targets: readonly Target[]): Step[] {
   return targets.length === 0 ? [] : [{ ...last("prove.room", title, [], false), before: targets.map(hasRoom) }];
 }
 
-function rowsSteps(key: DatabaseKey, server: ServerRef | undefined, counted: FactRef | undefined): Step[] {
+export function rowsSteps(key: DatabaseKey, server: ServerRef | undefined, counted: FactRef | undefined): Step[] {
   if (server === undefined || counted === undefined) return [];
   const remedy =
     "find out which client has deleted them, and stop it; the old files are kept, and ovnha restore takes one";
@@ -144,8 +145,8 @@ function namesOf(clients: readonly ClientReset[]): string {
 
 function refillSteps({ profile }: Site, present: readonly SiteMember[]): Step[] {
   const { cni = false } = profile.proof ?? {};
-  // A pod does not see this folder of its host.
-  const members = present.filter(({ host }) => host.kind !== "pod").map(({ name }) => name);
+  // The database pod does not see this folder of its host.
+  const members = present.filter((member) => !isInDatabasePod(member)).map(({ name }) => name);
   if (cni === false || members.length === 0) return [];
   return [
     last("refill", `Refill ${folderOf(cni.file)} where it is empty`, [{ kind: "refill", members, ...cni }], true),

@@ -19,9 +19,9 @@ for file; do
   stat -L -c "folder %d %i" -- "$folder/"
   stat -c "lock %Y" -- "$folder/.$name.~lock~"
   for record in "$folder/${RECORD_PREFIX}"*; do [ -f "$record" ] && echo records; break; done
-  for aside in "$folder/${ASIDE}"????????/*/"$name"; do
-    part=\${aside#"$folder/${ASIDE}"} part=\${part%/*}
-    case $part in *[!0-9a-z/]*) continue ;; esac
+  for aside in "$folder/${ASIDE}"????????/*/"$name" "$folder/.${ASIDE}"????????/*/"$name"; do
+    part=\${aside#"$folder/"} part=\${part%/*}
+    case $part in *[!0-9a-z/.-]*) continue ;; esac
     [ -f "$aside" ] && ! [ -L "$aside" ] && stat -c "aside $part %s %Y" -- "$aside"
   done
 done 2>/dev/null
@@ -31,7 +31,8 @@ export interface FolderReport {
   readonly place: string | undefined;
   readonly firstUsedMs: number | undefined;
   readonly hasRecords: boolean;
-  readonly aside: readonly Omit<AsideFile, "path">[];
+  /** `folder`: the name of the plan's folder. */
+  readonly aside: readonly (Omit<AsideFile, "path"> & { readonly folder: string })[];
 }
 
 export interface MachineReport {
@@ -49,8 +50,9 @@ export function parseMachine(text: string): MachineReport {
     const [file = ""] = part.split("\n");
     const folder = /^folder (\d+ \d+)$/m.exec(part)?.[1];
     const lock = /^lock (\d+)$/m.exec(part)?.[1];
-    const aside = [...part.matchAll(/^aside ([0-9a-f]{8})\/(old|ready|new) (\d+) (\d+)$/gm)].map(
-      ([, plan = "", state, size, time]) => ({
+    const aside = [...part.matchAll(/^aside (\S+-([0-9a-f]{8}))\/(old|ready|new) (\d+) (\d+)$/gm)].map(
+      ([, name = "", plan = "", state, size, time]) => ({
+        folder: name,
         plan,
         state: state as AsideFile["state"],
         sizeBytes: Number(size),

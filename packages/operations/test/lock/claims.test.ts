@@ -90,6 +90,19 @@ describe.skipIf(process.platform !== "linux").sequential("the operation lock", (
     await locks[0]?.[Symbol.asyncDispose]();
   });
 
+  test("where servers run in pods, a claim is hidden from their start script; visible and hidden ones exclude each other", async () => {
+    const inPods = { ...siteOf(), profile: findProfile("kube-ovn") };
+    {
+      await using _hidden = await take({}, {}, inPods);
+      expect(files().filter((file) => !file.includes("/.ovnha-claim."))).toEqual([]);
+      await expect(take()).rejects.toMatchObject(LOCKED);
+      expect((await listFolders(inPods, {}, "glance")).map(({ copies }) => copies.length)).toEqual([1, 1, 1]);
+    }
+    expect(files()).toEqual([]);
+    await using _visible = await take();
+    await expect(take({}, {}, inPods)).rejects.toMatchObject(LOCKED);
+  });
+
   test("ignores a dead process of this machine, a time in the future, and links", async () => {
     plant("");
     age(-1_000 * LIFE_MS);

@@ -1,5 +1,5 @@
 /** Plans for a platform whose pods run both databases. `kube-ovn.long.test.ts` of the command carries such plans out. */
-import { parseSite } from "@ovnha/cluster";
+import { parseSite, type Site, type SiteMember } from "@ovnha/cluster";
 import { expect, test } from "vitest";
 import { planRecovery } from "../../src/index.ts";
 import { actionText } from "../../src/plan/text.ts";
@@ -74,4 +74,42 @@ test("the files on the volumes of a StatefulSet are left to the operator", () =>
   const observation = observed(off(NB).with("wiped", 1), off(SB).with("wiped", 1));
   const { blockers } = planRecovery(hosted, { observation, hosts: hostsOf(hosted, observation) });
   expect(blockers.map(({ code }) => code)).toContain("NO_COMMANDS");
+});
+
+/** As `withWorkloads` returns it. */
+function withHolds(held: string[], isFrozen = false): Site {
+  const layouts = ({ name, databases }: SiteMember) => {
+    const own = { keepAway: [["keep-away", name]], beforeJoin: [["before-join"]], start: [["release", name]] } as const;
+    return { nb: { ...databases.nb, ...own }, sb: { ...databases.sb, ...own } };
+  };
+  const fitted = site.members.map((member) => ({ ...member, databases: layouts(member) }));
+  return { ...site, members: fitted, platform: { held, isFrozen, scaleUp: [] } };
+}
+
+function commandsOf(live: Site, nb: State, sb: State, stopped: string[] = []): string[] {
+  const observation = observed(nb, sb);
+  const { steps } = planRecovery(live, { observation, hosts: hostsOf(live, observation) }, { stopped });
+  return steps.flatMap(({ id, do: actions }) => actions.map((action) => `${id}: ${actionText(action)}`));
+}
+
+test("holds that an interrupted plan has left are removed, also from a healthy cluster", () => {
+  const [nb, sb] = [new State(3, NB), new State(3, SB)];
+  expect(commandsOf(withHolds([]), nb, sb)).toEqual([]);
+  const lines = commandsOf(withHolds(["m2"], true), nb, sb);
+  expect(lines.filter((line) => line.startsWith("release"))).toEqual(["release: $ release m2"]);
+  expect(lines.some((line) => line.startsWith("thaw"))).toBe(true);
+});
+
+test("a node that is left out of a rebuild gets a hold, and keeps the one that it has", () => {
+  const lost = (database: string): State => off(database).with("unreachable", 1).with("wiped", 2);
+  const lines = commandsOf(withHolds(["m1"]), lost(NB), lost(SB), ["m1"]);
+  expect(lines).toContain("keep-away: $ keep-away m1");
+  expect(lines.filter((line) => line.includes("release m1") || line.includes("before-join"))).toEqual([]);
+});
+
+test("a file that joins is prepared for the start script, and no name of ours is visible beside it", () => {
+  const lines = commandsOf(withHolds([]), off(NB), off(SB).with("wiped", 1));
+  expect(lines).toContain("place.m1: [m1] $ before-join");
+  expect(lines.join()).toContain("/.ovnha-restore-");
+  expect(lines.join()).not.toContain("/ovnha-restore-");
 });

@@ -53,13 +53,19 @@ describe("the plan for a lost cluster", () => {
     }
   });
 
-  test("of Kube-OVN: the platform stops and starts all, the first host gets a standalone file, owned by nobody", () => {
+  test("of Kube-OVN: every member gets a finished file, so the order of the site file does not matter", () => {
+    const plan = planRestore(makeSite(findProfile("kube-ovn")), makeFacts());
+    expect(actionsOf(plan, "place")).toMatchObject(["n1", "n2", "n3"].map((at) => ({ at })));
+    expect(plan.clients).toEqual([]);
+  });
+
+  test("of Kube-OVN with a new Southbound: the platform stops and starts all, the first host gets a standalone file, owned by nobody", () => {
     const missing = (): MemberDatabaseFacts => ({ ...DOWN, file: undefined });
     const profile = findProfile("kube-ovn");
     const plan = planRestore(makeSite(profile), makeFacts(missing), { rebuildSouthbound: true });
     expect(codes(plan)).toEqual(["warn OWNER_UNKNOWN"]);
     expect(ids(plan)).toEqual(
-      "preflight convert.nb send freeze stop move place start thaw verify.nb verify.sb backup clients prove.nb prove.sb prove.rows.nb prove.room".split(
+      "preflight convert.nb send freeze stop move place start count.nb thaw verify.nb verify.sb backup clients prove.nb prove.sb prove.rows.nb prove.room".split(
         " ",
       ),
     );
@@ -253,7 +259,8 @@ test("members get more time to connect for a large source; where they have to jo
   const { steps, warnings } = planRestore(makeSite(), facts);
   expect(steps.find(({ id }) => id === "start")?.waitMs).toBe(1_180_000);
   expect(warnings).toEqual([]);
-  expect(codes(planRestore(makeSite(findProfile("kube-ovn")), facts))).toContain("warn SOURCE_LARGE");
+  const joined = planRestore(makeSite(findProfile("kube-ovn")), facts, { rebuildSouthbound: true });
+  expect(codes(joined)).toContain("warn SOURCE_LARGE");
 });
 
 test("two backups of different sets are not said to be 0 minutes apart", () => {
@@ -280,7 +287,7 @@ describe("a plan in print", () => {
     expect(renderPlan(plan, { brief: true }).length).toBeLessThan(text.length / 2);
   });
   test("shows how far it has come, and what is left to the operator", () => {
-    const good = planRestore(makeSite(findProfile("kube-ovn")), makeFacts());
+    const good = planRestore(makeSite(findProfile("kube-ovn")), makeFacts(), { rebuildSouthbound: true });
     const steps = new Map(good.steps.map(({ id }) => [id, "done" as const]));
     const state = { ...initialState(good), steps, closed: "done" as const };
     const after = renderPlan(good, { state, brief: true });

@@ -163,6 +163,8 @@ async function unpack(
   }
 }
 
+const USUAL_TIMER_MS = 1_000;
+
 /** Writes a new file and syncs it. A file that was not finished is removed. */
 async function writeNew(
   path: string,
@@ -218,7 +220,8 @@ export async function makeMemberFile(action: Of<"create-cluster">, signal: Abort
       localAddress: address,
       clusterId: cid,
       serverId: sid,
-      electionTimerMs,
+      // A file without a timer is read as having the usual one, but the server of Kube-OVN then uses 5 s. So it stays without.
+      electionTimerMs: finished !== undefined && electionTimerMs === USUAL_TIMER_MS ? undefined : electionTimerMs,
       ...finished,
       schema: content.schema,
       rows: rowsOf(content),

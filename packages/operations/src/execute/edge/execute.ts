@@ -24,8 +24,8 @@ import {
 import type { Context } from "./context.ts";
 import { AliveError, back, forward } from "./forward.ts";
 import { openJournal } from "./journal-file.ts";
-import { NOTHING_OLD } from "../../planners/recover/take-back.ts";
-import { type Places, placesOf } from "../../survey/edge/places.ts";
+import { checkOldFiles } from "./old-files.ts";
+import { placesOf } from "../../survey/edge/places.ts";
 import type { ExecuteOptions, Run } from "./run.ts";
 import { Watcher } from "./watcher.ts";
 import { planHash, readJournal } from "../../plan/edge/work-folder.ts";
@@ -76,8 +76,7 @@ export async function execute(plan: Plan, options: ExecuteOptions): Promise<Resu
   // This comes before the claim, which would tell every operator that this plan is half done.
   await members.refuseOvertaken(state);
   if (direction === "undo" && hasServed(plan, state)) {
-    if (!state.undoing && !(await hasOldFiles(plan, places)))
-      throw new PlanError("REFUSED", NOTHING_OLD.text, { remedy: NOTHING_OLD.remedy });
+    if (!state.undoing) await checkOldFiles(plan, places);
     if (options.undo !== "lose writes") throw wouldLoseWrites();
   }
 
@@ -176,20 +175,6 @@ export async function execute(plan: Plan, options: ExecuteOptions): Promise<Resu
     if (options.takesBack !== true || !isInVain) return { ...end, state, notes };
     [failure, direction] = [end, "undo"];
   }
-}
-
-/** A rebuild on members without files has nothing to go back to. A host that cannot be asked may have one. */
-async function hasOldFiles({ kind, steps }: Plan, places: Places): Promise<boolean> {
-  const undo = steps.find(({ id }) => id === "move")?.undo;
-  if (kind !== "recovery" || undo?.kind !== "actions") return true;
-  const moves = undo.actions.filter((action) => action.kind === "move");
-  const found = moves.map(({ at, from }) =>
-    places
-      .host(at)
-      .find(from)
-      .catch(() => true),
-  );
-  return (await Promise.all(found)).some((file) => file !== undefined);
 }
 
 /** Every place that an action or a check of the plan names. */

@@ -9,6 +9,8 @@ import { DATABASE_KEYS, folderOf, type Site, type SiteMember } from "@ovnha/clus
 import { z } from "zod";
 import { parseListed } from "../../survey/small-files.ts";
 
+export const CLAIM_PREFIX = "ovnha-claim.";
+
 /** How long the claim of a process counts after its last renewal, in ms. */
 export const LIFE_MS = 60_000;
 /** How often a process renews its claim, in ms. */

@@ -2,6 +2,7 @@
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { observe } from "@ovnha/cluster";
+import { withWorkloads } from "@ovnha/cluster/kubernetes";
 import { databasesOf, type History, type Observation, type Site, track } from "@ovnha/cluster/core";
 import { execute } from "../../execute/edge/execute.ts";
 import { rehearseInSurvey } from "../../execute/edge/rehearse-survey.ts";
@@ -13,6 +14,7 @@ import { followClusters } from "../../survey/edge/records.ts";
 import { SiteFiles } from "../../survey/edge/site-files.ts";
 import { hasEffects } from "../../rehearse/variation.ts";
 import type { Survey } from "../../survey/survey.ts";
+import { mayDo } from "../proposal.ts";
 import { retiredAddresses } from "../wanted.ts";
 import {
   DAY_MS,
@@ -53,6 +55,7 @@ export class Keeper {
   #previous: Observation | undefined;
   #evidence: KeeperEvidence | undefined;
   #files: SiteFiles | undefined;
+  #isTroubled = false;
   /** An action that its rehearsal has refused. It is not tried again while it is needed. */
   #refused: { readonly key: string; readonly text: string } | undefined;
 
@@ -61,11 +64,15 @@ export class Keeper {
   }
 
   /** Runs one round with the site as it is now. Returns a result if it began an action. Call it every few seconds. */
-  async round(site: Site): Promise<KeeperResult | undefined> {
+  async round(written: Site): Promise<KeeperResult | undefined> {
     const { workFolder, signal } = this.#options;
+    // Pods that reach the files are started only while something is wrong, and only by a keeper that may use them.
+    const needsFiles = this.#isTroubled && (mayDo(written, "start") || mayDo(written, "rejoin"));
+    const site = needsFiles ? await withWorkloads(written, { signal }) : written;
     const work = join(workFolder, `keeper-${process.pid}`);
     let facts = await this.#look(site);
     let decision = this.#decide(site, facts);
+    this.#isTroubled = decision.state !== "idle";
     if (decision.state === "acting") {
       const survey = await surveyRecovery(site, { history: this.#history, workFolder: work, signal });
       this.#files = undefined;

@@ -8,7 +8,8 @@ import { z } from "zod";
 import { placesOf } from "../../survey/edge/places.ts";
 import { claimFolders } from "../../execute/lock/claim.ts";
 import { parseListed } from "../../survey/small-files.ts";
-import { COMMAND_MS } from "../../execute/lock/edge/folder.ts";
+import { ownName } from "../../plan/places.ts";
+import { COMMAND_MS, removals } from "../../execute/lock/edge/folder.ts";
 import { DAY_MS, type PastAction } from "../policy.ts";
 
 export type Entry = PastAction & { readonly id: string };
@@ -18,13 +19,13 @@ const LIMITS = { timeoutMs: COMMAND_MS, outputBytesMax: 256 * 1024 };
 const schema = z.object({ key: z.string(), outcome: z.enum(["begun", "done", "failed", "refused"]) });
 
 /** Runs operations in one folder of each member. Returns their output, for each member that answers. */
-async function onMembers(site: Site, operationsAt: (prefix: string) => FileOperation[]): Promise<string[][]> {
+async function onMembers(site: Site, operationsAt: (folder: string) => FileOperation[]): Promise<string[][]> {
   const { host } = placesOf(site, undefined, undefined);
   const results = await Promise.allSettled(
     site.members.flatMap((member) =>
       claimFolders(site, member)
         .slice(0, 1)
-        .map((folder) => host(member.name).files(folder, operationsAt(`${folder}/${PREFIX}`), LIMITS)),
+        .map((folder) => host(member.name).files(folder, operationsAt(folder), LIMITS)),
     ),
   );
   return results.flatMap((result) => (result.status === "fulfilled" ? [result.value] : []));
@@ -32,7 +33,7 @@ async function onMembers(site: Site, operationsAt: (prefix: string) => FileOpera
 
 /** Returns the entries of all members that answer. `isWhole`: they are a majority, so no entry is missing. */
 export async function readLedger(site: Site): Promise<{ readonly entries: Entry[]; readonly isWhole: boolean }> {
-  const answers = await onMembers(site, (prefix) => [["claims", prefix]]);
+  const answers = await onMembers(site, (folder) => [["claims", `${folder}/${PREFIX}`]]);
   const entries = new Map<string, Entry>();
   for (const { token: id, ageMs, value } of parseListed(answers.flat(), schema)) {
     // A file that cannot be read still counts for the budget.
@@ -49,9 +50,9 @@ export async function readLedger(site: Site): Promise<{ readonly entries: Entry[
 export async function writeLedger(site: Site, entry: Omit<Entry, "ageMs">, known: readonly Entry[]): Promise<void> {
   const { id, key, outcome } = entry;
   const old = known.filter(({ ageMs }) => ageMs >= DAY_MS);
-  const answers = await onMembers(site, (prefix) => [
-    ["claim", prefix + id, JSON.stringify({ key, outcome }), "sync"],
-    ...old.map((other): FileOperation => ["remove", prefix + other.id]),
+  const answers = await onMembers(site, (folder) => [
+    ["claim", `${folder}/${ownName(site, PREFIX)}${id}`, JSON.stringify({ key, outcome }), "sync"],
+    ...old.flatMap((other) => removals(folder, PREFIX + other.id)),
   ]);
   if (answers.filter(([answer]) => answer === "done").length < majorityOf(site.members.length))
     throw new ClusterError(

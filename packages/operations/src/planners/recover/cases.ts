@@ -10,7 +10,7 @@ import { pauseSteps, resumeSteps, startNorthdStep } from "../../steps/northd.ts"
 import { resetSteps } from "../../steps/proof.ts";
 import { namesOf } from "../../survey/server.ts";
 import { type Picture, rebuildOf, renewalsOf, startsOf, stopAccidental } from "./picture.ts";
-import { hasNoPod, scaleStep } from "./pods.ts";
+import { hasNoPod, releaseStep, scaleStep } from "./pods.ts";
 
 export interface RecoveryCase {
   readonly name: string;
@@ -92,6 +92,12 @@ export const CASES: readonly RecoveryCase[] = [
       renewalsOf(decisions).flatMap(([name, parts]) => renewSteps(context, decisions, name, parts)),
   },
   rebuild(true),
+  {
+    name: "an earlier plan still keeps pods away",
+    applies: ({ held }) => held.length > 0,
+    steps: ({ context, held }) => [releaseStep(context, held)],
+    says: ({ held }) => `let Kubernetes start database pods on ${namesOf(held)}`,
+  },
   resume(true),
   {
     name: "an earlier plan has left the controllers stopped",

@@ -32,6 +32,8 @@ export interface Picture {
   /** The ids of interrupted plans. */
   readonly unfinished: readonly string[];
   readonly isFrozen: boolean;
+  /** The members that are to work at the end, and whose pods an earlier plan keeps away. */
+  readonly held: readonly SiteMember[];
   readonly resetsClients: boolean;
 }
 
@@ -39,6 +41,7 @@ export interface Circumstances {
   readonly northd: NorthdNeeds;
   readonly unfinished?: readonly string[] | undefined;
   readonly isFrozen?: boolean | undefined;
+  readonly held?: readonly string[] | undefined;
   readonly resetsClients?: boolean | undefined;
   /** How long a member may take to be connected after its start, in ms. Default: by the sizes of the files. */
   readonly connectMs?: number | undefined;
@@ -78,6 +81,11 @@ export function pictureOf(
     shared,
     unfinished: [...new Set([...records.map(({ plan }) => plan), ...(more.unfinished ?? [])])],
     isFrozen: more.isFrozen === true || records.some(({ isFrozen }) => isFrozen),
+    held: site.members.filter(
+      ({ name, serves }) =>
+        more.held?.includes(name) === true &&
+        serves.every((key) => decisions.find((one) => one.key === key)?.proved?.includes(name) === true),
+    ),
     resetsClients: more.resetsClients === true,
   };
 }

@@ -2,6 +2,7 @@
 import type { Observation, Site } from "@ovnha/cluster/core";
 import { rowsIn } from "../../plan/places.ts";
 import { makePlan, type Plan, type PlanFinding } from "../../plan/plan.ts";
+import { isInDatabasePod, noFilesRemedy } from "../../plan/site.ts";
 import type { Step } from "../../plan/step.ts";
 import type { Decision } from "../../steps/decision.ts";
 import { standaloneFile } from "../../steps/new-files.ts";
@@ -54,7 +55,8 @@ export function planRecovery(site: Site, facts: RecoveryFacts, options: Recovery
   const picture = pictureOf(site, hosts, decisions, {
     northd: { ...needs, isStale: needs.isStale || (options.hasStaleClients === true && isSettled) },
     unfinished: options.unfinished,
-    isFrozen: options.thaw,
+    isFrozen: options.thaw === true || site.platform?.isFrozen,
+    held: site.platform?.held,
     resetsClients: options.resetClients,
   });
   const cases = CASES.filter((one) => one.applies(picture));
@@ -128,12 +130,12 @@ export function missingCommands({ profile }: Site, decisions: readonly Decision[
     (rebuild?.members ?? repair?.renewals.map(({ server }) => server) ?? []).flatMap(({ name, member }) => {
       const isTogether = rebuild !== undefined && profile.control === "together";
       const { stop, start } = isTogether ? { stop: profile.stopAll, start: profile.startAll } : member.databases[key];
-      return stop.length === 0 || start.length === 0 || ["pod", "none"].includes(member.host.kind) ? [name] : [];
+      return stop.length === 0 || start.length === 0 || isInDatabasePod(member) || member.host.kind === "none"
+        ? [name]
+        : [];
     }),
   );
   if (names.length === 0) return [];
   const text = `the files of ${[...new Set(names)].join(", ")} cannot be exchanged from here`;
-  const remedy =
-    "give ssh access to the hosts, and stop and start commands, in the site file; or follow: ovnha runbook";
-  return [{ code: "NO_COMMANDS", text, remedy }];
+  return [{ code: "NO_COMMANDS", text, remedy: noFilesRemedy(profile) }];
 }

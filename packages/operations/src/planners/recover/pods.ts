@@ -1,5 +1,5 @@
 /** What differs where one pod runs both servers of a member, and its start script makes any file that it does not find. */
-import { HERE, majorityOf, type Site } from "@ovnha/cluster/core";
+import { HERE, majorityOf, type Site, type SiteMember } from "@ovnha/cluster/core";
 import type { PlanFinding } from "../../plan/plan.ts";
 import { isInPod } from "../../steps/pods.ts";
 import { type Step, step } from "../../plan/step.ts";
@@ -67,14 +67,50 @@ export function hasNoPod(decisions: readonly Decision[]): boolean {
 /** Each node is closed first, so that the pods start in order. */
 export function scaleStep(context: PlanContext, decisions: readonly Decision[]): Step {
   const all = decisions.flatMap(({ key, servers }) => servers.map(({ member, disk }) => ({ key, member, disk })));
+  const { platform, profile } = context.site;
   return step({
     id: "scale",
     phase: "prepare",
     title: "Let the platform run database pods again, one node after the other",
     before: all.filter(({ disk }) => disk !== undefined).map(unlocked),
-    do: [...control(context, all, "stop"), ...context.site.profile.startAll.map((command) => run(HERE, command))].map(
-      (action) => ({ ...action, lane: HERE }),
-    ),
+    do: [
+      ...control(context, all, "stop"),
+      ...(platform?.scaleUp ?? profile.startAll).map((command) => run(HERE, command)),
+    ].map((action) => ({ ...action, lane: HERE })),
     effects: [],
   });
+}
+
+/** A hold beside a pod that runs does no harm until that pod is replaced. */
+export function releaseStep(context: PlanContext, members: readonly SiteMember[]): Step {
+  const targets = members.flatMap((member) => member.serves.map((key) => ({ member, key })));
+  return step({
+    id: "release",
+    phase: "after",
+    title: `Let Kubernetes start database pods on ${members.map(({ name }) => name).join(", ")} again`,
+    do: control(context, targets, "start"),
+    effects: [],
+  });
+}
+
+/** A node that comes back must not start a server of the cluster that the rebuild replaces. */
+export function keepAwaySteps(context: PlanContext, away: readonly string[]): Step[] {
+  const members = context.site.members.filter(({ name, databases }) => away.includes(name) && databases.nb.keepAway);
+  if (members.length === 0) return [];
+  const names = members.map(({ name }) => name).join(", ");
+  const targets = members.map((member) => ({ member, key: "nb" as const }));
+  return [
+    step({
+      id: "keep-away",
+      phase: "freeze",
+      title: `Keep the database pod away from ${names}, until a recovery gives it new files`,
+      do: members.flatMap(({ databases }) => (databases.nb.keepAway ?? []).map((command) => run(HERE, command))),
+      undo: {
+        kind: "actions",
+        title: `Allow the database pod on ${names} again`,
+        before: [],
+        actions: control(context, targets, "start", true),
+      },
+    }),
+  ];
 }

@@ -144,10 +144,13 @@ function behindDamage(members: readonly Server[]): string[] {
   return damaged.length === 0 ? [] : [`any newer entries behind the damage in the file of ${namesOf(damaged)}`];
 }
 
-function keepStopped(away: readonly { readonly name: string }[]): PlanFinding {
+function keepStopped(away: readonly Server[]): PlanFinding {
+  const isKept = away.every(({ member }) => member.databases.nb.keepAway !== undefined);
   return {
     code: "LEFT_OUT",
     text: `${namesOf(away)}: not in the new cluster`,
-    remedy: "when a host returns, keep its servers from starting with the old files; the next recovery adds it",
+    remedy: isKept
+      ? "a pod named ovnha-hold keeps the database pod away; when the node is back, the next recovery adds it"
+      : "when a host returns, keep its servers from starting with the old files; the next recovery adds it",
   };
 }

@@ -6,6 +6,7 @@ import type { Decision, Rebuild } from "../../steps/decision.ts";
 import { electionMs, stillDispensable } from "../../steps/members.ts";
 import { newClusterSteps } from "../../steps/new-cluster.ts";
 import type { RestoreFacts, SourceFacts } from "../../survey/facts.ts";
+import { keepAwaySteps } from "./pods.ts";
 
 export type Rebuilt = Decision & { readonly rebuild: Rebuild };
 
@@ -29,6 +30,10 @@ export function rebuildSteps(
     })),
     cleared: [],
     freezes: true,
+    onceReady: keepAwaySteps(
+      context,
+      decisions.flatMap(({ rebuild }) => rebuild.away),
+    ),
     lost: decisions.flatMap(stillLost),
     // A leader without a majority needs two election timers to give up.
     patienceMs: Math.max(...decisions.map(electionMs)),

@@ -1,5 +1,14 @@
 /** What to do in an emergency, on paper: numbered steps with the real ids and paths, those that only read first. */
-import { assess, type Observation, type Site, type Verdict, weightOf } from "@ovnha/cluster/core";
+import {
+  assess,
+  type Command,
+  filePodByHand,
+  HERE,
+  type Observation,
+  type Site,
+  type Verdict,
+  weightOf,
+} from "@ovnha/cluster/core";
 import { type RenderFormat, stepLines, styleOf } from "../../plan/render.ts";
 import { pathsOf, runAt } from "../../plan/site.ts";
 import { type Step, step } from "../../plan/step.ts";
@@ -34,7 +43,18 @@ export function runbook(site: Site, facts: RecoveryFacts, options: RecoveryOptio
     ...actions.map((text) => `plan: ${text}`),
     ...losses.map((text) => `loses: ${text}`),
   ];
+  const pods = site.members.flatMap(({ name, host }, index) => {
+    const commands = steps.length === 0 ? undefined : filePodByHand(host, index + 1);
+    return commands === undefined ? [] : [{ name, ...commands }];
+  });
   const sections = [
+    ...section(
+      "Reach the files",
+      pods.length === 0 ? [] : ["Run each command that begins with the name of a member in that member's shell."],
+      pods.map(({ name, start, enter }) =>
+        byYou(`pod.${name}`, `Start a pod with the folders of ${name}, and open a shell in it`, [start, enter]),
+      ),
+    ),
     ...section(
       "Read the state",
       ["These commands change nothing. Keep what they print."],
@@ -51,6 +71,11 @@ export function runbook(site: Site, facts: RecoveryFacts, options: RecoveryOptio
       steps.filter(({ phase }) => phase === "prove"),
     ),
     ...section(
+      "Remove the pods that reach the files",
+      [],
+      pods.map(({ name, remove }) => byYou(`remove.${name}`, `Remove the one on ${name}`, [remove])),
+    ),
+    ...section(
       "Left for you",
       questions.map(({ text, remedy }) => `${text}; ${remedy}`),
       [],
@@ -58,6 +83,10 @@ export function runbook(site: Site, facts: RecoveryFacts, options: RecoveryOptio
   ];
   const { atMs, health } = verdict;
   return { title: titleOf(verdict), atMs, health, summary: summaryOf(verdict), sections };
+}
+
+function byYou(id: StepId, title: string, commands: readonly Command[]): Step {
+  return step({ id, phase: "look", title, do: commands.map((command) => runAt(HERE, command)), acts: false });
 }
 
 function titleOf({ health, databases }: Verdict): string {

@@ -1,6 +1,5 @@
 /** Takes back a rebuild or a restore from what the members remember of it, on a machine that does not have its journal. */
-import { baseName, DATABASE_NAMES, type Site } from "@ovnha/cluster/core";
-import { asideFolder } from "../../plan/places.ts";
+import { baseName, DATABASE_NAMES, folderOf, type Site } from "@ovnha/cluster/core";
 import { makePlan, type PlanFinding } from "../../plan/plan.ts";
 import type { PlanRecord } from "../../plan/record.ts";
 import { type Action, type Step, step } from "../../plan/step.ts";
@@ -33,9 +32,9 @@ export function planTakeBack(site: Site, survey: Survey, record: PlanRecord, los
   const servers = situationsOf(site, observation, survey);
   const clusterOf = ({ member, key }: Target): string | undefined =>
     servers.find((one) => one.key === key)?.servers.find(({ name }) => name === member.name)?.clusterId;
-  const hasOld = ({ member, key }: Target): boolean =>
-    hostFacts(hosts, member.name, key)?.aside?.some(({ plan, state }) => plan === record.plan && state === "old") ===
-    true;
+  const oldFile = ({ member, key }: Target): string | undefined =>
+    hostFacts(hosts, member.name, key)?.aside?.find(({ plan, state }) => plan === record.plan && state === "old")?.path;
+  const hasOld = (target: Target): boolean => oldFile(target) !== undefined;
   const hasNew = (target: Target): boolean => created.some(({ to }) => to === clusterOf(target));
   // What is there decides, not the stage: an earlier attempt may have returned some files already.
   const returned = all.filter(hasOld);
@@ -52,7 +51,7 @@ export function planTakeBack(site: Site, survey: Survey, record: PlanRecord, los
     ...(freezes ? [freezeStep(context, [])] : []),
     stopAllStep(context, changed, []),
     moveStep(context, "move", changed),
-    returnStep(record.plan, returned),
+    returnStep(returned, (target) => folderOf(oldFile(target) ?? "")),
   ];
   // A member may have failed to store the last stage.
   const isPlaced = record.stage === "placed" || record.stage === "done" || all.some(hasNew);
@@ -127,7 +126,7 @@ export const NOTHING_OLD: PlanFinding = {
   remedy: "leave the servers as they are; to change their content, restore a backup",
 };
 
-function returnStep(plan: string, targets: readonly Target[]): Step {
+function returnStep(targets: readonly Target[], oldFolder: (target: Target) => string): Step {
   return step({
     id: "return",
     phase: "place",
@@ -135,7 +134,7 @@ function returnStep(plan: string, targets: readonly Target[]): Step {
     before: targets.map(unlocked),
     do: targets.flatMap((target) => {
       const { file, companions } = target.member.databases[target.key];
-      const old = (path: string): string => `${asideFolder(plan, file)}/old/${baseName(path)}`;
+      const old = (path: string): string => `${oldFolder(target)}/${baseName(path)}`;
       const move = (to: string): Action => ({ kind: "move", at: target.member.name, from: old(to), to });
       return inLane(target, [file, ...companions].map(move));
     }),

@@ -2,6 +2,7 @@
 import { DATABASE_NAMES, type Observation, type Site } from "@ovnha/cluster/core";
 import { PlanError } from "../../plan/error.ts";
 import { PLAN_VERSION, type PlannedMember, type RestorePlan } from "../../plan/plan.ts";
+import { isInDatabasePod, noFilesRemedy } from "../../plan/site.ts";
 import { diskNeeds } from "../../steps/disk-needs.ts";
 import { proofSteps } from "../../steps/proof.ts";
 import { backupStep, preflightStep, togetherStep } from "../../steps/servers.ts";
@@ -64,6 +65,12 @@ export function planReplace(
         "NO_COMMANDS",
         `no commands are known that stop and start ${DATABASE_NAMES[key]} on ${name}`,
         "give the commands in the site file",
+      );
+    else if (isInDatabasePod(target))
+      findings.refuse(
+        "NO_COMMANDS",
+        `the files of ${name} are reached only through its pod, which the plan stops`,
+        noFilesRemedy(site.profile),
       );
     const situation = situations.find((one) => one.key === key);
     if (situation === undefined)

@@ -1,6 +1,7 @@
 /** Judges whether the cluster may be restored now. */
 import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/core";
 import { hasQuorum, isWorking, type ServerFacts, serverRef } from "../../plan/server.ts";
+import { isInDatabasePod, noFilesRemedy } from "../../plan/site.ts";
 import type { Check } from "../../plan/step.ts";
 import { hostFacts, type RestoreFacts } from "../../survey/facts.ts";
 import type { Findings } from "../findings.ts";
@@ -37,6 +38,12 @@ export function judgeCluster(
         profile.control === "each"
           ? stop.length === 0 || start.length === 0
           : profile.stopAll.length === 0 || profile.startAll.length === 0;
+      if (!isBare && isInDatabasePod(member))
+        findings.refuse(
+          "NO_COMMANDS",
+          `the files of ${member.name} are reached only through its pod, which the restore stops`,
+          noFilesRemedy(profile),
+        );
       if (isBare)
         findings.refuse(
           "NO_COMMANDS",

@@ -26,13 +26,13 @@ const DAY_MS = 24 * 3_600_000;
  * Plans the restore of a cluster that is lost, or that goes back to a backup. A pure function of the site and the survey.
  * A plan with blockers is complete and can be printed, but not executed.
  */
-export function planRestore(site: Site, facts: RestoreFacts, options: RestoreOptions = {}): RestorePlan {
+export function planRestore(given: Site, facts: RestoreFacts, options: RestoreOptions = {}): RestorePlan {
   const { id, atMs, workFolder } = facts;
   const {
     sourceAgeMsMax = DAY_MS,
     accept = [],
     includeUncommitted = true,
-    clusterIds = site.expected?.clusterIds,
+    clusterIds = given.expected?.clusterIds,
   } = options;
   const megabytes = Math.floor(facts.sources.reduce((sum, { contentBytes }) => sum + contentBytes, 0) / 1e6);
   const { connectMs = 180_000 + megabytes * 1_000 } = options;
@@ -40,6 +40,9 @@ export function planRestore(site: Site, facts: RestoreFacts, options: RestoreOpt
   const restored = sources.map(({ database }) => database);
   const cleared: DatabaseKey[] = options.rebuildSouthbound === true && !restored.includes("sb") ? ["sb"] : [];
   const databases = [...restored, ...cleared];
+  // Only the first address of Kube-OVN makes a cluster from a standalone file. That way is left for a new, empty Southbound.
+  const needsScript = given.profile.pods === undefined || cleared.length > 0;
+  const site: Site = needsScript ? given : { ...given, profile: { ...given.profile, form: "cluster" } };
   const replaced = replacedClusters(facts, [
     ...sources,
     ...cleared.map((database) => ({ database, cid: clusterIds?.[DATABASE_NAMES[database]], isCleared: true })),

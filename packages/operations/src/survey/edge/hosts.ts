@@ -139,9 +139,9 @@ async function askMember(
 
 function folderFacts(file: string, report: FolderReport | undefined): Partial<MemberDatabaseFacts> {
   if (report === undefined) return {};
-  const aside = report.aside.map((found) => ({
+  const aside = report.aside.map(({ folder, ...found }) => ({
     ...found,
-    path: `${asideFolder(found.plan, file)}/${found.state}/${baseName(file)}`,
+    path: `${asideFolder(folder, file)}/${found.state}/${baseName(file)}`,
   }));
   return { place: report.place, firstUsedMs: report.firstUsedMs, aside };
 }

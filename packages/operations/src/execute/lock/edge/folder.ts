@@ -4,14 +4,21 @@ import type { FileOperation } from "@ovnha/backup/core";
 import { ClusterError, type Site } from "@ovnha/cluster/core";
 import { type Runner, RunnerError } from "@ovnha/runner";
 import { placesOf, type Runners } from "../../../survey/edge/places.ts";
-import { type Claim, claimFolders, type Copy, parseCopies } from "../claim.ts";
+import { ownName } from "../../../plan/places.ts";
+import { CLAIM_PREFIX, type Claim, claimFolders, type Copy, parseCopies } from "../claim.ts";
 
 /** Limit for one command, in ms. Hosts that are down must not delay a recovery for long. */
 export const COMMAND_MS = 10_000;
 const OUTPUT_BYTES_MAX: number = 256 * 1024;
 
-/** Prints `none` if the folder can be read and no path begins with the prefix. It opens no file, so it is safe with the rights of root. */
-const GLANCE = '[ -r "$1" ] && [ -x "$1" ] && for file in "$2"*; do [ "$file" = "$2*" ] || exit; done && echo none';
+/** Prints `none` if the folder can be read and no name in it begins with the prefix, with or without a dot. It opens no file, so it is safe with the rights of root. */
+const GLANCE =
+  '[ -r "$1" ] && [ -x "$1" ] && for file in "$1/$2"* "$1/.$2"*; do case $file in *\\*) ;; *) exit ;; esac; done && echo none';
+
+/** Removes a small file of ovnha, whether or not its name has a dot before it. */
+export function removals(folder: string, name: string): FileOperation[] {
+  return [name, `.${name}`].map((either) => ["remove", `${folder}/${either}`]);
+}
 
 /** No method rejects: a host that fails has `failure` set, and no copies. Calls run one after the other. */
 export class ClaimFolder {
@@ -24,13 +31,23 @@ export class ClaimFolder {
   /** The claim of that write, unless the disk had no room for its text. */
   stored: Claim | undefined;
   readonly #path: string;
+  /** Of the names that this process writes. */
+  readonly #prefix: string;
   readonly #usesSudo: boolean;
   readonly #host: Host;
   readonly #closed = new AbortController();
   #queue: Promise<unknown> = Promise.resolve();
   #calls = 0;
 
-  constructor(member: string, path: string, runner: Runner, timeoutMs: number, usesSudo: boolean) {
+  constructor(
+    member: string,
+    path: string,
+    runner: Runner,
+    timeoutMs: number,
+    usesSudo: boolean,
+    prefix: string = CLAIM_PREFIX,
+  ) {
+    this.#prefix = prefix;
     this.#usesSudo = usesSudo;
     this.member = member;
     this.#path = path;
@@ -55,7 +72,7 @@ export class ClaimFolder {
   /** Like {@link list}, with one command instead of up to four if there is no claim. It does not find out whether one could be written. */
   async glance(): Promise<void> {
     try {
-      const { stdout } = await this.#host.exec(["sh", "-c", GLANCE, "ovnha", this.#path, this.#file("")], {
+      const { stdout } = await this.#host.exec(["sh", "-c", GLANCE, "ovnha", this.#path, CLAIM_PREFIX], {
         readsOnly: true,
       });
       if (stdout !== "none\n") await this.list();
@@ -75,7 +92,7 @@ export class ClaimFolder {
   }
 
   async remove(tokens: readonly string[]): Promise<void> {
-    if (tokens.length > 0) await this.#call(tokens.map((token) => ["remove", this.#file(token)]));
+    if (tokens.length > 0) await this.#call(tokens.flatMap((token) => removals(this.#path, CLAIM_PREFIX + token)));
   }
 
   /** Ends the commands that still wait for the host. */
@@ -84,14 +101,14 @@ export class ClaimFolder {
   }
 
   #file(token: string): string {
-    return `${this.#path}/ovnha-claim.${token}`;
+    return `${this.#path}/${this.#prefix}${token}`;
   }
 
   #call(operations: readonly FileOperation[]): Promise<string[]> {
     this.#calls++;
     const done = this.#queue.then(async () => {
       try {
-        const lines = await this.#host.files(this.#path, [...operations, ["claims", this.#file("")]]);
+        const lines = await this.#host.files(this.#path, [...operations, ["claims", `${this.#path}/${CLAIM_PREFIX}`]]);
         [this.copies, this.failure] = [parseCopies(lines.slice(operations.length)), undefined];
         return lines;
       } catch (error) {
@@ -129,6 +146,7 @@ export async function listFolders(
           host(member.name).runner,
           timeoutMs,
           "sudo" in member.host && member.host.sudo === true,
+          ownName(site, CLAIM_PREFIX),
         ),
     ),
   );

@@ -1,0 +1,16 @@
+/** The site of a command that stops servers or changes files. */
+import type { Site } from "@ovnha/cluster";
+import { withWorkloads } from "@ovnha/cluster/kubernetes";
+import type { Terminal } from "../terminal/terminal.ts";
+import { print } from "../terminal/text.ts";
+
+/** On Kube-OVN, reads the workloads, and starts the pods that reach the files. */
+export function reachFiles(site: Site, terminal: Terminal): Promise<Site> {
+  const { progress, signal } = terminal;
+  if (site.profile.pods !== undefined) progress.show("reaching the files on the nodes …");
+  const onNote = (text: string): void => {
+    progress.clear();
+    print({ ...terminal, out: terminal.err }, `note: ${text}\n`);
+  };
+  return withWorkloads(site, { signal, onNote }).finally(progress.clear);
+}

@@ -1,0 +1,30 @@
+/** Looks at the files that an undo would bring back, before it stops a cluster that works. */
+import { PlanError } from "../../plan/error.ts";
+import { placeOfAction } from "../../plan/places.ts";
+import type { Plan } from "../../plan/plan.ts";
+import { NOTHING_OLD } from "../../planners/recover/take-back.ts";
+import type { Places } from "../../survey/edge/places.ts";
+
+/** @throws PlanError `REFUSED` if a member's old files cannot be reached, or if a rebuild had none. */
+export async function checkOldFiles({ kind, steps }: Plan, places: Places): Promise<void> {
+  const undo = steps.find(({ id }) => id === "move")?.undo;
+  if (undo?.kind !== "actions") return;
+  const moves = undo.actions.filter((action) => action.kind === "move");
+  const found = await Promise.all(
+    moves.map(async (move) => {
+      const host = places.host(move.at);
+      try {
+        // This asks with the rights that the undo will use.
+        await host.files(placeOfAction(move), [["writable", move.from]]);
+        return await host.find(move.from);
+      } catch (cause) {
+        throw new PlanError("REFUSED", `the old files of ${move.at} cannot be reached: ${(cause as Error).message}`, {
+          cause,
+          remedy: `nothing was stopped; bring ${move.at} back, and try again`,
+        });
+      }
+    }),
+  );
+  if (kind === "recovery" && found.every((file) => file === undefined))
+    throw new PlanError("REFUSED", NOTHING_OLD.text, { remedy: NOTHING_OLD.remedy });
+}
