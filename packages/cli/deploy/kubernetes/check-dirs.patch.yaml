@@ -1,6 +1,8 @@
 # kubectl patch deployment ovn-central --namespace kube-system --patch-file check-dirs.patch.yaml
 # The servers start only if their folder has the member's own files, and survives a reboot. The patch restarts the members one by one.
 # If you replace the files of a member by hand, delete /var/lib/ovnha/identity.json on its host.
+# The check warns that it does not see /etc/origin/openvswitch: a pod that mounts it cannot start where /etc is read-only, as on Talos.
+# If the CNI file of Kube-OVN has another name than 01-kube-ovn.conflist, write it twice below. With a wrong name, nothing is refilled.
 spec:
   template:
     spec:
@@ -25,13 +27,11 @@ spec:
           volumeMounts:
             - { name: host-config-ovn, mountPath: /etc/origin/ovn }
             - { name: host-run-ovn, mountPath: /var/run/ovn }
-            - { name: ovnha-node-database, mountPath: /etc/origin/openvswitch }
             - { name: ovnha-run-openvswitch, mountPath: /var/run/openvswitch }
             - { name: ovnha-cni, mountPath: /etc/cni/net.d }
             - { name: ovnha-identity, mountPath: /var/lib/ovnha }
       # host-config-ovn and host-run-ovn are the volumes of ovn-central itself.
       volumes:
-        - { name: ovnha-node-database, hostPath: { path: /etc/origin/openvswitch, type: DirectoryOrCreate } }
         - { name: ovnha-run-openvswitch, hostPath: { path: /run/openvswitch, type: DirectoryOrCreate } }
         - { name: ovnha-cni, hostPath: { path: /etc/cni/net.d, type: DirectoryOrCreate } }
         - { name: ovnha-identity, hostPath: { path: /var/lib/ovnha, type: DirectoryOrCreate } }

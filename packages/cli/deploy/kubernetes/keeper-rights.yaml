@@ -1,11 +1,17 @@
 # kubectl apply --filename keeper-rights.yaml: only for a keeper that may "start" or "rejoin".
-# It restarts a member by deleting its pod, and keeps one off by removing a label from its node. It cannot scale anything.
+# It restarts a member by deleting its pod, keeps one off with a pod of its own, and reaches the files through a Job.
+# Whoever can create such a Job can become root on any node; see SECURITY.md.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: { name: ovnha-keeper, namespace: kube-system }
 rules:
-  # kubectl delete watches until the pod is gone. The policy in rights.yaml limits this to the pods of ovn-central.
-  - { apiGroups: [""], resources: [pods], verbs: [delete, watch] }
+  # kubectl delete watches until the pod is gone. The policy in rights.yaml limits deletions by the name of the pod.
+  - { apiGroups: [""], resources: [pods], verbs: [create, delete, watch] }
+  - { apiGroups: [batch], resources: [jobs], verbs: [create, delete, list] }
+  - apiGroups: [apps]
+    resources: [deployments, statefulsets, daemonsets]
+    resourceNames: [ovn-central, kube-ovn-controller, kube-ovn-monitor, kube-ovn-cni, kube-ovn-pinger]
+    verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -13,41 +19,22 @@ metadata: { name: ovnha-keeper, namespace: kube-system }
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: ovnha-keeper }
 subjects: [{ kind: ServiceAccount, name: ovnha, namespace: kube-system }]
 ---
-apiVersion: rbac.authorization.k8s.io/v1
-kind: ClusterRole
-metadata: { name: ovnha-keeper }
-rules:
-  - { apiGroups: [""], resources: [nodes], verbs: [get, patch] }
----
-apiVersion: rbac.authorization.k8s.io/v1
-kind: ClusterRoleBinding
-metadata: { name: ovnha-keeper }
-roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: ovnha-keeper }
-subjects: [{ kind: ServiceAccount, name: ovnha, namespace: kube-system }]
----
+# This guards against mistakes. It does not limit what those pods can do.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
-metadata: { name: ovnha-nodes }
+metadata: { name: ovnha-own-pods }
 spec:
   matchConstraints:
     resourceRules:
-      - { apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [nodes] }
+      - { apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods] }
+      - { apiGroups: [batch], apiVersions: [v1], operations: [CREATE, DELETE], resources: [jobs] }
   matchConditions:
     - { name: ovnha, expression: "request.userInfo.username == 'system:serviceaccount:kube-system:ovnha'" }
-  variables:
-    - { name: new, expression: "object.metadata.?labels.orValue({})" }
-    - { name: old, expression: "oldObject.metadata.?labels.orValue({})" }
   validations:
-    - expression: >-
-        object.spec == oldObject.spec &&
-        object.metadata.?annotations == oldObject.metadata.?annotations &&
-        object.metadata.?finalizers == oldObject.metadata.?finalizers &&
-        object.metadata.?ownerReferences == oldObject.metadata.?ownerReferences &&
-        variables.new.all(key, key == 'kube-ovn/role' || variables.old[?key] == variables.new[?key]) &&
-        variables.old.all(key, key == 'kube-ovn/role' || key in variables.new)
-      message: ovnha may change only the label kube-ovn/role
+    - expression: "request.name.startsWith(request.resource.resource == 'jobs' ? 'ovnha-files-' : 'ovnha-hold-')"
+      message: ovnha may make only the pods ovnha-hold and the Jobs ovnha-files
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
-metadata: { name: ovnha-nodes }
-spec: { policyName: ovnha-nodes, validationActions: [Deny] }
+metadata: { name: ovnha-own-pods }
+spec: { policyName: ovnha-own-pods, validationActions: [Deny] }

@@ -28,8 +28,8 @@ spec:
   matchConditions:
     - { name: ovnha, expression: "request.userInfo.username == 'system:serviceaccount:kube-system:ovnha'" }
   validations:
-    - expression: "request.name.startsWith('ovn-central-')"
-      message: ovnha may use only the pods of ovn-central
+    - expression: "['ovn-central-', 'ovnha-files-', 'ovnha-hold-'].exists(prefix, request.name.startsWith(prefix))"
+      message: ovnha may use only the pods of ovn-central, and those that it starts
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

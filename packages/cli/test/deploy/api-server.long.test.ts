@@ -4,7 +4,6 @@ import { generateKeyPairSync } from "node:crypto";
 import { once } from "node:events";
 import { cpSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { parseSite } from "@ovnha/cluster";
 import { freePort, removeFolder, startProcess, temporaryFolder, waitFor } from "@ovnha/testkit";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { DEPLOY, PATCH, text } from "./files.ts";
@@ -120,16 +119,16 @@ describe.skipIf(!isInstalled).sequential("on an API server", { timeout: 120_000 
       expect(kubectl(`${AS_OVNHA} auth can-i --quiet ${right}`), right).toMatch(/^1 /);
   });
 
-  test("with keeper-rights.yaml, it can run the commands of the profile for one member, and no others", async () => {
+  test("with keeper-rights.yaml, it can make its own pods and delete a member's, and change nothing else", async () => {
     must("apply --filename keeper-rights.yaml");
-    await soon(() => kubectl(`${AS_OVNHA} cordon master-1 --dry-run=server`), /only the label/);
-    for (const line of ["label node master-1 a-", "label node master-1 c=d", "annotate node master-1 c=d"])
-      expect(kubectl(`${AS_OVNHA} ${line}`)).toMatch(/only the label/);
+    await soon(() => kubectl(`${AS_OVNHA} run other --image=none --dry-run=server`), /may make only/);
+    expect(kubectl(`${AS_OVNHA} create job other --image=none`)).toMatch(/may make only/);
     expect(kubectl(`${AS_OVNHA} delete pod etcd-master-1`)).toMatch(/only the pods of ovn-central/);
-    expect(kubectl(`${AS_OVNHA} scale deployment ovnha --replicas=0`)).toMatch(/is forbidden/);
-    const { stop = [], start = [] } = parseSite(text("site-kube-ovn.yaml"), "site").members[0]?.databases.nb ?? {};
-    for (const [, ...args] of [...stop, ...start])
-      must(`${AS_OVNHA} ${args.join(" ").replace("{namespace}", "kube-system")}`);
+    for (const line of ["label node master-1 a-", "scale deployment ovnha --replicas=0", "get deployment ovnha"])
+      expect(kubectl(`${AS_OVNHA} ${line}`)).toMatch(/is forbidden/);
+    must(`${AS_OVNHA} create job ovnha-files-1 --image=none`);
+    must(`${AS_OVNHA} delete job --selector=job-name=ovnha-files-1 --wait=false`);
+    must(`${AS_OVNHA} delete pod --selector=app=ovn-central --field-selector=spec.nodeName=master-1`);
     expect(kubectl("get pod ovn-central-master-1")).toMatch(/NotFound/);
     addPod("ovn-central", "master-1");
   });
