@@ -72,14 +72,14 @@ case $words in
   done
   [ "$output" = name ] || echo ']}'
   ;;
-"exec daemonset/kube-ovn-pinger") [ -n "$(ls "$root/net.d")" ] || fail 'error: unable to upgrade connection: container not found ("pinger")' ;;
+"exec daemonset/kube-ovn-pinger") [ -n "$(ls "$root/net.d")" ] || fail 'error: Internal error occurred: unable to upgrade connection: container not found ("pinger")' ;;
 exec*)
   node=${words##*-}
   [ "exec $(cat "$root/$node/pod" 2>/dev/null)" = "$words" ] || fail "Error from server (NotFound): pods \"${words#* }\" not found"
-  [ ! -e "$root/$node/lost" ] || fail "Error from server: error dialing backend: connect: no route to host"
-  [ -e "$root/$node/running" ] || fail 'error: unable to upgrade connection: container not found ("ovn-central")'
+  [ ! -e "$root/$node/lost" ] || fail "Error from server: error dialing backend: dial tcp $(cat "$root/$node/address"):10250: connect: no route to host"
+  [ -e "$root/$node/running" ] || fail 'error: Internal error occurred: unable to upgrade connection: container not found ("ovn-central")'
   shift
-  exec "$@"
+  "$@" || { code=$? && echo "command terminated with exit code $code" >&2 && exit $code; }
   ;;
 "scale deployment "*)
   echo "$replicas" >"$root/${words##* }"
@@ -89,7 +89,7 @@ exec*)
 "label node "*-) set -- $words && rm -f "$root/$3/label" ;;
 "label node "*) set -- $words && touch "$root/$3/label" && schedule ;;
 "delete pod") delete "$only" && schedule ;;
-"wait pod") for node in ${only:-$nodes}; do [ ! -e "$root/$node/pod" ] || fail "error: timed out waiting for the condition"; done ;;
+"wait pod") for node in ${only:-$nodes}; do [ ! -e "$root/$node/pod" ] || fail "error: timed out waiting for the condition on pods/$(cat "$root/$node/pod")"; done ;;
 "rollout restart daemonset ovs-ovn") ;;
 crash*) for node in ${words#crash}; do crash "$node"; done ;;
 *) fail "error: unknown command \"$words\"" ;;

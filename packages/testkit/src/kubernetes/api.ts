@@ -5,7 +5,6 @@ import { text } from "node:stream/consumers";
 import type { RawJson } from "../raw-client.ts";
 
 export type Words = Readonly<Record<string, string>>;
-type ContainerStatus = { readonly containerID?: string; readonly restartCount: number };
 
 /** The fields of any object that the lab reads. */
 export type Item = {
@@ -38,8 +37,6 @@ export type Item = {
   };
   readonly status?: {
     readonly conditions?: readonly { readonly type: string; readonly status: string }[];
-    readonly containerStatuses?: readonly ContainerStatus[];
-    readonly desiredNumberScheduled?: number;
   };
 };
 
@@ -50,6 +47,7 @@ const PATHS = {
   configmaps: "/api/v1/configmaps",
   secrets: "/api/v1/secrets",
   serviceaccounts: "/api/v1/serviceaccounts",
+  jobs: "/apis/batch/v1/jobs",
   deployments: "/apis/apps/v1/deployments",
   daemonsets: "/apis/apps/v1/daemonsets",
 } as const;

@@ -1,5 +1,6 @@
 /** What happens to a site in Kubernetes. */
 import { KEYS } from "../lab/server.ts";
+import { AGENTS, agentsOn } from "./agents.ts";
 import { isReady } from "./api.ts";
 import type { KubernetesLab } from "./lab.ts";
 
@@ -15,7 +16,7 @@ export async function powerCut(
   const back = lab.nodes.filter(({ name }) => !stayOff.includes(name));
   await Promise.all(back.map((node) => node.powerOn()));
   for (const node of back)
-    for (const key of KEYS) await lab.until(`${key} on ${node.name} to answer`, () => lab.row(node, key));
+    for (const key of KEYS) await lab.until(`${key} on ${node.name} to answer`, () => lab.server(node.name, key).row());
   lab.note("the nodes have booted, and their servers answer");
 }
 
@@ -24,7 +25,7 @@ export async function reinstall(lab: KubernetesLab, name: string): Promise<void>
   await lab.wipe(name);
   await lab.moreWrites();
   await lab.node(name).powerOn();
-  await lab.until(`nb on ${name} to answer`, () => lab.row(lab.node(name), "nb"));
+  await lab.until(`nb on ${name} to answer`, () => lab.server(name, "nb").row());
   lab.note(`${name} is wiped, and has booted`);
 }
 
@@ -34,10 +35,7 @@ export async function emptyCniFolders(lab: KubernetesLab): Promise<void> {
   for (const node of on) {
     const { name } = node;
     // The API server still shows the containers from before a power cut for a while, so the node itself is asked.
-    await lab.until(`the agents on ${name}`, async () => {
-      const processes = await node.run("sh", "-c", "cat /proc/[0-9]*/cmdline | tr '\\0' ' '");
-      return [/start-cniserver\.sh/, /ovn-controller /, /common\.sh; pause/].every((each) => each.test(processes));
-    });
+    await lab.until(`the agents on ${name}`, () => agentsOn(node).length === AGENTS.length);
     lab.emptyCniFolder(name);
   }
   await lab.until("the nodes to be NotReady", async () =>
@@ -50,10 +48,9 @@ export async function emptyCniFolders(lab: KubernetesLab): Promise<void> {
 export async function foundingStory(lab: KubernetesLab): Promise<void> {
   await powerCut(lab, ["master1", "master2"]);
   await lab.moreWrites(2, "other");
-  const chassis = [{ op: "select", table: "Chassis", where: [], columns: ["name"] }];
   await lab.until(
     "an agent to register in the accidental cluster",
-    async () => (await lab.transact(lab.node("master1"), "sb", chassis))[0]?.length !== 0,
+    async () => (await lab.server("master1", "sb").select("Chassis", ["name"])).length > 0,
   );
   lab.note("the controller and the agents write to the accidental cluster");
   // The file of the primary network is not Kube-OVN's to put back.

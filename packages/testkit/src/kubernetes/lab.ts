@@ -5,8 +5,7 @@ import { clusterFiles, FIRST_INDEX, recordOf } from "../lab/content.ts";
 import { enter, type Hub, succeeded } from "../lab/hub.ts";
 import { SITE } from "../lab/lab.ts";
 import { textOf } from "../lab/machine.ts";
-import { DATABASES, KEYS, type Key, type Row } from "../lab/server.ts";
-import { type RawJson, rawCall, type ServerDatabaseRow, serverRow } from "../raw-client.ts";
+import { DATABASES, KEYS, type Key } from "../lab/server.ts";
 import { waitFor } from "../wait-for.ts";
 import { Api, isReady, NAMESPACE } from "./api.ts";
 import { LAB, Machine, startHub } from "./machine.ts";
@@ -14,6 +13,7 @@ import { MANAGER, underOperator } from "./managed.ts";
 import { CNI_FOLDER, kubeOvn, type Manifest, manifest } from "./manifests.ts";
 import { Operator } from "./operator.ts";
 import { whyNoKubernetes } from "./programs.ts";
+import { PodServer } from "./server.ts";
 import { CONTROL_PLANE, type Settings, settingsOf, type Variant } from "./variants.ts";
 
 export type KubernetesOptions = {
@@ -100,18 +100,20 @@ export class KubernetesLab implements AsyncDisposable {
     empty(this.node(name).path(CNI_FOLDER));
   }
 
-  /** Asks a server about itself, through its Unix socket. Undefined: no answer. */
-  async row(node: Machine, key: Key): Promise<ServerDatabaseRow | undefined> {
-    return node.isOn ? serverRow(socketOf(node, key), DATABASES[key].name).catch(() => undefined) : undefined;
+  server(name: string, key: Key): PodServer {
+    return new PodServer(this.node(name), key);
   }
 
-  /** Returns the rows of each operation. Rejects unless all operations succeed. */
-  async transact(node: Machine, key: Key, operations: readonly RawJson[]): Promise<(readonly Row[])[]> {
-    const reply = await rawCall(socketOf(node, key), "transact", [DATABASES[key].name, ...operations]);
-    const results = reply as ({ readonly rows?: readonly Row[]; readonly error?: string } | null)[];
-    const failed = results.find((result) => result?.error !== undefined);
-    if (failed !== undefined) throw new Error(`${key} on ${node.name}: ${JSON.stringify(failed)}`);
-    return results.map((result) => result?.rows ?? []);
+  /** Returns the servers of the nodes that are on. */
+  servers(key: Key): PodServer[] {
+    return this.nodes.filter((node) => node.isOn).map((node) => new PodServer(node, key));
+  }
+
+  /** Gives each node the image of deploy/Dockerfile, made from the lab's base and the `ovnha` of this working tree. */
+  async importOvnha(name: string): Promise<void> {
+    await succeeded(enter(this.#hub.pid, ["bash", `${LAB}/scripts/image.sh`, "ovnha", name]));
+    const file = `${LAB}/images/ovnha.tar`;
+    await Promise.all(this.nodes.map((node) => node.run("ctr", "--namespace=k8s.io", "images", "import", file)));
   }
 
   /** Returns the names of the controller's ports that were acknowledged: by a cluster with the site's content, or by another. */
@@ -223,7 +225,7 @@ export class KubernetesLab implements AsyncDisposable {
     await first.run(...ctr, "mount", container.image, "/run/image");
     const scheme = container.env?.some(({ name, value }) => name === "ENABLE_SSL" && value === "true") ? "ssl" : "tcp";
     for (const key of KEYS) {
-      const schemaText = readFileSync(first.runPath(`image/usr/share/ovn/ovn-${key}.ovsschema`), "utf8");
+      const schemaText = readFileSync(first.livePath(`/run/image/usr/share/ovn/ovn-${key}.ovsschema`), "utf8");
       const raftAddresses = this.nodes.map(({ address }) => `${scheme}:[${address}]:${DATABASES[key].raftPort}`);
       const cluster = { key, schemaText, raftAddresses, timerMs: ELECTION_TIMER_MS, site: SITE, switches: SWITCHES };
       // The start script takes a file without a log entry for damaged.
@@ -238,10 +240,6 @@ export class KubernetesLab implements AsyncDisposable {
       for (const node of this.nodes)
         copyFileSync(`${this.folder}/image/01-kube-ovn.conflist`, node.path(`${CNI_FOLDER}/10-primary.conflist`));
   }
-}
-
-function socketOf(node: Machine, key: Key): string {
-  return `unix:${node.runPath(`ovn/ovn${key}_db.sock`)}`;
 }
 
 function empty(folder: string): void {

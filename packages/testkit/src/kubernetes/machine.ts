@@ -45,9 +45,9 @@ export class Machine {
     return join(this.#hub.folder, this.name, path);
   }
 
-  /** Returns where this process finds a path below the machine's /run. */
-  runPath(path: string): string {
-    return `/proc/${this.#pid()}/root/run/${path}`;
+  /** Returns where this process finds a path below /run or /proc of a machine that is on. */
+  livePath(path: string): string {
+    return `/proc/${this.#pid()}/root${path}`;
   }
 
   /** A node then has containerd and a kubelet, which starts its pods. */

@@ -18,7 +18,7 @@ type Interruption = {
 };
 
 /** A colleague needs this long to notice the dead machine, and to take over. */
-const TAKE_OVER_MS = 65_000;
+export const TAKE_OVER_MS = 65_000;
 
 export const INTERRUPTIONS = {
   "host-reboots": {

@@ -18,6 +18,17 @@ flag() {
 
 control() { ovn-appctl --timeout=10 --target="/var/run/ovn/ovn$1_db.ctl" "${@:2}"; }
 
+# leader_among KEY ADDRESSES [SECONDS]: the first address with a server that leads.
+leader_among() {
+  local address ask="{\"op\":\"select\",\"table\":\"Database\",\"columns\":[\"leader\"],\"where\":[[\"name\",\"==\",\"${schema[$1]}\"]]}"
+  for address in ${2//,/ }; do
+    if [[ $(ovsdb-client --timeout=${3:-10} "${keys[@]}" query "$(remotes "$address" "${client_port[$1]}")" "[\"_Server\",$ask]") == *true* ]]; then
+      echo "$address"
+      return
+    fi
+  done
+}
+
 # Answers the kubelet's probes. /readyz succeeds while /tmp/probes/readyz exists.
 serve_probes() {
   mkdir -p /tmp/probes

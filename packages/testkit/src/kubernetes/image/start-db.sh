@@ -58,23 +58,13 @@ prepare() {
     {\"op\":\"insert\",\"table\":\"Config\",\"row\":{\"connections\":[\"named-uuid\",\"own\"]}}]"
 }
 
-leader_of() {
-  local address ask="{\"op\":\"select\",\"table\":\"Database\",\"columns\":[\"leader\"],\"where\":[[\"name\",\"==\",\"${schema[$1]}\"]]}"
-  for address in ${NODE_IPS//,/ }; do
-    if [[ $(ovsdb-client --timeout=10 "${keys[@]}" query "$(remotes "$address" "${client_port[$1]}")" "[\"_Server\",$ask]") == *true* ]]; then
-      echo "$address"
-      return
-    fi
-  done
-}
-
 trap '$ctl stop_northd' EXIT
 $ctl stop_northd
 prepare nb
 prepare sb
 
-declare -A leader=([nb]=$(leader_of nb) [sb]=)
-[ -z "${leader[nb]}" ] || leader[sb]=$(leader_of sb)
+declare -A leader=([nb]=$(leader_among nb "$NODE_IPS") [sb]=)
+[ -z "${leader[nb]}" ] || leader[sb]=$(leader_among sb "$NODE_IPS")
 options=(--ovn-manage-ovsdb=no)
 for key in nb sb; do
   options+=("--db-$key-"{"cluster-local-addr=[$POD_IP]","addr=[$POD_IP]",cluster-{local,remote}-proto=$scheme,use-remote-in-db=no,election-timer=5000})

@@ -1,5 +1,6 @@
 #!/bin/bash
-# Keeps the header files, and the pod's labels that say which servers lead. It goes on when a server ends.
+# Keeps the header files, and the pod's labels that say which servers lead. It goes on when a server ends,
+# but it ends the container if its server leads and another one does too.
 . /kube-ovn/common.sh
 account=/var/run/secrets/kubernetes.io/serviceaccount
 
@@ -20,6 +21,10 @@ keep_header() {
 
 is() { if [[ $1 == *"$2"* ]]; then echo true; else echo false; fi; }
 
+leads() { [[ $(control "$1" cluster/status "${schema[$1]}") == *"Role: leader"* ]]; }
+
+others=,$NODE_IPS,
+others=${others/,$POD_IP,/,}
 written=
 while :; do
   if nb=$(control nb cluster/status OVN_Northbound) && sb=$(control sb cluster/status OVN_Southbound) &&
@@ -28,6 +33,12 @@ while :; do
     keep_header sb "$sb"
     labels="\"ovn-nb-leader\":\"$(is "$nb" "Role: leader")\",\"ovn-sb-leader\":\"$(is "$sb" "Role: leader")\",\"ovn-northd-leader\":\"$(is "$northd" active)\""
     [ "$labels" = "$written" ] || { label_pod "$labels" && written=$labels; }
+    for key in nb sb; do
+      if [[ ${!key} == *"Role: leader"* && -n $(leader_among $key "$others" 1 2>/dev/null) ]] && leads $key; then
+        echo "$key has a second leader"
+        exit 1
+      fi
+    done
   fi
   pause "$OVN_LEADER_PROBE_INTERVAL"
 done

@@ -73,24 +73,7 @@ daemon kubectl --kubeconfig inside.conf proxy --unix-socket /run/lab/api.sock
   daemon kube-scheduler --kubeconfig inside.conf --leader-elect=false --secure-port 0
 ) >/dev/null 2>&1 </dev/null &
 
-# An image is a tar file of layers, a configuration with their hashes, and a manifest.
-cd ../images
-describe() {
-  local name=$1 config=$2 layers=$3 hashes=$4
-  echo "{\"architecture\":\"$(dpkg --print-architecture)\",\"os\":\"linux\",\"config\":$config,\"rootfs\":{\"type\":\"layers\",\"diff_ids\":[$hashes]}}" >config.json
-  echo "[{\"Config\":\"config.json\",\"RepoTags\":[\"$name\"],\"Layers\":[$layers]}]" >manifest.json
-}
-hash_of() { echo "\"sha256:$(sha256sum <"$1" | cut -c1-64)\""; }
-tar -C ../programs/lib -cf layer busybox
-describe lab.invalid/pause:1 '{"Entrypoint":["/busybox","sleep","2147483647"]}' '"layer"' "$(hash_of layer)"
-tar -cf pause.tar manifest.json config.json layer
-mkdir -m 755 kube-ovn
-install -m 755 ../image/* ../programs/lib/busybox kube-ovn/
-tar -cf layer kube-ovn
-describe lab.invalid/kubeovn/kube-ovn:imitation \
-  '{"Env":["PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin","OVN_DBDIR=/etc/ovn"],"WorkingDir":"/kube-ovn"}' \
-  '"base.tar","layer"' "\"sha256:$(<../programs/base.sha256)\",$(hash_of layer)"
-tar -cf kube-ovn.tar manifest.json config.json layer -C ../programs base.tar
+for name in pause kube-ovn; do bash ../scripts/image.sh $name; done
 
 echo "$pid"
 while read -r _; do :; done

@@ -27,7 +27,7 @@ const STABLE: Readonly<Record<Key, Readonly<Record<string, readonly string[]>>>>
 };
 
 /** Returns a line of text for each row of a server. */
-export async function rowsOn(server: Server): Promise<string[]> {
+export async function rowsOn(server: Pick<Server, "key" | "transact">): Promise<string[]> {
   const tables = Object.entries(STABLE[server.key]);
   const results = await server.transact(
     tables.map(([table, columns]) => ({ op: "select", table, where: [], columns })),
@@ -64,7 +64,7 @@ export function recordsBelow(folder: string, database: string): string {
 }
 
 /** Returns the Raft addresses in a server's configuration, sorted. */
-export async function configurationOf(server: Server): Promise<string[]> {
+export async function configurationOf(server: Pick<Server, "control" | "database">): Promise<string[]> {
   const status = await server.control("cluster/status", server.database);
   return [...status.matchAll(/^ {4}\w{4} \(\w{4} at (\S+?)\)/gm)].map(([, address = ""]) => address).sort();
 }

@@ -36,7 +36,7 @@ export function interruptedName(name: InterruptionName, step: string): string {
   return `3:${name}@${step.split(" ", 1)[0]?.toLowerCase()}`;
 }
 
-function hashOf(text: string): number {
+export function hashOf(text: string): number {
   return createHash("sha256").update(text).digest().readUInt32BE();
 }
 

@@ -1,0 +1,7 @@
+/** `@ovnha/testkit/kubernetes`: a real Kubernetes with an imitation of Kube-OVN, its damage, its trials, and the oracle that judges it. */
+export { emptyCniFolders, foundingStory, powerCut, reinstall } from "./kubernetes/damage.ts";
+export { type KubernetesLab, type KubernetesOptions, startKubernetes } from "./kubernetes/lab.ts";
+export { startOracle } from "./kubernetes/oracle.ts";
+export { canKubernetes } from "./kubernetes/programs.ts";
+export { Stage } from "./kubernetes/stage.ts";
+export { TRIALS, type Trial } from "./kubernetes/trials.ts";

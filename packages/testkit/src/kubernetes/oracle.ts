@@ -1,0 +1,162 @@
+/** Judges a site in Kubernetes. It speaks raw JSON-RPC, reads the API and the nodes' files, and uses no code of the product. */
+import { textOf } from "../lab/machine.ts";
+import { configurationOf, recordsBelow, rowsOn } from "../lab/oracle/evidence.ts";
+import { DATABASES, KEYS, type Key } from "../lab/server.ts";
+import { waitFor } from "../wait-for.ts";
+import { agentsOn } from "./agents.ts";
+import type { KubernetesLab } from "./lab.ts";
+import type { PodServer } from "./server.ts";
+import { shapeOf } from "./shape.ts";
+
+/** Probes run every 15 s, and ovn-northd and ovn-controller pause for up to 8 s between their attempts to connect. */
+const PATIENCE_MS = 90_000;
+const SHOWN = 3;
+
+/** Returns one complaint about all of these, or none if there are none. */
+function about(what: string, all: readonly string[]): string[] {
+  const more = all.length > SHOWN ? `, and ${all.length - SHOWN} more` : "";
+  return all.length === 0 ? [] : [`${what}: ${all.slice(0, SHOWN).join("; ")}${more}`];
+}
+
+function without(all: readonly string[], others: Iterable<string>): string[] {
+  const set = new Set(others);
+  return all.filter((each) => !set.has(each));
+}
+
+/** The controller adds ports to one switch all the time. The ports themselves are compared. */
+async function stableRowsOn(server: PodServer): Promise<string[]> {
+  return (await rowsOn(server)).filter((row) => !/^Logical_Switch .*"ovn-default"/.test(row));
+}
+
+export class Oracle {
+  readonly #lab: KubernetesLab;
+  readonly #rows: Readonly<Record<Key, readonly string[]>>;
+  readonly #shape: readonly string[];
+  readonly #forgiven = new Set<string>();
+  #agents: readonly string[] = [];
+
+  constructor(lab: KubernetesLab, rows: Readonly<Record<Key, readonly string[]>>, shape: readonly string[]) {
+    this.#lab = lab;
+    this.#rows = rows;
+    this.#shape = shape;
+  }
+
+  /** Call it after the damage. From now on no agent may restart, and a write that any file still has may not be lost. */
+  before(): void {
+    const { nodes, hostFolder, operator } = this.#lab;
+    const acknowledged = this.#lab.acknowledged();
+    const folders = [...nodes.map((node) => node.path(hostFolder)), operator.machine.path("home")];
+    const stored = folders.flatMap((each) => recordsBelow(each, DATABASES.nb.name).match(/pod-[\w-]+\.default/g) ?? []);
+    this.forgive(without(acknowledged, stored));
+    this.#agents = this.#runningAgents();
+  }
+
+  /** These acknowledged writes may be lost, because the operator has asked for an older state. */
+  forgive(writes: readonly string[]): void {
+    for (const name of writes) this.#forgiven.add(name);
+  }
+
+  /** Returns what keeps the nodes that are on from full health, after a wait for it. A healthy site gives an empty list. */
+  async judge(patienceMs: number = PATIENCE_MS): Promise<string[]> {
+    let complaints: string[] = [];
+    let sequence: number | undefined;
+    const isHealthy = async (): Promise<boolean> => {
+      const databases = await this.#databases();
+      if (databases.length === 0) sequence ??= await this.#change().catch(() => undefined);
+      const clients =
+        databases.length > 0 ? [] : await this.#clients(sequence).catch((error: Error) => [error.message]);
+      complaints = [...databases, ...clients, ...(await this.#kubernetes())];
+      return complaints.length === 0;
+    };
+    await waitFor(isHealthy, { what: "health", deadlineMs: patienceMs, pauseMs: () => 2_000 }).catch((error: Error) => {
+      if (complaints.length === 0) throw error;
+    });
+    return complaints;
+  }
+
+  async #databases(): Promise<string[]> {
+    const acknowledged = without(this.#lab.acknowledged(), this.#forgiven);
+    const ofServer = async (server: PodServer): Promise<string[]> => {
+      if (!(await server.row())?.connected) return [`${server.title} is not connected to a cluster`];
+      const ports = server.key === "nb" ? await server.select("Logical_Switch_Port", ["name"]) : undefined;
+      const lost =
+        ports === undefined
+          ? []
+          : without(
+              acknowledged,
+              ports.map((row) => String(row["name"])),
+            );
+      const configured = (await configurationOf(server)).map((address) => /[\d.]{7,}/.exec(address)?.[0] ?? address);
+      const isMeant = (address: string, index: number): boolean =>
+        this.#lab.nodes.some((node) => node.address === address) && configured.indexOf(address) === index;
+      const on = this.#lab.servers(server.key).map(({ node }) => node.address);
+      return [
+        ...about(`${server.title} lacks rows`, without(this.#rows[server.key], await stableRowsOn(server))),
+        ...about(`${server.title} lacks acknowledged writes`, lost),
+        ...about(`${server.title} lacks members`, without(on, configured)),
+        ...about(
+          `${server.title} has members too many`,
+          configured.filter((each, index) => !isMeant(each, index)),
+        ),
+      ];
+    };
+    const complaints: string[] = [];
+    for (const key of KEYS) {
+      const servers = this.#lab.servers(key);
+      for (const server of servers)
+        complaints.push(...(await ofServer(server).catch((error: Error) => [error.message])));
+      const ids = await Promise.all(servers.map(async (server) => (await server.row())?.cid ?? []));
+      if (new Set(ids.flat()).size > 1) complaints.push(`the servers of ${key} are in different clusters`);
+    }
+    return complaints;
+  }
+
+  /** Changes Northbound, and returns the number that an agent reports when it has the change. */
+  async #change(): Promise<number> {
+    const results = await this.#lab.servers("nb")[0]?.transact([
+      { op: "mutate", table: "NB_Global", where: [], mutations: [["nb_cfg", "+=", 1]] },
+      { op: "select", table: "NB_Global", where: [], columns: ["nb_cfg"] },
+    ]);
+    return Number(results?.[1]?.[0]?.["nb_cfg"]);
+  }
+
+  async #clients(sequence: number | undefined): Promise<string[]> {
+    const servers = this.#lab.servers("sb");
+    if (sequence === undefined || servers[0] === undefined) return ["Northbound accepts no write"];
+    const isCurrent = async (table: string, name?: string): Promise<boolean> =>
+      Number((await servers[0]?.select(table, ["nb_cfg"], name))?.[0]?.["nb_cfg"]) >= sequence;
+    if (!(await isCurrent("SB_Global"))) return ["ovn-northd does not translate"];
+    const late = await Promise.all(
+      servers.map(async ({ node }) => ((await isCurrent("Chassis_Private", node.name)) ? [] : [node.name])),
+    );
+    return about("ovn-controller does not follow on", late.flat());
+  }
+
+  async #kubernetes(): Promise<string[]> {
+    const shape = await shapeOf(this.#lab);
+    const restores = this.#lab.nodes.filter((node) => textOf(node.path("var/log/kube-ovn/restores")) !== "");
+    return [
+      ...(await this.#lab.notReady()),
+      ...about("gone or changed", without(this.#shape, shape)),
+      ...about("left behind", without(shape, this.#shape)),
+      ...about("agents were restarted", without(this.#agents, this.#runningAgents())),
+      ...about(
+        "kube-ovn-monitor would have started a restore on",
+        restores.map(({ name }) => name),
+      ),
+    ];
+  }
+
+  #runningAgents(): string[] {
+    return this.#lab.nodes.flatMap((node) => (node.isOn ? agentsOn(node) : []));
+  }
+}
+
+/** Records the rows and the objects of a healthy site. */
+export async function startOracle(lab: KubernetesLab): Promise<Oracle> {
+  const [nb = [], sb = []] = await Promise.all(KEYS.map((key) => stableRowsOn(lab.server("master3", key))));
+  const oracle = new Oracle(lab, { nb, sb }, await shapeOf(lab));
+  // An earlier trial may have restored a backup.
+  oracle.forgive(lab.acknowledged());
+  return oracle;
+}

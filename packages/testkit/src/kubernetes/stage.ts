@@ -1,0 +1,57 @@
+/** Plays trials one after another. A start is costly, so a lab that a trial has left healthy serves the next one too. */
+import { RECOVER } from "../lab/interruptions.ts";
+import { complaintsOf } from "../lab/trials/run-trial.ts";
+import { type KubernetesLab, type KubernetesOptions, startKubernetes } from "./lab.ts";
+import { type Oracle, startOracle } from "./oracle.ts";
+import type { Trial } from "./trials.ts";
+import type { Variant } from "./variants.ts";
+
+export class Stage implements AsyncDisposable {
+  readonly #options: KubernetesOptions;
+  #lab: KubernetesLab | undefined;
+  /** The variants of the lab, if another trial can use it. */
+  #offers: string | undefined;
+
+  constructor(options: KubernetesOptions = {}) {
+    this.#options = options;
+  }
+
+  /** The lab of the last trial. */
+  get lab(): KubernetesLab | undefined {
+    return this.#lab;
+  }
+
+  /** Makes the situation of a trial. */
+  async prepare(trial: Trial): Promise<{ readonly lab: KubernetesLab; readonly oracle: Oracle }> {
+    const variants = this.#variantsOf(trial);
+    if (this.#offers !== variants.join()) await this[Symbol.asyncDispose]();
+    this.#offers = undefined;
+    this.#lab ??= await startKubernetes({ ...this.#options, variants });
+    const lab = this.#lab;
+    for (const operator of [lab.operator, lab.colleague]) operator.forget();
+    await trial.install?.(lab);
+    const oracle = await startOracle(lab);
+    await trial.damage?.(lab);
+    oracle.before();
+    return { lab, oracle };
+  }
+
+  /** Makes the situation, lets the operator act, and returns all complaints. A trial that passes gives an empty list. */
+  async play(trial: Trial): Promise<string[]> {
+    const { lab, oracle } = await this.prepare(trial);
+    const wrong = await complaintsOf(trial.act?.(lab, oracle) ?? lab.operator.must(...RECOVER));
+    const complaints = [...wrong, ...(await oracle.judge(wrong.length > 0 ? 0 : undefined))];
+    if (complaints.length === 0 && trial.install === undefined) this.#offers = this.#variantsOf(trial).join();
+    return complaints;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    const lab = this.#lab;
+    this.#lab = undefined;
+    await lab?.[Symbol.asyncDispose]();
+  }
+
+  #variantsOf(trial: Trial): Variant[] {
+    return [...(this.#options.variants ?? []), ...(trial.variants ?? [])];
+  }
+}

@@ -1,0 +1,189 @@
+/** Situations of Kube-OVN, and what an operator with only a kubeconfig does in each. A new trial is one entry. */
+import { RECOVER, TAKE_OVER_MS } from "../lab/interruptions.ts";
+import { recordsBelow } from "../lab/oracle/evidence.ts";
+import { hashOf } from "../lab/pairs/cases.ts";
+import { DATABASES } from "../lab/server.ts";
+import { pace } from "../pace.ts";
+import { foundingStory, powerCut, reinstall } from "./damage.ts";
+import { installKeeper } from "./keeper.ts";
+import type { KubernetesLab } from "./lab.ts";
+import type { Oracle } from "./oracle.ts";
+import { inOrder, siteText, writeSite } from "./site-file.ts";
+import { VARIANTS, type Variant } from "./variants.ts";
+
+export type Trial = {
+  readonly about: string;
+  readonly variants?: readonly Variant[];
+  /** Changes the healthy site before the oracle records it. No other trial uses the lab afterwards. */
+  readonly install?: (lab: KubernetesLab) => Promise<void>;
+  readonly damage?: (lab: KubernetesLab) => Promise<void>;
+  /** Throws if ovnha does not answer as it should. Default: one `ovnha recover --yes`, with exit code 0. */
+  readonly act?: (lab: KubernetesLab, oracle: Oracle) => Promise<unknown>;
+};
+
+/** The most kubectl processes that a command may start on a healthy site. */
+const KUBECTL_MAX = [
+  [["status"], 6],
+  [["gate"], 30],
+  [["restart", "--yes"], 150],
+] as const;
+const ORDERS = ["123", "132", "213", "231", "312", "321"];
+const KILLS = [1, 2, 3, 4];
+/** The keeper waits for several rounds before it acts, and the kubelet for several probes. */
+const KEEPER_MS = 420_000;
+
+export const TRIALS: Readonly<Record<string, Trial>> = {
+  founding: {
+    about:
+      "a power cut wipes master1 and master2, the clients write to their new cluster, and the CNI folders are empty",
+    damage: foundingStory,
+  },
+  healthy: { about: "nothing is wrong, and recover changes nothing" },
+  counts: {
+    about: "status, gate and restart start few kubectl processes",
+    async act(lab) {
+      const wrong: string[] = [];
+      for (const [args, most] of KUBECTL_MAX) {
+        const { length } = (await lab.operator.must(...args)).kubectlCalls;
+        if (length === 0 || length > most)
+          wrong.push(`${args[0]} started ${length} kubectl processes, not 1 to ${most}`);
+      }
+      if (wrong.length > 0) throw new Error(wrong.join("; "));
+    },
+  },
+  backup: { about: "a backup is taken on a machine that reaches only the API server", act: backUp },
+  "first-wiped": { about: "master1 comes back with an empty folder", damage: (lab) => reinstall(lab, "master1") },
+  "last-wiped": { about: "master3 comes back with an empty folder", damage: (lab) => reinstall(lab, "master3") },
+  replace: {
+    about: "a healthy member is replaced",
+    async act(lab) {
+      const server = lab.server("master1", "nb");
+      const old = (await server.row())?.sid;
+      await lab.operator.must("replace", "master1", "--yes", "--accept", "still-alive");
+      if ((await server.row())?.sid === old) throw new Error("master1 still has its old server id");
+    },
+  },
+  "node-off": {
+    about: "after a power cut master1 is wiped and master2 stays off; later it returns with its old files",
+    async damage(lab) {
+      await powerCut(lab, ["master1"], ["master2"]);
+      await lab.kubectl("wait", "node/master2", "--for=condition=Ready=Unknown", "--timeout=200s");
+    },
+    async act(lab, oracle) {
+      await lab.operator.must(...RECOVER, "--stopped", "master2");
+      await mustBeHealthy(oracle, "while master2 is off");
+      await lab.node("master2").powerOn();
+      await lab.kubectl("wait", "node/master2", "--for=condition=Ready", "--timeout=200s");
+      await lab.operator.must(...RECOVER);
+    },
+  },
+  ...Object.fromEntries(
+    ORDERS.map((order): [string, Trial] => [
+      `restore-${order}`,
+      {
+        about: `a backup is restored, and that is undone; the site file has the masters in the order ${order}`,
+        act: (lab, oracle) =>
+          restoreAndUndo(
+            lab,
+            oracle,
+            [...order].map((number) => `master${number}`),
+          ),
+      },
+    ]),
+  ),
+  ...Object.fromEntries(
+    KILLS.map((number): [string, Trial] => [
+      `killed-${number}`,
+      {
+        about: `the operator's machine dies in quarter ${number} of the founding story's plan, and a colleague finishes it`,
+        damage: foundingStory,
+        act: (lab) => killAndFinish(lab, number),
+      },
+    ]),
+  ),
+  keeper: {
+    about: "the keeper, installed as documented, repairs a wiped member without an operator",
+    install: (lab) => installKeeper(lab, "master2"),
+    damage: (lab) => reinstall(lab, "master3"),
+    async act(lab, oracle) {
+      const complaints = await oracle.judge(KEEPER_MS);
+      lab.note(await lab.kubectl("logs", "deployment/ovnha", "--container=keeper"));
+      if (complaints.length > 0) throw new Error("the keeper did not repair master3");
+    },
+  },
+  ...Object.fromEntries(
+    (Object.keys(VARIANTS) as Variant[]).map((name): [string, Trial] => [
+      name,
+      {
+        about: `a backup, and then the founding story, with ${VARIANTS[name].about}`,
+        variants: [name],
+        async damage(lab) {
+          await backUp(lab);
+          lab.operator.forget();
+          await foundingStory(lab);
+        },
+      },
+    ]),
+  ),
+};
+
+async function mustBeHealthy(oracle: Oracle, when: string): Promise<void> {
+  const complaints = await oracle.judge();
+  if (complaints.length > 0) throw new Error(`${when}: ${complaints.join("; ")}`);
+}
+
+/** Takes a backup into the operator's folder "backups". Returns the acknowledged writes that it must have, and has. */
+async function backUp(lab: KubernetesLab): Promise<Set<string>> {
+  const acknowledged = lab.acknowledged();
+  await lab.operator.must("backup", "take", "--into", "backups");
+  const folder = lab.operator.machine.path("home/backups");
+  if (!recordsBelow(folder, DATABASES.nb.name).includes(`"${acknowledged.sort(byTime).at(-1)}"`))
+    throw new Error("the backup lacks the last acknowledged write");
+  if (!recordsBelow(folder, DATABASES.sb.name).includes('"node-master1"'))
+    throw new Error("the backup lacks Southbound");
+  return new Set(acknowledged);
+}
+
+function byTime(a: string, b: string): number {
+  return (a.split("-")[2] ?? "").localeCompare(b.split("-")[2] ?? "");
+}
+
+async function restoreAndUndo(lab: KubernetesLab, oracle: Oracle, order: readonly string[]): Promise<void> {
+  writeSite(lab, inOrder(await siteText(lab), order));
+  const saved = await backUp(lab);
+  const name = `later_${lab.acknowledged().length}`;
+  await lab.server("master1", "nb").transact([{ op: "insert", table: "Address_Set", row: { name } }]);
+  const hasLaterRow = async (): Promise<boolean> =>
+    (await lab.server("master1", "nb").select("Address_Set", ["name"], name)).length > 0;
+  await lab.moreWrites();
+
+  const beforeRestore = lab.acknowledged();
+  await lab.operator.must("restore", "backups", "--work", "work", "--yes");
+  oracle.forgive(lab.acknowledged().filter((each) => !saved.has(each)));
+  await mustBeHealthy(oracle, "after the restore");
+  if (await hasLaterRow()) throw new Error("a row from after the backup has survived the restore");
+
+  await lab.operator.must("restore", "--undo", "work", "--yes", "--accept", "lose-writes");
+  oracle.forgive(lab.acknowledged().filter((each) => !saved.has(each)));
+  await mustBeHealthy(oracle, "after the undo");
+  const ports = (await lab.server("master1", "nb").select("Logical_Switch_Port", ["name"])).map((row) => row["name"]);
+  const isBack = beforeRestore.every((each) => saved.has(each) || ports.includes(each));
+  if (!isBack || !(await hasLaterRow()))
+    throw new Error("the undo has not brought back the rows from after the backup");
+}
+
+/** OVNHA_SEED chooses the step within the quarter, and the moment within the step's first two seconds. */
+async function killAndFinish(lab: KubernetesLab, quarter: number): Promise<void> {
+  const seed = process.env["OVNHA_SEED"] ?? "1";
+  const draw = (what: string): number => hashOf(`${seed} ${quarter} ${what}`) / 2 ** 32;
+  let killed: Promise<void> | undefined;
+  const { code } = await lab.operator.ovnha(RECOVER, ({ number, count }) => {
+    if (number / count < (quarter - 1 + draw("step")) / KILLS.length) return;
+    killed ??= pace(2_000 * draw("moment")).then(() => lab.operator.machine.powerOff());
+  });
+  if (killed === undefined) throw new Error(`ovnha recover ended with exit code ${code} before the chosen step`);
+  await killed;
+  lab.note(`the operator's machine is dead (OVNHA_SEED=${seed})`);
+  await pace(TAKE_OVER_MS);
+  await lab.colleague.must(...RECOVER);
+}

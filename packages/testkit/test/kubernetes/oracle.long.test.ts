@@ -1,0 +1,93 @@
+/** The oracle notices each kind of harm, and the imitation has the behaviours that make plans fail. */
+import { readdirSync, writeFileSync } from "node:fs";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { pidOf } from "../../src/kubernetes/agents.ts";
+import { canKubernetes, type KubernetesLab, startKubernetes, startOracle } from "../../src/kubernetes.ts";
+import { recordOf } from "../../src/lab/content.ts";
+
+describe.skipIf(!canKubernetes())("the Kubernetes lab", () => {
+  let lab: KubernetesLab;
+  beforeAll(async () => {
+    lab = await startKubernetes();
+  });
+  afterAll(() => lab?.[Symbol.asyncDispose]());
+
+  const remove = (table: string, column: string, value: string): Promise<unknown> =>
+    lab.server("master1", "nb").transact([{ op: "delete", table, where: [[column, "==", value]] }]);
+  const removePort = async (name: string): Promise<void> => {
+    const server = lab.server("master1", "nb");
+    const id = (
+      await lab.until("the port", async () => (await server.select("Logical_Switch_Port", ["_uuid"], name))[0])
+    )["_uuid"];
+    await server.transact([
+      { op: "mutate", table: "Logical_Switch", where: [], mutations: [["ports", "delete", id ?? ""]] },
+    ]);
+  };
+
+  test("a healthy site gets no complaint", async () => {
+    const oracle = await startOracle(lab);
+    oracle.before();
+    await lab.moreWrites();
+    expect(await oracle.judge()).toEqual([]);
+  });
+
+  test("an operator reaches the API server and no node, and has neither ssh nor Open vSwitch", async () => {
+    const { machine } = lab.operator;
+    await machine.powerOn();
+    expect(await machine.run("kubectl", "get", "nodes", "--output=name")).toContain("node/master3");
+    await expect(machine.run("bash", "-c", "exec 3<>/dev/tcp/10.77.0.11/6641")).rejects.toThrow(/unreachable/);
+    expect(await machine.run("bash", "-c", "type -p ssh ovsdb-tool ovs-appctl; true")).toBe("");
+  });
+
+  test.each<[string, () => unknown, RegExp]>([
+    ["a lost row", () => remove("DHCP_Options", "cidr", "10.0.1.0/24"), /lacks rows: DHCP_Options/],
+    [
+      "a lost write",
+      async () => {
+        const old = lab.acknowledged();
+        await lab.moreWrites();
+        await removePort(lab.acknowledged().find((name) => !old.includes(name)) ?? "");
+      },
+      /lacks acknowledged writes/,
+    ],
+    [
+      "a label",
+      () => lab.kubectl("label", "node", "master2", "left=1"),
+      /left behind: nodes master2: .labels.left = 1/,
+    ],
+    ["a replica count", () => lab.kubectl("scale", "deploy", "kube-ovn-controller", "--replicas=3"), /replicas = 2/],
+    ["a pod", () => lab.kubectl("run", "stray", "--image=lab.invalid/pause:1"), /left behind: pod stray/],
+    [
+      "a restarted agent",
+      () => lab.kubectl("delete", "pod", "--selector=app=ovs", "--field-selector=spec.nodeName=master1"),
+      /agents were restarted: ovs-ovn on master1/,
+    ],
+    [
+      "ovn-northd at rest",
+      () => Promise.all(lab.nodes.map((node) => node.run("sh", "-c", `kill -STOP ${pidOf(node, /^ovn-northd\0/)}`))),
+      /ovn-northd does not translate/,
+    ],
+    ["an empty CNI folder", () => lab.emptyCniFolder("master3"), /gone or changed: CNI file/],
+  ])("the oracle notices %s", async (_title, harm, complaint) => {
+    const oracle = await startOracle(lab);
+    oracle.before();
+    await harm();
+    await lab.until(`a complaint like ${complaint}`, async () => complaint.test((await oracle.judge(0)).join("\n")));
+  });
+
+  test("a join file in a wiped folder keeps the server from starting", async () => {
+    const node = lab.node("master3");
+    await lab.wipe(node.name);
+    const header = {
+      server_id: "00000000-0000-4000-8000-000000000003",
+      name: "OVN_Northbound",
+      local_address: "tcp:[10.77.0.13]:6643",
+      remote_addresses: ["tcp:[10.77.0.11]:6643"],
+    };
+    writeFileSync(node.path(`${lab.hostFolder}/ovnnb_db.db`), recordOf(header));
+    await node.powerOn();
+    const log = (): Promise<string> => node.run("cat", "/var/log/ovn/ovsdb-server-nb.log");
+    await lab.until("the server to fail", async () => /ovnnb_local_config\.db: open failed/.test(await log()));
+    expect(readdirSync(node.path(lab.hostFolder))).not.toContain("ovnnb_local_config.db");
+  });
+});

@@ -1,0 +1,20 @@
+/**
+ * Every trial ends with a healthy site. `npm run lab:kubernetes -- NAME` runs one, and prints what happens.
+ * OVNHA_KUBERNETES_TRIALS names them, separated by commas, or is "all". Default: the founding story.
+ */
+import { afterAll, describe, expect, test } from "vitest";
+import { canKubernetes, Stage, TRIALS } from "../../src/kubernetes.ts";
+
+const TRIAL_MS = 1_200_000;
+const words = process.env["OVNHA_KUBERNETES_TRIALS"]?.split(",") ?? ["founding"];
+
+describe.skipIf(!canKubernetes())("on a real Kubernetes", () => {
+  const stage = new Stage();
+  afterAll(() => stage[Symbol.asyncDispose]());
+
+  for (const name of words.includes("all") ? Object.keys(TRIALS) : words)
+    test(name, { timeout: TRIAL_MS }, async () => {
+      const trial = TRIALS[name] ?? expect.fail(`there is no trial "${name}"`);
+      expect(await stage.play(trial), stage.lab?.transcript).toEqual([]);
+    });
+});
