@@ -1,5 +1,5 @@
 /** Real clusters that a site file describes. Commands of that file start and stop the servers, as systemd does elsewhere. */
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, readlinkSync, realpathSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseSite, type Site, type SiteMember } from "@ovnha/cluster";
@@ -71,7 +71,7 @@ export class RealSite implements AsyncDisposable {
   /** Kills the server of a member, as a power cut does. */
   async kill(name: string, key: SiteDatabase = "nb"): Promise<void> {
     const pid = Number(readFileSync(this.member(name).databases[key].pidFile, "utf8"));
-    if (isAlive(pid)) process.kill(pid, "SIGKILL");
+    if (runsIn(this.folder, pid)) process.kill(pid, "SIGKILL");
     await waitFor(() => !isAlive(pid), { what: `${name} to end` });
   }
 
@@ -135,11 +135,21 @@ function killAll(folder: string): void {
   for (const name of MEMBERS)
     for (const key of ["nb", "sb"]) {
       try {
-        process.kill(Number(readFileSync(join(folder, name, key, "pid"), "utf8")), "SIGKILL");
+        const pid = Number(readFileSync(join(folder, name, key, "pid"), "utf8"));
+        if (runsIn(folder, pid)) process.kill(pid, "SIGKILL");
       } catch {
         // It has ended, or was never started.
       }
     }
+}
+
+/** A server that was killed leaves its pid file. On a busy machine, another test's process has that id a minute later. */
+function runsIn(folder: string, pid: number): boolean {
+  try {
+    return readlinkSync(`/proc/${pid}/cwd`).startsWith(`${realpathSync(folder)}/`);
+  } catch {
+    return false;
+  }
 }
 
 function isAlive(pid: number): boolean {

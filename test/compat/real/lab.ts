@@ -47,7 +47,9 @@ export function runningServers(folder: string): string[] {
 export function signalServers(folder: string, signal: NodeJS.Signals): void {
   for (const server of runningServers(folder)) {
     try {
-      process.kill(Number.parseInt(readFileSync(join(folder, `${server}.pid`), "utf8"), 10), signal);
+      const pid = Number.parseInt(readFileSync(join(folder, `${server}.pid`), "utf8"), 10);
+      // The id of a server that was killed may belong to another process by now.
+      if (readFileSync(`/proc/${pid}/cmdline`, "utf8").includes(folder)) process.kill(pid, signal);
     } catch (error) {
       if (!["ESRCH", "ENOENT"].includes((error as NodeJS.ErrnoException).code ?? "")) throw error;
     }
