@@ -44,7 +44,7 @@ export interface DatabaseLayout {
   readonly restart?: readonly Command[] | undefined;
   /** While its host is off: keeps the server from starting when the host comes back, until `start`. Runs where `stop` does. */
   readonly keepAway?: readonly Command[] | undefined;
-  /** Runs on the host when a file that joins a cluster is in place, before the server starts. Can be repeated. */
+  /** Runs on the host, as the owner of the folder, when a file that joins a cluster is in place. Can be repeated. */
   readonly beforeJoin?: readonly Command[] | undefined;
 }
 

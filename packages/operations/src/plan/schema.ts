@@ -38,6 +38,7 @@ const action = z.discriminatedUnion("kind", [
     mayFail: z.boolean().optional(),
     uncut: z.literal(true).optional(),
     makes: path.optional(),
+    folder: path.optional(),
   }),
   z.strictObject({ ...at, kind: z.literal("folder"), path }),
   z.strictObject({

@@ -144,6 +144,8 @@ export interface RunAction {
   readonly timeoutMs: number;
   /** Runs where `ovs-appctl` reaches the member's servers, which can be a pod. Default: on the member's host. */
   readonly tools?: true;
+  /** Changes files in this folder, so it runs with the rights of the folder's owner. */
+  readonly folder?: string;
   /** A failure is reported, and the step goes on. */
   readonly mayFail?: boolean;
   /** No signal interrupts it: half a restart is worse than a late one. */

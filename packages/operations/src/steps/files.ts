@@ -155,7 +155,7 @@ export function placeStep<T extends Target>(
       const more = effectOf(target).type === "join" ? (member.databases[key].beforeJoin ?? []) : [];
       return inLane(target, [
         { kind: "move", at: member.name, from: staged(context, target), to, required: true },
-        ...more.map((command) => run(member.name, command)),
+        ...more.map((command) => ({ ...run(member.name, command), folder: folderOf(to) })),
       ]);
     }),
     undo: {

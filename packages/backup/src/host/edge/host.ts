@@ -82,17 +82,20 @@ export class Host {
     throw this.error("IO", folder, `cannot work on files in ${folder}: ${reason}`, remedy);
   }
 
-  async #script(
+  /** Runs a program with the rights of a folder's owner. Arguments that are paths in the folder are adapted to that. */
+  async execIn(folder: string, command: readonly string[], options: Omit<RunOptions, "signal">): Promise<RunResult> {
+    const place = await this.#place(folder);
+    // A process with fewer rights must not share the caller's terminal, because it could type commands into it (TIOCSTI).
+    const ownGroup = place.prefix.length > 0 && this.runner.name === "local";
+    return this.exec([...place.prefix, ...command.map((word) => inPlace(place, word))], { ownGroup, ...options });
+  }
+
+  #script(
     folder: string,
     operations: readonly FileOperation[],
     options: Omit<RunOptions, "signal">,
   ): Promise<RunResult> {
-    const place = await this.#place(folder);
-    const inside = operations.map(([verb, ...rest]) => [verb, ...rest.map((word) => inPlace(place, word))]);
-    const command = [...place.prefix, "sh", ...scriptArguments(inside as unknown as FileOperation[])];
-    // A process with fewer rights must not share the caller's terminal, because it could type commands into it (TIOCSTI).
-    const ownGroup = place.prefix.length > 0 && this.runner.name === "local";
-    return this.exec(command, { timeoutMs: FILES_MS, ownGroup, ...options });
+    return this.execIn(folder, ["sh", ...scriptArguments(operations)], { timeoutMs: FILES_MS, ...options });
   }
 
   #place(folder: string): Promise<Place> {

@@ -10,7 +10,7 @@ import type { Workloads } from "./workloads.ts";
  * the listeners beside a joining file, although the server cannot start without it. At the next start it replaces ours.
  */
 const PREPARE = `set -eC; umask 077; file=$1 listeners=$2; shift 2
-new=\${file%/*}/.ovnha-new; rm -f -- "$new"
+new=\${file%/*}/.ovnha-new.\${file##*/}; rm -f -- "$new"
 if [ "$(head -n 3 -- "$file" | wc -l)" -eq 2 ]; then cp -pP -- "$file" "$new"; sync; mv -f -- "$new" "$file"; fi
 [ ! -e "$listeners" ] || exit 0
 for record; do

@@ -48,7 +48,8 @@ function notRun(text: string, error: unknown): PlanError {
   });
 }
 
-function run({ command, timeoutMs, uncut }: RunAction, host: Host): Promise<RunResult> {
+function run({ command, timeoutMs, uncut, folder }: RunAction, host: Host): Promise<RunResult> {
+  if (folder !== undefined) return host.execIn(folder, command, { timeoutMs });
   if (uncut !== true) return host.exec(command, { timeoutMs });
   const [program, ...args] = command;
   // Ctrl-C reaches this process alone, and the time is limited even if the runner does not keep to its limit.
