@@ -4,7 +4,7 @@
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 # The number changes with the content, so that an older folder is never taken for complete.
-folder=${XDG_CACHE_HOME:-$HOME/.cache}/ovnha-ci/kubernetes-1
+folder=${XDG_CACHE_HOME:-$HOME/.cache}/ovnha-ci/kubernetes-2
 echo "$folder"
 [ "${1:-}" != --where ] || exit 0
 mkdir -p "$folder"
@@ -26,7 +26,7 @@ mv debian/usr/bin/{containerd,containerd-shim-runc-v2,ctr,etcd} bin/
 mv debian/usr/bin/crun debian/bin/busybox debian/usr/lib/*-linux-gnu/libyajl* lib/
 
 "$here/unpack-debian.sh" trixie "$PWD/trixie" base-files bash dash coreutils diffutils findutils grep sed mawk gzip tar procps \
-  util-linux hostname iproute2 iputils-ping >&2
+  util-linux hostname iproute2 iputils-ping perl-base >&2
 (
   cd trixie/packages
   # Each node unpacks the image at each start of a lab, so it has only what a pod uses.

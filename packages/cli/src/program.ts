@@ -2,6 +2,7 @@
 import { Command, CommanderError } from "commander";
 import type { CommandContext, CommandEntry } from "./command.ts";
 import { COMMANDS } from "./commands.ts";
+import { addKubernetesOptions, withoutKubernetesValues } from "./site/kubernetes.ts";
 import { explainError } from "./terminal/errors.ts";
 import { EXIT, EXIT_CODES_HELP } from "./terminal/exit.ts";
 import { printJson } from "./terminal/json.ts";
@@ -16,7 +17,8 @@ Examples:
   ovnha restart --dry-run          the plan of a rolling restart
 
 The cluster is described by --site FILE, $OVNHA_SITE, ~/.config/ovnha/site.yaml
-or /etc/ovnha/site.yaml; "ovnha init" writes the file.
+or /etc/ovnha/site.yaml; "ovnha init" writes the file. Without one, Kube-OVN is
+found with the kubeconfig.
 ${EXIT_CODES_HELP}`;
 
 /** The width of help that is not shown on a terminal. */
@@ -45,6 +47,7 @@ export async function createProgram(
       getOutHelpWidth: () => columns,
       getErrHelpWidth: () => columns,
     });
+  addKubernetesOptions(program);
   await addCommands(program, COMMANDS, context, words);
   return program;
 }
@@ -72,7 +75,7 @@ export async function runOvnha(args: readonly string[], terminal: Terminal): Pro
   const dashes = args.indexOf("--");
   const own = dashes === -1 ? args : args.slice(0, dashes);
   const rest = dashes === -1 ? undefined : args.slice(dashes + 1);
-  const words = own.filter((arg) => !arg.startsWith("-"));
+  const words = withoutKubernetesValues(own).filter((arg) => !arg.startsWith("-"));
   const path = words[0] === "help" ? words.slice(1) : words;
   // As env and timeout do: what never started has a code of its own.
   const isGuarded = path[0] === "gate" && rest !== undefined;

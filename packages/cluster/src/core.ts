@@ -62,6 +62,7 @@ export {
   nameOf,
   viewDatabase,
 } from "./quorum/view.ts";
+export { clientRemote, remotesForClients } from "./site/client-remote.ts";
 export type { KeeperLimits, KeeperRight } from "./site/keeper.ts";
 export { type FilePodByHand, filePodByHand } from "./site/kubernetes/file-pod.ts";
 export {

@@ -21,14 +21,29 @@ echo
 echo "@ 0 ready -"
 `;
 
-/** Returns the script. Of each output it sends one byte more than `bytesMax`, which shows that there was too much. */
-export function joinScript(commands: readonly { readonly line: CommandLine; readonly bytesMax: number }[]): string {
-  const asks = commands.map(({ line, bytesMax }, number) => {
-    const max = Math.min(Math.floor(bytesMax) + 1, 2 ** 31 - 1);
-    return `ask ${number} ${max} ${line.map(quote).join(" ")} &\n`;
-  });
+type Asked = readonly { readonly line: CommandLine; readonly bytesMax: number }[];
+
+/** Returns the script for some commands. */
+export function joinScript(commands: Asked): string {
   // The shell reads a group to its end before it runs any of it, so a script that was cut off runs nothing.
-  return `{\n${HEAD}${asks.join("")}wait\nexit\n}\n`;
+  return `{\n${HEAD}${asks(commands, 0)}wait\nexit\n}\n`;
+}
+
+/** Begins a shell that goes on reading. At the end of its input it waits for its commands, so it leaves no orphans in a pod. */
+export const SHELL_START: string = `{\n${HEAD}trap wait EXIT\n}\n`;
+
+/** Returns more commands for such a shell, which acknowledges them at once. They are numbered from `first`. */
+export function moreCommands(commands: Asked, first: number): string {
+  return `{\necho "@ ${first} ready -"\n${asks(commands, first)}wait\n} &\n`;
+}
+
+/** Of each output, one byte more than `bytesMax` is sent, which shows that there was too much. */
+function asks(commands: Asked, first: number): string {
+  const lines = commands.map(({ line, bytesMax }, index) => {
+    const max = Math.min(Math.floor(bytesMax) + 1, 2 ** 31 - 1);
+    return `ask ${first + index} ${max} ${line.map(quote).join(" ")} &\n`;
+  });
+  return lines.join("");
 }
 
 export interface Frame {

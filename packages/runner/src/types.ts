@@ -15,6 +15,10 @@ export interface RunOptions {
   readonly ownGroup?: boolean | undefined;
   /** Receives the output while the command runs. The result then has an empty `stdout`. */
   readonly onStdout?: ((chunk: Uint8Array) => void) | undefined;
+  /** Is asked after each call of `onStdout`. While a promise that it returns is pending, no more output is read. */
+  readonly holdStdout?: (() => Promise<void> | undefined) | undefined;
+  /** The command does not keep this process running, and ends with it. It does not count as one of the 64. Default: false. */
+  readonly inBackground?: boolean | undefined;
   /** The command changes nothing, so `joiningRunner` may send it together with others. Other runners ignore this. Default: false. */
   readonly readsOnly?: boolean | undefined;
 }

@@ -79,7 +79,8 @@ exec*)
   [ ! -e "$root/$node/lost" ] || fail "Error from server: error dialing backend: dial tcp $(cat "$root/$node/address"):10250: connect: no route to host"
   [ -e "$root/$node/running" ] || fail 'error: Internal error occurred: unable to upgrade connection: container not found ("ovn-central")'
   shift
-  "$@" || { code=$? && echo "command terminated with exit code $code" >&2 && exit $code; }
+  # The command ends with the container.
+  (enter "$node" && exec "$@") || { code=$? && echo "command terminated with exit code $code" >&2 && exit $code; }
   ;;
 "scale deployment "*)
   echo "$replicas" >"$root/${words##* }"

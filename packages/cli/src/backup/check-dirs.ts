@@ -64,7 +64,7 @@ function readMoved(text: string, before: Moved | undefined): Moved {
 }
 
 async function siteToCheck({ profile, site }: Flags, terminal: Terminal): Promise<Site> {
-  if (profile === undefined) return resolveSite({ ...(site === undefined ? {} : { site }) }, terminal);
+  if (profile === undefined) return resolveSite({ ...(site === undefined ? {} : { site }) }, terminal, true);
   return parseSite(
     JSON.stringify({ profile: findProfile(profile).name, members: [{ name: "this-host" }] }),
     "--profile",

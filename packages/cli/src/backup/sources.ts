@@ -24,7 +24,7 @@ type Sources = Pick<TakeOptions, "databases" | "into" | "site" | "tls">;
 export async function findSources(flags: TakeFlags, terminal: Terminal): Promise<Sources> {
   const files = await filesByDatabase(flags.file ?? []);
   // With files, a cluster that cannot be described is not an error: it may be lost.
-  const site = await resolveSite(flags, terminal).catch((error: unknown) => {
+  const site = await resolveSite(flags, terminal, files.size > 0).catch((error: unknown) => {
     if (files.size === 0 || flags.site !== undefined) throw error;
     return undefined;
   });

@@ -1,7 +1,7 @@
 /** `ovnha restore`: builds the cluster again from backups or database files; resumes or takes back what was begun. */
 import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { findSite, readSite, type Site } from "@ovnha/cluster";
+import { readSite, type Site } from "@ovnha/cluster";
 import { DATABASE_NAMES, diskOf, type Observation, statusOf } from "@ovnha/cluster/core";
 import { planRestore, readOperation, readSource, renderPlan } from "@ovnha/operations";
 import { rehearseInSurvey, surveySite } from "@ovnha/operations/site";
@@ -11,6 +11,7 @@ import { findBackups } from "../backup/folder.ts";
 import { acceptClusters, recall, recordClusterId } from "../cluster/memory.ts";
 import type { CommandContext } from "../command.ts";
 import { addConfirmOptions, confirm } from "../terminal/confirm.ts";
+import { namedSite, orKubeOvn } from "../site/site.ts";
 import { UsageError } from "../terminal/errors.ts";
 import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
@@ -110,15 +111,15 @@ async function recordClusters(site: Site, databases: readonly string[], terminal
 }
 
 /** The site of `--site`, of a site file, or of the copy beside the backup, which is all that an empty machine has. */
-async function siteFor(paths: readonly string[], { site }: Flags, { environment }: Terminal): Promise<Site> {
-  if (site !== undefined) return readSite(site);
-  const found = await findSite(environment);
+async function siteFor(paths: readonly string[], flags: Flags, terminal: Terminal): Promise<Site> {
+  const found = await namedSite(flags, terminal);
   if (found !== undefined) return found;
   const copy = paths.map((path) => `${path}.site.yaml`).find(existsSync);
   if (copy !== undefined) return readSite(copy);
-  throw new UsageError(
+  const nothing = new UsageError(
     `there is no site file, and no copy of one beside ${paths[0]}; write the members into ${join(dirname(paths[0] ?? "."), "site.yaml")} and give it with --site`,
   );
+  return (await orKubeOvn(nothing, terminal)).site;
 }
 
 async function goOn(workFolder: string, flags: Flags, terminal: Terminal): Promise<number> {

@@ -27,7 +27,10 @@ type Environment = Terminal["environment"];
  */
 export function stateFolder(site: Site, { XDG_STATE_HOME: state, HOME: home }: Environment): string {
   const remotes = site.members.flatMap((member) => Object.values(member.remotes)).sort();
-  const name = site.path ?? (site.text === undefined ? [site.source, ...remotes].join(" ") : resolve(site.source));
+  const name =
+    site.path ??
+    site.workloadUid ??
+    (site.text === undefined ? [site.source, ...remotes].join(" ") : resolve(site.source));
   const base = state?.startsWith("/") ? state : join(home || homedir(), ".local", "state");
   return join(base, "ovnha", createHash("sha256").update(name).digest("hex").slice(0, 12));
 }

@@ -1,5 +1,5 @@
 /** `ovnha metrics`: for Prometheus, once on standard output, or as an exporter. */
-import { type History, type Observation, observe, readSite, type Site } from "@ovnha/cluster";
+import { type History, type Observation, observe, type Site } from "@ovnha/cluster";
 import { expose } from "@ovnha/cluster/metrics";
 import type { NoOpTarget } from "@ovnha/operations";
 import type { Command } from "commander";
@@ -7,7 +7,7 @@ import type { CommandContext } from "../command.ts";
 import { PacedProbes } from "../monitor/paced-probes.ts";
 import { Sources } from "../monitor/sources.ts";
 import { addSiteOptions, type SiteFlags } from "../site/options.ts";
-import { resolveSite } from "../site/site.ts";
+import { readSiteFor, resolveSite } from "../site/site.ts";
 import { EXIT } from "../terminal/exit.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { type Routes, serveHttp } from "./http-server.ts";
@@ -99,7 +99,7 @@ class Exporter implements Disposable {
   /** While the site file is not valid, the last valid one counts. */
   async #reload(): Promise<void> {
     const { path, text } = this.#site;
-    const site = path === undefined ? undefined : await readSite(path).catch(() => undefined);
+    const site = path === undefined ? undefined : await readSiteFor(path, this.#flags).catch(() => undefined);
     if (site === undefined || site.text === text) return;
     this.#sources.close();
     this.#site = site;

@@ -1,5 +1,6 @@
 /** Probes of every database of a site: one write, and the whole content of all members. */
 import { type Site, tlsOf } from "@ovnha/cluster";
+import { dialerOf } from "@ovnha/cluster/kubernetes";
 import { compareContent, type ContentResult, type NoOpTarget, type ProbeResult, probeWrite } from "@ovnha/operations";
 import { remotesOf } from "../site/remotes.ts";
 import { duration } from "../terminal/text.ts";
@@ -19,12 +20,12 @@ export function probeWrites(
   databases?: readonly string[],
   targets: Map<string, NoOpTarget> = new Map(),
 ): Promise<Named<ProbeResult>[]> {
-  const tls = tlsOf(site);
+  const [tls, transport] = [tlsOf(site), dialerOf(site)];
   return Promise.all(
     reachable(site, databases).map(async ([database, remotes]) => {
       let last: ProbeResult | undefined;
       for (const remote of remotes) {
-        last = await probeWrite(remote, { database, tls, target: targets.get(database) });
+        last = await probeWrite(remote, { database, tls, transport, target: targets.get(database) });
         if (last.type === "committed") targets.set(database, last.target);
         if (last.type !== "failed" || last.isSent) break;
       }
@@ -34,10 +35,10 @@ export function probeWrites(
 }
 
 export function compareContents(site: Site, databases?: readonly string[]): Promise<Named<ContentResult>[]> {
-  const tls = tlsOf(site);
+  const [tls, transport] = [tlsOf(site), dialerOf(site)];
   return Promise.all(
     reachable(site, databases).map(async ([database, remotes]) => ({
-      ...(await compareContent(remotes, { database, tls })),
+      ...(await compareContent(remotes, { database, tls, transport })),
       database,
     })),
   );

@@ -42,8 +42,11 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .addHelpText("after", HELP)
     .action(async (flags: Flags) => {
       const start = startArguments(flags);
-      if (start !== "" && siteArguments(flags) !== "")
-        throw new UsageError(`${start.trim()} and${siteArguments(flags)} both name the members; give one of them`);
+      // The options of Kubernetes say where the pod is.
+      const { site: path, nb, sb } = flags;
+      const other = siteArguments(flags.pod === undefined ? flags : ({ site: path, nb, sb } as SiteFlags));
+      if (start !== "" && other !== "")
+        throw new UsageError(`${start.trim()} and${other} both name the members; give one of them`);
       const site =
         start === "" ? await resolveSite(flags, terminal) : await siteAround(flags, { signal: terminal.signal });
       let last: Sample | undefined;
@@ -78,7 +81,7 @@ function startArguments(flags: Flags): string {
 function nextCommands(flags: Flags): string[] {
   const start = startArguments(flags);
   if (start === "") return [`ovnha doctor${siteArguments(flags)}`];
-  return [`ovnha init site.yaml${start}`, "ovnha doctor --site site.yaml"];
+  return [`ovnha init site.yaml${start}${siteArguments(flags)}`, "ovnha doctor --site site.yaml"];
 }
 
 type Sample = Surroundings & {

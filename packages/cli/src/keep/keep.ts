@@ -1,13 +1,14 @@
 /** `ovnha keep`: watches the cluster, proposes repairs, and carries out those that the site file allows. */
 import { setTimeout as pause } from "node:timers/promises";
-import { readSite, type Site } from "@ovnha/cluster";
+import type { Site } from "@ovnha/cluster";
 import { databasesOf } from "@ovnha/cluster/core";
 import type { KeeperDecision } from "@ovnha/operations/core";
 import { Keeper } from "@ovnha/operations/watch";
 import type { Command } from "commander";
 import { stateFolder, trackSite } from "../cluster/memory.ts";
 import type { CommandContext } from "../command.ts";
-import { resolveSite, siteArguments } from "../site/site.ts";
+import type { KubernetesFlags } from "../site/kubernetes.ts";
+import { readSiteFor, resolveSite, siteArguments } from "../site/site.ts";
 import { option, time } from "../terminal/arguments.ts";
 import { UsageError } from "../terminal/errors.ts";
 import { EXIT } from "../terminal/exit.ts";
@@ -18,7 +19,7 @@ import { print } from "../terminal/text.ts";
 import { storeDecision } from "./decision-file.ts";
 import { Webhook } from "./webhook.ts";
 
-type Flags = { readonly site?: string; readonly interval: number; readonly json?: boolean };
+type Flags = KubernetesFlags & { readonly site?: string; readonly interval: number; readonly json?: boolean };
 
 const HELP = `
 It only proposes, unless the site file allows more:
@@ -68,7 +69,7 @@ async function keep(first: Site, path: string, flags: Flags, terminal: Terminal)
   while (!signal.aborted) {
     try {
       // The wanted members may have changed. While the file is not valid, nothing is decided.
-      site = await readSite(path);
+      site = await readSiteFor(path, flags);
       if (rights !== rightsOf(site)) log.line("limits", rightsOf(site));
       rights = rightsOf(site);
       const result = await keeper.round(site);

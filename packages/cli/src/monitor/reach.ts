@@ -55,7 +55,9 @@ export async function selectAll(
     where: [],
     columns: [...columns],
   }));
-  const reply = results.parse(await query(reach, target, [database, ...selects]));
+  // A pod that cannot be entered may have answered at its address.
+  const isFromHere = newest?.server?.via === target.remotes.join(",");
+  const reply = results.parse(await query(reach, target, isFromHere, [database, ...selects]));
   if (reply.some((result) => result !== null && "error" in result && result.error === "syntax error")) return undefined;
   return reply.map((result) => {
     if (result !== null && "rows" in result) return result.rows;
@@ -70,10 +72,11 @@ function rankOf(member: MemberObservation): number {
 
 async function query(
   { tls, signal }: Reach,
-  { remotes, runner, appctl = [] }: Target,
+  { remotes, inside, runner, appctl = [] }: Target,
+  isFromHere: boolean,
   params: readonly Json[],
 ): Promise<unknown> {
-  const socket = remotes.find((remote) => remote.startsWith("unix:"));
+  const socket = isFromHere ? undefined : (inside ?? remotes.find((remote) => remote.startsWith("unix:")));
   if (runner === undefined || socket === undefined) {
     const limits = { memoryMax: REPLY_BYTES_MAX };
     await using session = openSession(remotes, { tls, signal, limits, connectMs: ASK_MS, timeoutMs: ASK_MS });
@@ -83,7 +86,11 @@ async function query(
     ...appctl.slice(0, -1),
     ...["ovsdb-client", `--timeout=${ASK_MS / 1_000}`, "--no-leader-only", "query", socket, JSON.stringify(params)],
   ];
-  const { exitCode, stdout, stderr } = await runner.run(program, args, { timeoutMs: 2 * ASK_MS, signal });
+  const { exitCode, stdout, stderr } = await runner.run(program, args, {
+    timeoutMs: 2 * ASK_MS,
+    signal,
+    readsOnly: true,
+  });
   if (exitCode !== 0) throw new Error(`ovsdb-client failed at ${runner.name}: ${stderr.trim().slice(-300)}`);
   return JSON.parse(stdout);
 }

@@ -3,14 +3,15 @@ import { readFileSync, statSync } from "node:fs";
 import { observe } from "@ovnha/cluster";
 import { ClusterError, parseClusterStatus } from "@ovnha/cluster/core";
 import { type LiveCluster, liveCluster } from "@ovnha/simulator/core";
+import { type KubernetesFlags, placeIn } from "../site/kubernetes.ts";
 import { resolveSite } from "../site/site.ts";
 import { UsageError } from "../terminal/errors.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
 const STATUS_BYTES_MAX = 1 << 20;
 
-export async function liveOfSite(terminal: Terminal): Promise<LiveCluster> {
-  const site = await resolveSite({}, terminal);
+export async function liveOfSite(terminal: Terminal, flags: KubernetesFlags): Promise<LiveCluster> {
+  const site = await resolveSite({ ...placeIn(flags) }, terminal);
   return liveCluster(await observe(site, { signal: terminal.signal }));
 }
 

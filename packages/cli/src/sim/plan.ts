@@ -3,6 +3,7 @@ import type { Command } from "commander";
 import { type LiveCluster, planWait, whatIf } from "@ovnha/simulator/core";
 import type { CommandContext } from "../command.ts";
 import { integer, list, option, time } from "../terminal/arguments.ts";
+import type { KubernetesFlags } from "../site/kubernetes.ts";
 import { UsageError } from "../terminal/errors.ts";
 import { EXIT } from "../terminal/exit.ts";
 import { checkWritable, writeOutput } from "../terminal/files.ts";
@@ -30,9 +31,9 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .option("--status [files...]", "begin with cluster/status of the site, or of files")
     .option("--write <file>", "write a scenario (.yaml) or a table (.html, .svg)")
     .option("--json", "print JSON")
-    .action(async (order: readonly string[], options: PlanOptions) => {
+    .action(async (order: readonly string[], options: PlanOptions & KubernetesFlags) => {
       checkWritable("--write", options.write);
-      const live = options.status === undefined ? undefined : await readLive(options.status, terminal);
+      const live = options.status === undefined ? undefined : await readLive(options.status, options, terminal);
       const question = questionOf(order, options, live);
       const isTable = options.down.length > 1 || options.wait.length > 1;
       if (!isTable) return end(await judge(question, live, options, terminal));
@@ -76,9 +77,13 @@ function memberOf(name: string, live: LiveCluster | undefined): string {
   return found?.[0] ?? name;
 }
 
-async function readLive(files: true | readonly string[], terminal: Terminal): Promise<LiveCluster> {
+async function readLive(
+  files: true | readonly string[],
+  flags: KubernetesFlags,
+  terminal: Terminal,
+): Promise<LiveCluster> {
   const { liveOfFiles, liveOfSite } = await import("./live.ts");
-  return files === true ? liveOfSite(terminal) : liveOfFiles(files);
+  return files === true ? liveOfSite(terminal, flags) : liveOfFiles(files);
 }
 
 async function judge(

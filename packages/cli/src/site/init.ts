@@ -1,17 +1,19 @@
 /** `ovnha init`: writes the site file from one member, which knows the others. */
 import { chmodSync, existsSync, mkdirSync, realpathSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
-import { discoverSite, siteFiles } from "@ovnha/cluster";
+import { ClusterError, type DiscoveredSite, discoverSite, siteFiles, siteHere } from "@ovnha/cluster";
+import { findKubeOvn } from "@ovnha/cluster/kubernetes";
 import type { Command } from "commander";
 import type { CommandContext } from "../command.ts";
 import { UsageError } from "../terminal/errors.ts";
 import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
-import { colours } from "../terminal/terminal.ts";
+import { colours, type Terminal } from "../terminal/terminal.ts";
 import { print } from "../terminal/text.ts";
-import { quoted } from "./site.ts";
+import { type KubernetesFlags, placeIn } from "./kubernetes.ts";
+import { orKubeOvn, quoted } from "./site.ts";
 
-type Flags = {
+type Flags = KubernetesFlags & {
   readonly ssh?: string;
   readonly pod?: string;
   readonly control?: string;
@@ -24,9 +26,10 @@ type Flags = {
 
 const HELP = `
 Examples:
-  ovnha init                              on a member itself
+  ovnha init                              on a member, or with a kubeconfig
   ovnha init --ssh root@10.0.0.1
-  ovnha init --pod kube-system/ovn-central-0`;
+  ovnha init --context prod               Kube-OVN, from its workloads
+  ovnha init --pod openstack/ovsdbserver-nb-0`;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   command
@@ -45,8 +48,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       const path = resolve(given ?? usual);
       if (existsSync(path) && flags.print !== true && flags.force !== true)
         throw new UsageError(`${path} exists; replace it with --force, or name another file`);
-      const { ssh, pod, control, nb, sb } = flags;
-      const { text, missing } = await discoverSite({ ssh, pod, control, nb, sb }, { signal: terminal.signal });
+      const { text, missing } = await discover(flags, terminal);
       end(EXIT.good);
       if (flags.print !== true) writeSite(path, text);
       if (flags.json === true)
@@ -59,6 +61,25 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       const site = given === undefined ? "" : ` --site ${quoted(path)}`;
       terminal.out(`\nWhat to do next:\n  ovnha status${site}\n`);
     });
+}
+
+/** Servers on this machine come before the kubeconfig, unless an option of Kubernetes is given. */
+async function discover(flags: Flags, terminal: Terminal): Promise<DiscoveredSite> {
+  const { ssh, pod, control, nb, sb } = flags;
+  const { environment, signal } = terminal;
+  const at = placeIn(flags);
+  const isBare = (ssh ?? pod ?? control ?? nb ?? sb) === undefined;
+  if (at !== undefined && !isBare && pod === undefined)
+    throw new UsageError("--context, --namespace and --kubeconfig go with --pod, or stand alone");
+  const inKubernetes = isBare && at !== undefined ? await findKubeOvn(at, { environment, signal }) : undefined;
+  if (inKubernetes !== undefined) return inKubernetes;
+  try {
+    return await discoverSite({ ssh, pod, control, nb, sb, ...at }, { signal });
+  } catch (error) {
+    const hasServers = await siteHere().then(Boolean, () => false);
+    if (!isBare || hasServers || !(error instanceof ClusterError)) throw error;
+    return orKubeOvn(error, terminal);
+  }
 }
 
 /** Only its owner can write the file, because it can name commands. An existing file is replaced as a whole. */

@@ -1,7 +1,8 @@
 /** The options that name the cluster. They are the same for every command that observes one. */
 import type { Command } from "commander";
+import type { KubernetesFlags } from "./kubernetes.ts";
 
-export type SiteFlags = {
+export type SiteFlags = KubernetesFlags & {
   readonly site?: string;
   readonly nb?: string;
   readonly sb?: string;

@@ -1,7 +1,7 @@
 /** Clients, certificates and scripts. */
 import { hostOf } from "../address.ts";
 import type { Line } from "../observe/log-lines.ts";
-import { failureText } from "../quorum/view.ts";
+import { failureText, isObserversFailure } from "../quorum/view.ts";
 import { advice, type FindingDefinition } from "./definition.ts";
 import { inServerRow, inStatus, unanswered } from "./evidence.ts";
 import { quote } from "./logs.ts";
@@ -22,7 +22,7 @@ export const clientPortSilent: FindingDefinition<"client-port-silent"> = {
   sightings: 2,
   check: ({ view }) =>
     view.members.flatMap(({ member, seen: { server, status } }) =>
-      status?.ok === true && isNoAnswer(server)
+      status?.ok === true && isNoAnswer(server) && !isObserversFailure(server)
         ? [{ members: [member], evidence: [unanswered(failureText(server))] }]
         : [],
     ),

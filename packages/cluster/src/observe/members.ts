@@ -10,6 +10,11 @@ export type DatabaseAccess = {
    * socket where the runner runs, and `ovsdb-client` asks it.
    */
   readonly remote?: string | readonly string[] | undefined;
+  /**
+   * Its address where the runner runs, which `ovsdb-client` asks there. `remote` is then tried from this machine only if that
+   * shows nothing about the server.
+   */
+  readonly inside?: string | undefined;
   /** The Raft address that it should have, such as `tcp:10.0.0.1:6643`. Another one is reported. */
   readonly address?: string | undefined;
   /** Its control socket, such as `/run/ovn/ovnnb_db.ctl`, where the runner runs. */
@@ -54,6 +59,7 @@ export type Target = {
   readonly member: string;
   readonly database: string;
   readonly remotes: readonly string[];
+  readonly inside?: string | undefined;
   readonly address?: string | undefined;
   readonly control: string | undefined;
   readonly logFile: string | undefined;
@@ -114,7 +120,7 @@ function accessesOf(member: MemberAccess): Map<string, DatabaseAccess> {
 }
 
 function targetOf(member: MemberAccess, database: string, access: DatabaseAccess): Target {
-  const { remote, address, control, logFile, file, toolPrefix } = access;
+  const { remote, inside, address, control, logFile, file, toolPrefix } = access;
   const remotes = remote === undefined ? [] : typeof remote === "string" ? [remote] : [...remote];
   if (remotes.length === 0 && control === undefined) {
     throw invalid(
@@ -122,7 +128,7 @@ function targetOf(member: MemberAccess, database: string, access: DatabaseAccess
     );
   }
   const { name, runner, host, appctl } = member;
-  return { member: name, database, remotes, address, control, logFile, file, runner, host, appctl, toolPrefix };
+  return { member: name, database, remotes, inside, address, control, logFile, file, runner, host, appctl, toolPrefix };
 }
 
 /** Returns the schema name of a database. `nb` and `sb` stand for the two databases of OVN. */

@@ -3,6 +3,7 @@ import { majority as majorityOf } from "@ovnha/raft";
 import {
   type ConfiguredServer,
   type DatabaseView,
+  isObserversFailure,
   isSameId,
   lineOf,
   linkState,
@@ -57,7 +58,7 @@ function voterOf(server: ConfiguredServer, view: DatabaseView): Voter {
     if (heard === "silent") silentTo.push(voice.member);
     else if (heard === "live") heardBy.push(voice.member);
   }
-  if (server.view?.isUnreachable === true) silentTo.push("observer");
+  if (server.view?.isUnreachable === true && !isOnlyOutOfSight(server, others)) silentTo.push("observer");
   const tenant = tenantOf(server, view);
   if (tenant !== undefined) silentTo.push(tenant.member);
   return {
@@ -71,6 +72,13 @@ function voterOf(server: ConfiguredServer, view: DatabaseView): Voter {
     silentTo: [...new Set(silentTo)],
     heardBy,
   };
+}
+
+/** Whether no question got as far as a server to which another member is connected. That shows nothing about the server. */
+function isOnlyOutOfSight(server: ConfiguredServer, others: readonly MemberView[]): boolean {
+  const { status, server: row } = server.view?.seen ?? {};
+  const isUnasked = [status, row].every((answer) => answer === undefined || isObserversFailure(answer));
+  return isUnasked && others.some((voice) => linkState(voice, server) === "up");
 }
 
 /**

@@ -99,6 +99,11 @@ function viewOf(seen: MemberObservation): MemberView {
   };
 }
 
+/** Returns whether a question failed on its way: ssh or kubectl failed or was killed, or this process stopped waiting for them. */
+export function isObserversFailure(answer: Answer<unknown>): boolean {
+  return !answer.ok && ["TRANSPORT_FAILED", "TIMED_OUT_HERE", "ENDED_BY_SIGNAL"].includes(answer.error.reason ?? "");
+}
+
 /** Returns why a question failed, with the place that was asked. */
 export function failureText({ via, error }: Extract<Answer<unknown>, { readonly ok: false }>): string {
   return error.message.startsWith(via) ? error.message : `${via}: ${error.message}`;

@@ -17,7 +17,7 @@ export function formatSite(file: SiteFile, title: string, missing: readonly stri
     return `  - ${fields.join("\n    ")}\n`;
   };
   return [
-    `# ${title}\n`,
+    `${title.replace(/^/gm, "# ")}\n`,
     missing.length === 0 ? "" : `#\n# To be completed:\n${missing.map((text) => `# - ${text}\n`).join("")}`,
     "\n",
     block(first),

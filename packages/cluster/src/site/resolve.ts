@@ -3,7 +3,14 @@ import { ClusterError } from "../error.ts";
 import { databaseName } from "../observe/members.ts";
 import type { Expected } from "../observe/types.ts";
 import { podOf, resolveMember } from "./member.ts";
-import { type Command, fillCommand, fillCommands, type LayoutProfile } from "./profile.ts";
+import {
+  baseName,
+  type Command,
+  type DatabaseLayout,
+  fillCommand,
+  fillCommands,
+  type LayoutProfile,
+} from "./profile.ts";
 import { findProfile } from "./profiles.ts";
 import { forClusterOf, type PodSpec, runnerOfSsh } from "./runner-spec.ts";
 import type { SiteFile } from "./site-file.ts";
@@ -58,11 +65,12 @@ function aimedAt(pod: PodSpec | undefined, profile: LayoutProfile): LayoutProfil
 
 function profileOf({ values, members, layout = {} }: SiteFile, base: LayoutProfile): LayoutProfile {
   const given = { ...base.values, replicas: String(members.length), ...values };
-  const { fileMode, ...changes } = layout;
+  const { fileMode, hostFolder, ...changes } = layout;
   const defined = Object.fromEntries(Object.entries(changes).filter(([, value]) => value !== undefined));
   const changed: LayoutProfile = {
     ...base,
     ...defined,
+    ...(hostFolder === undefined ? {} : movedTo(hostFolder, base)),
     values: given,
     ...(fileMode === undefined ? {} : { fileMode: Number.parseInt(fileMode, 8) }),
   };
@@ -78,6 +86,19 @@ function profileOf({ values, members, layout = {} }: SiteFile, base: LayoutProfi
       ...client,
       command: fillCommand(client.command, given),
     })),
+  };
+}
+
+function movedTo(folder: string, { databases, directories }: LayoutProfile): Partial<LayoutProfile> {
+  const move = (path: string): string => `${folder}/${baseName(path)}`;
+  const moved = (of: DatabaseLayout): DatabaseLayout => ({
+    ...of,
+    file: move(of.file),
+    companions: of.companions.map(move),
+  });
+  return {
+    databases: { nb: moved(databases.nb), sb: moved(databases.sb) },
+    directories: directories.map((rule) => (rule.holds === "databases" ? { ...rule, path: folder } : rule)),
   };
 }
 

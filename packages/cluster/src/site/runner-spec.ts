@@ -51,7 +51,7 @@ export function runnerOfPod(
     if (match === null)
       throw new ClusterError(
         "INVALID_CONFIG",
-        `pod: "${pod}" is not [NAMESPACE/]POD[:CONTAINER]; write it as kube-system/ovn-central-0`,
+        `pod: "${pod}" is not [NAMESPACE/]POD[:CONTAINER]; write it as openstack/ovsdbserver-nb-0`,
       );
     return runnerOfPod({ ...match.groups }, name, usual, namespace);
   }

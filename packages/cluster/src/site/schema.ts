@@ -113,6 +113,7 @@ export const siteSchema: z.ZodType<SiteFile> = z.strictObject({
   layout: z
     .strictObject({
       owner: z.strictObject({ user: text, group: text }).optional(),
+      hostFolder: absolute.optional().describe("the folder of the database files on the hosts"),
       fileMode: z
         .string()
         .regex(/^0?[0-7]{3}$/, "must be octal digits in quotes, such as '0640'")

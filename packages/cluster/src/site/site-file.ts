@@ -77,6 +77,7 @@ export interface SiteFile {
   readonly layout?:
     | {
         readonly owner?: Owner | undefined;
+        readonly hostFolder?: string | undefined;
         readonly fileMode?: string | undefined;
         readonly control?: "each" | "together" | undefined;
         readonly commandsAt?: "member" | "here" | undefined;

@@ -61,6 +61,8 @@ export interface SiteMember {
   readonly addresses: Readonly<Partial<Record<DatabaseKey, string>>>;
   /** Where clients reach its servers. Default: the Unix socket of the layout, through `tools`. */
   readonly remotes: Readonly<Partial<Record<DatabaseKey, string>>>;
+  /** Its servers are reached only through its pod. On this machine's network, `remotes` may belong to another cluster. */
+  readonly isPodOnly?: boolean | undefined;
   /** Where it serves these databases. Default: both. */
   readonly serves: readonly DatabaseKey[];
   readonly databases: Readonly<Record<DatabaseKey, DatabaseLayout>>;
@@ -85,6 +87,8 @@ export interface Site {
   readonly source: string;
   /** The absolute path of the site file, if this machine has read it. */
   readonly path?: string | undefined;
+  /** Of a site that was found in Kubernetes: the uid of its workload, which tells it from a cluster with the same addresses. */
+  readonly workloadUid?: string | undefined;
   /** The text of the site file, so that a backup can keep a copy of it. Undefined: the site was not read from a file. */
   readonly text?: string | undefined;
   readonly profile: LayoutProfile;

@@ -1,6 +1,7 @@
 /** Evidence that must not condemn a healthy member. */
 import { AT_MS, idOf, SampleCluster, shortOf } from "@ovnha/testkit/sample-cluster";
 import { expect, test } from "vitest";
+import type { NoAnswerReason } from "../../src/error.ts";
 import { assess, emptyHistory, track } from "../../src/index.ts";
 
 const findingsOf = (built: SampleCluster) => assess(built.observation()).databases[0]?.findings ?? [];
@@ -42,4 +43,28 @@ test("entries that only the leader has are not remembered as acknowledged, becau
   built.at(1).change(() => ({ log: { start: 2, end: 106 }, uncommitted: 5, unapplied: 5 }));
   const { history } = track(emptyHistory(), built.observation());
   expect(history.databases["OVN_Southbound"]?.reached[idOf(1)]).toMatchObject({ acknowledged: 100 });
+});
+
+const lostOnTheWay = (reason: NoAnswerReason) =>
+  ({
+    ok: false,
+    error: { code: "TIMEOUT", message: "kubectl was killed", reason },
+    via: "pod",
+    atMs: AT_MS,
+    tookMs: 15_000,
+  }) as const;
+
+test.each(["TIMED_OUT_HERE", "TRANSPORT_FAILED"] as const)("%s shows nothing about a server", (reason) => {
+  const oneQuestion = new SampleCluster(3);
+  oneQuestion.at(2).server = lostOnTheWay(reason);
+  expect(findingsOf(oneQuestion)).toEqual([]);
+  // Without the leader's status, no member reports on the second follower.
+  const twoPods = new SampleCluster(3).line(3, () => ({ lastMessageMs: 900_000 }), 2);
+  for (const index of [1, 3])
+    Object.assign(twoPods.at(index), {
+      server: lostOnTheWay(reason),
+      status: lostOnTheWay(reason),
+      storage: undefined,
+    });
+  expect(findingsOf(twoPods).map(({ code }) => code)).not.toContain("peer-hung");
 });

@@ -35,7 +35,7 @@ export function hasQuorum(connected: readonly unknown[], size: number): boolean 
  */
 export function serverRef(member: SiteMember, key: DatabaseKey): ServerRef {
   const { clientSocket, controlSocket, toolPrefix } = member.databases[key];
-  const client = member.remotes[key];
+  const client = member.isPodOnly === true ? undefined : member.remotes[key];
   const socket = `unix:${clientSocket}`;
   return {
     member: member.name,

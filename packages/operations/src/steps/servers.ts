@@ -1,5 +1,5 @@
 /** Steps that stop, start and check servers. */
-import { DATABASE_NAMES, type DatabaseKey, folderOf, type SiteMember } from "@ovnha/cluster/core";
+import { clientRemote, DATABASE_NAMES, type DatabaseKey, folderOf, type SiteMember } from "@ovnha/cluster/core";
 import { type DiskNeed, ROOM_BYTES } from "./disk-needs.ts";
 import { hadFiles } from "../survey/facts.ts";
 import type { StepId } from "../plan/step-id.ts";
@@ -132,10 +132,7 @@ export function backupStep(
   sources: Readonly<Partial<Record<DatabaseKey, string>>> = {},
 ): Step {
   const remotes = Object.fromEntries(
-    databases.map((key) => [
-      key,
-      serving(context.site, key).map((member) => member.remotes[key] ?? `unix:${member.databases[key].clientSocket}`),
-    ]),
+    databases.map((key) => [key, serving(context.site, key).map((member) => clientRemote(member, key))]),
   );
   return step({
     id: "backup",

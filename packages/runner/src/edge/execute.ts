@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn } from "node:child_process";
+import type { Socket } from "node:net";
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { checkArguments, type CommandLine } from "../command-line.ts";
@@ -14,6 +15,7 @@ const ERROR_BYTES_MIN = 4_096;
 /** How many programs of this process run at a time. */
 export const PROGRAMS_MAX = 64;
 const slots = new Slots(PROGRAMS_MAX);
+const NO_SLOT: Disposable = { [Symbol.dispose]: () => {} };
 /** How long a program has to exit after SIGTERM, in ms. */
 const GRACE_MS = 2_000;
 /** How long the outputs of a program that has exited are still read, in ms. */
@@ -37,7 +39,8 @@ export async function execute(
   const { input, timeoutMs = TIMEOUT_MS, outputBytesMax = OUTPUT_BYTES_MAX, signal, ownGroup = false } = options;
   const isAborted = (): boolean => signal?.aborted === true;
   if (isAborted()) throw canceled(command, signal);
-  using slot = await slots.take(timeoutMs, signal);
+  const { inBackground = false } = options;
+  using slot = inBackground ? NO_SLOT : await slots.take(timeoutMs, signal);
   if (isAborted()) throw canceled(command, signal);
   if (slot === undefined)
     throw new RunnerError(
@@ -52,6 +55,8 @@ export async function execute(
     stdio: [input === undefined ? "ignore" : "pipe", "pipe", "pipe"],
   });
   using limits = new Limits({ pid: child.pid as number, isGroup: ownGroup }, { timeoutMs, signal, graceMs });
+  if (inBackground)
+    for (const part of [limits, child, ...(child.stdio as unknown as readonly (Socket | null)[])]) part?.unref();
   const outcome = new Promise<{ readonly code: number | null; readonly name: string | null }>((resolve) => {
     child.once("exit", (code, name) => resolve({ code, name }));
   });
@@ -63,6 +68,7 @@ export async function execute(
   };
   const tooMuch = (output: "stdout" | "stderr"): void => fail(tooMuchOutput(command, outputBytesMax, output));
   const stdout = collect(child.stdout, outputBytesMax, () => tooMuch("stdout"), options.onStdout, fail);
+  child.stdout?.on("data", () => hold(child.stdout, options.holdStdout?.()));
   const stderr = collect(child.stderr, Math.max(outputBytesMax, ERROR_BYTES_MIN), () => tooMuch("stderr"));
   const fed = feed(child, input, fail);
 
@@ -159,12 +165,19 @@ function collect(
   return () => Buffer.concat(chunks).toString("utf8");
 }
 
+function hold(stream: Readable | null, until: Promise<void> | undefined): void {
+  if (until === undefined) return;
+  stream?.pause();
+  const resume = (): unknown => stream?.resume();
+  until.then(resume, resume);
+}
+
 function reported(stderr: string): Error | undefined {
   return stderr === "" ? undefined : new Error(stderr.slice(0, 4096).trim());
 }
 
 export function timedOut(command: string, timeoutMs: number, cause?: Error): RunnerError {
-  const message = `${command} was killed after ${timeoutMs} ms; raise timeoutMs if it needs longer`;
+  const message = `${command} was killed after ${timeoutMs} ms; it hangs, or this machine or the way to it is too busy`;
   return new RunnerError("TIMED_OUT", message, { cause });
 }
 

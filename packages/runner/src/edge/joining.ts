@@ -1,11 +1,11 @@
 /** Sends the questions that are asked of one place at the same moment as one command. */
-import { checkArguments, type CommandLine } from "../command-line.ts";
+import { checkArguments } from "../command-line.ts";
 import { RunnerError } from "../error.ts";
-import { signalOf } from "../failure.ts";
-import { CANNOT_JOIN, type Frame, frameReader, joinScript } from "../join-script.ts";
+import { CANNOT_JOIN, frameReader, joinScript } from "../join-script.ts";
 import { reasonOf } from "../marks.ts";
-import type { Runner, RunOptions, RunResult } from "../types.ts";
-import { canceled, OUTPUT_BYTES_MAX, TIMEOUT_MS, timedOut, tooMuchOutput } from "./execute.ts";
+import type { Runner } from "../types.ts";
+import { Question } from "./question.ts";
+import { keptShell, type Sent } from "./shell.ts";
 
 /** How long the first question waits for others, in ms. */
 const GATHER_MS = 5;
@@ -17,13 +17,17 @@ const UNABLE = [CANNOT_JOIN, 126, 127];
 /**
  * Returns a runner that sends commands with the option `readsOnly` together, if they are started within a few ms. They run side by
  * side, and each resolves as soon as it has ended. Where `sh`, `head` or `base64` is missing, each is sent alone.
+ *
+ * `keepsShell`: one shell stays there and takes all such commands, until none has come for 10 s. It does not keep this process
+ * running. Use it where each command costs a connection, as with kubectl.
  */
-export function joiningRunner(runner: Runner): Runner {
+export function joiningRunner(runner: Runner, { keepsShell = false }: { readonly keepsShell?: boolean } = {}): Runner {
+  const askShell = keepsShell ? keptShell(runner) : undefined;
   let waiting: Question[] = [];
   let canJoin = true;
   const send = async (questions: readonly Question[]): Promise<void> => {
-    if (questions.length > 1) {
-      const { isReady, result } = await askTogether(runner, questions);
+    if (questions.length > 1 || askShell !== undefined) {
+      const { isReady, result } = await (askShell?.(questions) ?? askTogether(runner, questions));
       if (!isReady && UNABLE.includes(result?.exitCode ?? 0)) canJoin = false;
     }
     for (const question of questions) question.askAlone(runner);
@@ -47,10 +51,7 @@ export function joiningRunner(runner: Runner): Runner {
 }
 
 /** Leaves the questions open only if the place was reached and the script did not begin. */
-async function askTogether(
-  runner: Runner,
-  questions: readonly Question[],
-): Promise<{ readonly isReady: boolean; readonly result?: RunResult }> {
+async function askTogether(runner: Runner, questions: readonly Question[]): Promise<Sent> {
   let isReady = false;
   const onStdout = frameReader((frame) => {
     if (frame.kind === "ready") isReady = true;
@@ -74,79 +75,5 @@ async function askTogether(
   } catch (error) {
     for (const question of questions) question.fail(error);
     return { isReady };
-  }
-}
-
-/** One command, with the limits that it would have alone. */
-class Question {
-  readonly line: CommandLine;
-  readonly bytesMax: number;
-  readonly timeoutMs: number;
-  readonly answer: Promise<RunResult>;
-  isOpen = true;
-  readonly #options: RunOptions;
-  readonly #startMs = performance.now();
-  readonly #chunks = { stdout: [] as Buffer[], stderr: [] as Buffer[] };
-  readonly #bytes = { stdout: 0, stderr: 0 };
-  #exitCode: number | undefined;
-  #settle: (outcome: Promise<RunResult>) => void = () => {};
-
-  constructor(line: CommandLine, options: RunOptions) {
-    const { timeoutMs = TIMEOUT_MS, outputBytesMax = OUTPUT_BYTES_MAX, signal, onStdout } = options;
-    this.line = line;
-    this.bytesMax = onStdout === undefined ? outputBytesMax : Number.POSITIVE_INFINITY;
-    this.timeoutMs = timeoutMs;
-    this.#options = options;
-    const onAbort = (): void => this.fail(canceled(line[0], signal));
-    // Timers run before input is read. If this process was paused, the answer may be in the pipe.
-    const timer = setTimeout(() => setImmediate(() => this.fail(timedOut(line[0], timeoutMs))), timeoutMs);
-    this.answer = new Promise((resolve) => {
-      this.#settle = (outcome) => {
-        this.isOpen = false;
-        clearTimeout(timer);
-        signal?.removeEventListener("abort", onAbort);
-        resolve(outcome);
-      };
-    });
-    signal?.addEventListener("abort", onAbort);
-    if (signal?.aborted === true) onAbort();
-  }
-
-  fail(error: unknown): void {
-    if (this.isOpen) this.#settle(Promise.reject(error));
-  }
-
-  askAlone(runner: Runner): void {
-    const [command, ...args] = this.line;
-    if (this.isOpen) this.#settle((async () => runner.run(command, args, this.#options))());
-  }
-
-  take({ kind, value }: Frame): void {
-    if (!this.isOpen) return;
-    if (kind === "status") this.#exitCode = Number(value);
-    else if (kind === "stdout" || kind === "stderr") this.#keep(kind, Buffer.from(value, "base64"));
-    else if (this.#exitCode !== undefined) this.#settle(Promise.resolve(this.#result(this.#exitCode)));
-  }
-
-  #keep(output: "stdout" | "stderr", chunk: Buffer): void {
-    const { onStdout, outputBytesMax = OUTPUT_BYTES_MAX } = this.#options;
-    try {
-      if (output === "stdout" && onStdout !== undefined) return void onStdout(chunk);
-      this.#bytes[output] += chunk.length;
-      if (this.#bytes[output] > outputBytesMax) throw tooMuchOutput(this.line[0], outputBytesMax, output);
-      this.#chunks[output].push(chunk);
-    } catch (error) {
-      this.fail(error);
-    }
-  }
-
-  #result(exitCode: number): RunResult {
-    return {
-      exitCode,
-      signal: signalOf({ exitCode, signal: undefined }),
-      stdout: Buffer.concat(this.#chunks.stdout).toString("utf8"),
-      stderr: Buffer.concat(this.#chunks.stderr).toString("utf8"),
-      durationMs: performance.now() - this.#startMs,
-    };
   }
 }

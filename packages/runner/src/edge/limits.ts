@@ -41,6 +41,11 @@ export class Limits implements Disposable {
     this.#killer = setTimeout(() => this.kill(), this.#graceMs);
   }
 
+  /** Lets this process end before the time is up. */
+  unref(): void {
+    this.#timer.unref();
+  }
+
   /** Kills the program, or its whole group. */
   kill(): void {
     sendSignal(this.#target, "SIGKILL");

@@ -1,14 +1,22 @@
 /** Asks all members of a cluster about one database, through `@ovnha/cluster`. */
 import { existsSync } from "node:fs";
 import { accessesOf, ClusterError, type MemberAccess, observe, type Site, tlsOf } from "@ovnha/cluster";
-import { type MemberObservation, serverRowOf, statusOf, targetsOf } from "@ovnha/cluster/core";
+import { dialerOf } from "@ovnha/cluster/kubernetes";
+import { type MemberObservation, remotesForClients, serverRowOf, statusOf, targetsOf } from "@ovnha/cluster/core";
 import { formatEndpoint, parseRemotes } from "@ovnha/ovsdb/core";
 import { openSession, type TlsSource } from "@ovnha/ovsdb";
+import type { Dialer } from "@ovnha/ovsdb/transport";
 import { BackupError } from "../../error.ts";
 import type { MemberAnswer } from "../choose-member.ts";
 
 /** The servers of a database: a site, or the remotes of all members, such as `tcp:10.0.0.1:6641,tcp:10.0.0.2:6641`. */
-export type Servers = Site | { readonly remote: string; readonly tls?: TlsSource | undefined };
+export type Servers =
+  | Site
+  /** `transport` opens the connections, in place of sockets and `tls`. */
+  | { readonly remote: string; readonly tls?: TlsSource | undefined; readonly transport?: Dialer | undefined };
+
+/** More time for a connection that may have to go through kubectl, in ms. */
+const WAY_MS = 10_000;
 
 export type AskOptions = {
   /** Limit for each member, in ms. */
@@ -18,7 +26,12 @@ export type AskOptions = {
 
 /** The members of one cluster, ready to be asked again and again. */
 export type Members = {
-  readonly tls: TlsSource | undefined;
+  /** For a session with one of them. */
+  readonly way: {
+    readonly tls: TlsSource | undefined;
+    readonly transport: Dialer | undefined;
+    readonly connectMs: number;
+  };
   /** The id that the cluster must have: `cid:` of the remotes, or what the site expects. */
   readonly cid: string | undefined;
   ask(): Promise<MemberAnswer[]>;
@@ -26,10 +39,13 @@ export type Members = {
 
 /** @throws BackupError `ARGUMENT` for invalid remotes, `NOT_FOUND` if no member of the site has the database */
 export function membersOf(servers: Servers, database: string, options: AskOptions): Members {
-  const { accesses, unreadable, tls, cid } =
-    "profile" in servers ? ofSite(servers, database) : { ...ofRemotes(servers.remote, database), tls: servers.tls };
+  const { accesses, unreadable, cid } =
+    "profile" in servers ? ofSite(servers, database) : ofRemotes(servers.remote, database);
+  const { tls, transport } = "profile" in servers ? { tls: tlsOf(servers), transport: dialerOf(servers) } : servers;
+  const connectMs = options.connectMs + (transport === undefined ? 0 : WAY_MS);
+  const way = { tls, transport, connectMs };
   const ask = async (): Promise<MemberAnswer[]> => {
-    const { connectMs, signal } = options;
+    const { signal } = options;
     try {
       const seen = await observe({
         members: accesses,
@@ -37,11 +53,12 @@ export function membersOf(servers: Servers, database: string, options: AskOption
         timeoutMs: connectMs,
         extras: [],
         tls,
+        transport,
         signal,
       });
       return await Promise.all(
         (seen.databases[0]?.members ?? []).map(async (member, index) => ({
-          ...(await answerOf(member, database, { tls, connectMs, signal })),
+          ...(await answerOf(member, database, { ...way, signal })),
           unreadable: unreadable[index],
         })),
       );
@@ -50,7 +67,7 @@ export function membersOf(servers: Servers, database: string, options: AskOption
       throw new BackupError(cause.code === "ABORTED" ? "ABORTED" : "ARGUMENT", cause.message, { cause });
     }
   };
-  return { tls, cid, ask };
+  return { way, cid, ask };
 }
 
 type Found = {
@@ -60,23 +77,27 @@ type Found = {
   readonly cid: string | undefined;
 };
 
-function ofSite(site: Site, database: string): Found & { readonly tls: TlsSource | undefined } {
+function ofSite(site: Site, database: string): Found {
   const targets = targetsOf(accessesOf(site)).get(database);
   if (targets === undefined)
     throw new BackupError("NOT_FOUND", `no member in ${site.source} serves ${database}`, {
       remedy: "check the name of the database, or add the database to the site file",
     });
-  const isDistant = targets.map(
-    ({ remotes, runner }) => runner !== undefined && remotes.every((to) => to.startsWith("unix:")),
-  );
+  const near = targets.map((target) => remotesForClients(site, target));
+  const isDistant = targets.map(({ runner }, index) => runner !== undefined && near[index]?.length === 0);
   return {
-    tls: tlsOf(site),
     cid: site.expected?.clusterIds?.[database],
     // A server that clients can reach needs no detour through ssh or kubectl.
     accesses: targets.map(({ member, remotes, control, runner, toolPrefix }, index) => ({
       name: member,
       ...(isDistant[index] === true ? { runner } : {}),
-      databases: { [database]: { remote: remotes, control: runner === undefined ? control : undefined, toolPrefix } },
+      databases: {
+        [database]: {
+          remote: isDistant[index] === true ? remotes : near[index],
+          control: runner === undefined ? control : undefined,
+          toolPrefix,
+        },
+      },
     })),
     unreadable: targets.map(({ member, remotes }, index) =>
       isDistant[index] === true
@@ -118,11 +139,7 @@ function controlBeside(remote: string): string | undefined {
 async function answerOf(
   member: MemberObservation,
   database: string,
-  options: {
-    readonly tls: TlsSource | undefined;
-    readonly connectMs: number;
-    readonly signal: AbortSignal | undefined;
-  },
+  options: Members["way"] & { readonly signal: AbortSignal | undefined },
 ): Promise<MemberAnswer> {
   const remote = member.asked.remote ?? member.member;
   const row = serverRowOf(member);

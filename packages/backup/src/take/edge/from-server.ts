@@ -59,7 +59,7 @@ export async function takeFromServer(
   for (const candidate of choice.candidates) {
     const { member, row } = candidate;
     try {
-      await using session = new RowSession(member.remote, { ...options, tls: members.tls });
+      await using session = new RowSession(member.remote, { ...options, ...members.way });
       const taken = await takeFrom(session, candidate, database, partial, options);
       const source: BackupSource = {
         kind: "server",

@@ -3,13 +3,15 @@ import { ClusterError, type ServerRow } from "@ovnha/cluster";
 import { selectServer } from "@ovnha/cluster/core";
 import { isUuid, type JsonObject, type RowSink } from "@ovnha/ovsdb/core";
 import { type Json, openSession, OvsdbError, type RawSession, type TlsSource } from "@ovnha/ovsdb";
-import { socketDialer } from "@ovnha/ovsdb/transport";
+import { type Dialer, socketDialer } from "@ovnha/ovsdb/transport";
 import { ZERO_UUID } from "@ovnha/ovsdb/core";
 import { BackupError } from "../../error.ts";
 import { initialRow, initialText, isObject, textOf } from "../rows.ts";
 
 export type RowSessionOptions = {
   readonly tls?: TlsSource | undefined;
+  /** Opens the connection, in place of a socket and `tls`. */
+  readonly transport?: Dialer | undefined;
   /** Limit for the connection and for each small request, in ms. Default: 5,000. */
   readonly connectMs?: number | undefined;
   /** Time without a byte from the server after which it counts as lost, in ms. Default: 120,000. */
@@ -51,7 +53,7 @@ export class RowSession implements AsyncDisposable {
     this.#silenceMs = options.silenceMs ?? SILENCE_MS;
     const { connectMs = CONNECT_MS, tls, signal } = options;
     this.#connectMs = connectMs;
-    const dial = socketDialer({ tls });
+    const dial = options.transport ?? socketDialer({ tls });
     this.session = openSession(this.remote, {
       connectMs,
       timeoutMs: connectMs,

@@ -3,6 +3,7 @@ import { randomBytes } from "node:crypto";
 import { mkdir, rm, stat } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { Site } from "@ovnha/cluster";
+import { dialerOf } from "@ovnha/cluster/kubernetes";
 import { DATABASE_NAMES, databasesOf } from "@ovnha/cluster/core";
 import type { TlsSource } from "@ovnha/ovsdb";
 import { BackupError } from "../../error.ts";
@@ -239,9 +240,11 @@ function sourcesOf({ site, databases, tls }: TakeOptions): Source[] {
     databases ?? (site === undefined ? [] : databasesOf(site).map((key) => ({ database: DATABASE_NAMES[key] })));
   if (given.length === 0) throw invalid("no database to back up", "pass a site, or databases");
   if (new Set(given.map(({ database }) => database)).size < given.length) throw invalid("a database is given twice");
+  // Remotes that are those of the site may be reachable only through their pods.
+  const transport = site && dialerOf(site, { tls });
   return given.map(({ database, remote, file }) => {
     const files = [file ?? []].flat();
-    const servers = remote === undefined ? site : { remote, tls };
+    const servers = remote === undefined ? site : { remote, tls, transport };
     if (!/^[A-Za-z_][A-Za-z0-9_]*$/.test(database))
       throw invalid(`${JSON.stringify(database)} is not the name of a database`, "use a name such as OVN_Northbound");
     if (servers === undefined && files.length === 0)

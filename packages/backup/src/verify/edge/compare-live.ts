@@ -41,7 +41,7 @@ export async function compareLive(
       const reasons = refused.map(({ remote, reason }) => `${remote}: ${reason}`);
       throw new BackupError("NO_SOURCE", `no server can be read for the comparison:\n  ${reasons.join("\n  ")}`);
     }
-    await using session = new RowSession(best.member.remote, { tls: members.tls, signal });
+    await using session = new RowSession(best.member.remote, { ...members.way, signal });
     const schema = parseSchema((await session.session.call("get_schema", [database])) as Json);
     const comparison = new Comparison(content);
     await session.snapshot(database, persistentColumns(schema), (table, uuid, row) =>

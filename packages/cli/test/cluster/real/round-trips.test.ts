@@ -79,11 +79,11 @@ describe.skipIf(process.platform !== "linux").sequential("a round of observation
     expect(await commandsOf(each)).toEqual(times(1));
   });
 
-  it("is one command for each pod, after one list of the pods", async () => {
+  it("is one command for each pod, after one list of the pods, and the next rounds use that command again", async () => {
     const site = await readSite(pods);
     expect(await commandsOf(() => observe(site, { extras }))).toEqual(["list", ...times(1)]);
     const each = () => Promise.all(["nb", "sb"].map((key) => observe(site, { databases: [key], extras })));
-    expect(await commandsOf(each)).toEqual(["list", ...times(1)]);
+    expect(await commandsOf(each)).toEqual([]);
   });
 
   it.each([

@@ -1,10 +1,11 @@
 /** One question to one member. A missing or wrong answer is a value, never an exception. */
 import { type FileHandle, open } from "node:fs/promises";
 import { OvsdbError, openSession, OutcomeUnknownError, type TlsSource } from "@ovnha/ovsdb";
+import type { Dialer } from "@ovnha/ovsdb/transport";
 import { type Runner, RunnerError } from "@ovnha/runner";
 import type { Control } from "../../control/control.ts";
 import { ClusterError, type ClusterErrorCode, type NoAnswerReason } from "../../error.ts";
-import type { Target } from "../members.ts";
+import { remotesHere, type Target } from "../members.ts";
 import { readServerAnswer, selectServer, serverQuestion } from "../server-row.ts";
 import { type Answer, type AnswerError, DATABASE_OF, type MemberObservation, type ServerRow } from "../types.ts";
 import { endingOf, lastWords, noAnswerReason } from "../../control/tool-failure.ts";
@@ -15,6 +16,7 @@ export type AskOptions = {
   /** Milliseconds for one question. */
   readonly timeoutMs: number;
   readonly tls?: TlsSource | undefined;
+  readonly transport?: Dialer | undefined;
   readonly signal?: AbortSignal | undefined;
 };
 
@@ -78,14 +80,26 @@ export function controlOf(target: Target, options: AskOptions): Control | undefi
   return runner === undefined ? unixctl(control, limits) : unixctlThrough(runner, control, { appctl, ...limits });
 }
 
-/** Returns whether `ovsdb-client` asks for `_Server` where the runner runs. */
-export function isThere(target: Target): boolean {
-  return target.runner !== undefined && target.remotes.some((remote) => remote.startsWith("unix:"));
+/** Returns the address at which `ovsdb-client` asks for `_Server` where the runner runs; undefined if it is asked from here. */
+export function remoteThere({ runner, inside, remotes }: Target): string | undefined {
+  return runner === undefined ? undefined : (inside ?? remotes.find((remote) => remote.startsWith("unix:")));
 }
 
 /** Asks for the row of `_Server`. */
-export function askServer(target: Target, options: AskOptions): Promise<Answer<ServerRow | undefined>> {
-  if (target.runner !== undefined && isThere(target)) return askServerThere(target, target.runner, options);
+export async function askServer(target: Target, options: AskOptions): Promise<Answer<ServerRow | undefined>> {
+  const remote = remoteThere(target);
+  if (target.runner === undefined || remote === undefined) return askServerHere(target, options);
+  const there = await askServerThere(target, target.runner, remote, options);
+  const remotes = target.inside === undefined ? [] : remotesHere(target);
+  if (there.ok || remotes.length === 0 || ABOUT_SERVER.includes(there.error.reason)) return there;
+  // A failure on this way may be that of a firewall, so it adds nothing.
+  const here = await askServerHere({ ...target, remotes }, options);
+  return here.ok ? here : there;
+}
+
+const ABOUT_SERVER: readonly (NoAnswerReason | undefined)[] = ["NOT_LISTENING", "NOT_RESPONDING"];
+
+function askServerHere(target: Target, options: AskOptions): Promise<Answer<ServerRow | undefined>> {
   const via = target.remotes.join(",");
   return timed(via, async () => {
     await using session = openSession([...target.remotes], sessionOptions(options));
@@ -116,16 +130,20 @@ export async function askOther(
 
 export function sessionOptions(options: AskOptions): {
   readonly tls: TlsSource | undefined;
+  readonly transport: Dialer | undefined;
   readonly connectMs: number;
   readonly signal: AbortSignal | undefined;
 } {
-  return { tls: options.tls, connectMs: options.timeoutMs, signal: options.signal };
+  return { tls: options.tls, transport: options.transport, connectMs: options.timeoutMs, signal: options.signal };
 }
 
 /** Asks with `ovsdb-client transact` where the runner runs. */
-function askServerThere(target: Target, runner: Runner, options: AskOptions): Promise<Answer<ServerRow | undefined>> {
-  const { remotes, database, toolPrefix = [] } = target;
-  const remote = remotes.find((each) => each.startsWith("unix:")) ?? "";
+function askServerThere(
+  { database, toolPrefix = [] }: Target,
+  runner: Runner,
+  remote: string,
+  options: AskOptions,
+): Promise<Answer<ServerRow | undefined>> {
   return timed(`${remote} (${runner.name})`, async () => {
     const seconds = Math.max(1, Math.ceil(options.timeoutMs / 1_000));
     const question = [`--timeout=${seconds}`, "transact", remote, JSON.stringify(serverQuestion(database))];

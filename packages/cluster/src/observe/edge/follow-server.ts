@@ -1,5 +1,6 @@
 /** Follows the row of one database in `_Server` until the signal is aborted. It connects again after a restart. */
 import { type Json, OvsdbError, openSession, type RawSession, type TlsSource } from "@ovnha/ovsdb";
+import type { Dialer } from "@ovnha/ovsdb/transport";
 import { ClusterError } from "../../error.ts";
 import type { Target } from "../members.ts";
 import { readServerRow, selectServer } from "../server-row.ts";
@@ -11,6 +12,7 @@ export type FollowOptions = {
   readonly timeoutMs: number;
   readonly pollMs: number;
   readonly tls?: TlsSource | undefined;
+  readonly transport?: Dialer | undefined;
   readonly signal: AbortSignal;
   /** Receives each answer. `isNews`: the monitor reported it. */
   readonly take: (server: Answer<ServerRow | undefined>, isNews: boolean) => void;

@@ -3,6 +3,7 @@ import { randomUUID } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { setMaxListeners } from "node:events";
 import type { TlsSource } from "@ovnha/ovsdb";
+import type { Dialer } from "@ovnha/ovsdb/transport";
 import { ClusterError } from "../../error.ts";
 import { type MemberAccess, type Target, targetsOf } from "../members.ts";
 import type { Answer, MemberObservation, Observation } from "../types.ts";
@@ -32,6 +33,8 @@ export type ObserveOptions = {
   readonly fileBytesMax?: number | undefined;
   /** For `ssl:` remotes; see `filesTls` of `@ovnha/ovsdb`. */
   readonly tls?: TlsSource | undefined;
+  /** Opens the connections from this machine, in place of sockets and `tls`; see `dialerOf`. */
+  readonly transport?: Dialer | undefined;
   readonly signal?: AbortSignal | undefined;
 };
 
@@ -110,6 +113,7 @@ export async function observeMember(
   const ask: AskOptions = {
     timeoutMs: options.timeoutMs ?? OBSERVE_TIMEOUT_MS,
     tls: options.tls,
+    transport: options.transport,
     signal: options.signal,
   };
   const all = options.previous?.databases.find(({ database }) => database === target.database)?.members ?? [];

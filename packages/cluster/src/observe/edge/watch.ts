@@ -9,7 +9,7 @@ import { type Target, targetsOf } from "../members.ts";
 import { changed, dueMs, newPace, type Pace, type PaceOptions, untilBeat } from "../pace.ts";
 import type { MemberObservation, Observation } from "../types.ts";
 import { askDisk, withDisk } from "./ask-disk.ts";
-import { isThere } from "./ask.ts";
+import { remoteThere } from "./ask.ts";
 import { followServer } from "./follow-server.ts";
 import { pause } from "./pause.ts";
 import {
@@ -163,7 +163,7 @@ export class Watch implements AsyncIterableIterator<WatchUpdate>, AsyncDisposabl
 
   #follow(live: Live): void {
     const { target } = live;
-    const there = isThere(target);
+    const there = remoteThere(target) !== undefined;
     const start = (loop: (isFirst: () => void) => Promise<void>): void => {
       live.waiting++;
       let isWaiting = true;
@@ -180,6 +180,7 @@ export class Watch implements AsyncIterableIterator<WatchUpdate>, AsyncDisposabl
           timeoutMs: this.#options.timeoutMs ?? OBSERVE_TIMEOUT_MS,
           pollMs: this.#options.pollMs ?? 1_000,
           tls: this.#options.tls,
+          transport: this.#options.transport,
           signal: this.#whole.signal,
           take: (server, isNews) => {
             this.#take(live, { ...live.observation, server });

@@ -1,6 +1,8 @@
 /** How the members of a site are observed. */
 import { filesTls, type TlsSource } from "@ovnha/ovsdb";
 import type { DatabaseAccess, HostAccess, MemberAccess } from "../../observe/members.ts";
+import { hostOf } from "../../address.ts";
+import { besidePod, socketInPod } from "../client-remote.ts";
 import type { DatabaseKey, DatabaseLayout } from "../profile.ts";
 import type { RunnerSpec, Site, SiteMember } from "../site.ts";
 import { isDirect, runnerOf } from "./runners.ts";
@@ -32,7 +34,7 @@ export function accessesOf(site: Site): MemberAccess[] {
       ...(isOwnFile(file) ? { file } : {}),
     });
     const runner = isDirect(tools) || tools.kind === "none" ? undefined : runnerOf(tools);
-    const own = Object.fromEntries(member.serves.map((key) => [key, reach(accessOf(member, key))]));
+    const own = Object.fromEntries(member.serves.map((key) => [key, reach(accessOf(site, member, key))]));
     return {
       name: member.name,
       ...own,
@@ -52,16 +54,26 @@ function sightOf(host: RunnerSpec): Omit<HostAccess, "runner"> {
   return host.kind === "pod" && host.filePod !== undefined ? { seesNode: true } : { isPod: host.kind === "pod" };
 }
 
-function accessOf({ databases, remotes, addresses }: SiteMember, key: DatabaseKey): DatabaseAccess {
+function accessOf(site: Site, member: SiteMember, key: DatabaseKey): DatabaseAccess {
+  const { databases, remotes, addresses, tools } = member;
   const { controlSocket, clientSocket, logFile, file } = databases[key];
   return {
-    remote: remotes[key] ?? `unix:${clientSocket}`,
+    ...(tools.kind === "pod" ? waysToPod(site, member, key) : { remote: remotes[key] ?? `unix:${clientSocket}` }),
     address: addresses[key],
     control: controlSocket,
     logFile,
     file,
     ...prefixOf(databases[key]),
   };
+}
+
+/** Many operators reach only the API server. The port is asked from its own pod, where no firewall is in the way. */
+function waysToPod(site: Site, member: SiteMember, key: DatabaseKey): Pick<DatabaseAccess, "remote" | "inside"> {
+  const socket = `unix:${socketInPod(member, key)}`;
+  const [remote = "", address = ""] = [member.remotes[key], member.addresses[key]];
+  // Another host is a forwarded port or a service, and a port with TLS needs a certificate.
+  const isOwnPort = /^tcp:[\d.:a-f[\]]+$/i.test(remote) && hostOf(remote) === hostOf(address);
+  return { remote: besidePod(site, member, key) ?? socket, inside: isOwnPort ? remote : socket };
 }
 
 function prefixOf({ toolPrefix }: DatabaseLayout): Pick<DatabaseAccess, "toolPrefix"> {

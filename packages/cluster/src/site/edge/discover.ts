@@ -5,14 +5,17 @@ import { unixctl } from "../../control/edge/socket.ts";
 import { unixctlThrough } from "../../control/edge/through-runner.ts";
 import { ClusterError } from "../../error.ts";
 import { hostOf } from "../../address.ts";
+import { aimFile, type KubernetesPlace } from "../aim.ts";
 import { describeSite, type FoundServer, type FoundSite } from "../describe.ts";
 import { formatSite } from "../format.ts";
+import { describeNamespace, textOf } from "../kubernetes/edge/find-kube-ovn.ts";
+import { KUBE_OVN } from "../layouts/kubernetes.ts";
 import { parseSite } from "../parse.ts";
 import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey, type LayoutProfile } from "../profile.ts";
 import { PROFILES } from "../profiles.ts";
 import { membersOfRemotes } from "../remotes.ts";
 import { runnerOfSsh } from "../runner-spec.ts";
-import type { MemberFile, ServerPaths } from "../site-file.ts";
+import type { MemberFile, PodFile, ServerPaths } from "../site-file.ts";
 import { onHosts } from "../which-profile.ts";
 import { recognizeServers, socketsOf } from "./here.ts";
 import { type Login, loginAt, pathsToUse } from "./login.ts";
@@ -22,10 +25,10 @@ import { describeStatefulSets } from "./stateful-sets.ts";
 import { profileOfUnits } from "./units.ts";
 
 /** One member from which the others are found. Default: this machine. */
-export interface SiteStart {
+export interface SiteStart extends KubernetesPlace {
   /** Its host, as in a site file: `root@10.0.0.1`. */
   readonly ssh?: MemberFile["ssh"];
-  /** Its pod, as in a site file: `kube-system/ovn-central-0`. */
+  /** Its pod, as in a site file: `openstack/ovsdbserver-nb-0`. `context`, `namespace` and `kubeconfig` apply to it. */
   readonly pod?: MemberFile["pod"];
   /** Its control socket. Default: the usual places. */
   readonly control?: string | undefined;
@@ -71,12 +74,12 @@ export async function discoverSite(start: SiteStart = {}, options: DiscoverOptio
   }
   const missing: string[] = [];
   const pods =
-    start.pod === undefined ? undefined : await findPods(start.pod, options.profiles ?? PROFILES, options.signal);
+    start.pod === undefined ? undefined : await findPods(start, options.profiles ?? PROFILES, options.signal);
+  const ofWorkloads = pods && start.control === undefined ? await fromWorkloads(pods, options.signal) : undefined;
+  if (ofWorkloads !== undefined) return ofWorkloads;
   if (pods?.profile.pods?.statefulSets !== undefined) {
     const file = await describeStatefulSets(pods, pods.profile.pods, options.signal);
-    return written(file, `The OVN databases in the namespace ${pods.spec.namespace}.`, [
-      "address for each member, if ovnha runs where the names of the pods resolve: backups need it",
-    ]);
+    return written(file, `The OVN databases in the namespace ${pods.spec.namespace}.`, []);
   }
   const found =
     pods === undefined ? await fromHost(start, options, missing) : await fromPod(start, pods, options, missing);
@@ -89,6 +92,25 @@ function written(file: Parameters<typeof formatSite>[0], title: string, missing:
   const text = formatSite(file, title, missing);
   parseSite(text, "the new site file");
   return { text, missing };
+}
+
+/** The workloads of Kube-OVN also know the members in an outage. Undefined: this user cannot read them, or there are none. */
+async function fromWorkloads(
+  { profile, spec, own }: FoundPods,
+  signal: AbortSignal | undefined,
+): Promise<DiscoveredSite | undefined> {
+  if (profile !== KUBE_OVN) return undefined;
+  const { namespace, context, kubeconfig, kubectl } = spec;
+  const found = await describeNamespace({ namespace, context, kubeconfig, kubectl }, signal).catch((error: unknown) => {
+    if (error instanceof RunnerError && error.code === "UNREACHABLE") return undefined;
+    throw error;
+  });
+  if (found === undefined) return undefined;
+  const members = found.file.members.map((member) =>
+    own.pod === undefined ? member : { ...member, pod: { ...(member.pod as PodFile), ...(own.pod as PodFile) } },
+  );
+  const file = { ...aimFile(found.file, { context, kubeconfig }), members };
+  return { text: textOf({ ...found, file }), missing: found.missing };
 }
 
 type Missing = string[];

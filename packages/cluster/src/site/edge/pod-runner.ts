@@ -21,6 +21,10 @@ export interface Pod {
 /** The listings that are under way. All members of a site share one. */
 const listings = new Map<string, Promise<Pod[]>>();
 
+/** The pods of a recent listing that no runner has used yet. */
+const offers = new Map<string, { pods: readonly Pod[]; readonly atMs: number }>();
+const OFFER_MS = 1_000;
+
 /** Returns what `kubectl get pods` lists. @throws RunnerError `UNREACHABLE` if it fails. */
 export async function getPods(spec: PodSpec, words: readonly string[], signal?: AbortSignal): Promise<Pod[]> {
   return (await kubectlGet(spec, ["pods", ...words], signal)) as Pod[];
@@ -29,11 +33,30 @@ export async function getPods(spec: PodSpec, words: readonly string[], signal?: 
 /** Returns the member's pod as it is now: the one with its name, or the newest with the labels on its node. */
 async function currentPod(spec: PodSpec, signal: AbortSignal | undefined): Promise<Pod | undefined> {
   if (spec.pod !== undefined) return (await getPods(spec, [spec.pod, "--ignore-not-found"], signal))[0];
-  const words = [`--selector=${spec.selector ?? ""}`, "--sort-by=.metadata.creationTimestamp"];
-  const key = JSON.stringify([spec.kubectl, kubectlOptions(spec), words]);
-  const listing = listings.get(key) ?? getPods(spec, words).finally(() => listings.delete(key));
+  const key = keyOf(spec);
+  const offer = offers.get(key);
+  const offered = offer?.pods.findLast((pod) => pod.spec?.nodeName === spec.node);
+  if (offer !== undefined) offer.pods = offer.pods.filter((pod) => pod.spec?.nodeName !== spec.node);
+  if (offered !== undefined && performance.now() - (offer?.atMs ?? 0) < OFFER_MS) return offered;
+  const listing = listings.get(key) ?? getPods(spec, wordsOf(spec)).finally(() => listings.delete(key));
   listings.set(key, listing);
   return (await unlessAborted(listing, signal)).findLast((pod) => pod.spec?.nodeName === spec.node);
+}
+
+/** Lists the pods with the labels. The runners of these pods begin with this list if they are used at once, which saves a process. */
+export async function listForRunners(spec: PodSpec, signal: AbortSignal | undefined): Promise<Pod[]> {
+  const pods = await getPods(spec, wordsOf(spec), signal);
+  offers.clear();
+  offers.set(keyOf(spec), { pods, atMs: performance.now() });
+  return pods;
+}
+
+function wordsOf({ selector = "" }: PodSpec): string[] {
+  return [`--selector=${selector}`, "--sort-by=.metadata.creationTimestamp"];
+}
+
+function keyOf(spec: PodSpec): string {
+  return JSON.stringify([spec.kubectl, kubectlOptions(spec), spec.selector]);
 }
 
 /** An abort ends the wait, but not the listing, which other members need. */
@@ -72,7 +95,9 @@ export function podRunner(spec: PodSpec): PodRunner {
       known = spec.pod;
     },
     async run(command, args, options) {
-      const last = known;
+      // A stream of input cannot be sent twice, so it must not go to a pod that is gone.
+      const isStream = Symbol.asyncIterator in Object(options?.input);
+      const last = isStream ? spec.pod : known;
       let isFresh = last === undefined;
       let pod = isFresh ? await currentPod(spec, options?.signal) : undefined;
       for (let name = last ?? nameOf(pod); ; isFresh = true) {
@@ -85,8 +110,7 @@ export function podRunner(spec: PodSpec): PodRunner {
           if (!isFresh) pod = await currentPod(spec, options?.signal).catch(() => Promise.reject(error));
           const before = name;
           name = nameOf(pod);
-          // A stream of input cannot be sent twice.
-          if (name !== before && !(Symbol.asyncIterator in Object(options?.input))) continue;
+          if (name !== before && !isStream) continue;
           throw isDown(pod, container) ? new PodError("CONTAINER_DOWN", error.message, error) : error;
         }
       }

@@ -1,5 +1,6 @@
 /** The pods of the databases, found from one of them. */
 import { ClusterError } from "../../error.ts";
+import type { KubernetesPlace } from "../aim.ts";
 import { databasesOfPod, type LayoutProfile } from "../profile.ts";
 import { type PodSpec, runnerOfPod } from "../runner-spec.ts";
 import type { MemberFile } from "../site-file.ts";
@@ -22,11 +23,12 @@ export interface FoundPods {
 
 /** @throws ClusterError `INVALID_CONFIG` if there is no such pod, or if its labels are those of no profile. */
 export async function findPods(
-  start: MemberFile["pod"],
+  start: Pick<MemberFile, "pod"> & KubernetesPlace,
   profiles: readonly LayoutProfile[],
   signal: AbortSignal | undefined,
 ): Promise<FoundPods> {
-  const asked = runnerOfPod(start, "", undefined, undefined);
+  const named = runnerOfPod(start.pod, "", undefined, start.namespace);
+  const asked = { ...named, context: start.context ?? named.context, kubeconfig: start.kubeconfig ?? named.kubeconfig };
   const which = asked.pod === undefined ? `--selector=${asked.selector}` : asked.pod;
   const [first] = await getPods(asked, [which], signal);
   const { name, labels = {} } = first?.metadata ?? {};

@@ -37,7 +37,7 @@ function newRunner(spec: RunnerSpec): Shared {
     case "pod": {
       if (spec.filePod !== undefined) return new FilePodRunner(spec, spec.filePod, runnerOf);
       const pod = podRunner(spec);
-      return { ...joiningRunner(pod), forget: pod.forget };
+      return { ...joiningRunner(pod, { keepsShell: true }), forget: pod.forget };
     }
     case "none":
       return unreachable("the member", "it has neither ssh nor pod");

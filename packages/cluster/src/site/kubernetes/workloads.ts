@@ -1,7 +1,7 @@
 /** What the workloads of Kube-OVN say about its databases. */
 import { z } from "zod";
 import { ClusterError } from "../../error.ts";
-import type { Owner } from "../profile.ts";
+import type { DatabaseKey, Owner } from "../profile.ts";
 import { firstAddressOf } from "./subnet.ts";
 
 type Labels = Readonly<Record<string, string>>;
@@ -31,6 +31,22 @@ export interface Volume extends Passed {
   readonly secret?: (Passed & { readonly secretName: string }) | undefined;
 }
 
+interface Requirement {
+  readonly key: string;
+  readonly operator: string;
+  readonly values?: readonly string[] | undefined;
+}
+
+interface NodeTerms {
+  readonly nodeSelectorTerms: readonly { readonly matchExpressions?: readonly Requirement[] | undefined }[];
+}
+
+export interface Affinity extends Passed {
+  readonly nodeAffinity?:
+    | { readonly requiredDuringSchedulingIgnoredDuringExecution?: NodeTerms | undefined }
+    | undefined;
+}
+
 /** The `spec` of the template of a workload's pods. */
 export interface PodTemplate {
   readonly containers: readonly Container[];
@@ -39,7 +55,7 @@ export interface PodTemplate {
   readonly imagePullSecrets?: readonly Passed[] | undefined;
   readonly priorityClassName?: string | undefined;
   readonly securityContext?: SecurityContext | undefined;
-  readonly affinity?: Passed | undefined;
+  readonly affinity?: Affinity | undefined;
   readonly tolerations?: readonly Passed[] | undefined;
   readonly nodeSelector?: Labels | undefined;
 }
@@ -47,6 +63,7 @@ export interface PodTemplate {
 export interface Workload {
   readonly kind: "Deployment" | "StatefulSet";
   readonly name: string;
+  readonly uid?: string | undefined;
   readonly replicas: number;
   /** The labels by which it selects its pods. */
   readonly labels: Labels;
@@ -69,6 +86,7 @@ export interface Workloads {
   readonly monitor?: Workload | undefined;
   /** `NODE_IPS`, in order: the first one creates a cluster. Empty if the one server is not clustered. */
   readonly addresses: readonly string[];
+  readonly ports: Readonly<Record<DatabaseKey, { readonly client: number; readonly raft: number }>>;
   /** The folder of the database files on the nodes. Undefined if they are on volumes. */
   readonly hostFolder?: string | undefined;
   readonly user: Owner;
@@ -121,11 +139,19 @@ const volume = z.looseObject({
   hostPath: z.looseObject({ path: z.string() }).optional(),
   secret: z.looseObject({ secretName: z.string() }).optional(),
 });
+const requirement = z.looseObject({ key: z.string(), operator: z.string(), values: z.array(z.string()).optional() });
+const terms = z.looseObject({
+  nodeSelectorTerms: z.array(z.looseObject({ matchExpressions: z.array(requirement).optional() })),
+});
+const affinity = z.looseObject({
+  nodeAffinity: z.looseObject({ requiredDuringSchedulingIgnoredDuringExecution: terms.optional() }).optional(),
+});
 const item = z.object({
   kind: z.enum(["Deployment", "StatefulSet", "DaemonSet"]),
   metadata: z.object({
     name: z.string(),
     namespace: z.string(),
+    uid: z.string().optional(),
     labels: labels.optional(),
     annotations: labels.optional(),
     ownerReferences: z.array(z.object({ apiVersion: z.string(), kind: z.string(), name: z.string() })).optional(),
@@ -141,7 +167,7 @@ const item = z.object({
         imagePullSecrets: z.array(passed).optional(),
         priorityClassName: z.string().optional(),
         securityContext: securityContext.optional(),
-        affinity: passed.optional(),
+        affinity: affinity.optional(),
         tolerations: z.array(passed).optional(),
         nodeSelector: labels.optional(),
       }),
@@ -174,6 +200,7 @@ export function parseWorkloads(objects: readonly unknown[]): Workloads | undefin
   // Without `runAsGroup`, a container gets the group of its user. For root and nobody, that has the user's number.
   const group = main.securityContext?.runAsGroup ?? podSpec.securityContext?.runAsGroup ?? user;
   const secret = volumeAt(podSpec, main, TLS_FOLDER)?.secret?.secretName ?? "";
+  const port = (name: string, usual: number): number => Number(variableOf(main, name)) || usual;
   const isTls = !["", "false"].includes(variableOf(main, "ENABLE_SSL"));
   return {
     namespace: found.metadata.namespace,
@@ -181,6 +208,10 @@ export function parseWorkloads(objects: readonly unknown[]): Workloads | undefin
     controller: controller && workloadOf(controller),
     monitor: monitor && workloadOf(monitor),
     addresses: variableOf(main, "NODE_IPS").match(/[^\s,]+/g) ?? [],
+    ports: {
+      nb: { client: port("NB_PORT", 6641), raft: port("NB_CLUSTER_PORT", 6643) },
+      sb: { client: port("SB_PORT", 6642), raft: port("SB_CLUSTER_PORT", 6644) },
+    },
     hostFolder: hostFolderOf(podSpec, main, DATABASE_FOLDER),
     user: { user: String(user), group: String(group) },
     tls: isTls ? { secret, folder: TLS_FOLDER } : undefined,
@@ -196,6 +227,7 @@ function workloadOf(from: Item): Workload {
   return {
     kind: kind === "StatefulSet" ? kind : "Deployment",
     name: metadata.name,
+    uid: metadata.uid,
     replicas: spec.replicas ?? 1,
     labels: spec.selector.matchLabels ?? {},
     annotations: metadata.annotations ?? {},

@@ -42,6 +42,7 @@ const WORKLOADS: Workloads = {
   controller: workload("kube-ovn-controller"),
   monitor: workload("kube-ovn-monitor"),
   addresses: ["10.0.0.3", "10.0.0.1", "10.0.0.2"],
+  ports: { nb: { client: 6641, raft: 6643 }, sb: { client: 6642, raft: 6644 } },
   hostFolder: "/var/lib/ovn",
   user: { user: "65534", group: "65534" },
   cni: { file: "/etc/cni/net.d/10-kube-ovn.conflist", template: "/kube-ovn/01-kube-ovn.conflist", isSecondary: false },

@@ -8,6 +8,7 @@ export type { Incoming, Listener, ListenOptions } from "./listen.ts";
 export { listen } from "./listen.ts";
 export type { SocketOptions } from "./socket.ts";
 export { socketDialer } from "./socket.ts";
+export { streamDialer } from "./stream.ts";
 export type { TlsFiles, TlsMaterial, TlsOptions, TlsSource } from "./tls.ts";
 export { filesTls, memoryTls } from "./tls.ts";
 export { type Clock, systemClock } from "../../runtime/edge/clock.ts";

@@ -2,6 +2,7 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
 import { type Database, type Json, openDatabase, type TlsSource } from "@ovnha/ovsdb";
+import type { Dialer } from "@ovnha/ovsdb/transport";
 import { type Call, findTarget, GONE, readIndex, refusalIn } from "../../probe/edge/write.ts";
 import { type NoOpTarget, noOpOperations } from "../../probe/no-op.ts";
 
@@ -12,6 +13,7 @@ export type ClientsOptions = {
   readonly target: NoOpTarget;
   readonly pauseMsMax: number;
   readonly tls: TlsSource | undefined;
+  readonly transport?: Dialer | undefined;
   readonly signal: AbortSignal | undefined;
 };
 
@@ -32,8 +34,8 @@ export class Clients implements AsyncDisposable {
 
   /** @throws UnavailableError if no server can be used */
   static async open(options: ClientsOptions): Promise<Clients> {
-    const { database, remotes: remote, tls, signal } = options;
-    const common = { remote, tls, signal };
+    const { database, remotes: remote, tls, transport, signal } = options;
+    const common = { remote, tls, signal, ...(transport && { transport }) };
     const writer = await openDatabase(database, common);
     try {
       return new Clients(options, writer, await openDatabase(database, { ...common, server: "any", shuffle: false }));

@@ -1,5 +1,6 @@
 /** Executes the plan of a drill, and measures each step with real clients. */
 import { tlsOf } from "@ovnha/cluster";
+import { dialerOf } from "@ovnha/cluster/kubernetes";
 import { ClusterError } from "@ovnha/cluster/core";
 import { execute } from "../../edge/execute.ts";
 import type { ExecuteOptions } from "../../edge/run.ts";
@@ -97,6 +98,7 @@ class Meter implements AsyncDisposable {
         target: way.target,
         pauseMsMax,
         tls: tlsOf(site),
+        transport: dialerOf(site),
         signal,
       });
       this.#waiting.push({ ...effect, clients });

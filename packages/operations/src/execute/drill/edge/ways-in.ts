@@ -1,6 +1,7 @@
 /** Finds out, before a drill, whether clients on this machine can write through every member. */
 import { accessesOf, tlsOf } from "@ovnha/cluster";
-import { remotesHere, type Site, targetsOf } from "@ovnha/cluster/core";
+import { dialerOf } from "@ovnha/cluster/kubernetes";
+import { remotesForClients, type Site, targetsOf } from "@ovnha/cluster/core";
 import { formatEndpoint, parseRemotes } from "@ovnha/ovsdb/core";
 import { probeWrite } from "../../probe/edge/write.ts";
 import type { NoOpTarget } from "../../probe/no-op.ts";
@@ -18,8 +19,8 @@ export async function findWaysIn(
   let target: NoOpTarget | undefined;
   for (const server of targetsOf(accessesOf(site), [database]).get(database) ?? []) {
     let why = 'it has no "remote" that this machine can use';
-    for (const remote of remotesHere(server)) {
-      const probe = await probeWrite(remote, { database, target, tls: tlsOf(site), signal });
+    for (const remote of remotesForClients(site, server)) {
+      const probe = await probeWrite(remote, { database, target, tls: tlsOf(site), transport: dialerOf(site), signal });
       if (probe.type === "impossible") return `${probe.why}, so a drill has nothing to write; leave it out with --db`;
       if (probe.type === "failed") why = probe.why;
       else {

@@ -2,6 +2,7 @@
 import { createHash } from "node:crypto";
 import { runPaced } from "@ovnha/backup";
 import { type Json, openSession, type TlsSource } from "@ovnha/ovsdb";
+import type { Dialer } from "@ovnha/ovsdb/transport";
 import { canonical } from "../canonical.ts";
 
 type Tables = Record<string, Record<string, unknown>>;
@@ -9,6 +10,8 @@ type Tables = Record<string, Record<string, unknown>>;
 export type ContentOptions = {
   readonly database: string;
   readonly tls?: TlsSource | undefined;
+  /** Opens the connections, in place of sockets and `tls`; see `dialerOf` of `@ovnha/cluster/kubernetes`. */
+  readonly transport?: Dialer | undefined;
   /** Limit for reading one member, in ms. Default: 60,000. The whole content is transferred. */
   readonly timeoutMs?: number | undefined;
   /** How often to read the members until all are at the same transaction. Default: 5. */
@@ -45,10 +48,11 @@ export async function compareContent(remotes: readonly string[], options: Conten
 }
 
 async function readContent(remote: string, options: ContentOptions): Promise<MemberContent> {
-  const { database, tls, signal } = options;
+  const { database, tls, transport, signal } = options;
   const timeoutMs = options.timeoutMs ?? 60_000;
   try {
-    await using session = openSession(remote, { tls, timeoutMs, connectMs: Math.min(timeoutMs, 5_000), signal });
+    const connectMs = Math.min(timeoutMs, transport === undefined ? 5_000 : 15_000);
+    await using session = openSession(remote, { tls, transport, timeoutMs, connectMs, signal });
     const schema = (await session.call("get_schema", [database])) as unknown as {
       tables: Record<string, { columns: Record<string, unknown> }>;
     };

@@ -1,6 +1,7 @@
 /** Measures how long a write takes until it is committed. */
 import { randomUUID } from "node:crypto";
 import { type Json, openSession, type TlsSource } from "@ovnha/ovsdb";
+import type { Dialer } from "@ovnha/ovsdb/transport";
 import { ClusterError } from "@ovnha/cluster/core";
 import { type NoOpTarget, noOpColumns, noOpOperations, noOpRows } from "../no-op.ts";
 
@@ -9,6 +10,8 @@ export type ProbeOptions = {
   /** The row of an earlier probe. Saves the search for one. */
   readonly target?: NoOpTarget | undefined;
   readonly tls?: TlsSource | undefined;
+  /** Opens the connections, in place of sockets and `tls`; see `dialerOf` of `@ovnha/cluster/kubernetes`. */
+  readonly transport?: Dialer | undefined;
   /** Limit for the whole probe, in ms. Default: 10,000. Without a quorum, the probe takes this long. */
   readonly timeoutMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -42,10 +45,10 @@ export type ProbeResult =
  * notification; see `noOpOperations`.
  */
 export async function probeWrite(remote: string, options: ProbeOptions): Promise<ProbeResult> {
-  const { database, tls, signal, timeoutMs = 10_000 } = options;
+  const { database, tls, transport, signal, timeoutMs = 10_000 } = options;
   const startedMs = performance.now();
   const rest = (): number => Math.max(1, timeoutMs - (performance.now() - startedMs));
-  await using session = openSession(remote, { tls, connectMs: timeoutMs, timeoutMs, signal });
+  await using session = openSession(remote, { tls, transport, connectMs: timeoutMs, timeoutMs, signal });
   const call: Call = (method, params) => session.call(method, params, { timeoutMs: rest() });
   let known = options.target;
   let isSent = false;

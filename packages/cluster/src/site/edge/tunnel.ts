@@ -1,0 +1,90 @@
+/** A stream to a Unix socket in a pod, through the input and output of a command. The socket needs no certificate. */
+import { Duplex, PassThrough } from "node:stream";
+import type { Runner } from "@ovnha/runner";
+import { lastWords } from "../../control/tool-failure.ts";
+
+/** What the command prints when it is connected. Everything after it comes from the server. */
+const CONNECTED = "ovnha-connected\n";
+
+/** It needs no module. The numbers are AF_UNIX and SOCK_STREAM of Linux. */
+const PERL = `
+socket(S, 1, 1, 0) && connect(S, pack("S Z*", 1, $ARGV[0])) or die "failed to connect to $ARGV[0] ($!)\\n";
+binmode STDIN; binmode STDOUT; binmode S;
+select S; $| = 1; select STDOUT; $| = 1;
+print "${CONNECTED}";
+defined($child = fork) or die "cannot fork ($!)\\n";
+$SIG{PIPE} = "IGNORE";
+if (!$child) { 1 while sysread(STDIN, $part, 65536) && print S $part; shutdown S, 2; exit }
+1 while sysread(S, $part, 65536) && print $part;
+kill 9, $child; wait`;
+
+const PYTHON = `
+import os, socket, sys, threading
+server = socket.socket(socket.AF_UNIX)
+try: server.connect(sys.argv[1])
+except OSError as error: sys.exit("failed to connect to %s (%s)" % (sys.argv[1], error.strerror))
+def send():
+    try:
+        for part in iter(lambda: os.read(0, 65536), b""): server.sendall(part)
+    finally: server.shutdown(socket.SHUT_RDWR)
+threading.Thread(target=send, daemon=True).start()
+part = b${JSON.stringify(CONNECTED)}
+while part:
+    sys.stdout.buffer.write(part)
+    sys.stdout.buffer.flush()
+    part = server.recv(65536)`;
+
+/** Images from Debian and Ubuntu have Perl, and those from Fedora and RHEL have Python. */
+const RELAY = `command -v perl >/dev/null && exec perl -e "$1" "$3"
+command -v python3 >/dev/null && exec python3 -c "$2" "$3"
+echo "the image has neither perl nor python3; give an address that this machine reaches in the site file" >&2
+exit 127`;
+
+/** The longest life of a tunnel, in ms. Its users have shorter limits of their own. */
+const LIFE_MS = 24 * 3_600_000;
+
+/** Resolves when the server has accepted the connection. @throws the runner's error, or one with the words of the command */
+export function openTunnel(runner: Runner, socket: string, signal: AbortSignal): Promise<Duplex> {
+  return new Promise((resolve, reject) => {
+    const input = new PassThrough();
+    const end = new AbortController();
+    let wake: (() => void) | undefined;
+    let isFull = false;
+    const stream = new Duplex({
+      allowHalfOpen: false,
+      read() {
+        isFull = false;
+        wake?.();
+      },
+      write: (chunk, _encoding, done) => void input.write(chunk, done),
+      destroy(error, done) {
+        input.end();
+        end.abort();
+        wake?.();
+        done(error);
+      },
+    });
+    let headBytes = CONNECTED.length;
+    const onStdout = (chunk: Uint8Array): void => {
+      const rest = chunk.subarray(headBytes);
+      headBytes -= chunk.length - rest.length;
+      if (headBytes === 0) resolve(stream);
+      if (rest.length > 0) isFull = !stream.push(rest);
+    };
+    const holdStdout = (): Promise<void> | undefined =>
+      isFull && !stream.destroyed ? new Promise((go) => (wake = go)) : undefined;
+    const giveUp = (): unknown => stream.destroy();
+    signal.addEventListener("abort", giveUp, { once: true });
+    // The pipe to a command that has ended fails, and the end of the command reports that.
+    input.on("error", () => {});
+    stream.on("error", () => {});
+    const options = { input, timeoutMs: LIFE_MS, signal: end.signal, onStdout, holdStdout };
+    runner
+      .run("sh", ["-c", RELAY, "ovnha", PERL, PYTHON, socket], options)
+      .then(({ stderr }) => reject(new Error(`${runner.name}: ${lastWords(stderr)}`)), reject)
+      .finally(() => {
+        signal.removeEventListener("abort", giveUp);
+        stream.push(null);
+      });
+  });
+}
