@@ -76,7 +76,10 @@ case $words in
 exec*)
   node=${words##*-}
   [ "exec $(cat "$root/$node/pod" 2>/dev/null)" = "$words" ] || fail "Error from server (NotFound): pods \"${words#* }\" not found"
-  [ ! -e "$root/$node/lost" ] || fail "Error from server: error dialing backend: dial tcp $(cat "$root/$node/address"):10250: connect: no route to host"
+  [ ! -e "$root/$node/lost" ] || {
+    kubelet=$(cat "$root/$node/address"):10250
+    fail "error: Internal error occurred: error sending request: Post \"https://$kubelet/exec\": dial tcp $kubelet: i/o timeout"
+  }
   [ -e "$root/$node/running" ] || fail 'error: Internal error occurred: unable to upgrade connection: container not found ("ovn-central")'
   shift
   # The command ends with the container.

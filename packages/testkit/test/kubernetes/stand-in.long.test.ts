@@ -27,9 +27,14 @@ type Pod = {
 
 const CENTRAL = "--selector=app=ovn-central";
 const on = (node: string): string => `--field-selector=spec.nodeName=${node}`;
-/** Names of pods and addresses differ. */
+/** Names and addresses differ. So do the log lines of the real kubectl, and how its network reports a node that is gone. */
 const plain = (output: string): string =>
-  output.replace(/ovn-central-[\w-]+/g, "POD").replace(/\d+\.\d+\.\d+\.\d+/g, "ADDRESS");
+  output
+    .replace(/^[EW]\d{4} .*\n/gm, "")
+    .replace(/"https:\S*"/, "URL")
+    .replace("connect: no route to host", "i/o timeout")
+    .replace(/ovn-central-[\w-]+/g, "POD")
+    .replace(/\d+\.\d+\.\d+\.\d+/g, "ADDRESS");
 
 /** Puts the same questions to either side, and returns the answers by their titles. */
 async function interview({ start, crash, lose }: Side): Promise<Record<string, unknown>> {
