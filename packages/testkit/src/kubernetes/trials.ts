@@ -158,7 +158,7 @@ async function restoreAndUndo(lab: KubernetesLab, oracle: Oracle, order: readonl
   await lab.moreWrites();
 
   const beforeRestore = lab.acknowledged();
-  await lab.operator.must("restore", "backups", "--work", "work", "--yes");
+  await lab.operator.must("restore", "backups", "--work", "work", "--yes", "--accept", "still-alive");
   oracle.forgive(lab.acknowledged().filter((each) => !saved.has(each)));
   await mustBeHealthy(oracle, "after the restore");
   if (await hasLaterRow()) throw new Error("a row from after the backup has survived the restore");
