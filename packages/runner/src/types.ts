@@ -19,6 +19,8 @@ export interface RunOptions {
   readonly holdStdout?: (() => Promise<void> | undefined) | undefined;
   /** The command does not keep this process running, and ends with it. It does not count as one of the 64. Default: false. */
   readonly inBackground?: boolean | undefined;
+  /** The command is brief and may run twice, so `joiningRunner` may send it to a shell that it keeps. Default: false. */
+  readonly isRepeatable?: boolean | undefined;
   /** The command changes nothing, so `joiningRunner` may send it together with others. Other runners ignore this. Default: false. */
   readonly readsOnly?: boolean | undefined;
 }

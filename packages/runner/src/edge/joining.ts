@@ -40,8 +40,8 @@ export function joiningRunner(runner: Runner, { keepsShell = false }: { readonly
   return {
     name: runner.name,
     async run(command, args, options) {
-      if (!canJoin || options?.readsOnly !== true || options.input !== undefined)
-        return runner.run(command, args, options);
+      const mayJoin = options?.readsOnly === true || (keepsShell && options?.isRepeatable === true);
+      if (!canJoin || !mayJoin || options.input !== undefined) return runner.run(command, args, options);
       checkArguments(command, args);
       const question = new Question([command, ...args], options);
       if (waiting.push(question) === 1) setTimeout(flush, GATHER_MS);

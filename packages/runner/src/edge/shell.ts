@@ -30,7 +30,7 @@ export function keptShell(runner: Runner): (questions: readonly Question[]) => P
   return async (questions) => {
     let ending = await ask(questions);
     if (ending?.isReady === true) {
-      // The questions change nothing. A second shell answers them, or shows why the first one has ended.
+      // The questions may be repeated. A second shell answers them, or shows why the first one has ended.
       for (const question of questions) if (question.isOpen && !question.startOver()) question.fail(ending.error);
       const open = questions.filter(({ isOpen }) => isOpen);
       ending = open.length === 0 ? undefined : await ask(open);

@@ -33,6 +33,7 @@ test("answers one question after the other, and one beside a question that waits
     });
   await runner.run("sh", ["-c", 'echo late >"$0"', fifo], READS);
   expect(await waiting).toMatchObject({ stdout: "late\n" });
+  await runner.run("true", [], { isRepeatable: true });
   expect(commands).toEqual(["sh"]);
   await runner.run("true", []);
   expect(commands).toEqual(["sh", "true"]);

@@ -52,7 +52,7 @@ export class ClaimFolder {
     this.member = member;
     this.#path = path;
     const run: Runner["run"] = (program, args, options) =>
-      runner.run(program, args, { ...options, timeoutMs, outputBytesMax: OUTPUT_BYTES_MAX });
+      runner.run(program, args, { ...options, timeoutMs, outputBytesMax: OUTPUT_BYTES_MAX, isRepeatable: true });
     this.#host = new Host(member, { name: runner.name, run }, this.#closed.signal);
   }
 
