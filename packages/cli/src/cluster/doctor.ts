@@ -51,7 +51,7 @@ async function examine(flags: Flags, terminal: Terminal): Promise<number> {
   if (flags.accept?.includes("content-lost") === true)
     for (const failure of await acceptClusters(await resolveSite(flags, terminal), terminal, flags.db))
       print({ ...terminal, out: terminal.err }, `ovnha: not accepted: ${failure}\n`);
-  const extras = ["version", "log"] as const;
+  const extras = ["version", "log", "other logs"] as const;
   let surroundings: Surroundings = { operations: [], northds: {} };
   const alongside = async (site: Site): Promise<void> => {
     surroundings = await askSurroundings(site, flags.db, terminal.signal);

@@ -16,6 +16,7 @@ cd '${folder}' && echo "$*" >>calls
 [ ! -e failure ] || { cat failure >&2; exit 1; }
 case "$*" in
 *" exec "*) echo 'error: unable to upgrade connection: container not found ("ovn-central")' >&2; exit 1 ;;
+*" logs pod/ovn-central-x1 "*) echo "ERROR! host ip 10.0.0.7 not in env NODE_IPS" ;;
 *"get nodes"*) cat nodes ;;
 *"--namespace=$(cat namespace) get deployment/"*) cat workloads ;;
 *"get pods ovn-central-x1"*) cat first ;;
@@ -72,6 +73,11 @@ describe.skipIf(hasOwnServers).sequential("with a kubeconfig", () => {
     ]);
     expect(calls().filter((call) => !call.startsWith("--context=prod --namespace=kube-system "))).toEqual([]);
   });
+
+  it("doctor quotes the last words of a container that is down", async () => {
+    const { out } = await ovnha("doctor", "--samples", "1", "--db", "nb");
+    expect(out.match(/master\d.*host ip 10.0.0.7/g)).toEqual([expect.stringMatching(/^master1/)]);
+  }, 60_000);
 
   it("looks in the namespace of the context, and then in kube-system", async () => {
     expect((await init("--context", "lab")).members[0]?.tools).toMatchObject({

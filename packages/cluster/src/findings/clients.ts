@@ -101,7 +101,7 @@ export const clientsSeeStaleData: FindingDefinition<"clients-see-stale-data"> = 
   },
   sources: ["log"],
   sightings: 1,
-  log: { lasts: "while repeated", pattern: /clustered database server has stale data/ },
+  log: { isOfOthers: true, lasts: "while repeated", pattern: /clustered database server has stale data/ },
 };
 
 export const clientsDisconnected: FindingDefinition<"clients-disconnected"> = {
@@ -116,7 +116,12 @@ export const clientsDisconnected: FindingDefinition<"clients-disconnected"> = {
   },
   sources: ["log"],
   sightings: 1,
-  log: { lasts: "while repeated", pattern: /clustered database server is disconnected from cluster/, least: 3 },
+  log: {
+    isOfOthers: true,
+    lasts: "while repeated",
+    pattern: /clustered database server is disconnected from cluster/,
+    least: 3,
+  },
 };
 
 /** Hosts whose clients did not answer a probe within the hour. A problem of one host affects fewer. */
@@ -247,7 +252,7 @@ export const clusterCommandOnStandalone: FindingDefinition<"cluster-command-on-s
   remedy: { kind: "repair", text: "Let the script check with `ovsdb-tool db-is-clustered` first." },
   sources: ["log"],
   sightings: 1,
-  log: { lasts: "while repeated", pattern: /not a clustered database|Database is not clustered/i },
+  log: { isOfOthers: true, lasts: "while repeated", pattern: /not a clustered database|Database is not clustered/i },
 };
 
 function isNoAnswer(answer: Answer<unknown> | undefined): answer is Extract<Answer<unknown>, { readonly ok: false }> {

@@ -47,6 +47,8 @@ export interface FindingDefinition<Code extends string = string> {
 export interface LogPattern {
   /** Every repetition in it must be bounded, so that a hostile log cannot stall the search. */
   readonly pattern: RegExp;
+  /** Another program writes these lines, so they are also searched in `otherLogText`. */
+  readonly isOfOthers?: true;
   /** How many lines must match. Default: 1. */
   readonly least?: number;
   /**

@@ -1,6 +1,6 @@
 /** Finds what a pattern describes in the logs of the members. */
-import type { Line } from "../observe/log-lines.ts";
-import type { Context, FindingDefinition, Subject } from "./definition.ts";
+import { type Line, recentLines } from "../observe/log-lines.ts";
+import type { Context, FindingDefinition, MemberLog, Subject } from "./definition.ts";
 import { leaderMissesSince } from "./log-evidence.ts";
 import type { Evidence } from "./types.ts";
 import { hasEnded } from "./expiry.ts";
@@ -10,22 +10,31 @@ export function findInLogs({ log, remedy }: FindingDefinition, context: Context)
   if (log === undefined) return [];
   const { pattern, least = 1, keep, isConfirmed = leaderMissesSince } = log;
   const leader = context.view.leader?.member;
-  return context.logs.flatMap(({ member, lines, ofLastProcess }) => {
-    // An earlier process may have had another file, so its lines justify nothing destructive.
-    const counted = remedy.untilConfirmed === undefined ? lines : ofLastProcess;
-    const all = counted.filter(({ text }) => pattern.test(text));
-    const matching = keep === undefined ? all : keep(context, member, all, lines);
-    if (matching.length < least || hasEnded(context, member, matching, log.lasts)) return [];
-    const voter = context.quorum.voters.find((one) => one.member === member);
-    const isWitness = leader !== undefined && leader !== member && isConfirmed(context, member, voter, matching);
-    return [
-      {
-        members: [member],
-        ...(voter === undefined ? {} : { servers: [voter.key] }),
-        evidence: [quote(member, matching, pattern)],
-        witnesses: isWitness ? [leader] : [],
-      },
-    ];
+  return [...context.logs, ...(log.isOfOthers ? logsOfOthers(context) : [])].flatMap(
+    ({ member, lines, ofLastProcess }) => {
+      // An earlier process may have had another file, so its lines justify nothing destructive.
+      const counted = remedy.untilConfirmed === undefined ? lines : ofLastProcess;
+      const all = counted.filter(({ text }) => pattern.test(text));
+      const matching = keep === undefined ? all : keep(context, member, all, lines);
+      if (matching.length < least || hasEnded(context, member, matching, log.lasts)) return [];
+      const voter = context.quorum.voters.find((one) => one.member === member);
+      const isWitness = leader !== undefined && leader !== member && isConfirmed(context, member, voter, matching);
+      return [
+        {
+          members: [member],
+          ...(voter === undefined ? {} : { servers: [voter.key] }),
+          evidence: [quote(member, matching, pattern)],
+          witnesses: isWitness ? [leader] : [],
+        },
+      ];
+    },
+  );
+}
+
+function logsOfOthers({ view, wallMs }: Context): MemberLog[] {
+  return view.members.map(({ member, seen: { otherLogText = "" } }) => {
+    const lines = recentLines(otherLogText, wallMs);
+    return { member, lines, ofLastProcess: lines };
   });
 }
 

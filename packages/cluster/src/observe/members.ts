@@ -50,6 +50,8 @@ export type MemberAccess = {
   readonly runner?: Runner | undefined;
   /** Default: its database files are not read. */
   readonly host?: HostAccess | undefined;
+  /** Returns the last output of its container. It is called if that is down and `extras` has "other logs". */
+  readonly lastOutput?: (() => Promise<string | undefined>) | undefined;
   /** The program that the runner uses for control sockets. Default: `["ovs-appctl"]`. */
   readonly appctl?: readonly string[] | undefined;
 };
@@ -67,6 +69,7 @@ export type Target = {
   readonly runner: Runner | undefined;
   readonly host: HostAccess | undefined;
   readonly appctl: readonly string[] | undefined;
+  readonly lastOutput?: MemberAccess["lastOutput"];
   readonly toolPrefix?: readonly string[] | undefined;
 };
 
@@ -127,8 +130,22 @@ function targetOf(member: MemberAccess, database: string, access: DatabaseAccess
       `member ${member.name} has no way to ${database}; give a remote such as tcp:10.0.0.1:6641, or a control socket such as /run/ovn/ovnnb_db.ctl`,
     );
   }
-  const { name, runner, host, appctl } = member;
-  return { member: name, database, remotes, inside, address, control, logFile, file, runner, host, appctl, toolPrefix };
+  const { name, runner, host, appctl, lastOutput } = member;
+  return {
+    member: name,
+    database,
+    remotes,
+    inside,
+    address,
+    control,
+    logFile,
+    file,
+    runner,
+    host,
+    appctl,
+    toolPrefix,
+    lastOutput,
+  };
 }
 
 /** Returns the schema name of a database. `nb` and `sb` stand for the two databases of OVN. */

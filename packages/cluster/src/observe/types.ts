@@ -114,6 +114,8 @@ export type MemberObservation = {
   readonly timeouts?: number;
   /** The end of its log file, oldest line first. */
   readonly logText?: string;
+  /** Lines of other programs: what ovn-northd complains about now, or the last output of a container that is down. */
+  readonly otherLogText?: string;
   /** Absent if no runner reaches its host. */
   readonly disk?: Answer<DiskFacts>;
 };

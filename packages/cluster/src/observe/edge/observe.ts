@@ -11,10 +11,11 @@ import type { Site } from "../../site/site.ts";
 import { accessesOf, tlsOf } from "../../site/edge/access.ts";
 import { askDisk, withDisk } from "./ask-disk.ts";
 import { type AskOptions, askLog, askOther, askServer, controlOf, timed } from "./ask.ts";
+import { askNorthdLog, withOtherLogs } from "./ask-others.ts";
 import { countTimeouts, limitAfter } from "../patience.ts";
 
 /** Additional questions to each member. */
-export type Extra = "storage" | "memory" | "version" | "log" | "disk";
+export type Extra = "storage" | "memory" | "version" | "log" | "other logs" | "disk";
 
 export type ObserveOptions = {
   /** How each member is reached. */
@@ -122,13 +123,14 @@ export async function observeMember(
   const control = controlOf(target, ofServer);
   const through = async <T>(isAsked: boolean, question: () => Promise<T>): Promise<Answer<T> | undefined> =>
     control === undefined || !isAsked ? undefined : timed(control.name, question);
-  const [server, status, storage, memory, version, logText, disk] = await Promise.all([
+  const [server, status, storage, memory, version, logText, northdLog, disk] = await Promise.all([
     target.remotes.length === 0 ? undefined : askServer(target, ofServer),
     through(true, () => need(control).status(target.database)),
     through(extras.has("storage"), () => need(control).storageStatus(target.database)),
     through(extras.has("memory"), () => need(control).memory()),
     through(extras.has("version"), () => need(control).version()),
     extras.has("log") ? askLog(target, options.logBytesMax ?? LOG_BYTES_MAX, ask) : undefined,
+    extras.has("other logs") ? askNorthdLog(target, ask) : undefined,
     extras.has("disk") ? askDisk(target, ask, options.fileBytesMax) : undefined,
   ]);
   const seen = {
@@ -143,7 +145,7 @@ export async function observeMember(
     ...present("version", version),
     ...present("logText", logText),
   };
-  return withDisk(seen, disk);
+  return withDisk(extras.has("other logs") ? await withOtherLogs(seen, target, northdLog) : seen, disk);
 }
 
 export function askedOf(target: Target): MemberObservation["asked"] {

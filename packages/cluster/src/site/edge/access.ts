@@ -5,6 +5,7 @@ import { hostOf } from "../../address.ts";
 import { besidePod, socketInPod } from "../client-remote.ts";
 import type { DatabaseKey, DatabaseLayout } from "../profile.ts";
 import type { RunnerSpec, Site, SiteMember } from "../site.ts";
+import { lastOutputOf } from "./pod-runner.ts";
 import { isDirect, runnerOf } from "./runners.ts";
 import { placeOf } from "./this-machine.ts";
 
@@ -45,6 +46,7 @@ export function accessesOf(site: Site): MemberAccess[] {
         ]),
       ),
       runner,
+      ...(tools.kind === "pod" ? { lastOutput: lastOutputOf(tools) } : {}),
       host: host.kind === "none" ? undefined : { runner: runnerOf(host), ...sightOf(host) },
     };
   });

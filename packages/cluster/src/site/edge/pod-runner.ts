@@ -1,5 +1,5 @@
 /** Runs commands in the pod of a member. What became of a pod is read from the list of pods, never from an error of kubectl. */
-import { kubectlRunner, type Runner, RunnerError } from "@ovnha/runner";
+import { kubectlRunner, localRunner, type Runner, RunnerError } from "@ovnha/runner";
 import { PodError } from "../../control/tool-failure.ts";
 import { kubectlGet } from "../kubernetes/edge/kubectl-get.ts";
 import { kubectlOptions, type PodSpec } from "../runner-spec.ts";
@@ -58,6 +58,35 @@ function wordsOf({ selector = "" }: PodSpec): string[] {
 function keyOf(spec: PodSpec): string {
   return JSON.stringify([spec.kubectl, kubectlOptions(spec), spec.selector]);
 }
+
+/** Returns a function that reads the last lines of a pod's container. Calls at the same moment share one kubectl. */
+export function lastOutputOf(spec: PodSpec): () => Promise<string | undefined> {
+  const { kubectl = "kubectl", container } = spec;
+  const read = async (): Promise<string | undefined> => {
+    const name = spec.pod ?? (await currentPod(spec, undefined))?.metadata?.name;
+    if (name === undefined) return undefined;
+    const words = [
+      "logs",
+      `pod/${name}`,
+      ...(container === undefined ? [] : [`--container=${container}`]),
+      "--tail=50",
+    ];
+    const { stdout } = await localRunner().run(kubectl, [...kubectlOptions(spec), ...words], LOGS_LIMITS);
+    return stdout;
+  };
+  let reading: Promise<string | undefined> | undefined;
+  return () => {
+    // The verdict works without it.
+    reading ??= read()
+      .catch(() => undefined)
+      .finally(() => {
+        reading = undefined;
+      });
+    return reading;
+  };
+}
+
+const LOGS_LIMITS = { timeoutMs: 5_000, outputBytesMax: 256 * 1024 };
 
 /** An abort ends the wait, but not the listing, which other members need. */
 export function unlessAborted<T>(work: Promise<T>, signal: AbortSignal | undefined): Promise<T> {

@@ -26,7 +26,10 @@ export function repairOfOutsider(situation: Situation, server: Server, clusterId
     loss,
     isGivenUp: true,
   });
-  if (kind === "empty") return giveUp("empty new database");
+  // Clients store nothing in Southbound that counts, so an old one has no such rows either.
+  const isNew = key === "nb" || accidental.includes(clusterId) || options.clusters?.sb?.[clusterId]?.totalRows === 0;
+  if (kind === "empty")
+    return giveUp(isNew ? "empty new database" : "another cluster, whose rows ovn-northd writes again");
   if (accidental.includes(clusterId)) return giveUp("new cluster from a wiped disk", strayRows(situation, clusterId));
   if (kind === "ended" && isCarriedOver(situation, server)) return giveUp("file from before a rebuild");
   // Even a single file of a cluster that has ended can have the newest rows: what this machine remembers may be out of date.
