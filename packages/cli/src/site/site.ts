@@ -58,7 +58,8 @@ export async function readSiteFor(path: string, flags: KubernetesFlags): Promise
 
 function fits({ members }: Site, at: KubernetesFlags): boolean {
   const pod = members.map(({ tools }) => tools).find((tools) => tools.kind === "pod");
-  const agrees = (key: keyof KubernetesFlags): boolean => (at[key] ?? pod?.[key]) === (pod?.[key] ?? at[key]);
+  // A file that names no context is about the cluster that was current when it was written, which may be any.
+  const agrees = (key: keyof KubernetesFlags): boolean => at[key] === undefined || at[key] === pod?.[key];
   return pod !== undefined && agrees("context") && agrees("namespace") && agrees("kubeconfig");
 }
 

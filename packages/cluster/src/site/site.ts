@@ -113,8 +113,12 @@ export interface PlatformState {
   readonly held: readonly string[];
   /** The controllers are kept away. */
   readonly isFrozen: boolean;
+  /** The members whose nodes may lack the label of Kube-OVN. Their start gives it back. */
+  readonly unlabelled: readonly string[];
   /** Gives the workload of the databases its replicas back. Empty if it has them. */
   readonly scaleUp: readonly Command[];
+  /** The same for the controller. */
+  readonly scaleUpController: readonly Command[];
 }
 
 /** The name of the operator's machine among the places where commands run. */

@@ -51,8 +51,13 @@ function planOf(observation: Observation, decisions: readonly Decision[], title:
 /** One command may stop or start both servers of a member. A keeper never stops a server with data, or starts one unasked. */
 function overreach(site: Site, whole: readonly Decision[], { right, decisions }: Wanted, step: Step): PlanFinding[] {
   if (isByHand(step)) return [{ code: "NO_COMMANDS", text: `the site file has no command for this: ${step.title}` }];
+  const { scaleUp = [], unlabelled = [] } = site.platform ?? {};
+  // A person may have done either for maintenance, and the keeper has no right to take it back.
+  if (scaleUp.length > 0) return [{ code: "NO_COMMANDS", text: "the Deployment of the databases is scaled to 0" }];
   return (step.effects ?? []).flatMap(({ type, database, member }): PlanFinding[] => {
     if (type !== "start" && type !== "stop" && type !== "restart") return [];
+    if (unlabelled.includes(member))
+      return [{ code: "NO_COMMANDS", text: `${member} has no database pod, and its node may lack the label for one` }];
     const repairOf = (all: readonly Decision[]): Decision["repair"] =>
       all.find((decision) => decision.database === database)?.repair;
     if (repairOf(decisions)?.renewals.some(({ server }) => server.name === member) === true) return [];

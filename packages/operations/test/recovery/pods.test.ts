@@ -1,6 +1,7 @@
 /** Plans for a platform whose pods run both databases. `kube-ovn.long.test.ts` of the command carries such plans out. */
 import { parseSite, type Site, type SiteMember } from "@ovnha/cluster";
 import { expect, test } from "vitest";
+import { decideKeeper } from "../../src/core.ts";
 import { planRecovery } from "../../src/index.ts";
 import { actionText } from "../../src/plan/text.ts";
 import { hostsOf, NB, observed, outcomeOf, SB, State } from "../rehearse/states.ts";
@@ -83,7 +84,11 @@ function withHolds(held: string[], isFrozen = false): Site {
     return { nb: { ...databases.nb, ...own }, sb: { ...databases.sb, ...own } };
   };
   const fitted = site.members.map((member) => ({ ...member, databases: layouts(member) }));
-  return { ...site, members: fitted, platform: { held, isFrozen, scaleUp: [] } };
+  return {
+    ...site,
+    members: fitted,
+    platform: { held, isFrozen, unlabelled: [], scaleUp: [], scaleUpController: [["scale-up"]] },
+  };
 }
 
 function commandsOf(live: Site, nb: State, sb: State, stopped: string[] = []): string[] {
@@ -112,4 +117,30 @@ test("a file that joins is prepared for the start script, and no name of ours is
   expect(lines).toContain("place.m1: [m1] $ before-join");
   expect(lines.join()).toContain("/.ovnha-restore-");
   expect(lines.join()).not.toContain("/ovnha-restore-");
+});
+
+test("a controller is scaled up only if an earlier plan has scaled it down", () => {
+  const observation = observed(new State(3, NB), new State(3, SB));
+  const scales = (live: Site, thaw: boolean): boolean =>
+    JSON.stringify(planRecovery(live, { observation, hosts: hostsOf(live, observation) }, { thaw })).includes(
+      "scale-up",
+    );
+  expect([scales(withHolds([]), true), scales(withHolds([], true), false)]).toEqual([true, false]);
+});
+
+test.each([
+  [{}, "acting"],
+  [{ scaleUp: [["scale-up"] as const] }, "needs-person"],
+  [{ unlabelled: ["m1"] }, "needs-person"],
+])("the keeper takes back nothing that a person may have done for maintenance: %j", (done, expected) => {
+  const held = withHolds([]);
+  const live: Site = {
+    ...held,
+    platform: { ...held.platform!, ...done },
+    keeper: { may: ["start"], evidenceSeconds: 0 },
+  };
+  const facts = { observation: observed(off(NB), off(SB)), actions: [] };
+  let { decision, evidence } = decideKeeper(live, facts);
+  for (let round = 0; round < 3; round++) ({ decision, evidence } = decideKeeper(live, facts, evidence));
+  expect(decision.state).toBe(expected);
 });

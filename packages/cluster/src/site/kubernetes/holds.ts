@@ -36,6 +36,12 @@ function deletePods(at: Cluster, selector: string, node: string | undefined, ...
   return kubectl(at, "delete", "pod", `--selector=${selector}`, ...where, ...options);
 }
 
+/** A node that shuts down ends its pods. The scheduler ignores those, and `kubectl apply` would not replace them. */
+function putHolds(at: Cluster, app: string, pods: readonly Manifest[]): Command[] {
+  const ended = "--field-selector=status.phase!=Running,status.phase!=Pending";
+  return [deletePods(at, `app=${app}`, undefined, ended), applyCommand(at, pods)];
+}
+
 /** The scheduler may look at a Pending pod again only after minutes, but it looks at a new one at once. */
 function renewPending(at: Cluster, workload: Workload): Command {
   return deletePods(at, selectorOf(workload), "", "--wait=false");
@@ -52,16 +58,16 @@ export class CentralHolds {
   }
 
   stop(node: string): Command[] {
-    return [this.#hold([node]), this.#delete(node, true)];
+    return [...this.#hold([node]), this.#delete(node, true)];
   }
 
   /** The pod of a node that is off never ends, but its kubelet does not start it again once it is marked as deleted. */
   keepAway(node: string): Command[] {
-    return [this.#hold([node]), this.#delete(node, false)];
+    return [...this.#hold([node]), this.#delete(node, false)];
   }
 
   stopAll(nodes: readonly string[]): Command[] {
-    return [this.#hold(nodes), this.#delete(undefined, true)];
+    return [...this.#hold(nodes), this.#delete(undefined, true)];
   }
 
   /** Default: on all nodes. */
@@ -69,10 +75,11 @@ export class CentralHolds {
     return [deletePods(this.#at, `app=${HOLD}`, node), renewPending(this.#at, this.#central)];
   }
 
-  #hold(nodes: readonly string[]): Command {
+  #hold(nodes: readonly string[]): Command[] {
     const central = this.#central;
-    return applyCommand(
+    return putHolds(
       this.#at,
+      HOLD,
       nodes.map((node) => holdPod(HOLD, node, central, [central], ONE_NODE)),
     );
   }
@@ -91,8 +98,9 @@ export function freezeCommands(
 ): Command[] {
   if (writers.length === 0) return [];
   return [
-    applyCommand(
+    ...putHolds(
       at,
+      FREEZE,
       nodes.map((node) => holdPod(FREEZE, node, central, writers, ALL_NODES)),
     ),
     // Some of them may be on a node that is off.

@@ -1,5 +1,6 @@
 /** Fits a site of Kube-OVN to what its cluster says now. What the site file has changed stays as it is. */
 import { hostOf } from "../../address.ts";
+import { ClusterError } from "../../error.ts";
 import { KUBE_OVN } from "../layouts/kubernetes.ts";
 import {
   baseName,
@@ -41,7 +42,11 @@ function addressOf({ addresses }: SiteMember): string | undefined {
 
 /** Returns `live` where the site has what the profile says. */
 function unlessOwn<T>(has: T, usual: T, live: T): T {
-  return JSON.stringify(has) === JSON.stringify(usual) ? live : has;
+  return isSame(has, usual) ? live : has;
+}
+
+function isSame<T>(one: T, other: T): boolean {
+  return JSON.stringify(one) === JSON.stringify(other);
 }
 
 /** Everything that the parts of a site are fitted to. */
@@ -55,8 +60,16 @@ interface Fitting {
   readonly label: (member: SiteMember) => Command[];
 }
 
+/** @throws ClusterError `INVALID_CONFIG` if the site is that of another cluster. */
 export function liveSite(site: Site, at: Cluster, workloads: Workloads, pods: readonly PlacedPod[]): Site {
-  const { central, addresses } = workloads;
+  const { central, controller } = workloads;
+  const addresses = workloads.addresses.map((address) => address.toLowerCase());
+  const own = site.members.flatMap((member) => addressOf(member) ?? []);
+  if (own.length > 0 && addresses.length > 0 && !own.some((address) => addresses.includes(address)))
+    throw new ClusterError(
+      "INVALID_CONFIG",
+      `${site.source} has members at ${own.join(", ")}, but the cluster that kubectl reaches has its databases at ${addresses.join(", ")}; choose the right one with --context, or correct the file`,
+    );
   const written = site.members.map(({ name, tools }) => ({ name, pod: tools.kind === "pod" ? tools : undefined }));
   const role = central.nodeSelector[OWN_LABEL];
   const fitting: Fitting = {
@@ -70,7 +83,10 @@ export function liveSite(site: Site, at: Cluster, workloads: Workloads, pods: re
         : [kubectl(at, "label", "node", nodeOf(member), `${OWN_LABEL}=${role}`, "--overwrite")],
   };
   const scaleUp = central.replicas === 0 ? [scale(at, central, String(site.members.length))] : [];
-  const profile = fitProfile(site, fitting, scaleUp);
+  const replicas = site.profile.values["controllerReplicas"] ?? "1";
+  const scaleUpController = controller?.replicas === 0 ? [scale(at, controller, replicas)] : [];
+  // A plan with the commands of the profile has scaled both down. A controller alone may be down on purpose.
+  const profile = fitProfile(site, fitting, scaleUp, scaleUp.length > 0 ? scaleUpController : []);
   const cniFolder = profile.proof?.cni ? folderOf(profile.proof.cni.file) : undefined;
   const members = site.members.map((member, index) => fitMember(member, index, fitting, cniFolder));
   const rank = (member: SiteMember): number => addresses.indexOf(addressOf(member) ?? "");
@@ -83,7 +99,9 @@ export function liveSite(site: Site, at: Cluster, workloads: Workloads, pods: re
     platform: {
       held: site.members.filter(isHeld).map(({ name }) => name),
       isFrozen: pods.some(({ app }) => app === FREEZE),
+      unlabelled: site.members.filter((member) => fitting.label(member).length > 0).map(({ name }) => name),
       scaleUp,
+      scaleUpController,
     },
   };
 }
@@ -92,20 +110,20 @@ function scale(at: Cluster, { name }: Workload, replicas: string): Command {
   return kubectl(at, "scale", "deployment", name, `--replicas=${replicas}`);
 }
 
-function fitProfile({ profile, members }: Site, fitting: Fitting, scaleUp: readonly Command[]): LayoutProfile {
+function fitProfile(
+  { profile, members }: Site,
+  fitting: Fitting,
+  scaleUp: readonly Command[],
+  wake: readonly Command[],
+): LayoutProfile {
   const { at, workloads, holds, label } = fitting;
   const { central, controller, monitor, user } = workloads;
   const usual = fitting.usual.profile;
   const nodes = members.map(nodeOf);
   // kube-ovn-monitor starts a restore of its own if it keeps finding a database in a bad state.
   const writers = [controller, monitor].filter((one) => one !== undefined);
-  // A plan with the commands of the profile has scaled both down. A controller alone was scaled down on purpose.
-  const wake =
-    scaleUp.length > 0 && controller?.replicas === 0
-      ? [scale(at, controller, profile.values["controllerReplicas"] ?? "1")]
-      : [];
-  const hasOwnStop = JSON.stringify(profile.stopAll) !== JSON.stringify(usual.stopAll);
-  const hasOwnFreeze = JSON.stringify(profile.freeze) !== JSON.stringify(usual.freeze);
+  const hasOwnStop = !isSame([profile.stopAll, profile.startAll], [usual.stopAll, usual.startAll]);
+  const hasOwnFreeze = !isSame([profile.freeze, profile.thaw], [usual.freeze, usual.thaw]);
   return {
     ...profile,
     owner: unlessOwn(profile.owner, usual.owner, user),
@@ -148,7 +166,7 @@ function fitMember(member: SiteMember, index: number, fitting: Fitting, cniFolde
     const { file, companions } = KUBE_OVN.databases[key];
     const onHost = (path: string): string => `${workloads.hostFolder}/${baseName(path)}`;
     const live = host.kind === "pod" ? has.file : unlessOwn(has.file, file, onHost(file));
-    const isUsual = JSON.stringify([has.stop, has.start]) === JSON.stringify([usual.stop, usual.start]);
+    const isUsual = isSame([has.stop, has.start], [usual.stop, usual.start]);
     const start = [...label(member), ...holds.start(node)];
     return {
       ...has,
@@ -159,7 +177,10 @@ function fitMember(member: SiteMember, index: number, fitting: Fitting, cniFolde
         companions.map((path) => `${folderOf(live)}/${baseName(path)}`),
       ),
       beforeJoin: [beforeJoin(workloads, key, { ...has, file: live }, addressOf(member))],
-      ...(isUsual ? { stop: holds.stop(node), start, keepAway: holds.keepAway(node) } : {}),
+      // The command that stops all members may have made a hold, also if the site file stops a single one in its own way.
+      ...(isUsual
+        ? { stop: holds.stop(node), start, keepAway: holds.keepAway(node) }
+        : { start: has.start.length === 0 ? [] : [...has.start, ...holds.start(node)] }),
     };
   };
   return {

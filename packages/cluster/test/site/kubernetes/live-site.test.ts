@@ -97,8 +97,15 @@ test("what the site file sets itself is kept", () => {
   const own = { stop: [["my-stop"]], start: [["my-start"]], file: "/data/nb.db" };
   const layout = { freeze: [["my-freeze"]], thaw: [["my-thaw"]], proof: { ping: false } };
   const { members, profile } = fitted({}, RUNNING, { nb: own, layout }, { ssh: "root@host" });
-  expect(members[0]?.databases.nb).toMatchObject(own);
+  expect(members[0]?.databases.nb).toMatchObject({ stop: own.stop, file: own.file });
+  expect(members[0]?.databases.nb.start.join(" ")).toMatch(/^my-start .*delete,pod,--selector=app=ovnha-hold/);
   expect(profile).toMatchObject(layout);
+  const halves = { thaw: [["my-thaw"]], startAll: [["my-start"]] };
+  expect(fitted({}, RUNNING, { layout: halves }).profile).toMatchObject(halves);
+});
+
+test("the site file of another cluster is refused", () => {
+  expect(() => fitted({ addresses: ["10.9.0.1"] })).toThrow(/has its databases at 10.9.0.1; .*--context/);
 });
 
 test("what a plan with the commands of the profile took away is given back, but never a label of others", () => {
@@ -114,7 +121,7 @@ test("what a plan with the commands of the profile took away is given back, but 
 
 test("holds of earlier plans are found", () => {
   const pods = [...RUNNING, { app: "ovnha-hold", node: "m2" }, { app: "ovnha-freeze", node: "m1" }];
-  expect(fitted({}, pods).platform).toEqual({ held: ["m2"], isFrozen: true, scaleUp: [] });
+  expect(fitted({}, pods).platform).toMatchObject({ held: ["m2"], isFrozen: true, unlabelled: [], scaleUp: [] });
 });
 
 test("a file that joins is renewed and gets its listeners; any other file is left alone", ({ onTestFinished }) => {

@@ -66,10 +66,11 @@ export function pictureOf(
     ),
   );
   const { connectMs = Math.ceil(60_000 + 10 * estimateMs(decisions)) } = more;
-  const context = { ...contextOf(site, hosts, connectMs), staysStopped: accidental };
+  const records = unfinishedRecords(hosts.records ?? []);
+  const wasFrozen = more.isFrozen === true || records.some(({ isFrozen }) => isFrozen);
+  const context = { ...contextOf(wasFrozen ? withScaledThaw(site) : site, hosts, connectMs), staysStopped: accidental };
   const north = decisions.find(({ key }) => key === "nb");
   const shared = sharedStop(site, decisions);
-  const records = unfinishedRecords(hosts.records ?? []);
   return {
     context,
     hosts,
@@ -80,7 +81,7 @@ export function pictureOf(
     accidental,
     shared,
     unfinished: [...new Set([...records.map(({ plan }) => plan), ...(more.unfinished ?? [])])],
-    isFrozen: more.isFrozen === true || records.some(({ isFrozen }) => isFrozen),
+    isFrozen: wasFrozen,
     held: site.members.filter(
       ({ name, serves }) =>
         more.held?.includes(name) === true &&
@@ -88,6 +89,13 @@ export function pictureOf(
     ),
     resetsClients: more.resetsClients === true,
   };
+}
+
+/** A plan that has left the controllers stopped, but no pod that keeps them away, has scaled them down. */
+function withScaledThaw(site: Site): Site {
+  const { platform, profile } = site;
+  if (platform === undefined || platform.isFrozen) return site;
+  return { ...site, profile: { ...profile, thaw: [...platform.scaleUpController, ...profile.thaw] } };
 }
 
 /** Clients must never have two databases to write to. */

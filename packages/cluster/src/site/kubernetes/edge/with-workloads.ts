@@ -10,7 +10,7 @@ import { readWorkloads } from "./read-workloads.ts";
 
 export interface WorkloadOptions {
   readonly signal?: AbortSignal | undefined;
-  /** Called with the reason if the workloads cannot be read. */
+  /** Called with what the operator should know, such as why the workloads cannot be read. */
   readonly onNote?: ((text: string) => void) | undefined;
 }
 
@@ -24,6 +24,8 @@ const placed = z.object({
  * pod that reaches the files of its node. These pods are removed a minute after their last use, or when the process ends.
  *
  * Any other site is returned as it is, and so is one whose workloads cannot be read.
+ *
+ * @throws ClusterError `INVALID_CONFIG` if kubectl reaches another cluster than that of the site.
  */
 export async function withWorkloads(site: Site, { signal, onNote }: WorkloadOptions = {}): Promise<Site> {
   const pod = clusterOf(site);
@@ -41,6 +43,10 @@ export async function withWorkloads(site: Site, { signal, onNote }: WorkloadOpti
   });
   const [workloads, listed = []] = found;
   if (workloads?.hostFolder === undefined) return site;
+  if (workloads.controller?.replicas === 0 && workloads.central.replicas > 0)
+    onNote?.(
+      `${workloads.controller.name} is scaled to 0; unless a plan has recorded that it did so, it stays that way`,
+    );
   const pods = listed.map((item): PlacedPod => {
     const { metadata, spec } = placed.safeParse(item).data ?? {};
     return { app: metadata?.labels?.app, node: spec?.nodeName };
