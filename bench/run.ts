@@ -28,8 +28,8 @@ const LIMITS: Readonly<Record<string, number>> = {
   server: 240,
   alerts: 240,
 };
-/** These need up to 20 GB of memory and an hour, so they run only when they are named. */
-const ON_REQUEST: Readonly<Record<string, number>> = { "restore-1gb": 7_200, "verify-1gb": 3_600 };
+/** These need the Kubernetes lab, or up to 20 GB of memory and an hour, so they run only when they are named. */
+const ON_REQUEST: Readonly<Record<string, number>> = { kubernetes: 900, "restore-1gb": 7_200, "verify-1gb": 3_600 };
 /** What a part gets to stop its servers after its limit. */
 const GRACE_MS = 10_000;
 

@@ -5,6 +5,7 @@ import { leavesOf } from "./tree.ts";
 const HEAD = `# Commands of ovnha
 
 This page is generated from the definition of the commands; \`ovnha COMMAND --help\` prints the same. Every command has \`--help\`.
+For Kubernetes, every command also takes \`--context\`, \`--namespace\` (\`-n\`) and \`--kubeconfig\`, as kubectl does.
 
 | exit code | |
 |---|---|
