@@ -13,6 +13,7 @@ plug() {
   ip link add "$name" master $bridge up type veth peer name eth0 address "$(printf 02:00:00:00:01:%02x "$number")" netns "$name"
   printf 'link set lo up\naddress add %s/24 dev eth0\nlink set eth0 up\n' "$address" | ip -n "$name" -batch -
   [ "$number" -lt 100 ] || return 0
+  [ -d var ] || mount --mkdir -t tmpfs -o mode=755 tmpfs var
   # The hub has the address of the service "kubernetes", so no proxy is needed.
   {
     echo "route add 10.96.0.1/32 via 10.77.0.1"
@@ -109,7 +110,9 @@ node() {
   # crun supports either version of cgroups, but not both at once.
   if mountpoint -q /sys/fs/cgroup/unified; then umount /sys/fs/cgroup/unified; fi
   for place in $(findmnt -rn -t cgroup,cgroup2 -o TARGET) /; do mount -o remount,bind,ro "$place"; done
-  for folder in etc var opt; do mount --bind $folder /$folder; done
+  for folder in etc opt; do mount --bind $folder /$folder; done
+  # The kubelet measures its disk at any of the places where that is mounted, so there must be only one.
+  mount --no-mtab --move var /var
   mount -t tmpfs tmpfs /tmp
   mkdir -p run
   mount -t tmpfs -o mode=755 tmpfs run
