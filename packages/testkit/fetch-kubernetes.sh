@@ -26,12 +26,12 @@ mv debian/usr/bin/{containerd,containerd-shim-runc-v2,ctr,etcd} bin/
 mv debian/usr/bin/crun debian/bin/busybox debian/usr/lib/*-linux-gnu/libyajl* lib/
 
 "$here/unpack-debian.sh" trixie "$PWD/trixie" base-files bash dash coreutils diffutils findutils grep sed mawk gzip tar procps \
-  util-linux hostname iproute2 iputils-ping perl-base >&2
+  util-linux hostname iproute2 iputils-ping perl-base perl-base >&2
 (
   cd trixie/packages
-  # Each node unpacks the image at each start of a lab, so it has only what a pod uses.
-  rm -rf usr/share/{doc,man,info,locale,zoneinfo,perl*,python*,bash-completion} usr/lib/{python*,systemd,udev} usr/bin/{python*,systemd*} \
-    usr/lib/*-linux-gnu/{gconv,perl*,systemd}
+  # Each node unpacks the image at each start of a lab, so it is kept small. Like any image from Debian or Ubuntu, it has Perl.
+  rm -rf usr/share/{doc,man,info,locale,zoneinfo,python*,bash-completion} usr/lib/{python*,systemd,udev} usr/bin/{python*,systemd*} \
+    usr/lib/*-linux-gnu/{gconv,systemd}
   # No install script has run.
   printf '%s\n' root:x:0:0::/root:/bin/bash nobody:x:65534:65534::/nonexistent:/usr/sbin/nologin >etc/passwd
   printf '%s\n' root:x:0: nogroup:x:65534: >etc/group

@@ -6,6 +6,9 @@ import { type Oracle, startOracle } from "./oracle.ts";
 import type { Trial } from "./trials.ts";
 import type { Variant } from "./variants.ts";
 
+/** Enough for a change to reach the agents. A site that a failed command has left broken does not heal by waiting. */
+const AFTER_FAILURE_MS = 10_000;
+
 export class Stage implements AsyncDisposable {
   readonly #options: KubernetesOptions;
   #lab: KubernetesLab | undefined;
@@ -40,7 +43,7 @@ export class Stage implements AsyncDisposable {
   async play(trial: Trial): Promise<string[]> {
     const { lab, oracle } = await this.prepare(trial);
     const wrong = await complaintsOf(trial.act?.(lab, oracle) ?? lab.operator.must(...RECOVER));
-    const complaints = [...wrong, ...(await oracle.judge(wrong.length > 0 ? 0 : undefined))];
+    const complaints = [...wrong, ...(await oracle.judge(wrong.length > 0 ? AFTER_FAILURE_MS : undefined))];
     if (complaints.length === 0 && trial.install === undefined) this.#offers = this.#variantsOf(trial).join();
     return complaints;
   }
