@@ -4,15 +4,19 @@ import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 
 const FETCH = fileURLToPath(new URL("../../fetch-kubernetes.sh", import.meta.url));
-const PACKAGES = { "/usr/bin/ip": "iproute2", "/usr/bin/openssl": "openssl" };
+const PACKAGES = { "/usr/bin/ip": "iproute2", "/usr/bin/openssl": "openssl", "/usr/sbin/mkfs.ext4": "e2fsprogs" };
 
 /** Returns why this machine cannot run the lab, also after {@link fetchPrograms}. Undefined: it can. */
 export function whyNoKubernetes(): string | undefined {
   const missing = Object.entries(PACKAGES).filter(([path]) => !existsSync(path));
   if (missing.length > 0)
     return `the lab needs more packages; run: apt-get install ${missing.map(([, name]) => name).join(" ")}`;
-  if (process.getuid?.() !== 0 || spawnSync("unshare", ["-mnpf", "true"]).status !== 0)
-    return "the lab needs namespaces; run it as root on Linux";
+  if (
+    process.getuid?.() !== 0 ||
+    spawnSync("unshare", ["-mnpf", "true"]).status !== 0 ||
+    !existsSync("/dev/loop-control")
+  )
+    return "the lab needs namespaces and loop devices; run it as root on Linux";
   return undefined;
 }
 

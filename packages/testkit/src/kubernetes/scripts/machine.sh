@@ -5,6 +5,18 @@ verb=$1 name=$2 number=${3:-}
 mkdir -p "/run/lab/$name"
 cd "/run/lab/$name"
 
+# ovnha refuses to restart a member whose files are in memory, so both usual places of the databases are on ext4.
+make_disks() {
+  mount --mkdir -t tmpfs -o mode=755 tmpfs var
+  truncate -s 512M disk.img
+  mkfs.ext4 -q -m 0 -J size=4 disk.img
+  mount --mkdir -o loop disk.img disk
+  for folder in etc/origin var/lib/ovn; do
+    mkdir -p disk/$folder
+    mount --mkdir --bind disk/$folder $folder
+  done
+}
+
 # Nodes have the numbers 1 to 9, and operators those from 100.
 plug() {
   local bridge=switch address=10.77.0.1$number
@@ -13,7 +25,7 @@ plug() {
   ip link add "$name" master $bridge up type veth peer name eth0 address "$(printf 02:00:00:00:01:%02x "$number")" netns "$name"
   printf 'link set lo up\naddress add %s/24 dev eth0\nlink set eth0 up\n' "$address" | ip -n "$name" -batch -
   [ "$number" -lt 100 ] || return 0
-  [ -d var ] || mount --mkdir -t tmpfs -o mode=755 tmpfs var
+  [ -d var ] || make_disks
   # The hub has the address of the service "kubernetes", so no proxy is needed.
   {
     echo "route add 10.96.0.1/32 via 10.77.0.1"
@@ -110,7 +122,7 @@ node() {
   # crun supports either version of cgroups, but not both at once.
   if mountpoint -q /sys/fs/cgroup/unified; then umount /sys/fs/cgroup/unified; fi
   for place in $(findmnt -rn -t cgroup,cgroup2 -o TARGET) /; do mount -o remount,bind,ro "$place"; done
-  for folder in etc opt; do mount --bind $folder /$folder; done
+  for folder in etc opt; do mount --rbind $folder /$folder; done
   # The kubelet measures its disk at any of the places where that is mounted, so there must be only one.
   mount --no-mtab --move var /var
   mount -t tmpfs tmpfs /tmp
