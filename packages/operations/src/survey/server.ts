@@ -115,7 +115,9 @@ function stateOf(view: MemberView, disk: DiskFacts | undefined): Server["state"]
   if (view.hasAnswered || disk === undefined) return "unknown";
   if (disk.process === "stopped") return "stopped";
   if (disk.process === "unknown" && isStopped(view).isHeld) return "stopped";
-  const hasTimedOut = view.seen.status?.ok === false && view.seen.status.error.code === "TIMEOUT";
+  const { code, reason } = view.seen.status?.error ?? {};
+  // If ssh or kubectl was too slow, the question may never have reached the server.
+  const hasTimedOut = code === "TIMEOUT" && reason !== "TIMED_OUT_HERE";
   return isFrozen(view) || (disk.process === "running" && hasTimedOut) ? "hung" : "unknown";
 }
 

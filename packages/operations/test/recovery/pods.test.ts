@@ -23,6 +23,27 @@ test("a crashed pod is deleted, once for both databases", async () => {
   expect(text.match(/kubectl delete pod/g)).toHaveLength(3);
 });
 
+test.each([
+  ["NOT_RESPONDING", 3],
+  ["TIMED_OUT_HERE", 0],
+] as const)("after %s on all members, %i pods of running servers are deleted", (reason, count) => {
+  const healthy = observed(new State(3, NB), new State(3, SB));
+  const late = {
+    ok: false,
+    error: { code: "TIMEOUT", message: "late", reason },
+    via: "pod",
+    atMs: 0,
+    tookMs: 1,
+  } as const;
+  const databases = healthy.databases.map((database) => ({
+    ...database,
+    members: database.members.map((member) => ({ ...member, server: late, status: late, storage: late })),
+  }));
+  const { steps } = planRecovery(site, { observation: { ...healthy, databases }, hosts: hostsOf(site, healthy) }, {});
+  const actions = steps.flatMap((step) => step.do.map(actionText));
+  expect(actions.filter((text) => text.includes("kubectl delete pod"))).toHaveLength(count);
+});
+
 test("a pod that lacks one file starts only with its new one", async () => {
   expect((await planned(off(NB), off(SB).with("wiped", 1))).starts).toEqual(["pod.m2", "pod.m3", "start.m1"]);
 });

@@ -52,9 +52,9 @@ export class Host {
     return this.runner.run(program, args, { ...options, ...(signal === undefined ? {} : { signal }) });
   }
 
-  /** Runs a program with English messages, because some of them are parsed. */
+  /** Runs a program that only looks, with English messages, because some of them are parsed. In a pod it may run twice. */
   run(command: readonly string[], timeoutMs: number = QUICK_MS): Promise<RunResult> {
-    return this.exec(["env", "LC_ALL=C", ...command], { timeoutMs });
+    return this.exec(["env", "LC_ALL=C", ...command], { timeoutMs, isRepeatable: true });
   }
 
   error(code: "IO" | "EXISTS" | "NOT_FOUND" | "DAMAGED", path: string, message: string, remedy?: string): BackupError {
@@ -132,7 +132,7 @@ export class Host {
 
   /** Whether files can be created in the folder with the rights that {@link files} uses. */
   async isWritable(folder: string): Promise<boolean> {
-    return (await this.files(folder, [["writable", folder]]))[0] === "yes";
+    return (await this.files(folder, [["writable", folder]], { isRepeatable: true }))[0] === "yes";
   }
 
   /** Sends a file of this machine to the host. An existing file with the same content is kept. */
@@ -145,7 +145,7 @@ export class Host {
 
   /** Whether a process holds the lock of a database file. */
   async lock(path: string): Promise<"free" | "held" | "unknown"> {
-    const { exitCode, stdout } = await this.#script(folderOf(path), [["lock", path]], {});
+    const { exitCode, stdout } = await this.#script(folderOf(path), [["lock", path]], { isRepeatable: true });
     if (exitCode !== 0) return "unknown";
     const [first = "", ...locks] = stdout.split("\n");
     if (first === "free") return "free";

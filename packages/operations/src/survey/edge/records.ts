@@ -30,7 +30,8 @@ function foldersOf({ serves, databases }: SiteMember): string[] {
 
 /** Returns the records in one folder. A folder that cannot be read has none. */
 export async function recordsIn(host: Host, folder: string): Promise<PlanRecord[]> {
-  const lines = await host.files(folder, [["claims", `${folder}/${RECORD_PREFIX}`]], LIMITS).catch(() => []);
+  const options = { ...LIMITS, isRepeatable: true };
+  const lines = await host.files(folder, [["claims", `${folder}/${RECORD_PREFIX}`]], options).catch(() => []);
   return parseListed(lines, recordSchema).flatMap(({ value }) => value ?? []);
 }
 
