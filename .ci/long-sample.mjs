@@ -14,8 +14,8 @@ const FILE_S = 240;
  */
 const LEFT_OUT =
   /\/(recover-killed|kube-ovn|deploy\/commands|resize|live|cluster-once|mixed-faults|outage-tcp|outage-tls|twin)\.long\.test\.ts$/;
-/** `.ci/lab` runs these, and there a test that takes too long fails. */
-const ON_THE_LAB = /\/(lab\/\w+|drill\/lab|monitor\/alerts)\.long\.test\.ts$/;
+/** These need a lab. Where CI runs them, a test that takes too long fails. */
+const ON_THE_LAB = /\/(lab\/\w+|testkit\/test\/kubernetes\/[\w-]+|drill\/lab|monitor\/alerts)\.long\.test\.ts$/;
 
 const [reports] = process.argv.slice(2);
 const git = (...args) => execFileSync("git", args, { encoding: "utf8" }).trim();
