@@ -26,7 +26,7 @@ mv debian/usr/bin/{containerd,containerd-shim-runc-v2,ctr,etcd} bin/
 mv debian/usr/bin/crun debian/bin/busybox debian/usr/lib/*-linux-gnu/libyajl* lib/
 
 "$here/unpack-debian.sh" trixie "$PWD/trixie" base-files bash dash coreutils diffutils findutils grep sed mawk gzip tar procps \
-  util-linux hostname iproute2 iputils-ping perl-base perl-base >&2
+  util-linux hostname iproute2 iputils-ping perl-base >&2
 (
   cd trixie/packages
   # Each node unpacks the image at each start of a lab, so it is kept small. Like any image from Debian or Ubuntu, it has Perl.
