@@ -70,7 +70,9 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
       await lab.kubectl("wait", "node/master2", "--for=condition=Ready=Unknown", "--timeout=200s");
     },
     async act(lab, oracle) {
-      await lab.operator.must(...RECOVER, "--stopped", "master2");
+      const { code, output } = await lab.operator.ovnha([...RECOVER, "--stopped", "master2"]);
+      if (code !== 1 || !/Left for you:\n.*master2/.test(output))
+        throw new Error(`ovnha recover ended with exit code ${code}, and must leave master2 to the operator with 1`);
       await mustBeHealthy(oracle, "while master2 is off");
       await lab.node("master2").powerOn();
       await lab.kubectl("wait", "node/master2", "--for=condition=Ready", "--timeout=200s");
