@@ -51,7 +51,9 @@ export function printQuestions(terminal: Terminal, questions: readonly PlanFindi
   terminal.out("\nLeft for you:\n");
   for (const { text, remedy } of questions)
     print(terminal, `  ${text}\n${remedy === undefined ? "" : `    → ${remedy}\n`}`);
-  const [again, agreeing] = [commandOf(flags, []), commandOf(flags, questions)];
+  // The next recovery is for a host that is back, so it must no longer be called stopped.
+  const next = questions.every(({ code }) => code === "LEFT_OUT") ? { ...flags, stopped: [] } : flags;
+  const [again, agreeing] = [commandOf(next, []), commandOf(next, questions)];
   if (again === agreeing) terminal.out(`When that is done, run:\n  ${again}\n`);
   else
     terminal.out(

@@ -110,7 +110,9 @@ describe.skipIf(realOvs() === "skip").sequential("Kube-OVN", { timeout: 600_000 
     const before = kube.changes();
     expect(await ovnha(1, "recover")).toContain("--stopped master1");
     expect(kube.changes()).toEqual(before);
-    await expectWhole(await ovnha(1, "recover", "--stopped", "master1"), ["master2", "master3"]);
+    const out = await ovnha(1, "recover", "--stopped", "master1");
+    await expectWhole(out, ["master2", "master3"]);
+    expect(out.trim().split("\n").at(-1)).toBe(`  ovnha recover --site ${kube.path}`);
   });
 
   test("no pod is left, and one member lacks one file", async () => {
