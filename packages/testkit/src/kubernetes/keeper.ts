@@ -26,7 +26,7 @@ export async function installKeeper(lab: KubernetesLab, node: string): Promise<v
 
   const { machine, home } = lab.operator;
   cpSync(DEPLOY, machine.path("home/deploy"), { recursive: true });
-  const settings = `backups: ${BACKUPS}\nkeeper: { may: [start, remove-ids, rejoin, hand-over] }\n`;
+  const settings = `backups: ${BACKUPS}\nkeeper: { may: [start, remove-ids, rejoin, hand-over], evidenceSeconds: 30 }\n`;
   writeFileSync(machine.path("home/deploy/site.yaml"), (await siteText(lab)) + settings);
   await lab.kubectl("apply", "--filename", `${home}/deploy/keeper-rights.yaml`);
   await lab.kubectl("apply", "--kustomize", `${home}/deploy`);
