@@ -307,3 +307,12 @@ describe("a plan in print", () => {
     expect(checkPlan(stored)).toEqual(plan);
   });
 });
+
+test("servers that run without answering are refused; once that is accepted, their answer does not stop the plan", () => {
+  const silent = makeFacts(() => ({ ...DOWN, lock: "held" }));
+  expect(codes(planRestore(makeSite(), silent))).toContain("refuse STILL_ALIVE");
+  const lostOf = (facts: RestoreFacts) =>
+    planRestore(makeSite(), facts, { accept: ["STILL_ALIVE"] }).steps.find(({ id }) => id === "stop")?.before[0];
+  expect(lostOf(silent)).toMatchObject({ kind: "lost", acceptedUntilMs: expect.any(Number) });
+  expect(lostOf(makeFacts())).not.toHaveProperty("acceptedUntilMs");
+});

@@ -74,9 +74,9 @@ export function lostChecks(
   nowMs: number,
 ): Check[] {
   return keys.map((key) => {
-    const connected = serversOf(facts, key).flatMap(({ server }) => (isWorking(server) ? [server] : []));
     const servers = serving(site, key).map((member) => serverRef(member, key));
-    const isAccepted = hasQuorum(connected, servers.length);
+    // A plan for a cluster that works, or may work, is refused unless the operator has accepted that.
+    const isAccepted = isAlive(facts, key, servers.length);
     return { kind: "lost", servers, ...(isAccepted ? { acceptedUntilMs: nowMs + DAY_MS } : {}) };
   });
 }
