@@ -70,7 +70,8 @@ spec:
         - { name: tls, secret: { secretName: kube-ovn-tls, optional: true } }
         - { name: ssh, secret: { secretName: ovnha-ssh, optional: true } }
         - { name: backups, persistentVolumeClaim: { claimName: ovn-backups } }
-        - { name: state, emptyDir: { sizeLimit: 4Gi } }
+        # On a disk, every user could rename what is in such a folder, and the keeper would refuse to work there.
+        - { name: state, emptyDir: { medium: Memory, sizeLimit: 64Mi } }
         - { name: scratch, emptyDir: { sizeLimit: 4Gi } }
 ---
 apiVersion: v1
