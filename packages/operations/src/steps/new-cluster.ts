@@ -37,6 +37,8 @@ export interface Exchange {
   /** What must hold in addition before the servers are stopped, and before their files are moved. */
   readonly beforeStop?: readonly Check[];
   readonly beforeMove?: readonly Check[];
+  /** An undo brings back the site's own cluster and no other, so it is safe to make the clients accept whatever starts. */
+  readonly resetsOnUndo?: boolean;
   /** Steps between the preparation and the stop. */
   readonly onceReady?: readonly Step[];
 }
@@ -72,7 +74,7 @@ export function newClusterSteps(context: PlanContext, hosts: RestoreFacts, excha
     moveStep(context, "move", all, [...lost, ...beforeMove]),
     ...forgetSteps(context, site.members),
     placeStep<Target>(context, "place", files, (target) => fileEffect(context, target, clusters), left),
-    { ...startAllStep(context, withFile), before: files.map(placed) },
+    { ...startAllStep(context, withFile, exchange.resetsOnUndo === true), before: files.map(placed) },
     ...(isFinished ? [] : withFile.flatMap((target) => countSteps(context, target))),
     ...(freezes ? [thawStep(context)] : []),
   ];
@@ -180,7 +182,7 @@ export function controlAll(
 }
 
 /** One member that cannot start, as with a full disk, must not keep the others from serving. A later step reports it. */
-function startAllStep(context: PlanContext, targets: readonly Target[]): Step {
+function startAllStep(context: PlanContext, targets: readonly Target[], resetsOnUndo: boolean): Step {
   const { profile } = context.site;
   const isFinished = profile.form === "cluster";
   const keys = [...new Set(targets.map(({ key }) => key))];
@@ -205,16 +207,18 @@ function startAllStep(context: PlanContext, targets: readonly Target[]): Step {
       kind: "actions",
       title: `Stop ${targetText(targets)}`,
       before: [],
-      actions: [...stop.actions, ...(isFinished ? staleAfterUndo(context) : [])],
+      actions: [...stop.actions, ...(isFinished ? staleAfterUndo(context, resetsOnUndo) : [])],
       effects: stop.effects,
     },
   });
 }
 
 /** The old cluster has a lower log index than the one that clients have seen since. */
-export function staleAfterUndo({ site: { profile } }: PlanContext): Action[] {
-  return profile.clients.map(({ who, command, note }) => ({
-    kind: "tell",
-    text: `If it has seen the new cluster, reset ${who} once the old one works (${note}):\n  ${commandText(command)}`,
-  }));
+export function staleAfterUndo({ site: { profile } }: PlanContext, resets: boolean = false): Action[] {
+  return profile.clients.map(({ who, command, note, at }): Action => {
+    // The lane is that of the commands that stop the new cluster.
+    if (resets && at === "here") return { kind: "reset", who, places: [HERE], commands: [command], lane: HERE };
+    const text = `If it has seen the new cluster, reset ${who} once the old one works (${note}):\n  ${commandText(command)}`;
+    return { kind: "tell", text };
+  });
 }

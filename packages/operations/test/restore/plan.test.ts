@@ -316,3 +316,14 @@ test("servers that run without answering are refused; once that is accepted, the
   expect(lostOf(silent)).toMatchObject({ kind: "lost", acceptedUntilMs: expect.any(Number) });
   expect(lostOf(makeFacts())).not.toHaveProperty("acceptedUntilMs");
 });
+
+test("on Kube-OVN, an undo resets the agents only if no other cluster than the site's own can come back", () => {
+  const platform = { held: [], isFrozen: false, unlabelled: [], scaleUp: [], scaleUpController: [] };
+  const site = { ...makeSite(findProfile("kube-ovn")), platform };
+  const lastOfUndo = (ofN1: Partial<MemberDatabaseFacts>) => {
+    const facts = makeFacts((name) => ({ ...DOWN, fileCid: CID, ...(name === "n1" ? ofN1 : {}) }), [SOURCE, SB]);
+    const undo = planRestore(site, facts).steps.find(({ id }) => id === "start")?.undo;
+    return undo?.kind === "actions" ? undo.actions.at(-1)?.kind : undefined;
+  };
+  expect([{}, { fileCid: sidOf("n1") }, { file: undefined }].map(lastOfUndo)).toEqual(["reset", "tell", "tell"]);
+});

@@ -4,6 +4,7 @@ import { ClusterError } from "../../error.ts";
 import { KUBE_OVN } from "../layouts/kubernetes.ts";
 import {
   baseName,
+  type ClientReset,
   type Command,
   type DatabaseKey,
   type DatabaseLayout,
@@ -133,8 +134,17 @@ function fitProfile(
     ...(hasOwnFreeze
       ? {}
       : { freeze: freezeCommands(at, central, writers, nodes), thaw: [...wake, ...thawCommands(at, writers)] }),
+    clients: unlessOwn(profile.clients, usual.clients, [agentReset(at)]),
     proof: fitProof(profile.proof ?? {}, fitting, wake.length > 0),
   };
+}
+
+const RESET_EACH = `pods=$("$@" get pods --selector=app=ovs --output=name) || exit; code=0; for pod in $pods; do "$@" exec "$pod" -- ovn-appctl -t ovn-controller sb-cluster-state-reset || code=1; done; exit $code`;
+
+/** Unlike a restart of the agents, this does no harm while the databases are down. */
+function agentReset(at: Cluster): ClientReset {
+  const command = ["sh", "-c", RESET_EACH, "ovnha", ...kubectl(at)] as const;
+  return { who: "ovn-controller", command, note: "in each pod of ovs-ovn, one after the other", at: "here" };
 }
 
 function fitProof(proof: NetworkProof, { at, workloads, usual }: Fitting, wakesController: boolean): NetworkProof {

@@ -177,8 +177,13 @@ function restoreSteps(
       )
       .map(({ name }) => name);
   const lost = lostChecks(context, facts, databases, facts.atMs);
+  const onceReady = pauseSteps(context, pause);
+  // A start script may create a cluster on a member without a file.
+  const isOneCluster = (key: DatabaseKey): boolean =>
+    clustersOnHosts(facts, key).length === 1 && serving(site, key).every(({ name }) => hadFiles(facts, name, [key]));
+  const resetsOnUndo = site.platform !== undefined && DATABASE_KEYS.every(isOneCluster);
   return [
-    ...newClusterSteps(context, facts, { clusters, cleared, freezes, lost, onceReady: pauseSteps(context, pause) }),
+    ...newClusterSteps(context, facts, { clusters, cleared, freezes, lost, resetsOnUndo, onceReady }),
     ...(!freezes && finished.some(({ isFrozen }) => isFrozen) ? [thawStep(context)] : []),
     ...resumeSteps(context, resume),
     ...databases.map((key) => togetherStep(context, key, isFinished ? ids.cid(key) : undefined)),
