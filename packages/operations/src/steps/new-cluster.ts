@@ -216,8 +216,8 @@ function startAllStep(context: PlanContext, targets: readonly Target[], resetsOn
 /** The old cluster has a lower log index than the one that clients have seen since. */
 export function staleAfterUndo({ site: { profile } }: PlanContext, resets: boolean = false): Action[] {
   return profile.clients.map(({ who, command, note, at }): Action => {
-    // The lane is that of the commands that stop the new cluster.
-    if (resets && at === "here") return { kind: "reset", who, places: [HERE], commands: [command], lane: HERE };
+    // It follows the commands that stop the new cluster, because it has their lane.
+    if (resets && at === "here") return { kind: "reset", who, places: [HERE], commands: [command] };
     const text = `If it has seen the new cluster, reset ${who} once the old one works (${note}):\n  ${commandText(command)}`;
     return { kind: "tell", text };
   });

@@ -322,7 +322,9 @@ test("on Kube-OVN, an undo resets the agents only if no other cluster than the s
   const site = { ...makeSite(findProfile("kube-ovn")), platform };
   const lastOfUndo = (ofN1: Partial<MemberDatabaseFacts>) => {
     const facts = makeFacts((name) => ({ ...DOWN, fileCid: CID, ...(name === "n1" ? ofN1 : {}) }), [SOURCE, SB]);
-    const undo = planRestore(site, facts).steps.find(({ id }) => id === "start")?.undo;
+    const plan = planRestore(site, facts);
+    expect(checkPlan(JSON.parse(JSON.stringify(plan)))).toEqual(plan);
+    const undo = plan.steps.find(({ id }) => id === "start")?.undo;
     return undo?.kind === "actions" ? undo.actions.at(-1)?.kind : undefined;
   };
   expect([{}, { fileCid: sidOf("n1") }, { file: undefined }].map(lastOfUndo)).toEqual(["reset", "tell", "tell"]);
