@@ -42,12 +42,18 @@ export async function callNorthd(
 ): Promise<NorthdAnswer> {
   const result = await tools
     .run(["sh", "-c", SCRIPT, "ovnha", folder, `${limitS}`, ...commands], 10_000 + 1_000 * limitS)
-    .catch(() => undefined);
+    .catch((error: unknown) => (hasNoContainer(error) ? "stopped" : undefined));
   tools.signal?.throwIfAborted();
+  if (result === "stopped") return result;
   const lines = result?.exitCode === 0 ? result.stdout.trimEnd().split("\n") : [];
   const last = lines.at(-1);
   if (last === "stopped" || last === "silent") return last;
   return last ? lines.map((line) => (line.startsWith("=") ? line.slice(1) : undefined)) : "unknown";
+}
+
+/** Kubernetes has said that the member has no pod, or that its container does not run. */
+function hasNoContainer(error: unknown): boolean {
+  return error instanceof Error && "reason" in error && ["NO_POD", "CONTAINER_DOWN"].includes(`${error.reason}`);
 }
 
 /** Returns the state of the instance on each of these members. Members without a known control socket are left out. */
