@@ -1,4 +1,5 @@
 import { rmSync } from "node:fs";
+import { joinCluster } from "@ovnha/dbfile";
 import { createFirstFile, SCHEMAS } from "@ovnha/testkit";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { joinsOf, kickedBy } from "../../recovery/sample.ts";
@@ -40,7 +41,12 @@ describe.sequential("members of five that lose their files and come back wrong",
     rmSync(lab.cluster().file(first));
     await createFirstFile(lab.cluster().file(first), SCHEMAS.southbound, address);
     await lab.cluster().member(first).start();
+    const localAddress = await lab.raftAddress(second);
     await lab.loseFile(second, [address]);
+    // Without a cluster id in its file, it would learn the real one if an old peer spoke first, and then join nothing.
+    const [path, clusterId] = [lab.cluster().file(second), await lab.cluster().cid(first)];
+    rmSync(path);
+    await joinCluster({ path, name: SB, localAddress, remotes: [address], clusterId });
     await lab.cluster().member(second).start();
     const { finding, verdict } = await lab.until("cluster-id-mismatch");
     expect(finding).toMatchObject({ severity: "critical" });
