@@ -15,6 +15,7 @@ import {
   type Result,
   surveyRestore,
 } from "../../src/index.ts";
+import { asideName } from "../../src/plan/places.ts";
 import type { Runners } from "../../src/survey/edge/places.ts";
 import { fakeRunner, makeWorld, type World } from "../support/fake-host.ts";
 import { makeMember } from "../support/scene.ts";
@@ -148,7 +149,9 @@ describe.each<Kind>(["each", "together"])(
         cids.add(found.format === "standalone" ? "standalone" : found.clusterId);
         // Nothing is lost.
         for (const part of ["db", "db.hdr"])
-          expect(text(join(home, name, `ovnha-restore-${ID}/old/${part}`)), what).toBe(before.get(`${name}/${part}`));
+          expect(text(join(home, name, asideName(describeSite(), ID), "old", part)), what).toBe(
+            before.get(`${name}/${part}`),
+          );
       }
       expect(cids.size, what).toBe(1);
       expect([...cids][0], what).not.toBe(idsBefore);
