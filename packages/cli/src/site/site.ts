@@ -43,7 +43,7 @@ export async function namedSite(flags: SiteFlags, { environment, signal }: Surro
   const found = await findSite(environment);
   const at = placeIn(flags);
   if (at === undefined) return found;
-  // A site file that nobody has named gives way if it is about hosts, or about another place.
+  // The default site file is ignored if it describes hosts, or another context, namespace or kubeconfig.
   if (found !== undefined && fits(found, at)) return aimed(found, at);
   return (await findKubeOvn(at, { environment, signal }))?.site;
 }

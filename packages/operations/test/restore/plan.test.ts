@@ -59,7 +59,7 @@ describe("the plan for a lost cluster", () => {
     expect(plan.clients).toEqual([]);
   });
 
-  test("of Kube-OVN with a new Southbound: the platform stops and starts all, the first host gets a standalone file, owned by nobody", () => {
+  test("on Kube-OVN with a new Southbound, all members restart together, and the first gets a standalone file with UID 65534", () => {
     const missing = (): MemberDatabaseFacts => ({ ...DOWN, file: undefined });
     const profile = findProfile("kube-ovn");
     const plan = planRestore(makeSite(profile), makeFacts(missing), { rebuildSouthbound: true });

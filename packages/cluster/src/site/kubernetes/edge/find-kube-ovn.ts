@@ -39,7 +39,7 @@ export async function findKubeOvn(
   const given = { context: at.context, kubeconfig: at.kubeconfig && resolve(at.kubeconfig) };
   const current = await contextOf(at, environment);
   if ((current ?? at.namespace ?? at.kubeconfig) === undefined) return undefined;
-  // The site stays with its cluster if somebody changes the current context while a command runs.
+  // The context is stored, so that a running command is not affected if the current context changes.
   const fixed = { ...given, context: current?.context };
   const namespaces = new Set(
     at.namespace === undefined ? [current?.namespace ?? [], USUAL_NAMESPACE].flat() : [at.namespace],
