@@ -2,10 +2,10 @@
 import { type ColumnCodec, type Json, type JsonObject, OvsdbError, type Value } from "@ovnha/ovsdb/core";
 import { DbFileError } from "../error.ts";
 import type { DatabaseContent } from "../rows/database-content.ts";
-import { addAll, isLong, mayRepeat, repeated, slicesOf } from "../rows/long-values.ts";
+import { addAll, isLong, mayRepeat, repeated, SLICE_ELEMENTS, type Slice, slicesOf } from "../rows/long-values.ts";
 import { type Atom, ShardedMap } from "../rows/sharded-map.ts";
 import type { TableRows } from "../rows/table-rows.ts";
-import { SLICE_BYTES } from "../scan/slices.ts";
+import type { DeferredElements } from "../scan/slices.ts";
 import { type ColumnReference, columnReferences, indexKey, referredUuids } from "./column-values.ts";
 import { tooLongForIndex } from "./content-rules.ts";
 
@@ -47,6 +47,8 @@ class TableCheck {
   readonly #referred: ReadonlyMap<string, ShardedMap<true>>;
   readonly #references: readonly ColumnReference[];
   readonly #indexes: readonly Index[];
+  /** Of the row that is being checked. */
+  readonly #deferred: DeferredElements = { after: SLICE_ELEMENTS, slices: new Map() };
 
   constructor(content: DatabaseContent, table: TableRows, referred: ReadonlyMap<string, ShardedMap<true>>) {
     this.#content = content;
@@ -65,12 +67,12 @@ class TableCheck {
     for (const [uuid, bytes] of this.#table.entries()) {
       yield undefined;
       try {
-        if (bytes.length <= SLICE_BYTES) yield* this.#checkRow(uuid, this.#table.json(uuid) ?? {});
-        else yield* this.#checkRow(uuid, yield* this.#table.parseInSlices(uuid, bytes));
+        yield* this.#checkRow(uuid, yield* this.#table.parseInSlices(uuid, bytes, this.#deferred));
       } catch (error) {
         if (!(error instanceof DbFileError)) throw error;
         yield this.#fault("VALUE", uuid, error.message);
       }
+      if (this.#deferred.slices.size > 0) this.#deferred.slices.clear();
     }
   }
 
@@ -102,8 +104,18 @@ class TableCheck {
     if (!isLong(json)) return;
     const { name, type } = codec.column;
     const seen = new ShardedMap<true, Atom>();
+    const [kind, first] = json;
+    const parts = [() => first, ...(this.#deferred.slices.get(first) ?? [])];
+    let count = 0;
+    function* slices(): Generator<Slice, void> {
+      for (const parse of parts) {
+        const part = parse();
+        count += part.length;
+        yield* slicesOf(codec, [kind, part]);
+      }
+    }
     try {
-      for (const { value, elements } of slicesOf(codec, json)) {
+      for (const { value, elements } of slices()) {
         yield undefined;
         if (addAll(seen, value) < elements.length && !mayRepeat(codec)) throw repeated(codec);
         yield* this.#checkRange(uuid, name, value);
@@ -115,7 +127,6 @@ class TableCheck {
       yield this.#fault("VALUE", uuid, `row ${uuid} of table ${this.#table.name} ${error.message}`, name);
       return;
     }
-    const count = json[1].length;
     if (count <= type.max) return;
     const message = `${this.#table.name} ${uuid}: ${name} has ${count} elements, and its schema allows ${type.max}`;
     yield this.#fault("VALUE", uuid, message, name);

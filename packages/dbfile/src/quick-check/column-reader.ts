@@ -1,10 +1,13 @@
 /** Checks the values of one column: type, size and repeated elements. It notes their references. */
 import type { ColumnSchema } from "@ovnha/ovsdb/core";
+import type { Budget } from "../budget.ts";
 import { type ColumnReference, columnReferences } from "../content/column-values.ts";
 import { SLICE_ELEMENTS } from "../rows/long-values.ts";
+import { SLICE_BYTES } from "../scan/slices.ts";
 import { type AtomReader, AtomRule } from "./atoms.ts";
 import { bytesOf, type Cursor } from "./cursor.ts";
 import { Fingerprint, type Repeats } from "./fingerprint.ts";
+import { KeyMarks } from "./key-marks.ts";
 import type { TableKeys } from "./table-keys.ts";
 
 const COMMA = 0x2c;
@@ -75,6 +78,26 @@ export class ColumnReader {
     for (; !cursor.skip(CLOSE_ARRAY); count++)
       if ((count > 0 && !cursor.skip(COMMA)) || !this.#readElement(true)) return false;
     return cursor.skip(CLOSE_ARRAY) && count >= this.#min && count <= this.#max && !this.#seen.hasRepeat();
+  }
+
+  /** Passes a value as {@link read} does, also one that is longer than the window. Yields whenever it moves the window. */
+  *readInSteps(budget: Budget): Generator<undefined, boolean> {
+    const cursor = this.#cursor;
+    if (this.#isIndexed || !cursor.skipAll(this.#value === undefined ? SET_BEGIN : MAP_BEGIN)) return this.read();
+    const seen = new KeyMarks(2, budget);
+    const key = new Uint32Array(2);
+    let count = 0;
+    for (; !cursor.skip(CLOSE_ARRAY); count++) {
+      this.#seen.clear();
+      if ((count > 0 && !cursor.skip(COMMA)) || !this.#readElement(true)) return false;
+      this.#seen.copyLast(key);
+      if (seen.mark(key, 1) !== 0) return false;
+      if (cursor.at < SLICE_BYTES) continue;
+      yield undefined;
+      cursor.moveTo(cursor.offset);
+    }
+    seen.drop();
+    return cursor.skip(CLOSE_ARRAY) && count >= this.#min && count <= this.#max;
   }
 
   /** Passes an element of a set, or a pair of a map. */

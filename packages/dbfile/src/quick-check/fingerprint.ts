@@ -62,6 +62,13 @@ export class Repeats {
     this.#numbers[this.#count++] = high * 2 ** 21 + (low >>> 11);
   }
 
+  /** Writes the fingerprint that was added last into two words. */
+  copyLast(into: Uint32Array): void {
+    const number = this.#numbers[this.#count - 1] as number;
+    into[0] = Math.floor(number / 2 ** 32);
+    into[1] = number;
+  }
+
   hasRepeat(): boolean {
     const numbers = this.#numbers;
     const count = this.#count;

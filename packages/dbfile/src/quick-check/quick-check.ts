@@ -16,7 +16,7 @@ import { RowReader } from "./row-reader.ts";
 import { TableKeys } from "./table-keys.ts";
 import { isUsualSchema } from "./usual-schema.ts";
 
-/** A row must fit into the window: about 11,000 references. It is checked in one step, so a larger one would stall the event loop. */
+/** A row that fits into the window, about 11,000 references, is checked in one step. A longer one is checked in several. */
 const WINDOW_BYTES = 1 << 19;
 const COMMA = 0x2c;
 const OPEN_OBJECT = 0x7b;
@@ -90,7 +90,11 @@ function* readRows(cursor: Cursor, rows: RowReader): Generator<undefined, boolea
       cursor.moveTo(offset);
       found = next();
     }
-    if (found !== "row") return found === "end";
+    if (found === undefined) {
+      yield undefined;
+      cursor.moveTo(offset);
+      if (!(isFirst || cursor.skip(COMMA)) || !(yield* rows.readInSteps())) return false;
+    } else if (found === "end") return true;
     if (!rows.add()) return false;
   }
 }

@@ -23,6 +23,7 @@ type Index = { readonly columns: readonly Column[]; readonly seen: KeyMarks };
 
 export class RowReader {
   readonly #shared: Shared;
+  readonly #budget: Budget;
   readonly #keys: TableKeys;
   readonly #columns: readonly Column[];
   readonly #required: readonly Column[];
@@ -38,6 +39,7 @@ export class RowReader {
     for (const [name, column] of schema.columns)
       columns.set(name, { reader: new ColumnReader(column, indexed.has(name), shared), attempt: 0, next: undefined });
     this.#shared = shared;
+    this.#budget = budget;
     this.#keys = shared.tables.get(schema.name) as TableKeys;
     this.#columns = [...columns.values()];
     this.#required = this.#columns.filter(({ reader }) => reader.isRequired);
@@ -49,10 +51,9 @@ export class RowReader {
 
   /** Passes `"uuid":{…}`, if its columns are valid. It may be called again for the same row. */
   read(): boolean {
-    const { cursor, atoms, rowUuid } = this.#shared;
-    const attempt = ++this.#attempt;
-    if (!atoms.readUuid() || !cursor.skip(COLON) || !cursor.skip(OPEN_OBJECT)) return false;
-    for (let word = 0; word < 4; word++) rowUuid[word] = atoms.uuid[word] as number;
+    const { cursor } = this.#shared;
+    if (!this.#open()) return false;
+    const attempt = this.#attempt;
     let before = this.#begin;
     while (!cursor.skip(CLOSE_OBJECT)) {
       if (before !== this.#begin && !cursor.skip(COMMA)) return false;
@@ -64,7 +65,36 @@ export class RowReader {
       before.next = column;
       before = column;
     }
-    for (const column of this.#required) if (column.attempt !== attempt) return false;
+    return this.#hasRequired();
+  }
+
+  /** Passes a row as {@link read} does, also one that is longer than the window. Yields whenever it moves the window. */
+  *readInSteps(): Generator<undefined, boolean> {
+    const { cursor } = this.#shared;
+    if (!this.#open()) return false;
+    for (let isFirst = true; !cursor.skip(CLOSE_OBJECT); isFirst = false) {
+      if (!isFirst && !cursor.skip(COMMA)) return false;
+      const column = this.#columns.find(({ reader }) => cursor.skipAll(reader.label));
+      if (column === undefined || column.attempt === this.#attempt) return false;
+      if (!(yield* column.reader.readInSteps(this.#budget))) return false;
+      column.attempt = this.#attempt;
+      yield undefined;
+      cursor.moveTo(cursor.offset);
+    }
+    return this.#hasRequired();
+  }
+
+  /** Begins an attempt, and passes `"uuid":{`. */
+  #open(): boolean {
+    const { cursor, atoms, rowUuid } = this.#shared;
+    this.#attempt++;
+    if (!atoms.readUuid() || !cursor.skip(COLON) || !cursor.skip(OPEN_OBJECT)) return false;
+    for (let word = 0; word < 4; word++) rowUuid[word] = atoms.uuid[word] as number;
+    return true;
+  }
+
+  #hasRequired(): boolean {
+    for (const column of this.#required) if (column.attempt !== this.#attempt) return false;
     return true;
   }
 

@@ -8,7 +8,8 @@ import { DbFileError } from "../error.ts";
 import type { TransactionPlace } from "../record/file-record.ts";
 import type { DatabaseContent } from "../rows/database-content.ts";
 import type { Window } from "../scan/window.ts";
-import { type Link, TableCounts, Tally, TURN_ITEMS, targetOf } from "./table-counts.ts";
+import { type Link, TableCounts, TURN_ITEMS, targetOf } from "./table-counts.ts";
+import { Tally } from "./tally.ts";
 
 /** A row and its bytes before a change; undefined if it did not exist. */
 type Changed = { readonly table: TableCounts; readonly uuid: string; readonly before: Uint8Array | undefined };

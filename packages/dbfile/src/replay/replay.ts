@@ -26,6 +26,11 @@ export type ReplayOptions = {
    * error as `stoppedBy`. Default: the error is thrown. An entry that is only skipped stops nothing, see {@link Replayed.skipped}.
    */
   readonly untilBad?: boolean | undefined;
+  /**
+   * Leaves each row that no later transaction changes in the file, and reads it when it is needed. Pass an open file, and keep
+   * it open as long as you read rows. Default: false.
+   */
+  readonly rowsInFile?: boolean | undefined;
 };
 
 export type Replayed = {
@@ -213,7 +218,7 @@ function* run(
     let reason: string | undefined;
     if (committer !== undefined && step.schema === undefined && step.transaction !== undefined)
       reason = yield* stopping(step, committer.commit(step.transaction, reader.window));
-    else content = yield* applyStep(content, step, reader, budget);
+    else content = yield* applyStep(content, step, reader, budget, options.rowsInFile);
     if (content !== undefined && content !== committer?.content && survey.format === "clustered") {
       committer?.drop();
       committer = new Committer(content, budget);
@@ -252,8 +257,9 @@ export function* applyStep(
   step: Step,
   reader: RecordReader,
   budget: Budget,
+  rowsInFile = false,
 ): Generator<undefined, DatabaseContent> {
-  return yield* stopping(step, contentAfter(before, step, reader, budget));
+  return yield* stopping(step, contentAfter(before, step, reader, budget, rowsInFile));
 }
 
 function* contentAfter(
@@ -261,12 +267,14 @@ function* contentAfter(
   step: Step,
   reader: RecordReader,
   budget: Budget,
+  rowsInFile: boolean,
 ): Generator<undefined, DatabaseContent> {
   let content = before;
   if (step.schema !== undefined) {
     const schema = parseBytes(reader.window.view(step.schema));
     const isBare = before !== undefined && step.transaction === undefined;
-    content = isBare ? yield* before.convert(schema) : new DatabaseContent(schema, budget);
+    const source = rowsInFile ? reader.window.source : undefined;
+    content = isBare ? yield* before.convert(schema) : new DatabaseContent(schema, budget, source);
   }
   if (content === undefined) throw new DbFileError("BAD_RECORD", "rows come before any schema");
   if (step.transaction !== undefined) yield* content.apply(step.transaction, reader.window);

@@ -6,48 +6,13 @@ import { type Json, type JsonObject, OvsdbError } from "@ovnha/ovsdb/core";
 import type { Budget } from "../budget.ts";
 import { type ColumnReference, columnReferences, indexKey } from "../content/column-values.ts";
 import { DbFileError } from "../error.ts";
-import { ShardedMap } from "../rows/sharded-map.ts";
 import type { TableRows } from "../rows/table-rows.ts";
 import { SLICE_BYTES } from "../scan/slices.ts";
+import { KeyCounts } from "./key-counts.ts";
+import { KEY_BYTES, Tally } from "./tally.ts";
 
 /** Generators yield after this many rows or references. */
 export const TURN_ITEMS = 2048;
-/** What a key in a map needs besides its characters. */
-const KEY_BYTES = 80;
-
-/** Numbers by key, without zeros. */
-export class Tally {
-  readonly #numbers = new ShardedMap<number>();
-  readonly #budget: Budget;
-  #bytes = 0;
-
-  constructor(budget: Budget) {
-    this.#budget = budget;
-  }
-
-  get(key: string): number {
-    return this.#numbers.get(key) ?? 0;
-  }
-
-  add(key: string, amount: number): void {
-    const before = this.get(key);
-    const bytes = before === 0 ? KEY_BYTES + key.length : before + amount === 0 ? -KEY_BYTES - key.length : 0;
-    if (bytes !== 0) this.#budget.take(bytes, "the references and indexes");
-    this.#bytes += bytes;
-    if (before + amount === 0) this.#numbers.delete(key);
-    else this.#numbers.set(key, before + amount);
-  }
-
-  entries(): Iterable<readonly [string, number]> {
-    return this.#numbers.entries();
-  }
-
-  /** Returns the memory to the budget. */
-  drop(): void {
-    this.#budget.give(this.#bytes);
-    this.#bytes = 0;
-  }
-}
 
 /** A column that refers to rows. */
 export type Link = ColumnReference & { readonly from: TableCounts };
@@ -57,8 +22,8 @@ export class TableCounts {
   readonly rows: TableRows;
   readonly links: readonly Link[];
   readonly #budget: Budget;
-  #references: Map<Link, Tally> | undefined;
-  #keys: Tally | undefined;
+  #references: Map<Link, KeyCounts> | undefined;
+  #keys: KeyCounts | Tally | undefined;
 
   constructor(rows: TableRows, budget: Budget) {
     this.rows = rows;
@@ -69,7 +34,7 @@ export class TableCounts {
   /** Returns how often a column of this table refers to a row. */
   *referencesTo(link: Link, target: string): Generator<undefined, number> {
     if (this.#references === undefined) {
-      const tallies = new Map(this.links.map((each) => [each, new Tally(this.#budget)]));
+      const tallies = new Map(this.links.map((each) => [each, new KeyCounts("uuid", this.#budget)]));
       this.#references = tallies;
       yield* this.eachRow((uuid, row) => this.#compare(uuid, undefined, row, () => undefined));
     }
@@ -78,15 +43,21 @@ export class TableCounts {
 
   /** Returns how many rows have a key of {@link keysOf}. */
   *rowsWith(key: string): Generator<undefined, number> {
-    if (this.#keys === undefined) {
-      const keys = new Tally(this.#budget);
-      this.#keys = keys;
-      yield* this.eachRow((uuid, row) => {
-        for (const each of this.keysOf(uuid, row)) keys.add(each, 1);
-        return undefined;
-      });
-    }
-    return this.#keys.get(key);
+    const keys = this.#keys ?? (yield* this.#countKeys(new KeyCounts("text", this.#budget)));
+    const count = keys.get(key);
+    if (count < 2 || keys instanceof Tally) return count;
+    // Different keys can share a count. An entry is rarely skipped, and only then are the keys themselves needed.
+    keys.drop();
+    return (yield* this.#countKeys(new Tally(this.#budget))).get(key);
+  }
+
+  *#countKeys(keys: KeyCounts | Tally): Generator<undefined, KeyCounts | Tally> {
+    this.#keys = keys;
+    yield* this.eachRow((uuid, row) => {
+      for (const each of this.keysOf(uuid, row)) keys.add(each, 1);
+      return undefined;
+    });
+    return keys;
   }
 
   /** Returns one text for each index. Two rows have the same text only if they break that index. */

@@ -1,10 +1,11 @@
-/** All rows of a database at one moment, in memory. */
+/** All rows of a database at one moment. */
 import { type DatabaseSchema, type Json, type JsonObject, OvsdbError } from "@ovnha/ovsdb/core";
 import { Budget } from "../budget.ts";
 import { readSchema } from "../content/content.ts";
 import { DbFileError } from "../error.ts";
 import type { TransactionPlace } from "../record/file-record.ts";
-import type { Window } from "../scan/window.ts";
+import type { Readable, Window } from "../scan/window.ts";
+import { FileBytes } from "./file-bytes.ts";
 import { scanRows } from "./row-scanner.ts";
 import { TableRows, wordsText } from "./table-rows.ts";
 import { readUuidText } from "./uuid-bytes.ts";
@@ -17,12 +18,13 @@ export class DatabaseContent {
   readonly tables: ReadonlyMap<string, TableRows>;
   readonly #budget: Budget;
 
-  /** @throws DbFileError `BAD_SCHEMA` */
-  constructor(schemaJson: Json, budget: Budget = new Budget()) {
+  /** With `source`, the rows that {@link apply} inserts stay in that file. @throws DbFileError `BAD_SCHEMA` */
+  constructor(schemaJson: Json, budget: Budget = new Budget(), source?: Readable) {
+    const file = source === undefined ? undefined : new FileBytes(source);
     this.#budget = budget;
     this.schemaJson = schemaJson;
     this.schema = readSchema(schemaJson);
-    this.tables = new Map([...this.schema.tables].map(([name, table]) => [name, new TableRows(table, budget)]));
+    this.tables = new Map([...this.schema.tables].map(([name, table]) => [name, new TableRows(table, budget, file)]));
   }
 
   /** The number of rows in all tables. */
@@ -58,12 +60,12 @@ export class DatabaseContent {
       table.begin();
       yield* scanRows(window, name, span, {
         expect: (rows) => table.reserve(rows),
-        take: (uuid, row, isOwned) => {
+        take: (uuid, row, isOwned, offset) => {
           if (onRow !== undefined) {
             const text = wordsText(uuid);
             onRow(table, text, table.bytesOf(text));
           }
-          return table.apply(uuid, row, transaction.isDiff, isOwned);
+          return table.apply(uuid, row, transaction.isDiff, isOwned, offset);
         },
       });
     }

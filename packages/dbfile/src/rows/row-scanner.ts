@@ -11,10 +11,10 @@ export interface RowSink {
   /** Called before rows come, with their number. */
   expect?(rows: number): Generator<undefined, void>;
   /**
-   * `uuid` is reused for every row. `row` is valid until the call returns, or for good if `isOwned`. Returns the number of bytes
-   * that were worked on, or the work itself if it needs several steps.
+   * `uuid` is reused for every row. `row` is valid until the call returns, or for good if `isOwned`. `offset` is its place in
+   * the file. Returns the number of bytes that were worked on, or the work itself if it needs several steps.
    */
-  take(uuid: Uint32Array, row: Uint8Array, isOwned: boolean): Generator<undefined, void> | number;
+  take(uuid: Uint32Array, row: Uint8Array, isOwned: boolean, offset: number): Generator<undefined, void> | number;
 }
 
 /** What rows were found in one piece of the table. */
@@ -76,7 +76,7 @@ export function* scanRows(window: Window, name: string, table: Span, sink: RowSi
         keyBytes === UUID_CHARS + 2 ? readUuid(view, 1, uuid) : readEscaped(view.subarray(0, keyBytes), uuid);
       if (!isUuid) throw bad("the name of a row is not a UUID");
       const bytes = isOwned ? yield* window.read({ start, end }) : view.subarray(start - keyStart);
-      const work = sink.take(uuid, bytes, isOwned);
+      const work = sink.take(uuid, bytes, isOwned, start);
       if (typeof work === "number") cost += work + ROW_COST;
       else yield* work;
       if (cost < SLICE_BYTES) continue;

@@ -11,8 +11,9 @@ import {
 } from "@ovnha/ovsdb/core";
 import { DbFileError } from "../error.ts";
 import { Budget } from "../budget.ts";
-import { finish, parseInSlices, SLICE_BYTES } from "../scan/slices.ts";
+import { type DeferredElements, finish, parseInSlices, SLICE_BYTES } from "../scan/slices.ts";
 import { decodeText, isJsonObject, parseRow } from "../scan/text.ts";
+import type { FileBytes } from "./file-bytes.ts";
 import { decodeInSlices, diffInSlices, isLong, rowPieces } from "./long-values.ts";
 import { RowMap } from "./row-map.ts";
 import { readUuidText, uuidText } from "./uuid-bytes.ts";
@@ -26,9 +27,9 @@ export class TableRows {
   /** The rows that the current transaction has deleted. */
   readonly #deleted = new Set<string>();
 
-  constructor(schema: TableSchema, budget: Budget = new Budget()) {
+  constructor(schema: TableSchema, budget: Budget = new Budget(), file?: FileBytes) {
     this.schema = schema;
-    this.#rows = new RowMap(budget);
+    this.#rows = new RowMap(budget, file);
     this.codec = new RowCodec(schema, [...schema.columns.keys()], () => "auto");
   }
 
@@ -46,7 +47,7 @@ export class TableRows {
   }
 
   has(uuid: string): boolean {
-    return this.#rows.getText(uuid) !== undefined;
+    return this.#rows.hasText(uuid);
   }
 
   /**
@@ -99,18 +100,29 @@ export class TableRows {
     this.#deleted.clear();
   }
 
+  /** Marks a row until the next {@link begin}. Returns false if it does not exist, or was marked or written since the last one. */
+  mark(uuid: string): boolean {
+    return this.#rows.markText(uuid);
+  }
+
   /** Makes room for rows, see `RowMap.reserve`. */
   reserve(rows: number): Generator<undefined, void> {
     return this.#rows.reserve(rows);
   }
 
   /**
-   * Applies one member of a `<table-txn>` (ovsdb(5)). `row` may be kept if `isOwned`. Returns the number of bytes that were
-   * worked on, or the work itself if it needs several steps.
+   * Applies one member of a `<table-txn>` (ovsdb(5)). `row` may be kept if `isOwned`. `offset` is its place in the file.
+   * Returns the number of bytes that were worked on, or the work itself if it needs several steps.
    *
    * @throws DbFileError `BAD_TRANSACTION`, `LIMIT`
    */
-  apply(uuid: Uint32Array, row: Uint8Array, isDiff: boolean, isOwned = false): Generator<undefined, void> | number {
+  apply(
+    uuid: Uint32Array,
+    row: Uint8Array,
+    isDiff: boolean,
+    isOwned = false,
+    offset?: number,
+  ): Generator<undefined, void> | number {
     const old = this.#rows.get(uuid);
     if (row.length === 4 && decodeText(row) === "null") {
       const text = wordsText(uuid);
@@ -120,15 +132,15 @@ export class TableRows {
       return row.length;
     }
     if (row[0] !== OPEN_BRACE) throw this.#error(wordsText(uuid), "is neither an object nor null");
-    if (old === undefined) this.#set(uuid, row, isOwned);
+    if (old === undefined) this.#set(uuid, row, isOwned, offset);
     else if (old.length + row.length > SLICE_BYTES) return this.#changeInSlices(uuid, old, row, isDiff);
     else this.#set(uuid, ENCODER.encode(this.#changed(wordsText(uuid), old, row, isDiff)), false);
     if (this.#rows.isCrowded) return this.#rows.reserve(0);
     return old === undefined ? row.length : old.length + row.length + CHANGE_COST;
   }
 
-  #set(uuid: Uint32Array, bytes: Uint8Array, isOwned: boolean): void {
-    const isFirst = this.#rows.set(uuid, bytes, isOwned);
+  #set(uuid: Uint32Array, bytes: Uint8Array, isOwned: boolean, offset?: number): void {
+    const isFirst = this.#rows.set(uuid, bytes, isOwned, offset);
     if (!isFirst || (this.#deleted.size > 0 && this.#deleted.has(wordsText(uuid))))
       throw this.#error(wordsText(uuid), TWICE);
   }
@@ -182,9 +194,9 @@ export class TableRows {
   }
 
   /** Parses the JSON of a row of any length. Yields between slices. */
-  *parseInSlices(uuid: string, bytes: Uint8Array): Generator<undefined, JsonObject> {
+  *parseInSlices(uuid: string, bytes: Uint8Array, deferred?: DeferredElements): Generator<undefined, JsonObject> {
     try {
-      return (yield* parseInSlices(bytes)) as JsonObject;
+      return (yield* parseInSlices(bytes, undefined, undefined, deferred)) as JsonObject;
     } catch (cause) {
       throw this.#wrapped(uuid, cause);
     }

@@ -11,9 +11,17 @@ const STRING_BYTES_MAX = 1 << 24;
 /** The nesting of a row: the row, `["set", …]`, and the elements. */
 export const ROW_DEPTH = 3;
 
+/** The elements of long arrays that are not parsed yet. Millions of live values make each garbage collection a long stall. */
+export type DeferredElements = {
+  /** An array with more elements than this gets no further ones. */
+  readonly after: number;
+  /** For each such array, functions that parse the rest, one slice each. */
+  readonly slices: Map<readonly Json[], (() => Json[])[]>;
+};
+
 /**
  * Parses a JSON text. Yields after each {@link SLICE_BYTES}. Objects and arrays are taken apart down to `depth`; what is nested
- * deeper should be short. `decode` makes text of bytes.
+ * deeper should be short. `decode` makes text of bytes. With `deferred`, the arrays at `depth` get only their first elements.
  *
  * @throws DbFileError `BAD_RECORD` for invalid JSON, `LIMIT` for a string of more than 16 MiB.
  */
@@ -21,9 +29,10 @@ export function* parseInSlices(
   bytes: Uint8Array,
   depth: number = ROW_DEPTH,
   decode: (bytes: Uint8Array) => string = decodeRowText,
+  deferred?: DeferredElements,
 ): Generator<undefined, Json> {
   if (bytes.length <= SLICE_BYTES) return parseText(decode(bytes));
-  const builder = new Builder(bytes, depth, decode);
+  const builder = new Builder(bytes, depth, decode, deferred);
   const scanner = new JsonScanner(builder);
   for (let at = 0; at < bytes.length; at += SLICE_BYTES) {
     if (!scanner.push(bytes, at, Math.min(at + SLICE_BYTES, bytes.length), at)) break;
@@ -43,13 +52,15 @@ class Builder implements JsonVisitor {
   readonly #bytes: Uint8Array;
   readonly #depth: number;
   readonly #decode: (bytes: Uint8Array) => string;
+  readonly #deferred: DeferredElements | undefined;
   readonly #open: Container[] = [];
   /** The name of the member that the scanner is in. */
   #key = { start: 0, end: 0 };
   /** Members or elements that are complete, and not parsed yet. */
   #waiting: { readonly start: number; end: number } | undefined;
 
-  constructor(bytes: Uint8Array, depth: number, decode: (bytes: Uint8Array) => string) {
+  constructor(bytes: Uint8Array, depth: number, decode: (bytes: Uint8Array) => string, deferred?: DeferredElements) {
+    this.#deferred = deferred;
     this.#bytes = bytes;
     this.#depth = depth;
     this.#decode = decode;
@@ -94,11 +105,17 @@ class Builder implements JsonVisitor {
     const [waiting, parent] = [this.#waiting, this.#open.at(-1)];
     if (waiting === undefined || parent === undefined) return;
     this.#waiting = undefined;
-    if (Array.isArray(parent))
-      for (const element of this.#parse(waiting.start, waiting.end, "[", "]") as Json[]) parent.push(element);
+    if (Array.isArray(parent)) this.#extend(parent, () => this.#parse(waiting.start, waiting.end, "[", "]") as Json[]);
     else
       for (const [name, value] of Object.entries(this.#parse(waiting.start, waiting.end, "{", "}") as object))
         parent[name] = value as Json;
+  }
+
+  #extend(array: Json[], parse: () => Json[]): void {
+    const deferred = this.#open.length === this.#depth ? this.#deferred : undefined;
+    if (deferred === undefined || array.length <= deferred.after) for (const element of parse()) array.push(element);
+    else if (deferred.slices.has(array)) deferred.slices.get(array)?.push(parse);
+    else deferred.slices.set(array, [parse]);
   }
 
   #parse(start: number, end: number, before: string, after: string): Json {

@@ -192,19 +192,28 @@ describe("a schema that makes each row costly is left to the full check", () => 
   });
 });
 
-test("a window may end anywhere, but must hold a whole row", () => {
+test("a window may end anywhere", () => {
   const bytes = Buffer.from(`${SOUND}\n`);
   const count = (windowBytes: number) =>
     finish(
       countSoundRows(readSchema(SCHEMA), memoryFile(bytes), { start: 0, end: bytes.length }, new Budget(), windowBytes),
     );
   const rowBytes = Buffer.byteLength(`"${id("1")}":{${FIRST}}`);
-  expect(count(rowBytes - 1)).toBeUndefined();
+  expect(count(rowBytes - 1)).toEqual(COUNTS);
+  expect(count(20)).toBeUndefined();
   for (let windowBytes = rowBytes; windowBytes <= bytes.length; windowBytes++)
     expect(count(windowBytes)).toEqual(COUNTS);
 });
 
-test("a long row is read in growing steps, up to 512 KiB", () => {
+test("a row that is longer than the window is checked to its end", async () => {
+  const long = (last: string, more = ""): Buffer =>
+    fileOf(second(`"big":["set",[${Array.from({ length: 100_000 }, (_, at) => at + 1).join()},${last}]]${more}`));
+  expect(await quick(long("0", `,"ports":${ref("a")}`))).toEqual(COUNTS);
+  for (const bytes of [long("7"), long('"0"'), long("0", `,"ports":${ref("d")}`), long("0", ',"big":1')])
+    expect(await quick(bytes)).toBeUndefined();
+});
+
+test("a long string is read in growing steps, up to 512 KiB", () => {
   const check = (length: number) => {
     const bytes = Buffer.from(`${second(`"tags":"${"x".repeat(length)}"`)}\n`);
     const file = memoryFile(bytes);

@@ -13,7 +13,7 @@ import { countSoundRows } from "../quick-check.ts";
  * would report. It does not keep the rows: memory is about 30 bytes for each row, and 15 more for each index.
  *
  * Returns the schema and the number of rows in each table. Returns undefined if the file has a fault, several transactions, a
- * row of more than 512 KiB, a real number, a schema far larger than those of OVN, or JSON that servers do not write. Then use
+ * string of more than 384 KiB, a real number, a schema far larger than those of OVN, or JSON that servers do not write. Then use
  * `replay` and `checkContent`.
  *
  * @throws DbFileError `NOT_FOUND`, `IO`, `ABORTED`
