@@ -18,5 +18,6 @@ export function canonical(json: Json): string {
     const members = Object.entries(json).sort(([one], [other]) => (one < other ? -1 : one > other ? 1 : 0));
     return `{${members.map(([name, value]) => `${JSON.stringify(name)}:${canonical(value)}`).join(",")}}`;
   }
+  if (typeof json === "bigint") return String(json);
   return JSON.stringify(json) ?? "null";
 }

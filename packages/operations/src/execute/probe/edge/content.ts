@@ -1,18 +1,22 @@
 /** Compares the content of members by hashes that were taken at the same transaction. */
 import { createHash } from "node:crypto";
-import { runPaced } from "@ovnha/backup";
 import { type Json, openSession, type TlsSource } from "@ovnha/ovsdb";
-import type { Dialer } from "@ovnha/ovsdb/transport";
+import { type Dialer, socketDialer } from "@ovnha/ovsdb/transport";
+import type { RowSink } from "@ovnha/ovsdb/core";
 import { canonical } from "../canonical.ts";
 
 type Tables = Record<string, Record<string, unknown>>;
+
+/** A server sends nothing until its reply is complete, which takes more than a minute for 1 GB. */
+const SILENCE_MS = 120_000;
+const READ_MS = 3_600_000;
 
 export type ContentOptions = {
   readonly database: string;
   readonly tls?: TlsSource | undefined;
   /** Opens the connections, in place of sockets and `tls`; see `dialerOf` of `@ovnha/cluster/kubernetes`. */
   readonly transport?: Dialer | undefined;
-  /** Limit for reading one member, in ms. Default: 60,000. The whole content is transferred. */
+  /** Limit for reading one member, in ms. The whole content is transferred. Default: an hour, and 120,000 without a row. */
   readonly timeoutMs?: number | undefined;
   /** How often to read the members until all are at the same transaction. Default: 5. */
   readonly triesMax?: number | undefined;
@@ -31,7 +35,7 @@ export type ContentResult = {
 };
 
 /**
- * Reads the whole content of each member and compares hashes. A reading carries the id of the last transaction in it
+ * Hashes the rows of each member as they arrive, and compares. A reading carries the id of the last transaction in it
  * (`monitor_cond_since`, ovsdb-server(7)); hashes of different transactions are never compared.
  */
 export async function compareContent(remotes: readonly string[], options: ContentOptions): Promise<ContentResult> {
@@ -50,9 +54,26 @@ export async function compareContent(remotes: readonly string[], options: Conten
 async function readContent(remote: string, options: ContentOptions): Promise<MemberContent> {
   const { database, tls, transport, signal } = options;
   const timeoutMs = options.timeoutMs ?? 60_000;
+  const hashes = new RowHashes();
+  const silence = new AbortController();
+  let timer: NodeJS.Timeout | undefined;
+  const take: RowSink = ({ method }, table, uuid, row) => {
+    // Notifications are changes after the transaction of the reply.
+    if (method !== undefined || timer === undefined) return false;
+    timer.refresh();
+    hashes.add(table, uuid, row);
+    return true;
+  };
+  const sink = Object.assign(take, { passesOn: true });
   try {
+    const dial = transport ?? socketDialer({ tls });
     const connectMs = Math.min(timeoutMs, transport === undefined ? 5_000 : 15_000);
-    await using session = openSession(remote, { tls, transport, timeoutMs, connectMs, signal });
+    await using session = openSession(remote, {
+      transport: (to, events) => dial(to, events, sink),
+      timeoutMs,
+      connectMs,
+      signal,
+    });
     const schema = (await session.call("get_schema", [database])) as unknown as {
       tables: Record<string, { columns: Record<string, unknown> }>;
     };
@@ -61,23 +82,33 @@ async function readContent(remote: string, options: ContentOptions): Promise<Mem
       Object.entries(schema.tables).map(([table, { columns }]) => [table, [{ columns: Object.keys(columns) }]]),
     );
     const none = "00000000-0000-0000-0000-000000000000";
-    const reply = await session.call("monitor_cond_since", [database, "content", requests as Json, none]);
+    const silenceMs = options.timeoutMs ?? SILENCE_MS;
+    timer = setTimeout(() => silence.abort(new Error(`${remote} sent no row for ${silenceMs} ms`)), silenceMs);
+    const limits = { timeoutMs: options.timeoutMs ?? READ_MS, signal: silence.signal };
+    const reply = await session.call("monitor_cond_since", [database, "content", requests as Json, none], limits);
     const [, transaction, tables] = reply as unknown as [boolean, string, Tables];
-    return { remote, ok: true, transaction, ...(await runPaced(hashRows(tables), signal)) };
+    // A small reply arrives in one piece, and its rows were not passed to the sink.
+    for (const [name, table] of Object.entries(tables)) for (const uuid in table) hashes.add(name, uuid, table[uuid]);
+    return { remote, ok: true, transaction, ...hashes.result() };
   } catch (error) {
     return { remote, ok: false, why: (error as Error).message };
+  } finally {
+    clearTimeout(timer);
   }
 }
 
-/** Combines the hashes of all rows, so that their order does not count. Yields after each row. */
-export function* hashRows(tables: Tables): Generator<undefined, { sha256: string; rows: number }> {
-  let [sum, rows] = [0n, 0];
-  for (const [name, table] of Object.entries(tables))
-    for (const uuid in table) {
-      const text = canonical([name, uuid, table[uuid]]);
-      sum += BigInt(`0x${createHash("sha256").update(text).digest("hex")}`);
-      rows++;
-      yield undefined;
-    }
-  return { sha256: createHash("sha256").update(String(sum)).digest("hex"), rows };
+/** Combines the hashes of all rows, so that their order does not count. */
+export class RowHashes {
+  #sum = 0n;
+  #rows = 0;
+
+  add(table: string, uuid: string, row: unknown): void {
+    const text = canonical([table, uuid, row]);
+    this.#sum += BigInt(`0x${createHash("sha256").update(text).digest("hex")}`);
+    this.#rows++;
+  }
+
+  result(): { readonly sha256: string; readonly rows: number } {
+    return { sha256: createHash("sha256").update(String(this.#sum)).digest("hex"), rows: this.#rows };
+  }
 }
