@@ -26,7 +26,7 @@ const DECODER = new TextDecoder();
 export class Comparison {
   readonly #content: DatabaseContent;
   readonly #examplesMax: number;
-  readonly #seen = new Map<string, Set<string>>();
+  readonly #seen = new Map<string, number>();
   readonly #added = new Map<string, number>();
   readonly #changed = new Map<string, number>();
   readonly #examples: RowDifference[] = [];
@@ -36,6 +36,7 @@ export class Comparison {
   constructor(content: DatabaseContent, examplesMax = 20) {
     this.#content = content;
     this.#examplesMax = examplesMax;
+    for (const table of content.tables.values()) table.begin();
   }
 
   /** Compares a row of the other side. Columns that it leaves out have their default. */
@@ -48,12 +49,7 @@ export class Comparison {
       this.#example({ kind: "added", table, uuid, columns: [] });
       return;
     }
-    let seen = this.#seen.get(table);
-    if (seen === undefined) {
-      seen = new Set();
-      this.#seen.set(table, seen);
-    }
-    seen.add(uuid);
+    if (held.mark(uuid)) count(this.#seen, table);
     // A backup holds the text that a server sends, so most rows are equal as texts.
     if (stringifyJson(row) === DECODER.decode(bytes)) {
       this.#equal++;
@@ -67,21 +63,20 @@ export class Comparison {
     }
   }
 
-  /** Returns the result, after all rows of the other side. */
+  /** Returns the result. Call it once, after all rows of the other side. */
   finish(): Difference {
     const tables: Record<string, TableDifference> = {};
     const names = new Set([...this.#content.tables.keys(), ...this.#added.keys()]);
     for (const table of names) {
       const held = this.#content.tables.get(table);
-      const seen = this.#seen.get(table) ?? new Set();
-      const removed = (held?.size ?? 0) - seen.size;
+      const removed = (held?.size ?? 0) - (this.#seen.get(table) ?? 0);
       const difference = { added: this.#added.get(table) ?? 0, removed, changed: this.#changed.get(table) ?? 0 };
       if (Object.values(difference).every((rows) => rows === 0)) continue;
       tables[table] = difference;
       if (removed === 0 || held === undefined) continue;
       for (const uuid of held.uuids()) {
         if (this.#examples.length >= this.#examplesMax) break;
-        if (!seen.has(uuid)) this.#example({ kind: "removed", table, uuid, columns: [] });
+        if (held.mark(uuid)) this.#example({ kind: "removed", table, uuid, columns: [] });
       }
     }
     return { tables, rows: this.#rows, equal: this.#equal, examples: this.#examples };

@@ -13,6 +13,9 @@ import { ioError } from "../../store/edge/io-error.ts";
 import { fromDbFile } from "../../take/edge/from-file.ts";
 import { ovsdbTool } from "../../tool/edge/tool.ts";
 import { examineBackup, type VerifyOptions, type VerifyReport } from "../../verify/edge/verify-backup.ts";
+import { runPaced } from "../../verify/edge/pace.ts";
+import { serverBytes } from "../server-memory.ts";
+import { MemoryGuard } from "./memory-guard.ts";
 import { ScratchServer, type ScratchOptions, scratchVersion } from "./scratch-server.ts";
 
 export type RehearseOptions = Omit<VerifyOptions, "live"> & {
@@ -24,6 +27,11 @@ export type RehearseOptions = Omit<VerifyOptions, "live"> & {
   readonly engine?: "auto" | "native" | "ovsdb-tool" | undefined;
   /** Limit for ovsdb-server to serve the database, in ms. Default: 600,000. */
   readonly startMs?: number | undefined;
+  /**
+   * Starts the server although the estimate of its memory does not fit. It is still stopped if the memory runs out. Default:
+   * false.
+   */
+  readonly acceptLowMemory?: boolean | undefined;
   readonly onStep?: ((step: RehearsalStep["name"]) => void) | undefined;
 };
 
@@ -49,11 +57,14 @@ export type Rehearsal = {
 
 /** Room for the copy, the converted file, and what the server writes, as a multiple of the content. */
 const ROOM_FACTOR = 2.5;
+/** The type of a file system whose files are in memory (statfs(2)). */
+const TMPFS = 0x01021994;
 const START_MS = 600_000;
 
 /**
  * Verifies a backup, restores it into a temporary ovsdb-server, and compares every row. It touches no running server.
- * Problems of the backup are in the report. @throws BackupError like {@link verifyBackup}; `IO` if there is too little space
+ * Problems of the backup are in the report. @throws BackupError like {@link verifyBackup}; `IO` if there is too little space,
+ * `REFUSED` if there is too little memory for the server
  */
 export async function rehearse(path: string, options: RehearseOptions = {}): Promise<Rehearsal> {
   const server = await scratchVersion(options.command, undefined, options.signal).catch((cause: unknown) => {
@@ -92,8 +103,12 @@ async function serveAndCompare(
     steps.push({ name, durationMs: Math.round(performance.now() - startMs) });
     return made;
   };
+  let shortage: BackupError | undefined;
   try {
-    await checkRoom(folder, content);
+    const filesBytes = await checkRoom(folder, content);
+    const memory = new MemoryGuard();
+    if (options.acceptLowMemory !== true)
+      memory.check(filesBytes + (await runPaced(serverBytes(content), signal)), source.path);
     const standalone = join(folder, "standalone.db");
     const member = join(folder, "member.db");
     await timed("copy", () => copyAsStandalone(source, standalone, signal));
@@ -113,6 +128,10 @@ async function serveAndCompare(
       signal,
     };
     await using server = await ScratchServer.start(scratch);
+    using _watch = memory.watch((error) => {
+      shortage = error;
+      server.kill();
+    });
     await using session = await timed("serve", () => server.serving(scratch));
     return await timed("compare", async () => {
       const schema = parseSchema((await session.session.call("get_schema", [content.schema.name])) as Json);
@@ -129,7 +148,7 @@ async function serveAndCompare(
       return difference;
     });
   } catch (cause) {
-    const error = givenUp(signal, fromDbFile(cause, folder));
+    const error = givenUp(signal, shortage ?? fromDbFile(cause, folder));
     if (!(error instanceof BackupError) || !["TOOL_FAILED", "LIMIT", "DAMAGED"].includes(error.code)) throw error;
     problems.add("SERVED", error.message);
     return undefined;
@@ -150,12 +169,13 @@ function givenUp(signal: AbortSignal | undefined, error: unknown): unknown {
   return new BackupError("ABORTED", "the rehearsal was canceled", { cause: signal.reason });
 }
 
-async function checkRoom(folder: string, content: DatabaseContent): Promise<void> {
+/** Returns the memory that the files will take, which is none on a disk. */
+async function checkRoom(folder: string, content: DatabaseContent): Promise<number> {
   let bytes = 0;
   for (const table of content.tables.values()) bytes += table.bytes + 50 * table.size;
-  const { bavail, bsize } = await statfs(folder);
+  const { bavail, bsize, type } = await statfs(folder);
   const [free, needed] = [bavail * bsize, Math.ceil(bytes * ROOM_FACTOR)];
-  if (free >= needed) return;
+  if (free >= needed) return type === TMPFS ? needed : 0;
   throw new BackupError("IO", `${folder} has ${free} bytes free, and the rehearsal needs about ${needed}`, {
     path: folder,
     remedy: "free space there, or use another folder",

@@ -1,4 +1,5 @@
 /** Runs a temporary ovsdb-server with one database file in a folder of its own. */
+import { readFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
@@ -21,6 +22,8 @@ export type ScratchOptions = {
 const POLL_MS = 20;
 /** Limit for the runner. Disposal ends the server much earlier. */
 const LIFE_MS = 86_400_000;
+/** Notes the process id in `$0`, and makes the server the first process that the kernel kills for lack of memory (proc(5)). */
+const EXPENDABLE = 'echo $$ >"$0"; { echo 1000 >/proc/self/oom_score_adj; } 2>/dev/null; exec "$@"';
 
 /** Returns the version of ovsdb-server. Undefined: it is not installed. */
 export async function scratchVersion(
@@ -50,6 +53,7 @@ async function withParent(signal: AbortSignal | undefined): Promise<readonly str
 export class ScratchServer implements AsyncDisposable {
   readonly socket: string;
   readonly #log: string;
+  readonly #pidFile: string;
   readonly #stop = new AbortController();
   readonly #ended: Promise<string>;
   #end: string | undefined;
@@ -57,6 +61,7 @@ export class ScratchServer implements AsyncDisposable {
   private constructor({ folder, file, command = "ovsdb-server" }: ScratchOptions, prefix: readonly string[]) {
     this.socket = join(folder, "db.sock");
     this.#log = join(folder, "log");
+    this.#pidFile = join(folder, "pid");
     const args = [
       file,
       `--remote=punix:${this.socket}`,
@@ -67,7 +72,7 @@ export class ScratchServer implements AsyncDisposable {
       "-vsyslog:off",
       "-vfile:info",
     ];
-    const [first = command, ...rest] = [...prefix, command, ...args];
+    const [first = command, ...rest] = [...prefix, "/bin/sh", "-c", EXPENDABLE, this.#pidFile, command, ...args];
     const running = localRunner().run(first, rest, { timeoutMs: LIFE_MS, signal: this.#stop.signal });
     this.#ended = running.then(
       ({ exitCode, signal, stderr }) => `it exited with ${exitCode ?? signal}: ${stderr.trim()}`,
@@ -109,6 +114,18 @@ export class ScratchServer implements AsyncDisposable {
       // If the signal has closed the session, the next round of the loop ends.
       await session.session.close();
       await delay(POLL_MS);
+    }
+  }
+
+  /** Ends the server at once. It would not act on SIGTERM while it loads a file or makes a reply. */
+  kill(): void {
+    if (this.#end !== undefined) return;
+    this.#stop.abort();
+    try {
+      const pid = Number(readFileSync(this.#pidFile, "utf8"));
+      if (pid > 0) process.kill(pid, "SIGKILL");
+    } catch {
+      // It has not started yet, or has ended.
     }
   }
 

@@ -1,5 +1,5 @@
 /** Reads one database from a member's file into a file that has a temporary name. */
-import { type DatabaseContent, DbFileError, type Inspection, openDbFile, replay } from "@ovnha/dbfile";
+import { type DatabaseContent, type DbFile, DbFileError, type Inspection, openDbFile, replay } from "@ovnha/dbfile";
 import { formatSchema, type Json, stringifyJson } from "@ovnha/ovsdb/core";
 import { BackupError } from "../../error.ts";
 import { runPaced } from "../../verify/edge/pace.ts";
@@ -42,8 +42,9 @@ export async function takeFromFile(source: FileSource, partial: string, options:
   const chosen = await translated(source.files.join(", "), () =>
     chooseFile(source.files, options.accept, options.signal),
   );
+  using file = await translated(chosen.path, () => openDbFile(chosen.path));
   const { about, content, index, warnings } = await translated(chosen.path, () =>
-    contentOf(chosen, source.database, options),
+    contentOf(file, chosen, source.database, options),
   );
   const writer = new StandaloneWriter(partial, stringifyJson(schemaOf(content)), options);
   try {
@@ -68,13 +69,19 @@ export async function takeFromFile(source: FileSource, partial: string, options:
       },
       nbCfg: nbCfgOf(content),
     };
+  } catch (error) {
+    throw error instanceof DbFileError ? fromDbFile(error, chosen.path) : error;
   } finally {
     writer.close();
   }
 }
 
-async function contentOf(chosen: ChosenFile, database: string, options: FromFileOptions): Promise<Content> {
-  using file = await openDbFile(chosen.path);
+async function contentOf(
+  file: DbFile,
+  chosen: ChosenFile,
+  database: string,
+  options: FromFileOptions,
+): Promise<Content> {
   const { accept, includeUncommitted, signal } = options;
   const about = await inspectSource(chosen.path, file, database, signal);
   const warnings = warningsAbout(about, accept);
@@ -84,6 +91,7 @@ async function contentOf(chosen: ChosenFile, database: string, options: FromFile
   const { content, index, stoppedBy, skipped } = await replay(file, {
     untilBad: accept === "any",
     includeUncommitted: true,
+    rowsInFile: true,
     ...(isAll ? {} : { index: committed }),
     signal,
   });

@@ -20,7 +20,7 @@ export type LiveComparison = Difference & {
 };
 
 /**
- * Reads every row of the live database once. Memory: the backup, and one entry for each row.
+ * Reads every row of the live database once.
  * @throws BackupError `NOT_FOUND` if no server has the database, `NO_SOURCE` if none can be read, `ABORTED`
  */
 export async function compareLive(

@@ -71,8 +71,8 @@ export const BYTES_MAX: number = 16 * 2 ** 30;
 
 /**
  * Checks size, hash, compression, every record, schema, values, references, indexes and row counts. `path`: the backup or its
- * manifest. It can be any file that `openDbFile` opens, also that of a member. A backup without problems needs about 50 bytes of memory for each row. To describe a problem, or to compare with
- * `live`, all rows are kept in memory.
+ * manifest. It can be any file that `openDbFile` opens, also that of a member. The rows stay in the file. A backup without
+ * problems needs about 50 bytes of memory for each row, and twice as much with `live`. Describing a problem needs about 300.
  *
  * Damage is in the report, and is not thrown. @throws BackupError `NOT_FOUND`, `IO`, `ABORTED`, `NO_SOURCE` if no server of `live`
  * can be read
@@ -122,10 +122,11 @@ export async function examineBackup(
     summary = await quickCheck(file, { signal }).catch(fail);
     const needsRows = summary === undefined || options.live !== undefined || further !== undefined;
     const content = needsRows ? await readContent(file, problems, signal) : undefined;
-    if (content !== undefined) summary ??= await checkFully(content, problems, signal);
+    if (content !== undefined) summary ??= await checkFully(content, problems, signal).catch(fail);
     if (manifest !== undefined && summary !== undefined) checkContentAgainst(manifest, summary, problems);
     if (content !== undefined) {
-      if (options.live !== undefined) ({ live, liveSkipped } = await compareIfServed(content, options.live, signal));
+      if (options.live !== undefined)
+        ({ live, liveSkipped } = await compareIfServed(content, options.live, signal).catch(fail));
       if (problems.ok && further !== undefined) level = await further({ content, problems, file, manifest });
     }
   }
@@ -302,10 +303,10 @@ function failureOf(cause: unknown, path: string): BackupError | undefined {
 /** Replays what a restore would, up to the first transaction that cannot be applied. @throws DbFileError for an invalid schema */
 async function replayFile(file: DbFile, signal: AbortSignal | undefined): Promise<Replayed> {
   try {
-    return await replay(file, { includeUncommitted: true, signal });
+    return await replay(file, { includeUncommitted: true, rowsInFile: true, signal });
   } catch (error) {
     if (!(error instanceof DbFileError) || error.code !== "BAD_TRANSACTION") throw error;
-    return await replay(file, { includeUncommitted: true, untilBad: true, signal });
+    return await replay(file, { includeUncommitted: true, untilBad: true, rowsInFile: true, signal });
   }
 }
 
