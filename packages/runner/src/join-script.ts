@@ -7,15 +7,28 @@ export const CANNOT_JOIN = 69;
 /**
  * The reply consists of lines `@ NUMBER KIND VALUE`. They are short, so each is written at once and those of different commands
  * do not mix (PIPE_BUF). No file is needed, so a full disk does no harm. A command that hangs delays only its own lines.
+ *
+ * The processes around a command cost more than most commands, so there are few. Error output is rare, so its encoder starts only
+ * when `read` has found some. `read` drops NUL characters of that first line, and `ulimit` ends it if the line never ends.
+ * Wide lines save writes and parsing; they still fit the smallest buffer of a shell's `echo`, which is 1,024 bytes.
  */
 const HEAD = `command -v base64 >/dev/null && command -v head >/dev/null || exit ${CANNOT_JOIN}
 exec 4>&1
-send() { for line in $(head -c "$max" | base64); do echo "@ $n $1 $line"; done >&4; }
+wide=
+base64 -w 960 </dev/null >/dev/null 2>&1 && wide='-w 960'
+send() { kind=$1; shift; for line; do echo "@ $n $kind $line"; done >&4; }
+output() { send stdout $({ (exec "$@" 2>&3 3>&- 4>&-); echo "@ $n status $?" >&4; } | head -c "$max" | base64 $wide); }
+errors() {
+  ulimit -t 10 2>/dev/null
+  IFS= read -r first && first="$first
+"
+  [ -z "$first" ] || send stderr $({ printf %s "$first"; head -c "$max"; } | head -c "$max" | base64 $wide)
+  echo "@ $n end -"
+}
 ask() {
   n=$1 max=$2
   shift 2
-  { { (exec "$@" 2>&3 3>&- 4>&-); echo "@ $n status $?" >&4; } | send stdout; } 3>&1 </dev/null | send stderr
-  echo "@ $n end -"
+  output "$@" 3>&1 </dev/null | errors &
 }
 echo
 echo "@ 0 ready -"
@@ -41,7 +54,7 @@ export function moreCommands(commands: Asked, first: number): string {
 function asks(commands: Asked, first: number): string {
   const lines = commands.map(({ line, bytesMax }, index) => {
     const max = Math.min(Math.floor(bytesMax) + 1, 2 ** 31 - 1);
-    return `ask ${first + index} ${max} ${line.map(quote).join(" ")} &\n`;
+    return `ask ${first + index} ${max} ${line.map(quote).join(" ")}\n`;
   });
   return lines.join("");
 }
