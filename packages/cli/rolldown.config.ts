@@ -8,6 +8,7 @@ import { chmodSync, readdirSync, readFileSync, realpathSync } from "node:fs";
 import { basename, join } from "node:path";
 import type { Plugin, RolldownOptions } from "rolldown";
 import { builtModule, PAGE_SCRIPT_MODULE } from "../simulator/src/edge/page-script.ts";
+import { quickStart } from "./quick-start.ts";
 
 const PROGRAM = "ovnha.mjs";
 const SCENARIOS = join(import.meta.dirname, "../simulator/scenarios");
@@ -73,6 +74,8 @@ const oneFile: Plugin = {
   writeBundle: ({ dir = "" }) => chmodSync(join(dir, PROGRAM), 0o755),
 };
 
+const quick = quickStart();
+
 const options: RolldownOptions = {
   // The origins of the modules are paths from here, the top of the repository.
   cwd: join(import.meta.dirname, "../.."),
@@ -80,7 +83,8 @@ const options: RolldownOptions = {
   platform: "node",
   resolve: { conditionNames: ["ovnha-source", "node", "default"] },
   transform: { target: "node20" },
-  plugins: [oneFile],
+  ...quick,
+  plugins: [oneFile, quick.plugins],
   output: {
     dir: join(import.meta.dirname, "dist"),
     entryFileNames: PROGRAM,

@@ -1,0 +1,63 @@
+/** The options of the bundler that let the one file start quickly. The build and the labs both use them. */
+import { readFileSync } from "node:fs";
+import type { InputOptions, Plugin } from "rolldown";
+
+const IMPORT = /^import \{([^}]*)\} from "(@ovnha\/[^"]+)";/gm;
+const EXPORT = /^export \{([^}]*)\} from "([^"]+)";/gm;
+
+/** Returns the values in a list such as `a, type B, c as d`, each with its name before and after. */
+function valuesOf(list: string): { readonly name: string; readonly alias: string }[] {
+  const entries = list.replace(/\/\*.*?\*\/|\/\/[^\n]*/gs, "").split(",");
+  return entries.flatMap((entry) => {
+    const [, name, alias] = /^\s*(\w+)(?: as (\w+))?\s*$/.exec(entry) ?? [];
+    if (name === undefined && !/^\s*(type |$)/.test(entry)) throw new Error(`cannot read the name "${entry.trim()}"`);
+    return name === undefined ? [] : [{ name, alias: alias ?? name }];
+  });
+}
+
+/** A command runs few of the modules, so Node.js compiles each only when it runs. */
+export function quickStart(): Pick<InputOptions, "optimization" | "plugins"> {
+  return { optimization: { pifeForModuleWrappers: false }, plugins: [directImports()] };
+}
+
+/**
+ * In one file, the import of a package's entry runs all modules behind that entry which any command uses. This plugin leads each
+ * imported name to the module that declares it, so a command runs only its own. That is safe because no package has side effects.
+ * A name that the entry declares itself, or has from `export *`, is still imported from the entry.
+ */
+function directImports(): Plugin {
+  const entries = new Map<string, Map<string, { readonly name: string; readonly from: string }>>();
+  const exportsOf = (entry: string) => {
+    const found =
+      entries.get(entry) ??
+      new Map(
+        [...readFileSync(entry, "utf8").matchAll(EXPORT)].flatMap(([, list = "", from = ""]) =>
+          valuesOf(list).map(({ name, alias }) => [alias, { name, from }] as const),
+        ),
+      );
+    entries.set(entry, found);
+    return found;
+  };
+  return {
+    name: "direct-imports",
+    transform: {
+      filter: { id: /\.ts$/, code: 'from "@ovnha/' },
+      async handler(code, path) {
+        let result = code;
+        for (const [statement, list = "", specifier = ""] of code.matchAll(IMPORT)) {
+          const entry = (await this.resolve(specifier, path))?.id;
+          if (entry === undefined) continue;
+          const lines = valuesOf(list).map(async ({ name, alias }) => {
+            const origin = exportsOf(entry).get(name);
+            const from = origin && (await this.resolve(origin.from, entry))?.id;
+            const [imported, module] = origin && from ? [origin.name, from] : [name, specifier];
+            return `import { ${imported} as ${alias} } from ${JSON.stringify(module)};`;
+          });
+          const text = (await Promise.all(lines)).join("\n");
+          result = result.replace(statement, () => text);
+        }
+        return result;
+      },
+    },
+  };
+}
