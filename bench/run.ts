@@ -18,6 +18,7 @@ const LIMITS: Readonly<Record<string, number>> = {
   failover: 240,
   hostile: 120,
   observe: 90,
+  ssh: 180,
   inspect: 90,
   convert: 300,
   check: 420,

@@ -1,12 +1,15 @@
 /**
- * The simulator: idle clusters, events, elections, a sweep, and memory. The bars are absolute.
- * Events have no bar. They are measured beside a bare event loop, which shows the speed of the machine.
+ * The simulator: idle clusters, events, elections, a sweep, the first answer of the command, and memory. The bars are absolute.
+ * Events and the first answer have none. They are measured beside a bare event loop and an empty program, which show the speed of
+ * the machine.
  */
 import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { findScenario, sweep } from "@ovnha/simulator";
-import { runChild } from "./support/programs.ts";
+import { OVNHA, runChild } from "./support/programs.ts";
 import { median, type Row, verdict } from "./support/table.ts";
+
+const FIRST_ANSWER_ROUNDS = 7;
 
 const alone = (promise: string, ours: string, bar: string, isKept: boolean): Row => ({
   promise: `simulator: ${promise}`,
@@ -38,6 +41,10 @@ function beside(row: Pick<Row, "promise" | "rival">, rounds: readonly Round[], t
 export async function run(): Promise<Row[]> {
   const idle = runChild<number[]>("simulate.mjs", ["idle"]);
   const events = runChild<Round[]>("simulate.mjs", ["events"]);
+  const firstAnswers = Array.from({ length: FIRST_ANSWER_ROUNDS }, () => ({
+    ours: programMs(OVNHA, "sim", "plan", "--seeds", "1"),
+    bare: programMs("-e", "0"),
+  }));
   const electionsS = runChild<number>("simulate.mjs", ["elections"]);
   const sweepS = await sweepSeconds();
   const { grown, acked } = memoryOfMonth();
@@ -53,6 +60,11 @@ export async function run(): Promise<Row[]> {
       events,
       (rate) => `${(rate / 1e6).toFixed(2)} M/s`,
     ),
+    beside(
+      { promise: "first answer of `ovnha sim plan`, one seed", rival: "`node -e 0`" },
+      firstAnswers,
+      (ms) => `${ms.toFixed(0)} ms`,
+    ),
     alone("10000 elections of five servers", `${electionsS.toFixed(2)} s`, "≤ 5 s", electionsS <= 5),
     alone("1000 seeds of s1, two cores", `${sweepS.toFixed(2)} s`, "≤ 5 s", sweepS <= 5),
     alone(
@@ -62,6 +74,14 @@ export async function run(): Promise<Row[]> {
       grown <= 16 * 2 ** 20,
     ),
   ];
+}
+
+/** Returns the wall time of Node.js with these arguments, from its start to its end. */
+function programMs(...args: readonly string[]): number {
+  const startMs = performance.now();
+  const { status, stderr } = spawnSync(process.execPath, args, { encoding: "utf8" });
+  if (status !== 0) throw new Error(`node ${args.join(" ")} ended with ${status}: ${stderr}`);
+  return performance.now() - startMs;
 }
 
 async function sweepSeconds(): Promise<number> {
