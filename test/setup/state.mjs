@@ -7,4 +7,6 @@ import { afterAll } from "vitest";
 
 const folder = join(tmpdir(), `ovnha-state-${randomUUID()}`);
 process.env["XDG_STATE_HOME"] = folder;
+// Lines of progress depend on the speed of the machine, and tests compare what the command prints.
+process.env["OVNHA_PROGRESS"] = "off";
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

@@ -21,6 +21,11 @@ export type CommandEntry = {
   readonly summary: string;
   /** The heading under which the help lists the command. Default: "Commands". */
   readonly task?: string;
+  /**
+   * What progress shows while the command, or one of the group, is silent. A command that serves, reads standard input or runs
+   * the user's program has none, and shows progress only where it asks for that.
+   */
+  readonly work?: string;
 } & (
   | { readonly load: () => Promise<CommandModule> }
   /** A group has commands and no action. */

@@ -54,6 +54,7 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "init",
     task: TASK.setUp,
+    work: "asking the members",
     summary: "write the site file, which describes your cluster",
     load: () => import("./site/init.ts"),
   },
@@ -72,6 +73,7 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "status",
     task: TASK.look,
+    work: "asking the members",
     summary: "show the leader and all members of both databases",
     load: () => import("./cluster/status.ts"),
   },
@@ -84,6 +86,7 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "doctor",
     task: TASK.look,
+    work: "asking the members",
     summary: "say what is wrong, why, and what to do",
     load: () => import("./cluster/doctor.ts"),
   },
@@ -96,6 +99,7 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "restart",
     task: TASK.maintain,
+    work: "asking the members",
     summary: "restart members one at a time, keeping the quorum",
     load: () => import("./change/restart.ts"),
   },
@@ -108,12 +112,14 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "drill",
     task: TASK.maintain,
+    work: "drilling",
     summary: "make the leaders hand over, and measure the pause",
     load: () => import("./drill/drill.ts"),
   },
   {
     name: "timer",
     task: TASK.maintain,
+    work: "asking the members",
     summary: "change the election timer of a database",
     load: () => import("./change/timer.ts"),
   },
@@ -121,36 +127,42 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "join",
     task: TASK.members,
+    work: "asking the members",
     summary: "add a new member to the cluster",
     load: () => import("./change/replace.ts"),
   },
   {
     name: "leave",
     task: TASK.members,
+    work: "asking the members",
     summary: "remove a running member from the cluster",
     load: () => import("./change/leave.ts"),
   },
   {
     name: "kick",
     task: TASK.members,
+    work: "asking the members",
     summary: "remove a dead member from the cluster",
     load: () => import("./change/kick.ts"),
   },
   {
     name: "replace",
     task: TASK.members,
+    work: "asking the members",
     summary: "give one member new files after a new host or disk",
     load: () => import("./change/replace.ts"),
   },
   {
     name: "recover",
     task: TASK.repair,
+    work: "asking the members",
     summary: "find all faults and repair them; try this first",
     load: () => import("./change/recover.ts"),
   },
   {
     name: "runbook",
     task: TASK.repair,
+    work: "asking the members",
     summary: "print the steps of a repair, to carry out by hand",
     load: () => import("./cluster/runbook.ts"),
   },
@@ -160,14 +172,21 @@ export const COMMANDS: readonly CommandEntry[] = [
     summary: "watch the cluster, and make the repairs you allow",
     load: () => import("./keep/keep.ts"),
   },
-  { name: "backup", task: TASK.data, summary: "take, verify and rotate backups", commands: BACKUP },
+  {
+    name: "backup",
+    task: TASK.data,
+    work: "working on the backups",
+    summary: "take, verify and rotate backups",
+    commands: BACKUP,
+  },
   {
     name: "restore",
     task: TASK.data,
+    work: "preparing the restore",
     summary: "rebuild the whole cluster from a backup",
     load: () => import("./change/restore.ts"),
   },
-  { name: "file", task: TASK.data, summary: "inspect and compare database files", commands: FILE },
+  { name: "file", task: TASK.data, work: "reading", summary: "inspect and compare database files", commands: FILE },
   {
     name: "types",
     task: TASK.data,

@@ -13,8 +13,9 @@ export async function main(): Promise<void> {
     const { serveSweep } = await import("@ovnha/simulator");
     return serveSweep();
   }
-  const [args, terminal] = [process.argv.slice(2), processTerminal()];
   const name = OLD_NAMES.find((each) => each === basename(process.argv[1] ?? ""));
+  // The old commands run in cron jobs, which mail whatever is printed.
+  const [args, terminal] = [process.argv.slice(2), processTerminal(name !== undefined)];
   const code =
     name === undefined
       ? await runOvnha(args, terminal)

@@ -63,6 +63,7 @@ async function addCommands(
     const command = parent.command(entry.name).description(entry.summary);
     if (entry.task !== undefined) command.helpGroup(`${entry.task}:`);
     if (words !== undefined && words[0] !== entry.name) continue;
+    if (entry.work !== undefined) command.hook("preAction", () => context.terminal.progress.setWork?.(entry.work));
     if ("commands" in entry) await addCommands(command, entry.commands, context, words?.slice(1));
     else (await entry.load()).define(command, context);
   }
@@ -95,6 +96,7 @@ export async function runOvnha(args: readonly string[], terminal: Terminal): Pro
     return isGuarded ? EXIT.notStarted : status;
   } finally {
     terminal.progress.clear();
+    terminal.progress.setWork?.(undefined);
   }
 }
 

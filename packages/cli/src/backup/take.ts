@@ -34,7 +34,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
 async function take(flags: TakeFlags, terminal: Terminal): Promise<number> {
   const { accept = [] } = flags;
   const { signal } = terminal;
-  const running = new Map<string, string>();
+  terminal.progress.setWork?.("backing up");
   const taken = await takeBackup({
     ...(await findSources(flags, terminal)),
     // The folder of the site file has been there before; if it is missing, so is its disk.
@@ -43,11 +43,13 @@ async function take(flags: TakeFlags, terminal: Terminal): Promise<number> {
     accept: accept.includes("disconnected") ? "any" : "current",
     includeUncommitted: accept.includes("uncommitted"),
     signal,
-    onProgress: ({ database, phase, rows, bytes }) => {
-      running.set(database, `${database} ${phase} ${rows} rows ${size(bytes)}`);
-      terminal.progress.show([...running.values()].join(" · "));
+    onProgress: ({ database, phase, bytes }) => {
+      // A server does not say how much it will send.
+      const totalBytes = phase === "reading" ? undefined : bytes;
+      terminal.progress.advance?.({ work: "save", path: database, doneBytes: bytes, totalBytes });
     },
-  }).finally(terminal.progress.clear);
+  });
+  terminal.progress.setWork?.("checking the backups");
   const reports: VerifyReport[] = [];
   const acceptLoss = accept.includes("rows-lost");
   for (const { path } of taken.backups) reports.push(await verifyBackup(path, { record: true, acceptLoss, signal }));

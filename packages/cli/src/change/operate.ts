@@ -77,6 +77,8 @@ export async function executeShown(plan: Plan, terminal: Terminal, options: Show
       // The journal of a recovery has the details, and its end repeats the proof.
       const isDetail =
         plan.kind === "recovery" && progress.type === "done" && !["start", "restart"].includes(progress.step.phase);
+      if (progress.type === "step") terminal.progress.setWork?.(progress.step.title);
+      if (progress.type === "undo") terminal.progress.setWork?.(`undo: ${progress.step.title}`);
       if (progress.type === "acted" || progress.type === "step") sinceMs = performance.now();
       // A server that has just been started does not answer yet, and that is no news.
       const isUsual =
@@ -87,6 +89,7 @@ export async function executeShown(plan: Plan, terminal: Terminal, options: Show
     return await execute(plan, { ...options, signal, onProgress });
   } finally {
     signal.removeEventListener("abort", onAbort);
+    terminal.progress.setWork?.("finishing");
   }
 }
 

@@ -41,6 +41,8 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .argument("[files...]", "explain saved cluster/status or logs instead; - is stdin")
     .action(async (files: readonly string[], flags: Flags) => {
       if (files.length === 0) return end(await examine(flags, terminal));
+      // The operator may be pasting the text.
+      terminal.progress.setWork?.(undefined);
       const { explainFiles } = await import("./paste.ts");
       end(await explainFiles(files, command, terminal));
     });
@@ -68,6 +70,7 @@ async function examine(flags: Flags, terminal: Terminal): Promise<number> {
   const readings: ServiceReading[] = earliest ? [{ ...earliest, atMs: first.endedMs }] : [];
   const recovery = outlineRecovery(site, observation, { history });
   const probes = flags.probe === true ? await probeUntilFast(site, flags.db) : [];
+  if (flags.content === true) terminal.progress.setWork?.("comparing the content of the members");
   const contents = flags.content === true ? await compareContents(site, flags.db) : [];
   const differing = contents.flatMap(({ database, type }) => (type === "different" ? database : []));
   const known = { observation, earlier: first, verdict, readings, probes: probeSamples(probes), differing };

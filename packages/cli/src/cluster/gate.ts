@@ -97,12 +97,17 @@ function ask(site: Site, member: string | undefined, flags: Flags, terminal: Ter
       if (first === undefined || first.code === shown) return;
       shown = first.code;
       terminal.progress.clear();
+      terminal.progress.setWork?.("waiting at the gate");
       print(
         { ...terminal, out: terminal.err },
         `waiting: ${first.text}${first.accept === undefined ? "" : `, which --accept ${first.accept} allows`}\n`,
       );
     },
-  }).finally(() => terminal.progress.clear());
+  }).finally(() => {
+    terminal.progress.clear();
+    // The user's command gets the terminal next.
+    terminal.progress.setWork?.(undefined);
+  });
 }
 
 /** `ovnha doctor` adds nothing to these reasons. */

@@ -63,6 +63,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
         return { source: site.source, observation, verdict, operations, notices, commands };
       };
       if (flags.listen !== undefined) {
+        terminal.progress.setWork?.(undefined);
         const { serveStatus } = await import("../page/serve.ts");
         await serveStatus(takeSnapshot, flags.listen, terminal);
         return end(EXIT.good);

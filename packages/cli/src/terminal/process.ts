@@ -1,7 +1,9 @@
 /** The terminal of this process. */
 import { subscribe } from "node:diagnostics_channel";
 import { setMaxListeners } from "node:events";
+import { stripVTControlCharacters } from "node:util";
 import { EXIT } from "./exit.ts";
+import { type Advance, Meter, type ProgressLine, TICK_MS } from "./meter.ts";
 import { liveLine, visible, writer } from "./output.ts";
 import { askOn } from "./prompt.ts";
 import type { Keys, Screen, Terminal } from "./terminal.ts";
@@ -12,16 +14,27 @@ const GONE: ReadonlySet<string> = new Set(["EPIPE", "EIO"]);
 const SAME_SIGNAL_MS = 300;
 const CTRL_C = "\u0003";
 const ESCAPE = 0x1b;
+const NO_PROGRESS: ProgressLine = { show: () => {}, clear: () => {} };
 
 /**
  * The first Ctrl-C aborts `signal`, so that the command ends gracefully; a second one ends the process. The command goes on
- * if the reader of its output has gone, because it may be in the middle of a change.
+ * if the reader of its output has gone, because it may be in the middle of a change. `isQuietInPipe`: only a terminal
+ * gets progress.
  */
-export function processTerminal(): Terminal {
+export function processTerminal(isQuietInPipe = false): Terminal {
   const { stdin, stdout, stderr } = process;
   const [abort, closed] = [new AbortController(), new AbortController()];
   for (const { signal } of [abort, closed]) setMaxListeners(0, signal);
-  const err = writer(stderr);
+  const meter = startMeter(isQuietInPipe);
+  const above = (stream: NodeJS.WriteStream): ((text: string) => void) => {
+    const write = writer(stream);
+    return (text) => {
+      // Colours at the end of a text come after its last newline.
+      if (text !== "") meter?.makeRoom(!stripVTControlCharacters(text.slice(-32)).endsWith("\n"));
+      write(text);
+    };
+  };
+  const err = above(stderr);
   let abortedMs: number | undefined;
   const onSignal = (): void => {
     const nowMs = performance.now();
@@ -43,7 +56,7 @@ export function processTerminal(): Terminal {
     err(`ovnha: warning: ${(event as { readonly message: string }).message}\n`),
   );
   return {
-    out: writer(stdout),
+    out: above(stdout),
     err,
     isTerminal: stdout.isTTY === true,
     get columns() {
@@ -58,9 +71,12 @@ export function processTerminal(): Terminal {
     environment: process.env,
     ask:
       stdin.isTTY === true && stderr.isTTY === true
-        ? (question, signal) => askOn(stdin, stderr, visible(question), signal)
+        ? (question, signal) => {
+            meter?.makeRoom(true);
+            return askOn(stdin, stderr, visible(question), signal).finally(() => meter?.makeRoom(false));
+          }
         : undefined,
-    progress: stderr.isTTY === true ? liveLine(stderr) : { show: () => {}, clear: () => {} },
+    progress: meter ?? NO_PROGRESS,
     openScreen: async (keys): Promise<Screen> => {
       const { default: logUpdate } = await import("log-update");
       const release = onKeys(stdin, { q: () => abort.abort(), ...keys, [CTRL_C]: onSignal });
@@ -73,6 +89,20 @@ export function processTerminal(): Terminal {
       };
     },
   };
+}
+
+/** Returns undefined if no progress is wanted. */
+function startMeter(isQuietInPipe: boolean): Meter | undefined {
+  const { stderr, env } = process;
+  if (env["OVNHA_PROGRESS"] === "off" || (isQuietInPipe && stderr.isTTY !== true)) return undefined;
+  const meter = new Meter({
+    nowMs: () => performance.now(),
+    columns: () => stderr.columns || 80,
+    to: stderr.isTTY === true ? liveLine(stderr) : writer(stderr),
+  });
+  subscribe("ovnha:progress", (event) => meter.advance(event as Advance));
+  setInterval(() => meter.tick(), TICK_MS).unref();
+  return meter;
 }
 
 /** Calls a function for each key, until the returned function is called. Meanwhile, Ctrl-C is a key and not a signal. */

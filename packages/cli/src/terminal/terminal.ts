@@ -1,6 +1,6 @@
 /** What a command reads from and prints to. Tests pass their own. */
 import pc from "picocolors";
-import type { LiveLine } from "./output.ts";
+import type { ProgressLine } from "./meter.ts";
 
 export type Terminal = {
   /** Standard output, for text that is printed as it is: JSON, metrics, files. Text for people goes through `print`. */
@@ -18,8 +18,8 @@ export type Terminal = {
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Asks a question with the answers yes and no. Undefined without a terminal. An aborted signal means no. */
   readonly ask: ((question: string, signal: AbortSignal) => Promise<boolean>) | undefined;
-  /** A line on standard error that shows progress. It does nothing if standard error is not a terminal. */
-  readonly progress: LiveLine;
+  /** Progress on standard error: one line that replaces itself on a terminal, and a line now and then in a pipe. */
+  readonly progress: ProgressLine;
   /** The most variations in which a plan is rehearsed. Tests lower it. */
   readonly variationsMax?: number;
   /** Is called with a word for the result, where several results share an exit code. The deprecated commands need it. */

@@ -1,7 +1,9 @@
-/** Text for people: lines that fit the terminal, tables, times and sizes. */
+/** Text for people: lines that fit the terminal, and tables. */
 import Table from "cli-table3";
 import { colours, type Terminal } from "./terminal.ts";
 import { widthOf, wrap } from "./wrap.ts";
+
+export { duration, size } from "./units.ts";
 
 /** Prints text for people. On a terminal, long lines are broken between words. */
 export function print(terminal: Terminal, text: string): void {
@@ -62,23 +64,6 @@ function drawTable(head: readonly string[], rows: readonly (readonly string[])[]
   for (const row of rows) made.push([...row]);
   const lines = made.toString().split("\n");
   return lines.map((line) => `${`${indent}${line}`.trimEnd()}\n`).join("");
-}
-
-/** Returns `40 ms`, `4.1 s`, `90 s`, `3 min`, `2 h` or `5 d`. */
-export function duration(ms: number): string {
-  if (ms < 999.5) return `${Math.round(ms)} ms`;
-  if (ms < 9_950) return `${(ms / 1_000).toFixed(1)} s`;
-  if (ms < 120_000) return `${Math.round(ms / 1_000)} s`;
-  if (ms < 7_200_000) return `${Math.round(ms / 60_000)} min`;
-  return ms < 172_800_000 ? `${Math.round(ms / 3_600_000)} h` : `${Math.round(ms / 86_400_000)} d`;
-}
-
-const UNITS = ["B", "KiB", "MiB", "GiB", "TiB"];
-
-/** Returns `512 B` or `1.5 MiB`. */
-export function size(bytes: number): string {
-  const power = bytes < 1024 ? 0 : Math.min(UNITS.length - 1, Math.floor(Math.log2(bytes) / 10));
-  return `${(bytes / 1024 ** power).toFixed(power === 0 ? 0 : 1)} ${UNITS[power]}`;
 }
 
 /** Returns `1 member` or `3 members`. */

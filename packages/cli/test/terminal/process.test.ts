@@ -2,6 +2,7 @@
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ovnhaProgram } from "@ovnha/testkit/ovnha-program";
@@ -52,4 +53,23 @@ it.skipIf(spawnSync("script", ["--version"]).status !== 0)("watch ends with the 
   const [status] = await once(child, "close");
   // No server answers, so the health is unknown.
   expect(status).toBe(3);
+});
+
+it("a command that waits prints a line of progress into a pipe, and none into its JSON", async () => {
+  const server = createServer((socket) => socket.on("error", () => {})).listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const silent = `tcp:127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const child = spawn(process.execPath, [...NODE_ARGS, "doctor", "--nb", silent, "--samples", "1000", "--json"], {
+    env: { ...process.env, OVNHA_PROGRESS: "" },
+  });
+  let out = "";
+  child.stdout.on("data", (chunk) => {
+    out += String(chunk);
+  });
+  const [line] = await once(child.stderr, "data");
+  child.kill("SIGKILL");
+  await once(child, "close");
+  server.close();
+  expect(String(line)).toMatch(/^progress: asking the members.*: \d+ s so far\n/);
+  expect(out).toBe("");
 });

@@ -56,6 +56,15 @@ for (const [shell, PATH] of Object.entries(SHELLS))
       expect(commands).toEqual(["sh"]);
     });
 
+    it("keep error output of any shape, up to its limit", async () => {
+      const { runner } = far();
+      const texts = ["", "\n", "\n\nlate", " \\ %s ü \n\n", `${"long".repeat(2_000)}\nmore\n`];
+      const runs = texts.map((text) => runner.run("sh", ["-c", 'printf %s "$0" >&2', text], READS));
+      const endless = runner.run("sh", ["-c", "seq 1000000000 >&2"], { ...READS, outputBytesMax: 1_000 });
+      await expect(endless).rejects.toMatchObject({ code: "TOO_MUCH_OUTPUT" });
+      expect((await Promise.all(runs)).map(({ stderr }) => stderr)).toEqual(texts);
+    });
+
     it("do not wait for each other, and have their own limits", async () => {
       const { runner, commands } = far();
       const go = join(folder, `go-${shell}`);

@@ -22,7 +22,9 @@ export type Ran = {
 const OUTPUT_MAX = 4_000_000;
 
 export function start([program = "", ...args]: readonly string[]): Child {
-  const child = spawn(program, args, { env: { PATH, HOME: "/root", LANG: "C.UTF-8", NO_COLOR: "1" } });
+  // Both outputs are read as one text, so lines of progress would break JSON on a slow machine.
+  const env = { PATH, HOME: "/root", LANG: "C.UTF-8", NO_COLOR: "1", OVNHA_PROGRESS: "off" };
+  const child = spawn(program, args, { env });
   child.stdin.on("error", () => {});
   return child;
 }

@@ -18,7 +18,7 @@ const LIMIT_MS = 300_000;
 export async function ovnha(lab: Loopback, args: readonly string[], kill?: AbortSignal): Promise<Ran> {
   const child = spawn(process.execPath, [await ovnhaProgram(), ...args, "--site", lab.path], {
     cwd: lab.folder,
-    env: { ...process.env, ...lab.environment, NO_COLOR: "1" },
+    env: { ...process.env, ...lab.environment, NO_COLOR: "1", OVNHA_PROGRESS: "off" },
     stdio: ["ignore", "pipe", "pipe"],
     timeout: LIMIT_MS,
     killSignal: "SIGKILL",
