@@ -19,6 +19,8 @@ const CHANGE_BYTES = 250;
 
 export class Committer {
   readonly content: DatabaseContent;
+  /** The number of changes that the rules have made, or taken back. */
+  corrections = 0;
   readonly #budget: Budget;
   readonly #tables: ReadonlyMap<string, TableCounts>;
   /** The columns that refer to each table. */
@@ -190,6 +192,7 @@ export class Committer {
   }
 
   *#put(table: TableCounts, uuid: string, row: JsonObject | undefined): Generator<undefined, void> {
+    this.corrections++;
     const change = this.#record(table, uuid, table.rows.bytesOf(uuid));
     yield* table.rows.replace(uuid, row);
     yield* this.#follow(change);

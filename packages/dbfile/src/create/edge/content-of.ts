@@ -20,12 +20,7 @@ export async function readContent(
 ): Promise<Content & { readonly damage: Damage | undefined }> {
   using file = await openDbFile(source, { signal });
   const { damage } = await file.survey({ signal });
-  if (damage?.isTorn === false)
-    throw new DbFileError(
-      "DAMAGED",
-      `${source} has lost records: ${damage.message}; use the file of another member, or convert the readable part with clusterToStandalone first`,
-      { path: source, offset: damage.offset },
-    );
+  refuseLost(source, damage);
   const { content } = await replay(file, { signal, includeUncommitted });
   return {
     damage,
@@ -34,6 +29,16 @@ export async function readContent(
     comment: comment ?? `created from ${basename(source)}`,
     dateMs,
   };
+}
+
+/** @throws DbFileError `DAMAGED` if complete records are lost. */
+export function refuseLost(source: string, damage: Damage | undefined): void {
+  if (damage?.isTorn === false)
+    throw new DbFileError(
+      "DAMAGED",
+      `${source} has lost records: ${damage.message}; use the file of another member, or convert the readable part with clusterToStandalone first`,
+      { path: source, offset: damage.offset },
+    );
 }
 
 /** Yields all rows, table by table. Asynchronous, so that they are not checked for duplicates. */

@@ -5,8 +5,8 @@ import { DbFileError } from "../../error.ts";
 import { formatRecordHeader, type Magic } from "../record.ts";
 import { sha1Hex } from "../../file/edge/file.ts";
 
-/** Pieces of a record's body; together one JSON object, without the final line feed. */
-export type Body = string | Iterable<string> | AsyncIterable<string>;
+/** Pieces of a record's body; together one JSON object, without the final line feed. Bytes are kept, not copied. */
+export type Body = string | Iterable<string> | AsyncIterable<string | Uint8Array>;
 
 /** Bytes of a body that are kept in memory before they are written. */
 const HELD_BYTES_MAX = 8 << 20;
@@ -65,9 +65,10 @@ class Draft {
     this.#magic = magic;
   }
 
-  async add(piece: string): Promise<void> {
-    this.#text += piece;
-    if (this.#text.length >= PIECE_CHARS) this.#encode();
+  async add(piece: string | Uint8Array): Promise<void> {
+    if (typeof piece === "string") this.#text += piece;
+    if (typeof piece !== "string" || this.#text.length >= PIECE_CHARS) this.#encode();
+    if (typeof piece !== "string") this.#hold(Buffer.from(piece.buffer, piece.byteOffset, piece.length));
     if (this.#heldBytes > HELD_BYTES_MAX) await this.#spill();
   }
 
@@ -92,8 +93,11 @@ class Draft {
   }
 
   #encode(): void {
-    const bytes = Buffer.from(this.#text);
+    this.#hold(Buffer.from(this.#text));
     this.#text = "";
+  }
+
+  #hold(bytes: Buffer): void {
     this.#hash.update(bytes);
     this.#held.push(bytes);
     this.#heldBytes += bytes.length;
@@ -110,7 +114,7 @@ class Draft {
   }
 }
 
-async function writeAll(file: FileHandle, buffers: readonly Buffer[], position: number): Promise<void> {
+export async function writeAll(file: FileHandle, buffers: readonly Buffer[], position: number): Promise<void> {
   const bytes = buffers.length === 1 ? (buffers[0] as Buffer) : Buffer.concat(buffers);
   for (let done = 0; done < bytes.length; ) {
     const { bytesWritten } = await attempt(() => file.write(bytes, done, bytes.length - done, position + done));

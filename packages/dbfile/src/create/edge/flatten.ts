@@ -1,0 +1,127 @@
+/** Writes the rows of any file as a standalone file with one transaction. */
+import type { FileHandle } from "node:fs/promises";
+import { type JsonObject, stringifyJson } from "@ovnha/ovsdb/core";
+import type { FileRow } from "../../content/content.ts";
+import { DbFileError } from "../../error.ts";
+import { DbFile, type DbFileOrPath, type OpenFileOptions, withDbFile } from "../../file/edge/db-file.ts";
+import { readableOf } from "../../file/edge/file.ts";
+import { Pace } from "../../file/edge/pace.ts";
+import { placeNew, refuseTaken } from "../../file/edge/place.ts";
+import { quickCheck } from "../../quick-check/edge/quick-check.ts";
+import { RecordWriter } from "../../record/edge/record-writer.ts";
+import { type CountedRows, withRows } from "../../replay/edge/read-rows.ts";
+import type { FileRows } from "../../replay/file-rows.ts";
+import type { RowsOptions } from "../../replay/replay-in-place.ts";
+import { wordsText } from "../../rows/table-rows.ts";
+import { parseInSlices } from "../../scan/slices.ts";
+import { createStandalone } from "./create.ts";
+
+export type FlattenOptions = RowsOptions &
+  OpenFileOptions & {
+    /** The comment of the transaction. */
+    readonly comment?: string | undefined;
+    /** Called before the new file is written. If it throws, there is none. */
+    readonly accept?: ((end: Pick<CountedRows, "index" | "stoppedBy">) => void) | undefined;
+  };
+
+export type Flattened = Omit<CountedRows, "bytes"> & { readonly schemaVersion: string | undefined };
+
+/** Rows are gathered into pieces of this size. */
+const PIECE_BYTES = 1 << 20;
+
+/**
+ * Writes the rows that `replay` would return into a new standalone file with one transaction. The file appears only after its
+ * values, references and indexes were checked. Memory is that of `countRows` and `quickCheck`; if the latter gives up, that of
+ * `createStandalone`.
+ *
+ * @throws DbFileError as `replay` and `createStandalone` do. After an error there is no file.
+ */
+export async function flatten(source: DbFileOrPath, path: string, options: FlattenOptions = {}): Promise<Flattened> {
+  const { comment, signal, accept } = options;
+  await refuseTaken(path);
+  const write = (file: DbFile): Promise<Flattened> =>
+    withRows(file, options, async ({ rows, index, dateMs, skipped, stoppedBy }) => {
+      accept?.({ index, stoppedBy });
+      const { schema } = rows;
+      const counts =
+        (await copyRows(rows, path, options)) ??
+        (await createStandalone({ path, schema, rows: parsedRows(rows, signal), comment, signal })).rows;
+      const filled = [...counts].filter(([, size]) => size > 0);
+      return { rows: Object.fromEntries(filled), schemaVersion: schema.version, index, dateMs, skipped, stoppedBy };
+    });
+  return await withDbFile(source, write, { signal });
+}
+
+/** Copies the bytes of the rows. Returns their numbers, or undefined, and no file, if they cannot be proved sound quickly. */
+async function copyRows(
+  rows: FileRows,
+  path: string,
+  { comment, signal }: FlattenOptions,
+): Promise<ReadonlyMap<string, number> | undefined> {
+  const unproved = new DbFileError("BAD_TRANSACTION", "the rows need the full check");
+  let counts: ReadonlyMap<string, number> | undefined;
+  const write = async (handle: FileHandle): Promise<void> => {
+    const writer = new RecordWriter(handle, "JSON");
+    await writer.write(stringifyJson(rows.schemaJson));
+    await writer.write(transactionBytes(rows, { ...(comment && { _comment: comment }), _date: Date.now() }, signal));
+    // The handle stays with its owner, so this file is not closed.
+    const written = new DbFile(readableOf(handle.fd, { path, sizeBytes: writer.sizeBytes, modifiedMs: 0 }));
+    counts = (await quickCheck(written, { signal }))?.rows;
+    if (counts === undefined) throw unproved;
+  };
+  await placeNew(path, write).catch((error: unknown) => {
+    if (error !== unproved) throw error;
+  });
+  return counts;
+}
+
+async function* transactionBytes(
+  rows: FileRows,
+  annotations: JsonObject,
+  signal: AbortSignal | undefined,
+): AsyncGenerator<Uint8Array | string> {
+  const pace = new Pace(signal);
+  const full: Uint8Array[] = [];
+  let piece = Buffer.allocUnsafe(PIECE_BYTES);
+  let filled = 0;
+  const add = (name: string, row?: Uint8Array): void => {
+    const bytes = 3 * name.length + (row?.length ?? 0);
+    if (filled + bytes > piece.length) {
+      full.push(piece.subarray(0, filled));
+      [piece, filled] = [Buffer.allocUnsafe(Math.max(PIECE_BYTES, bytes)), 0];
+    }
+    filled += piece.write(name, filled);
+    if (row !== undefined) piece.set(row, filled);
+    filled += row?.length ?? 0;
+  };
+  add("{");
+  for (const table of rows.schema.tables.keys()) {
+    let open = `${JSON.stringify(table)}:{`;
+    const work = rows.each(table, (uuid, row) => {
+      add(`${open}"${wordsText(uuid)}":`, row);
+      open = ",";
+      return undefined;
+    });
+    for (const _turn of work) {
+      if (full.length > 0) yield* full.splice(0);
+      if (pace.isDue) await pace.rest();
+    }
+    if (open === ",") add("},");
+  }
+  yield* [...full, piece.subarray(0, filled), stringifyJson(annotations).slice(1)];
+}
+
+async function* parsedRows(rows: FileRows, signal: AbortSignal | undefined): AsyncGenerator<FileRow> {
+  const pace = new Pace(signal);
+  for (const table of rows.schema.tables.keys()) {
+    const parsed: FileRow[] = [];
+    const work = rows.each(table, function* (uuid, row) {
+      parsed.push({ table, uuid: wordsText(uuid), columns: (yield* parseInSlices(row)) as JsonObject });
+    });
+    for (const _turn of work) {
+      yield* parsed.splice(0);
+      if (pace.isDue) await pace.rest();
+    }
+    yield* parsed;
+  }
+}
