@@ -24,6 +24,8 @@ export interface ProofOptions {
   readonly databasesOnly?: boolean;
   /** By database, what the step that made a new cluster has counted in its source. */
   readonly counted?: Readonly<Partial<Record<DatabaseKey, FactRef>>>;
+  /** How long a member of a new cluster may take to read its file and hear the leader, in ms. */
+  readonly connectMs?: number;
 }
 
 /** For members that catch up, and for ovn-northd, which reconnects after up to 8 s and then computes everything again. */
@@ -40,13 +42,16 @@ export function proofSteps(site: Site, options: ProofOptions): Step[] {
   const keys = DATABASE_KEYS.filter((key) => membersOf(key).length > 0);
   const present = [...new Set(keys.flatMap(membersOf))];
   const [[nb], [sb]] = [servers("nb"), servers("sb")];
+  // The start of a new cluster ends with a majority, and ovn-northd then reads all rows again.
+  const isNew = keys.some((key) => options.counted?.[key] !== undefined);
+  const waitMs = Math.max(DATABASES_MS, isNew ? (options.connectMs ?? 0) : 0);
   const ofDatabases = [
     ...keys.map((key) =>
       proving(
         key,
         `${DATABASE_NAMES[key]} has one leader and commits a write`,
         { type: "write", servers: servers(key) },
-        DATABASES_MS,
+        waitMs,
         "find the cause with ovnha doctor",
       ),
     ),
@@ -61,7 +66,7 @@ export function proofSteps(site: Site, options: ProofOptions): Step[] {
     ...(nb === undefined || sb === undefined
       ? []
       : [
-          proving("northd", "ovn-northd translates", { type: "northd", nb, sb }, DATABASES_MS, northdRemedy(site)),
+          proving("northd", "ovn-northd translates", { type: "northd", nb, sb }, waitMs, northdRemedy(site)),
           ...networkSteps(site, present),
         ]),
     ...room,

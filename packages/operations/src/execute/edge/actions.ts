@@ -12,7 +12,7 @@ import { prove, provedFacts } from "../proof/edge/prove.ts";
 import type { Facts } from "../../plan/journal.ts";
 import { digestFile } from "@ovnha/backup";
 import { ioError } from "@ovnha/backup";
-import { compareBackup, convertSource, makeMemberFile, makeJoining } from "./content.ts";
+import { compareBackup, convertSource, makeJoining, makeMemberFiles } from "./content.ts";
 import type { Context } from "./context.ts";
 import { isThere } from "./local.ts";
 import { switchNorthd } from "./northd.ts";
@@ -45,7 +45,10 @@ export async function sideBySide(
   return joined(ends.flatMap((end) => (end.status === "fulfilled" ? [end.value] : [])));
 }
 
-/** Performs actions one after the other. Those that follow each other on files of one folder are one command. */
+/**
+ * Performs actions one after the other. Those that follow each other on files of one folder are one command, and the files of one
+ * new cluster are written together.
+ */
 export async function performAll(actions: readonly Action[], context: Context): Promise<Outcome> {
   const outcomes: Outcome[] = [];
   for (let at = 0; at < actions.length; ) {
@@ -57,6 +60,12 @@ export async function performAll(actions: readonly Action[], context: Context): 
     }
     const [next] = actions.slice(at);
     if (next === undefined) break;
+    if (next.kind === "create-cluster" && next.finished !== undefined) {
+      const others = actions.slice(at + 1, at + Object.keys(next.finished.servers).length).filter(isCreation);
+      outcomes.push(await makeMemberFiles([next, ...others], context.signal));
+      at += 1 + others.length;
+      continue;
+    }
     outcomes.push(batch.length > 0 ? await changeFiles(batch, context) : await perform(next, context));
     at += Math.max(1, batch.length);
   }
@@ -87,7 +96,7 @@ async function perform(action: Action, context: Context): Promise<Outcome> {
     case "convert":
       return convertSource(action, context.signal);
     case "create-cluster":
-      return makeMemberFile(action, context.signal);
+      return makeMemberFiles([action], context.signal);
     case "join-cluster":
       return makeJoining(action, context.signal);
     case "backup":
@@ -138,6 +147,10 @@ async function backupAndCompare(action: Of<"backup">, context: Context): Promise
 type Of<K extends Action["kind"]> = Extract<Action, { readonly kind: K }>;
 
 type FileAction = Of<"folder"> | Of<"move"> | Of<"remove">;
+
+function isCreation(action: Action): action is Of<"create-cluster"> {
+  return action.kind === "create-cluster";
+}
 
 function isFileAction(action: Action): action is FileAction {
   return ["folder", "move", "remove"].includes(action.kind);

@@ -4,25 +4,23 @@ import { createReadStream } from "node:fs";
 import { link, open, rm } from "node:fs/promises";
 import { basename, dirname } from "node:path";
 import {
+  compareRows,
+  countRows,
   createCluster,
-  createStandalone,
+  createClusterFiles,
   type DbFile,
   DbFileError,
-  type FileRow,
+  type Flattened,
+  flatten,
   inspect,
   joinCluster,
   openDbFile,
-  replay,
-  type Replayed,
-  type TableRows,
 } from "@ovnha/dbfile";
-import type { JsonObject } from "@ovnha/ovsdb/core";
 import { PlanError } from "../../plan/error.ts";
 import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/core";
 import { hashOf, rowsIn } from "../../plan/places.ts";
 import type { Action, ExpectedContent } from "../../plan/step.ts";
 import type { Facts } from "../../plan/journal.ts";
-import { runPaced } from "@ovnha/backup";
 import { digestFile } from "@ovnha/backup";
 import { ioError } from "@ovnha/backup";
 import { unreadable } from "../../survey/edge/source.ts";
@@ -30,7 +28,7 @@ import { isThere } from "./local.ts";
 
 type Of<K extends Action["kind"]> = Extract<Action, { readonly kind: K }>;
 type Outcome = { readonly facts: Facts; readonly notes: readonly string[]; readonly warnings?: readonly string[] };
-type Content = Replayed["content"];
+type Made = Pick<Flattened, "rows" | "skipped" | "schemaVersion">;
 
 const PIECE_BYTES = 1 << 20;
 
@@ -42,29 +40,35 @@ export async function convertSource(
   { from, to, expect, includeUncommitted }: Of<"convert">,
   signal: AbortSignal | undefined,
 ): Promise<Outcome> {
-  let skipped: Replayed["skipped"] = [];
+  let flattened: Flattened | undefined;
   if (!(await isThere(to))) {
+    // A file that the plan has fetched into its work folder is a copy already.
+    const isOwn = expect.sha256 === undefined && dirname(from) === dirname(to);
     const copy = `${to}.source`;
     await rm(copy, { force: true });
     try {
-      await copySource(from, copy, expect, signal);
-      skipped = await makeStandalone(from, copy, to, expect, includeUncommitted, signal);
+      if (!isOwn) await copySource(from, copy, expect, signal);
+      flattened = await makeStandalone(from, isOwn ? from : copy, to, expect, includeUncommitted, signal);
     } finally {
       await rm(copy, { force: true });
     }
   }
-  const content = await readWhole(to, expect, signal);
+  const { rows, skipped, schemaVersion } = await checkStandalone(to, expect, flattened, signal);
   const made = await digestFile(to, signal);
   return {
-    facts: { [hashOf(to).fact]: made.sha256, [rowsIn(to).fact]: JSON.stringify(content.counts()) },
+    facts: { [hashOf(to).fact]: made.sha256, [rowsIn(to).fact]: JSON.stringify(rows) },
     warnings: skipped.map(
       ({ index, reason }) =>
         `${expect.databaseName}: log entry ${index} is left out, as ovsdb-server leaves it out: ${reason}`,
     ),
     notes: [
-      `${to}: ${content.size} rows, schema ${content.schema.version ?? "without a version"}, SHA-256 ${made.sha256}`,
+      `${to}: ${sumOf(Object.values(rows))} rows, schema ${schemaVersion ?? "without a version"}, SHA-256 ${made.sha256}`,
     ],
   };
+}
+
+function sumOf(counts: Iterable<number>): number {
+  return [...counts].reduce((sum, count) => sum + count, 0);
 }
 
 /**
@@ -103,16 +107,15 @@ async function makeStandalone(
   expect: ExpectedContent,
   includeUncommitted: boolean,
   signal: AbortSignal | undefined,
-): Promise<Replayed["skipped"]> {
+): Promise<Flattened | undefined> {
   using file = await openSource(from, copy, to, expect.contentBytes, signal);
-  if (file.file.packing !== undefined) return await writeUnpacked(file, to, signal).then(() => []);
+  if (file.file.packing !== undefined) return await writeUnpacked(file, to, signal).then(() => undefined);
   const found = await inspect(file, { signal });
-  if (found.format === "standalone" && found.damage === undefined) return link(copy, to).then(() => []);
-  // Leaves out what a later leader has overwritten, and what follows damage: the plan refuses damage that was not accepted.
-  const { content, index, skipped, stoppedBy } = await replay(file, { includeUncommitted, untilBad: true, signal });
+  if (found.format === "standalone" && found.damage === undefined) return link(copy, to).then(() => undefined);
   // A file that was fetched has no hash in the plan. It must be the one that was surveyed, and reach as far.
-  const isOther = found.format !== "clustered" || found.clusterId !== expect.clusterId || index < (expect.index ?? 0);
-  if (expect.sha256 === undefined && expect.clusterId !== undefined && isOther)
+  const accept = ({ index, stoppedBy }: Pick<Flattened, "index" | "stoppedBy">): void => {
+    const isOther = found.format !== "clustered" || found.clusterId !== expect.clusterId || index < (expect.index ?? 0);
+    if (expect.sha256 !== undefined || expect.clusterId === undefined || !isOther) return;
     throw new PlanError(
       "INCONSISTENT",
       `${from} cannot be read up to entry ${expect.index} of cluster ${expect.clusterId}: ${stoppedBy?.message ?? "it has changed since the plan was made"}`,
@@ -124,14 +127,10 @@ async function makeStandalone(
             : "check the file with ovnha file inspect, and give it to ovnha restore",
       },
     );
-  await createStandalone({
-    path: to,
-    schema: content.schema,
-    rows: rowsOf(content),
-    comment: `converted from ${basename(from)} for a restore`,
-    signal,
-  });
-  return skipped;
+  };
+  const comment = `converted from ${basename(from)} for a restore`;
+  // Leaves out what a later leader has overwritten, and what follows damage: the plan refuses damage that was not accepted.
+  return await flatten(file, to, { includeUncommitted, untilBad: true, comment, accept, signal });
 }
 
 /** Opens the source `from` or its copy. It is unpacked beside `to`, but never to more than its manifest says. */
@@ -195,59 +194,83 @@ async function writeNew(
   }
 }
 
-async function readWhole(path: string, expect: ExpectedContent, signal: AbortSignal | undefined): Promise<Content> {
-  const { name, damage, format } = await inspect(path, { signal });
+/** Compares the standalone file with the plan. `flattened`: its rows, if they were counted when it was written. */
+async function checkStandalone(
+  path: string,
+  expect: ExpectedContent,
+  flattened: Flattened | undefined,
+  signal: AbortSignal | undefined,
+): Promise<Made> {
+  const found = await inspect(path, { signal });
   const bad = (what: string): PlanError =>
     new PlanError("DAMAGED", `${path} ${what}`, { path, remedy: "take another backup" });
-  if (format !== "standalone") throw bad(`is ${format}, not standalone`);
+  if (found.format !== "standalone") throw bad(`is ${found.format}, not standalone`);
+  const { name, damage, schemaVersion } = found;
   if (damage !== undefined) throw bad(`is damaged at offset ${damage.offset}`);
   if (name !== expect.databaseName) throw bad(`holds ${name}, not ${expect.databaseName}`);
-  const { content } = await replay(path, { signal });
-  if (expect.schemaVersion !== undefined && content.schema.version !== expect.schemaVersion)
-    throw bad(`has the schema ${content.schema.version ?? "without a version"}, not ${expect.schemaVersion}`);
-  for (const [table, rows] of Object.entries(expect.rows ?? {})) {
-    const found = content.tables.get(table)?.size ?? 0;
-    if (found !== rows) throw bad(`has ${found} rows in ${table}, and its manifest says ${rows}`);
+  if (expect.schemaVersion !== undefined && schemaVersion !== expect.schemaVersion)
+    throw bad(`has the schema ${schemaVersion ?? "without a version"}, not ${expect.schemaVersion}`);
+  const { rows, skipped } = flattened ?? (await countRows(path, { signal }));
+  for (const [table, wanted] of Object.entries(expect.rows ?? {})) {
+    const count = Object.hasOwn(rows, table) ? rows[table] : 0;
+    if (count !== wanted) throw bad(`has ${count} rows in ${table}, and its manifest says ${wanted}`);
   }
-  return content;
+  return { rows, skipped, schemaVersion };
 }
 
-async function* rowsOf(content: Content): AsyncGenerator<FileRow> {
-  for (const table of content.tables.values())
-    for (const uuid of table.uuids()) yield { table: table.name, uuid, columns: table.json(uuid) ?? {} };
-}
-
-/** Makes a member's file of a new cluster, and compares every row with the standalone file. */
-export async function makeMemberFile(action: Of<"create-cluster">, signal: AbortSignal | undefined): Promise<Outcome> {
-  const { from, to, address, cid, sid, electionTimerMs, finished } = action;
-  const { content } = await replay(from, { signal });
-  if (!(await isThere(to)))
-    await createCluster({
-      path: to,
-      localAddress: address,
-      clusterId: cid,
-      serverId: sid,
-      // A file without a timer is read as having the usual one, but the server of Kube-OVN then uses 5 s. So it stays without.
-      electionTimerMs: finished !== undefined && electionTimerMs === USUAL_TIMER_MS ? undefined : electionTimerMs,
-      ...finished,
-      schema: content.schema,
-      rows: rowsOf(content),
-      comment: `restored from ${basename(from)}`,
-      signal,
+/**
+ * Makes the files of the members of one new cluster, and compares them with the standalone file. An earlier attempt may have
+ * left some of them. They are made again, because none is sent to its host before all are there.
+ */
+export async function makeMemberFiles(
+  actions: readonly [Of<"create-cluster">, ...Of<"create-cluster">[]],
+  signal: AbortSignal | undefined,
+): Promise<Outcome> {
+  for (const action of actions) {
+    if (!(await isThere(action.to))) continue;
+    await checkIds(action.to, action, signal);
+    await rm(action.to);
+  }
+  const [first] = actions;
+  const { from, cid, electionTimerMs, finished } = first;
+  if (finished !== undefined && !Object.keys(finished.servers).every((id) => actions.some(({ sid }) => sid === id)))
+    throw new PlanError("JOURNAL", `the plan does not make a file for every member of cluster ${cid}`, {
+      remedy: "make a new plan",
     });
-  await checkIds(to, action, signal);
-  const { content: made } = await replay(to, { signal });
-  const differences = await runPaced(compareContents(content, made), signal);
-  if (differences.length > 0)
-    throw new PlanError("INCONSISTENT", `${to} differs from ${from}: ${differences.join(", ")}`, {
-      path: to,
-      remedy: "report this; restore with ovsdb-tool create-cluster by hand",
-    });
-  const { sha256 } = await digestFile(to, signal);
+  const common = { source: from, clusterId: cid, comment: `restored from ${basename(from)}`, signal };
+  const { rows } =
+    finished === undefined
+      ? await makeFirstMember(first, common)
+      : await createClusterFiles({
+          ...common,
+          members: actions.map(({ to, address, sid }) => ({ path: to, localAddress: address, serverId: sid })),
+          // A file without a timer is read as having the usual one, but the server of Kube-OVN then uses 5 s. So it stays without.
+          electionTimerMs: electionTimerMs === USUAL_TIMER_MS ? undefined : electionTimerMs,
+          index: finished.index,
+          entryId: finished.entryId,
+          dateMs: finished.dateMs,
+        });
+  const facts = actions.map(async ({ to }) => [hashOf(to).fact, (await digestFile(to, signal)).sha256] as const);
   return {
-    facts: { [hashOf(to).fact]: sha256 },
-    notes: [`cluster ${cid}, server ${sid}: ${made.size} rows, every value compared`],
+    facts: Object.fromEntries(await Promise.all(facts)),
+    notes: actions.map(
+      ({ sid }) => `cluster ${cid}, server ${sid}: ${sumOf(rows.values())} rows, every value compared`,
+    ),
   };
+}
+
+/** Makes the file of a cluster of one, which the other members join. Only stored plans ask for it. */
+async function makeFirstMember(
+  { from, to, address, sid, electionTimerMs }: Of<"create-cluster">,
+  common: { readonly source: string; readonly clusterId: string; readonly signal: AbortSignal | undefined },
+): Promise<{ readonly rows: ReadonlyMap<string, number> }> {
+  const made = await createCluster({ ...common, path: to, localAddress: address, serverId: sid, electionTimerMs });
+  const { differences } = await differencesOf(from, to, common.signal);
+  if (differences.length === 0) return made;
+  throw new PlanError("INCONSISTENT", `${to} differs from ${from}: ${differences.join(", ")}`, {
+    path: to,
+    remedy: "report this; restore with ovsdb-tool create-cluster by hand",
+  });
 }
 
 /** Makes the file of a server that joins. */
@@ -295,36 +318,23 @@ export async function compareBackup(
   backup: string,
   signal: AbortSignal | undefined,
 ): Promise<string> {
-  const { content: before } = await replay(source, { signal });
-  const { content: after } = await replay(backup, { signal });
-  const found = await runPaced(compareContents(before, after), signal);
+  const { rows, differences } = await differencesOf(source, backup, signal);
   const name = DATABASE_NAMES[key];
-  if (found.length === 0) return `${name}: all ${before.size} rows are as in the source, every value compared`;
-  return `${name} differs from the source: ${found.join(", ")}; clients may have written to it since`;
+  if (differences.length === 0) return `${name}: all ${rows} rows are as in the source, every value compared`;
+  return `${name} differs from the source: ${differences.join(", ")}; clients may have written to it since`;
 }
 
-/** How the second content differs from the first, one text for each table. Columns that only one schema has are ignored. */
-export function* compareContents(before: Content, after: Content): Generator<undefined, string[]> {
-  const found: string[] = [];
-  for (const table of before.tables.values()) {
-    const other = after.tables.get(table.name);
-    let [kept, changed] = [0, 0];
-    for (const [uuid, bytes] of table.entries()) {
-      yield undefined;
-      const now = other?.bytesOf(uuid);
-      if (now === undefined) continue;
-      kept++;
-      if (Buffer.compare(bytes, now) !== 0 && isChanged(table, uuid, other?.json(uuid) ?? {})) changed++;
-    }
-    const [missing, added] = [table.size - kept, (other?.size ?? 0) - kept];
-    if (missing + added + changed > 0)
-      found.push(`${table.name} (of ${table.size} rows ${missing} missing, ${changed} changed; ${added} new)`);
-  }
-  return found;
-}
-
-function isChanged(table: TableRows, uuid: string, now: JsonObject): boolean {
-  const known = Object.fromEntries(Object.entries(now).filter(([name]) => table.schema.columns.has(name)));
-  const before = table.get(uuid);
-  return before === undefined || table.codec.changedColumns(before, table.decode(uuid, known)).length > 0;
+/** Returns the number of rows in the first file, and a text for each table in which the second one differs. */
+async function differencesOf(
+  before: string,
+  after: string,
+  signal: AbortSignal | undefined,
+): Promise<{ readonly rows: number; readonly differences: readonly string[] }> {
+  const tables = await compareRows(before, after, { signal });
+  const differences = tables.flatMap(({ table, rows, missing, changed, added }) =>
+    missing + changed + added === 0
+      ? []
+      : `${table} (of ${rows} rows ${missing} missing, ${changed} changed; ${added} new)`,
+  );
+  return { rows: sumOf(tables.map(({ rows }) => rows)), differences };
 }

@@ -5,6 +5,7 @@ import { attemptOf, openSteps } from "../../plan/progress.ts";
 import { type Outcome, performAll, sideBySide } from "./actions.ts";
 import { firstFailure } from "./checks.ts";
 import type { Context } from "./context.ts";
+import { firstElections } from "./first-election.ts";
 import type { Run } from "./run.ts";
 import { firstMissing, isHostCheck, waitUntil } from "./wait.ts";
 
@@ -148,7 +149,9 @@ async function act(step: Step, attempt: number, run: Run): Promise<void> {
   const failed = isInVain ? run.failedStarts : [];
   const waitMs = failed.length > 0 ? Math.min(step.waitMs, ALREADY_MS) : step.waitMs;
   const { repeatMs = waitMs } = step;
-  const wait = (): Promise<string | undefined> => waitUntil(step.after, { ...step, waitMs: repeatMs }, run, onWaiting);
+  const elect = firstElections(run.plan, step, context);
+  const wait = (): Promise<string | undefined> =>
+    waitUntil(step.after, { ...step, waitMs: repeatMs }, run, onWaiting, elect);
   let still = await wait();
   for (let waitedMs = repeatMs; still !== undefined && waitedMs < waitMs; waitedMs += repeatMs) {
     if ((await firstMissing(step.before, run)) === undefined) await sideBySide(actions, perform);

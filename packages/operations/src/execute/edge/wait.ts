@@ -28,12 +28,16 @@ export async function firstMissing(checks: readonly Check[], { context, watcher 
   return failure ?? (observed.length === 0 ? undefined : await watcher.missing(observed));
 }
 
-/** Waits until all checks hold. Returns a reason if the time of the step is over, or if waiting is pointless. */
+/**
+ * Waits until all checks hold. Returns a reason if the time of the step is over, or if waiting is pointless. `hasten` is called
+ * after each try that has failed.
+ */
 export async function waitUntil(
   checks: readonly Check[],
   step: Pick<Step, "waitMs" | "during">,
   run: Run,
   onWaiting: (reason: string) => void,
+  hasten?: () => Promise<unknown>,
 ): Promise<string | undefined> {
   const { signal } = run.context;
   const leastMs = checks.some(isObserved) ? (run.options.pollMs ?? 500) : POLL_MS.least;
@@ -51,6 +55,7 @@ export async function waitUntil(
       onWaiting(reason);
       [told, toldMs] = [reason, waitedMs];
     }
+    await hasten?.();
     const pauseMs = Math.max(leastMs, pauseAfter(waitedMs));
     await pause(pauseMs, undefined, signal === undefined ? {} : { signal });
   }

@@ -108,6 +108,7 @@ function proofsOf({ context, decisions }: Picture): Step[] {
     counted: Object.fromEntries(
       decisions.filter(isRebuilt).map(({ key }) => [key, rowsIn(standaloneFile(context, key))]),
     ),
+    connectMs: context.connectMs,
   });
 }
 

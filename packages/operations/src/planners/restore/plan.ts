@@ -35,7 +35,9 @@ export function planRestore(given: Site, facts: RestoreFacts, options: RestoreOp
     clusterIds = given.expected?.clusterIds,
   } = options;
   const megabytes = Math.floor(facts.sources.reduce((sum, { contentBytes }) => sum + contentBytes, 0) / 1e6);
-  const { connectMs = 180_000 + megabytes * 1_000 } = options;
+  // The first election may need a whole timer, and a second one if the votes are split.
+  const timerMs = options.electionTimerMs ?? Math.max(0, ...facts.sources.map((one) => one.electionTimerMs ?? 0));
+  const { connectMs = Math.max(180_000, 3 * timerMs) + megabytes * 1_000 } = options;
   const sources = DATABASE_KEYS.flatMap((key) => facts.sources.find(({ database }) => database === key) ?? []);
   const restored = sources.map(({ database }) => database);
   const cleared: DatabaseKey[] = options.rebuildSouthbound === true && !restored.includes("sb") ? ["sb"] : [];
@@ -194,6 +196,7 @@ function restoreSteps(
       members: Object.fromEntries(DATABASE_KEYS.map((key) => [key, connected(key)])),
       counted: Object.fromEntries(restored.map((key) => [key, rowsIn(standaloneFile(context, key))])),
       databasesOnly: !hasNorthd,
+      connectMs: context.connectMs,
     }),
   ];
 }

@@ -1,7 +1,7 @@
 /** Reads from a member's file what tells two clusters apart: their rows, and how and when each began. */
 import type { Host } from "@ovnha/backup";
 import type { DatabaseKey } from "@ovnha/cluster/core";
-import { type DatabaseContent, type Inspection, inspect, replay } from "@ovnha/dbfile";
+import { countRows, type Inspection, inspect, replay } from "@ovnha/dbfile";
 import { clientRows, isClientTable } from "../client-rows.ts";
 import type { ClusterFacts } from "../survey.ts";
 import { withMemberFile } from "./member-file.ts";
@@ -25,10 +25,16 @@ export async function readCluster(
   const { signal } = host;
   const read = async (file: string): Promise<Counted> => {
     const found = await inspect(file, { signal });
-    const { content, dateMs } = await replay(file, { signal, includeUncommitted: true, untilBad: true });
+    const written = new Map<string, string>();
+    const onRow = (table: string, uuid: string, row: Uint8Array): void => {
+      if (written.size < WRITTEN_MAX && isClientTable(key, table))
+        written.set(`${table} ${uuid}`, `${table} ${nameOf(uuid, row)}`);
+    };
+    const { rows, dateMs } = await countRows(file, { signal, includeUncommitted: true, untilBad: true, onRow });
     const birth = await birthOf(file, found, firstUsedMs, signal);
-    const facts = { ...birth, totalRows: content.size, lastWriteMs: dateMs, written: writtenIn(key, content) };
-    return { rows: clientRows(key, content.counts()), facts };
+    const totalRows = Object.values(rows).reduce((sum, count) => sum + count, 0);
+    const facts = { ...birth, totalRows, lastWriteMs: dateMs, written: [...written.values()] };
+    return { rows: clientRows(key, rows), facts };
   };
   const counted = await withMemberFile(host, path, sizeBytes, read).catch(() => undefined);
   signal?.throwIfAborted();
@@ -53,15 +59,7 @@ async function birthOf(
   return { began: "empty", bornMs: firstUsedMs ?? modifiedMs };
 }
 
-function writtenIn(key: DatabaseKey, content: DatabaseContent): string[] {
-  const written: string[] = [];
-  for (const table of content.tables.values()) {
-    if (!isClientTable(key, table.name)) continue;
-    for (const uuid of table.uuids()) {
-      if (written.length === WRITTEN_MAX) return written;
-      const name = table.json(uuid)?.["name"];
-      written.push(`${table.name} ${typeof name === "string" && name !== "" ? name.slice(0, 80) : uuid.slice(0, 8)}`);
-    }
-  }
-  return written;
+function nameOf(uuid: string, row: Uint8Array): string {
+  const { name } = JSON.parse(new TextDecoder().decode(row)) as { readonly name?: unknown };
+  return typeof name === "string" && name !== "" ? name.slice(0, 80) : uuid.slice(0, 8);
 }

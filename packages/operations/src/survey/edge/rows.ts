@@ -2,7 +2,7 @@
 import { basename, dirname } from "node:path";
 import { type Host, listBackups } from "@ovnha/backup";
 import { DATABASE_NAMES, HERE, type Site } from "@ovnha/cluster/core";
-import { inspect, replay } from "@ovnha/dbfile";
+import { countRows as countInFile, DbFileError } from "@ovnha/dbfile";
 import type { MemberFacts, RowReference, SourceFacts } from "../facts.ts";
 import { withMemberFile } from "./member-file.ts";
 
@@ -61,9 +61,13 @@ export function countRows(
 ): Promise<Pick<RowReference, "rows" | "index"> | undefined> {
   const { signal } = host;
   return withMemberFile(host, path, sizeBytes, async (file) => {
-    if ((await inspect(file, { signal })).format === "joining") return { rows: {} };
-    const { content, index } = await replay(file, { signal, includeUncommitted: true, untilBad: true });
-    return { rows: content.counts(), index };
+    try {
+      const { rows, index } = await countInFile(file, { signal, includeUncommitted: true, untilBad: true });
+      return { rows, index };
+    } catch (error) {
+      if (error instanceof DbFileError && error.code === "JOINING") return { rows: {} };
+      throw error;
+    }
   });
 }
 

@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { readFile, stat } from "node:fs/promises";
 import { resolve } from "node:path";
-import { type DatabaseContent, DbFileError, inspect, type Inspection, openDbFile, replay } from "@ovnha/dbfile";
+import { type CountedRows, countRows, DbFileError, inspect, type Inspection, openDbFile } from "@ovnha/dbfile";
 import { PlanError } from "../../plan/error.ts";
 import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey, HERE } from "@ovnha/cluster/core";
 import { type Manifest, parseManifest } from "@ovnha/backup/core";
@@ -229,19 +229,20 @@ async function readOnce(path: string, signal: AbortSignal | undefined): Promise<
     );
   else if (found.damage !== undefined) problems.push(`damaged at offset ${found.damage.offset}: what follows is lost`);
   if (found.format === "joining") problems.push("it is of a server that never joined, and holds no rows");
-  const replayed =
-    found.format === "joining" ? undefined : await replay(file, { signal, includeUncommitted: true, untilBad: true });
-  if (replayed?.stoppedBy !== undefined) problems.push(replayed.stoppedBy.message);
+  const counted =
+    found.format === "joining"
+      ? undefined
+      : await countRows(file, { signal, includeUncommitted: true, untilBad: true });
+  if (counted?.stoppedBy !== undefined) problems.push(counted.stoppedBy.message);
   const hash = createHash("sha256");
   for await (const piece of file.pieces({ signal })) hash.update(piece);
-  const rows = replayed?.content.counts();
-  return { found, sha256: hash.digest("hex"), rows, contentBytes: bytesOf(replayed?.content), problems };
+  return { found, sha256: hash.digest("hex"), rows: counted?.rows, contentBytes: bytesOf(counted), problems };
 }
 
 /** Bytes of a row in a standalone file besides its columns. */
 const ROW_BYTES = 48;
 
 /** The size of a standalone file with these rows, about. The file that they come from may be a log many times as large. */
-function bytesOf(content: DatabaseContent | undefined): number {
-  return [...(content?.tables.values() ?? [])].reduce((sum, { bytes, size }) => sum + bytes + size * ROW_BYTES, 0);
+function bytesOf(counted: CountedRows | undefined): number {
+  return Object.values(counted?.rows ?? {}).reduce((sum, rows) => sum + rows * ROW_BYTES, counted?.bytes ?? 0);
 }

@@ -11,7 +11,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { performAll } from "../../../src/execute/edge/actions.ts";
 import { verify } from "../../../src/execute/edge/checks.ts";
 import { listFolders } from "../../../src/execute/lock/edge/folder.ts";
-import { makeMemberFile, makeJoining } from "../../../src/execute/edge/content.ts";
+import { makeJoining, makeMemberFiles } from "../../../src/execute/edge/content.ts";
 import type { Context } from "../../../src/execute/edge/context.ts";
 import { Host } from "@ovnha/backup";
 import { askServer, configuredServers } from "../../../src/survey/edge/servers.ts";
@@ -144,7 +144,7 @@ describe("a signal ends", () => {
     const [to, ids] = [join(folder, "made.db"), { cid: "", sid: "", address: "tcp:127.0.0.1:1", database: "nb" }];
     writeFileSync(join(folder, "other"), "x");
     const jobs: (() => Promise<unknown>)[] = [
-      () => makeMemberFile(action({ kind: "create-cluster", from: source, to, member: "a", ...ids }), signal),
+      () => makeMemberFiles([action({ kind: "create-cluster", from: source, to, member: "a", ...ids })], signal),
       () =>
         makeJoining(action({ kind: "join-cluster", to, member: "a", remotes: ["tcp:127.0.0.1:2"], ...ids }), signal),
       () => createStandalone({ path: to, schema: SCHEMA, rows: [], signal }),
