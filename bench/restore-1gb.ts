@@ -1,73 +1,97 @@
 /**
- * A database of 1 GB on three members, while clients write: take, verify, rehearse and restore, with the commands and the
- * default limits that an operator has. `MEGABYTES=50` tries it at another size.
+ * Databases of 100 MB and 1 GB on three members: how long clients cannot write during `ovnha restore` and during a script by hand,
+ * and the memory of `restore` and `recover`. `MEGABYTES=50 ROUNDS=1` chooses sizes and rounds.
  */
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { listBackups } from "@ovnha/backup";
-import { totalRows } from "@ovnha/backup/core";
-import { removeFolder, runCommand, temporaryFolder } from "@ovnha/testkit";
-import { startSite } from "@ovnha/testkit/site";
-import { comparePauses, restoreByHand, stoppedMs } from "./restore.ts";
+import { takeBackup } from "@ovnha/backup";
+import { removeFolder, temporaryFolder } from "@ovnha/testkit";
+import type { RealSite } from "@ovnha/testkit/site";
+import { RIVAL, restoreByHand } from "./restore.ts";
 import { Clients } from "./support/clients.ts";
+import {
+  checkNoRowLost,
+  type Ended,
+  endedText,
+  loseTwoDisks,
+  memoryRow,
+  numbersOf,
+  runOvnha,
+  seconds,
+  startLargeSite,
+  tidy,
+} from "./support/large-site.ts";
 import { makeNorthbound } from "./support/northbound.ts";
-import { OVNHA } from "./support/programs.ts";
-import type { Row } from "./support/table.ts";
+import { median, type Row, verdict } from "./support/table.ts";
 
-const MEGABYTES = Number(process.env["MEGABYTES"] ?? 1_000);
-/** The share of ordinary rows. The others are long, so that four servers fit into one machine. */
+const SIZES = numbersOf("MEGABYTES", [100, 1_000]);
+const [ROUNDS = 3] = numbersOf("ROUNDS", [3]);
+/** The share of ordinary rows. The others are long, so that the servers fit into one machine. */
 const ORDINARY = 0.02;
 /** A server does nothing else while it reads or writes a snapshot. */
 const ELECTION_MS = 180_000;
-const LIMIT_MS = 3_600_000;
+/** From this size on, the time without writes has a goal. */
+const LARGE_MB = 1_000;
 
 export async function run(): Promise<Row[]> {
+  const rows: Row[] = [];
+  for (const megabytes of SIZES) rows.push(...(await compareAt(megabytes)));
+  return rows;
+}
+
+async function compareAt(megabytes: number): Promise<Row[]> {
   const folder = temporaryFolder();
   try {
-    const [content, into, work] = [join(folder, "northbound.db"), join(folder, "backups"), join(folder, "work")];
+    const [content, into] = [join(folder, "northbound.db"), join(folder, "backups")];
     mkdirSync(into);
-    await makeNorthbound(content, MEGABYTES * ORDINARY, MEGABYTES * (1 - ORDINARY));
-    await using lab = await startSite({ databases: ["nb"], content: { nb: content }, electionTimerMs: ELECTION_MS });
-    const expected = { electionTimerMs: ELECTION_MS };
-    writeFileSync(lab.path, JSON.stringify({ ...JSON.parse(readFileSync(lab.path, "utf8")), expected }));
-    await using clients = new Clients(lab.site.members.flatMap(({ remotes }) => remotes.nb ?? []));
-    await clients.pauseMs();
-
-    const site = ["--site", lab.path];
-    const rows = [
-      await measure(folder, "backup take", ["--into", into, ...site]),
-      await measure(folder, "backup verify", [into]),
-      await measure(folder, "backup rehearse", [into]),
-    ];
-    const [backup] = (await listBackups(into)).backups;
+    await makeNorthbound(content, megabytes * ORDINARY, megabytes * (1 - ORDINARY));
+    await using lab = await startLargeSite(content, ELECTION_MS);
+    const [backup] = (await takeBackup({ site: lab.site, into })).backups;
     if (backup === undefined) throw new Error(`${into} has no backup`);
-    await clients.pauseMs();
-    rows.push(await measure(folder, "restore", [into, ...site, "--accept", "STILL_ALIVE", "--work", work, "--yes"]));
-    const ours = { writesMs: await clients.pauseMs(), allMs: stoppedMs(join(work, "journal.jsonl")) };
-    console.error(`without writes: ${ours.writesMs.toFixed(0)} ms; until all members are connected: ${ours.allMs} ms`);
-    const theirs = await restoreByHand(lab, clients, backup.path, ELECTION_MS);
-    const size = `${(backup.manifest.file.bytes / 1e6).toFixed(0)} MB, ${totalRows(backup.manifest)} rows`;
-    return [...rows, ...comparePauses(size, [ours], [theirs])];
+    const size = `${(backup.manifest.file.bytes / 1e6).toFixed(0)} MB`;
+    const restores: Round[] = [];
+    const recoveries: Ended[] = [];
+    for (let round = 1; round <= ROUNDS; round++) {
+      const one = await restoreTwice(lab, backup.path, join(folder, "work"));
+      restores.push(one);
+      console.error(
+        `restore, ${size}, round ${round}: without writes, ovnha ${seconds(one.oursMs)} (${endedText(one)}); script ${seconds(one.theirsMs)}`,
+      );
+      const outage = await loseTwoDisks(lab);
+      const recovered = await runOvnha(lab, ["recover"]);
+      await checkNoRowLost(lab, outage);
+      recoveries.push(recovered);
+      console.error(`recover, ${size}, round ${round}: ${endedText(recovered)}`);
+    }
+    const [mine, rival] = [median(restores.map((one) => one.oursMs)), median(restores.map((one) => one.theirsMs))];
+    const pause: Row = {
+      promise: `restore, ${size}: time without writes`,
+      rival: RIVAL,
+      ours: seconds(mine),
+      theirs: seconds(rival),
+      ratio: (mine / rival).toFixed(2),
+      ...(megabytes >= LARGE_MB
+        ? { bar: "≤ 0.80", verdict: verdict(mine <= 0.8 * rival) }
+        : { bar: "", verdict: "measured" }),
+    };
+    return [pause, memoryRow("restore", size, restores), memoryRow("recover", size, recoveries)];
   } finally {
     removeFolder(folder);
   }
 }
 
-/** Runs a command of `ovnha` under time(1) while the clients go on, and shows its output. */
-async function measure(folder: string, command: string, args: readonly string[]): Promise<Row> {
-  const usage = join(folder, "usage");
-  const program = [process.execPath, OVNHA, ...command.split(" "), ...args];
-  const output = await runCommand("/usr/bin/time", ["-o", usage, "-f", "%e %U %S %M", ...program], LIMIT_MS);
-  const [wall = 0, user = 0, system = 0, kib = 0] = readFileSync(usage, "utf8").split(" ").map(Number);
-  const ours = `${wall.toFixed(0)} s (CPU ${(user + system).toFixed(0)} s), ${(kib / 1024).toFixed(0)} MiB`;
-  console.error(`${output}\novnha ${command}: ${ours}`);
-  return {
-    promise: `ovnha ${command}`,
-    rival: "—",
-    ours,
-    theirs: "",
-    ratio: "",
-    bar: "exit code 0",
-    verdict: "passed",
-  };
+/** The times are those for which clients could not write. */
+type Round = Ended & { readonly oursMs: number; readonly theirsMs: number };
+
+async function restoreTwice(lab: RealSite, backup: string, work: string): Promise<Round> {
+  await using clients = new Clients(lab.site.members.flatMap(({ remotes }) => remotes.nb ?? []));
+  tidy(lab);
+  await clients.pauseMs();
+  // The cluster still serves clients, and has a new id after each round.
+  const accepted = ["--accept", "STILL_ALIVE", "--accept", "SOURCE_CLUSTER"];
+  const ended = await runOvnha(lab, ["restore", backup, ...accepted, "--work", work]);
+  const oursMs = await clients.pauseMs();
+  removeFolder(work);
+  tidy(lab);
+  return { ...ended, oursMs, theirsMs: (await restoreByHand(lab, clients, backup, ELECTION_MS)).writesMs };
 }

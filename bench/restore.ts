@@ -6,12 +6,12 @@ import { takeBackup } from "@ovnha/backup";
 import { removeFolder, runCommand, temporaryFolder } from "@ovnha/testkit";
 import { type RealSite, startSite } from "@ovnha/testkit/site";
 import { Clients } from "./support/clients.ts";
+import { runByHand } from "./support/large-site.ts";
 import { makeNorthbound } from "./support/northbound.ts";
 import { median, type Row, verdict } from "./support/table.ts";
 
 const OURS = fileURLToPath(new URL("children/restore-ours.mjs", import.meta.url));
-const BY_HAND = fileURLToPath(new URL("children/restore-by-hand.sh", import.meta.url));
-const RIVAL = "script by hand: stop, create-cluster, start, join twice";
+export const RIVAL = "script by hand: stop, create-cluster, start, join twice";
 const ROUNDS = 5;
 const LIMIT_MS = 3_600_000;
 
@@ -47,21 +47,15 @@ export async function run(): Promise<Row[]> {
 }
 
 export async function restoreByHand(lab: RealSite, clients: Clients, backup: string, timerMs: number): Promise<Pause> {
-  // sh SERVICE start FOLDER REMOTE
-  const starts = lab.site.members.map(({ databases, addresses }) => ({
-    command: databases.nb.start[0] ?? [],
-    address: addresses.nb ?? "",
-  }));
-  const members = starts.flatMap(({ command, address }) => [...command.slice(3), address]);
   await lab.connected();
   await clients.pauseMs();
   const startMs = performance.now();
-  await runCommand("sh", [BY_HAND, starts[0]?.command[1] ?? "", backup, String(timerMs), ...members], LIMIT_MS);
+  await runByHand(lab, backup, timerMs);
   const allMs = performance.now() - startMs;
   return { writesMs: await clients.pauseMs(), allMs };
 }
 
-export function comparePauses(size: string, ours: readonly Pause[], theirs: readonly Pause[]): Row[] {
+function comparePauses(size: string, ours: readonly Pause[], theirs: readonly Pause[]): Row[] {
   const seconds = (ms: number): string => `${(ms / 1000).toFixed(2)} s`;
   const compare = (what: string, of: keyof Pause): Row => {
     const [mine, rival] = [median(ours.map((pause) => pause[of])), median(theirs.map((pause) => pause[of]))];
@@ -79,13 +73,13 @@ export function comparePauses(size: string, ours: readonly Pause[], theirs: read
 }
 
 /** From the moment that the first server is stopped until all members are connected, by the journal. */
-export function stoppedMs(journal: string): number {
+function stoppedMs(journal: string): number {
   const events = readFileSync(journal, "utf8")
     .trim()
     .split("\n")
     .map((line) => JSON.parse(line) as { readonly type: string; readonly step?: string; readonly atMs: number });
   const begun = events.find(({ type, step }) => type === "begun" && step?.startsWith("stop"));
-  const done = events.findLast(({ type, step }) => type === "done" && step?.startsWith("start."));
+  const done = events.findLast(({ type, step }) => type === "done" && step?.startsWith("verify."));
   if (begun !== undefined && done !== undefined) return done.atMs - begun.atMs;
   const steps = [...new Set(events.flatMap(({ step }) => step ?? []))];
   throw new Error(

@@ -26,12 +26,12 @@ const LIMITS: Readonly<Record<string, number>> = {
   updates: 300,
   backup: 240,
   restore: 180,
-  recover: 180,
+  recover: 3_600,
   server: 240,
   alerts: 240,
 };
-/** These need the Kubernetes lab, or up to 20 GB of memory and an hour, so they run only when they are named. */
-const ON_REQUEST: Readonly<Record<string, number>> = { kubernetes: 900, "restore-1gb": 7_200, "verify-1gb": 3_600 };
+/** These need the Kubernetes lab, or up to 20 GB of memory and much time, so they run only when they are named. */
+const ON_REQUEST: Readonly<Record<string, number>> = { kubernetes: 900, "restore-1gb": 2_700, "verify-1gb": 3_600 };
 /** What a part gets to stop its servers after its limit. */
 const GRACE_MS = 10_000;
 

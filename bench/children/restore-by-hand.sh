@@ -1,6 +1,7 @@
 #!/bin/sh
-# Restores three members as an operator's script does: restore-by-hand.sh SERVICE SOURCE TIMER (FOLDER REMOTE ADDRESS) for each member.
-# SERVICE starts and stops the server of a folder; each FOLDER has a member's db.db.
+# Makes a cluster of three as an operator's script does: restore-by-hand.sh SERVICE SOURCE TIMER (FOLDER REMOTE ADDRESS) for each member.
+# SERVICE starts and stops the server of a folder; each FOLDER has a member's db.db, or has lost it.
+# SOURCE is a backup, or the word "survivor" for the file of the first member.
 set -eu
 service=$1 source=$2 timer=$3 database=OVN_Northbound
 shift 3
@@ -11,13 +12,17 @@ each() {
   while [ $# -gt 0 ]; do
     case $verb in
     stop) sh "$service" stop "$1" "$2" ;;
-    away) mv "$1/db.db" "$1/db.old" ;;
+    away) [ ! -e "$1/db.db" ] || mv "$1/db.db" "$1/db.old" ;;
     esac
     shift 3
   done
 }
 each stop "$@"
 each away "$@"
+if [ "$source" = survivor ]; then
+  source=$1/standalone.db
+  ovsdb-tool cluster-to-standalone "$source" "$1/db.old"
+fi
 first=$3
 ovsdb-tool --election-timer="$timer" create-cluster "$1/db.db" "$source" "$first" 2>/dev/null
 sh "$service" start "$1" "$2"
