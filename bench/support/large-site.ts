@@ -4,7 +4,7 @@ import { readdirSync, readFileSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { SiteMember } from "@ovnha/cluster";
-import { createClusterFiles } from "@ovnha/dbfile";
+import { createClusterFiles } from "@ovnha/dbfile/stream";
 import { rawCall, runCommand, serverRow, waitFor } from "@ovnha/testkit";
 import { type RealSite, startSite } from "@ovnha/testkit/site";
 import { OVNHA } from "./programs.ts";

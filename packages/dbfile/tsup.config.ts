@@ -1,7 +1,7 @@
 import { defineConfig, type Options } from "tsup";
 
 const options: Options = {
-  entry: { index: "src/index.ts", core: "src/core.ts" },
+  entry: { index: "src/index.ts", core: "src/core.ts", stream: "src/stream.ts" },
   format: ["esm", "cjs"],
   target: "node20",
   sourcemap: true,

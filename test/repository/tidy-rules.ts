@@ -284,7 +284,9 @@ function checkPurity(source: Source): Complaint[] {
   const complaints: Complaint[] = [];
   const complain = (line: number, what: string): unknown =>
     complaints.push({ rule: "purity", path, line, message: `${what} belongs in a folder named edge` });
-  const isIndex = /^packages\/[^/]+\/src\/(deprecated|index|kubernetes|site|transport|twin|watch)\.ts$/.test(path);
+  const isIndex = /^packages\/[^/]+\/src\/(deprecated|index|kubernetes|site|stream|transport|twin|watch)\.ts$/.test(
+    path,
+  );
   for (const { specifier, line } of imports) {
     if (isNodeModule(specifier)) complain(line, specifier);
     const target = specifier.startsWith(".") ? resolve(path, specifier) : "";

@@ -4,9 +4,6 @@
 export { DbFile, type DbFileOrPath, openDbFile, type OpenFileOptions, readRecords } from "./file/edge/db-file.ts";
 export { inspect, inspectAppended } from "./inspect/edge/inspect.ts";
 export { replay } from "./replay/edge/replay.ts";
-export { type CountedRows, countRows, type CountRowsOptions } from "./replay/edge/read-rows.ts";
-export { compareRows } from "./history/edge/compare-rows.ts";
-export type { TableChanges } from "./history/compare-rows.ts";
 export { quickCheck } from "./quick-check/edge/quick-check.ts";
 export { history } from "./history/edge/history.ts";
 export { diff, type DiffOptions, type FileDifference } from "./history/edge/history.ts";
@@ -41,9 +38,6 @@ export {
   joinCluster,
   type JoinClusterOptions,
 } from "./create/edge/create.ts";
-export { type ClusterFiles, type ClusterFilesOptions, createClusterFiles } from "./create/edge/cluster-files.ts";
-export type { ClusterMember } from "./create/member-images.ts";
-export { flatten, type Flattened, type FlattenOptions } from "./create/edge/flatten.ts";
 export { compact, type CompactOptions } from "./create/edge/compact.ts";
 export type { Content, ContentCheck, FileRow } from "./content/content.ts";
 export type { LeftOut } from "./content/content-rules.ts";

@@ -3,7 +3,7 @@ import { createClusterImage, type DiskImage } from "@ovnha/raft";
 import { DbFileError } from "../error.ts";
 import { checkElectionTimer, checkId, checkIndex, checkServers } from "./new-member.ts";
 
-export type ClusterMember = {
+export type NewMemberFile = {
   /** Of the new file. */
   readonly path: string;
   /** The address for other members: `tcp:HOST:PORT`, `ssl:HOST:PORT` or `unix:PATH`. */
@@ -13,7 +13,7 @@ export type ClusterMember = {
 };
 
 type Cluster = {
-  readonly members: readonly ClusterMember[];
+  readonly members: readonly NewMemberFile[];
   readonly clusterId: string;
   readonly entryId: string;
   readonly index?: number | undefined;

@@ -7,15 +7,8 @@ import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { afterAll, expect, test } from "vitest";
 import { Budget } from "../../src/budget.ts";
 import { compareFileRows } from "../../src/history/compare-rows.ts";
-import {
-  checkCluster,
-  compareRows,
-  countRows,
-  createClusterFiles,
-  type DbFile,
-  flatten,
-  replay,
-} from "../../src/index.ts";
+import { checkCluster, type DbFile, replay } from "../../src/index.ts";
+import { compareRows, countRows, createClusterFiles, flatten } from "../../src/stream.ts";
 import { FileRows } from "../../src/replay/file-rows.ts";
 import { replayInPlace } from "../../src/replay/replay-in-place.ts";
 import { finish } from "../../src/scan/slices.ts";

@@ -18,7 +18,7 @@ import type { Step } from "../../replay/replay.ts";
 import { baseOf } from "../../replay/replay-in-place.ts";
 import type { Readable, Span } from "../../scan/window.ts";
 import type { StandaloneSurvey } from "../../survey/survey.ts";
-import { type ClusterMember, memberImages } from "../member-images.ts";
+import { type NewMemberFile, memberImages } from "../member-images.ts";
 import { refuseLost } from "./content-of.ts";
 import type { CreateClusterOptions } from "./create.ts";
 import { flatten } from "./flatten.ts";
@@ -26,7 +26,7 @@ import { flatten } from "./flatten.ts";
 export type ClusterFilesOptions = FromFile &
   Pick<CreateClusterOptions, "clusterId" | "entryId" | "index" | "electionTimerMs" | "signal"> & {
     /** All members of the cluster. */
-    readonly members: readonly ClusterMember[];
+    readonly members: readonly NewMemberFile[];
   };
 
 export type ClusterFiles = {

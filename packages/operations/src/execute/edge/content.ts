@@ -3,19 +3,8 @@ import { createHash } from "node:crypto";
 import { createReadStream } from "node:fs";
 import { link, open, rm } from "node:fs/promises";
 import { basename, dirname } from "node:path";
-import {
-  compareRows,
-  countRows,
-  createCluster,
-  createClusterFiles,
-  type DbFile,
-  DbFileError,
-  type Flattened,
-  flatten,
-  inspect,
-  joinCluster,
-  openDbFile,
-} from "@ovnha/dbfile";
+import { createCluster, type DbFile, DbFileError, inspect, joinCluster, openDbFile } from "@ovnha/dbfile";
+import { compareRows, countRows, createClusterFiles, type Flattened, flatten } from "@ovnha/dbfile/stream";
 import { PlanError } from "../../plan/error.ts";
 import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/core";
 import { hashOf, rowsIn } from "../../plan/places.ts";

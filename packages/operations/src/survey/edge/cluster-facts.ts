@@ -1,7 +1,8 @@
 /** Reads from a member's file what tells two clusters apart: their rows, and how and when each began. */
 import type { Host } from "@ovnha/backup";
 import type { DatabaseKey } from "@ovnha/cluster/core";
-import { countRows, type Inspection, inspect, replay } from "@ovnha/dbfile";
+import { type Inspection, inspect, replay } from "@ovnha/dbfile";
+import { countRows } from "@ovnha/dbfile/stream";
 import { clientRows, isClientTable } from "../client-rows.ts";
 import type { ClusterFacts } from "../survey.ts";
 import { withMemberFile } from "./member-file.ts";

@@ -2,7 +2,8 @@
 import { basename, dirname } from "node:path";
 import { type Host, listBackups } from "@ovnha/backup";
 import { DATABASE_NAMES, HERE, type Site } from "@ovnha/cluster/core";
-import { countRows as countInFile, DbFileError } from "@ovnha/dbfile";
+import { DbFileError } from "@ovnha/dbfile";
+import { countRows as countInFile } from "@ovnha/dbfile/stream";
 import type { MemberFacts, RowReference, SourceFacts } from "../facts.ts";
 import { withMemberFile } from "./member-file.ts";
 

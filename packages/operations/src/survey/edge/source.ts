@@ -2,7 +2,8 @@
 import { createHash } from "node:crypto";
 import { readFile, stat } from "node:fs/promises";
 import { resolve } from "node:path";
-import { type CountedRows, countRows, DbFileError, inspect, type Inspection, openDbFile } from "@ovnha/dbfile";
+import { DbFileError, inspect, type Inspection, openDbFile } from "@ovnha/dbfile";
+import { type CountedRows, countRows } from "@ovnha/dbfile/stream";
 import { PlanError } from "../../plan/error.ts";
 import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey, HERE } from "@ovnha/cluster/core";
 import { type Manifest, parseManifest } from "@ovnha/backup/core";

@@ -1,0 +1,7 @@
+/** `@ovnha/dbfile/stream`: counts, compares and copies the rows of large files without keeping them. */
+export { type CountedRows, countRows, type CountRowsOptions } from "./replay/edge/read-rows.ts";
+export { compareRows } from "./history/edge/compare-rows.ts";
+export type { TableChanges } from "./history/compare-rows.ts";
+export { type ClusterFiles, type ClusterFilesOptions, createClusterFiles } from "./create/edge/cluster-files.ts";
+export type { NewMemberFile } from "./create/member-images.ts";
+export { flatten, type Flattened, type FlattenOptions } from "./create/edge/flatten.ts";
