@@ -8,7 +8,7 @@ import { type Lab, startLab } from "@ovnha/testkit/lab";
 import { OVNHA } from "./support/programs.ts";
 import { median, type Row, verdict } from "./support/table.ts";
 
-const ROUNDS = { status: 7, doctor: 5 };
+const ROUNDS = 5;
 /** Runs its arguments, and prints the microseconds that they took. The way into the operator's machine does not count. */
 const TIMED = 'start=$(date +%s%N); "$@" >/dev/null || exit; echo $(( ($(date +%s%N) - start) / 1000 ))';
 /** It fails if one login does, because a refusal is faster than a login. */
@@ -24,27 +24,26 @@ export async function run(): Promise<Row[]> {
   copyFileSync(OVNHA, lab.operator.host.path(PROGRAM));
   const rival = ["sh", "-c", SSH_EACH, "sh", ...lab.members.map(({ address }) => address)];
   const ovnha = (word: string): string[] => ["node", PROGRAM, word];
-  const [cheap = 0, cheapStatus = 0, start = 0, empty = 0] = await medians(lab, ROUNDS.status, [
+  const [cheap = 0, cheapStatus = 0, start = 0, empty = 0] = await medians(lab, [
     rival,
     ovnha("status"),
     ovnha("--version"),
     ["node", "-e", "0"],
   ]);
   await allowEveryKeyExchange(lab, rival);
-  const [usual = 0, status = 0] = await medians(lab, ROUNDS.status, [rival, ovnha("status")]);
-  const [besideDoctor = 0, doctor = 0] = await medians(lab, ROUNDS.doctor, [rival, ovnha("doctor")]);
+  const [usual = 0, status = 0, doctor = 0] = await medians(lab, [rival, ovnha("status"), ovnha("doctor")]);
   return [
     row("ovnha status over ssh, default key exchange", status, usual, 2),
     row("ovnha status over ssh, curve25519", cheapStatus, cheap, 2),
-    row("ovnha doctor over ssh, with its two pauses of 1 s", doctor, besideDoctor),
+    row("ovnha doctor over ssh, with its two pauses of 1 s", doctor, usual),
     { ...row("ovnha --version", start, empty), rival: "`node -e 0`" },
   ];
 }
 
 /** Runs the commands in turns on the operator's machine, and returns the median of each in ms. */
-async function medians(lab: Lab, rounds: number, commands: readonly (readonly string[])[]): Promise<number[]> {
+async function medians(lab: Lab, commands: readonly (readonly string[])[]): Promise<number[]> {
   const times = commands.map((): number[] => []);
-  for (let round = 0; round < rounds; round++)
+  for (let round = 0; round < ROUNDS; round++)
     for (const [index, command] of commands.entries())
       times[index]?.push(Number(await lab.operator.host.run("sh", "-c", TIMED, "sh", ...command)) / 1_000);
   return times.map(median);

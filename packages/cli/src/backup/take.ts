@@ -45,8 +45,7 @@ async function take(flags: TakeFlags, terminal: Terminal): Promise<number> {
     signal,
     onProgress: ({ database, phase, bytes }) => {
       // A server does not say how much it will send.
-      const totalBytes = phase === "reading" ? undefined : bytes;
-      terminal.progress.advance?.({ work: "save", path: database, doneBytes: bytes, totalBytes });
+      if (phase === "reading") terminal.progress.advance?.({ work: "save", path: database, doneBytes: bytes });
     },
   });
   terminal.progress.setWork?.("checking the backups");

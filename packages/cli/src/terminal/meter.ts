@@ -44,11 +44,20 @@ const COLUMNS_MAX = 80;
 const NAME_MAX = 24;
 
 /** One pass over a file. */
-type Pass = { readonly last: Advance; readonly lastMs: number; readonly startMs: number; readonly startBytes: number };
+type Pass = {
+  readonly last: Advance;
+  readonly lastMs: number;
+  readonly startMs: number;
+  readonly startBytes: number;
+  /** Counts from 1. It tells the operator why the time left has grown. */
+  readonly number: number;
+};
 
 export class Meter implements ProgressLine {
   readonly #options: MeterOptions;
   readonly #passes = new Map<string, Pass>();
+  /** The number of the last pass that covered most of each file. A look into a file is not a pass. */
+  readonly #numbers = new Map<string, number>();
   #label: string | undefined;
   #work: string | undefined;
   /** The start of the silence. */
@@ -82,14 +91,18 @@ export class Meter implements ProgressLine {
 
   readonly advance = (last: Advance): void => {
     if (this.#text === undefined || (last.totalBytes ?? FILE_BYTES_MIN) < FILE_BYTES_MIN) return;
-    const [key, nowMs] = [`${last.work} ${last.host} ${last.path}`, this.#options.nowMs()];
+    const [key, nowMs] = [`${last.work} ${last.host} ${last.path} ${last.totalBytes}`, this.#options.nowMs()];
     const before = this.#passes.get(key);
     const step = last.doneBytes - (before?.last.doneBytes ?? 0);
     const goesOn = before !== undefined && step >= -STEP_BYTES.back && step <= STEP_BYTES.forward;
-    const { startMs, startBytes } = goesOn ? before : { startMs: nowMs, startBytes: last.doneBytes };
+    const start = { startMs: nowMs, startBytes: last.doneBytes, number: (this.#numbers.get(key) ?? 0) + 1 };
+    const pass = { ...(goesOn ? before : start), last, lastMs: nowMs };
+    if (2 * (last.doneBytes - pass.startBytes) > (last.totalBytes ?? Number.POSITIVE_INFINITY)) {
+      if (this.#numbers.size >= FILES_MAX) this.#numbers.clear();
+      this.#numbers.set(key, pass.number);
+    }
     if (last.doneBytes === last.totalBytes) this.#passes.delete(key);
-    else if (before !== undefined || this.#passes.size < FILES_MAX)
-      this.#passes.set(key, { last, lastMs: nowMs, startMs, startBytes });
+    else if (before !== undefined || this.#passes.size < FILES_MAX) this.#passes.set(key, pass);
     // Work that keeps the event loop busy lets no timer run.
     this.tick();
   };
@@ -147,11 +160,14 @@ type Figures = { readonly file?: string; readonly numbers: string };
 /** Of files that are worked on side by side, the one with the most bytes to go decides when the work ends. */
 function figuresOf(passes: readonly Pass[], elapsedMs: number): Figures {
   const soFar = `${seconds(elapsedMs)} so far`;
-  const rest = ({ last }: Pass): number => (last.totalBytes ?? 2 * last.doneBytes) - last.doneBytes;
-  const [pass] = passes.toSorted((first, second) => rest(second) - rest(first));
+  const rest = ({ last }: Pass): number => (last.totalBytes ?? last.doneBytes) - last.doneBytes;
+  const [pass] = passes.toSorted(
+    (first, second) => rest(second) - rest(first) || second.last.doneBytes - first.last.doneBytes,
+  );
   if (pass === undefined) return { numbers: soFar };
   const { work, path, doneBytes, totalBytes } = pass.last;
-  const file = `${work} ${shortened(visibleLine(path.slice(path.lastIndexOf("/") + 1)), NAME_MAX)}`;
+  const name = shortened(visibleLine(path.slice(path.lastIndexOf("/") + 1)), NAME_MAX);
+  const file = `${work} ${name}${pass.number > 1 ? `, pass ${pass.number}` : ""}`;
   if (totalBytes === undefined) return { file, numbers: `${size(doneBytes)}, ${soFar}` };
   const [tookMs, bytes] = [pass.lastMs - pass.startMs, doneBytes - pass.startBytes];
   const time = tookMs < RATE_MS || bytes <= 0 ? soFar : `${seconds((rest(pass) * tookMs) / bytes)} left`;

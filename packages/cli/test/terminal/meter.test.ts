@@ -60,10 +60,18 @@ describe("on a terminal", () => {
     meter.setWork("work");
     pass(3, (second) => meter.advance(read(50 * second, { totalBytes: undefined })));
     expect(seen.line).toBe("work: read sb.db: 150.0 MiB, 3 s so far");
-    pass(1, (second) => meter.advance(read(8 * second)));
-    expect(seen.line).toBe("work: read sb.db: 8.0 MiB of 400.0 MiB, 4 s so far");
     pass(3);
-    expect(seen.line).toBe("work: 7 s so far");
+    expect(seen.line).toBe("work: 6 s so far");
+    pass(4, (second) => meter.advance(read(second < 3.5 ? second : 300 + second)));
+    expect(seen.line).toBe("work: read sb.db: 304.0 MiB of 400.0 MiB, 10 s so far");
+  });
+
+  it("says when a file is read again", () => {
+    const { meter, seen, pass } = meterOn("terminal");
+    meter.setWork("work");
+    pass(4, (second) => meter.advance(read(100 * second)));
+    pass(2, (second) => meter.advance(read(20 * second)));
+    expect(seen.line).toBe("work: read sb.db, pass 2: 40.0 MiB of 400.0 MiB, 18 s left");
   });
 
   it("of several files, shows the one with the most to go", () => {
