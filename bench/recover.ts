@@ -25,7 +25,7 @@ const RIVAL = "script by hand: stop, cluster-to-standalone, create-cluster, star
 const SIZES = numbersOf("MEGABYTES", [9, 89, 354]);
 const [ROUNDS = 5] = numbersOf("ROUNDS", [5]);
 /** `makeNorthbound` writes this share of the megabytes that it is asked for. */
-const WRITTEN = 0.89;
+const WRITTEN = 0.95;
 /** From this size on, the goal is a ratio. */
 const LARGE_MB = 89;
 
