@@ -1,13 +1,15 @@
 /** Checks that rows are what their schema asks for: types, ranges, sizes, references, indexes (RFC 7047 §3.2). */
 import { type ColumnCodec, type Json, type JsonObject, OvsdbError, type Value } from "@ovnha/ovsdb/core";
+import { Budget } from "../budget.ts";
 import { DbFileError } from "../error.ts";
+import { KeyCounts } from "../replay/key-counts.ts";
 import type { DatabaseContent } from "../rows/database-content.ts";
-import { addAll, isLong, mayRepeat, repeated, SLICE_ELEMENTS, type Slice, slicesOf } from "../rows/long-values.ts";
-import { type Atom, ShardedMap } from "../rows/sharded-map.ts";
+import { isLong, mayRepeat, repeated, SLICE_ELEMENTS, type Slice, slicesOf } from "../rows/long-values.ts";
 import type { TableRows } from "../rows/table-rows.ts";
 import type { DeferredElements } from "../scan/slices.ts";
 import { type ColumnReference, columnReferences, indexKey, referredUuids } from "./column-values.ts";
 import { tooLongForIndex } from "./content-rules.ts";
+import { RepeatFilter } from "./repeat-filter.ts";
 
 export type ContentFault = {
   /**
@@ -26,36 +28,36 @@ type Step = ContentFault | undefined;
 
 /** Yields every fault, and undefined often, so that the caller can let other work run. */
 export function* checkContent(content: DatabaseContent): Generator<Step, void> {
-  const referred = new Map([...content.tables.keys()].map((name) => [name, new ShardedMap<true>()]));
+  const referred = new Map([...content.tables.keys()].map((name) => [name, new KeyCounts("uuid", new Budget())]));
   for (const table of content.tables.values()) yield* new TableCheck(content, table, referred).run();
   for (const table of content.tables.values()) {
     if (table.schema.isRoot) continue;
     for (const uuid of table.uuids()) {
       yield undefined;
-      if (referred.get(table.name)?.has(uuid) === true) continue;
+      if (referred.get(table.name)?.get(uuid) === 1) continue;
       const message = `${table.name} ${uuid}: no row refers to it, and the table is not a root table`;
       yield { code: "UNREFERENCED", message, table: table.name, uuid };
     }
   }
 }
 
-type Index = { readonly columns: readonly string[]; readonly seen: ShardedMap<string> };
+type Index = { readonly columns: readonly string[]; readonly repeats: RepeatFilter };
 
 class TableCheck {
   readonly #content: DatabaseContent;
   readonly #table: TableRows;
-  readonly #referred: ReadonlyMap<string, ShardedMap<true>>;
+  readonly #referred: ReadonlyMap<string, KeyCounts>;
   readonly #references: readonly ColumnReference[];
   readonly #indexes: readonly Index[];
   /** Of the row that is being checked. */
   readonly #deferred: DeferredElements = { after: SLICE_ELEMENTS, slices: new Map() };
 
-  constructor(content: DatabaseContent, table: TableRows, referred: ReadonlyMap<string, ShardedMap<true>>) {
+  constructor(content: DatabaseContent, table: TableRows, referred: ReadonlyMap<string, KeyCounts>) {
     this.#content = content;
     this.#table = table;
     this.#referred = referred;
     this.#references = [...table.schema.columns.values()].flatMap(columnReferences);
-    this.#indexes = table.schema.indexes.map((columns) => ({ columns, seen: new ShardedMap<string>() }));
+    this.#indexes = table.schema.indexes.map((columns) => ({ columns, repeats: new RepeatFilter() }));
   }
 
   *run(): Generator<Step, void> {
@@ -74,6 +76,7 @@ class TableCheck {
       }
       if (this.#deferred.slices.size > 0) this.#deferred.slices.clear();
     }
+    for (const index of this.#indexes) if (index.repeats.needsSecondPass) yield* this.#checkIndex(index);
   }
 
   #fault(code: ContentFault["code"], uuid: string, message: string, column?: string): ContentFault {
@@ -96,18 +99,19 @@ class TableCheck {
     for (const index of this.#indexes) {
       const tooLong = long.find(([{ column }]) => index.columns.includes(column.name))?.[0].column.name;
       if (tooLong !== undefined) yield this.#fault("INDEX", uuid, tooLongForIndex(tooLong).message, tooLong);
-      else yield* this.#checkIndex(uuid, row, index);
+      else index.repeats.note(this.#keyOf(row, index));
     }
   }
 
   *#checkLong(uuid: string, codec: ColumnCodec, json: Json): Generator<Step, void> {
     if (!isLong(json)) return;
     const { name, type } = codec.column;
-    const seen = new ShardedMap<true, Atom>();
+    const repeats = new RepeatFilter();
     const [kind, first] = json;
     const parts = [() => first, ...(this.#deferred.slices.get(first) ?? [])];
     let count = 0;
     function* slices(): Generator<Slice, void> {
+      count = 0;
       for (const parse of parts) {
         const part = parse();
         count += part.length;
@@ -115,12 +119,16 @@ class TableCheck {
       }
     }
     try {
-      for (const { value, elements } of slices()) {
+      for (const { value } of slices()) {
         yield undefined;
-        if (addAll(seen, value) < elements.length && !mayRepeat(codec)) throw repeated(codec);
+        if (!mayRepeat(codec)) for (const key of keysOf(value)) repeats.note(String(key));
         yield* this.#checkRange(uuid, name, value);
         for (const reference of this.#references)
           if (reference.column === name) yield* this.#checkReference(uuid, reference, value);
+      }
+      for (const { value } of repeats.needsSecondPass ? slices() : []) {
+        yield undefined;
+        for (const key of keysOf(value)) if (repeats.confirm(String(key), uuid) !== undefined) throw repeated(codec);
       }
     } catch (error) {
       if (!(error instanceof DbFileError || error instanceof OvsdbError)) throw error;
@@ -146,7 +154,8 @@ class TableCheck {
     for (const to of referredUuids(value, place)) {
       if (this.#content.tables.get(target)?.has(to) === true) {
         // A reference of a row to itself does not keep the row. ovsdb-server compares only the UUIDs.
-        if (isStrong && to !== uuid) this.#referred.get(target)?.set(to, true);
+        const referred = isStrong && to !== uuid ? this.#referred.get(target) : undefined;
+        if (referred?.get(to) === 0) referred.add(to, 1);
         continue;
       }
       const message = `${this.#table.name} ${uuid}: ${column} refers to ${target} ${to}, which does not exist`;
@@ -154,12 +163,34 @@ class TableCheck {
     }
   }
 
-  *#checkIndex(uuid: string, row: { readonly [column: string]: Value }, index: Index): Generator<Step, void> {
-    const { columns, seen } = index;
-    const key = indexKey(this.#table.schema.columns, columns, (name) => row[name]);
-    const other = seen.get(key);
-    if (other === undefined) seen.set(key, uuid);
-    else
-      yield this.#fault("INDEX", uuid, `${this.#table.name} ${uuid} and ${other} have the same ${columns.join(", ")}`);
+  #keyOf(row: { readonly [column: string]: Value }, { columns }: Index): string {
+    return indexKey(this.#table.schema.columns, columns, (name) => row[name]);
   }
+
+  /** The second pass over the rows. It leaves out those whose faults the first one has reported. */
+  *#checkIndex(index: Index): Generator<Step, void> {
+    const { columns, repeats } = index;
+    for (const [uuid, bytes] of this.#table.entries()) {
+      yield undefined;
+      try {
+        const json = yield* this.#table.parseInSlices(uuid, bytes, { after: SLICE_ELEMENTS, slices: new Map() });
+        if (columns.some((name) => isLong(json[name]))) continue;
+        const short = Object.fromEntries(Object.entries(json).filter(([, value]) => !isLong(value)));
+        const other = repeats.confirm(this.#keyOf(this.#table.decode(uuid, short), index), uuid);
+        if (other !== undefined)
+          yield this.#fault(
+            "INDEX",
+            uuid,
+            `${this.#table.name} ${uuid} and ${other} have the same ${columns.join(", ")}`,
+          );
+      } catch (error) {
+        if (!(error instanceof DbFileError)) throw error;
+      }
+    }
+  }
+}
+
+/** Returns the elements of a decoded set, or the keys of a map. */
+function keysOf(value: Value): Iterable<unknown> {
+  return (value as ReadonlySet<unknown>).keys();
 }

@@ -1,4 +1,5 @@
 /** What replays and checks do to need little memory, against the plain way. */
+import type { Json } from "@ovnha/ovsdb/core";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { Budget } from "../../src/budget.ts";
@@ -13,7 +14,7 @@ import { dbFile, fileBytes } from "../support/memory-file.ts";
 const uuid = (number: number): string => uuidText(number, 0, 0, 0);
 const columns = { text: { type: "string" }, tags: { type: { key: "string", min: 0, max: 60_000 } } };
 const SCHEMA = { name: "Test", tables: { T: { isRoot: true, columns } } };
-const rowsOf = (count: number, row: (number: number) => object | null, step = 1): object => ({
+const rowsOf = (count: number, row: (number: number) => Json, step = 1): Json => ({
   T: Object.fromEntries(Array.from({ length: count }, (_, number) => [uuid(number * step), row(number)])),
 });
 const textsOf = (content: DatabaseContent): string =>
@@ -40,7 +41,7 @@ test("rows cannot stay in a file that the replay closes", async () => {
 });
 
 test("the elements at the end of a long row are checked and counted", async () => {
-  const faultsOf = async (count: number, ...last: unknown[]): Promise<string[]> => {
+  const faultsOf = async (count: number, ...last: Json[]): Promise<string[]> => {
     const tags = ["set", [...Array.from({ length: count }, (_, at) => `tag-${at}`), ...last]];
     const { content } = await replay(dbFile(fileBytes("JSON", [SCHEMA, rowsOf(1, () => ({ tags }))])));
     return [...checkContent(content)].flatMap((fault) => fault?.message ?? []);
