@@ -7,10 +7,10 @@ import type { DatabaseContent } from "@ovnha/dbfile";
  */
 const BASE_BYTES = 20e6;
 const TEXT_FACTOR = 5;
-const VALUE_BYTES = 200;
+const VALUE_BYTES = 130;
 /** A row has all columns of its table, also those that the file leaves out. */
 const CELL_BYTES = 60;
-const ROW_BYTES = 600;
+const ROW_BYTES = 2_000;
 
 /** Bytes that are counted between two yields. */
 const STEP_BYTES = 1 << 18;

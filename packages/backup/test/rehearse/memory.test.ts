@@ -61,7 +61,7 @@ test("a server that does not fit is not started; if it is accepted, it is killed
 
   await expect(rehearse(path, { command })).rejects.toMatchObject({
     code: "REFUSED",
-    message: expect.stringMatching(/needs about \d+ MB of memory, and this host has 10 MB .*--accept low-memory$/),
+    message: expect.stringMatching(/needs about \d+ MB of memory, and this host has 10 MB .*OVNHA_ACCEPT_LOW_MEMORY=1/),
   });
   expect(existsSync(started)).toBe(false);
 

@@ -4,18 +4,18 @@ import type { Command } from "commander";
 import type { CommandContext } from "../command.ts";
 import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
-import { addRiskOption, type RiskFlags } from "../terminal/risk.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { duration, print, table } from "../terminal/text.ts";
 import { findBackups } from "./folder.ts";
 import { exitOfReports, printReport } from "./report.ts";
 
-type Flags = RiskFlags & { readonly site?: string; readonly json?: boolean };
+type Flags = { readonly site?: string; readonly json?: boolean };
 
 const HELP = `
 Verifies each backup, serves it with ovsdb-server on a local socket, and
 compares every row. Without ovsdb-server, it only verifies. No running server is
-touched. It refuses to start a server that would not fit into the memory.`;
+touched. It refuses to start a server that would not fit into the memory;
+OVNHA_ACCEPT_LOW_MEMORY=1 tries it regardless.`;
 
 const STEPS: { readonly [name in RehearsalStep["name"]]: string } = {
   copy: "copy the database into place",
@@ -25,18 +25,18 @@ const STEPS: { readonly [name in RehearsalStep["name"]]: string } = {
 };
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
-  addRiskOption(command, "low-memory: try it although the server may not fit", ["low-memory"])
+  command
     .argument("[backups...]", "files, or of a folder or archive the newest of each database")
     .option("--site <file>", "the site file, whose backups are the default")
     .option("--json", "print JSON")
     .addHelpText("after", HELP)
-    .action(async (paths: readonly string[], { accept, json, site }: Flags) => {
+    .action(async (paths: readonly string[], { json, site }: Flags) => {
       const rehearsals: Rehearsal[] = [];
       for (const path of await findBackups(paths, "newest", terminal, site)) {
         terminal.progress.show(`${path}: verify the backup`);
         const rehearsal = await rehearse(path, {
           record: true,
-          acceptLowMemory: accept?.includes("low-memory"),
+          acceptLowMemory: terminal.env["OVNHA_ACCEPT_LOW_MEMORY"] === "1",
           signal: terminal.signal,
           onStep: (step) => terminal.progress.show(`${path}: ${STEPS[step]}`),
         });

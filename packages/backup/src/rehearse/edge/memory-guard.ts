@@ -34,7 +34,10 @@ export class MemoryGuard {
     throw new BackupError(
       "REFUSED",
       `the rehearsal of ${path} needs about ${megabytes(neededBytes)} of memory, and ${short.place} has ${free}`,
-      { path, remedy: `${ELSEWHERE}; to try it here, add --accept low-memory` },
+      {
+        path,
+        remedy: `${ELSEWHERE}; to try it here, set OVNHA_ACCEPT_LOW_MEMORY=1 (in a program, the option acceptLowMemory)`,
+      },
     );
   }
 

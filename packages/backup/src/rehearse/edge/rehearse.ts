@@ -1,8 +1,10 @@
 /** Tests a restore: a real ovsdb-server in a temporary folder serves the backup, and every row is compared. */
+import { randomUUID } from "node:crypto";
 import { mkdtemp, rm, statfs, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { clusterToStandalone, type DatabaseContent, type DbFile } from "@ovnha/dbfile";
+import { createClusterFiles } from "@ovnha/dbfile/stream";
 import { parseSchema } from "@ovnha/ovsdb/core";
 import type { Json } from "@ovnha/ovsdb";
 import { BackupError } from "../../error.ts";
@@ -112,13 +114,7 @@ async function serveAndCompare(
     const standalone = join(folder, "standalone.db");
     const member = join(folder, "member.db");
     await timed("copy", () => copyAsStandalone(source, standalone, signal));
-    if (as === "cluster")
-      await timed("convert", () =>
-        ovsdbTool({ engine: options.engine ?? "auto" }).createCluster(
-          { target: member, contents: standalone, localAddress: `unix:${join(folder, "raft.sock")}` },
-          { signal },
-        ),
-      );
+    if (as === "cluster") await timed("convert", () => createMember(standalone, member, options));
     const scratch: ScratchOptions = {
       folder,
       file: as === "cluster" ? member : standalone,
@@ -161,6 +157,13 @@ async function copyAsStandalone(source: DbFile, target: string, signal: AbortSig
   if ((await source.survey({ signal })).format === "standalone")
     await writeFile(target, source.pieces({ signal }), { flag: "wx", mode: 0o600 });
   else await clusterToStandalone(source, target, { includeUncommitted: true, signal });
+}
+
+async function createMember(source: string, path: string, { engine, signal }: RehearseOptions): Promise<void> {
+  const localAddress = `unix:${join(dirname(path), "raft.sock")}`;
+  if (engine === "ovsdb-tool")
+    await ovsdbTool({ engine }).createCluster({ target: path, contents: source, localAddress }, { signal });
+  else await createClusterFiles({ source, members: [{ path, localAddress, serverId: randomUUID() }], signal });
 }
 
 /** After the signal was aborted, every error is a result of that. */

@@ -1,12 +1,11 @@
 /** Reads one database from a member's file into a file that has a temporary name. */
-import { type DatabaseContent, type DbFile, DbFileError, type Inspection, openDbFile, replay } from "@ovnha/dbfile";
-import { formatSchema, type Json, stringifyJson } from "@ovnha/ovsdb/core";
+import { type DbFile, DbFileError, type Inspection, openDbFile } from "@ovnha/dbfile";
+import { countRows, type CountRowsOptions } from "@ovnha/dbfile/stream";
 import { BackupError } from "../../error.ts";
-import { runPaced } from "../../verify/edge/pace.ts";
 import { type ChosenFile, chooseFile, warningsAbout, inspectSource } from "./choose-file.ts";
 import { ioError } from "../../store/edge/io-error.ts";
 import type { Taken } from "./from-server.ts";
-import { StandaloneWriter } from "./standalone-writer.ts";
+import { RowCopy } from "./row-copy.ts";
 
 export type FileSource = {
   readonly database: string;
@@ -29,9 +28,12 @@ export type FromFileOptions = {
 /** Skipped entries that get a warning of their own. */
 const SKIPPED_MAX = 5;
 
+type Sink = Pick<CountRowsOptions, "onSchema" | "onRow">;
+
 type Content = {
   readonly about: Exclude<Inspection, { format: "joining" }>;
-  readonly content: DatabaseContent;
+  /** The number of rows in each table that has any. */
+  readonly rows: Readonly<Record<string, number>>;
   readonly index: number;
   readonly warnings: readonly string[];
 };
@@ -43,22 +45,31 @@ export async function takeFromFile(source: FileSource, partial: string, options:
     chooseFile(source.files, options.accept, options.signal),
   );
   using file = await translated(chosen.path, () => openDbFile(chosen.path));
-  const { about, content, index, warnings } = await translated(chosen.path, () =>
-    contentOf(file, chosen, source.database, options),
-  );
-  const writer = new StandaloneWriter(partial, stringifyJson(schemaOf(content)), options);
+  let copy: RowCopy | undefined;
+  const sink: Sink = {
+    onSchema: (schema, json) => {
+      copy?.discard();
+      copy = new RowCopy(partial, schema, json, options);
+    },
+    onRow: (table, uuid, row) => copy?.add(table, uuid, row),
+  };
   try {
-    await runPaced(writeRows(content, writer, options.onRows), options.signal);
+    const { about, rows, index, warnings } = await translated(chosen.path, () =>
+      readContent(file, chosen, source.database, options, sink),
+    );
+    copy?.report();
+    const { writer, schema, nbCfg } = copy as RowCopy;
+    const counts = new Map(Object.entries(rows));
     const written = await writer.finish(createdAt.getTime(), `backup of ${source.database} by ovnha`);
     return {
       ...written,
       createdAt,
       database: source.database,
-      schema: { version: content.schema.version, cksum: content.schema.cksum },
+      schema: { version: schema.version, cksum: schema.cksum },
       ...(about.format === "clustered"
         ? { cluster: { cid: about.clusterId, sid: about.serverId, index, indexMax: index, term: about.term } }
         : {}),
-      rows: Object.fromEntries([...content.tables].map(([name, { size }]) => [name, size])),
+      rows: Object.fromEntries([...schema.tables.keys()].map((name) => [name, counts.get(name) ?? 0])),
       source: {
         kind: "file",
         place: chosen.path,
@@ -67,20 +78,20 @@ export async function takeFromFile(source: FileSource, partial: string, options:
         answered: chosen.usable,
         warnings: [...(source.warning === undefined ? [] : [source.warning]), ...chosen.warnings, ...warnings],
       },
-      nbCfg: nbCfgOf(content),
+      nbCfg,
     };
-  } catch (error) {
-    throw error instanceof DbFileError ? fromDbFile(error, chosen.path) : error;
   } finally {
-    writer.close();
+    copy?.writer.close();
   }
 }
 
-async function contentOf(
+/** Passes the rows to `sink`. */
+async function readContent(
   file: DbFile,
   chosen: ChosenFile,
   database: string,
   options: FromFileOptions,
+  sink: Sink,
 ): Promise<Content> {
   const { accept, includeUncommitted, signal } = options;
   const about = await inspectSource(chosen.path, file, database, signal);
@@ -88,10 +99,10 @@ async function contentOf(
   const committed = about.format === "clustered" ? committedIn(about, chosen) : undefined;
   // Damage hides later notes about what is committed, so all of the readable part is included.
   const isAll = committed === undefined || includeUncommitted || about.damage?.isTorn === false;
-  const { content, index, stoppedBy, skipped } = await replay(file, {
+  const { rows, index, stoppedBy, skipped } = await countRows(file, {
+    ...sink,
     untilBad: accept === "any",
     includeUncommitted: true,
-    rowsInFile: true,
     ...(isAll ? {} : { index: committed }),
     signal,
   });
@@ -107,7 +118,7 @@ async function contentOf(
     warnings.push(
       `the backup leaves out ${unproved}; its newest entry is ${index}. If the whole cluster is lost, clients may have received confirmations for them: give the files of all members, and include these entries (--accept uncommitted)`,
     );
-  return { about, content, index, warnings };
+  return { about, rows, index, warnings };
 }
 
 /** Returns the last index that this file or the files of other members show to be committed. */
@@ -122,43 +133,6 @@ export async function translated<T>(path: string, work: () => Promise<T>): Promi
   } catch (error) {
     throw fromDbFile(error, path);
   }
-}
-
-function* writeRows(
-  content: DatabaseContent,
-  writer: StandaloneWriter,
-  onRows: FromFileOptions["onRows"],
-): Generator<undefined, void> {
-  const decoder = new TextDecoder();
-  let rows = 0;
-  for (const table of content.tables.values()) {
-    const ephemeral = [...table.schema.columns.values()].filter((column) => column.ephemeral).map(({ name }) => name);
-    for (const [uuid, bytes] of table.entries()) {
-      writer.row(
-        table.name,
-        uuid,
-        ephemeral.length === 0 ? decoder.decode(bytes) : without(table.json(uuid) ?? {}, ephemeral),
-      );
-      if (++rows % 1_000 > 0) continue;
-      onRows?.(rows, writer.contentBytes);
-      yield undefined;
-    }
-  }
-  onRows?.(rows, writer.contentBytes);
-}
-
-function without(row: { readonly [column: string]: Json }, columns: readonly string[]): string {
-  return stringifyJson(Object.fromEntries(Object.entries(row).filter(([name]) => !columns.includes(name))));
-}
-
-function schemaOf({ schema, schemaJson }: DatabaseContent): Json {
-  return schemaJson ?? formatSchema(schema);
-}
-
-function nbCfgOf(content: DatabaseContent): number | undefined {
-  const table = content.tables.get("NB_Global") ?? content.tables.get("SB_Global");
-  for (const uuid of table?.uuids() ?? []) return Number(table?.json(uuid)?.["nb_cfg"] ?? 0);
-  return undefined;
 }
 
 /** Returns a `BackupError` for an error of `@ovnha/dbfile`, and any other error as it is. `path`: the file that was read. */

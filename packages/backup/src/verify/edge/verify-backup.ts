@@ -72,7 +72,7 @@ export const BYTES_MAX: number = 16 * 2 ** 30;
 /**
  * Checks size, hash, compression, every record, schema, values, references, indexes and row counts. `path`: the backup or its
  * manifest. It can be any file that `openDbFile` opens, also that of a member. The rows stay in the file. A backup without
- * problems needs about 50 bytes of memory for each row, and twice as much with `live`. Describing a problem needs about 300.
+ * problems needs about 50 bytes of memory for each row, and twice as much with `live` or to describe a problem.
  *
  * Damage is in the report, and is not thrown. @throws BackupError `NOT_FOUND`, `IO`, `ABORTED`, `NO_SOURCE` if no server of `live`
  * can be read

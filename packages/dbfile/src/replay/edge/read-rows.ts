@@ -1,4 +1,5 @@
 /** Reads the rows of a file in little memory. */
+import type { DatabaseSchema, Json } from "@ovnha/ovsdb/core";
 import { DbFileError } from "../../error.ts";
 import { type DbFile, type DbFileOrPath, type OpenFileOptions, withDbFile } from "../../file/edge/db-file.ts";
 import { newBudget } from "../../file/edge/memory.ts";
@@ -18,7 +19,7 @@ export async function withRows<T>(
   options: RowsOptions & OpenFileOptions,
   use: (replayed: ReplayedRows) => Promise<T>,
 ): Promise<T> {
-  const { includeUncommitted, untilBad, signal } = options;
+  const { index, includeUncommitted, untilBad, signal } = options;
   const survey = await file.survey({ signal });
   refuseJoining(survey);
   try {
@@ -28,12 +29,14 @@ export async function withRows<T>(
   } catch (error) {
     if (!(error instanceof DbFileError) || !["BAD_TRANSACTION", "BAD_SCHEMA"].includes(error.code)) throw error;
   }
-  const { content, ...rest } = await replay(file, { includeUncommitted, untilBad, rowsInFile: true, signal });
+  const { content, ...rest } = await replay(file, { index, includeUncommitted, untilBad, rowsInFile: true, signal });
   return await use({ ...rest, rows: new FileRows(content) });
 }
 
 export type CountRowsOptions = RowsOptions &
   OpenFileOptions & {
+    /** Called before the first row, and again if the rows of a faulty file start over. */
+    readonly onSchema?: ((schema: DatabaseSchema, json: Json) => void) | undefined;
     /** Receives the JSON of each row, which is valid until the call returns. Rows of a faulty file can come twice. */
     readonly onRow?: ((table: string, uuid: string, row: Uint8Array) => void) | undefined;
   };
@@ -54,6 +57,7 @@ export type CountedRows = Pick<Replayed, "index" | "dateMs" | "skipped" | "stopp
 export async function countRows(target: DbFileOrPath, options: CountRowsOptions = {}): Promise<CountedRows> {
   const { signal, onRow } = options;
   const count = async ({ rows, index, dateMs, skipped, stoppedBy }: ReplayedRows): Promise<CountedRows> => {
+    options.onSchema?.(rows.schema, rows.schemaJson);
     const counts: [string, number][] = [];
     let bytes = 0;
     for (const table of rows.schema.tables.keys()) {
