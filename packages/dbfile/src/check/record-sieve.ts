@@ -1,7 +1,7 @@
 /** Keeps the small members of a record, and drops its rows. Only the syntax of the rows is checked. */
 import type { Json } from "@ovnha/ovsdb/core";
 import { type JsonVisitor, JsonScanner } from "../scan/json-scanner.ts";
-import { asciiText, NAME_BYTES_MAX, nameText } from "../scan/text.ts";
+import { NAME_BYTES_MAX, nameText } from "../scan/text.ts";
 
 /** The most characters that a record may have without its rows: ids, and one list of members. */
 const KEPT_CHARS_MAX = 4 << 20;
@@ -15,8 +15,6 @@ const SNAPSHOT = '"prev_data"';
 export class RecordSieve implements JsonVisitor {
   readonly #scanner = new JsonScanner(this);
   readonly #decoder = new TextDecoder();
-  /** The decoder has been used for this record, and may hold the begin of a character. */
-  #streams = false;
   #kept = "";
   #piece: Uint8Array = new Uint8Array();
   #position = 0;
@@ -44,8 +42,8 @@ export class RecordSieve implements JsonVisitor {
     this.#depth = 0;
     this.#name = "";
     this.#parts = [];
-    if (this.#streams) this.#decoder.decode();
-    this.#streams = false;
+    // The decoder may hold the beginning of a character from the record before.
+    this.#decoder.decode();
     this.#fault = undefined;
   }
 
@@ -64,7 +62,7 @@ export class RecordSieve implements JsonVisitor {
     if (!this.#scanner.finish(this.#position)) return "json";
     if (!this.#scanner.rootIsObject) return "object";
     try {
-      return { value: JSON.parse(this.#streams ? this.#kept + this.#decoder.decode() : this.#kept) as Json };
+      return { value: JSON.parse(this.#kept + this.#decoder.decode()) as Json };
     } catch {
       return "json";
     }
@@ -133,8 +131,6 @@ export class RecordSieve implements JsonVisitor {
     if (this.#from === undefined || this.#kept.length > KEPT_CHARS_MAX) return;
     const from = Math.max(0, this.#from - this.#position);
     const part = this.#piece.subarray(from, end - this.#position);
-    const text = this.#streams ? undefined : asciiText(part, 0, part.length);
-    this.#streams ||= text === undefined;
-    this.#kept += text ?? this.#decoder.decode(part, { stream: more });
+    this.#kept += this.#decoder.decode(part, { stream: more });
   }
 }

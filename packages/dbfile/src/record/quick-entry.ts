@@ -46,7 +46,7 @@ export class QuickEntry {
     return {
       span: { start: span.start - "[null,".length, end: span.end + 1 },
       schema: undefined,
-      transaction: { span, dateMs: dateMs(numberOf(this.#date)), tables: NO_TABLES, comment: undefined, isDiff: false },
+      transaction: { span, dateMs: dateMs(Number(this.#date)), tables: NO_TABLES, comment: undefined, isDiff: false },
     };
   }
 
@@ -102,10 +102,3 @@ export class QuickEntry {
 }
 
 type WindowBytes = Pick<Window, "bytes" | "start" | "end">;
-
-/** Faster than `Number`, which leaves compiled code for numbers above 32 bits. */
-function numberOf(digits: string): number {
-  let number = 0;
-  for (let at = 0; at < digits.length; at++) number = number * 10 + (digits.charCodeAt(at) & 15);
-  return number;
-}

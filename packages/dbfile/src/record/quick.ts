@@ -6,6 +6,7 @@ import { type Json, ZERO_UUID } from "@ovnha/ovsdb/core";
 import type { LogRecord } from "@ovnha/raft";
 import type { Magic } from "./record.ts";
 import type { MemberSpan, Outline } from "../scan/outline.ts";
+import { decodeText } from "../scan/text.ts";
 
 const SPACE = 0x20;
 const QUOTE = 0x22;
@@ -160,10 +161,6 @@ function quickUuid(bytes: Uint8Array, from: number, to: number): string | undefi
     const byte = bytes[from + 1 + at] as number;
     const isDash = at === 8 || at === 13 || at === 18 || at === 23;
     if (isDash ? byte !== DASH : HEX[byte] !== 1) return undefined;
-    UUID_CODES[at] = byte;
   }
-  return String.fromCharCode.apply(undefined, UUID_CODES);
+  return decodeText(bytes.subarray(from + 1, to - 1));
 }
-
-/** A plain array becomes a string several times as fast as a view of bytes does. */
-const UUID_CODES: number[] = Array.from({ length: 36 }, () => 0);

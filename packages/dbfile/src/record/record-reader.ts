@@ -10,7 +10,7 @@ import {
 } from "./record.ts";
 import { JsonScanner } from "../scan/json-scanner.ts";
 import { type Outline, OutlineVisitor } from "../scan/outline.ts";
-import { asciiText, decodeText } from "../scan/text.ts";
+import { decodeText } from "../scan/text.ts";
 import { commitOutline, QuickHeader } from "./quick.ts";
 import { type Latin1Text, QuickEntry } from "./quick-entry.ts";
 import type { LogFileRecord, OutlinedRecord } from "./file-record.ts";
@@ -223,10 +223,7 @@ export class RecordReader {
   /** A short name that was just scanned. It may begin before the window, which must stay where the scan is. */
   #nameAt({ start, end }: Span): string {
     const { window } = this;
-    if (start >= window.start) {
-      const [from, to] = [start - window.start, end - window.start];
-      return asciiText(window.bytes, from, to) ?? decodeText(window.bytes.subarray(from, to));
-    }
+    if (start >= window.start) return decodeText(window.bytes.subarray(start - window.start, end - window.start));
     const bytes = new Uint8Array(end - start);
     this.#source.readAt(start, bytes);
     return decodeText(bytes);

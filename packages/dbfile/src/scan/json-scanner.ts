@@ -135,7 +135,7 @@ export class JsonScanner {
             return this.#unexpected(byte, state, at - 1 + shift);
           const start = at - 1;
           // Nearly all strings are plain and end in this piece: they never reach the string scanner. Four bytes at a time
-          // save a tenth of the whole walk.
+          // save a sixth of the time of a conversion.
           while (
             at < fourEnd &&
             (plain[bytes[at] as number] as number) +
@@ -152,14 +152,6 @@ export class JsonScanner {
             if (opened === depth) {
               if (isName) visitor.key(start + shift, at + shift, true);
               else visitor.value(start + shift, at + shift);
-            }
-            // What follows nearly always, without another turn.
-            if (at < to && isName && bytes[at] === COLON_BYTE) {
-              at++;
-              state = VALUE;
-            } else if (at < to && state === NEXT && bytes[at] === COMMA) {
-              at++;
-              state = objects[depth] === 1 ? KEY : VALUE;
             }
             break;
           }

@@ -40,13 +40,6 @@ export class StringScanner {
   /** Goes on at `at` and returns where it stopped: behind the closing quote (`done`), at a `fault`, or at `to`. */
   run(bytes: Uint8Array, from: number, to: number): number {
     let at = from;
-    if (this.#state === TEXT && !this.#high) {
-      while (at < to && PLAIN[bytes[at] as number] === 1) at++;
-      if (at < to && bytes[at] === 0x22) {
-        this.done = true;
-        return at + 1;
-      }
-    }
     while (at < to && !this.done) {
       if (!this.#take(bytes[at] as number)) return at;
       at++;

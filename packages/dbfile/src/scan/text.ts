@@ -15,13 +15,6 @@ export function decodeText(bytes: Uint8Array): string {
 /** Longer texts are faster through a decoder. */
 const ASCII_BYTES_MAX = 512;
 
-/** Short and plain text without a decoder, which costs more than all the rest of a short record; undefined for any other. */
-export function asciiText(bytes: Uint8Array, from: number, to: number): string | undefined {
-  if (to - from > ASCII_BYTES_MAX) return undefined;
-  for (let at = from; at < to; at++) if ((bytes[at] as number) >= 0x80) return undefined;
-  return String.fromCharCode.apply(undefined, bytes.subarray(from, to) as unknown as number[]);
-}
-
 /** The text of a JSON string, with its quotes in `bytes`, that holds nothing but plain ASCII; undefined for any other. */
 export function plainString(bytes: Uint8Array): string | undefined {
   const end = bytes.length - 1;

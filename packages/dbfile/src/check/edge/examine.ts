@@ -16,7 +16,7 @@ import { commitOutline, QuickHeader, quickRecord } from "../../record/quick.ts";
 import { QuickEntry } from "../../record/quick-entry.ts";
 import { JsonScanner } from "../../scan/json-scanner.ts";
 import { OutlineVisitor } from "../../scan/outline.ts";
-import { asciiText } from "../../scan/text.ts";
+import { decodeText } from "../../scan/text.ts";
 import { isTornTail } from "../../record/torn-tail.ts";
 import { openUnpacked } from "../../form/edge/unpack.ts";
 import { openOuterFile } from "../../form/edge/walk.ts";
@@ -86,7 +86,7 @@ class Examination {
     this.#log = log;
     this.#signal = signal;
     this.#pace = new Pace(signal);
-    this.#visitor = new OutlineVisitor(true, ({ start, end }) => asciiText(this.#plain, start, end) ?? "");
+    this.#visitor = new OutlineVisitor(true, ({ start, end }) => decodeText(this.#plain.subarray(start, end)));
     this.#scanner = new JsonScanner(this.#visitor);
     this.#window = Buffer.allocUnsafe(Math.min(WINDOW_BYTES, Math.max(file.sizeBytes, HEADER_LINE_BYTES_MAX)));
     this.#plain = new Uint8Array(this.#window.buffer, this.#window.byteOffset, this.#window.length);

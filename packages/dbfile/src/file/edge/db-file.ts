@@ -21,7 +21,7 @@ export type OpenFileOptions = { readonly signal?: AbortSignal | undefined };
 /** `places`: see `survey` in survey.ts. */
 export type SurveyOptions = OpenFileOptions & { readonly places?: boolean | undefined };
 
-/** Small enough for the processor's cache, because the same bytes are read three times. */
+/** The rows of a record that is longer than this are skipped. */
 const SKIM_WINDOW_BYTES = 1 << 17;
 /** For one log record, which is usually short. */
 const RECORD_WINDOW_BYTES = 1 << 15;

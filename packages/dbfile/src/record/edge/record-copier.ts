@@ -7,7 +7,6 @@ import type { Readable, Span } from "../../scan/window.ts";
 import { sha1Hex } from "../../file/edge/file.ts";
 
 const BUFFER_BYTES = 1 << 20;
-const SPACE = 0x20;
 const LF = 0x0a;
 const ENCODER = new TextEncoder();
 const SHA1_DIGITS = 40;
@@ -51,19 +50,15 @@ export class RecordCopier {
    */
   add(bytes: Uint8Array): boolean {
     const bodyBytes = bytes.length + 1;
-    const size = String(bodyBytes);
-    const sizeAt = this.#filled + this.#begin.length;
-    const hashAt = sizeAt + size.length + 1;
-    const bodyAt = hashAt + SHA1_DIGITS + 1;
+    const begin = `${this.#begin}${bodyBytes} `;
+    const start = this.#filled;
+    const bodyAt = start + begin.length + SHA1_DIGITS + 1;
     if (bodyAt + bodyBytes > BUFFER_BYTES) return false;
     const filling = this.#filling;
-    putAscii(this.#begin, filling, this.#filled);
-    putAscii(size, filling, sizeAt);
-    filling[hashAt - 1] = SPACE;
     filling.set(bytes, bodyAt);
     this.#filled = bodyAt + bodyBytes;
-    filling[bodyAt - 1] = filling[this.#filled - 1] = LF;
-    putAscii(sha1Hex(filling.subarray(bodyAt, this.#filled)), filling, hashAt);
+    filling[this.#filled - 1] = LF;
+    ENCODER.encodeInto(`${begin}${sha1Hex(filling.subarray(bodyAt, this.#filled))}\n`, filling.subarray(start, bodyAt));
     this.#records++;
     return true;
   }
@@ -123,11 +118,6 @@ export class RecordCopier {
     this.#offset += this.#filled;
     this.#filled = 0;
   }
-}
-
-/** For a few characters, a loop is faster than a call into Node.js. */
-function putAscii(text: string, into: Uint8Array, at: number): void {
-  for (let part = 0; part < text.length; part++) into[at + part] = text.charCodeAt(part);
 }
 
 async function write(file: FileHandle, bytes: Uint8Array, position: number): Promise<void> {
