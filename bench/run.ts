@@ -31,7 +31,7 @@ const LIMITS: Readonly<Record<string, number>> = {
   alerts: 240,
 };
 /** These need the Kubernetes lab, or up to 20 GB of memory and much time, so they run only when they are named. */
-const ON_REQUEST: Readonly<Record<string, number>> = { kubernetes: 900, "restore-1gb": 2_700, "verify-1gb": 3_600 };
+const ON_REQUEST: Readonly<Record<string, number>> = { kubernetes: 900, "restore-1gb": 2_700, memory: 1_800 };
 /** What a part gets to stop its servers after its limit. */
 const GRACE_MS = 10_000;
 

@@ -1,27 +1,54 @@
 /** A Northbound database of any size: a tenth of it address sets, the rest switches with a hundred ports each. */
+import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { createStandalone, type FileRow } from "@ovnha/dbfile";
+import { writeFile } from "node:fs/promises";
+import type { FileRow } from "@ovnha/dbfile";
+import { formatRecordHeader, type Magic } from "@ovnha/dbfile/core";
 import { SCHEMAS } from "@ovnha/testkit";
 
 const PORT_BYTES = 330;
 const SET_BYTES = 1_000;
 const PORTS = 100;
 const LONG_BYTES = 8_000;
+const PIECE_CHARS = 1 << 18;
 
 /** `longMegabytes`: additional rows with one long string each, for which a server needs far less memory. */
 export async function makeNorthbound(path: string, megabytes: number, longMegabytes = 0): Promise<void> {
   const schema = JSON.parse(readFileSync(SCHEMAS.northbound, "utf8"));
-  // Checking references and indexes would take most of the time and memory. The program that is measured checks them.
-  await createStandalone({ path, schema, rows: northboundRows(megabytes * 1e6, longMegabytes * 1e6), check: "none" });
+  // `createStandalone` would take most of the time to check the values. The program that is measured checks them.
+  const rows = transactionOf(northboundRows(megabytes * 1e6, longMegabytes * 1e6));
+  await writeFile(path, [...recordOf("JSON", [JSON.stringify(schema)]), ...recordOf("JSON", rows)]);
+}
+
+/** Returns the header line and the body of a record. */
+export function recordOf(magic: Magic, json: Iterable<string>): Buffer[] {
+  const body = [...Array.from(json, (piece) => Buffer.from(piece)), Buffer.from("\n")];
+  const sha1 = body.reduce((hash, piece) => hash.update(piece), createHash("sha1")).digest("hex");
+  const bodyBytes = body.reduce((sum, { length }) => sum + length, 0);
+  return [Buffer.from(formatRecordHeader({ magic, bodyBytes, sha1 })), ...body];
+}
+
+function* transactionOf(rows: Iterable<FileRow>): Generator<string> {
+  let text = `{"_date":${Date.now()}`;
+  let last: string | undefined;
+  for (const { table, uuid: id, columns } of rows) {
+    text += table === last ? "," : `${last === undefined ? "" : "}"},"${table}":{`;
+    text += `"${id}":${JSON.stringify(columns)}`;
+    last = table;
+    if (text.length < PIECE_CHARS) continue;
+    yield text;
+    text = "";
+  }
+  yield `${text}${last === undefined ? "" : "}"}}`;
 }
 
 /** Row uuids are computed, because those of a large database would need much memory. */
-function uuid(table: number, index: number): string {
+export function uuid(table: number, index: number): string {
   return `${index.toString(16).padStart(8, "0")}-0000-4000-800${table}-000000000000`;
 }
 
-/** Rows of one table follow each other, as the file needs it. Asynchronous, so that their uuids are not kept. */
-async function* northboundRows(bytes: number, longBytes: number): AsyncGenerator<FileRow> {
+/** Rows of one table follow each other, as the file needs it. */
+function* northboundRows(bytes: number, longBytes: number): Generator<FileRow> {
   for (let index = 0; index < longBytes / LONG_BYTES; index++) {
     const external_ids = ["map", [["policy", "".padEnd(LONG_BYTES, `${uuid(5, index)} `)]]];
     yield { table: "Port_Group", uuid: uuid(5, index), columns: { name: `group${index}`, external_ids } };
