@@ -36,7 +36,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
         terminal.progress.show(`${path}: verify the backup`);
         const rehearsal = await rehearse(path, {
           record: true,
-          acceptLowMemory: terminal.env["OVNHA_ACCEPT_LOW_MEMORY"] === "1",
+          acceptLowMemory: terminal.environment["OVNHA_ACCEPT_LOW_MEMORY"] === "1",
           signal: terminal.signal,
           onStep: (step) => terminal.progress.show(`${path}: ${STEPS[step]}`),
         });
