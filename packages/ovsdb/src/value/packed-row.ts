@@ -6,6 +6,7 @@
  */
 import type { ByteCursor, Token } from "../wire/byte-cursor.ts";
 import { LENGTH_BYTES, Slab } from "../wire/slab.ts";
+import { SlabStore, type StoredBytes } from "../wire/slab-store.ts";
 import { CellPacker } from "./cell-packer.ts";
 import type { Row, RowCodec } from "./row-codec.ts";
 import { UUID_LENGTH, type Uuid } from "./uuid.ts";
@@ -22,7 +23,7 @@ const UUID_BYTES = LENGTH_BYTES + UUID_LENGTH;
 const CELL_HEAD_BYTES = 1 + LENGTH_BYTES;
 /** Larger rows are left to the general parser. */
 const ROW_BYTES_MAX = 16 * 1024;
-/** A slab is freed when its last row has been read or deleted. Each is twice as large as the one before, up to this size. */
+/** A slab is freed when its last row has been read. Each is twice as large as the one before, up to this size. */
 const SLAB_BYTES_MAX = 256 * 1024;
 
 /** A row as a table keeps it. Only {@link unpacked} rows reach the program. */
@@ -33,50 +34,82 @@ export function unpacked(stored: StoredRow): Row {
   return stored instanceof PackedRow ? stored.row : stored;
 }
 
-/** A slab with rows of one table. */
-export class RowSlab extends Slab {
+/** The rows of one table that are in one slab. */
+export class RowSlab {
   readonly codec: RowCodec;
   readonly #cells: readonly CellPacker[];
+  readonly #store: SlabStore;
+  /** Undefined when every row has been unpacked. */
+  #content: Slab | StoredBytes | undefined;
+  #packedRows = 0;
+  #isFull = false;
 
-  constructor(size: number, codec: RowCodec, cells: readonly CellPacker[], cursor: ByteCursor) {
-    super(size, cursor.decode);
+  constructor(size: number, codec: RowCodec, cells: readonly CellPacker[], store: SlabStore) {
     this.codec = codec;
     this.#cells = cells;
+    this.#store = store;
+    this.#content = store.take(size);
   }
 
+  get slab(): Slab {
+    if (!(this.#content instanceof Slab)) this.#content = this.#store.restore(this.#content as StoredBytes);
+    return this.#content;
+  }
+
+  /** For the packer: it has added a row. */
+  added(): void {
+    this.#packedRows++;
+  }
+
+  /** For the packer: it adds no more rows. */
+  close(): void {
+    this.#isFull = true;
+    if (this.#packedRows > 0) this.#content = this.#store.store(this.slab);
+    else this.#free();
+  }
+
+  /** Makes a row. Its bytes must not be read afterwards. */
   unpack(start: number): Row {
-    const row = this.codec.blank(this.string(start));
-    for (let at = start + UUID_BYTES; this.bytes[at] !== END; at = this.#after(at)) {
-      const cell = this.#cellAt(at);
-      row[cell.name] = cell.unpack(this, at + CELL_HEAD_BYTES, this.#after(at));
+    const { slab } = this;
+    const row = this.codec.blank(slab.string(start));
+    for (let at = start + UUID_BYTES; slab.bytes[at] !== END; at = afterCell(slab, at)) {
+      const cell = this.#cellAt(slab, at);
+      row[cell.name] = cell.unpack(slab, at + CELL_HEAD_BYTES, afterCell(slab, at));
     }
+    if (--this.#packedRows === 0 && this.#isFull) this.#free();
     return row as Row;
   }
 
   /** Returns the value of one column, and makes no other. */
   column(start: number, name: string): Value {
-    if (name === "_uuid") return this.string(start);
+    const { slab } = this;
+    if (name === "_uuid") return slab.string(start);
     let found = -1;
-    for (let at = start + UUID_BYTES; this.bytes[at] !== END; at = this.#after(at))
-      if (this.#cellAt(at).name === name) found = at;
+    for (let at = start + UUID_BYTES; slab.bytes[at] !== END; at = afterCell(slab, at))
+      if (this.#cellAt(slab, at).name === name) found = at;
     if (found === -1) return this.codec.codec(name)?.defaultValue;
-    return this.#cellAt(found).unpack(this, found + CELL_HEAD_BYTES, this.#after(found));
+    return this.#cellAt(slab, found).unpack(slab, found + CELL_HEAD_BYTES, afterCell(slab, found));
   }
 
-  /** Returns the index of the `END` of a row. */
-  endOf(start: number): number {
-    let at = start + UUID_BYTES;
-    while (this.bytes[at] !== END) at = this.#after(at);
-    return at;
+  #cellAt(slab: Slab, at: number): CellPacker {
+    return this.#cells[slab.bytes[at] as number] as CellPacker;
   }
 
-  #cellAt(at: number): CellPacker {
-    return this.#cells[this.bytes[at] as number] as CellPacker;
+  #free(): void {
+    this.#store.recycle(this.slab);
+    this.#content = undefined;
   }
+}
 
-  #after(at: number): number {
-    return at + CELL_HEAD_BYTES + this.lengthAt(at + 1);
-  }
+function afterCell(slab: Slab, at: number): number {
+  return at + CELL_HEAD_BYTES + slab.lengthAt(at + 1);
+}
+
+/** Returns the index of the `END` of a row. */
+function endOfRow(slab: Slab, start: number): number {
+  let at = start + UUID_BYTES;
+  while (slab.bytes[at] !== END) at = afterCell(slab, at);
+  return at;
 }
 
 /** Refers to a row that may still be packed, so that a list and its table give the same object for it. */
@@ -109,8 +142,10 @@ export class PackedRow {
     const theirs = other.#content;
     if (!(own instanceof RowSlab && theirs instanceof RowSlab) || own.codec !== theirs.codec) return false;
     const shift = other.#start - this.#start;
-    for (let at = own.endOf(this.#start); at >= this.#start; at--)
-      if (own.bytes[at] !== theirs.bytes[at + shift]) return false;
+    const ownBytes = own.slab.bytes;
+    const theirBytes = theirs.slab.bytes;
+    for (let at = endOfRow(own.slab, this.#start); at >= this.#start; at--)
+      if (ownBytes[at] !== theirBytes[at + shift]) return false;
     return true;
   }
 }
@@ -123,8 +158,9 @@ export class RowPacker {
   /** The column with which the last row began. */
   #first: CellPacker | undefined;
   #slabBytes = ROW_BYTES_MAX;
+  #store: SlabStore | undefined;
   /** Has the last row. */
-  slab: RowSlab | undefined;
+  rows: RowSlab | undefined;
 
   constructor(codec: RowCodec) {
     this.#codec = codec;
@@ -133,20 +169,23 @@ export class RowPacker {
   }
 
   /**
-   * Takes `"<uuid>"`, `between`, a JSON object with the columns, and `}`. Returns where the row starts in {@link slab}; it equals
+   * Takes `"<uuid>"`, `between`, a JSON object with the columns, and `}`. Returns where the row starts in {@link rows}; it equals
    * that of `RowCodec.decodeFull`. Returns -1 if the bytes are unusual, wrong or incomplete; then `decodeFull` must decide.
    */
   pack(cursor: ByteCursor, between: Token): number {
-    if (this.slab === undefined || this.slab.end + ROW_BYTES_MAX > this.#slabBytes) {
+    if (this.rows === undefined || this.rows.slab.end + ROW_BYTES_MAX > this.#slabBytes) {
       this.#slabBytes = Math.min(2 * this.#slabBytes, SLAB_BYTES_MAX);
-      this.slab = new RowSlab(this.#slabBytes, this.#codec, this.#cells, cursor);
+      this.#store ??= new SlabStore(cursor.decode);
+      this.rows?.close();
+      this.rows = new RowSlab(this.#slabBytes, this.#codec, this.#cells, this.#store);
     }
-    const { slab } = this;
+    const { slab } = this.rows;
     const start = slab.end;
     slab.limit = start + ROW_BYTES_MAX;
     const hasUuid = cursor.copyString(slab) && slab.end === start + UUID_BYTES;
     if (hasUuid && cursor.skip(between) && this.#packCells(cursor, slab) && cursor.skipByte(CLOSE_BRACE)) {
       slab.bytes[slab.end++] = END;
+      this.rows.added();
       return start;
     }
     slab.end = start;

@@ -12,6 +12,7 @@ const SPARE_BYTES = 16;
 export class Slab {
   readonly bytes: Uint8Array;
   readonly view: DataView;
+  readonly size: number;
   /** The end of the content. */
   end = 0;
   /** A writer gives up when it has reached this index. It may pass it by one number. */
@@ -21,6 +22,7 @@ export class Slab {
   constructor(size: number, decode: AsciiDecoder) {
     this.bytes = new Uint8Array(size + SPARE_BYTES);
     this.view = new DataView(this.bytes.buffer);
+    this.size = size;
     this.limit = size;
     this.#decode = decode;
   }
