@@ -8,6 +8,7 @@ import { type Batch, type BatchCause, TableChanges } from "./batch.ts";
 import { InconsistencyError } from "./inconsistency.ts";
 import { beforeColumns, type MonitorVersion, readRowUpdate, rowsOfTables, type WireRowUpdate } from "./row-update.ts";
 import { sameColumns, sameValue } from "./same-value.ts";
+import type { RowRef } from "./table-rows.ts";
 import type { RowStep, TableStore } from "./table-store.ts";
 
 /** What a feed needs from its replica. */
@@ -140,7 +141,7 @@ export class SnapshotFeed extends RowFeed {
 
 /** An update of the rows that are there. Every row is checked against the replica and decoded before one is changed. */
 export class UpdateFeed extends RowFeed {
-  readonly #steps = new Map<TableStore, Map<Uuid, RowStep>>();
+  readonly #steps = new Map<TableStore, Map<RowRef, RowStep>>();
 
   protected override take(store: TableStore, uuid: Uuid, update: WireRowUpdate): void {
     let steps = this.#steps.get(store);
@@ -148,17 +149,18 @@ export class UpdateFeed extends RowFeed {
       steps = new Map();
       this.#steps.set(store, steps);
     }
-    if (steps.has(uuid)) throw new InconsistencyError("row-twice", store.spec.name, uuid);
-    steps.set(uuid, stepOf(store, uuid, update));
+    const ref = store.find(uuid) ?? uuid;
+    if (steps.has(ref)) throw new InconsistencyError("row-twice", store.spec.name, uuid);
+    steps.set(ref, stepOf(store, uuid, store.row(ref), update));
   }
 
   protected override apply(): TableChanges[] {
     const lists: TableChanges[] = [];
     for (const [store, steps] of this.#steps) {
       const changes = new TableChanges(store.spec.name, store.spec.columns);
-      for (const [uuid, step] of steps) {
+      for (const [ref, step] of steps) {
         if (step.before === step.after) continue;
-        store.apply(uuid, step);
+        store.apply(ref, step);
         changes.note(step.before, step.after);
       }
       lists.push(changes);
@@ -172,9 +174,8 @@ export class UpdateFeed extends RowFeed {
 }
 
 /** What an update does to one row; the same row on both sides if it changes nothing. */
-function stepOf(store: TableStore, uuid: Uuid, update: WireRowUpdate): RowStep {
+function stepOf(store: TableStore, uuid: Uuid, before: Row | undefined, update: WireRowUpdate): RowStep {
   const { codec, columns, name } = store.spec;
-  const before = store.get(uuid);
   if (update.kind === "insert") {
     if (before !== undefined) throw new InconsistencyError("insert-of-known-row", name, uuid);
     return { before, after: codec.decodeFull(uuid, update.columns) };

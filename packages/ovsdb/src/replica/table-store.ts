@@ -66,6 +66,15 @@ export class TableStore {
     return this.#rows.get(uuid);
   }
 
+  /** Returns what names the row in {@link row} and {@link apply}. In a large table, the search is a third of an update. */
+  find(uuid: Uuid): RowRef | undefined {
+    return this.#rows.find(uuid);
+  }
+
+  row(ref: RowRef): Row | undefined {
+    return this.#rows.row(ref);
+  }
+
   values(): IterableIterator<Row> {
     return this.#rows.values();
   }
@@ -99,9 +108,8 @@ export class TableStore {
     return index;
   }
 
-  /** One row of an update whose consistency has been checked. */
-  apply(uuid: Uuid, { before, after }: RowStep): void {
-    const ref = before === undefined ? uuid : (this.#rows.find(uuid) as RowRef);
+  /** One row of an update whose consistency has been checked. A row that was not packed is named by its uuid. */
+  apply(ref: RowRef, { before, after }: RowStep): void {
     if (after === undefined) this.#rows.delete(ref);
     else this.#rows.set(ref, after);
     for (const { index } of this.#indexes) index.change(ref, before, after);
