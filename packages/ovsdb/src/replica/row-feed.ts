@@ -1,12 +1,14 @@
 /** Adds rows to a replica: a whole snapshot, or an update. The rows become visible in one step. */
 import { ClosedError, OvsdbError } from "../error/index.ts";
+import { RowPacker, type RowSlab } from "../value/packed-row.ts";
+import type { ByteCursor } from "../wire/byte-cursor.ts";
 import type { RowReader } from "../wire/message-spine.ts";
 import type { Json } from "../wire/json.ts";
 import type { Uuid } from "../value/uuid.ts";
 import type { Row } from "../value/row-codec.ts";
 import { type Batch, type BatchCause, TableChanges } from "./batch.ts";
 import { InconsistencyError } from "./inconsistency.ts";
-import { beforeColumns, type MonitorVersion, readRowUpdate, rowsOfTables, type WireRowUpdate } from "./row-update.ts";
+import { beforeColumns, INSERT, MODIFY, type MonitorVersion, readRowUpdate, rowsOfTables, type WireRowUpdate } from "./row-update.ts";
 import { sameColumns, sameValue } from "./same-value.ts";
 import type { RowRef } from "./table-rows.ts";
 import type { RowStep, TableStore } from "./table-store.ts";
@@ -70,11 +72,11 @@ export abstract class RowFeed {
    * Changes the replica in one step and informs its streams and listeners. `lastId`: the transaction id that came with
    * these rows.
    */
-  commit(lastId?: string): Batch {
+  commit(lastId?: string, cause: BatchCause = this.cause): Batch {
     this.#mustBeOpen();
     const lists = this.apply();
     this.#close();
-    return this.target.publish(this.cause, lists, lastId);
+    return this.target.publish(cause, lists, lastId);
   }
 
   /** Discards the rows. The replica does not change. */
@@ -142,13 +144,51 @@ export class SnapshotFeed extends RowFeed {
 /** An update of the rows that are there. Every row is checked against the replica and decoded before one is changed. */
 export class UpdateFeed extends RowFeed {
   readonly #steps = new Map<TableStore, Map<RowRef, RowStep>>();
+  readonly #readers = new Map<TableStore, RowReader>();
 
-  protected override take(store: TableStore, uuid: Uuid, update: WireRowUpdate): void {
+  /** Returns a reader that takes rows of a table from their bytes. What it refuses must be parsed and given to {@link add}. */
+  readerOf(table: string): RowReader | undefined {
+    const store = this.target.stores.get(table);
+    if (store === undefined || this.version === 1) return undefined;
+    if (!this.#readers.has(store)) {
+      const packer = new RowPacker(store.spec.codec);
+      this.#readers.set(store, (cursor) => this.isOpen && this.#read(store, packer, cursor));
+    }
+    return this.#readers.get(store);
+  }
+
+  /** A row that contradicts the replica is refused too, so that {@link add} reports it. */
+  #read(store: TableStore, packer: RowPacker, cursor: ByteCursor): boolean {
+    const { position } = cursor;
+    let start = packer.pack(cursor, MODIFY);
+    const isInsert = start === -1;
+    if (isInsert) {
+      cursor.position = position;
+      start = packer.pack(cursor, INSERT);
+      if (start === -1) return false;
+    }
+    const rows = packer.rows as RowSlab;
+    const uuid = rows.column(start, "_uuid") as Uuid;
+    const ref = store.find(uuid) ?? uuid;
+    const before = store.row(ref);
+    const steps = this.#stepsOf(store);
+    if (steps.has(ref) || isInsert !== (before === undefined)) return false;
+    const after = before === undefined ? rows.unpack(start) : rows.modify(start, before);
+    if (after !== undefined) steps.set(ref, { before, after });
+    return after !== undefined;
+  }
+
+  #stepsOf(store: TableStore): Map<RowRef, RowStep> {
     let steps = this.#steps.get(store);
     if (steps === undefined) {
       steps = new Map();
       this.#steps.set(store, steps);
     }
+    return steps;
+  }
+
+  protected override take(store: TableStore, uuid: Uuid, update: WireRowUpdate): void {
+    const steps = this.#stepsOf(store);
     const ref = store.find(uuid) ?? uuid;
     if (steps.has(ref)) throw new InconsistencyError("row-twice", store.spec.name, uuid);
     steps.set(ref, stepOf(store, uuid, store.row(ref), update));

@@ -38,6 +38,9 @@ export function readRowUpdate(version: MonitorVersion, table: string, update: Js
 
 const NEW = new Token(':{"new":');
 const INITIAL = new Token(':{"initial":');
+/** The text between the uuid and the columns of a row in `update2` and `update3`. */
+export const INSERT: Token = new Token(':{"insert":');
+export const MODIFY: Token = new Token(':{"modify":');
 
 /** Returns the text between the uuid and the columns of a row in a snapshot. */
 export function beforeColumns(version: MonitorVersion): Token {

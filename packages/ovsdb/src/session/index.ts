@@ -1,5 +1,5 @@
 export { lifeLock } from "./greet.ts";
-export { createSession, deadlineMs, monitorOfRequest, step } from "./step.ts";
+export { createSession, deadlineMs, monitorOfRequest, monitorOfUpdate, step } from "./step.ts";
 export type {
   Conditions,
   Effect,

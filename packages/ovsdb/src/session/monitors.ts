@@ -94,7 +94,8 @@ function wireId(monitor: MonitorState): Json {
   return ["ovnha", monitor.id, monitor.generation];
 }
 
-function monitorOf(state: SessionState, id: Json | undefined): MonitorState | undefined {
+/** Returns the monitor that has this id in messages, unless it was requested again since. */
+export function monitorOf(state: SessionState, id: Json | undefined): MonitorState | undefined {
   if (!Array.isArray(id) || id[0] !== "ovnha" || typeof id[1] !== "number") return undefined;
   const monitor = state.monitors.get(id[1]);
   return monitor?.generation === id[2] ? monitor : undefined;

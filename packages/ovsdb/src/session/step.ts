@@ -34,6 +34,7 @@ import {
   checkSchema,
   dropMonitor,
   endDoubts,
+  monitorOf,
   newMonitor,
   onConditionsReply,
   onContradiction,
@@ -134,6 +135,12 @@ export function monitorOfRequest(state: SessionState, link: number, requestId: n
   const pending = state.links.get(link)?.pending.get(requestId);
   if (pending?.kind !== "monitor") return undefined;
   return state.monitors.get(pending.monitor)?.generation === pending.generation ? pending.monitor : undefined;
+}
+
+/** The monitor that will apply an update, so that rows can be taken from the update while it is still arriving. */
+export function monitorOfUpdate(state: SessionState, link: number, wireId: Json | undefined): number | undefined {
+  const monitor = link === state.active ? monitorOf(state, wireId) : undefined;
+  return monitor?.phase === "live" ? monitor.id : undefined;
 }
 
 function take(state: SessionState, nowMs: number, input: Input): void {

@@ -32,6 +32,8 @@ export class CellPacker {
   readonly label: Token;
   /** The column that followed this one in the last row. A server keeps its order, so this is nearly always the next. */
   next: CellPacker = this;
+  /** A `modify` has the new value of such a column, and not a difference. */
+  readonly isSingle: boolean;
   readonly #kind: ColumnKind;
   readonly #key: AtomType;
   readonly #value: AtomType;
@@ -42,6 +44,7 @@ export class CellPacker {
     this.number = number;
     this.label = new Token(`${JSON.stringify(name)}:`);
     this.#kind = columnKind(type);
+    this.isSingle = this.#kind === "scalar" || this.#kind === "optional";
     this.#key = type.key.type;
     this.#value = (type.value ?? type.key).type;
     this.#wantsBigint = policy === "bigint";

@@ -80,6 +80,25 @@ export class RowSlab {
     return row as Row;
   }
 
+  /**
+   * Reads the cells as a `modify`, and returns the new row, or `before` if nothing changes. Returns undefined if a cell is the
+   * difference of a set or a map; then `RowCodec.applyModify` must decide.
+   */
+  modify(start: number, before: Row): Row | undefined {
+    const { slab } = this;
+    const row: Record<string, Value> = { ...before };
+    let differs = false;
+    this.#packedRows--;
+    for (let at = start + UUID_BYTES; slab.bytes[at] !== END; at = afterCell(slab, at)) {
+      const cell = this.#cellAt(slab, at);
+      if (!cell.isSingle) return undefined;
+      const value = cell.unpack(slab, at + CELL_HEAD_BYTES, afterCell(slab, at));
+      differs ||= value !== before[cell.name];
+      row[cell.name] = value;
+    }
+    return differs ? (row as Row) : before;
+  }
+
   /** Returns the value of one column, and makes no other. */
   column(start: number, name: string): Value {
     const { slab } = this;

@@ -69,9 +69,7 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
       sessionOptions(this.name, options, this.#limits, this.#clock),
       {
         onEffect: (effect) => deliver(effect, receivers),
-        onRow: (monitor, requestId, head, table, uuid, rowUpdate) =>
-          this.#replicas.get(monitor)?.onRow(requestId, head, table, uuid, rowUpdate) ?? false,
-        rowReader: (monitor, requestId, table) => this.#replicas.get(monitor)?.rowReader(requestId, table),
+        rowTaker: (monitor) => this.#replicas.get(monitor),
       },
       dial,
       this.#clock,

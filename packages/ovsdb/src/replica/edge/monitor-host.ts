@@ -3,7 +3,7 @@ import type { Json } from "../../wire/json.ts";
 import type { RowReader } from "../../wire/message-spine.ts";
 import { InconsistencyError } from "../inconsistency.ts";
 import type { Replica } from "../replica.ts";
-import type { SnapshotFeed } from "../row-feed.ts";
+import type { RowFeed, SnapshotFeed, UpdateFeed } from "../row-feed.ts";
 import type { TableSpec } from "../table-store.ts";
 
 export type SnapshotArrived = {
@@ -15,6 +15,9 @@ export type SnapshotArrived = {
   readonly version: 1 | 2 | 3;
 };
 
+/** The rows that were taken from a message while it arrived. An error waits until the message is complete. */
+type Streamed<Feed extends RowFeed> = { readonly feed: Feed; error: unknown };
+
 /** Feeds the content and updates of one monitor into its replica. */
 export class MonitorHost {
   readonly id: number;
@@ -22,7 +25,8 @@ export class MonitorHost {
   readonly #onInconsistent: (reason: string) => void;
   readonly #onFailure: (error: OvsdbError) => void;
   #specs: readonly TableSpec[] | undefined;
-  #feed: { readonly requestId: number; readonly feed: SnapshotFeed; error: unknown } | undefined;
+  #feed: (Streamed<SnapshotFeed> & { readonly requestId: number }) | undefined;
+  #update: (Streamed<UpdateFeed> & { readonly params: readonly Json[] }) | undefined;
   #waiters: { readonly resolve: () => void; readonly reject: (error: unknown) => void }[] = [];
   #isEnded = false;
 
@@ -60,13 +64,16 @@ export class MonitorHost {
       const isPlain = typeof rowUpdate === "object" && rowUpdate !== null && "new" in rowUpdate;
       this.#feed = { requestId, feed: this.#begin(isPlain ? 1 : 2), error: undefined };
     }
-    const streamed = this.#feed;
-    if (streamed.error !== undefined) return true;
-    try {
-      streamed.feed.add(table, uuid, rowUpdate);
-    } catch (error) {
-      streamed.error = error;
-    }
+    addRow(this.#feed, table, uuid, rowUpdate);
+    return true;
+  }
+
+  /** One row of an update that is still arriving; false leaves it to {@link onUpdate}. */
+  onUpdateRow(version: 1 | 2 | 3, params: readonly Json[], table: string, uuid: string, rowUpdate: Json): boolean {
+    if (this.#isEnded) return false;
+    if (this.#update?.params !== params)
+      this.#update = { params, feed: this.replica.beginUpdate(version), error: undefined };
+    addRow(this.#update, table, uuid, rowUpdate);
     return true;
   }
 
@@ -75,6 +82,11 @@ export class MonitorHost {
     const streamed = this.#feed;
     if (streamed?.requestId !== requestId || streamed.error !== undefined) return undefined;
     return streamed.feed.readerOf(table);
+  }
+
+  /** The same for an update, once {@link onUpdateRow} has taken its first row. */
+  updateReader(params: readonly Json[], table: string): RowReader | undefined {
+    return this.#update?.params === params ? this.#update.feed.readerOf(table) : undefined;
   }
 
   onSnapshot(arrived: SnapshotArrived): void {
@@ -95,11 +107,20 @@ export class MonitorHost {
   }
 
   onUpdate(version: 1 | 2 | 3, updates: Json, lastId: string | undefined, cause: "update" | "condition"): void {
-    this.#attempt(() => this.replica.applyUpdate(version, updates, lastIdOf(cause, lastId)));
+    const streamed = this.#update?.params.includes(updates) ? this.#update : undefined;
+    this.#update = undefined;
+    this.#attempt(() => {
+      if (streamed?.error !== undefined) throw streamed.error;
+      if (streamed?.feed.isOpen === false) return this.#onInconsistent("the first rows of an update were discarded");
+      const feed = streamed?.feed ?? this.replica.beginUpdate(version);
+      feed.addAll(updates);
+      feed.commit(lastId, cause);
+    });
   }
 
-  /** The connection is lost, so a reply that was arriving stays incomplete. */
+  /** The connection is lost, so a message that was arriving stays incomplete. */
   onLost(staleSinceMs: number): void {
+    this.#update?.feed.discard();
     this.#feed?.feed.discard();
     this.#feed = undefined;
     if (this.replica.freshness === "live") this.replica.freshness = { staleSinceMs };
@@ -136,6 +157,15 @@ export class MonitorHost {
             }),
       );
     }
+  }
+}
+
+function addRow(streamed: Streamed<RowFeed>, table: string, uuid: string, rowUpdate: Json): void {
+  if (streamed.error !== undefined) return;
+  try {
+    streamed.feed.add(table, uuid, rowUpdate);
+  } catch (error) {
+    streamed.error = error;
   }
 }
 

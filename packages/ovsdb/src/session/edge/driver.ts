@@ -8,32 +8,45 @@ import {
   type Input,
   lifeLock,
   monitorOfRequest,
+  monitorOfUpdate,
   type SessionOptions,
   type SessionState,
   step,
 } from "../index.ts";
 import type { Clock } from "../../runtime/edge/clock.ts";
+import { frameChannel } from "../../runtime/edge/diagnostics.ts";
 import type { Connection, Dialer } from "../../connection/connection.ts";
-import type { RowContext, RowReader } from "../../wire/message-spine.ts";
+import type { RowContext, RowReader, RowSink } from "../../wire/message-spine.ts";
 import type { SentOn } from "./life-lock.ts";
 
 /** Receives the effects that do not concern connections and timers. */
 export interface DriverHost {
   onEffect(effect: Exclude<Effect, { type: "dial" | "hangUp" | "send" }>): void;
-  /** A row of a large monitor reply, as it arrives; true if it was taken. */
-  onRow(
-    monitor: number,
-    requestId: number,
-    head: readonly Json[],
-    table: string,
-    uuid: string,
-    rowUpdate: Json,
-  ): boolean;
-  /** Returns a reader for the next rows of that reply; see `RowSink`. */
-  rowReader(monitor: number, requestId: number, table: string): RowReader | undefined;
+  /** Returns what takes the rows of a monitor's large messages while they arrive. */
+  rowTaker(monitor: number): RowTaker | undefined;
+}
+
+/** Each method that gets a row returns true if it has taken the row; see `RowSink`. */
+export interface RowTaker {
+  /** A row of the reply to a monitor request. */
+  onRow(requestId: number, head: readonly Json[], table: string, uuid: string, rowUpdate: Json): boolean;
+  /** Returns a reader for the next rows of that reply. */
+  rowReader(requestId: number, table: string): RowReader | undefined;
+  /** A row of an update. `params` is the array of its message, which is not complete yet. */
+  onUpdateRow(version: 1 | 2 | 3, params: readonly Json[], table: string, uuid: string, rowUpdate: Json): boolean;
+  /** Returns a reader for the next rows of that update. */
+  updateReader(params: readonly Json[], table: string): RowReader | undefined;
 }
 
 const CLOSED_BY_SERVER = new Set(["EOF", "ECONNRESET", "EPIPE"]);
+
+/** Returns the monitor version of a message, if it is an update and the rows are in the place of its table updates. */
+function versionOfUpdate({ id, method, head }: RowContext): 1 | 2 | 3 | undefined {
+  if (id !== null) return undefined;
+  if (head.length === 2) return method === "update3" ? 3 : undefined;
+  if (head.length !== 1) return undefined;
+  return method === "update2" ? 2 : method === "update" ? 1 : undefined;
+}
 
 /** Runs the session machine on real connections and a real clock. */
 export class SessionDriver {
@@ -105,17 +118,6 @@ export class SessionDriver {
   }
 
   #open(link: number, endpoint: Endpoint): void {
-    const isOurs = (): boolean => this.#connections.has(link);
-    const sink = (context: RowContext, table: string, uuid: string, rowUpdate: Json): boolean => {
-      if (typeof context.id !== "number" || !isOurs()) return false;
-      const monitor = monitorOfRequest(this.state, link, context.id);
-      return monitor !== undefined && this.#host.onRow(monitor, context.id, context.head, table, uuid, rowUpdate);
-    };
-    sink.readerOf = ({ id }: RowContext, table: string): RowReader | undefined => {
-      if (typeof id !== "number" || !isOurs()) return undefined;
-      const monitor = monitorOfRequest(this.state, link, id);
-      return monitor === undefined ? undefined : this.#host.rowReader(monitor, id, table);
-    };
     const events = {
       opened: (): void => this.#fromLink(link, { type: "opened", link }),
       bytes: (count: number): void => this.#fromLink(link, { type: "bytes", link, count }),
@@ -129,7 +131,29 @@ export class SessionDriver {
         this.feed({ type: "lost", link, error });
       },
     };
-    this.#connections.set(link, this.#dial(endpoint, events, sink));
+    this.#connections.set(link, this.#dial(endpoint, events, this.#sinkOf(link)));
+  }
+
+  #sinkOf(link: number): RowSink {
+    const takerOf = (monitor: number | undefined): RowTaker | undefined =>
+      monitor === undefined || !this.#connections.has(link) ? undefined : this.#host.rowTaker(monitor);
+    const sink = (context: RowContext, table: string, uuid: string, rowUpdate: Json): boolean => {
+      const { id, head } = context;
+      if (typeof id === "number")
+        return takerOf(monitorOfRequest(this.state, link, id))?.onRow(id, head, table, uuid, rowUpdate) ?? false;
+      const version = versionOfUpdate(context);
+      // A subscriber of the channel gets updates with their rows.
+      if (version === undefined || frameChannel.hasSubscribers) return false;
+      const taker = takerOf(monitorOfUpdate(this.state, link, head[0]));
+      return taker?.onUpdateRow(version, head, table, uuid, rowUpdate) ?? false;
+    };
+    sink.readerOf = (context: RowContext, table: string): RowReader | undefined => {
+      const { id, head } = context;
+      if (typeof id === "number") return takerOf(monitorOfRequest(this.state, link, id))?.rowReader(id, table);
+      if (versionOfUpdate(context) === undefined) return undefined;
+      return takerOf(monitorOfUpdate(this.state, link, head[0]))?.updateReader(head, table);
+    };
+    return sink;
   }
 
   #fromLink(link: number, input: Input): void {
