@@ -9,9 +9,10 @@ import { formatRecord } from "@ovnha/dbfile/core";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { startFaultyServer } from "@ovnha/testkit/faulty-server";
 import { runChild, startChild } from "./support/programs.ts";
-import { type Row, verdict } from "./support/table.ts";
+import { ROUNDS } from "./support/rounds.ts";
+import { median, type Row, verdict } from "./support/table.ts";
 
-type Ours = { readonly stallMs: number; readonly rssMiB: number };
+type Ours = { readonly stallMs: number };
 
 const MIB = 2 ** 20;
 const fill = (piece: string, bytes = 4 * MIB): string => piece.repeat(Math.floor(bytes / piece.length));
@@ -50,6 +51,7 @@ const ROWS: { readonly [what: string]: () => string } = {
   "a million rows": () => many((at) => `"${uuidOf(at)}":{}`),
 };
 
+/** The median of the rounds with one input. */
 type Run = Ours & { readonly what: string };
 
 export async function run(): Promise<Row[]> {
@@ -58,7 +60,10 @@ export async function run(): Promise<Row[]> {
     await using server = await startFaultyServer([
       { about: "monitor_cond_since", effect: { kind: "before", text, times: 5 } },
     ]);
-    servers.push({ what, ...(await startChild<Ours>("hostile-ours.mjs", [server.remote]).answer) });
+    const stalls: number[] = [];
+    for (let round = 0; round < ROUNDS; round++)
+      stalls.push((await startChild<Ours>("hostile-ours.mjs", [server.remote]).answer).stallMs);
+    servers.push({ what, stallMs: median(stalls) });
   }
   return [judge("server", servers), judge("file", readFiles())];
 }
@@ -71,7 +76,8 @@ function readFiles(): Run[] {
     return Object.entries(ROWS).map(([what, rows]) => {
       const records = [JSON.stringify(SCHEMA), `{"T":{${rows()}},"_date":1700000000000}`];
       writeFileSync(path, Buffer.concat(records.map((json) => formatRecord("JSON", json, sha1))));
-      return { what, ...runChild<Ours>("hostile-file.mjs", [path]) };
+      const stalls = Array.from({ length: ROUNDS }, () => runChild<Ours>("hostile-file.mjs", [path]).stallMs);
+      return { what, stallMs: median(stalls) };
     });
   } finally {
     removeFolder(folder);

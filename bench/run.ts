@@ -1,6 +1,6 @@
 /**
  * `npm run bench`: measures speed and memory, each beside a rival, and prints a table for docs/benchmarks.md.
- * `npm run bench -- framing sync`: only these. Each part is a file beside this one and runs in a process of its own.
+ * `npm run bench -- status sync`: only these. Each part is a file beside this one and runs in a process of its own.
  */
 import { spawn, spawnSync } from "node:child_process";
 import { cpus, totalmem } from "node:os";
@@ -9,21 +9,20 @@ import { markdown, type Row } from "./support/table.ts";
 
 /** The limit of each part in seconds: about three times what it takes on a quiet machine. */
 const LIMITS: Readonly<Record<string, number>> = {
-  framing: 90,
   status: 90,
   simulator: 240,
   page: 270,
   transact: 480,
   reconcile: 240,
   failover: 240,
-  hostile: 120,
+  hostile: 360,
   observe: 90,
   ssh: 180,
   inspect: 90,
   convert: 300,
   check: 420,
   sync: 540,
-  updates: 300,
+  updates: 450,
   backup: 240,
   restore: 180,
   recover: 3_600,

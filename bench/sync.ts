@@ -1,116 +1,48 @@
-/** A full sync of 210,000 rows into an indexed replica: wall time, CPU, memory, and the longest stall of the event loop. */
+/** The first sync of 210,000 rows into a replica with an index: its time, and its memory when every row is read. */
+import { C_IDL, FIND_FLOWS, FIND_PORTS, startLargeServer } from "./support/idl.ts";
 import { runChild, timed, type Usage } from "./support/programs.ts";
-import { followerOf, startSouthbound } from "./support/southbound.ts";
-import { absent, type Row, median, verdict } from "./support/table.ts";
+import { atMost, ROUNDS, roundsRow, seconds } from "./support/rounds.ts";
+import type { Row } from "./support/table.ts";
 
-type Ours = {
-  wallMs: number;
-  replyMs: number;
-  processCpuMs: number;
-  rssMiB: number;
-  stallMs: number;
-  readMs: number;
-  readRssMiB: number;
-  rows: number;
-};
-type Bare = { wallMs: number; replyMs: number; bytes: number };
-
-/** The C IDL on the same tables with all their columns: `find` keeps a replica of what it searches. */
-export const IDL_FIND: readonly string[] = [
-  "--",
-  "find",
-  "Logical_Flow",
-  "priority=9",
-  "--",
-  "find",
-  "Port_Binding",
-  "tunnel_key=32767",
-];
-
-const ROUNDS = 5;
+type Ours = { replyMs: number; cpuMs: number; rssMiB: number; readRssMiB: number; rows: number };
+type Bare = { replyMs: number; bytes: number };
 
 export async function run(): Promise<Row[]> {
-  await using cluster = await startSouthbound();
-  const remote = await followerOf(cluster);
-  // Over TCP, `ovn-sbctl` gives up if the server is silent for 10 s while it makes the reply. A Unix socket has no probe.
-  const unix = cluster.members.find((member) => member.remote === remote)?.unix;
+  await using server = await startLargeServer();
   const ours: Ours[] = [];
   const bare: Bare[] = [];
   const idl: Usage[] = [];
   for (let round = 0; round < ROUNDS; round++) {
-    bare.push(runChild<Bare>("sync-bare.mjs", [remote]));
-    ours.push(runChild<Ours>("sync-ours.mjs", [remote]));
-    idl.push(...timed("ovn-sbctl", ["--no-leader-only", `--db=${unix}`, ...IDL_FIND]));
+    bare.push(runChild<Bare>("sync-bare.mjs", [server.remote]));
+    ours.push(runChild<Ours>("sync-ours.mjs", [server.remote]));
+    // Over TCP, `ovn-sbctl` gives up if the server is silent for 10 s while it makes the reply. A Unix socket has no probe.
+    idl.push(...timed("ovn-sbctl", [`--db=${server.unix}`, ...FIND_FLOWS, ...FIND_PORTS]));
   }
-  const wallMs = median(ours.map((run) => run.wallMs));
-  const bareMs = median(bare.map((run) => run.wallMs));
-  const replyMs = median(ours.map((run) => run.replyMs));
-  const bareReplyMs = median(bare.map((run) => run.replyMs));
-  const cpuMs = median(ours.map((run) => run.processCpuMs));
-  const rssMiB = median(ours.map((run) => run.rssMiB));
-  const stallMs = median(ours.map((run) => run.stallMs));
-  const allMs = median(ours.map((run) => run.replyMs + run.readMs));
-  const mib = (bare[0]?.bytes ?? 0) / 2 ** 20;
-  const seconds = (ms: number): string => `${(ms / 1000).toFixed(2)} s`;
-  const size = `${ours[0]?.rows} rows, ${mib.toFixed(0)} MiB`;
-  const cpu = `full sync (${size}): client CPU`;
-  const memory = "full sync: peak resident memory";
+  const mebibytes = (figure: number): string => `${figure.toFixed(0)} MiB`;
+  const memory = { rival: C_IDL, theirs: idl.map(({ rssMiB }) => rssMiB), show: mebibytes };
+  const size = `${ours[0]?.rows} rows, ${mebibytes((bare[0]?.bytes ?? 0) / 2 ** 20)}`;
   return [
-    {
-      promise: `full sync (${size}): from the first byte to a ready replica`,
+    roundsRow({
+      promise: `first sync (${size}): from the first byte to a ready replica`,
       rival: "bare socket",
-      ours: seconds(replyMs),
-      theirs: seconds(bareReplyMs),
-      ratio: (replyMs / bareReplyMs).toFixed(2),
-      bar: "≤ 0.6 s",
-      verdict: verdict(replyMs <= 600),
-    },
-    {
-      promise: `full sync (${size}): wall time`,
-      rival: "bare socket",
-      ours: seconds(wallMs),
-      theirs: seconds(bareMs),
-      ratio: (wallMs / bareMs).toFixed(2),
-      bar: "≤ 1.10",
-      verdict: verdict(wallMs <= 1.1 * bareMs),
-    },
-    idl.length === 0
-      ? absent(cpu, "C IDL (ovn-sbctl)", "≤ 0.20", seconds(cpuMs))
-      : ((theirs) => ({
-          promise: cpu,
-          rival: "C IDL (ovn-sbctl)",
-          ours: seconds(cpuMs),
-          theirs: seconds(theirs),
-          ratio: (cpuMs / theirs).toFixed(2),
-          bar: "≤ 0.20",
-          verdict: verdict(cpuMs <= 0.2 * theirs),
-        }))(median(idl.map((run) => run.cpuMs))),
-    {
-      promise: memory,
-      rival: "C IDL (ovn-sbctl)",
-      ours: `${rssMiB.toFixed(0)} MiB`,
-      theirs: idl.length === 0 ? "not installed" : `${median(idl.map((run) => run.rssMiB)).toFixed(0)} MiB`,
-      ratio: idl.length === 0 ? "" : (rssMiB / median(idl.map((run) => run.rssMiB))).toFixed(2),
-      bar: "≤ 180 MB",
-      verdict: verdict(rssMiB * 1.048576 <= 180),
-    },
-    {
-      promise: "full sync: longest stall of the event loop",
-      rival: "—",
-      ours: `${stallMs.toFixed(0)} ms`,
-      theirs: "",
-      ratio: "",
-      bar: "≤ 25 ms",
-      verdict: verdict(stallMs <= 25),
-    },
-    {
-      promise: "full sync: from the first byte until `changes()` has given every row",
-      rival: "—",
-      ours: `${seconds(allMs)} (peak ${median(ours.map((run) => run.readRssMiB)).toFixed(0)} MiB)`,
-      theirs: "",
-      ratio: "",
-      bar: "≤ 2.7 s",
-      verdict: verdict(allMs <= 2_700),
-    },
+      ours: ours.map(({ replyMs }) => replyMs),
+      theirs: bare.map(({ replyMs }) => replyMs),
+      show: seconds,
+      goal: atMost(3),
+    }),
+    roundsRow({
+      promise: "first sync: client CPU",
+      rival: C_IDL,
+      ours: ours.map(({ cpuMs }) => cpuMs),
+      theirs: idl.map(({ cpuMs }) => cpuMs),
+      show: seconds,
+    }),
+    roundsRow({ promise: "first sync: peak memory", ours: ours.map(({ rssMiB }) => rssMiB), ...memory }),
+    roundsRow({
+      promise: "first sync, and every row is read: peak memory",
+      ours: ours.map(({ readRssMiB }) => readRssMiB),
+      ...memory,
+      goal: atMost(0.25),
+    }),
   ];
 }

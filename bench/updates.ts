@@ -1,143 +1,80 @@
-/** 100,000 row changes by a second writer, applied by followers of the whole table. */
-import { readFileSync } from "node:fs";
-import { rawCall, SCHEMAS, waitFor } from "@ovnha/testkit";
-import { southboundFlow } from "@ovnha/testkit/southbound";
+/** 100,000 row changes in a table of 200,000 rows. All clients follow the same transactions at the same time. */
 import { spawn } from "node:child_process";
+import { rawCall, waitFor } from "@ovnha/testkit";
+import { southboundFlow } from "@ovnha/testkit/southbound";
+import { C_IDL, cpuMsOf, FIND_FLOWS, isInstalled, startLargeServer } from "./support/idl.ts";
 import { startChild } from "./support/programs.ts";
-import { startSouthbound } from "./support/southbound.ts";
-import { IDL_FIND } from "./sync.ts";
-import { absent, type Row, verdict } from "./support/table.ts";
+import { atMost, ROUNDS, roundsRow, seconds } from "./support/rounds.ts";
+import type { Row } from "./support/table.ts";
 
 const ROWS_PER_TRANSACTION = 1_000;
 const TRANSACTIONS = 100;
+const CHANGES = TRANSACTIONS * ROWS_PER_TRANSACTION;
 
-type Answer = { cpuMs: number; changes: number };
+/**
+ * The C IDL makes all its rows in the first sync, which is not measured here. Our client makes a row when it is first read
+ * or changed. So it is measured in both states, each round in a new process.
+ */
+const STATES = { read: "rows that were read before", unread: "rows that were never read" };
 
 export async function run(): Promise<Row[]> {
-  await using cluster = await startSouthbound();
-  const leader = cluster.member(await cluster.waitForLeader());
-  const follower = cluster.members.find((member) => member !== leader) ?? leader;
-  const ours = await measure(leader.unix, "a", () => startChild<Answer>("updates-ours.mjs", [follower.remote]));
-  const seconds = (ms: number): string => `${(ms / 1000).toFixed(2)} s`;
-  const rows: Row[] = [];
-  const compare = async (rival: string, bar: number, run: () => Promise<number>): Promise<void> => {
-    const promise = `applying ${TRANSACTIONS * ROWS_PER_TRANSACTION} row changes: client CPU`;
-    try {
-      const theirs = await run();
-      rows.push({
-        promise,
-        rival,
-        ours: seconds(ours.cpuMs),
-        theirs: seconds(theirs),
-        ratio: (ours.cpuMs / theirs).toFixed(2),
-        bar: `≤ ${bar.toFixed(2)}`,
-        verdict: verdict(ours.cpuMs <= bar * theirs),
-      });
-    } catch (error) {
-      if (!/ENOENT|No module named/.test(String(error))) throw error;
-      rows.push(absent(promise, rival, `≤ ${bar.toFixed(2)}`, seconds(ours.cpuMs)));
-    }
-  };
-  await compare("C IDL (ovn-sbctl)", 1, async () => {
-    const idl = followWithIdl(follower.remote);
-    const { cpuMs } = await measure(leader.unix, "b", () => idl);
-    return cpuMs;
-  });
-  await compare(
-    "python-ovs",
-    0.2,
-    async () =>
-      (
-        await measure(leader.unix, "c", () =>
-          startChild<Answer>("updates-python.py", [follower.remote, SCHEMAS.southbound, southboundFlow(0)]),
-        )
-      ).cpuMs,
+  await using server = await startLargeServer();
+  using idl = isInstalled("ovn-sbctl") ? followWithIdl(server.unix) : undefined;
+  const ours = Object.entries(STATES).map(([state, what]) => ({ state, what, cpuMs: [] as number[] }));
+  const theirs: number[] = [];
+  for (let round = 0; round < ROUNDS; round++) {
+    const followers = ours.map(({ state, cpuMs }) => ({
+      cpuMs,
+      ...startChild<{ cpuMs: number }>("updates-ours.mjs", [server.remote, String(CHANGES), state]),
+    }));
+    await Promise.all(followers.map(({ ready }) => ready));
+    const beforeMs = (await idl?.cpuMsWhenIdle()) ?? 0;
+    for (let transaction = 0; transaction < TRANSACTIONS; transaction++) await write(server.unix, round, transaction);
+    for (const { cpuMs, answer } of followers) cpuMs.push((await answer).cpuMs);
+    if (idl !== undefined) theirs.push((await idl.cpuMsWhenIdle()) - beforeMs);
+  }
+  return ours.map(({ what, cpuMs }) =>
+    roundsRow({
+      promise: `${CHANGES} changes of ${what}: client CPU`,
+      rival: C_IDL,
+      ours: cpuMs,
+      theirs,
+      show: seconds,
+      goal: atMost(0.2),
+    }),
   );
-  return rows;
 }
 
-async function measure(
-  writer: string,
-  tag: string,
-  start: () => { ready: Promise<void>; answer: Promise<Answer> },
-): Promise<Answer> {
-  await write(writer, `idle ${tag}`, 0);
-  const { ready, answer } = start();
-  await ready;
-  for (let transaction = 0; transaction < TRANSACTIONS; transaction++)
-    await write(writer, `${tag} ${transaction}`, transaction * ROWS_PER_TRANSACTION);
-  await rawCall(writer, "transact", [
-    "OVN_Southbound",
-    {
-      op: "update",
-      table: "Logical_Flow",
-      where: [["_uuid", "==", ["uuid", southboundFlow(0)]]],
-      row: { match: "sentinel" },
-    },
-  ]);
-  return answer;
-}
-
-async function write(remote: string, text: string, first: number): Promise<void> {
+async function write(remote: string, round: number, transaction: number): Promise<void> {
   const operations = Array.from({ length: ROWS_PER_TRANSACTION }, (_none, offset) => ({
     op: "update",
     table: "Logical_Flow",
-    where: [["_uuid", "==", ["uuid", southboundFlow(first + offset)]]],
-    row: { match: `ip4.dst == 192.0.2.1 && tcp.dst == ${offset} /* ${text} */`, priority: (first + offset) % 1_000 },
+    where: [["_uuid", "==", ["uuid", southboundFlow(transaction * ROWS_PER_TRANSACTION + offset)]]],
+    row: {
+      match: `ip4.dst == 192.0.2.1 && tcp.dst == ${offset} /* ${round} ${transaction} */`,
+      priority: round + offset,
+    },
   }));
   await rawCall(remote, "transact", ["OVN_Southbound", ...(operations as never[])], 60_000);
 }
 
-/** `wait-until` keeps the IDL following; the `find` beside it makes it follow every column. */
-function followWithIdl(remote: string): { ready: Promise<void>; answer: Promise<Answer> } {
-  const child = spawn(
-    "ovn-sbctl",
-    [
-      "--no-leader-only",
-      `--db=${remote}`,
-      "--timeout=600",
-      "wait-until",
-      "Logical_Flow",
-      southboundFlow(0),
-      "match=sentinel",
-      ...IDL_FIND,
-    ],
-    { stdio: "ignore" },
-  );
-  let lastMs = 0;
-  const cpuMs = (): number => {
-    const fields = readFileSync(`/proc/${child.pid}/stat`, "utf8").split(") ")[1]?.split(" ") ?? [];
-    return (Number(fields[11]) + Number(fields[12])) * 10;
-  };
-  const failed = new Promise<never>((_resolve, reject) => child.once("error", reject));
-  // Its first sync is over when it has used CPU and then none for a second.
-  const idle = (async () => {
-    let sinceMs = performance.now();
-    await waitFor(
-      () => {
-        const nowMs = cpuMs();
+/** `wait-until` keeps the IDL following, because its condition is never met. The `find` makes it follow every column. */
+function followWithIdl(remote: string): Disposable & { cpuMsWhenIdle(): Promise<number> } {
+  const waiting = ["wait-until", "Logical_Flow", southboundFlow(0), "match=never"];
+  const child = spawn("ovn-sbctl", [`--db=${remote}`, ...waiting, ...FIND_FLOWS], { stdio: "ignore" });
+  return {
+    async cpuMsWhenIdle() {
+      let lastMs = 0;
+      let sinceMs = performance.now();
+      const isIdle = (): boolean => {
+        const nowMs = cpuMsOf(child.pid);
         if (nowMs !== lastMs) [lastMs, sinceMs] = [nowMs, performance.now()];
-        return lastMs > 1_000 && performance.now() - sinceMs > 1_000;
-      },
-      { what: "the C IDL to have synced", deadlineMs: 120_000 },
-    );
-  })();
-  const ready = Promise.race([idle, failed]);
-  const answer = (async (): Promise<Answer> => {
-    await ready;
-    const beforeMs = lastMs;
-    // The last reading before the process ends is at most one tick of 20 ms short.
-    const watch = setInterval(() => {
-      try {
-        lastMs = cpuMs();
-      } catch {
-        /* gone */
-      }
-    }, 20);
-    await new Promise<void>((resolve) => (child.exitCode === null ? child.once("exit", () => resolve()) : resolve()));
-    clearInterval(watch);
-    return { cpuMs: lastMs - beforeMs, changes: TRANSACTIONS * ROWS_PER_TRANSACTION };
-  })();
-  answer.catch(() => {});
-  return { ready, answer };
+        // Before its first rows arrive, it is idle too, and has used far less.
+        return lastMs > 300 && performance.now() - sinceMs > 500;
+      };
+      await waitFor(isIdle, { what: "the C IDL to be idle", deadlineMs: 120_000 });
+      return lastMs;
+    },
+    [Symbol.dispose]: () => void child.kill(),
+  };
 }

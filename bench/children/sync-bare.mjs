@@ -3,7 +3,6 @@ import { connect } from "node:net";
 
 const [remote] = process.argv.slice(2);
 const [, host, port] = /^tcp:(.+):(\d+)$/.exec(remote);
-const startMs = performance.now();
 const socket = connect(Number(port), host);
 const call = (id, method, params) =>
   new Promise((resolve) => {
@@ -33,8 +32,5 @@ const { bytes, firstByteMs } = await call(2, "monitor_cond_since", [
   { Logical_Flow: [{ columns: columns("Logical_Flow") }], Port_Binding: [{ columns: columns("Port_Binding") }] },
   zero,
 ]);
-const wallMs = performance.now() - startMs;
-const replyMs = performance.now() - firstByteMs;
-const { user, system } = process.cpuUsage();
-console.log(JSON.stringify({ wallMs, replyMs, bytes, cpuMs: (user + system) / 1000 }));
+console.log(JSON.stringify({ replyMs: performance.now() - firstByteMs, bytes }));
 socket.destroy();

@@ -1,4 +1,5 @@
-// Small transactions over a bare socket. It parses nothing: it only counts the replies.
+// Small transactions over a bare socket. It parses nothing: it only counts the replies. With "index" as its last argument,
+// the server also sends it the log index of each commit, which our client needs to refuse a stale server later.
 import { once } from "node:events";
 import { connect } from "node:net";
 import { measure } from "./transact-measure.mjs";
@@ -16,12 +17,14 @@ socket.on("data", (chunk) => {
     waiting.shift()();
   }
 });
-await measure(
-  (id) =>
-    new Promise((resolve) => {
-      waiting.push(resolve);
-      const insert = { op: "insert", table: "Logical_Switch", row: { name: `bare${id}` } };
-      socket.write(JSON.stringify({ id, method: "transact", params: ["OVN_Northbound", insert] }));
-    }),
+const call = (id, method, params) =>
+  new Promise((resolve) => {
+    waiting.push(resolve);
+    socket.write(JSON.stringify({ id, method, params }));
+  });
+if (process.argv.at(-1) === "index")
+  await call("index", "monitor_cond", ["_Server", "index", { Database: [{ columns: ["index"] }] }]);
+await measure((id) =>
+  call(id, "transact", ["OVN_Northbound", { op: "insert", table: "Logical_Switch", row: { name: `bare${id}` } }]),
 );
 socket.destroy();
