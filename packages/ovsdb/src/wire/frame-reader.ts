@@ -76,7 +76,7 @@ export class FrameReader {
 
   /**
    * The next complete message; undefined if bytes are needed. In a large message, it also returns undefined after
-   * `stepsMax` values and separators; see {@link isPaused}.
+   * `stepsMax` values and separators, or after fewer long ones; see {@link isPaused}.
    *
    * @throws ProtocolError for bytes that are not a stream of JSON objects in UTF-8, LimitError for a message beyond a
    * limit. After either, the stream can't be read on: every further call throws the same error.

@@ -77,6 +77,9 @@ type Level = {
 /** Values that are nested deeper than this are never taken apart: OVSDB has none, and each level costs another scan. */
 const SPLIT_DEPTH_MAX = 10;
 
+/** One step can read a long value or many rows. Then it counts as one step for so many bytes. */
+const BYTES_PER_STEP = 64;
+
 type Expecting = "name or end" | "name" | "colon" | "value" | "value or end" | "comma or end";
 
 export class MessageSpine {
@@ -100,8 +103,9 @@ export class MessageSpine {
   /** Reads on; returns the message once it is complete, undefined if bytes are needed, "paused" after `stepsMax` steps. */
   advance(stepsMax: number): JsonObject | "paused" | undefined {
     const source = this.#source;
+    const bytesMax = source.frameBytes + stepsMax * BYTES_PER_STEP;
     for (let steps = 0; this.#root === undefined; steps++) {
-      if (steps >= stepsMax) return "paused";
+      if (steps >= stepsMax || source.frameBytes > bytesMax) return "paused";
       if (this.#openPiece !== undefined) {
         const progress = source.scanValue(
           this.#openPiece === "container" ? this.#splitBytes : Number.POSITIVE_INFINITY,

@@ -36,8 +36,8 @@ const SLICE_MS = 8;
  */
 export const MEMORY_MAX: number = Math.floor(getHeapStatistics().heap_size_limit / 2);
 /** The reader gets pieces of at most this size, because it scans all it has until a message is complete. */
-const PIECE_BYTES = 64 * 1024;
-/** A piece can hold 30,000 tiny values, which take several slices of time. So the clock is read after this many steps. */
+const PIECE_BYTES = 256 * 1024;
+/** The values of one piece can take many slices of time. So the clock is read after this many steps. */
 const STEPS_MAX = 1024;
 
 const latin1Slice = (

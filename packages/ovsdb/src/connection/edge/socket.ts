@@ -42,7 +42,8 @@ export function socketDialer(options: SocketOptions = {}): Dialer {
   };
 }
 
-const READ_BYTES = 64 * 1024;
+/** A row that is split between two reads needs the general parser, so a large sync is faster with large reads. */
+const READ_BYTES = 256 * 1024;
 
 function openPlain(link: SocketLink, endpoint: Extract<Endpoint, { kind: "tcp" | "unix" | "ssl" }>): void {
   // For `data` events, Node.js allocates 64 KiB for each read and passes it through a stream, which costs more than parsing a small reply.
