@@ -29,7 +29,6 @@ export type LinkLimits = ReaderLimits & {
 };
 
 const SEND_QUEUE_BYTES_MAX = 256 * 1024 * 1024;
-const SHORT_TEXT_MAX = 4096;
 const SLICE_MS = 8;
 /**
  * Half of the heap limit of this process, so that a message that is too large ends a connection and not the process.
@@ -56,8 +55,6 @@ export class SocketLink implements AcceptedConnection {
   readonly #events: ConnectionEvents;
   readonly #reader: FrameReader;
   readonly #sendQueueBytesMax: number;
-  /** A text of this length is within that limit: a character takes at most three bytes. */
-  readonly #shortTextMax: number;
   readonly #sliceMs: number;
   /** Cancels the connection attempt. */
   #abandon: (() => void) | undefined;
@@ -96,7 +93,6 @@ export class SocketLink implements AcceptedConnection {
       utf8,
     });
     this.#sendQueueBytesMax = limits.sendQueueBytesMax ?? SEND_QUEUE_BYTES_MAX;
-    this.#shortTextMax = Math.min(SHORT_TEXT_MAX, this.#sendQueueBytesMax / 3);
     this.#sliceMs = limits.sliceMs ?? SLICE_MS;
   }
 
@@ -193,11 +189,7 @@ export class SocketLink implements AcceptedConnection {
   /** Returns false if too much waits. */
   #write(text: string): boolean {
     const socket = this.#socket;
-    // A short text needs no buffer if nothing waits before it. Others do, because Node.js counts a waiting text in characters.
-    if (text.length <= this.#shortTextMax && socket?.writableLength === 0 && !socket.writableEnded) {
-      socket.write(text);
-      return true;
-    }
+    // Node.js would count a waiting text in characters, and the limit is in bytes.
     const bytes = Buffer.from(text);
     if (this.backlogBytes + bytes.length > this.#sendQueueBytesMax) {
       const waiting = `${this.backlogBytes} bytes wait to be written to ${formatEndpoint(this.endpoint)} and ${bytes.length} more came`;
