@@ -8,7 +8,15 @@ import type { Uuid } from "../value/uuid.ts";
 import type { Row } from "../value/row-codec.ts";
 import { type Batch, type BatchCause, TableChanges } from "./batch.ts";
 import { InconsistencyError } from "./inconsistency.ts";
-import { beforeColumns, INSERT, MODIFY, type MonitorVersion, readRowUpdate, rowsOfTables, type WireRowUpdate } from "./row-update.ts";
+import {
+  beforeColumns,
+  INSERT,
+  MODIFY,
+  type MonitorVersion,
+  readRowUpdate,
+  rowsOfTables,
+  type WireRowUpdate,
+} from "./row-update.ts";
 import { sameColumns, sameValue } from "./same-value.ts";
 import type { RowRef } from "./table-rows.ts";
 import type { RowStep, TableStore } from "./table-store.ts";

@@ -11,7 +11,7 @@ import { type AsciiDecoder, Slab } from "./slab.ts";
 export type StoredBytes = ArrayBuffer & { readonly maxByteLength: number; resize(size: number): void };
 
 /** Node.js 20 has resizable buffers, but the types of ES2023 do not. */
-const ResizableBuffer = ArrayBuffer as new (size: number, options: { maxByteLength: number }) => StoredBytes;
+const ResizableBuffer = ArrayBuffer as unknown as new (size: number, options: { maxByteLength: number }) => StoredBytes;
 
 export class SlabStore {
   readonly #decode: AsciiDecoder;

@@ -12,6 +12,8 @@ import { type Row, RowCodec } from "../../src/value/row-codec.ts";
 import { ByteCursor } from "../../src/wire/byte-cursor.ts";
 import { standardDecoding } from "../../src/wire/byte-source.ts";
 import type { JsonObject } from "../../src/wire/json.ts";
+import type { Slab } from "../../src/wire/slab.ts";
+import { SlabStore } from "../../src/wire/slab-store.ts";
 import { column } from "../support/arbitrary.ts";
 import { bytesOf } from "../support/frames.ts";
 
@@ -163,6 +165,22 @@ describe("packed rows", () => {
       .rows()
       .map((row) => row["name"]);
     expect(names).toEqual(rows.slice(1_000).map(([, { name }]) => name));
+  });
+
+  it("share one slab while a loop reads them, and stay intact when they are read in any order", () => {
+    const rows = Array.from({ length: 2_000 }, (_none, at): Sent => [uuidOf(at), { name: `${at} `.repeat(200) }, true]);
+    const [looped, scattered] = [newReplica(), newReplica()];
+    for (const replica of [looped, scattered]) load(replica, rows);
+    using restore = vi.spyOn(SlabStore.prototype, "restore");
+    looped.table("T").rows();
+    const restored = restore.mock.results.map(({ value }) => value as Slab);
+    expect(restored.length).toBeGreaterThan(6);
+    expect(new Set(restored.filter(({ size }) => size === 256 * 1024)).size).toBe(1);
+    expect(restore.mock.calls.map(([stored]) => stored.byteLength)).toEqual(restored.map(() => 0));
+    for (let step = 0; step < rows.length; step++) {
+      const [id, { name }] = rows[(step * 331) % rows.length] as Sent;
+      expect(scattered.table("T").get(id)?.["name"]).toBe(name);
+    }
   });
 
   it("stay in the batch of their snapshot when the table changes", () => {
