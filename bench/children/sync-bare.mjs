@@ -14,8 +14,9 @@ const call = (id, method, params) =>
       firstByteMs ??= performance.now();
       bytes += chunk.length;
       if (head.length < 2 ** 20 && id === 1) head += chunk.toString();
-      tail = (tail + chunk.subarray(-32).toString("latin1")).slice(-32);
-      if (!tail.endsWith('"error":null}')) return;
+      // A probe of the server can follow the reply.
+      tail = (tail + chunk.subarray(-128).toString("latin1")).slice(-128);
+      if (!tail.includes('"error":null}')) return;
       socket.off("data", onData);
       resolve({ bytes, head, firstByteMs });
     };
