@@ -203,9 +203,9 @@ export class ByteSource {
 
   /** The finished value, parsed; exact if it holds a long number. */
   value(): Json {
-    if (this.#headBytes > 0) return this.#head + this.#parseString(this.#text(0).slice(0, -1));
+    if (this.#headBytes > 0) return this.#head + this.#parseString(this.text().slice(0, -1));
     const exact = this.#scanner.longNumber;
-    const text = this.#text(0);
+    const text = this.text();
     try {
       return exact ? parseJsonExact(text) : (JSON.parse(text) as Json);
     } catch (cause) {
@@ -213,21 +213,10 @@ export class ByteSource {
     }
   }
 
-  /** The finished value as it was sent. It may not be valid JSON. */
-  text(): string {
-    return this.#text(0);
-  }
-
   /** The finished value as a member name. */
   name(): string {
     if (this.#headBytes > 0) return this.value() as string;
-    // Nearly every name is plain: no escape, no control character. The parser decides about the others.
-    if (this.#scanner.ascii) {
-      const text = this.#text(1);
-      if (PLAIN.test(text)) return text;
-      return this.#parseName(`"${text}"`);
-    }
-    return this.#parseName(this.#text(0));
+    return this.#parseName(this.text());
   }
 
   /** Decodes what has arrived of an open string, so that a long one does not block the process at its end. */
@@ -270,8 +259,8 @@ export class ByteSource {
     }
   }
 
-  /** Text of the finished value without `margin` bytes on both sides. */
-  #text(margin: number): string {
+  /** The finished value as it was sent. It may not be valid JSON. */
+  text(): string {
     let bytes = this.#chunk;
     let start = this.#valueStart;
     let end = this.#position;
@@ -283,7 +272,7 @@ export class ByteSource {
       this.#carryLength = 0;
       if (bytes.length > CARRY_BYTES_KEPT) this.#carry = EMPTY;
     }
-    return this.#decode(bytes, start + margin, end - margin);
+    return this.#decode(bytes, start, end);
   }
 
   #decode(bytes: Uint8Array, start: number, end: number): string {
