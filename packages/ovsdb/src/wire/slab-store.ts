@@ -38,7 +38,8 @@ export class SlabStore {
 
   /** Takes back a slab, and returns its content. */
   store(slab: Slab): StoredBytes {
-    const stored = new ResizableBuffer(slab.end, { maxByteLength: slab.size });
+    // A writer may pass the size by one number.
+    const stored = new ResizableBuffer(slab.end, { maxByteLength: Math.max(slab.size, slab.end) });
     new Uint8Array(stored).set(slab.bytes.subarray(0, slab.end));
     this.recycle(slab);
     return stored;

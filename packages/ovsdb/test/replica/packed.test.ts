@@ -183,6 +183,17 @@ describe("packed rows", () => {
     }
   });
 
+  it("are stored also if the last number of a slab lies beyond its size", () => {
+    // The first two rows fill half of the first slab, and the third is as large as a packed row can be.
+    const cells = [8_148, 8_148, 16_331, 1].map((length) => ({ name: "x".repeat(length) }));
+    const rows = cells.map((row, at): Sent => [uuidOf(at), at === 2 ? { ...row, tags: 7 } : row, true]);
+    const replica = newReplica();
+    using store = vi.spyOn(SlabStore.prototype, "store");
+    expect(load(replica, rows)).toBe(4);
+    expect(store.mock.calls.map(([{ end, size }]) => end > size)).toEqual([true]);
+    expect(replica.table("T").get(uuidOf(2))?.["tags"]).toContain(7);
+  });
+
   it("stay in the batch of their snapshot when the table changes", () => {
     const replica = newReplica();
     const batches: Batch[] = [];
