@@ -82,7 +82,7 @@ export class RowSlab {
 
   /**
    * Reads the cells as a `modify`, and returns the new row, or `before` if nothing changes. Returns undefined if a cell is the
-   * difference of a set or a map; then `RowCodec.applyModify` must decide.
+   * difference of a set or a map, or changes a column again; then `RowCodec.applyModify` must decide.
    */
   modify(start: number, before: Row): Row | undefined {
     const { slab } = this;
@@ -91,7 +91,7 @@ export class RowSlab {
     this.#packedRows--;
     for (let at = start + UUID_BYTES; slab.bytes[at] !== END; at = afterCell(slab, at)) {
       const cell = this.#cellAt(slab, at);
-      if (!cell.isSingle) return undefined;
+      if (!cell.isSingle || (differs && row[cell.name] !== before[cell.name])) return undefined;
       const value = cell.unpack(slab, at + CELL_HEAD_BYTES, afterCell(slab, at));
       differs ||= value !== before[cell.name];
       row[cell.name] = value;

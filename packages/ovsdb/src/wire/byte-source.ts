@@ -125,20 +125,21 @@ export class ByteSource {
 
   /**
    * Lets `read` take members of an object, from the byte that `peek` returned, until it returns false. It sees only the
-   * present chunk. `depth` is the deepest that a member can reach in its frame. Returns whether a member was taken.
+   * present chunk. `depth` is the deepest that a member can reach in its frame. Returns how many members were taken.
    */
-  readMembers(depth: number, read: (cursor: ByteCursor) => boolean): boolean {
+  readMembers(depth: number, read: (cursor: ByteCursor) => boolean): number {
     const { depthMax, memoryMax, splitBytes } = this.#limits;
-    const start = this.#position;
     // Near a limit, only the general parser reads, so that it reports the limit.
     const bytesMax = Math.floor(Math.min(splitBytes, memoryMax - this.memory));
-    if (depth > depthMax || bytesMax <= 0) return false;
+    if (depth > depthMax || bytesMax <= 0) return 0;
     const cursor = this.cursor(bytesMax);
+    let count = 0;
     while (read(cursor)) {
+      count++;
       this.follow(cursor);
       if (!cursor.skipByte(COMMA)) break;
     }
-    return this.#position > start;
+    return count;
   }
 
   /** Returns a cursor on at most `bytesMax` bytes of the present chunk, from the byte that `peek` returned. */

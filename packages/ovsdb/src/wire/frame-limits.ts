@@ -6,8 +6,8 @@ export type ReaderLimits = {
   /**
    * Memory that one message may take, in bytes. It is estimated from the text, because a few bytes such as `{},{}` grow
    * to many times their size. A full replica of 200,000 logical flows arrives as one message of 84 MB. Its rows count
-   * with their text only, since they do not stay in the message. Default: 1 GiB here; half of the heap limit of Node.js
-   * for connections.
+   * with their text only, since they do not stay in the message; each row of a large update counts 160 bytes more.
+   * Default: 1 GiB here; half of the heap limit of Node.js for connections.
    */
   readonly memoryMax?: number | undefined;
   /** Arrays and objects inside one another. Default: 1000, as in ovsdb-server's own parser. */

@@ -77,6 +77,9 @@ type Level = {
 /** Values that are nested deeper than this are never taken apart: OVSDB has none, and each level costs another scan. */
 const SPLIT_DEPTH_MAX = 10;
 
+/** The rows of an update do not stay packed. Each waits as objects, which take at least this much beside its text. */
+const UPDATE_ROW_BYTES = 160;
+
 /** One step can read a long value or many rows. Then it counts as one step for so many bytes. */
 const BYTES_PER_STEP = 64;
 
@@ -170,18 +173,19 @@ export class MessageSpine {
     const level = this.#top();
     level.memoryBefore = this.#source.memory;
     level.bytesBefore = this.#source.frameBytes;
-    if (level.holdsRows && this.#readRows()) {
+    const rows = level.holdsRows ? this.#readRows() : 0;
+    if (rows > 0) {
       this.#expecting = "comma or end";
-      return this.#release(level);
+      return this.#release(level, rows);
     }
     this.#source.startValue(this.#levels.length);
     this.#openPiece = "name";
   }
 
-  /** Returns true if the sink has taken one row or more from their bytes. */
-  #readRows(): boolean {
+  /** Returns how many rows the sink has taken from their bytes. */
+  #readRows(): number {
     const read = this.#context && this.#sink?.readerOf?.(this.#context, this.#table());
-    return read !== undefined && this.#source.readMembers(this.#levels.length + ROW_DEPTH_MAX, read);
+    return read === undefined ? 0 : this.#source.readMembers(this.#levels.length + ROW_DEPTH_MAX, read);
   }
 
   /** The name of the table whose rows are being read. */
@@ -273,8 +277,9 @@ export class MessageSpine {
   }
 
   /** Rows have left the message. */
-  #release(level: Level): void {
-    const bytes = this.#source.frameBytes - level.bytesBefore;
+  #release(level: Level, rows = 1): void {
+    const objectBytes = this.#context?.method === undefined ? 0 : rows * UPDATE_ROW_BYTES;
+    const bytes = this.#source.frameBytes - level.bytesBefore + objectBytes;
     this.#source.memory = level.memoryBefore + (this.#sink?.passesOn === true ? 0 : bytes);
   }
 

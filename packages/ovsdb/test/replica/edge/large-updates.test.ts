@@ -21,13 +21,13 @@ function update(rows: object, monitor: unknown = MONITOR): string {
 }
 
 /** A replica of the table T, which has the row 1. `send` gives the client bytes of the server. */
-async function follow(splitBytes: number) {
+async function follow(splitBytes: number, memoryMax?: number) {
   const end = (other: () => Duplex): Duplex =>
     new Duplex({ read() {}, write: (chunk, _encoding, done) => done(void other().push(chunk)) });
   const client: Duplex = end(() => server);
   const server: Duplex = end(() => client);
   serveFaults(server, []);
-  const transport = streamDialer(async () => client, { splitBytes, sliceMs: Number.POSITIVE_INFINITY });
+  const transport = streamDialer(async () => client, { splitBytes, memoryMax, sliceMs: Number.POSITIVE_INFINITY });
   const db = await openDatabase("Lab", { remote: "unix:lab", transport });
   const replica = await db.replicate({ T: true });
   const send = async (text: string): Promise<void> => {
@@ -112,6 +112,33 @@ test("a row that an update has twice is not applied", async () => {
   client.table.on("insert", (row) => inserted.push(row as Row));
   await client.send(update(INSERTS).replace(uuidOf(4), uuidOf(3)));
   expect(inserted).toEqual([]);
+});
+
+test("a column that a row has twice changes nothing if its last value is the old one", async () => {
+  await using client = await follow(SPLIT);
+  await client.send(update(INSERTS));
+  const changed: unknown[] = [];
+  client.table.on("update", (row) => changed.push(row));
+  const rows = Object.fromEntries([2, 3, 4].map((row) => [uuidOf(row), { modify: { twice: 9, n: row } }]));
+  await client.send(update(rows).replaceAll("twice", "n"));
+  expect(changed).toEqual([]);
+});
+
+test.each([
+  ["from their bytes", "a"],
+  ["by the general parser", "ü"],
+])("rows that are read %s count against memoryMax with more than their text", async (_how, name) => {
+  const text = update(
+    Object.fromEntries(Array.from({ length: 1_000 }, (_none, at) => [uuidOf(at + 2), { insert: { name } }])),
+  );
+  for (const [factor, size] of [
+    [2, 1],
+    [5, 1_001],
+  ] as const) {
+    await using client = await follow(10 * SPLIT, factor * text.length);
+    await client.send(text);
+    expect(client.table.size).toBe(size);
+  }
 });
 
 test("a subscriber of frames gets a large update with its rows", async () => {
