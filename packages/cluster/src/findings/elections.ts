@@ -1,6 +1,6 @@
 /** Elections that come too often or take too long, and the election timer. */
 import { HOUR_MS } from "../observe/log-lines.ts";
-import { decidedElections } from "../observe/log-lines.ts";
+import { decidedElections, LEADER } from "../observe/log-lines.ts";
 import { advice, type Context, type FindingDefinition } from "./definition.ts";
 import { inStatus } from "./evidence.ts";
 import { lasting } from "./lasting.ts";
@@ -90,7 +90,7 @@ export const successorCompacting: FindingDefinition<"successor-compacting"> = {
       const received = lines.findLastIndex(({ text }) => /received leadership transfer/.test(text));
       if (received < 0) return [];
       const after = lines.slice(received);
-      const elected = after.findIndex(({ text }) => /elected leader/.test(text));
+      const elected = after.findIndex(({ text }) => LEADER.test(text));
       const until = elected < 0 ? after : after.slice(0, elected);
       const compaction = until.filter(({ text }) => /Database compaction took (\d+)ms/i.test(text));
       return hasEnded(context, member, compaction)

@@ -42,7 +42,8 @@ export function ofLastProcess(lines: readonly Line[]): readonly Line[] {
 }
 
 const ELECTION = /timeout expired, starting election/;
-const LEADER = /elected leader by \d|is leader for term \d/;
+/** The end of an election, whoever has won it. */
+export const LEADER: RegExp = /elected leader by \d|is leader for term \d/;
 
 /**
  * Returns one line for each election that a server started and that was decided. Without a majority a candidate starts many
