@@ -181,6 +181,9 @@ export function controlAll(
   return { actions: commands.map((command) => run(HERE, command, mayFail)), effects: onAll(context, verb) };
 }
 
+const FIRST_ELECTION =
+  "to spare the election timer, bash beside a new server sends become_leader to its Raft port; the message cannot depose a leader";
+
 /** One member that cannot start, as with a full disk, must not keep the others from serving. A later step reports it. */
 function startAllStep(context: PlanContext, targets: readonly Target[], resetsOnUndo: boolean): Step {
   const { profile } = context.site;
@@ -190,11 +193,13 @@ function startAllStep(context: PlanContext, targets: readonly Target[], resetsOn
     targets.filter((target) => target.key === key).map(({ member }) => serverRef(member, key));
   const { actions, effects } = controlAll(context, targets, "start", isFinished && profile.control === "each");
   const stop = controlAll(context, targets, "stop");
+  const isHastened = isFinished && targets.some(({ member, key }) => member.addresses[key]?.startsWith("tcp:"));
   return step({
     id: "start",
     phase: "start",
     title: `Start ${targetText(targets)}, and wait until writes are committed`,
     do: actions,
+    ...(isHastened && { note: FIRST_ELECTION }),
     effects,
     after: keys.flatMap((key): Check[] =>
       isFinished

@@ -19,6 +19,10 @@ describe("the plan for a lost cluster", () => {
   const actionsOf = (plan: RestorePlan, step: string): readonly Action[] =>
     plan.steps.find(({ id }) => id === step)?.do ?? [];
 
+  test("the operator reads that a message is sent to a Raft port", () => {
+    expect(renderPlan(planRestore(makeSite(), makeFacts()))).toContain("become_leader");
+  });
+
   test("on plain hosts: new files are at the hosts before servers stop, old ones are away before new ones are in place", () => {
     const plan = planRestore(makeSite(), makeFacts());
     expect(codes(plan)).toEqual([]);
