@@ -54,6 +54,7 @@ export function* replayInPlace(
   if (names.length < base.transaction.tables.length || names.some((name) => !naive.tables.has(name))) return undefined;
 
   const log = { survey, reread, first: base.index, last: limitOf(survey, options) };
+  if (log.last < log.first) return undefined;
   const touched = new Map([...naive.tables.keys()].map((name) => [name, new RowMap(budget)]));
   const end = { index: base.index, dateMs: base.transaction.dateMs, skipped: [], stoppedBy: undefined };
   const isPlain = yield* eachEntry(log, function* ({ index, schema, transaction }, entry) {

@@ -13,7 +13,7 @@ import type { Facts } from "../../plan/journal.ts";
 import { digestFile } from "@ovnha/backup";
 import { ioError } from "@ovnha/backup";
 import { unreadable } from "../../survey/edge/source.ts";
-import { isThere } from "./local.ts";
+import { isThere, removeDrafts } from "./local.ts";
 
 type Of<K extends Action["kind"]> = Extract<Action, { readonly kind: K }>;
 type Outcome = { readonly facts: Facts; readonly notes: readonly string[]; readonly warnings?: readonly string[] };
@@ -35,6 +35,7 @@ export async function convertSource(
     const isOwn = expect.sha256 === undefined && dirname(from) === dirname(to);
     const copy = `${to}.source`;
     await rm(copy, { force: true });
+    await removeDrafts(to);
     try {
       if (!isOwn) await copySource(from, copy, expect, signal);
       flattened = await makeStandalone(from, isOwn ? from : copy, to, expect, includeUncommitted, signal);
@@ -103,6 +104,12 @@ async function makeStandalone(
   if (found.format === "standalone" && found.damage === undefined) return link(copy, to).then(() => undefined);
   // A file that was fetched has no hash in the plan. It must be the one that was surveyed, and reach as far.
   const accept = ({ index, stoppedBy }: Pick<Flattened, "index" | "stoppedBy">): void => {
+    // The survey only counts the rows of the first transaction, so the plan has promised them.
+    if (index === 0 && stoppedBy !== undefined)
+      throw new PlanError("DAMAGED", `${from} has no transaction that can be read: ${stoppedBy.message}`, {
+        path: from,
+        remedy: "use another backup",
+      });
     const isOther = found.format !== "clustered" || found.clusterId !== expect.clusterId || index < (expect.index ?? 0);
     if (expect.sha256 !== undefined || expect.clusterId === undefined || !isOther) return;
     throw new PlanError(
@@ -216,6 +223,7 @@ export async function makeMemberFiles(
   signal: AbortSignal | undefined,
 ): Promise<Outcome> {
   for (const action of actions) {
+    await removeDrafts(action.to);
     if (!(await isThere(action.to))) continue;
     await checkIds(action.to, action, signal);
     await rm(action.to);
