@@ -42,7 +42,7 @@ export function ofLastProcess(lines: readonly Line[]): readonly Line[] {
 }
 
 const ELECTION = /timeout expired, starting election/;
-/** The end of an election, whoever has won it. */
+/** Matches the line that names the winner of an election. */
 export const LEADER: RegExp = /elected leader by \d|is leader for term \d/;
 
 /**
