@@ -69,6 +69,21 @@ describe("a backup from members' files", () => {
     expect(source.warnings.join("\n")).toMatch(/leaves out entry 5, as ovsdb-server does: .*table T/);
   });
 
+  test("changes no text in silence, if a row is not valid UTF-8", async () => {
+    const path = join(folder, "standalone.db");
+    const columns = { name: { type: "string" }, status: { type: "string", ephemeral: true } };
+    const records = [{ name: "Lab", tables: { T: { columns } } }, { T: { [CID]: { name: "caf\u00e9" } } }];
+    for (const record of records) {
+      const body = Buffer.from(`${JSON.stringify(record)}\n`, "latin1");
+      appendFileSync(path, `OVSDB JSON ${body.length} ${createHash("sha1").update(body).digest("hex")}\n`);
+      appendFileSync(path, body);
+    }
+    await expect(take(path)).rejects.toMatchObject({ code: "DAMAGED", message: expect.stringContaining(CID) });
+    expect(namesIn(into)).toEqual([]);
+    const { source } = await take(path, { accept: "any" });
+    expect(source.warnings.join("\n")).toMatch(/not valid UTF-8.*U\+FFFD/);
+  });
+
   test("creates only the last part of a missing folder, and only if asked to", async () => {
     const databases = [{ database: "Lab", file: writeMember(folder, 0, 3).path }];
     const [near, far] = [join(into, "new"), join(into, "disk", "new")];

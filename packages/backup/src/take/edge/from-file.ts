@@ -58,7 +58,8 @@ export async function takeFromFile(source: FileSource, partial: string, options:
       readContent(file, chosen, source.database, options, sink),
     );
     copy?.report();
-    const { writer, schema, nbCfg } = copy as RowCopy;
+    const { writer, schema, nbCfg, garbledRow } = copy as RowCopy;
+    const changes = garbledRow === undefined ? [] : [acceptGarbled(garbledRow, chosen.path, options)];
     const counts = new Map(Object.entries(rows));
     const written = await writer.finish(createdAt.getTime(), `backup of ${source.database} by ovnha`);
     return {
@@ -76,13 +77,28 @@ export async function takeFromFile(source: FileSource, partial: string, options:
         model: about.format,
         asked: chosen.given,
         answered: chosen.usable,
-        warnings: [...(source.warning === undefined ? [] : [source.warning]), ...chosen.warnings, ...warnings],
+        warnings: [
+          ...(source.warning === undefined ? [] : [source.warning]),
+          ...chosen.warnings,
+          ...warnings,
+          ...changes,
+        ],
       },
       nbCfg,
     };
   } finally {
     copy?.writer.close();
   }
+}
+
+/** Returns a warning. @throws BackupError `DAMAGED` unless any copy will do */
+function acceptGarbled(row: string, path: string, { accept }: FromFileOptions): string {
+  const fault = `${path}: ${row} contains text that is not valid UTF-8`;
+  if (accept === "any") return `${fault}; the backup has U+FFFD in place of all such bytes`;
+  throw new BackupError("DAMAGED", fault, {
+    path,
+    remedy: "use the file of another member, or save what is readable: --accept disconnected",
+  });
 }
 
 /** Passes the rows to `sink`. */

@@ -1,4 +1,5 @@
 /** Writes the rows of a database file into a backup while they are read. */
+import { isUtf8 } from "node:buffer";
 import { rmSync } from "node:fs";
 import { type DatabaseSchema, type Json, type JsonObject, parseJsonExact, stringifyJson } from "@ovnha/ovsdb/core";
 import { StandaloneWriter, type WriterOptions } from "./standalone-writer.ts";
@@ -13,6 +14,8 @@ export class RowCopy {
   readonly schema: DatabaseSchema;
   readonly writer: StandaloneWriter;
   nbCfg: number | undefined;
+  /** The first row that is not valid UTF-8. The copy has U+FFFD in place of such bytes. */
+  garbledRow: string | undefined;
   readonly #path: string;
   readonly #onRows: RowCopyOptions["onRows"];
   /** By table, for the tables that have any. */
@@ -33,6 +36,7 @@ export class RowCopy {
 
   add(table: string, uuid: string, row: Uint8Array): void {
     const text = DECODER.decode(row);
+    if (text.includes("\uFFFD") && !isUtf8(row)) this.garbledRow ??= `row ${uuid} of table ${table}`;
     const ephemeral = this.#ephemeral.get(table);
     this.writer.row(table, uuid, ephemeral === undefined ? text : without(text, ephemeral));
     if (GLOBAL_TABLES.includes(table)) this.nbCfg ??= Number((parseJsonExact(text) as JsonObject)["nb_cfg"] ?? 0);
