@@ -1,7 +1,7 @@
 /** Finds how much memory a new process can use on Linux: proc(5), and the kernel's documents on control groups v1 and v2. */
 
 export type FreeMemory = {
-  /** Includes the cache of files, which the kernel gives up when memory is needed. Swap does not count. */
+  /** Includes the caches of files and of their names, which the kernel gives up when memory is needed. Swap does not count. */
   readonly freeBytes: number;
   /** What a rehearsal leaves to other processes: a tenth of the limit, but at most half of the free memory. */
   readonly reserveBytes: number;
@@ -40,7 +40,9 @@ export function freeMemory(read: ReadText): FreeMemory[] {
       if (limitBytes > Number.MAX_SAFE_INTEGER) continue;
       const stat = read(`${folder}/memory.stat`);
       const cacheBytes = numberIn(stat, `${prefix}active_file`) + numberIn(stat, `${prefix}inactive_file`) || 0;
-      const left = Math.max(0, limitBytes - (number(used) || 0) + cacheBytes);
+      // Version 1 does not say which part of the kernel's memory is a cache. Where that memory is large, nearly all of it is.
+      const namesBytes = numberIn(stat, "slab_reclaimable") || number("kmem.usage_in_bytes") || 0;
+      const left = Math.max(0, limitBytes - (number(used) || 0) + cacheBytes + namesBytes);
       found.push(withReserve(`the control group ${folder}`, limitBytes, left));
     }
   }

@@ -33,6 +33,20 @@ describe("free memory", () => {
     expect(freeWith(files)).toEqual([HOST, group]);
   });
 
+  test("includes the kernel's cache of file names, which can fill a container", () => {
+    const [v2, v1] = ["/sys/fs/cgroup/memory", "/sys/fs/cgroup/memory/memory"];
+    const files = {
+      "/proc/self/cgroup": "4:memory:/\n0::/\n",
+      [`${v2}.max`]: "1000\n",
+      [`${v2}.current`]: "1000\n",
+      [`${v2}.stat`]: "inactive_file 10\nactive_file 0\nslab_reclaimable 800\nslab_unreclaimable 50\n",
+      [`${v1}.limit_in_bytes`]: "1000\n",
+      [`${v1}.usage_in_bytes`]: "1000\n",
+      [`${v1}.kmem.usage_in_bytes`]: "700\n",
+    };
+    expect(freeWith(files)).toMatchObject([{ freeBytes: 810 }, { freeBytes: 700 }]);
+  });
+
   test("is limited by a container with version 1, which sees its group as the root", () => {
     const root = "/sys/fs/cgroup/memory";
     const files = {
