@@ -10,6 +10,7 @@ export const CANNOT_JOIN = 69;
  *
  * The processes around a command cost more than most commands, so there are few. Error output is rare, so its encoder starts only
  * when `read` has found some. `read` drops NUL characters of that first line, and `ulimit` ends it if the line never ends.
+ * In bash, an inherited TMOUT would end that `read` while the command still runs.
  * Wide lines save writes and parsing; they still fit the smallest buffer of a shell's `echo`, which is 1,024 bytes.
  */
 const HEAD = `command -v base64 >/dev/null && command -v head >/dev/null || exit ${CANNOT_JOIN}
@@ -20,6 +21,7 @@ send() { kind=$1; shift; for line; do echo "@ $n $kind $line"; done >&4; }
 output() { send stdout $({ (exec "$@" 2>&3 3>&- 4>&-); echo "@ $n status $?" >&4; } | head -c "$max" | base64 $wide); }
 errors() {
   ulimit -t 10 2>/dev/null
+  unset TMOUT
   IFS= read -r first && first="$first
 "
   [ -z "$first" ] || send stderr $({ printf %s "$first"; head -c "$max"; } | head -c "$max" | base64 $wide)

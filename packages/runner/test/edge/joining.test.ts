@@ -65,6 +65,12 @@ for (const [shell, PATH] of Object.entries(SHELLS))
       expect((await Promise.all(runs)).map(({ stderr }) => stderr)).toEqual(texts);
     });
 
+    it("outlast the limit for idle shells that hardened hosts export", async () => {
+      const { runner } = counted(localRunner({ env: { PATH: PATH ?? "", TMOUT: "0.01" } }));
+      const runs = ["a", "b"].map((text) => runner.run("sh", ["-c", 'sleep 0.2; echo "$0" >&2', text], READS));
+      expect(await Promise.all(runs)).toMatchObject([{ stderr: "a\n" }, { stderr: "b\n" }]);
+    });
+
     it("do not wait for each other, and have their own limits", async () => {
       const { runner, commands } = far();
       const go = join(folder, `go-${shell}`);
