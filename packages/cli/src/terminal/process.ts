@@ -26,11 +26,12 @@ export function processTerminal(isQuietInPipe = false): Terminal {
   const [abort, closed] = [new AbortController(), new AbortController()];
   for (const { signal } of [abort, closed]) setMaxListeners(0, signal);
   const meter = startMeter(isQuietInPipe);
+  let isAsking = false;
   const above = (stream: NodeJS.WriteStream): ((text: string) => void) => {
     const write = writer(stream);
     return (text) => {
       // Colours at the end of a text come after its last newline.
-      if (text !== "") meter?.makeRoom(!stripVTControlCharacters(text.slice(-32)).endsWith("\n"));
+      if (text !== "") meter?.makeRoom(isAsking || !stripVTControlCharacters(text.slice(-32)).endsWith("\n"));
       write(text);
     };
   };
@@ -72,8 +73,12 @@ export function processTerminal(isQuietInPipe = false): Terminal {
     ask:
       stdin.isTTY === true && stderr.isTTY === true
         ? (question, signal) => {
+            isAsking = true;
             meter?.makeRoom(true);
-            return askOn(stdin, stderr, visible(question), signal).finally(() => meter?.makeRoom(false));
+            return askOn(stdin, stderr, visible(question), signal).finally(() => {
+              isAsking = false;
+              meter?.makeRoom(false);
+            });
           }
         : undefined,
     progress: meter ?? NO_PROGRESS,
