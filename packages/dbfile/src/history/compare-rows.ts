@@ -99,7 +99,8 @@ class Sums {
   /** Adds or subtracts the rows of a table, and returns their number. */
   *add(from: FileRows, schema: TableSchema, names: readonly string[], sign: 1 | -1): Generator<undefined, number> {
     const { codec } = new TableRows(schema);
-    const usual = names.map((name) => codec.codec(name)).map((of) => of?.encode(of.defaultValue));
+    // A default is not encoded, because it may break the constraints of its column. Only plain atoms are compared with it.
+    const usual = names.map((name) => codec.codec(name)?.defaultValue);
     const sums = this;
     let rows = 0;
     yield* from.each(schema.name, function* (uuid, bytes) {

@@ -157,3 +157,13 @@ test("a comparison ignores how values are written, and finds every other differe
   const held = async (content: Json): Promise<FileRows> => new FileRows((await replay(member([], content))).content);
   expect(finish(compareFileRows(await held(before), await held(after), () => new Budget(), 1))).toContainEqual(wanted);
 });
+
+test("a comparison accepts columns whose default breaks their constraint, as OVN's schemas have them", async () => {
+  const action = { type: { key: { type: "string", enum: "drop" } } };
+  const rate = { type: { key: { type: "integer", minInteger: 1 } } };
+  const schema = { name: "Lab", version: "1.0.0", tables: { Band: { isRoot: true, columns: { action, rate } } } };
+  const file = (...rows: Json[]): DbFile => dbFile(fileBytes("JSON", [schema, { Band: table(5, rows) }]));
+  expect(await compareRows(file({}, { rate: 1 }), file({}, { action: "drop", rate: 1 }))).toEqual([
+    { table: "Band", rows: 2, missing: 0, changed: 1, added: 0 },
+  ]);
+});
