@@ -175,7 +175,7 @@ export class UpdateFeed extends RowFeed {
       start = packer.pack(cursor, INSERT);
       if (start === -1) return false;
     }
-    const rows = packer.rows as RowSlab;
+    const rows = packer.slab as RowSlab;
     const uuid = rows.column(start, "_uuid") as Uuid;
     const ref = store.find(uuid) ?? uuid;
     const before = store.row(ref);

@@ -32,10 +32,10 @@ export class TableRows {
    * Adds a row of a snapshot, and returns its number. Returns -1 if a row has the same hash, or if there is no room for it; then
    * {@link add} must decide.
    */
-  addPacked(rows: RowSlab, start: number): number {
+  addPacked(slab: RowSlab, start: number): number {
     const number = this.#numbered.length;
-    if (!this.#hashes.add(hashOfBytes(rows.slab.view, start + LENGTH_BYTES), number)) return -1;
-    this.#numbered.push(rows);
+    if (!this.#hashes.add(hashOfBytes(slab.view, start + LENGTH_BYTES), number)) return -1;
+    this.#numbered.push(slab);
     this.#starts.push(start);
     this.#numberedCount++;
     return number;

@@ -148,7 +148,7 @@ export class TableStore {
     const shadow = this.#shadow as Shadow;
     shadow.packer ??= new RowPacker(this.#spec.codec);
     const start = shadow.packer.pack(cursor, between);
-    const number = start === -1 ? -1 : shadow.rows.addPacked(shadow.packer.rows as RowSlab, start);
+    const number = start === -1 ? -1 : shadow.rows.addPacked(shadow.packer.slab as RowSlab, start);
     if (number !== -1) this.#added(shadow, number);
     return number !== -1;
   }

@@ -5,7 +5,7 @@
  * In a slab, a row is its uuid, a list of cells, and `END`. A cell is the number of its column, its length, and its atoms.
  */
 import type { ByteCursor, Token } from "../wire/byte-cursor.ts";
-import { LENGTH_BYTES, Slab } from "../wire/slab.ts";
+import { type AsciiDecoder, LENGTH_BYTES, Slab } from "../wire/slab.ts";
 import { SlabStore, type StoredBytes } from "../wire/slab-store.ts";
 import { CellPacker } from "./cell-packer.ts";
 import type { Row, RowCodec } from "./row-codec.ts";
@@ -34,26 +34,29 @@ export function unpacked(stored: StoredRow): Row {
   return stored instanceof PackedRow ? stored.row : stored;
 }
 
-/** The rows of one table that are in one slab. */
-export class RowSlab {
+const NO_BYTES = new Uint8Array(0);
+
+/** A slab with rows of one table. When it is full, it has its bytes only from {@link open} until its last row is unpacked. */
+export class RowSlab extends Slab {
   readonly codec: RowCodec;
   readonly #cells: readonly CellPacker[];
   readonly #store: SlabStore;
-  /** Undefined when every row has been unpacked. */
-  #content: Slab | StoredBytes | undefined;
+  #stored: StoredBytes | undefined;
   #packedRows = 0;
   #isFull = false;
 
-  constructor(size: number, codec: RowCodec, cells: readonly CellPacker[], store: SlabStore) {
+  constructor(size: number, decode: AsciiDecoder, codec: RowCodec, cells: readonly CellPacker[], store: SlabStore) {
+    super(size, decode, store.take(size));
     this.codec = codec;
     this.#cells = cells;
     this.#store = store;
-    this.#content = store.take(size);
   }
 
-  get slab(): Slab {
-    if (!(this.#content instanceof Slab)) this.#content = this.#store.restore(this.#content as StoredBytes);
-    return this.#content;
+  /** Makes the bytes readable. */
+  open(): void {
+    if (this.#stored === undefined) return;
+    this.#use(this.#store.restore(this.#stored));
+    this.#stored = undefined;
   }
 
   /** For the packer: it has added a row. */
@@ -64,17 +67,18 @@ export class RowSlab {
   /** For the packer: it adds no more rows. */
   close(): void {
     this.#isFull = true;
-    if (this.#packedRows > 0) this.#content = this.#store.store(this.slab);
-    else this.#free();
+    if (this.#packedRows > 0) this.#stored = this.#store.store(this.bytes, this.end);
+    else this.#store.recycle(this.bytes);
+    this.#use(NO_BYTES);
   }
 
   /** Makes a row. Its bytes must not be read afterwards. */
   unpack(start: number): Row {
-    const { slab } = this;
-    const row = this.codec.blank(slab.string(start));
-    for (let at = start + UUID_BYTES; slab.bytes[at] !== END; at = afterCell(slab, at)) {
-      const cell = this.#cellAt(slab, at);
-      row[cell.name] = cell.unpack(slab, at + CELL_HEAD_BYTES, afterCell(slab, at));
+    this.open();
+    const row = this.codec.blank(this.string(start));
+    for (let at = start + UUID_BYTES; this.bytes[at] !== END; at = this.#after(at)) {
+      const cell = this.#cellAt(at);
+      row[cell.name] = cell.unpack(this, at + CELL_HEAD_BYTES, this.#after(at));
     }
     if (--this.#packedRows === 0 && this.#isFull) this.#free();
     return row as Row;
@@ -85,14 +89,14 @@ export class RowSlab {
    * difference of a set or a map, or changes a column again; then `RowCodec.applyModify` must decide.
    */
   modify(start: number, before: Row): Row | undefined {
-    const { slab } = this;
+    this.open();
     const row: Record<string, Value> = { ...before };
     let differs = false;
     this.#packedRows--;
-    for (let at = start + UUID_BYTES; slab.bytes[at] !== END; at = afterCell(slab, at)) {
-      const cell = this.#cellAt(slab, at);
+    for (let at = start + UUID_BYTES; this.bytes[at] !== END; at = this.#after(at)) {
+      const cell = this.#cellAt(at);
       if (!cell.isSingle || (differs && row[cell.name] !== before[cell.name])) return undefined;
-      const value = cell.unpack(slab, at + CELL_HEAD_BYTES, afterCell(slab, at));
+      const value = cell.unpack(this, at + CELL_HEAD_BYTES, this.#after(at));
       differs ||= value !== before[cell.name];
       row[cell.name] = value;
     }
@@ -101,34 +105,40 @@ export class RowSlab {
 
   /** Returns the value of one column, and makes no other. */
   column(start: number, name: string): Value {
-    const { slab } = this;
-    if (name === "_uuid") return slab.string(start);
+    this.open();
+    if (name === "_uuid") return this.string(start);
     let found = -1;
-    for (let at = start + UUID_BYTES; slab.bytes[at] !== END; at = afterCell(slab, at))
-      if (this.#cellAt(slab, at).name === name) found = at;
+    for (let at = start + UUID_BYTES; this.bytes[at] !== END; at = this.#after(at))
+      if (this.#cellAt(at).name === name) found = at;
     if (found === -1) return this.codec.codec(name)?.defaultValue;
-    return this.#cellAt(slab, found).unpack(slab, found + CELL_HEAD_BYTES, afterCell(slab, found));
+    return this.#cellAt(found).unpack(this, found + CELL_HEAD_BYTES, this.#after(found));
   }
 
-  #cellAt(slab: Slab, at: number): CellPacker {
-    return this.#cells[slab.bytes[at] as number] as CellPacker;
+  /** Returns the index of the `END` of a row. */
+  endOf(start: number): number {
+    this.open();
+    let at = start + UUID_BYTES;
+    while (this.bytes[at] !== END) at = this.#after(at);
+    return at;
+  }
+
+  #cellAt(at: number): CellPacker {
+    return this.#cells[this.bytes[at] as number] as CellPacker;
+  }
+
+  #after(at: number): number {
+    return at + CELL_HEAD_BYTES + this.lengthAt(at + 1);
   }
 
   #free(): void {
-    this.#store.recycle(this.slab);
-    this.#content = undefined;
+    this.#store.recycle(this.bytes);
+    this.#use(NO_BYTES);
   }
-}
 
-function afterCell(slab: Slab, at: number): number {
-  return at + CELL_HEAD_BYTES + slab.lengthAt(at + 1);
-}
-
-/** Returns the index of the `END` of a row. */
-function endOfRow(slab: Slab, start: number): number {
-  let at = start + UUID_BYTES;
-  while (slab.bytes[at] !== END) at = afterCell(slab, at);
-  return at;
+  #use(bytes: Uint8Array): void {
+    this.bytes = bytes;
+    this.view = new DataView(bytes.buffer);
+  }
 }
 
 /** Refers to a row that may still be packed, so that a list and its table give the same object for it. */
@@ -161,10 +171,9 @@ export class PackedRow {
     const theirs = other.#content;
     if (!(own instanceof RowSlab && theirs instanceof RowSlab) || own.codec !== theirs.codec) return false;
     const shift = other.#start - this.#start;
-    const ownBytes = own.slab.bytes;
-    const theirBytes = theirs.slab.bytes;
-    for (let at = endOfRow(own.slab, this.#start); at >= this.#start; at--)
-      if (ownBytes[at] !== theirBytes[at + shift]) return false;
+    theirs.open();
+    for (let at = own.endOf(this.#start); at >= this.#start; at--)
+      if (own.bytes[at] !== theirs.bytes[at + shift]) return false;
     return true;
   }
 }
@@ -177,9 +186,9 @@ export class RowPacker {
   /** The column with which the last row began. */
   #first: CellPacker | undefined;
   #slabBytes = ROW_BYTES_MAX;
-  #store: SlabStore | undefined;
+  readonly #store = new SlabStore();
   /** Has the last row. */
-  rows: RowSlab | undefined;
+  slab: RowSlab | undefined;
 
   constructor(codec: RowCodec) {
     this.#codec = codec;
@@ -188,23 +197,22 @@ export class RowPacker {
   }
 
   /**
-   * Takes `"<uuid>"`, `between`, a JSON object with the columns, and `}`. Returns where the row starts in {@link rows}; it equals
+   * Takes `"<uuid>"`, `between`, a JSON object with the columns, and `}`. Returns where the row starts in {@link slab}; it equals
    * that of `RowCodec.decodeFull`. Returns -1 if the bytes are unusual, wrong or incomplete; then `decodeFull` must decide.
    */
   pack(cursor: ByteCursor, between: Token): number {
-    if (this.rows === undefined || this.rows.slab.end + ROW_BYTES_MAX > this.#slabBytes) {
+    if (this.slab === undefined || this.slab.end + ROW_BYTES_MAX > this.#slabBytes) {
       this.#slabBytes = Math.min(2 * this.#slabBytes, SLAB_BYTES_MAX);
-      this.#store ??= new SlabStore(cursor.decode);
-      this.rows?.close();
-      this.rows = new RowSlab(this.#slabBytes, this.#codec, this.#cells, this.#store);
+      this.slab?.close();
+      this.slab = new RowSlab(this.#slabBytes, cursor.decode, this.#codec, this.#cells, this.#store);
     }
-    const { slab } = this.rows;
+    const { slab } = this;
     const start = slab.end;
     slab.limit = start + ROW_BYTES_MAX;
     const hasUuid = cursor.copyString(slab) && slab.end === start + UUID_BYTES;
     if (hasUuid && cursor.skip(between) && this.#packCells(cursor, slab) && cursor.skipByte(CLOSE_BRACE)) {
       slab.bytes[slab.end++] = END;
-      this.rows.added();
+      slab.added();
       return start;
     }
     slab.end = start;

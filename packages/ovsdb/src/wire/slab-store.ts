@@ -5,7 +5,7 @@
  *
  * Only a resizable buffer can return its memory, but access to one is slow. So the content is copied back before it is read.
  */
-import { type AsciiDecoder, Slab } from "./slab.ts";
+import { SPARE_BYTES } from "./slab.ts";
 
 /** The content of a slab that is not being read. */
 export type StoredBytes = ArrayBuffer & { readonly maxByteLength: number; resize(size: number): void };
@@ -14,43 +14,35 @@ export type StoredBytes = ArrayBuffer & { readonly maxByteLength: number; resize
 const ResizableBuffer = ArrayBuffer as unknown as new (size: number, options: { maxByteLength: number }) => StoredBytes;
 
 export class SlabStore {
-  readonly #decode: AsciiDecoder;
-  /** Slabs are filled in order, and a loop over a table reads them in order. So one spare slab is enough. */
-  #spare: Slab | undefined;
+  /** Slabs are filled in order, and a loop over a table reads them in order. So one spare block is enough. */
+  #spare: Uint8Array | undefined;
 
-  constructor(decode: AsciiDecoder) {
-    this.#decode = decode;
-  }
-
-  /** Returns an empty slab of at least this size. */
-  take(size: number): Slab {
+  /** Returns the memory for a slab of this size. */
+  take(size: number): Uint8Array {
     const spare = this.#spare;
     this.#spare = undefined;
-    if (spare === undefined || spare.size < size) return new Slab(size, this.#decode);
-    spare.end = 0;
-    return spare;
+    return spare === undefined || spare.length < size + SPARE_BYTES ? new Uint8Array(size + SPARE_BYTES) : spare;
   }
 
-  /** Takes back a slab whose content is no longer needed. */
-  recycle(slab: Slab): void {
-    this.#spare = slab;
+  /** Takes back memory whose content is no longer needed. */
+  recycle(bytes: Uint8Array): void {
+    this.#spare = bytes;
   }
 
-  /** Takes back a slab, and returns its content. */
-  store(slab: Slab): StoredBytes {
-    // A writer may pass the size by one number.
-    const stored = new ResizableBuffer(slab.end, { maxByteLength: Math.max(slab.size, slab.end) });
-    new Uint8Array(stored).set(slab.bytes.subarray(0, slab.end));
-    this.recycle(slab);
+  /** Takes back memory, and returns its content up to `end`. */
+  store(bytes: Uint8Array, end: number): StoredBytes {
+    // A writer may pass the size of its slab by one number.
+    const stored = new ResizableBuffer(end, { maxByteLength: Math.max(bytes.length - SPARE_BYTES, end) });
+    new Uint8Array(stored).set(bytes.subarray(0, end));
+    this.recycle(bytes);
     return stored;
   }
 
-  /** Returns a slab with the content, and frees `stored`. */
-  restore(stored: StoredBytes): Slab {
-    const slab = this.take(stored.maxByteLength);
-    slab.bytes.set(new Uint8Array(stored));
-    slab.end = stored.byteLength;
+  /** Returns memory with the content, and frees `stored`. */
+  restore(stored: StoredBytes): Uint8Array {
+    const bytes = this.take(stored.maxByteLength);
+    bytes.set(new Uint8Array(stored));
     stored.resize(0);
-    return slab;
+    return bytes;
   }
 }

@@ -7,22 +7,20 @@ export type AsciiDecoder = (bytes: Uint8Array, start: number, end: number) => st
 /** Bytes before a string, which hold its length. */
 export const LENGTH_BYTES = 2;
 /** Strings are copied and compared four bytes at a time, so a few bytes after the last one are touched. */
-const SPARE_BYTES = 16;
+export const SPARE_BYTES = 16;
 
 export class Slab {
-  readonly bytes: Uint8Array;
-  readonly view: DataView;
-  readonly size: number;
+  bytes: Uint8Array;
+  view: DataView;
   /** The end of the content. */
   end = 0;
   /** A writer gives up when it has reached this index. It may pass it by one number. */
   limit: number;
   readonly #decode: AsciiDecoder;
 
-  constructor(size: number, decode: AsciiDecoder) {
-    this.bytes = new Uint8Array(size + SPARE_BYTES);
-    this.view = new DataView(this.bytes.buffer);
-    this.size = size;
+  constructor(size: number, decode: AsciiDecoder, bytes: Uint8Array = new Uint8Array(size + SPARE_BYTES)) {
+    this.bytes = bytes;
+    this.view = new DataView(bytes.buffer);
     this.limit = size;
     this.#decode = decode;
   }

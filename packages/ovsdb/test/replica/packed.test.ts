@@ -12,7 +12,7 @@ import { type Row, RowCodec } from "../../src/value/row-codec.ts";
 import { ByteCursor } from "../../src/wire/byte-cursor.ts";
 import { standardDecoding } from "../../src/wire/byte-source.ts";
 import type { JsonObject } from "../../src/wire/json.ts";
-import type { Slab } from "../../src/wire/slab.ts";
+import { SPARE_BYTES } from "../../src/wire/slab.ts";
 import { SlabStore } from "../../src/wire/slab-store.ts";
 import { column } from "../support/arbitrary.ts";
 import { bytesOf } from "../support/frames.ts";
@@ -173,9 +173,9 @@ describe("packed rows", () => {
     for (const replica of [looped, scattered]) load(replica, rows);
     using restore = vi.spyOn(SlabStore.prototype, "restore");
     looped.table("T").rows();
-    const restored = restore.mock.results.map(({ value }) => value as Slab);
+    const restored = restore.mock.results.map(({ value }) => value as Uint8Array);
     expect(restored.length).toBeGreaterThan(6);
-    expect(new Set(restored.filter(({ size }) => size === 256 * 1024)).size).toBe(1);
+    expect(new Set(restored.filter(({ length }) => length >= 256 * 1024)).size).toBe(1);
     expect(restore.mock.calls.map(([stored]) => stored.byteLength)).toEqual(restored.map(() => 0));
     for (let step = 0; step < rows.length; step++) {
       const [id, { name }] = rows[(step * 331) % rows.length] as Sent;
@@ -190,7 +190,7 @@ describe("packed rows", () => {
     const replica = newReplica();
     using store = vi.spyOn(SlabStore.prototype, "store");
     expect(load(replica, rows)).toBe(4);
-    expect(store.mock.calls.map(([{ end, size }]) => end > size)).toEqual([true]);
+    expect(store.mock.calls.map(([bytes, end]) => end > bytes.length - SPARE_BYTES)).toEqual([true]);
     expect(replica.table("T").get(uuidOf(2))?.["tags"]).toContain(7);
   });
 
