@@ -12,7 +12,7 @@ test("every export that is named is there", () => {
   const exported = named.filter((name) => Object.hasOwn(dbfile, name));
   expect(exported.length).toBeGreaterThan(14);
   const words = new Set(
-    "index dateMs includeUncommitted untilBad asOvsdbTool schema transaction header log invalid damage ovsdbToolExit".split(
+    "index dateMs rowsInFile includeUncommitted untilBad asOvsdbTool schema transaction header log invalid damage ovsdbToolExit".split(
       " ",
     ),
   );
