@@ -6,6 +6,7 @@ import {
   databasesOf,
   emptyHistory,
   type History,
+  majorityOf,
   type Observation,
   type Site,
   track,
@@ -53,23 +54,44 @@ export async function surveySite(site: Site, options: SiteSurveyOptions = {}): P
   const files = new SiteFiles(places);
   let history = options.history ?? emptyHistory();
   let previous: Observation | undefined;
-  for (let number = 1; ; number++) {
-    const isWhole = samplesFor === undefined || number % SAMPLES_LEAST === 0;
-    const observation = await observe(site, {
+  const sample = (isWhole: boolean): Promise<Observation> =>
+    observe(site, {
       databases: databasesOf(site),
       extras: isWhole ? ["storage", "memory", "version", "log", "disk"] : ["storage", "memory", "log"],
       previous,
       signal,
     });
-    if (isWhole) {
-      const hosts = number > SAMPLES_LEAST ? await withNorthdAgain(places, await asked) : await asked;
-      const survey = await withNorthdPast(places, await files.add({ observation, history, hosts, accepted }));
-      if (number >= (samplesFor?.(survey) ?? 1)) return withAsideReferences(survey);
-    }
+  const ifSure = async (observation: Observation, number: number): Promise<Survey | undefined> => {
+    const hosts = number > SAMPLES_LEAST ? await withNorthdAgain(places, await asked) : await asked;
+    const survey = await withNorthdPast(places, await files.add({ observation, history, hosts, accepted }));
+    return number >= (samplesFor?.(survey) ?? 1) ? withAsideReferences(survey) : undefined;
+  };
+  for (let number = 1; ; number++) {
+    const isWhole = samplesFor === undefined || number % SAMPLES_LEAST === 0;
+    const observation = await sample(isWhole);
+    const survey = isWhole ? await ifSure(observation, number) : undefined;
+    if (survey !== undefined) return survey;
+    const interval = pause(INTERVAL_MS, false, { signal });
+    interval.catch(() => {});
+    // This sample comes too soon after the first to confirm a finding, so it does not enter the history.
+    const mayBeSure = number === 1 && (await Promise.race([interval, asked.then(lacksMostFiles)]));
+    const early = mayBeSure ? await ifSure(await sample(true), number) : undefined;
+    if (early !== undefined) return early;
     history = track(history, observation, { expected: site.expected }).history;
     previous = observation;
-    await pause(INTERVAL_MS, undefined, { signal });
+    await interval;
   }
+}
+
+/** Whether all hosts answer, and each database has a file on some, but not on a majority. Waiting brings no quorum back then. */
+function lacksMostFiles({ members, databases }: RestoreFacts): boolean {
+  const hosts = members.filter((member) => member.reachable);
+  const isLost = (key: DatabaseKey): boolean => {
+    const found = hosts.flatMap((host) => host.databases[key] ?? []);
+    const files = found.filter(({ file }) => file !== undefined).length;
+    return files > 0 && files < majorityOf(found.length);
+  };
+  return hosts.length === members.length && databases.every(isLost);
 }
 
 /** A restore compares its source with the members' files, and so also with those that a plan has moved away. */

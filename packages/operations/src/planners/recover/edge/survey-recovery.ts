@@ -1,5 +1,5 @@
 /** A survey that samples for as long as a recovery needs to be sure. */
-import type { Site } from "@ovnha/cluster/core";
+import { majorityOf, type Site } from "@ovnha/cluster/core";
 import type { Decision } from "../../../steps/decision.ts";
 import { SAMPLES_LEAST, type SiteSurveyOptions, surveySite } from "../../../survey/edge/survey-site.ts";
 import type { Survey } from "../../../survey/survey.ts";
@@ -22,6 +22,7 @@ export function surveyRecovery(
 
 function samplesFor(site: Site, survey: Survey): number {
   const decisions = decide(site, survey.observation, survey, survey.hosts.databases);
+  if (decisions.length > 0 && decisions.every(isProvedLost)) return 1;
   if (decisions.some(isChanging)) return SAMPLES.most;
   const isUrgent = decisions.some(({ repair, rebuild }) => rebuild !== undefined || (repair?.first.length ?? 0) > 0);
   const hasCut = decisions.some(({ questions }) => questions.some(({ code }) => code === "CUT_OFF"));
@@ -33,6 +34,18 @@ function samplesFor(site: Site, survey: Survey): number {
     servers.some(({ state, view }) => state === "answers" && view.seen.disk?.ok === false),
   );
   return isUnread ? 2 * SAMPLES_LEAST : SAMPLES_LEAST;
+}
+
+/** The disks show that the cluster cannot come back: each member still answers, or has neither a process nor a file. */
+function isProvedLost({ works, servers, rebuild, questions }: Decision): boolean {
+  const gone = servers.filter(
+    ({ state, disk }) => state === "stopped" && disk !== undefined && disk.file === undefined,
+  );
+  const left = servers.filter(
+    ({ state, disk, flaw }) => state === "answers" && disk !== undefined && flaw === undefined,
+  );
+  const isPlain = !works && questions.length === 0 && gone.length + left.length === servers.length;
+  return isPlain && left.length < majorityOf(servers.length) && left.some((server) => server === rebuild?.source);
 }
 
 /** A server is joining, or one has only just gone silent. */
