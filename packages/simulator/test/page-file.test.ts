@@ -133,3 +133,10 @@ test.skipIf(!hasBrowser())("in a browser, report shows its run and heatMapHtml i
   const interrupted = summarizeMap({ waits: [1000], downsMs: [0], seeds: 1 }, []);
   expect(await shows(heatMapHtml(interrupted), "not run")).toContain("interrupted");
 });
+
+test.each([-1, 1.5, Number.NaN, 2 ** 53])(
+  "a page is not made with the seed %d, which its links could not hold",
+  (seed) => {
+    expect(() => simulatorPage({ seed })).toThrow(ScenarioError);
+  },
+);

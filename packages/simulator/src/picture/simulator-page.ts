@@ -20,10 +20,12 @@ export type PageOptions = {
 
 /**
  * Returns an HTML page that runs the simulator in a browser. It needs no network and no server.
- * Throws `ScenarioError` for a scenario that a scenario file could not hold.
+ * Throws `ScenarioError` for a scenario that a scenario file could not hold, and for a seed that a link could not hold.
  */
 export function simulatorPage(options: PageOptions = {}): string {
-  const { scenario, map } = options;
+  const { scenario, seed = 1, map } = options;
+  if (!Number.isSafeInteger(seed) || seed < 0)
+    throw new ScenarioError(`seed is ${seed}; give a whole number from 0, because a link to the page holds no other`);
   return pageBelow("", scenario === undefined && map !== undefined ? { ...options, ...worstOf(map) } : options);
 }
 
