@@ -120,9 +120,13 @@ async function withNorthdPast(places: Places, survey: Survey): Promise<Survey> {
   const states = Object.values(survey.hosts.northd ?? {});
   if (states.length === 0 || states.includes("active")) return survey;
   const north = situationsOf(places.site, survey.observation, survey).find(({ key }) => key === "nb");
+  // A server holds back even a select until it has applied its whole log, and without a leader it never does.
   const server =
     north?.leader ??
-    north?.servers.find(({ state, clusterId }) => state === "answers" && clusterId === north.clusterId);
+    north?.servers.find(
+      ({ state, clusterId, view }) =>
+        state === "answers" && clusterId === north.clusterId && (view.status?.unapplied ?? 0) === 0,
+    );
   if (north === undefined || server === undefined) return survey;
   const select = [north.database, { op: "select", table: "NB_Global", where: [] }];
   const hadNorthd = await callServer(
