@@ -69,7 +69,7 @@ const START_MS = 15_000;
 export async function executeShown(plan: Plan, terminal: Terminal, options: ShownOptions): Promise<Result> {
   const { signal } = terminal;
   const onAbort = (): void =>
-    terminal.err("ovnha: the command that runs is finished first; press Ctrl-C again to stop it too\n");
+    terminal.err("ovnha: the command that runs is finished first; another Ctrl-C stops it too\n");
   signal.addEventListener("abort", onAbort, { once: true });
   let sinceMs = 0;
   try {

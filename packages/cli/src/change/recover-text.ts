@@ -108,6 +108,10 @@ function printStopped(
   if (isHalfDone(plan, result.state))
     say(`The rebuild is half done, and no file is lost. The next recovery finishes it, from any machine.`);
   printNotices(terminal, causes);
+  if (plan.questions.length === 0 && result.reason.endsWith("the plan did not know")) {
+    terminal.out(`A member has changed since the plan was made. Make a new plan now:\n  ${commandOf(flags, [])}\n`);
+    return;
+  }
   const own =
     causes.length > 0
       ? `repair the cause above: ${causes.map(({ code }) => code).join(", ")}`

@@ -172,6 +172,7 @@ describe.skipIf(realOvs() === "skip")("ovnha recover", () => {
     };
     const { out } = await runWith({ answer, environment: { ...lab.environment } }, "recover", "--site", lab.path);
     expect(out).toContain("rows that the plan did not know");
+    expect(out).toContain("Make a new plan now:\n  ovnha recover");
     expect(await expectRun(lab, "recover --yes", 0)).toMatch(/Loses .*\(Logical_Switch\s+late\)/s);
     await expectAllWrites(lab);
   });

@@ -159,7 +159,7 @@ export async function execute(plan: Plan, options: ExecuteOptions): Promise<Resu
   };
   let failure: End | undefined;
   for (;;) {
-    if (signal?.aborted === true) throw interrupted(signal, plan, workFolder);
+    if (signal?.aborted === true) throw interrupted(signal, run, workFolder);
     const move = nextMove(plan, state, direction);
     refuse(move);
     if (move.kind === "close") await record({ type: "closed", outcome: move.outcome });
@@ -214,8 +214,9 @@ function wouldLoseWrites(): PlanError {
   );
 }
 
-function interrupted(signal: AbortSignal, plan: Plan, workFolder: string | undefined): PlanError {
-  const stops = plan.steps.some(({ effects = [] }) => effects.some(({ type }) => type === "stop"));
+function interrupted(signal: AbortSignal, { plan, state }: Run, workFolder: string | undefined): PlanError {
+  const begun = plan.steps.filter(({ id }) => state().steps.get(id) !== "waiting");
+  const stops = begun.some(({ effects = [] }) => effects.some(({ type }) => type === "stop"));
   return new PlanError("ABORTED", `the operation was interrupted${stops ? ", and servers may be left stopped" : ""}`, {
     cause: signal.reason,
     remedy:
@@ -245,7 +246,7 @@ async function tryMove(move: StepMove, run: Run, workFolder: string | undefined)
     return undefined;
   } catch (error) {
     const { signal } = run.options;
-    if (signal?.aborted === true) throw interrupted(signal, run.plan, workFolder);
+    if (signal?.aborted === true) throw interrupted(signal, run, workFolder);
     if (error instanceof BackupError && ["JOURNAL", "LIMIT"].includes(error.code)) throw error;
     if (error instanceof ClusterError && error.code === "INVALID_CONFIG") throw error;
     const reason = error instanceof BackupError ? error.reason : (error as Error).message;

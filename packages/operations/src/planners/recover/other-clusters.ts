@@ -59,7 +59,7 @@ export function repairOfOutsider(situation: Situation, server: Server, clusterId
     "second cluster",
     "SECOND_CLUSTER",
     `to keep those rows instead of the rows of cluster ${situation.clusterId}, ${keep}; to give them up, add --accept second-cluster`,
-    `${content} of ${what}, and two databases cannot be merged`,
+    `it has ${content} of ${what}, and two databases cannot be merged`,
     ["--accept", "second-cluster"],
   );
 }
