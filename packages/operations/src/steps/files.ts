@@ -52,6 +52,9 @@ function staged(context: PlanContext, { member, key }: Target): string {
   return `${asideFolder(asideOf(context), layout.file)}/ready/${baseName(layout.file)}`;
 }
 
+/** How long a server may still run whose file was moved away under it, in ms. */
+const STRAY_MS = 1_000;
+
 /** Moves the old files out of the way. */
 export function moveStep(
   context: PlanContext,
@@ -72,6 +75,10 @@ export function moveStep(
     isDestructive: true,
     title: `Move the old files of ${targetText(targets)} to ${asideOf(context)}/old beside them`,
     before: [...before, ...targets.map(unlocked)],
+    // A server that was started just after that check keeps its moved file open, and would serve beside the new cluster.
+    after: targets.map(unlocked),
+    waitMs: STRAY_MS,
+    ifDone: "act",
     effects: effectsOn(targets, "take file"),
     do: targets.flatMap((target) => {
       const at = target.member.name;

@@ -1,0 +1,102 @@
+/** Two of three members have lost their files and are down. */
+import { execFileSync } from "node:child_process";
+import { readFileSync, rmSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { rawCall, realOvs, runCommand, SCHEMAS, serverRow, waitFor } from "@ovnha/testkit";
+import { startSite } from "@ovnha/testkit/site";
+import { describe, expect, test } from "vitest";
+import { execute, planRecovery, surveyRecovery } from "../../src/index.ts";
+import { prepareRecovery } from "../../src/site.ts";
+
+const DATABASE = "OVN_Northbound";
+const insert = (name) => [DATABASE, { op: "insert", table: "Logical_Switch", row: { name } }];
+const surveyOf = (lab, folder = "work") => surveyRecovery(lab.site, { workFolder: join(lab.folder, folder) });
+const wipe = (lab, name) => rmSync(lab.member(name).databases.nb.file);
+
+/** Returns the names of the members, the leader first. */
+async function namesOf(lab) {
+  const leader = await lab.leader();
+  return [leader, ...lab.site.members.map(({ name }) => name).filter((name) => name !== leader)];
+}
+
+describe.skipIf(realOvs() === "skip")("a recovery", { timeout: 120_000 }, () => {
+  test("waits for more samples, unless the disks prove that no majority can come back", async () => {
+    await using lab = await startSite({ databases: ["nb"] });
+    const [leader, follower, survivor] = await namesOf(lab);
+    const look = async () => {
+      const survey = await surveyOf(lab);
+      const { rebuilt, blockers } = planRecovery(lab.site, survey);
+      // A survey that has ended with its first sample has remembered no earlier one.
+      return { hasWaited: Object.keys(survey.history.databases).length > 0, rebuilds: rebuilt.length > 0, blockers };
+    };
+    await lab.kill(leader);
+    await lab.kill(follower);
+    wipe(lab, leader);
+    expect(await look()).toEqual({ hasWaited: true, rebuilds: false, blockers: [] });
+    wipe(lab, follower);
+    expect(await look()).toEqual({ hasWaited: false, rebuilds: true, blockers: [] });
+    await lab.kill(survivor);
+    expect(await look()).toEqual({ hasWaited: true, rebuilds: true, blockers: [] });
+  });
+
+  test("sends no select to a survivor with an uncommitted entry, because it would wait in vain", async () => {
+    await using lab = await startSite({ databases: ["nb"] });
+    const [leader, ...others] = await namesOf(lab);
+    const { databases, remotes } = lab.member(leader);
+    const appctl = (...words) => runCommand("ovs-appctl", ["-t", databases.nb.controlSocket, ...words]);
+    const shows = (text) =>
+      waitFor(async () => (await appctl("cluster/status", DATABASE)).includes(text), { what: `the status ${text}` });
+    // With this timer, the leader is still in office when the write arrives.
+    for (const timerMs of ["2000", "4000", "8000"]) {
+      await appctl("cluster/change-election-timer", DATABASE, timerMs);
+      await shows(`Election timer: ${timerMs}\n`);
+    }
+    for (const name of others) await lab.kill(name);
+    for (const name of others) wipe(lab, name);
+    rawCall(remotes.nb, "transact", insert("uncommitted")).catch(() => {});
+    await shows("not yet committed: 1");
+    await appctl("vlog/set", "jsonrpc:file:dbg");
+    await appctl("vlog/disable-rate-limit", "jsonrpc");
+    await surveyOf(lab);
+    await appctl("vlog/reopen");
+    const log = readFileSync(join(dirname(databases.nb.file), "log"), "utf8");
+    expect(log).toContain('"_Server"');
+    expect(log).not.toContain('"NB_Global"');
+  });
+
+  test("starts no new cluster beside a server that was started while the files were moved", async () => {
+    await using lab = await startSite({ databases: ["nb"] });
+    const { site } = lab;
+    const [leader, follower, survivor] = await namesOf(lab);
+    await rawCall(lab.member(survivor).remotes.nb, "transact", insert("kept"));
+    for (const name of [leader, follower]) await lab.kill(name);
+    for (const name of [leader, follower]) wipe(lab, name);
+    const { databases, addresses } = lab.member(leader);
+    let isStarted = false;
+    // The checks of the step have passed by then, and it waits for this function.
+    const onProgress = ({ type, step }) => {
+      if (type !== "action" || step.id !== "move" || isStarted) return;
+      isStarted = true;
+      execFileSync("ovsdb-tool", ["create-cluster", databases.nb.file, SCHEMAS.northbound, addresses.nb], {
+        stdio: "ignore",
+      });
+      const [command, ...args] = databases.nb.start[0];
+      execFileSync(command, args, { stdio: "ignore" });
+    };
+    expect(await execute(planRecovery(site, await surveyOf(lab)), { site, onProgress })).toMatchObject({
+      outcome: "stopped",
+      step: "move",
+      reason: expect.stringContaining(`${leader}: a server has ${databases.nb.file} open, and must be stopped`),
+    });
+    await expect(serverRow(lab.member(survivor).remotes.nb, DATABASE)).rejects.toThrow();
+
+    await lab.kill(leader);
+    const { plan } = await prepareRecovery(site, { stateFolder: join(lab.folder, "state"), variationsMax: 1 });
+    expect(await execute(plan, { site })).toMatchObject({ outcome: "done" });
+    const select = [DATABASE, { op: "select", table: "Logical_Switch", where: [], columns: ["name"] }];
+    for (const { remotes } of site.members)
+      expect(await rawCall(remotes.nb, "transact", select)).toMatchObject([
+        { rows: expect.arrayContaining([{ name: "kept" }]) },
+      ]);
+  });
+});
