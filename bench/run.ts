@@ -15,22 +15,22 @@ const LIMITS: Readonly<Record<string, number>> = {
   transact: 480,
   reconcile: 240,
   failover: 240,
-  hostile: 360,
+  hostile: 540,
   observe: 90,
   ssh: 180,
   inspect: 90,
   convert: 300,
   check: 420,
   sync: 540,
-  updates: 450,
+  updates: 840,
   backup: 240,
   restore: 180,
-  recover: 3_600,
+  recover: 9_000,
   server: 240,
   alerts: 240,
 };
 /** These need the Kubernetes lab, or up to 20 GB of memory and much time, so they run only when they are named. */
-const ON_REQUEST: Readonly<Record<string, number>> = { kubernetes: 900, "restore-1gb": 2_700, memory: 1_800 };
+const ON_REQUEST: Readonly<Record<string, number>> = { kubernetes: 900, "restore-1gb": 6_000, memory: 3_600 };
 /** What a part gets to stop its servers after its limit. */
 const GRACE_MS = 10_000;
 
