@@ -3,20 +3,22 @@ import { execFileSync } from "node:child_process";
 import { readFileSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { rawCall, realOvs, runCommand, SCHEMAS, serverRow, waitFor } from "@ovnha/testkit";
-import { startSite } from "@ovnha/testkit/site";
+import { type RealSite, startSite } from "@ovnha/testkit/site";
 import { describe, expect, test } from "vitest";
-import { execute, planRecovery, surveyRecovery } from "../../src/index.ts";
+import { execute, type Progress, planRecovery, surveyRecovery } from "../../src/index.ts";
 import { prepareRecovery } from "../../src/site.ts";
 
 const DATABASE = "OVN_Northbound";
-const insert = (name) => [DATABASE, { op: "insert", table: "Logical_Switch", row: { name } }];
-const surveyOf = (lab, folder = "work") => surveyRecovery(lab.site, { workFolder: join(lab.folder, folder) });
-const wipe = (lab, name) => rmSync(lab.member(name).databases.nb.file);
+const insert = (name: string) => [DATABASE, { op: "insert", table: "Logical_Switch", row: { name } }];
+const surveyOf = (lab: RealSite) => surveyRecovery(lab.site, { workFolder: join(lab.folder, "work") });
+const wipe = (lab: RealSite, name: string) => rmSync(lab.member(name).databases.nb.file);
+const remoteOf = (lab: RealSite, name: string) => lab.member(name).remotes.nb ?? "";
 
 /** Returns the names of the members, the leader first. */
-async function namesOf(lab) {
+async function namesOf(lab: RealSite): Promise<[string, string, string]> {
   const leader = await lab.leader();
-  return [leader, ...lab.site.members.map(({ name }) => name).filter((name) => name !== leader)];
+  const [second = "", third = ""] = lab.site.members.map(({ name }) => name).filter((name) => name !== leader);
+  return [leader, second, third];
 }
 
 describe.skipIf(realOvs() === "skip")("a recovery", { timeout: 120_000 }, () => {
@@ -27,7 +29,8 @@ describe.skipIf(realOvs() === "skip")("a recovery", { timeout: 120_000 }, () => 
       const survey = await surveyOf(lab);
       const { rebuilt, blockers } = planRecovery(lab.site, survey);
       // A survey that has ended with its first sample has remembered no earlier one.
-      return { hasWaited: Object.keys(survey.history.databases).length > 0, rebuilds: rebuilt.length > 0, blockers };
+      const hasWaited = Object.keys(survey.history?.databases ?? {}).length > 0;
+      return { hasWaited, rebuilds: rebuilt.length > 0, blockers };
     };
     await lab.kill(leader);
     await lab.kill(follower);
@@ -42,9 +45,9 @@ describe.skipIf(realOvs() === "skip")("a recovery", { timeout: 120_000 }, () => 
   test("sends no select to a survivor with an uncommitted entry, because it would wait in vain", async () => {
     await using lab = await startSite({ databases: ["nb"] });
     const [leader, ...others] = await namesOf(lab);
-    const { databases, remotes } = lab.member(leader);
-    const appctl = (...words) => runCommand("ovs-appctl", ["-t", databases.nb.controlSocket, ...words]);
-    const shows = (text) =>
+    const { databases } = lab.member(leader);
+    const appctl = (...words: string[]) => runCommand("ovs-appctl", ["-t", databases.nb.controlSocket, ...words]);
+    const shows = (text: string) =>
       waitFor(async () => (await appctl("cluster/status", DATABASE)).includes(text), { what: `the status ${text}` });
     // With this timer, the leader is still in office when the write arrives.
     for (const timerMs of ["2000", "4000", "8000"]) {
@@ -53,7 +56,7 @@ describe.skipIf(realOvs() === "skip")("a recovery", { timeout: 120_000 }, () => 
     }
     for (const name of others) await lab.kill(name);
     for (const name of others) wipe(lab, name);
-    rawCall(remotes.nb, "transact", insert("uncommitted")).catch(() => {});
+    rawCall(remoteOf(lab, leader), "transact", insert("uncommitted")).catch(() => {});
     await shows("not yet committed: 1");
     await appctl("vlog/set", "jsonrpc:file:dbg");
     await appctl("vlog/disable-rate-limit", "jsonrpc");
@@ -68,19 +71,19 @@ describe.skipIf(realOvs() === "skip")("a recovery", { timeout: 120_000 }, () => 
     await using lab = await startSite({ databases: ["nb"] });
     const { site } = lab;
     const [leader, follower, survivor] = await namesOf(lab);
-    await rawCall(lab.member(survivor).remotes.nb, "transact", insert("kept"));
+    await rawCall(remoteOf(lab, survivor), "transact", insert("kept"));
     for (const name of [leader, follower]) await lab.kill(name);
     for (const name of [leader, follower]) wipe(lab, name);
     const { databases, addresses } = lab.member(leader);
     let isStarted = false;
     // The checks of the step have passed by then, and it waits for this function.
-    const onProgress = ({ type, step }) => {
-      if (type !== "action" || step.id !== "move" || isStarted) return;
+    const onProgress = (progress: Progress) => {
+      if (progress.type !== "action" || progress.step.id !== "move" || isStarted) return;
       isStarted = true;
-      execFileSync("ovsdb-tool", ["create-cluster", databases.nb.file, SCHEMAS.northbound, addresses.nb], {
+      execFileSync("ovsdb-tool", ["create-cluster", databases.nb.file, SCHEMAS.northbound, addresses.nb ?? ""], {
         stdio: "ignore",
       });
-      const [command, ...args] = databases.nb.start[0];
+      const [command = "", ...args] = databases.nb.start[0] ?? [];
       execFileSync(command, args, { stdio: "ignore" });
     };
     expect(await execute(planRecovery(site, await surveyOf(lab)), { site, onProgress })).toMatchObject({
@@ -88,14 +91,14 @@ describe.skipIf(realOvs() === "skip")("a recovery", { timeout: 120_000 }, () => 
       step: "move",
       reason: expect.stringContaining(`${leader}: a server has ${databases.nb.file} open, and must be stopped`),
     });
-    await expect(serverRow(lab.member(survivor).remotes.nb, DATABASE)).rejects.toThrow();
+    await expect(serverRow(remoteOf(lab, survivor), DATABASE)).rejects.toThrow();
 
     await lab.kill(leader);
     const { plan } = await prepareRecovery(site, { stateFolder: join(lab.folder, "state"), variationsMax: 1 });
     expect(await execute(plan, { site })).toMatchObject({ outcome: "done" });
     const select = [DATABASE, { op: "select", table: "Logical_Switch", where: [], columns: ["name"] }];
-    for (const { remotes } of site.members)
-      expect(await rawCall(remotes.nb, "transact", select)).toMatchObject([
+    for (const { name } of site.members)
+      expect(await rawCall(remoteOf(lab, name), "transact", select)).toMatchObject([
         { rows: expect.arrayContaining([{ name: "kept" }]) },
       ]);
   });
