@@ -21,6 +21,10 @@ import { clientPath, usePath } from "@ovnha/testkit/client-path";
 import { startLoopback } from "@ovnha/testkit/loopback";
 import { serverPath } from "@ovnha/testkit/server-path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import type { Context } from "../../src/execute/edge/context.ts";
+import { northdProof } from "../../src/execute/proof/edge/databases.ts";
+import { serverRef } from "../../src/plan/server.ts";
+import { placesOf } from "../../src/survey/edge/places.ts";
 import { proofSteps, resetSteps } from "../../src/steps/proof.ts";
 import { hasty, runSteps } from "../support/proof.ts";
 
@@ -116,6 +120,19 @@ describe.sequential("the proof", { timeout: 120_000 }, () => {
     expect((await runSteps(site, proofSteps(site, usual), far)).notes.at(-1)).toBe(
       "ovn-northd: translates (nb_cfg 11 arrived)",
     );
+  });
+
+  it.skipIf(isBare)("raises nb_cfg again if ovn-northd has never seen the first value", async () => {
+    const [member] = site.members;
+    if (member === undefined) throw new Error("the site has no member");
+    const context = placesOf(site, undefined, undefined) as Context;
+    const attempt = northdProof(serverRef(member, "nb"), serverRef(member, "sb"), context, 0);
+    await runCommand("ovn-appctl", ["-t", inside("northd.ctl"), "pause"]);
+    await expect(attempt()).rejects.toThrow("nb_cfg 12 has not arrived in OVN_Southbound (it has 11;");
+    await ctl("nb", "set", "NB_Global", ".", "nb_cfg=11");
+    await runCommand("ovn-appctl", ["-t", inside("northd.ctl"), "resume"]);
+    const note = await waitFor(() => attempt().catch(() => undefined), { what: "the proof" });
+    expect(note).toBe("ovn-northd: translates (nb_cfg 12 arrived)");
   });
 
   it.skipIf(isBare)(

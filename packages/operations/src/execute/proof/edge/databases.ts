@@ -79,27 +79,43 @@ export async function proveRows(server: ServerRef, counted: string, context: Con
   return `${note}; ${has} ${what}${has === had ? "" : `, ${had} before`}`;
 }
 
+/** How long a value of `nb_cfg` may stay unanswered before it is raised again, in ms. */
+const RAISE_MS = 15_000;
+
 /**
- * Returns one try of the proof that `ovn-nbctl --wait=sb sync` makes (ovn-nb(5), NB_Global). All tries together raise `nb_cfg`
- * once, because every chassis answers a new value with a write.
+ * Returns one try of the proof that `ovn-nbctl --wait=sb sync` makes (ovn-nb(5), NB_Global). The tries raise `nb_cfg` rarely,
+ * because every chassis answers a new value with a write. But just after members have changed, one value can stay unanswered
+ * although ovn-northd translates. The first value remains the goal, so a slow ovn-northd does not have to catch up with later ones.
  */
-export function northdProof(nb: ServerRef, sb: ServerRef, context: Context): () => Promise<string> {
+export function northdProof(
+  nb: ServerRef,
+  sb: ServerRef,
+  context: Context,
+  raiseMs: number = RAISE_MS,
+): () => Promise<string> {
   const read = async (server: ServerRef, table: string, ...first: readonly unknown[]) =>
     globalRowIn(await transact(server, context, ...first, { op: "select", table, where: [] }));
   let wanted: number | undefined;
+  let raisedMs = 0;
   return async () => {
     const north = await read(nb, "NB_Global");
     if (north?.hadNorthd !== true) return "ovn-northd: not proved, because it has never written to these databases";
     const raise = { op: "mutate", table: "NB_Global", where: [], mutations: [["nb_cfg", "+=", 1]] };
     try {
-      wanted ??= (await read(nb, "NB_Global", raise))?.nbCfg;
+      if (wanted === undefined || performance.now() - raisedMs >= raiseMs) {
+        const raised = await read(nb, "NB_Global", raise);
+        wanted ??= raised?.nbCfg;
+        raisedMs = performance.now();
+      }
     } catch (error) {
       if (error instanceof NotAllowedError) return `ovn-northd: not proved, because ${error.message}`;
       throw error;
     }
     // Each number alone can be left over from a database that was restored to another time.
-    const arrived = Math.min(north.nbCfg, north.sbCfg, (await read(sb, "SB_Global"))?.nbCfg ?? 0);
+    const inSouth = (await read(sb, "SB_Global"))?.nbCfg ?? 0;
+    const arrived = Math.min(north.nbCfg, north.sbCfg, inSouth);
     if (wanted !== undefined && arrived >= wanted) return `ovn-northd: translates (nb_cfg ${wanted} arrived)`;
-    throw new Error(`ovn-northd does not translate: nb_cfg ${wanted} has not arrived in ${sb.databaseName}`);
+    const seen = `it has ${inSouth}; ${nb.databaseName} has nb_cfg ${north.nbCfg} and sb_cfg ${north.sbCfg}`;
+    throw new Error(`ovn-northd does not translate: nb_cfg ${wanted} has not arrived in ${sb.databaseName} (${seen})`);
   };
 }
