@@ -10,8 +10,8 @@ beforeAll(async () => {
   today = { types: readTypes(), offers: await readOffers() };
 }, 300_000);
 
-test("the first release is recorded", () => {
-  expect(releases()).toContain("07ecdb8");
+test("the releases are recorded", () => {
+  expect(releases()).toEqual(expect.arrayContaining(["07ecdb8", "cc7bc27"]));
 });
 
 describe.each(releases())("release %s", (release) => {
