@@ -40,6 +40,10 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
 
 /** Packages whose folders are layers: each imports only from those before it. */
 export const FOLDER_ORDER: Readonly<Record<string, readonly string[]>> = {
+  cluster: [
+    ...["input", "status", "control", "site", "reach", "observe", "quorum", "history"],
+    ...["findings", "verdict", "notices", "paste", "metrics"],
+  ],
   operations: ["plan", "survey", "steps", "planners", "rehearse", "execute", "keeper"],
 };
 

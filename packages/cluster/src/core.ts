@@ -30,22 +30,21 @@ export { type ObservedChange, type ChangedFact, changesBetween } from "./observe
 export { elapsedBetween, judgeTime, type Moment, momentOf, soundElapsedBetween } from "./observe/elapsed.ts";
 export { ofLastProcess, recentLines } from "./observe/log-lines.ts";
 export {
+  DATABASE_OF,
   type DatabaseAccess,
   databaseName,
   type MemberAccess,
   MEMBERS_MAX,
   remotesHere,
   targetsOf,
-} from "./observe/members.ts";
+} from "./site/targets.ts";
 export { ownWords } from "./observe/quoted-text.ts";
 export { readServerAnswer, selectServer, serverQuestion } from "./observe/server-row.ts";
 export {
   type Answer,
-  DATABASE_OF,
   type DatabaseObservation,
   type DiskFacts,
   diskOf,
-  type Expected,
   type FileFacts,
   type MemberObservation,
   type Observation,
@@ -54,15 +53,16 @@ export {
   showsStopped,
   type StandaloneFacts,
   statusOf,
-  type SyncState,
 } from "./observe/types.ts";
+export type { SyncState } from "./control/types.ts";
 export { roleOf, type ServerRole } from "./observe/standalone.ts";
 export { type Layout, layoutOf } from "./quorum/layout.ts";
 export { explainPaste } from "./paste/explain.ts";
 export type { PasteReport } from "./paste/types.ts";
 export { noticesOf } from "./notices/notices.ts";
 export { needsAnotherReading } from "./notices/readings.ts";
-export type { FoundNotice, MemberClients, NoticeFacts, ServiceReading, SiteLimits } from "./notices/types.ts";
+export type { FoundNotice, NoticeFacts } from "./notices/types.ts";
+export type { MemberClients, ServiceReading, SiteLimits } from "./observe/surroundings/types.ts";
 export { SLOW_WRITE_MS } from "./notices/upkeep.ts";
 export { computeQuorum, SETTLE_TIMERS, toleranceOf } from "./quorum/quorum.ts";
 export type { Liveness, Quorum, QuorumState, Voter } from "./quorum/types.ts";
@@ -78,7 +78,7 @@ export {
 } from "./quorum/view.ts";
 export { clientRemote, remotesForClients } from "./site/client-remote.ts";
 export type { KeeperLimits, KeeperRight } from "./site/keeper.ts";
-export { type FilePodByHand, filePodByHand } from "./site/kubernetes/file-pod.ts";
+export { type FilePodByHand, filePodByHand } from "./reach/kubernetes/file-pod.ts";
 export {
   baseName,
   type ClientReset,
@@ -97,6 +97,7 @@ export {
 export { findProfile, PROFILES } from "./site/profiles.ts";
 export {
   databasesOf,
+  type Expected,
   HERE,
   type OtherDatabase,
   runnerAt,

@@ -34,13 +34,15 @@ export {
   /** @deprecated It is internal now. */ elapsedMs,
   /** @deprecated Import it from `@ovnha/cluster/core`. */ type Moment,
 } from "./observe/elapsed.ts";
-export { /** @deprecated Import it from `@ovnha/cluster/core`. */ MEMBERS_MAX } from "./observe/members.ts";
 export {
   /** @deprecated Import it from `@ovnha/cluster/core`. */ DATABASE_OF,
+  /** @deprecated Import it from `@ovnha/cluster/core`. */ MEMBERS_MAX,
+} from "./site/targets.ts";
+export type { /** @deprecated It is internal now. */ StorageStatus } from "./control/types.ts";
+export {
   /** @deprecated Use `statusOf` or `serverRowOf`. */ answered,
   /** @deprecated Import it from `@ovnha/cluster/core`. */ type Answer,
   /** @deprecated It is internal now. */ type AnswerError,
-  /** @deprecated It is internal now. */ type StorageStatus,
 } from "./observe/types.ts";
 export { /** @deprecated Import it from `@ovnha/cluster/core`. */ toleranceOf } from "./quorum/quorum.ts";
 export type {

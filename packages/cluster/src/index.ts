@@ -12,10 +12,9 @@ export { emptyHistory, type History } from "./history/history.ts";
 export { type ObservedChange, changesBetween } from "./observe/changes.ts";
 export { observe, type ObserveOptions } from "./observe/edge/observe.ts";
 export { type Watch, watch, type WatchOptions, type WatchUpdate } from "./observe/edge/watch.ts";
-export type { DatabaseAccess, MemberAccess } from "./observe/members.ts";
+export type { DatabaseAccess, MemberAccess } from "./site/targets.ts";
 export {
   type DatabaseObservation,
-  type Expected,
   type FileFacts,
   type MemberObservation,
   type Observation,
@@ -24,20 +23,20 @@ export {
   statusOf,
 } from "./observe/types.ts";
 export type { Quorum, Voter } from "./quorum/types.ts";
-export { accessesOf, tlsOf } from "./site/edge/access.ts";
-export { type DiscoveredSite, discoverSite, type SiteStart } from "./site/edge/discover.ts";
-export { siteHere } from "./site/edge/here.ts";
+export { accessesOf, tlsOf } from "./reach/edge/access.ts";
+export { type DiscoveredSite, discoverSite, type SiteStart } from "./reach/edge/discover.ts";
+export { siteHere } from "./reach/edge/here.ts";
 export { findSite, readSite, siteFiles } from "./site/edge/load.ts";
-export { hostRunners } from "./site/edge/runners.ts";
+export { hostRunners } from "./reach/edge/runners.ts";
 export { kubectlOptions } from "./site/runner-spec.ts";
 export { parseSite } from "./site/parse.ts";
 export { siteOfRemotes } from "./site/remotes.ts";
-export type { Site, SiteMember } from "./site/site.ts";
+export type { Expected, Site, SiteMember } from "./site/site.ts";
 export { formatClusterStatus } from "./status/format.ts";
 export { parseClusterStatus } from "./status/parse.ts";
 export type { ClusterStatus } from "./status/types.ts";
 export { assess, type AssessOptions } from "./verdict/assess.ts";
 export { remember, track } from "./verdict/track.ts";
 export type { DatabaseVerdict, Finding, Health, Verdict } from "./verdict/types.ts";
-export { siteAround } from "./site/edge/around.ts";
+export { siteAround } from "./reach/edge/around.ts";
 export * from "./deprecated.ts";

@@ -1,5 +1,5 @@
 /** `@ovnha/cluster/kubernetes`: sites whose servers run in pods. */
-export { withWorkloads, type WorkloadOptions } from "./site/kubernetes/edge/with-workloads.ts";
+export { withWorkloads, type WorkloadOptions } from "./reach/kubernetes/edge/with-workloads.ts";
 export type { KubernetesPlace } from "./site/aim.ts";
-export { dialerOf } from "./site/edge/dialer.ts";
-export { findKubeOvn } from "./site/kubernetes/edge/find-kube-ovn.ts";
+export { dialerOf } from "./reach/edge/dialer.ts";
+export { findKubeOvn } from "./reach/kubernetes/edge/find-kube-ovn.ts";

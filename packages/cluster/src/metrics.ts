@@ -13,4 +13,4 @@ export type {
   ChassisSample,
   NorthdSample,
   SiteSamples,
-} from "./metrics/surroundings.ts";
+} from "./observe/surroundings/types.ts";

@@ -1,5 +1,5 @@
 /** Parses the answers of control commands. What cannot be parsed is left out. */
-import type { StorageStatus } from "../observe/types.ts";
+import type { StorageStatus, SyncState } from "./types.ts";
 
 /** Parses `status: ok`, or `status: ` and the problem. */
 export function readStorageStatus(text: string): StorageStatus {
@@ -64,4 +64,17 @@ export function readSyncStatus(text: string): Record<string, string> {
     if (colon > 0) found[line.slice(0, colon).trim()] = line.slice(colon + 1).trim();
   }
   return found;
+}
+
+/** Reads `ovsdb-server/sync-status`. Release 3.3 and later print one part for each database, which begins with its name. */
+export function readSyncState(text: string, database: string): SyncState | undefined {
+  const parts = text.startsWith("database:") ? text.split(/^(?=database:)/m) : undefined;
+  const own = parts === undefined ? text : parts.find((part) => part.split("\n", 1)[0] === `database: ${database}`);
+  const state = /^state: (active|backup)$/m.exec(own ?? "")?.[1];
+  if (own === undefined || state === undefined) return undefined;
+  if (state === "active") return { isStandby: false };
+  const [line, source] =
+    /^(?:replicating: |connecting: |not connected to |Replication to \()([^\s)]+).*/m.exec(own) ?? [];
+  if (line === undefined || source === undefined) return { isStandby: true };
+  return { isStandby: true, source, isReplicating: line.startsWith("replicating") };
 }

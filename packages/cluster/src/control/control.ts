@@ -1,7 +1,6 @@
 /** The control commands of ovsdb-server with types. */
 import { ELECTION_TIMER_MAX_MS, ELECTION_TIMER_MIN_MS } from "@ovnha/raft";
 import { ClusterError } from "../error.ts";
-import type { StorageStatus } from "../observe/types.ts";
 import { readStatusAnswer } from "../status/parse.ts";
 import type { StatusAnswer } from "../status/types.ts";
 import {
@@ -13,7 +12,7 @@ import {
   readStorageStatus,
   readSyncStatus,
 } from "./answers.ts";
-import type { ControlCaller, ControlCallOptions, JsonAnswer } from "./types.ts";
+import type { ControlCaller, ControlCallOptions, JsonAnswer, StorageStatus } from "./types.ts";
 
 type Options = ControlCallOptions;
 

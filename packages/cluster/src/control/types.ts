@@ -60,3 +60,15 @@ const READS: ReadonlySet<string> = new Set([
 export function changesSomething(command: string): boolean {
   return !READS.has(command);
 }
+
+/** The answer to `ovsdb-server/get-db-storage-status`. For a clustered database it does not include failed writes. */
+export type StorageStatus = { readonly ok: boolean; readonly text: string };
+
+/** The answer to `ovsdb-server/sync-status`. */
+export type SyncState = {
+  readonly isStandby: boolean;
+  /** The address from which a standby copies. */
+  readonly source?: string;
+  /** Stays true on a standby that has lost its connection, until it connects again. */
+  readonly isReplicating?: boolean;
+};

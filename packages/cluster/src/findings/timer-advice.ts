@@ -1,5 +1,5 @@
 /** When a longer election timer helps, and the command for it. */
-import { DATABASE_OF } from "../observe/types.ts";
+import { DATABASE_OF } from "../site/targets.ts";
 import { advice, type Context, type Subject } from "./definition.ts";
 
 /** No longer timer is proposed, in ms: every failure of a leader stops all writes for that long. */

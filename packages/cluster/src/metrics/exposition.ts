@@ -12,7 +12,8 @@ import { type DatabaseView, lineOf, type MemberView, viewDatabase } from "../quo
 import { weightOf } from "../verdict/to-findings.ts";
 import type { DatabaseVerdict, Health, Verdict } from "../verdict/types.ts";
 import type { MetricDefinition, Put } from "./definition.ts";
-import { putSurroundings, SURROUNDING_METRICS, type SiteSamples } from "./surroundings.ts";
+import { putSurroundings, SURROUNDING_METRICS } from "./surroundings.ts";
+import type { SiteSamples } from "../observe/surroundings/types.ts";
 
 const DATABASE = ["database"] as const;
 const MEMBER = ["database", "member"] as const;

@@ -1,55 +1,6 @@
 /** Metrics of what a cluster needs besides its members. The caller reads these sources; `ovnha metrics` reads all of them. */
+import type { SiteSamples } from "../observe/surroundings/types.ts";
 import type { MetricDefinition, Put } from "./definition.ts";
-
-export type BackupSample = {
-  readonly database: string;
-  readonly ageMaxMs: number;
-  /** The newest backup without known damage. Undefined: there is none. */
-  readonly last: { readonly atMs: number; readonly bytes: number; readonly rows: number } | undefined;
-  /** The good backups before it. */
-  readonly earlier?: readonly { readonly atMs: number; readonly rows: number }[] | undefined;
-};
-
-export type NorthdSample = {
-  /** By member: `active`, `standby`, `paused`, `stopped`, `silent` (it runs and does not answer) or `unknown`. */
-  readonly states: Readonly<Record<string, string>>;
-  /** False: it has worked on these databases, and now cannot work on any member. Undefined: that is unknown. */
-  readonly isUp: boolean | undefined;
-  /** From NB_Global. Undefined: it could not be read, or has no row. */
-  readonly progress:
-    | { readonly nbCfg: number; readonly sbCfg: number; readonly translationMs: number | undefined }
-    | undefined;
-};
-
-export type ChassisSample = {
-  readonly rows: number;
-  readonly stale: Readonly<Record<"behind" | "duplicate" | "orphan", number>>;
-  /** The names of the chassis that are behind, and have had time to follow. */
-  readonly late?: readonly string[] | undefined;
-  /** The names of the chassis that miss the last change, but are not late yet. */
-  readonly awaited?: readonly string[] | undefined;
-  /** Every chassis has confirmed a change at this time or later. */
-  readonly allFollowedMs?: number | undefined;
-};
-
-/** `certificate`: the path of a file, or the remote of a server. */
-export type CertificateSample = { readonly certificate: string; readonly expiresMs: number };
-
-/** Times are in ms since 1970. */
-export type SiteSamples = {
-  readonly backups?: readonly BackupSample[] | undefined;
-  readonly northd?: NorthdSample | undefined;
-  readonly chassis?: ChassisSample | undefined;
-  readonly certificates?: readonly CertificateSample[] | undefined;
-  readonly drill?:
-    | { readonly atMs: number; readonly outcome: string; readonly pausesMs: Readonly<Record<string, number>> }
-    | undefined;
-  readonly keeper?:
-    | { readonly atMs: number; readonly state: string; readonly actionsToday: number; readonly actionsPerDay: number }
-    | undefined;
-  /** Whether each source could be read. */
-  readonly sources?: Readonly<Record<string, boolean>> | undefined;
-};
 
 const metric = (name: string, help: string, ...labels: readonly string[]): MetricDefinition => ({ name, help, labels });
 

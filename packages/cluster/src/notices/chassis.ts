@@ -1,8 +1,9 @@
 /** Why a change in Southbound does not reach the chassis. */
-import { DATABASE_OF } from "../observe/types.ts";
+import { DATABASE_OF } from "../site/targets.ts";
 import { linesOf, quoteOf, REPEATS_MS, transactionError } from "./client-logs.ts";
 import { bothWork, canCommit } from "./databases.ts";
-import type { MemberClients, NoticeDefinition, Occurrence } from "./types.ts";
+import type { NoticeDefinition, Occurrence } from "./types.ts";
+import type { MemberClients } from "../observe/surroundings/types.ts";
 
 /** A client that is refused tries again within 8 s. In ms. */
 const RETRY_MS = 20_000;

@@ -1,6 +1,6 @@
 /** What the logs of ovn-northd and ovn-controller say. The checks use it to explain what they have measured. */
 import { type Line, ofLastProcess, recentLines } from "../observe/log-lines.ts";
-import type { ClientLog } from "./types.ts";
+import type { ClientLog } from "../observe/surroundings/types.ts";
 
 /** A client that is refused has tried every member within this time, and repeats a rate-limited line. In ms. */
 export const REPEATS_MS = 75_000;

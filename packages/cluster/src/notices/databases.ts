@@ -1,5 +1,6 @@
 /** Whether the databases work. While they do not, what follows from that is not reported a second time. */
-import { DATABASE_OF, statusOf } from "../observe/types.ts";
+import { statusOf } from "../observe/types.ts";
+import { DATABASE_OF } from "../site/targets.ts";
 import type { DatabaseVerdict } from "../verdict/types.ts";
 import type { NoticeFacts } from "./types.ts";
 

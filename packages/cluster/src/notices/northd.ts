@@ -14,7 +14,8 @@ import {
   spanMs,
   stalled,
 } from "./readings.ts";
-import type { MemberClients, NoticeDefinition, NoticeFacts, Occurrence } from "./types.ts";
+import type { NoticeDefinition, NoticeFacts, Occurrence } from "./types.ts";
+import type { MemberClients } from "../observe/surroundings/types.ts";
 
 /** A change that has waited this long is late. */
 const BEHIND_MINUTES = 1;

@@ -1,7 +1,7 @@
 /** What several readings show together. One reading can catch a healthy ovn-northd between two connections or commits. */
 import { lastFailedCommit, transactionError } from "./client-logs.ts";
 import { bothWork, type Judged } from "./databases.ts";
-import type { MemberClients, ServiceReading } from "./types.ts";
+import type { MemberClients, ServiceReading } from "../observe/surroundings/types.ts";
 
 /** A state counts once it has lasted for this many readings, and for this time in ms. */
 const READINGS_LEAST = 3;

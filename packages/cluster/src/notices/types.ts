@@ -1,6 +1,6 @@
 /** A notice is a finding about what the databases serve or need: ovn-northd, the chassis, backups, certificates. */
 import type { Severity } from "../findings/types.ts";
-import type { SiteSamples } from "../metrics/surroundings.ts";
+import type { ServiceReading, SiteLimits, SiteSamples } from "../observe/surroundings/types.ts";
 import type { Observation } from "../observe/types.ts";
 import type { Verdict } from "../verdict/types.ts";
 
@@ -52,60 +52,6 @@ export interface NoticeDefinition {
 export type Occurrence = { readonly text: string } & Partial<Pick<NoticeDefinition, "severity" | "remedy" | "command">>;
 
 export type FoundNotice = Required<Occurrence> & { readonly code: NoticeCode };
-
-/** Lines of a program's log, and the time on its host when they were read (Unix time, ms). */
-export type ClientLog = { readonly path: string; readonly text: string; readonly hostMs: number };
-
-/** The clients of the databases on one member. */
-export type MemberClients = {
-  readonly member: string;
-  /** Of ovn-northd. `silent`: it runs and does not answer. */
-  readonly state: "active" | "standby" | "paused" | "stopped" | "silent" | "unknown";
-  /** The databases that ovn-northd reports no connection to. */
-  readonly cutOff: readonly ("Northbound" | "Southbound")[];
-  /** The folder with its pid file and control socket. */
-  readonly folder?: string | undefined;
-  /** `state` is the letter of proc(5), and `ticks` the processor time so far. */
-  readonly process?: { readonly pid: number; readonly state: string; readonly ticks: number } | undefined;
-  readonly northdLog?: ClientLog | undefined;
-  readonly controllerLog?: ClientLog | undefined;
-};
-
-/** The way of a change from Northbound to Southbound, at one moment. */
-export type ServiceReading = {
-  readonly atMs: number;
-  /** Empty if ovn-northd does not run on the members. */
-  readonly members: readonly MemberClients[];
-  /** From NB_Global. The times are those at which ovn-northd saw `nbCfg` and committed `sbCfg`. */
-  readonly north?:
-    | {
-        readonly nbCfg: number;
-        readonly sbCfg: number;
-        readonly nbCfgMs: number;
-        readonly sbCfgMs: number;
-        /** ovn-northd has worked on this Northbound. */
-        readonly hadNorthd: boolean;
-      }
-    | undefined;
-  /** `nb_cfg` of SB_Global. Northbound's `sb_cfg` can be ahead of it after a transaction has failed. */
-  readonly southCfg?: number | undefined;
-};
-
-/** What changes slowly, and stops OVN when it runs out or does not fit. */
-export type SiteLimits = {
-  readonly servers: readonly {
-    readonly member: string;
-    readonly database: string;
-    readonly schema?: { readonly served: string; readonly installed: string; readonly path: string } | undefined;
-    readonly socket?: string | undefined;
-    readonly descriptors?: { readonly pid: number; readonly open: number; readonly limit: number } | undefined;
-    /** The values of `--remote`. */
-    readonly remotes?: readonly string[] | undefined;
-  }[];
-  /** The targets in Southbound's table Connection. */
-  readonly connections?: readonly string[] | undefined;
-  readonly pools: readonly { readonly name: string; readonly used: number; readonly size: number }[];
-};
 
 /** What the checks are given. What is absent is not checked. */
 export type NoticeFacts = Omit<SiteSamples, "northd"> & {

@@ -1,7 +1,6 @@
 /** What the log of ovn-northd says about the servers of one database. The servers themselves log none of it. */
 import { recentLines } from "./log-lines.ts";
-import type { Target } from "./members.ts";
-import { DATABASE_OF } from "./types.ts";
+import { DATABASE_OF, type Target } from "../site/targets.ts";
 
 /** A client that is refused tries again within 8 s, so an older complaint has ended. In ms. */
 const LASTING_MS = 20_000;

@@ -3,7 +3,7 @@
  * the same: standalone, connected and leader.
  */
 import type { Json } from "@ovnha/ovsdb";
-import { type MemberObservation, type SyncState, serverRowOf } from "./types.ts";
+import { type MemberObservation, serverRowOf } from "./types.ts";
 
 /** What a server that is no member of a cluster does. `"unknown"`: it is standalone, and did not say more. */
 export type ServerRole = "active" | "standby" | "relay" | "unknown";
@@ -102,17 +102,4 @@ export function differences(own: Marks, other: Marks): string[] {
     if (rows.length !== others.length) return [`${table} has ${rows.length} rows instead of ${others.length}`];
     return rows.every((row, index) => row === others[index]) ? [] : [`${table} has other rows`];
   });
-}
-
-/** Reads `ovsdb-server/sync-status`. Release 3.3 and later print one part for each database, which begins with its name. */
-export function readSyncState(text: string, database: string): SyncState | undefined {
-  const parts = text.startsWith("database:") ? text.split(/^(?=database:)/m) : undefined;
-  const own = parts === undefined ? text : parts.find((part) => part.split("\n", 1)[0] === `database: ${database}`);
-  const state = /^state: (active|backup)$/m.exec(own ?? "")?.[1];
-  if (own === undefined || state === undefined) return undefined;
-  if (state === "active") return { isStandby: false };
-  const [line, source] =
-    /^(?:replicating: |connecting: |not connected to |Replication to \()([^\s)]+).*/m.exec(own) ?? [];
-  if (line === undefined || source === undefined) return { isStandby: true };
-  return { isStandby: true, source, isReplicating: line.startsWith("replicating") };
 }

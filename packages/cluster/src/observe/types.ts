@@ -2,6 +2,7 @@
  * One observation of all members of all databases: plain data, safe to store as JSON. A member that did not answer is included
  * with the error.
  */
+import type { StorageStatus, SyncState } from "../control/types.ts";
 import type { ClusterErrorCode, NoAnswerReason } from "../error.ts";
 import type { ClusterStatus, StatusAnswer } from "../status/types.ts";
 
@@ -41,9 +42,6 @@ export type ServerRow = {
   /** The last applied entry. Absent before the first. */
   readonly index?: number;
 };
-
-/** The answer to `ovsdb-server/get-db-storage-status`. For a clustered database it does not include failed writes. */
-export type StorageStatus = { readonly ok: boolean; readonly text: string };
 
 /** The facts about the file of a clustered database. Indexes and terms are those of Raft. */
 export type FileFacts = {
@@ -94,15 +92,6 @@ export type DiskFacts = {
   readonly isVolatile?: boolean;
   /** By how much the host's clock is at least ahead of this machine's; negative if it is behind. Absent below 1 s. */
   readonly clockOffsetMs?: number;
-};
-
-/** The answer to `ovsdb-server/sync-status`. */
-export type SyncState = {
-  readonly isStandby: boolean;
-  /** The address from which a standby copies. */
-  readonly source?: string;
-  /** Stays true on a standby that has lost its connection, until it connects again. */
-  readonly isReplicating?: boolean;
 };
 
 /** What a standalone server shows beyond `_Server`. What it did not answer is absent. */
@@ -168,25 +157,6 @@ export type Observation = {
     readonly boot?: string;
   };
   readonly databases: readonly DatabaseObservation[];
-};
-
-/** The short names that OVN's operators use. */
-export const DATABASE_OF: { readonly nb: "OVN_Northbound"; readonly sb: "OVN_Southbound" } = {
-  nb: "OVN_Northbound",
-  sb: "OVN_Southbound",
-};
-
-/** What the operator expects of the cluster. What is left out is not checked. */
-export type Expected = {
-  /** How many members each database should have, or a number per database. */
-  readonly members?: number | Readonly<Record<string, number>>;
-  /** Raft addresses that should be members, per database. */
-  readonly addresses?: Readonly<Record<string, readonly string[]>>;
-  readonly clusterIds?: Readonly<Record<string, string>>;
-  /** The election timer in ms, or one per database. */
-  readonly electionTimerMs?: number | Readonly<Record<string, number>>;
-  /** The greatest age of the last good backup. */
-  readonly backupAgeHours?: number;
 };
 
 /** Returns the status that a member reported, or undefined. */

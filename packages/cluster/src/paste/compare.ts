@@ -1,7 +1,7 @@
 /** Compares each log with the statuses and the other logs of a paste. Statuses have no time, but terms only rise. */
 import { groupBy } from "../findings/group.ts";
 import { FINDINGS } from "../findings/index.ts";
-import { DATABASE_OF } from "../observe/types.ts";
+import { DATABASE_OF } from "../site/targets.ts";
 import type { Finding, Verdict } from "../verdict/types.ts";
 import { inspect, judgeLog } from "./judge.ts";
 import { aboutRefused, notesOf } from "./notes.ts";

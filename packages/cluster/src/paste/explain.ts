@@ -1,6 +1,5 @@
 /** Explains pasted text without any access to the cluster. */
-import { databaseName } from "../observe/members.ts";
-import { DATABASE_OF } from "../observe/types.ts";
+import { DATABASE_OF, databaseName } from "../site/targets.ts";
 import { judgeLogs } from "./compare.ts";
 import { gapsOf } from "./gaps.ts";
 import { healthOf, judgeStatuses, observationOf, worstOf } from "./judge.ts";

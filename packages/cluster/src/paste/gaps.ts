@@ -1,5 +1,5 @@
 /** What a paste does not show, and the commands that would show it. */
-import { DATABASE_OF } from "../observe/types.ts";
+import { DATABASE_OF } from "../site/targets.ts";
 import type { DatabaseVerdict } from "../verdict/types.ts";
 import { clusterOf, hostName, knowsLeader } from "./members.ts";
 import type { PastedStatus, PasteReport } from "./types.ts";

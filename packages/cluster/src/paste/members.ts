@@ -1,8 +1,7 @@
 /** Decides which database and member each pasted status belongs to, and which statuses are judged together. */
 import { hostOf } from "../address.ts";
 import { groupBy } from "../findings/group.ts";
-import { MEMBERS_MAX } from "../observe/members.ts";
-import { DATABASE_OF } from "../observe/types.ts";
+import { DATABASE_OF, MEMBERS_MAX } from "../site/targets.ts";
 import { isSameId } from "../quorum/view.ts";
 import type { ClusterStatus } from "../status/types.ts";
 import { type FoundStatus, refuse } from "./read.ts";

@@ -1,6 +1,6 @@
 /** Explains the lines that people often ask about, and that alone prove no fault. */
 import { hostOf } from "../address.ts";
-import { DATABASE_OF } from "../observe/types.ts";
+import { DATABASE_OF } from "../site/targets.ts";
 import type { LogLine } from "./log-line.ts";
 import { knowsLeader } from "./members.ts";
 import type { PastedLog, PastedStatus } from "./types.ts";

@@ -1,6 +1,6 @@
 /** Sorts the lines of a paste into statuses, logs, error messages and the rest. */
 import { ClusterError } from "../error.ts";
-import { MEMBERS_MAX } from "../observe/members.ts";
+import { MEMBERS_MAX } from "../site/targets.ts";
 import { findStatusLines, isExact, readable, type StatusLine, whyListIsCut } from "../status/find.ts";
 import { isAfter } from "../status/layout.ts";
 import { parseClusterStatus } from "../status/parse.ts";

@@ -1,5 +1,5 @@
 /** The addresses under which this machine's clients know the servers of a site. */
-import { remotesHere, type Target } from "../observe/members.ts";
+import { remotesHere, type Target } from "./targets.ts";
 import { DATABASE_NAMES, type DatabaseKey } from "./profile.ts";
 import type { Site, SiteMember } from "./site.ts";
 

@@ -4,7 +4,7 @@
  */
 import { ClusterError } from "../error.ts";
 import { nearestWord } from "../input/nearest.ts";
-import { databaseName, MEMBERS_MAX } from "../observe/members.ts";
+import { databaseName, MEMBERS_MAX } from "./targets.ts";
 import { aimFile, type KubernetesPlace } from "./aim.ts";
 import type { KeyPath, Mistake } from "./mistakes.ts";
 import { DATABASE_NAMES } from "./profile.ts";

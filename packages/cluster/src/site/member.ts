@@ -1,7 +1,7 @@
 /** One member of a site file, with what its profile fills in. */
 import { hostInAddress } from "../address.ts";
 import { ClusterError } from "../error.ts";
-import { databaseName } from "../observe/members.ts";
+import { databaseName } from "./targets.ts";
 import {
   baseName,
   type Command,

@@ -1,7 +1,6 @@
 /** Fills in what a site file leaves to its profile. */
 import { ClusterError } from "../error.ts";
-import { databaseName } from "../observe/members.ts";
-import type { Expected } from "../observe/types.ts";
+import { databaseName } from "./targets.ts";
 import { podOf, resolveMember } from "./member.ts";
 import {
   baseName,
@@ -14,7 +13,7 @@ import {
 import { findProfile } from "./profiles.ts";
 import { forClusterOf, type PodSpec, runnerOfSsh } from "./runner-spec.ts";
 import type { SiteFile } from "./site-file.ts";
-import type { Site } from "./site.ts";
+import type { Expected, Site } from "./site.ts";
 
 /**
  * Turns the content of a site file into a site. `source` is for messages. `base`: a profile that is not in the table.

@@ -1,6 +1,6 @@
 /** The shape of a site file. `site.schema.json` is made from it. */
 import { z } from "zod";
-import { MEMBERS_MAX } from "../observe/members.ts";
+import { MEMBERS_MAX } from "./targets.ts";
 import { KEEPER_RIGHTS } from "./keeper.ts";
 import type { Command } from "./profile.ts";
 import { PROFILES } from "./profiles.ts";

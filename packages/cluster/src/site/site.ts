@@ -1,7 +1,6 @@
 /** A cluster as its operator describes it once, with every path and command of its distribution filled in. Plain data. */
 import type { Runner } from "@ovnha/runner";
 import { ClusterError } from "../error.ts";
-import type { Expected } from "../observe/types.ts";
 import type { KeeperLimits } from "./keeper.ts";
 import {
   type Command,
@@ -140,3 +139,16 @@ export function runnerAt(runners: Readonly<Record<string, Runner>>, place: strin
     `the site has no member ${place}; it has ${Object.keys(runners).join(", ")}`,
   );
 }
+
+/** What the operator expects of the cluster. What is left out is not checked. */
+export type Expected = {
+  /** How many members each database should have, or a number per database. */
+  readonly members?: number | Readonly<Record<string, number>>;
+  /** Raft addresses that should be members, per database. */
+  readonly addresses?: Readonly<Record<string, readonly string[]>>;
+  readonly clusterIds?: Readonly<Record<string, string>>;
+  /** The election timer in ms, or one per database. */
+  readonly electionTimerMs?: number | Readonly<Record<string, number>>;
+  /** The greatest age of the last good backup. */
+  readonly backupAgeHours?: number;
+};

@@ -10,7 +10,7 @@ import { localRunner, RunnerError } from "@ovnha/runner";
 import { addressOf, CLUSTER_ID, idOf } from "@ovnha/testkit/sample-cluster";
 import fc from "fast-check";
 import { afterAll, describe, expect, it } from "vitest";
-import { readHostReport } from "../../src/disk/host-report.ts";
+import { readHostReport } from "../../src/observe/disk/host-report.ts";
 import { observe } from "../../src/index.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "ovnha-disk-"));

@@ -3,7 +3,7 @@ import { AT_MS, SampleCluster } from "@ovnha/testkit/sample-cluster";
 import { expect, test } from "vitest";
 import { assess } from "../../src/index.ts";
 import { complaintsIn } from "../../src/observe/client-complaints.ts";
-import { targetsOf } from "../../src/observe/members.ts";
+import { targetsOf } from "../../src/site/targets.ts";
 
 const line = (agoMs: number, text: string): string => `${new Date(AT_MS - agoMs).toISOString()}|00012|${text}`;
 const connected = (agoMs: number): string => line(agoMs, "reconnect|INFO|tcp:[10.0.0.1]:6642: connected");

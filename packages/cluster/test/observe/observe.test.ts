@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { changesSince, hasChanged } from "../../src/observe/changes.ts";
-import { targetsOf } from "../../src/observe/members.ts";
+import { targetsOf } from "../../src/site/targets.ts";
 import { changed, dueMs, newPace } from "../../src/observe/pace.ts";
 import { readServerAnswer } from "../../src/observe/server-row.ts";
 import { changesBetween, type MemberObservation, type Observation, parseClusterStatus } from "../../src/index.ts";

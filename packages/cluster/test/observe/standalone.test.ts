@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { readMarks, readSyncState, readWriteAnswer } from "../../src/observe/standalone.ts";
+import { readMarks, readWriteAnswer } from "../../src/observe/standalone.ts";
+import { readSyncState } from "../../src/control/answers.ts";
 
 const SOURCE = "tcp:10.0.0.1:6641";
 const standby = (isReplicating: boolean): object => ({ isStandby: true, source: SOURCE, isReplicating });

@@ -4,7 +4,7 @@ import { dirname } from "node:path";
 import { localRunner, type Runner } from "@ovnha/runner";
 import { ovsdbTransact, SCHEMAS, startCluster } from "@ovnha/testkit";
 import { expect, it } from "vitest";
-import { readDisk } from "../../src/disk/edge/read-disk.ts";
+import { readDisk } from "../../src/observe/disk/edge/read-disk.ts";
 import { watch } from "../../src/index.ts";
 
 it("follows a server and its file, and transfers only what was appended", async () => {

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { z } from "zod";
 import { findSite, hostRunners, parseSite, readSite, siteOfRemotes } from "../../src/index.ts";
 import { siteFiles } from "../../src/site/edge/load.ts";
-import { accessesOf } from "../../src/site/edge/access.ts";
+import { accessesOf } from "../../src/reach/edge/access.ts";
 import { siteSchema } from "../../src/site/schema.ts";
 
 const parse = (text: string) => parseSite(text, "site.yaml");

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { parseSite } from "../../src/index.ts";
-import { placeOf } from "../../src/site/edge/this-machine.ts";
+import { placeOf } from "../../src/reach/edge/this-machine.ts";
 
 test.each([
   ["127.0.0.1", "local"],

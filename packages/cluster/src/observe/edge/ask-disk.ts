@@ -1,6 +1,6 @@
 /** The question about a member's disk. */
-import { readDisk } from "../../disk/edge/read-disk.ts";
-import type { Target } from "../members.ts";
+import { readDisk } from "../disk/edge/read-disk.ts";
+import type { Target } from "../../site/targets.ts";
 import { type Answer, type DiskFacts, type MemberObservation, serverRowOf } from "../types.ts";
 import { type AskOptions, timed } from "./ask.ts";
 

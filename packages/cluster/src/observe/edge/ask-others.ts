@@ -1,7 +1,7 @@
 /** What other programs on a member have logged about its server. */
 import { folderOf } from "../../site/profile.ts";
 import { complaintsIn } from "../client-complaints.ts";
-import type { Target } from "../members.ts";
+import type { Target } from "../../site/targets.ts";
 import { type MemberObservation, serverRowOf } from "../types.ts";
 import { type AskOptions, askLog } from "./ask.ts";
 

@@ -1,7 +1,7 @@
 /** Asks the standalone servers of one database which of them is active, and whether the others have its rows. */
 import { setTimeout as delay } from "node:timers/promises";
 import type { Json } from "@ovnha/ovsdb";
-import type { Target } from "../members.ts";
+import type { Target } from "../../site/targets.ts";
 import {
   differences,
   firstUuid,
@@ -10,11 +10,11 @@ import {
   marksQuestion,
   processQuestion,
   readMarks,
-  readSyncState,
   readWriteAnswer,
   roleOf,
   writeQuestion,
 } from "../standalone.ts";
+import { readSyncState } from "../../control/answers.ts";
 import { type MemberObservation, type StandaloneFacts, serverRowOf } from "../types.ts";
 import { type AskOptions, askTransaction, controlOf, timed } from "./ask.ts";
 

@@ -2,7 +2,7 @@
 import { type Json, OvsdbError, openSession, type RawSession, type TlsSource } from "@ovnha/ovsdb";
 import type { Dialer } from "@ovnha/ovsdb/transport";
 import { ClusterError } from "../../error.ts";
-import type { Target } from "../members.ts";
+import type { Target } from "../../site/targets.ts";
 import { readServerRow, selectServer } from "../server-row.ts";
 import type { Answer, ServerRow } from "../types.ts";
 import { sessionOptions, timed } from "./ask.ts";

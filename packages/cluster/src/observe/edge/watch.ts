@@ -5,7 +5,7 @@
 import { ClusterError } from "../../error.ts";
 import { type ObservedChange, changesSince, hasChanged, type Known } from "../changes.ts";
 import type { Site } from "../../site/site.ts";
-import { type Target, targetsOf } from "../members.ts";
+import { type Target, targetsOf } from "../../site/targets.ts";
 import { changed, dueMs, newPace, type Pace, type PaceOptions, untilBeat } from "../pace.ts";
 import type { MemberObservation, Observation } from "../types.ts";
 import { askDisk, withDisk } from "./ask-disk.ts";

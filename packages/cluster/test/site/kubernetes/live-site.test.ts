@@ -5,9 +5,9 @@ import { join } from "node:path";
 import { realOvs, removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { expect, test } from "vitest";
 import { parseSite } from "../../../src/index.ts";
-import { beforeJoin } from "../../../src/site/kubernetes/before-join.ts";
-import { liveSite, type PlacedPod } from "../../../src/site/kubernetes/live-site.ts";
-import type { Workload, Workloads } from "../../../src/site/kubernetes/workloads.ts";
+import { beforeJoin } from "../../../src/reach/kubernetes/before-join.ts";
+import { liveSite, type PlacedPod } from "../../../src/reach/kubernetes/live-site.ts";
+import type { Workload, Workloads } from "../../../src/reach/kubernetes/workloads.ts";
 
 const workload = (name: string, more: Partial<Workload> = {}): Workload => ({
   kind: "Deployment",

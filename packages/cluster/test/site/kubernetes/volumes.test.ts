@@ -1,15 +1,15 @@
 /** Which volumes of a StatefulSet a pod of ovnha may mount. The lab of Kubernetes carries out the plans. */
 import { expect, test } from "vitest";
 import { parseSite } from "../../../src/index.ts";
-import { liveSite } from "../../../src/site/kubernetes/live-site.ts";
+import { liveSite } from "../../../src/reach/kubernetes/live-site.ts";
 import {
   claimOf,
   domainOf,
   nodeSelectors,
   whyNoStop,
   withRaftAddresses,
-} from "../../../src/site/kubernetes/volumes.ts";
-import type { Container, Workload, Workloads } from "../../../src/site/kubernetes/workloads.ts";
+} from "../../../src/reach/kubernetes/volumes.ts";
+import type { Container, Workload, Workloads } from "../../../src/reach/kubernetes/workloads.ts";
 
 const set = (container: Partial<Container> = {}): Workload => ({
   kind: "StatefulSet",

@@ -15,8 +15,8 @@ import {
   siteOfRemotes,
   statusOf,
 } from "../../../src/index.ts";
-import { podRunner } from "../../../src/site/edge/pod-runner.ts";
-import { runnerOf } from "../../../src/site/edge/runners.ts";
+import { podRunner } from "../../../src/reach/edge/pod-runner.ts";
+import { runnerOf } from "../../../src/reach/edge/runners.ts";
 import type { LayoutProfile } from "../../../src/site/profile.ts";
 import { findProfile } from "../../../src/site/profiles.ts";
 

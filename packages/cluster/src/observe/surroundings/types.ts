@@ -1,0 +1,105 @@
+/** What is read beside the database servers: ovn-northd, the chassis, limits, certificates and backups. Plain data. */
+
+/** Lines of a program's log, and the time on its host when they were read (Unix time, ms). */
+export type ClientLog = { readonly path: string; readonly text: string; readonly hostMs: number };
+
+/** The clients of the databases on one member. */
+export type MemberClients = {
+  readonly member: string;
+  /** Of ovn-northd. `silent`: it runs and does not answer. */
+  readonly state: "active" | "standby" | "paused" | "stopped" | "silent" | "unknown";
+  /** The databases that ovn-northd reports no connection to. */
+  readonly cutOff: readonly ("Northbound" | "Southbound")[];
+  /** The folder with its pid file and control socket. */
+  readonly folder?: string | undefined;
+  /** `state` is the letter of proc(5), and `ticks` the processor time so far. */
+  readonly process?: { readonly pid: number; readonly state: string; readonly ticks: number } | undefined;
+  readonly northdLog?: ClientLog | undefined;
+  readonly controllerLog?: ClientLog | undefined;
+};
+
+/** The way of a change from Northbound to Southbound, at one moment. */
+export type ServiceReading = {
+  readonly atMs: number;
+  /** Empty if ovn-northd does not run on the members. */
+  readonly members: readonly MemberClients[];
+  /** From NB_Global. The times are those at which ovn-northd saw `nbCfg` and committed `sbCfg`. */
+  readonly north?:
+    | {
+        readonly nbCfg: number;
+        readonly sbCfg: number;
+        readonly nbCfgMs: number;
+        readonly sbCfgMs: number;
+        /** ovn-northd has worked on this Northbound. */
+        readonly hadNorthd: boolean;
+      }
+    | undefined;
+  /** `nb_cfg` of SB_Global. Northbound's `sb_cfg` can be ahead of it after a transaction has failed. */
+  readonly southCfg?: number | undefined;
+};
+
+/** What changes slowly, and stops OVN when it runs out or does not fit. */
+export type SiteLimits = {
+  readonly servers: readonly {
+    readonly member: string;
+    readonly database: string;
+    readonly schema?: { readonly served: string; readonly installed: string; readonly path: string } | undefined;
+    readonly socket?: string | undefined;
+    readonly descriptors?: { readonly pid: number; readonly open: number; readonly limit: number } | undefined;
+    /** The values of `--remote`. */
+    readonly remotes?: readonly string[] | undefined;
+  }[];
+  /** The targets in Southbound's table Connection. */
+  readonly connections?: readonly string[] | undefined;
+  readonly pools: readonly { readonly name: string; readonly used: number; readonly size: number }[];
+};
+
+export type BackupSample = {
+  readonly database: string;
+  readonly ageMaxMs: number;
+  /** The newest backup without known damage. Undefined: there is none. */
+  readonly last: { readonly atMs: number; readonly bytes: number; readonly rows: number } | undefined;
+  /** The good backups before it. */
+  readonly earlier?: readonly { readonly atMs: number; readonly rows: number }[] | undefined;
+};
+
+export type NorthdSample = {
+  /** By member: `active`, `standby`, `paused`, `stopped`, `silent` (it runs and does not answer) or `unknown`. */
+  readonly states: Readonly<Record<string, string>>;
+  /** False: it has worked on these databases, and now cannot work on any member. Undefined: that is unknown. */
+  readonly isUp: boolean | undefined;
+  /** From NB_Global. Undefined: it could not be read, or has no row. */
+  readonly progress:
+    | { readonly nbCfg: number; readonly sbCfg: number; readonly translationMs: number | undefined }
+    | undefined;
+};
+
+export type ChassisSample = {
+  readonly rows: number;
+  readonly stale: Readonly<Record<"behind" | "duplicate" | "orphan", number>>;
+  /** The names of the chassis that are behind, and have had time to follow. */
+  readonly late?: readonly string[] | undefined;
+  /** The names of the chassis that miss the last change, but are not late yet. */
+  readonly awaited?: readonly string[] | undefined;
+  /** Every chassis has confirmed a change at this time or later. */
+  readonly allFollowedMs?: number | undefined;
+};
+
+/** `certificate`: the path of a file, or the remote of a server. */
+export type CertificateSample = { readonly certificate: string; readonly expiresMs: number };
+
+/** Times are in ms since 1970. */
+export type SiteSamples = {
+  readonly backups?: readonly BackupSample[] | undefined;
+  readonly northd?: NorthdSample | undefined;
+  readonly chassis?: ChassisSample | undefined;
+  readonly certificates?: readonly CertificateSample[] | undefined;
+  readonly drill?:
+    | { readonly atMs: number; readonly outcome: string; readonly pausesMs: Readonly<Record<string, number>> }
+    | undefined;
+  readonly keeper?:
+    | { readonly atMs: number; readonly state: string; readonly actionsToday: number; readonly actionsPerDay: number }
+    | undefined;
+  /** Whether each source could be read. */
+  readonly sources?: Readonly<Record<string, boolean>> | undefined;
+};

@@ -1,0 +1,96 @@
+/** How the members of a site are observed. */
+import { filesTls, type TlsSource } from "@ovnha/ovsdb";
+import type { DatabaseAccess, HostAccess, MemberAccess } from "../../site/targets.ts";
+import { hostOf } from "../../address.ts";
+import { besidePod, socketInPod } from "../../site/client-remote.ts";
+import type { DatabaseKey, DatabaseLayout } from "../../site/profile.ts";
+import type { RunnerSpec, Site, SiteMember } from "../../site/site.ts";
+import { lastOutputOf } from "./pod-runner.ts";
+import { isDirect, runnerOf } from "./runners.ts";
+import { placeOf } from "./this-machine.ts";
+
+/** Returns how {@link observe} reaches every member of a site. */
+export function accessesOf(site: Site): MemberAccess[] {
+  const sockets = site.members.flatMap((member) =>
+    placeOf(member, "tools").kind === "local"
+      ? [...new Set(databasesOf(member).flatMap(({ controlSocket }) => controlSocket ?? []))]
+      : [],
+  );
+  // Two servers cannot have one control socket, so it is unknown which member it belongs to.
+  const isShared = (path = ""): boolean => sockets.indexOf(path) !== sockets.lastIndexOf(path);
+  const files = site.members.flatMap((member) =>
+    placeOf(member, "host").kind === "local" ? databasesOf(member).flatMap(({ file }) => file ?? []) : [],
+  );
+  return site.members.map((member) => {
+    const tools = placeOf(member, "tools");
+    const isUnreachable = (control: string | undefined): boolean =>
+      tools.kind === "none" || (tools.kind === "local" && isShared(control));
+    const host = placeOf(member, "host");
+    const isOwnFile = (path = ""): boolean =>
+      host.kind === "local" ? files.indexOf(path) === files.lastIndexOf(path) : host.kind !== "none";
+    const reach = ({ remote, address, file, ...rest }: DatabaseAccess): DatabaseAccess => ({
+      remote,
+      ...(address === undefined ? {} : { address }),
+      ...(isUnreachable(rest.control) ? {} : rest),
+      ...(isOwnFile(file) ? { file } : {}),
+    });
+    const runner = isDirect(tools) || tools.kind === "none" ? undefined : runnerOf(tools);
+    const own = Object.fromEntries(member.serves.map((key) => [key, reach(accessOf(site, member, key))]));
+    return {
+      name: member.name,
+      ...own,
+      databases: Object.fromEntries(
+        Object.entries(member.others).map(([name, { controlSocket, ...access }]) => [
+          name,
+          reach({ ...access, control: controlSocket, ...prefixOf(member.databases.nb) }),
+        ]),
+      ),
+      runner,
+      ...(tools.kind === "pod" ? { lastOutput: lastOutputOf(tools) } : {}),
+      host: host.kind === "none" ? undefined : { runner: runnerOf(host), ...sightOf(host) },
+    };
+  });
+}
+
+function databasesOf({ serves, databases, others }: SiteMember): (DatabaseLayout | SiteMember["others"][string])[] {
+  return [...serves.map((key) => databases[key]), ...Object.values(others)];
+}
+
+function sightOf(host: RunnerSpec): Omit<HostAccess, "runner"> {
+  return host.kind === "pod" && host.filePod !== undefined ? { seesNode: true } : { isPod: host.kind === "pod" };
+}
+
+function accessOf(site: Site, member: SiteMember, key: DatabaseKey): DatabaseAccess {
+  const { databases, remotes, addresses, tools } = member;
+  const { controlSocket, clientSocket, logFile, file } = databases[key];
+  return {
+    ...(tools.kind === "pod" ? waysToPod(site, member, key) : { remote: remotes[key] ?? `unix:${clientSocket}` }),
+    address: addresses[key],
+    control: controlSocket,
+    logFile,
+    file,
+    ...prefixOf(databases[key]),
+  };
+}
+
+/** Many operators reach only the API server. The port is asked from its own pod, where no firewall is in the way. */
+function waysToPod(site: Site, member: SiteMember, key: DatabaseKey): Pick<DatabaseAccess, "remote" | "inside"> {
+  const socket = `unix:${socketInPod(member, key)}`;
+  const [remote = "", address = ""] = [member.remotes[key], member.addresses[key]];
+  // Another host is a forwarded port or a service, and a port with TLS needs a certificate.
+  const isOwnPort = /^tcp:[\d.:a-f[\]]+$/i.test(remote) && hostOf(remote) === hostOf(address);
+  return { remote: besidePod(site, member, key) ?? socket, inside: isOwnPort ? remote : socket };
+}
+
+function prefixOf({ toolPrefix }: DatabaseLayout): Pick<DatabaseAccess, "toolPrefix"> {
+  return toolPrefix.length === 0 ? {} : { toolPrefix };
+}
+
+/** Returns the keys and certificates for `ssl:` remotes that the site names. */
+export function tlsOf({ tls }: Site): TlsSource | undefined {
+  if (tls === undefined) return undefined;
+  const { ca, certificate, key, serverName, verifyHost } = tls;
+  // A site that says nothing about names treats the certificates of ovs-pki as ovn-nbctl does.
+  const acceptOvsPki = verifyHost === undefined && serverName === undefined;
+  return filesTls({ ca, cert: certificate, key, serverName, verifyHost, acceptOvsPki });
+}

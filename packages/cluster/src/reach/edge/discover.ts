@@ -1,0 +1,355 @@
+/** Finds the members of a cluster from one of them, for `ovnha init`. */
+import { localRunner, type Runner, RunnerError } from "@ovnha/runner";
+import type { Control } from "../../control/control.ts";
+import { unixctl } from "../../control/edge/socket.ts";
+import { unixctlThrough } from "../../control/edge/through-runner.ts";
+import { ClusterError } from "../../error.ts";
+import { hostOf, listenerOf } from "../../address.ts";
+import { aimFile, type KubernetesPlace } from "../../site/aim.ts";
+import { describeSite, type FoundOther, type FoundServer, type FoundSite } from "../../site/describe.ts";
+import { formatSite } from "../../site/format.ts";
+import { describeNamespace, textOf } from "../kubernetes/edge/find-kube-ovn.ts";
+import { KUBE_OVN } from "../../site/layouts/kubernetes.ts";
+import { withOtherLayouts } from "../../site/other-layouts.ts";
+import { parseSite } from "../../site/parse.ts";
+import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey, type LayoutProfile } from "../../site/profile.ts";
+import { PROFILES } from "../../site/profiles.ts";
+import { membersOfRemotes } from "../../site/remotes.ts";
+import { runnerOfSsh } from "../../site/runner-spec.ts";
+import type { MemberFile, OtherFile, PodFile, ServerPaths } from "../../site/site-file.ts";
+import { onHosts } from "../../site/which-profile.ts";
+import { recognizeServers, socketsOf, sourceOf } from "./here.ts";
+import { type Login, loginAt, pathsToUse } from "./login.ts";
+import { findPods, type FoundPods } from "./pods.ts";
+import { runnerOf } from "./runners.ts";
+import { describeStatefulSets } from "./stateful-sets.ts";
+import { profileOfUnits } from "./units.ts";
+
+/** One member from which the others are found. Default: this machine. */
+export interface SiteStart extends KubernetesPlace {
+  /** Its host, as in a site file: `root@10.0.0.1`. */
+  readonly ssh?: MemberFile["ssh"];
+  /** Its pod, as in a site file: `openstack/ovsdbserver-nb-0`. `context`, `namespace` and `kubeconfig` apply to it. */
+  readonly pod?: MemberFile["pod"];
+  /** Its control socket. Default: the usual places. */
+  readonly control?: string | undefined;
+  /** Client addresses, if nothing else is known. They do not reveal the other members. */
+  readonly nb?: string | undefined;
+  readonly sb?: string | undefined;
+}
+
+export interface DiscoveredSite {
+  /** A site file: YAML with comments, which {@link parseSite} accepts. */
+  readonly text: string;
+  /** What could not be found out, and what to add for it. */
+  readonly missing: readonly string[];
+}
+
+export interface DiscoverOptions {
+  /** The layouts that are searched. Default: all. */
+  readonly profiles?: readonly LayoutProfile[] | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Limit for each question, in ms. */
+const ASK_MS = 10_000;
+
+/**
+ * Describes a cluster from one of its members: `cluster/status` names the Raft addresses of the others.
+ *
+ *     const { text, missing } = await discoverSite({ ssh: "root@10.0.0.1" });
+ *
+ * @throws ClusterError if there is no server, or none that answers; RunnerError if the host or the pod cannot be reached.
+ */
+export async function discoverSite(start: SiteStart = {}, options: DiscoverOptions = {}): Promise<DiscoveredSite> {
+  if (start.nb !== undefined || start.sb !== undefined) {
+    const missing = [
+      'the other members: a client address does not reveal them; name them, or run "ovnha init" with a host, a pod or a control socket',
+      "ssh or pod for each member: without it, only the addresses for clients can be asked",
+    ];
+    return written(
+      { members: membersOfRemotes(start.nb, start.sb) },
+      "The OVN databases at the given addresses.",
+      missing,
+    );
+  }
+  const missing: string[] = [];
+  const pods =
+    start.pod === undefined ? undefined : await findPods(start, options.profiles ?? PROFILES, options.signal);
+  const ofWorkloads = pods && start.control === undefined ? await fromWorkloads(pods, options.signal) : undefined;
+  if (ofWorkloads !== undefined) return ofWorkloads;
+  if (pods?.profile.pods?.statefulSets !== undefined) {
+    const file = await describeStatefulSets(pods, pods.profile.pods, options.signal);
+    return written(file, `The OVN databases in the namespace ${pods.spec.namespace}.`, []);
+  }
+  const found =
+    pods === undefined ? await fromHost(start, options, missing) : await fromPod(start, pods, options, missing);
+  const file = withOtherLayouts(describeSite(found), found, missing);
+  if (file.tls !== undefined) missing.push("tls: the files of your client certificate, because the servers use TLS");
+  return written(file, `The OVN databases of ${found.first.name} and the members that it knows.`, missing);
+}
+
+function written(file: Parameters<typeof formatSite>[0], title: string, missing: readonly string[]): DiscoveredSite {
+  const text = formatSite(file, title, missing);
+  parseSite(text, "the new site file");
+  return { text, missing };
+}
+
+/** The workloads of Kube-OVN also know the members in an outage. Undefined: this user cannot read them, or there are none. */
+async function fromWorkloads(
+  { profile, spec, own }: FoundPods,
+  signal: AbortSignal | undefined,
+): Promise<DiscoveredSite | undefined> {
+  if (profile !== KUBE_OVN) return undefined;
+  const { namespace, context, kubeconfig, kubectl } = spec;
+  const found = await describeNamespace({ namespace, context, kubeconfig, kubectl }, signal).catch((error: unknown) => {
+    if (error instanceof RunnerError && error.code === "UNREACHABLE") return undefined;
+    throw error;
+  });
+  if (found === undefined) return undefined;
+  const members = found.file.members.map((member) =>
+    own.pod === undefined ? member : { ...member, pod: { ...(member.pod as PodFile), ...(own.pod as PodFile) } },
+  );
+  const file = { ...aimFile(found.file, { context, kubeconfig }), members };
+  return { text: textOf({ ...found, file }), missing: found.missing };
+}
+
+type Missing = string[];
+
+async function fromHost(start: SiteStart, options: DiscoverOptions, missing: Missing): Promise<FoundSite> {
+  const { profiles = PROFILES, signal } = options;
+  const plain = start.ssh === undefined ? localRunner() : runnerOf(runnerOfSsh(start.ssh));
+  const name = (await plain.run("hostname", [], { timeoutMs: ASK_MS, signal })).stdout.trim() || plain.name;
+  const visible = await recognizeServers(plain, profiles, signal);
+  const usual = pathsToUse(visible === undefined ? onHosts(profiles) : [visible.profile]);
+  const login = await loginAt(start.ssh, start.control === undefined ? usual : [start.control], signal);
+  const { runner, refusal } = login;
+  const recognized = login.sudo ? await recognizeServers(runner, profiles, signal) : visible;
+  const [found = recognized?.profile] = start.control === undefined ? [] : [recognized?.profile ?? profiles[0]];
+  if (found === undefined)
+    throw new ClusterError(
+      "UNREACHABLE",
+      `${runner.name}: there is no OVN database server: no control socket ${socketsOf(profiles)}; name the socket if it is elsewhere${refusal === undefined ? "" : `. This user cannot look into all of these folders, and ${refusal}`}`,
+    );
+  const ofUnits = await profileOfUnits(runner, found, recognized?.serves ?? [], signal);
+  if (ofUnits === undefined)
+    missing.push("stop and start under nb and sb: neither ovn-db@.service nor ovn-northd.service is active");
+  const profile = ofUnits ?? found;
+  const place: Place = { runner, isLocal: login.isDirect, profile, signal };
+  const ask = async (): Promise<FoundSite["servers"]> =>
+    askServers(
+      place,
+      await socketsAt(place, start.control, recognized?.serves ?? []),
+      start.control !== undefined,
+      missing,
+    );
+  const servers = await ask().catch((cause: unknown) => {
+    if (refusal === undefined || !(cause instanceof ClusterError) || cause.code !== "UNREACHABLE") throw cause;
+    throw new ClusterError("UNREACHABLE", `this user cannot reach the control sockets, and ${refusal}`, { cause });
+  });
+  const first = { name, ...(start.ssh === undefined ? {} : { ssh: start.ssh }), ...rightsOf(name, login, missing) };
+  const paths = start.control === undefined ? pathsToUse([profile]) : [start.control];
+  const others = await askOthers(place, start.control, recognized?.others ?? {}, missing);
+  const known = [...Object.values(servers), ...others.map(({ server }) => server)];
+  return { profile, servers, others, hosts: await otherHosts(start, known, paths, signal, missing), first };
+}
+
+const INTERCONNECT = /^OVN_IC_(North|South)bound$/;
+
+/** Asks the servers of the interconnection: those at the usual places, or the one at the socket that the caller names. */
+async function askOthers(
+  place: Place,
+  named: string | undefined,
+  usual: Readonly<Record<string, OtherFile>>,
+  missing: Missing,
+): Promise<FoundOther[]> {
+  const served = named === undefined ? [] : await controlAt(place, named).listDatabases();
+  const atNamed = served.filter((name) => INTERCONNECT.test(name)).map((name) => [name, { control: named }] as const);
+  const found: FoundOther[] = [];
+  for (const [database, given] of named === undefined ? Object.entries(usual) : atNamed) {
+    try {
+      const server = await askServer(place, given.control ?? "", "nb", named !== undefined, database);
+      const { socket, control, file, log } = server.paths;
+      const paths = named === undefined ? given : { remote: socket && `unix:${socket}`, control, file, log };
+      found.push({ database, paths, server });
+    } catch (error) {
+      if (!(error instanceof ClusterError) || error.code === "ABORTED") throw error;
+      missing.push(`the other members of ${database}: ${error.message}`);
+      found.push({ database, paths: given, server: { own: undefined, members: [], client: undefined, paths: {} } });
+    }
+  }
+  return found;
+}
+
+function rightsOf(name: string, { sudo, refusal }: Login, missing: Missing): Pick<MemberFile, "sudo"> {
+  if (refusal !== undefined) missing.push(`the rights of root on ${name}, and then "sudo: true": ${refusal}`);
+  return sudo ? { sudo } : {};
+}
+
+async function fromPod(
+  start: SiteStart,
+  pods: FoundPods,
+  { signal }: DiscoverOptions,
+  missing: Missing,
+): Promise<FoundSite> {
+  const { profile, spec, node, hosts, own, values } = pods;
+  const place: Place = { runner: runnerOf(spec), isLocal: false, profile, signal };
+  const sockets = await socketsAt(place, start.control, DATABASE_KEYS);
+  const servers = await askServers(place, sockets, start.control !== undefined, missing);
+  missing.push(
+    "ssh for each member: without it, the files are read in the pods, which is not possible while they are down",
+  );
+  return { profile, values, servers, hosts, first: { name: node, ...own } };
+}
+
+interface Place {
+  readonly runner: Runner;
+  readonly isLocal: boolean;
+  readonly profile: LayoutProfile;
+  readonly signal: AbortSignal | undefined;
+}
+
+type Sockets = ReadonlyMap<DatabaseKey, string>;
+
+function controlAt({ runner, isLocal, profile, signal }: Place, path: string, key: DatabaseKey = "nb"): Control {
+  const limits = { timeoutMs: ASK_MS, signal };
+  const appctl = [...profile.databases[key].toolPrefix, "ovs-appctl"];
+  return isLocal ? unixctl(path, limits) : unixctlThrough(runner, path, { appctl, ...limits });
+}
+
+/** The control socket of each database. One that the caller names is asked which databases it serves. */
+async function socketsAt(place: Place, named: string | undefined, serves: readonly DatabaseKey[]): Promise<Sockets> {
+  if (named === undefined) return new Map(serves.map((key) => [key, place.profile.databases[key].controlSocket]));
+  const databases = await controlAt(place, named).listDatabases();
+  const own = DATABASE_KEYS.filter((key) => databases.includes(DATABASE_NAMES[key]));
+  if (own.length > 0 || databases.some((name) => INTERCONNECT.test(name)))
+    return new Map(own.map((key) => [key, named]));
+  throw new ClusterError(
+    "UNKNOWN_CLUSTER",
+    `${named}: the server serves ${databases.join(", ") || "no database"}, and neither OVN_Northbound nor OVN_Southbound; name the control socket of an OVN database`,
+  );
+}
+
+async function askServers(
+  place: Place,
+  sockets: Sockets,
+  isNamed: boolean,
+  missing: Missing,
+): Promise<FoundSite["servers"]> {
+  const errors: ClusterError[] = [];
+  const ask = async (key: DatabaseKey): Promise<FoundServer | "silent" | undefined> => {
+    const path = sockets.get(key);
+    if (path === undefined) return undefined;
+    try {
+      return await askServer(place, path, key, isNamed);
+    } catch (error) {
+      if (!(error instanceof ClusterError) || error.code === "ABORTED") throw error;
+      errors.push(error);
+      missing.push(`the addresses of ${DATABASE_NAMES[key]}, which are assumed: ${error.message}`);
+      return "silent";
+    }
+  };
+  const [nb, sb] = await Promise.all([ask("nb"), ask("sb")]);
+  const [first] = errors;
+  if (first !== undefined && errors.length === sockets.size) throw first;
+  return { nb, sb };
+}
+
+async function askServer(
+  place: Place,
+  path: string,
+  key: DatabaseKey,
+  isNamed: boolean,
+  database: string = DATABASE_NAMES[key],
+): Promise<FoundServer> {
+  const control = controlAt(place, path, key);
+  const [answer, remotes] = await Promise.all([control.status(database), control.listRemotes()]);
+  const status = answer.type === "status" ? answer.status : undefined;
+  const { address: own, servers = [], remotesForJoining = [] } = status ?? {};
+  const members = servers.length > 0 ? servers.map(({ address }) => address) : remotesForJoining;
+  return {
+    own,
+    members: [...new Set([...(own === undefined ? [] : [own]), ...members])],
+    ...(answer.type === "unknown-command" ? { isClustered: false, source: await sourceOf(control, database) } : {}),
+    client: await clientPort(place, remotes, key, database),
+    paths: isNamed ? await pathsAt(place, path, remotes) : {},
+  };
+}
+
+/** Where the server listens for clients: on its command line, or in the rows that `db:` remotes refer to. */
+async function clientPort(
+  { runner, profile, signal }: Place,
+  remotes: readonly string[],
+  key: DatabaseKey,
+  database: string,
+): Promise<FoundServer["client"]> {
+  const socket = remotes.find((remote) => remote.startsWith("punix:"))?.slice(1);
+  const rows = remotes.some((remote) => remote.startsWith("db:")) && socket !== undefined;
+  const select = { op: "select", table: "Connection", where: [], columns: ["target"] };
+  const question = ["--timeout=5", "transact", socket ?? "", JSON.stringify([database, select])];
+  const [program = "ovsdb-client", ...args] = [...profile.databases[key].toolPrefix, "ovsdb-client", ...question];
+  // Without the tool, the ports on the command line are all that is known.
+  const answer = rows
+    ? await runner.run(program, args, { timeoutMs: ASK_MS, signal }).catch((error: unknown) => {
+        if (error instanceof RunnerError && error.code !== "CANCELED") return undefined;
+        throw error;
+      })
+    : undefined;
+  const targets = [...remotes, ...(answer?.stdout.match(/p(?:tcp|ssl):[^"]*/g) ?? [])];
+  return targets.map(listenerOf).find((listener) => listener !== undefined);
+}
+
+/** The paths of a server whose control socket is not at a usual place, from its command line. */
+async function pathsAt({ runner, signal }: Place, control: string, remotes: readonly string[]): Promise<ServerPaths> {
+  const { stdout } = await runner.run("ps", ["-e", "-o", "args="], { timeoutMs: ASK_MS, signal }).catch(() => ({
+    stdout: "",
+  }));
+  const line = stdout.split("\n").find((text) => text.split(" ").includes(`--unixctl=${control}`));
+  const [, ...args] = line?.trim().split(" ") ?? [];
+  const found = {
+    file: args.find((arg) => arg.startsWith("/")),
+    control,
+    socket: remotes.find((remote) => remote.startsWith("punix:"))?.slice("punix:".length),
+    log: args.find((arg) => arg.startsWith("--log-file=/"))?.slice("--log-file=".length),
+  };
+  return Object.fromEntries(Object.entries(found).filter(([, path]) => path !== undefined));
+}
+
+/** Tries to reach the other hosts as the first one, and asks for their names. */
+async function otherHosts(
+  { ssh }: SiteStart,
+  servers: readonly FoundSite["servers"][DatabaseKey][],
+  paths: readonly string[],
+  signal: AbortSignal | undefined,
+  missing: Missing,
+): Promise<Map<string, MemberFile>> {
+  const known = servers.flatMap((server) => (server === "silent" ? [] : (server ?? [])));
+  const own = new Set(known.map((server) => hostOf(server.own ?? "")));
+  const others = new Set(known.flatMap(({ members }) => members.flatMap((address) => hostOf(address) ?? [])));
+  const hosts = new Map<string, MemberFile>();
+  await Promise.all(
+    [...others].map(async (host) => {
+      if (own.has(host)) return;
+      const same = sameAccess(ssh, host);
+      const runner = runnerOf(runnerOfSsh(same));
+      try {
+        const { stdout } = await runner.run("hostname", [], { timeoutMs: ASK_MS, signal });
+        const name = stdout.trim() || host;
+        hosts.set(host, { name, ssh: same, ...rightsOf(name, await loginAt(same, paths, signal), missing) });
+      } catch (error) {
+        if (!(error instanceof RunnerError) || error.code === "CANCELED") throw error;
+        hosts.set(host, { name: host });
+        missing.push(`ssh for ${host}, because this failed: ${error.message.split("\n", 1)[0]}`);
+      }
+    }),
+  );
+  return hosts;
+}
+
+/** The same user, port and key for another host. */
+function sameAccess(ssh: MemberFile["ssh"], host: string): NonNullable<MemberFile["ssh"]> {
+  if (typeof ssh === "object") return { ...ssh, host };
+  const spec = runnerOfSsh(ssh ?? host);
+  const bracketed = host.includes(":") ? `[${host}]` : host;
+  return `${spec.user === undefined ? "" : `${spec.user}@`}${bracketed}${spec.port === undefined ? "" : `:${spec.port}`}`;
+}

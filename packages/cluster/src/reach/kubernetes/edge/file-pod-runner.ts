@@ -1,0 +1,167 @@
+/** Runs commands in the file pod of a member. The pod is started when it is needed, and removed when it no longer is. */
+import { spawnSync } from "node:child_process";
+import { randomBytes } from "node:crypto";
+import { setTimeout as pause } from "node:timers/promises";
+import { localRunner, type Runner, RunnerError, type RunOptions, type RunResult } from "@ovnha/runner";
+import { z } from "zod";
+import { unlessAborted } from "../../edge/pod-runner.ts";
+import type { Command } from "../../../site/profile.ts";
+import type { PodSpec } from "../../../site/runner-spec.ts";
+import { FILES, fileJob, SIGN_OF_LIFE } from "../file-pod.ts";
+import { kubectl, type Manifest } from "../own-pods.ts";
+import { kubectlGet } from "./kubectl-get.ts";
+
+/** A kubelet that runs reports on a new pod sooner than this, in ms. */
+const KUBELET_MS = 30_000;
+/** A node that has lost its disk must pull the image first. */
+const START_MS = 180_000;
+const POLL_MS = 1_000;
+const KUBECTL_MS = 15_000;
+/** How often a pod that is in use is told so, in ms. */
+const BEAT_MS = 15_000;
+/** A pod is removed after this time without a command, in ms. */
+const UNUSED_MS = 60_000;
+/** How long commands fail at once after a pod did not start, in ms. */
+const RETRY_MS = 30_000;
+
+const podState = z.object({
+  metadata: z.object({ name: z.string() }),
+  status: z.object({
+    phase: z.string().optional(),
+    message: z.string().optional(),
+    containerStatuses: z
+      .array(z.object({ state: z.object({ waiting: z.object({ reason: z.string().optional() }).optional() }) }))
+      .optional(),
+  }),
+});
+
+/** The Jobs of this process have it in their names and labels. */
+let processToken: string | undefined;
+let jobCount = 0;
+/** The commands that remove the Jobs of this process, one for each cluster. */
+const removals = new Map<string, Command>();
+
+function removeAll(): void {
+  for (const [program, ...args] of removals.values())
+    spawnSync(program, args, { stdio: "ignore", timeout: KUBECTL_MS });
+}
+
+function removal(spec: PodSpec, selector: string): Command {
+  return kubectl(spec, "delete", "job,pod", `--selector=${selector}`, "--wait=false");
+}
+
+function run([program, ...args]: Command, input?: string): Promise<RunResult> {
+  return localRunner().run(program, args, { input, timeoutMs: KUBECTL_MS });
+}
+
+type Job = { readonly name: string; readonly createdMs: number };
+
+export class FilePodRunner implements Runner {
+  readonly name: string;
+  readonly #spec: PodSpec;
+  readonly #pod: Manifest;
+  readonly #enter: (pod: PodSpec) => Runner;
+  #job: Job | undefined;
+  #ready: Promise<Runner> | undefined;
+  #beat: NodeJS.Timeout | undefined;
+  #running = 0;
+  #usedMs = 0;
+
+  /** `enter` returns the runner of a pod by its name. */
+  constructor(spec: PodSpec, pod: Manifest, enter: (pod: PodSpec) => Runner) {
+    this.name = `pod ${FILES} on ${spec.node}`;
+    this.#spec = spec;
+    this.#pod = pod;
+    this.#enter = enter;
+  }
+
+  /** The time that the pod needs to start does not count for the limit of the command. */
+  async run(command: string, args: readonly string[], options?: RunOptions): Promise<RunResult> {
+    this.#ready ??= this.#start();
+    const ready = this.#ready;
+    this.#running++;
+    try {
+      const runner = await unlessAborted(ready, options?.signal);
+      return await runner.run(command, args, options).catch((error: unknown) => {
+        // The pod may be gone, as after a reboot. The next command finds out.
+        if (error instanceof RunnerError && error.code === "UNREACHABLE" && this.#ready === ready)
+          this.#ready = undefined;
+        throw error;
+      });
+    } finally {
+      this.#running--;
+      this.#usedMs = performance.now();
+    }
+  }
+
+  #start(): Promise<Runner> {
+    const ready = this.#waitForPod();
+    const retry = (): void => {
+      if (this.#ready === ready) this.#ready = undefined;
+    };
+    ready.catch(() => setTimeout(retry, RETRY_MS).unref());
+    return ready;
+  }
+
+  async #waitForPod(): Promise<Runner> {
+    const { kind, namespace, context, kubeconfig, kubectl: program } = this.#spec;
+    let isNew = false;
+    for (;;) {
+      isNew ||= this.#job === undefined;
+      const { name, createdMs } = this.#job ?? (await this.#create());
+      const [found] = await kubectlGet(this.#spec, ["pods", `--selector=job-name=${name}`]);
+      const pod = podState.safeParse(found).data;
+      const { phase = "", message, containerStatuses: [container] = [] } = pod?.status ?? {};
+      if (pod !== undefined && phase === "Running")
+        return this.#enter({ kind, pod: pod.metadata.name, namespace, context, kubeconfig, kubectl: program });
+      const hasEnded = ["Succeeded", "Failed"].includes(phase);
+      if (!isNew && (hasEnded || pod === undefined)) {
+        this.#remove();
+        continue;
+      }
+      if (hasEnded) throw this.#failure(message ?? "it has ended");
+      if (performance.now() - createdMs > (container === undefined ? KUBELET_MS : START_MS))
+        throw this.#failure(
+          pod === undefined
+            ? `its Job makes no pod; see why with: kubectl describe job ${name}`
+            : (container?.state.waiting?.reason ?? "the kubelet of that node does not answer"),
+        );
+      await pause(POLL_MS);
+    }
+  }
+
+  async #create(): Promise<Job> {
+    if (processToken === undefined) process.once("exit", removeAll);
+    processToken ??= randomBytes(4).toString("hex");
+    const all = removal(this.#spec, `ovnha-process=${processToken}`);
+    removals.set(JSON.stringify(all), all);
+    const name = `${FILES}-${processToken}-${++jobCount}`;
+    const job = fileJob(name, { "ovnha-process": processToken, "job-name": name }, this.#pod);
+    const create = kubectl(this.#spec, "create", "--validate=false", "--filename=-");
+    const { exitCode, stderr } = await run(create, JSON.stringify(job));
+    if (exitCode !== 0) throw this.#failure(stderr.trim().slice(-500));
+    this.#beat ??= setInterval(() => this.#keepOrRemove(), BEAT_MS).unref();
+    this.#job = { name, createdMs: performance.now() };
+    return this.#job;
+  }
+
+  #keepOrRemove(): void {
+    if (this.#running > 0 || performance.now() - this.#usedMs < UNUSED_MS)
+      this.#ready?.then((runner) => runner.run("touch", [SIGN_OF_LIFE], { timeoutMs: BEAT_MS })).catch(() => {});
+    else {
+      this.#ready = undefined;
+      this.#remove();
+    }
+  }
+
+  /** If this fails, the pod ends by itself. */
+  #remove(): void {
+    if (this.#job !== undefined) run(removal(this.#spec, `job-name=${this.#job.name}`)).catch(() => {});
+    clearInterval(this.#beat);
+    [this.#job, this.#beat] = [undefined, undefined];
+  }
+
+  #failure(reason: string): RunnerError {
+    return new RunnerError("UNREACHABLE", `${this.name} does not start: ${reason}`, { hasStarted: false });
+  }
+}

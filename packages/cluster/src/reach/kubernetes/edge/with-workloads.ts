@@ -1,0 +1,77 @@
+/** Prepares a site of Kube-OVN for a plan that stops servers or changes files. */
+import { RunnerError } from "@ovnha/runner";
+import { z } from "zod";
+import { runnerOf } from "../../edge/runners.ts";
+import { KUBE_OVN, KUBE_OVN_HCP } from "../../../site/layouts/kubernetes.ts";
+import type { Site } from "../../../site/site.ts";
+import { FREEZE, HOLD } from "../holds.ts";
+import { clusterOf, liveSite, type PlacedPod } from "../live-site.ts";
+import type { Cluster } from "../own-pods.ts";
+import { kubectlGet } from "./kubectl-get.ts";
+import { hostedSite, withFilesOfStoppedPods } from "./on-volumes.ts";
+import { readWorkloads } from "./read-workloads.ts";
+
+export interface WorkloadOptions {
+  readonly signal?: AbortSignal | undefined;
+  /** Called with what the operator should know, such as why the workloads cannot be read. */
+  readonly onNote?: ((text: string) => void) | undefined;
+}
+
+const placed = z.object({
+  metadata: z.object({ labels: z.object({ app: z.string().optional() }).optional() }).optional(),
+  spec: z.object({ nodeName: z.string().optional() }).optional(),
+});
+
+/**
+ * Returns a site of Kube-OVN with the paths and commands that fit its workloads now. For each member without ssh, it starts a
+ * pod that reaches the files of its node or its volume. These pods are removed a minute after their last use, or when the process
+ * ends. Of another StatefulSet, they only read the files of pods that do not run.
+ *
+ * Any other site is returned as it is, and so is one whose workloads cannot be read.
+ *
+ * @throws ClusterError `INVALID_CONFIG` if kubectl reaches another cluster than that of the site.
+ */
+export async function withWorkloads(site: Site, options: WorkloadOptions = {}): Promise<Site> {
+  const { signal, onNote } = options;
+  const pod = clusterOf(site);
+  if (pod === undefined) return site;
+  if (site.platform !== undefined) return withFilePods(site, signal);
+  const { namespace, context, kubeconfig, kubectl } = pod;
+  return fitted(site, { namespace, context, kubeconfig, kubectl }, options).catch((error: unknown) => {
+    if (!(error instanceof RunnerError) || signal?.aborted === true) throw error;
+    onNote?.(`the workloads cannot be read, so only the site file counts: ${error.message}`);
+    return site;
+  });
+}
+
+async function fitted(site: Site, at: Cluster, { signal, onNote }: WorkloadOptions): Promise<Site> {
+  // A command of the site file may scale a StatefulSet down, which deletes its volumes. Without file pods, no plan runs it.
+  const stops = [site.profile.stopAll, ...site.members.flatMap(({ databases: { nb, sb } }) => [nb.stop, sb.stop])];
+  if (site.profile.pods?.statefulSets !== undefined && stops.flat().length > 0) return site;
+  const isHosted = site.profile.name === KUBE_OVN_HCP.name;
+  if (!isHosted && site.profile.name !== KUBE_OVN.name) return withFilesOfStoppedPods(site, { at, signal, onNote });
+  const [workloads, listed] = await Promise.all([
+    readWorkloads(at, signal),
+    kubectlGet(at, ["pods", `--selector=app in (ovn-central,${HOLD},${FREEZE})`], signal),
+  ]);
+  const pods = listed.map((item): PlacedPod => {
+    const { metadata, spec } = placed.safeParse(item).data ?? {};
+    return { app: metadata?.labels?.app, node: spec?.nodeName };
+  });
+  if (workloads === undefined || isHosted !== (workloads.central.kind === "StatefulSet")) return site;
+  if (isHosted) return hostedSite(site, workloads, pods, { at, signal, onNote });
+  if (workloads.hostFolder === undefined) return site;
+  if (workloads.controller?.replicas === 0 && workloads.central.replicas > 0)
+    onNote?.(
+      `${workloads.controller.name} is scaled to 0; unless a plan has recorded that it did so, it stays that way`,
+    );
+  return withFilePods(liveSite(site, at, workloads, pods), signal);
+}
+
+/** Those who wait for an answer have limits that are too short for the start of a pod. A failure shows when they ask. */
+async function withFilePods(site: Site, signal: AbortSignal | undefined): Promise<Site> {
+  const hosts = site.members.map(({ host }) => host).filter(({ kind }) => kind === "pod");
+  await Promise.allSettled(hosts.map((host) => runnerOf(host).run("true", [], { signal })));
+  signal?.throwIfAborted();
+  return site;
+}

@@ -1,0 +1,120 @@
+/**
+ * A hold is a pod that keeps other pods away: the scheduler respects its anti-affinity, so they stay Pending. Unlike a label or a
+ * replica count, it changes nothing that belongs to someone else, so no operator takes it back and nothing has to be remembered.
+ * It outlives ovnha on purpose: a server must not start between two steps that exchange its files.
+ */
+import type { Command } from "../../site/profile.ts";
+import { applyCommand, type Cluster, kubectl, type Manifest, podOnNode, selectorOf } from "./own-pods.ts";
+import type { Workload } from "./workloads.ts";
+
+/** The label `app` of a pod that keeps the database pod away from its node. */
+export const HOLD = "ovnha-hold";
+/** The label `app` of a pod that keeps the controllers away from all nodes. */
+export const FREEZE = "ovnha-freeze";
+
+const ONE_NODE = "kubernetes.io/hostname";
+/** All nodes that can run these pods have the same value. */
+const ALL_NODES = "kubernetes.io/os";
+
+/** Where a pod of ovnha runs. `name` is the end of its name. */
+type Post = { readonly node: string; readonly name: string };
+
+function holdPod(app: string, post: Post, like: Workload, away: readonly Workload[], topologyKey: string): Manifest {
+  const terms = away.map(({ labels }) => ({ labelSelector: { matchLabels: labels }, topologyKey }));
+  const securityContext = { runAsUser: 65_534, allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] } };
+  return {
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: { name: `${app}-${post.name}`, labels: { app } },
+    spec: {
+      ...podOnNode(like, post.node, { command: ["sleep", "2147483647"], securityContext }),
+      affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: terms } },
+    },
+  };
+}
+
+/** `node`: only the pods there; "" means those without a node. */
+function deletePods(at: Cluster, selector: string, node: string | undefined, ...options: readonly string[]): Command {
+  const where = node === undefined ? [] : [`--field-selector=spec.nodeName=${node}`];
+  return kubectl(at, "delete", "pod", `--selector=${selector}`, ...where, ...options);
+}
+
+/** A node that shuts down ends its pods. The scheduler ignores those, and `kubectl apply` would not replace them. */
+function putHolds(at: Cluster, app: string, pods: readonly Manifest[]): Command[] {
+  const ended = "--field-selector=status.phase!=Running,status.phase!=Pending";
+  return [deletePods(at, `app=${app}`, undefined, ended), applyCommand(at, pods)];
+}
+
+/** The scheduler may look at a Pending pod again only after minutes, but it looks at a new one at once. */
+function renewPending(at: Cluster, workload: Workload): Command {
+  return deletePods(at, selectorOf(workload), "", "--wait=false");
+}
+
+/** The commands that stop and start the database pods. */
+export class CentralHolds {
+  readonly #at: Cluster;
+  readonly #central: Workload;
+  readonly #pods: ReadonlyMap<string, string>;
+
+  /** `pods`: the names of a StatefulSet's pods by their nodes. A restart knows only the pod, so its hold is named after it. */
+  constructor(at: Cluster, central: Workload, pods: ReadonlyMap<string, string> = new Map()) {
+    this.#at = at;
+    this.#central = central;
+    this.#pods = pods;
+  }
+
+  stop(node: string): Command[] {
+    return [...this.#hold([node]), this.#delete(node, true)];
+  }
+
+  /** The pod of a node that is off never ends, but its kubelet does not start it again once it is marked as deleted. */
+  keepAway(node: string): Command[] {
+    return [...this.#hold([node]), this.#delete(node, false)];
+  }
+
+  stopAll(nodes: readonly string[]): Command[] {
+    return [...this.#hold(nodes), this.#delete(undefined, true)];
+  }
+
+  /** Default: on all nodes. */
+  start(node?: string): Command[] {
+    return [deletePods(this.#at, `app=${HOLD}`, node), renewPending(this.#at, this.#central)];
+  }
+
+  #hold(nodes: readonly string[]): Command[] {
+    const central = this.#central;
+    return putHolds(
+      this.#at,
+      HOLD,
+      nodes.map((node) => holdPod(HOLD, { node, name: this.#pods.get(node) ?? node }, central, [central], ONE_NODE)),
+    );
+  }
+
+  #delete(node: string | undefined, waits: boolean): Command {
+    return deletePods(this.#at, selectorOf(this.#central), node, `--wait=${waits}`);
+  }
+}
+
+/** Stops the pods of `writers`. There is a hold on every member, because Kubernetes deletes the pods of a node that is removed. */
+export function freezeCommands(
+  at: Cluster,
+  central: Workload,
+  writers: readonly Workload[],
+  nodes: readonly string[],
+): Command[] {
+  if (writers.length === 0) return [];
+  return [
+    ...putHolds(
+      at,
+      FREEZE,
+      nodes.map((node) => holdPod(FREEZE, { node, name: node }, central, writers, ALL_NODES)),
+    ),
+    // Some of them may be on a node that is off.
+    ...writers.map((writer) => deletePods(at, selectorOf(writer), undefined, "--now", "--wait=false")),
+  ];
+}
+
+export function thawCommands(at: Cluster, writers: readonly Workload[]): Command[] {
+  if (writers.length === 0) return [];
+  return [deletePods(at, `app=${FREEZE}`, undefined), ...writers.map((writer) => renewPending(at, writer))];
+}
