@@ -47,6 +47,9 @@ export const FOLDER_ORDER: Readonly<Record<string, readonly string[]>> = {
   operations: ["plan", "survey", "steps", "planners", "rehearse", "execute", "keeper"],
 };
 
+/** Files in no folder that every folder of their package may import. */
+const BELOW_ALL_FOLDERS = /\/src\/(address|error|version|command)\.ts$/;
+
 export const LINES_MAX = 400;
 
 /** Packages that are an edge from end to end: one starts processes, the other reads arguments and prints. */
@@ -218,7 +221,8 @@ function checkFolders({ path, place, imports }: Source): Complaint[] {
   const layers = `the folders are ${order.join(", ")}`;
   if (!order.includes(own)) return [{ rule: "imports", path, line: 1, message: `${own} is not a layer; ${layers}` }];
   return imports.flatMap(({ specifier, line }): Complaint[] => {
-    const target = specifier.startsWith(".") ? folderOf(resolve(path, specifier)) : own;
+    const file = specifier.startsWith(".") ? resolve(path, specifier) : path;
+    const target = BELOW_ALL_FOLDERS.test(file) ? own : folderOf(file);
     if (target !== undefined && order.indexOf(target) <= order.indexOf(own)) return [];
     const message = `${own} imports ${specifier}, but may import only from folders before it; ${layers}`;
     return [{ rule: "imports", path, line, message }];
