@@ -35,7 +35,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     "content-lost",
   ])
     .option("--samples <n>", "one each second; three confirm most findings", integer(1, 1000), SAMPLES.samples)
-    .option("--probe", "also write once; the write changes no data")
+    .option("--probe", "also write once, to the key ovnha-probe")
     .option("--content", "also compare the whole content of all members")
     .option("--json", "print JSON")
     .argument("[files...]", "explain saved cluster/status or logs instead; - is stdin")

@@ -1,7 +1,7 @@
 /** `ovnha metrics`: for Prometheus, once on standard output, or as an exporter. */
 import { type History, type Observation, observe, type Site } from "@ovnha/cluster";
 import { expose } from "@ovnha/cluster/metrics";
-import type { NoOpTarget } from "@ovnha/operations";
+import type { ProbeTarget } from "@ovnha/operations";
 import type { Command } from "commander";
 import type { CommandContext } from "../command.ts";
 import { PacedProbes } from "../monitor/paced-probes.ts";
@@ -32,7 +32,7 @@ const PATIENCE_MS = { listening: 2_000, once: 20_000 };
 export function define(command: Command, { terminal, end }: CommandContext): void {
   addSiteOptions(command)
     .option("--listen <address>", "serve /metrics on :9476 (this machine) or 0.0.0.0:9476")
-    .option("--probe", "also write, every 5 minutes; no data changes")
+    .option("--probe", "also write the key ovnha-probe, every 5 minutes")
     .addHelpText("after", HELP)
     .action(async (flags: Flags) => {
       using exporter = new Exporter(await resolveSite(flags, terminal), flags, terminal);
@@ -68,7 +68,7 @@ class Exporter implements Disposable {
     this.#terminal = terminal;
     this.#sources = new Sources(site, terminal);
     // The rows that the probes write to, so that each is searched once.
-    const targets = new Map<string, NoOpTarget>();
+    const targets = new Map<string, ProbeTarget>();
     this.#probes = new PacedProbes((due) => probeWrites(this.#site, due ?? flags.db, targets));
   }
 

@@ -3,7 +3,7 @@ import { type Site, tlsOf } from "@ovnha/cluster";
 import { dialerOf } from "@ovnha/cluster/kubernetes";
 import { SLOW_WRITE_MS } from "@ovnha/cluster/core";
 import type { ProbeSample } from "@ovnha/cluster/metrics";
-import { compareContent, type ContentResult, type NoOpTarget, type ProbeResult, probeWrite } from "@ovnha/operations";
+import { compareContent, type ContentResult, type ProbeTarget, type ProbeResult, probeWrite } from "@ovnha/operations";
 import { remotesOf } from "../site/remotes.ts";
 import { duration } from "../terminal/text.ts";
 
@@ -20,7 +20,7 @@ function reachable(site: Site, databases: readonly string[] | undefined): [strin
 export function probeWrites(
   site: Site,
   databases?: readonly string[],
-  targets: Map<string, NoOpTarget> = new Map(),
+  targets: Map<string, ProbeTarget> = new Map(),
 ): Promise<Named<ProbeResult>[]> {
   const [tls, transport] = [tlsOf(site), dialerOf(site)];
   return Promise.all(

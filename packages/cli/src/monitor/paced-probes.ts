@@ -1,6 +1,6 @@
 /**
- * The test writes of the exporter. A server keeps its last 100 transactions for clients that reconnect, also those that change
- * nothing. A write in each scrape would soon make all clients of a quiet cluster load the whole database after a fail-over.
+ * The test writes of the exporter. A server keeps its last 100 transactions for clients that reconnect.
+ * A write in each scrape would soon make all clients of a quiet cluster load the whole database after a fail-over.
  */
 import type { ProbeSample } from "@ovnha/cluster/metrics";
 import type { ProbeResult } from "@ovnha/operations";

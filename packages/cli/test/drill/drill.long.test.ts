@@ -54,7 +54,7 @@ describe.sequential("a drill", { timeout: 180_000 }, () => {
   const drillOf = (plan: DrillPlan, options: Partial<DrillOptions> = {}): Promise<DrillRecord> =>
     drill(plan, { site, settleMs: 0, pollMs: 100, ...options });
 
-  it("is refused while a database has no row for a write that changes nothing", async () => {
+  it("is refused while a database has no row for a test write", async () => {
     expect(await drillOf(await healthyPlan())).toMatchObject({
       outcome: "refused",
       reason: expect.stringContaining("nothing to write"),

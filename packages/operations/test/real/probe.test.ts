@@ -1,12 +1,12 @@
-/** On the real server: what raises the log's index and changes nothing, and what does not. */
-import { type OvsdbCluster, SCHEMAS, startCluster } from "@ovnha/testkit";
+/** On the real server: what the test write changes, and that it holds up no other client. */
+import { type OvsdbCluster, SCHEMAS, startCluster, waitFor } from "@ovnha/testkit";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { openSession, type RawSession } from "@ovnha/ovsdb";
-import { compareContent, probeWrite } from "../../src/index.ts";
+import { probeWrite } from "../../src/index.ts";
 
 const NB = "OVN_Northbound";
 
-describe.sequential("a write that changes nothing", () => {
+describe.sequential("the test write", () => {
   let cluster: OvsdbCluster;
   let session: RawSession;
 
@@ -50,44 +50,40 @@ describe.sequential("a write that changes nothing", () => {
     expect(await index()).toBe(before + 1);
   });
 
-  async function probed(one: OvsdbCluster, database: string): Promise<void> {
-    const { remote } = one.member(0);
-    const hashes = async (): Promise<unknown[]> =>
-      (await compareContent([remote], { database })).members.map((each) => each.ok && each.sha256);
-    const before = await hashes();
-    const probe = await probeWrite(remote, { database });
-    expect(probe).toMatchObject({ type: "committed" });
-    if (probe.type === "committed") expect(probe.indexAfter).toBe(probe.indexBefore + 1);
-    expect(await hashes()).toEqual(before);
-  }
+  const idsOf = async (table: string): Promise<unknown> =>
+    ((await transact({ op: "select", table, where: [], columns: ["external_ids"] })) as [{ rows: object[] }])[0].rows;
+  const ours = ["ovnha-probe", expect.any(String)];
 
-  it("goes through a set of weak references", () => probed(cluster, NB));
-
-  it("goes through an optional one that is empty", async () => {
-    await using southbound = await startCluster({ members: 1, schema: SCHEMAS.southbound });
-    const { remote } = southbound.member(0);
-    await using own = openSession(remote, {});
-    const database = "OVN_Southbound";
-    await own.call("transact", [database, { op: "insert", table: "Chassis_Private", row: { name: "x" } }] as never);
-    await probed(southbound, database);
+  it("sets one key of the global row, and leaves the others", async () => {
+    await transact({ op: "insert", table: "NB_Global", row: { external_ids: ["map", [["a", "b"]]] } });
+    await probeWrite(cluster.member(0).remote, { database: NB });
+    expect(await idsOf("NB_Global")).toEqual([{ external_ids: ["map", [["a", "b"], ours]] }]);
+    expect(await idsOf("Logical_Switch")).toEqual([{ external_ids: ["map", []] }]);
   });
 
-  it("tells no monitor, and finds a row that it knows without looking", async () => {
+  it("prefers a row of Connection, and each of several writes at once changes it", async () => {
+    const target = `punix:${cluster.dir}/listener`;
+    await transact(
+      { op: "insert", table: "Connection", "uuid-name": "one", row: { target } },
+      { op: "update", table: "NB_Global", where: [], row: { connections: ["named-uuid", "one"] } },
+    );
+    const [before, global] = [await index(), await idsOf("NB_Global")];
+    await Promise.all([1, 2, 3].map(() => probeWrite(cluster.member(0).remote, { database: NB })));
+    expect(await index()).toBe(before + 3);
+    expect(await idsOf("Connection")).toEqual([{ external_ids: ["map", [ours]] }]);
+    expect(await idsOf("NB_Global")).toEqual(global);
+  });
+
+  it("keeps a row that it knows, and replaces one that is gone or that an earlier release has chosen", async () => {
     const { remote } = cluster.member(0);
-    await using watching = openSession(remote, {});
-    const wanted = { Logical_Switch: [{}], Logical_Router: [{}] };
-    await watching.call("monitor_cond", [NB, "all", wanted] as never);
     const first = await probeWrite(remote, { database: NB });
     if (first.type !== "committed") throw new Error(first.type);
     const again = await probeWrite(remote, { database: NB, target: first.target });
     expect(again).toMatchObject({ type: "committed", target: first.target, indexBefore: first.indexAfter });
-    // What is told first is what comes after the probes.
-    const told = watching.notifications()[Symbol.asyncIterator]();
-    await transact({ op: "insert", table: "Logical_Router", row: { name: "after" } });
-    expect(JSON.stringify((await told.next()).value)).toContain('"after"');
     const gone = { ...first.target, row: "00000000-0000-4000-8000-000000000001" };
-    const found = await probeWrite(remote, { database: NB, target: gone });
-    expect(found.type === "committed" && found.target.row !== gone.row).toBe(true);
+    const old = { ...first.target, table: "Logical_Switch", column: "load_balancer" };
+    for (const target of [gone, old])
+      expect(await probeWrite(remote, { database: NB, target })).toMatchObject({ target: first.target });
   });
 
   it("is told as failed within its limit when it can't be committed", async () => {
@@ -95,4 +91,26 @@ describe.sequential("a write that changes nothing", () => {
     const probe = await probeWrite(cluster.member(0).remote, { database: NB, timeoutMs: 1_000 });
     expect(probe).toMatchObject({ type: "failed" });
   });
+});
+
+it("does not hold up a write that arrives before it is committed", { timeout: 60_000 }, async () => {
+  await using cluster = await startCluster({ members: 3, schema: SCHEMAS.northbound, electionTimerMs: 2_000 });
+  const place = await cluster.waitForLeader();
+  const { remote } = cluster.member(place);
+  await using other = openSession(remote, {});
+  const insert = (name: string): Promise<unknown> =>
+    other.call("transact", [NB, { op: "insert", table: "Logical_Switch", row: { name } }], { timeoutMs: 20_000 });
+  await insert("first");
+  const followers = cluster.members.filter((_member, index) => index !== place);
+  for (const follower of followers) follower.pause();
+  const probe = probeWrite(remote, { database: NB, timeoutMs: 30_000 });
+  await waitFor(async () => (await cluster.status(place)).includes("Entries not yet committed: 1"), {
+    what: "the entry of the test write",
+  });
+  const behind = insert("behind");
+  // The server reads the requests of a connection in order, so it has parked the write when it answers this.
+  await other.call("echo", []);
+  for (const follower of followers) follower.resume();
+  expect(await probe).toMatchObject({ type: "committed" });
+  expect(await behind).toEqual([{ uuid: expect.anything() }]);
 });

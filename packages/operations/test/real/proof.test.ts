@@ -20,7 +20,7 @@ import {
 import { clientPath, usePath } from "@ovnha/testkit/client-path";
 import { startLoopback } from "@ovnha/testkit/loopback";
 import { serverPath } from "@ovnha/testkit/server-path";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import type { Context } from "../../src/execute/edge/context.ts";
 import { northdProof } from "../../src/execute/proof/edge/databases.ts";
 import { serverRef } from "../../src/plan/server.ts";
@@ -122,14 +122,16 @@ describe.sequential("the proof", { timeout: 120_000 }, () => {
     );
   });
 
-  it.skipIf(isBare)("raises nb_cfg again if ovn-northd has never seen the first value", async () => {
+  it.skipIf(isBare)("does not raise nb_cfg again while ovn-northd is slow", async () => {
     const [member] = site.members;
     if (member === undefined) throw new Error("the site has no member");
     const context = placesOf(site, undefined, undefined) as Context;
-    const attempt = northdProof(serverRef(member, "nb"), serverRef(member, "sb"), context, 0);
+    const attempt = northdProof(serverRef(member, "nb"), serverRef(member, "sb"), context);
     await runCommand("ovn-appctl", ["-t", inside("northd.ctl"), "pause"]);
     await expect(attempt()).rejects.toThrow("nb_cfg 12 has not arrived in OVN_Southbound (it has 11;");
-    await ctl("nb", "set", "NB_Global", ".", "nb_cfg=11");
+    vi.spyOn(performance, "now").mockReturnValue(performance.now() + 3_600_000);
+    await expect(attempt().finally(() => vi.restoreAllMocks())).rejects.toThrow("nb_cfg 12 has not arrived");
+    await expect(attempt()).rejects.toThrow("OVN_Northbound has nb_cfg 12 and");
     await runCommand("ovn-appctl", ["-t", inside("northd.ctl"), "resume"]);
     const note = await waitFor(() => attempt().catch(() => undefined), { what: "the proof" });
     expect(note).toBe("ovn-northd: translates (nb_cfg 12 arrived)");

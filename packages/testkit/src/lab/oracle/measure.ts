@@ -37,19 +37,23 @@ export async function those<T>(all: readonly T[], test: (each: T) => Promise<boo
 export async function measure(lab: Lab, rows: Rows): Promise<NetworkState> {
   // A member that has the probe also has everything that was acknowledged before it.
   const acknowledged = lab.acknowledged();
-  const [nb, sb] = await Promise.all([probe(lab, "nb"), probe(lab, "sb")]);
-  const databases = await Promise.all([nb, sb].map((each) => databaseState(lab, each, rows[each.key])));
-  const kept = await keptWrites(lab, nb.serving, acknowledged);
+  const nb = await probe(lab, "nb");
   const northds = (await those(lab.members, runsNorthd)).map(({ name }) => name);
-
   const inSouthbound = async (table: string, name: string, least?: number): Promise<boolean> => {
     const [row] =
       (await (await lab.leader("sb"))?.select(table, least === undefined ? ["name"] : ["nb_cfg"], name)) ?? [];
     return row !== undefined && (least === undefined || Number(row["nb_cfg"]) >= least);
   };
+  // A write to Southbound would free an ovn-northd whose transaction hangs there, so it must translate before that write.
+  const isDue = nb.serving.length > 0 && northds.length > 0 && (await lab.leader("sb")) !== undefined;
+  const hangs = isDue && !(await happens(() => inSouthbound("Address_Set", nb.name), CLIENT_MS));
+  const sb = await probe(lab, "sb");
+  const databases = await Promise.all([nb, sb].map((each) => databaseState(lab, each, rows[each.key])));
+  const kept = await keptWrites(lab, nb.serving, acknowledged);
+
   const hasAllDatapaths = async (): Promise<boolean> =>
     ((await (await lab.leader("sb"))?.select("Datapath_Binding", ["_uuid"])) ?? []).length >= lab.switches;
-  const canTranslate = nb.serving.length > 0 && sb.serving.length > 0 && northds.length > 0;
+  const canTranslate = nb.serving.length > 0 && sb.serving.length > 0 && northds.length > 0 && !hangs;
   const isTranslating =
     canTranslate &&
     (await happens(async () => (await inSouthbound("Address_Set", nb.name)) && hasAllDatapaths(), CLIENT_MS));

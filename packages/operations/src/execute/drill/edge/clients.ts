@@ -4,13 +4,13 @@ import { setTimeout as pause } from "node:timers/promises";
 import { type Database, type Json, openDatabase, type TlsSource } from "@ovnha/ovsdb";
 import type { Dialer } from "@ovnha/ovsdb/transport";
 import { type Call, findTarget, GONE, readIndex, refusalIn } from "../../probe/edge/write.ts";
-import { type NoOpTarget, noOpOperations } from "../../probe/no-op.ts";
+import { type ProbeTarget, probeOperations } from "../../probe/test-write.ts";
 
 export type ClientsOptions = {
   readonly database: string;
   /** The reader tries them in this order. */
   readonly remotes: readonly string[];
-  readonly target: NoOpTarget;
+  readonly target: ProbeTarget;
   readonly pauseMsMax: number;
   readonly tls: TlsSource | undefined;
   readonly transport?: Dialer | undefined;
@@ -28,7 +28,7 @@ export class Clients implements AsyncDisposable {
   readonly #options: ClientsOptions;
   readonly #writer: Database;
   readonly #reader: Database;
-  #target: NoOpTarget | undefined;
+  #target: ProbeTarget | undefined;
   /** The log has at least this entry. */
   #index = 0;
 
@@ -60,7 +60,7 @@ export class Clients implements AsyncDisposable {
   /**
    * Writes until the step is over, and once more. Never rejects, and ends at the first write that does not arrive in time.
    *
-   * A server keeps only its last 100 transactions, also those that change nothing. A client that has missed more must load
+   * A server keeps only its last 100 transactions. A client that has missed more must load
    * the whole database when it reconnects. Writes therefore become rarer with time, but one begins at once when a
    * connection changes, so that the pause is measured from its start.
    */
@@ -102,7 +102,7 @@ export class Clients implements AsyncDisposable {
     attempt: (call: Call) => Promise<string | undefined>,
   ): Promise<string | undefined> {
     const leftMs = (): number => Math.ceil(startedMs + this.#options.pauseMsMax - performance.now());
-    // The write changes nothing, so the client may send it again if the reply is lost.
+    // A second run of the write does no harm, so the client may send it again if the reply is lost.
     const call: Call = (method, params) =>
       client.call(method, params, { changes: false, timeoutMs: Math.max(1, leftMs()) });
     for (;;) {
@@ -118,13 +118,13 @@ export class Clients implements AsyncDisposable {
     const target = this.#target ?? (await findTarget(call, database));
     if (typeof target === "string") return target;
     const before = Math.max(this.#index, this.#writer.status.index ?? 0);
-    const refusal = refusalIn(await call("transact", [database, ...(noOpOperations(target, randomUUID()) as Json[])]));
+    const refusal = refusalIn(await call("transact", [database, ...(probeOperations(target, randomUUID()) as Json[])]));
     this.#target = refusal === GONE ? undefined : target;
     if (refusal === undefined) this.#index = Math.max(before + 1, await readIndex(call, database));
     return refusal;
   }
 
-  /** The write changes no row, so only the index of the reader's server shows that it has arrived. */
+  /** Another test write may replace the value, so the index of the reader's server shows that it has arrived. */
   async #read(call: Call): Promise<string | undefined> {
     const index = await readIndex(call, this.#options.database);
     return index >= this.#index ? undefined : `${this.#reader.status.endpoint} has entry ${index} of ${this.#index}`;

@@ -4,10 +4,10 @@ import { dialerOf } from "@ovnha/cluster/kubernetes";
 import { remotesForClients, type Site, targetsOf } from "@ovnha/cluster/core";
 import { formatEndpoint, parseRemotes } from "@ovnha/ovsdb/core";
 import { probeWrite } from "../../probe/edge/write.ts";
-import type { NoOpTarget } from "../../probe/no-op.ts";
+import type { ProbeTarget } from "../../probe/test-write.ts";
 
 /** The address of each member by its name, written as the status of a client writes it, and the row for these writes. */
-export type WaysIn = { readonly remotes: ReadonlyMap<string, string>; readonly target: NoOpTarget };
+export type WaysIn = { readonly remotes: ReadonlyMap<string, string>; readonly target: ProbeTarget };
 
 /** Writes once through each member, because any of them may become the leader. Returns a text if that is not possible. */
 export async function findWaysIn(
@@ -16,7 +16,7 @@ export async function findWaysIn(
   signal: AbortSignal | undefined,
 ): Promise<WaysIn | string> {
   const remotes = new Map<string, string>();
-  let target: NoOpTarget | undefined;
+  let target: ProbeTarget | undefined;
   for (const server of targetsOf(accessesOf(site), [database]).get(database) ?? []) {
     let why = 'it has no "remote" that this machine can use';
     for (const remote of remotesForClients(site, server)) {

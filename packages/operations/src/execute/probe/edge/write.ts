@@ -3,12 +3,12 @@ import { randomUUID } from "node:crypto";
 import { type Json, openSession, type TlsSource } from "@ovnha/ovsdb";
 import type { Dialer } from "@ovnha/ovsdb/transport";
 import { ClusterError } from "@ovnha/cluster/core";
-import { type NoOpTarget, noOpColumns, noOpOperations, noOpRows } from "../no-op.ts";
+import { isUsable, type ProbeTarget, probeColumns, probeOperations } from "../test-write.ts";
 
 export type ProbeOptions = {
   readonly database: string;
   /** The row of an earlier probe. Saves the search for one. */
-  readonly target?: NoOpTarget | undefined;
+  readonly target?: ProbeTarget | undefined;
   readonly tls?: TlsSource | undefined;
   /** Opens the connections, in place of sockets and `tls`; see `dialerOf` of `@ovnha/cluster/kubernetes`. */
   readonly transport?: Dialer | undefined;
@@ -27,9 +27,9 @@ export type ProbeResult =
       readonly indexBefore: number;
       readonly indexAfter: number;
       /** For the next probe. */
-      readonly target: NoOpTarget;
+      readonly target: ProbeTarget;
     }
-  /** No table has a row and a column for a write that changes nothing. */
+  /** No row has a map that can take the key. */
   | { readonly type: "impossible"; readonly remote: string; readonly why: string }
   | {
       readonly type: "failed";
@@ -41,8 +41,8 @@ export type ProbeResult =
     };
 
 /**
- * Writes once through the server at the remote, which forwards the write to the leader. No data changes, and no client gets a
- * notification; see `noOpOperations`.
+ * Writes once through the server at the remote, which forwards the write to the leader. It sets the key `ovnha-probe` in
+ * `external_ids` or `other_config` of one row: of `Connection`, or else of the global table, or else of any table.
  */
 export async function probeWrite(remote: string, options: ProbeOptions): Promise<ProbeResult> {
   const { database, tls, transport, signal, timeoutMs = 10_000 } = options;
@@ -50,7 +50,7 @@ export async function probeWrite(remote: string, options: ProbeOptions): Promise
   const rest = (): number => Math.max(1, timeoutMs - (performance.now() - startedMs));
   await using session = openSession(remote, { tls, transport, connectMs: timeoutMs, timeoutMs, signal });
   const call: Call = (method, params) => session.call(method, params, { timeoutMs: rest() });
-  let known = options.target;
+  let known = options.target !== undefined && isUsable(options.target) ? options.target : undefined;
   let isSent = false;
   try {
     for (let tries = TRIES_MAX; ; tries--) {
@@ -59,10 +59,10 @@ export async function probeWrite(remote: string, options: ProbeOptions): Promise
       const indexBefore = await readIndex(call, database);
       const sentMs = performance.now();
       isSent = true;
-      const reply = await call("transact", [database, ...(noOpOperations(target, randomUUID()) as Json[])]);
+      const reply = await call("transact", [database, ...(probeOperations(target, randomUUID()) as Json[])]);
       const latencyMs = performance.now() - sentMs;
       const refusal = refusalIn(reply);
-      // A client has deleted or changed that row meanwhile. Nothing was written; the next try uses another row.
+      // A client has deleted that row meanwhile. Nothing was written; the next try uses another row.
       if (refusal === GONE && tries > 1) {
         known = undefined;
         isSent = false;
@@ -78,35 +78,18 @@ export async function probeWrite(remote: string, options: ProbeOptions): Promise
 }
 
 const TRIES_MAX = 3;
-const COLUMNS_MAX = 20;
-/** The refusal of a write whose row a client has deleted or changed. */
+/** The refusal of a write whose row a client has deleted. */
 export const GONE = "the row is gone";
 
 export type Call = (method: "transact" | "get_schema", params: readonly Json[]) => Promise<Json>;
 
-/** Returns a row that can take a write without an effect, or the reason why there is none. */
-export async function findTarget(call: Call, database: string): Promise<NoOpTarget | string> {
-  const columns = noOpColumns(await call("get_schema", [database])).slice(0, COLUMNS_MAX);
-  if (columns.length === 0) return `${database} has no column of weak references`;
-  // Questions with short answers first; whole tables only if those find no row.
-  const questions = [
-    ...columns.map((column) => ({
-      column,
-      where: [...noOpRows(column), ...(column.few === undefined ? [] : [column.few])],
-    })),
-    ...columns.filter(({ few }) => few !== undefined).map((column) => ({ column, where: noOpRows(column) })),
-  ];
-  const asked = new Set<string>();
-  for (const { column, where } of questions) {
-    const { table, isOptional } = column;
-    const question = JSON.stringify([table, where]);
-    if (asked.has(question)) continue;
-    asked.add(question);
-    const reply = await call("transact", [database, { op: "select", table, where: where as Json, columns: ["_uuid"] }]);
-    const row = firstRow(reply);
-    if (row !== undefined) return { table, column: column.column, isOptional, row };
+/** Returns a row that can take the test write, or the reason why there is none. */
+export async function findTarget(call: Call, database: string): Promise<ProbeTarget | string> {
+  for (const { table, column } of probeColumns(await call("get_schema", [database]))) {
+    const row = firstRow(await call("transact", [database, { op: "select", table, where: [], columns: ["_uuid"] }]));
+    if (row !== undefined) return { table, column, isOptional: false, row };
   }
-  return `no table of ${database} with a column of weak references has a row`;
+  return `${database} has no row with external_ids or other_config`;
 }
 
 function firstRow(reply: Json): string | undefined {

@@ -9,7 +9,7 @@ import { callServer } from "../../../survey/edge/servers.ts";
 import type { ServerRef } from "../../../plan/step.ts";
 import { serverText } from "../../../plan/text.ts";
 import { type Call, findTarget, refusalIn } from "../../probe/edge/write.ts";
-import { noOpOperations } from "../../probe/no-op.ts";
+import { probeOperations } from "../../probe/test-write.ts";
 
 /** The server works, but does not let this client write: RBAC, or a read-only port. Its Unix socket has neither. */
 class NotAllowedError extends Error {}
@@ -37,7 +37,7 @@ export async function proveWrite(servers: readonly ServerRef[], context: Context
   try {
     const target = await findTarget(callOf(server, context), server.databaseName);
     if (typeof target === "string") await writeAndDelete(server, context);
-    else await transact(server, context, ...noOpOperations(target, randomUUID()));
+    else await transact(server, context, ...probeOperations(target, randomUUID()));
     return `${members}, a write was committed`;
   } catch (error) {
     if (error instanceof NotAllowedError) return `${members}; a write is not proved: ${error.message}`;
@@ -45,7 +45,7 @@ export async function proveWrite(servers: readonly ServerRef[], context: Context
   }
 }
 
-/** A database without switches has no row for a write without an effect. Both schemas have this table. */
+/** A new database has no row for the test write until ovn-northd has run. Both schemas have this table. */
 async function writeAndDelete(server: ServerRef, context: Context): Promise<void> {
   const [table, name] = ["Address_Set", "ovnha_proof"];
   // ovn-northd may delete the row first, and an interrupted proof may have left it.
@@ -79,34 +79,20 @@ export async function proveRows(server: ServerRef, counted: string, context: Con
   return `${note}; ${has} ${what}${has === had ? "" : `, ${had} before`}`;
 }
 
-/** How long a value of `nb_cfg` may stay unanswered before it is raised again, in ms. */
-const RAISE_MS = 15_000;
-
 /**
- * Returns one try of the proof that `ovn-nbctl --wait=sb sync` makes (ovn-nb(5), NB_Global). The tries raise `nb_cfg` rarely,
- * because every chassis answers a new value with a write. But just after members have changed, one value can stay unanswered
- * although ovn-northd translates. The first value remains the goal, so a slow ovn-northd does not have to catch up with later ones.
+ * Returns one try of the proof that `ovn-nbctl --wait=sb sync` makes (ovn-nb(5), NB_Global). The tries raise `nb_cfg` once
+ * in all. Every chassis answers a new value with a write, and Neutron takes an agent for dead that is two values behind.
  */
-export function northdProof(
-  nb: ServerRef,
-  sb: ServerRef,
-  context: Context,
-  raiseMs: number = RAISE_MS,
-): () => Promise<string> {
+export function northdProof(nb: ServerRef, sb: ServerRef, context: Context): () => Promise<string> {
   const read = async (server: ServerRef, table: string, ...first: readonly unknown[]) =>
     globalRowIn(await transact(server, context, ...first, { op: "select", table, where: [] }));
   let wanted: number | undefined;
-  let raisedMs = 0;
   return async () => {
     const north = await read(nb, "NB_Global");
     if (north?.hadNorthd !== true) return "ovn-northd: not proved, because it has never written to these databases";
     const raise = { op: "mutate", table: "NB_Global", where: [], mutations: [["nb_cfg", "+=", 1]] };
     try {
-      if (wanted === undefined || performance.now() - raisedMs >= raiseMs) {
-        const raised = await read(nb, "NB_Global", raise);
-        wanted ??= raised?.nbCfg;
-        raisedMs = performance.now();
-      }
+      wanted ??= (await read(nb, "NB_Global", raise))?.nbCfg;
     } catch (error) {
       if (error instanceof NotAllowedError) return `ovn-northd: not proved, because ${error.message}`;
       throw error;
