@@ -3,8 +3,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { readHistory } from "../../packages/cli/src/cluster/history.ts";
-import { recall } from "../../packages/cli/src/cluster/memory.ts";
-import { readDrills } from "../../packages/cli/src/drill/records.ts";
+import { memoryOf } from "../../packages/cli/src/site/memory.ts";
 import { run } from "../../packages/cli/test/support/terminal.ts";
 import { readSite } from "../../packages/cluster/src/index.ts";
 import { copyOfStored } from "./folders.ts";
@@ -84,9 +83,9 @@ test("the state folder of 07ecdb8 is found, with its clusters and drills", async
   const environment = { XDG_STATE_HOME: join(folder, "state") };
   const stored = (name: string) => readJson(folder, "state/ovnha/f92a132c8774", `${name}.json`);
   const names = ["OVN_Northbound", "OVN_Southbound"];
-  const { databases } = await recall(site, environment, names);
+  const { databases } = (await memoryOf(site, { environment }).recall()).history;
   for (const name of names) expect(databases[name]).toMatchObject(stored(name));
-  expect(await readDrills(site, environment)).toMatchObject(stored("last-drills").drills);
+  expect(await memoryOf(site, { environment }).drills()).toMatchObject(stored("last-drills").drills);
 });
 
 test("an interrupted restore of 07ecdb8 shows its plan and how far it has come", async () => {

@@ -44,7 +44,7 @@ export const FOLDER_ORDER: Readonly<Record<string, readonly string[]>> = {
     ...["input", "status", "control", "site", "reach", "observe", "quorum", "history"],
     ...["findings", "verdict", "notices", "paste", "metrics"],
   ],
-  operations: ["plan", "survey", "steps", "planners", "rehearse", "execute", "keeper"],
+  operations: ["plan", "survey", "memory", "steps", "planners", "rehearse", "execute", "keeper"],
 };
 
 /** Files in no folder that every folder of their package may import. */

@@ -4,3 +4,7 @@ export { rehearseInSurvey } from "./execute/edge/rehearse-survey.ts";
 export { followClusters } from "./survey/edge/records.ts";
 export { surveySite } from "./survey/edge/survey-site.ts";
 export type { Survey } from "./survey/survey.ts";
+export { SiteMemory } from "./memory/edge/site-memory.ts";
+export { stateFolder, writeHistory } from "./memory/edge/state-files.ts";
+export { parseHistory } from "./memory/formats.ts";
+export { lastDrill } from "./memory/drill-record.ts";

@@ -2,4 +2,4 @@
 export { Keeper, type KeeperBudget, type KeeperOptions, type KeeperResult } from "./keeper/edge/keeper.ts";
 export { drill, type DrillOptions } from "./execute/drill/edge/drill.ts";
 export { type DrillPlan, planDrill, type PlanDrillOptions } from "./planners/drill.ts";
-export type { DrillPause, DrillRecord } from "./execute/drill/record.ts";
+export type { DrillPause, DrillRecord } from "./memory/drill-record.ts";

@@ -2,7 +2,7 @@
 import type { Site } from "@ovnha/cluster";
 import { DATABASE_NAMES, type DatabaseKey, databasesOf, type History } from "@ovnha/cluster/core";
 import type { Command } from "commander";
-import { acceptedClusters, recall } from "../cluster/memory.ts";
+import { memoryOf } from "../site/memory.ts";
 import { databaseNamed, memberNamed } from "../site/members.ts";
 import { addSiteOptions, type SiteFlags } from "../site/options.ts";
 import { collect } from "../terminal/arguments.ts";
@@ -23,12 +23,10 @@ export interface Known {
 }
 
 /** Checks the flags, and returns the options of a survey with what this machine remembers. */
-export async function knownOf(site: Site, flags: RecoveryFlags, { environment, signal }: Terminal): Promise<Known> {
+export async function knownOf(site: Site, flags: RecoveryFlags, terminal: Terminal): Promise<Known> {
   for (const name of flags.stopped ?? []) if (!name.includes(":")) memberNamed(name, site);
   const wanted = flags.db?.map((name) => databaseNamed(name, site));
   const databases = databasesOf(site).filter((key) => wanted?.includes(DATABASE_NAMES[key]) !== false);
   if (databases.length === 0) throw new UsageError("recover works on OVN's two databases; give --db nb or --db sb");
-  const all = databasesOf(site).map((key) => DATABASE_NAMES[key]);
-  const [history, accepted] = await Promise.all([recall(site, environment, all), acceptedClusters(site, environment)]);
-  return { databases, history, accepted, signal };
+  return { databases, ...(await memoryOf(site, terminal).recall()), signal: terminal.signal };
 }

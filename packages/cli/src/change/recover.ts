@@ -1,11 +1,10 @@
 /** `ovnha recover`: one command from a broken cluster to one that works, for both databases. */
 import { type History, type Observation, observe, type Site } from "@ovnha/cluster";
-import { DATABASE_NAMES } from "@ovnha/cluster/core";
 import { type PlanFinding, type RecoveryPlan, renderPlan } from "@ovnha/operations";
 import { type PreparedRecovery, prepareRecovery } from "@ovnha/operations/site";
 import { PlanError } from "@ovnha/operations/core";
 import { type Command, Option } from "commander";
-import { recordClusterId, stateFolder, trackSite } from "../cluster/memory.ts";
+import { memoryOf } from "../site/memory.ts";
 import { GLANCE } from "../cluster/survey.ts";
 import type { CommandContext } from "../command.ts";
 import { askForNotices, type Notice, printNotices } from "../monitor/notices.ts";
@@ -94,17 +93,17 @@ async function noticesAt(
   flags: Flags,
   terminal: Terminal,
 ): Promise<Notice[]> {
-  const { verdict } = await trackSite(site, terminal.environment, history, observation);
+  const { verdict } = await memoryOf(site, terminal).track(history, observation);
   return (await askForNotices(site, flags, terminal, false).read({ observation, verdict })).notices;
 }
 
 async function prepare(site: Site, flags: Flags, terminal: Terminal): Promise<PreparedRecovery> {
-  const { environment, progress, variationsMax } = terminal;
+  const { progress, variationsMax } = terminal;
   const known = await knownOf(site, flags, terminal);
   progress.show("asking the members and reading their files …");
-  const prepared = await prepareRecovery(site, {
+  return prepareRecovery(site, {
     ...known,
-    stateFolder: stateFolder(site, environment),
+    stateFolder: memoryOf(site, terminal).folder,
     stopped: flags.stopped,
     accept: LOSSES.filter((code) => flags.accept?.includes(riskName(code))),
     resume: flags.resume,
@@ -120,13 +119,11 @@ async function prepare(site: Site, flags: Flags, terminal: Terminal): Promise<Pr
       throw hasNothingToUndo ? new UsageError(error.message) : error;
     })
     .finally(progress.clear);
-  await trackSite(site, environment, prepared.survey.history, prepared.survey.observation);
-  return prepared;
 }
 
 async function run({ plan, site, undo }: PreparedRecovery, flags: Flags, terminal: Terminal): Promise<number> {
   const result = await executeShown(plan, terminal, { site, undo, takesBack: true });
-  if (result.outcome === "done") await rememberIds(plan, site, terminal);
+  if (result.outcome === "done") await memoryOf(site, terminal).recordPlan(plan);
   const questions = result.outcome === "done" ? await stillOpen(plan, site, flags, terminal) : plan.questions;
   const ended = { ...plan, questions };
   const failed = result.outcome === "stopped" ? plan.steps.find(({ id }) => id === result.step) : undefined;
@@ -136,13 +133,6 @@ async function run({ plan, site, undo }: PreparedRecovery, flags: Flags, termina
     printJson(terminal, { plan: ended, result: resultJson(plan, result), ...(notices.length > 0 ? { notices } : {}) });
   else printEnd(terminal, ended, site, result, flags, notices);
   return exitOf(result, terminal) || (undo !== false || questions.length === 0 ? EXIT.good : EXIT.warning);
-}
-
-/** The members remember the new ids too, but they may lose their disks before this machine looks again. */
-async function rememberIds({ steps }: RecoveryPlan, site: Site, { environment }: Terminal): Promise<void> {
-  const created = steps.flatMap((step) => step.do).filter((action) => action.kind === "create-cluster");
-  for (const [database, cid] of new Map(created.map((action) => [DATABASE_NAMES[action.database], action.cid])))
-    await recordClusterId(site, environment, database, cid);
 }
 
 /** Servers use a repaired link again after up to 8 s, so a link that was down before the plan may work by its end. */

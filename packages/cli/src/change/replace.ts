@@ -5,7 +5,7 @@ import { planReplace } from "@ovnha/operations";
 import { rehearseInSurvey, surveySite } from "@ovnha/operations/site";
 import { ACCEPTABLE } from "@ovnha/operations/core";
 import type { Command } from "commander";
-import { acceptedClusters, recall } from "../cluster/memory.ts";
+import { memoryOf } from "../site/memory.ts";
 import type { CommandContext } from "../command.ts";
 import { databaseNamed, memberNamed } from "../site/members.ts";
 import { resolveSite } from "../site/site.ts";
@@ -44,11 +44,10 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       if (databases.length === 0)
         throw new UsageError(`${name} does not serve ${flags.db?.join(" or ")}; it serves ${serves.join(" and ")}`);
       const site = await reachFiles(written, terminal);
-      const { signal, environment } = terminal;
+      const { signal } = terminal;
       const workFolder = flags.work === undefined ? undefined : resolve(flags.work);
       terminal.progress.show("asking the members …");
-      const history = await recall(site, environment, Object.values(DATABASE_NAMES));
-      const accepted = await acceptedClusters(site, environment);
+      const { history, accepted } = await memoryOf(site, terminal).recall();
       const survey = await surveySite(site, { databases, history, accepted, workFolder, signal }).finally(
         terminal.progress.clear,
       );

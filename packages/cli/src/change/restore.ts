@@ -2,13 +2,13 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { readSite, type Site } from "@ovnha/cluster";
-import { DATABASE_NAMES, diskOf, type Observation, statusOf } from "@ovnha/cluster/core";
+import { diskOf, type Observation, statusOf } from "@ovnha/cluster/core";
 import { type Plan, planRestore, readOperation, readSource, renderPlan } from "@ovnha/operations";
 import { rehearseInSurvey, surveySite } from "@ovnha/operations/site";
 import { ACCEPTABLE, PlanError } from "@ovnha/operations/core";
 import type { Command } from "commander";
 import { findBackups } from "../backup/folder.ts";
-import { acceptClusters, recall, recordClusterId } from "../cluster/memory.ts";
+import { memoryOf } from "../site/memory.ts";
 import type { CommandContext } from "../command.ts";
 import { addConfirmOptions, confirm } from "../terminal/confirm.ts";
 import { namedSite, orKubeOvn } from "../site/site.ts";
@@ -73,7 +73,7 @@ async function begin(given: readonly string[], flags: Flags, terminal: Terminal)
   terminal.progress.show("asking the members …");
   const workFolder = flags.work === undefined ? undefined : resolve(flags.work);
   const all = flags.rebuildSb === true ? (["nb", "sb"] as const) : databases;
-  const history = await recall(site, terminal.environment, Object.values(DATABASE_NAMES));
+  const { history } = await memoryOf(site, terminal).recall();
   const survey = await surveySite(site, { sources, databases: all, history, workFolder, signal }).finally(
     terminal.progress.clear,
   );
@@ -106,8 +106,9 @@ function timerIn({ databases }: Observation): number | undefined {
 
 /** The former ids are no longer valid, even if a member does not answer now and the new ones are learned later. */
 async function recordClusters(site: Site, databases: readonly string[], terminal: Terminal): Promise<void> {
-  for (const database of databases) await recordClusterId(site, terminal.environment, database, undefined);
-  await acceptClusters(site, terminal, databases);
+  const memory = memoryOf(site, terminal);
+  for (const database of databases) await memory.recordCluster(database, undefined);
+  await memory.acceptClusters(databases, terminal.signal);
 }
 
 /** The site of `--site`, of a site file, or of the copy beside the backup, which is all that an empty machine has. */

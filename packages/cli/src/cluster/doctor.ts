@@ -15,7 +15,7 @@ import type { Terminal } from "../terminal/terminal.ts";
 import { print } from "../terminal/text.ts";
 import { withSiteOptions } from "./advice.ts";
 import { conclude, type NextStep, printConclusion, withoutRepeats } from "./conclusion.ts";
-import { acceptClusters } from "./memory.ts";
+import { memoryOf } from "../site/memory.ts";
 import { compareContents, probeSamples, probeText, probeUntilFast } from "./probes.ts";
 import { withoutAdvice } from "./hold.ts";
 import { printStatus } from "./render.ts";
@@ -49,9 +49,11 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
 }
 
 async function examine(flags: Flags, terminal: Terminal): Promise<number> {
-  if (flags.accept?.includes("content-lost") === true)
-    for (const failure of await acceptClusters(await resolveSite(flags, terminal), terminal, flags.db))
+  if (flags.accept?.includes("content-lost") === true) {
+    const memory = memoryOf(await resolveSite(flags, terminal), terminal);
+    for (const failure of await memory.acceptClusters(flags.db, terminal.signal))
       print({ ...terminal, out: terminal.err }, `ovnha: not accepted: ${failure}\n`);
+  }
   const extras = ["version", "log", "other logs"] as const;
   let surroundings: Surroundings | undefined;
   const alongside = async (site: Site): Promise<void> => {

@@ -16,7 +16,7 @@ import { print } from "../terminal/text.ts";
 import { addAcceptOption } from "./accept.ts";
 import { runGuarded } from "./guarded.ts";
 import { printHold, release } from "./hold.ts";
-import { trackSite } from "./memory.ts";
+import { memoryOf } from "../site/memory.ts";
 
 type Flags = SiteFlags &
   RiskFlags & {
@@ -92,7 +92,7 @@ function ask(site: Site, member: string | undefined, flags: Flags, terminal: Ter
     holdMs: flags.hold === true ? flags.limit : undefined,
     waitMs: flags.wait === true ? flags.limit : 0,
     signal: terminal.signal,
-    track: (history, observation) => trackSite(site, terminal.environment, history, observation),
+    track: (history, observation) => memoryOf(site, terminal).track(history, observation),
     onWaiting: ([first]) => {
       if (first === undefined || first.code === shown) return;
       shown = first.code;

@@ -11,7 +11,7 @@ import { readSiteFor, resolveSite } from "../site/site.ts";
 import { EXIT } from "../terminal/exit.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { type Routes, serveHttp } from "./http-server.ts";
-import { trackSite } from "./memory.ts";
+import { memoryOf } from "../site/memory.ts";
 import { GLANCE } from "./survey.ts";
 import { probeWrites } from "./probes.ts";
 
@@ -117,7 +117,7 @@ class Exporter implements Disposable {
       }),
       this.#flags.probe === true ? this.#probes.read() : [],
     ]);
-    const { history, verdict } = await trackSite(this.#site, this.#terminal.environment, this.#history, observation);
+    const { history, verdict } = await memoryOf(this.#site, this.#terminal).track(this.#history, observation);
     this.#history = history;
     this.#previous = observation;
     const patienceMs = PATIENCE_MS[this.#flags.listen === undefined ? "once" : "listening"];

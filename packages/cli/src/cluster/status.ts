@@ -11,7 +11,7 @@ import { EXIT, exitOfHealth } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
 import { withSiteOptions } from "./advice.ts";
 import { conclude, printConclusion } from "./conclusion.ts";
-import { trackSite } from "./memory.ts";
+import { memoryOf } from "../site/memory.ts";
 import { GLANCE } from "./survey.ts";
 import { askSurroundings, type Surroundings } from "./surroundings.ts";
 import { withoutAdvice } from "./hold.ts";
@@ -102,7 +102,7 @@ type Sample = Surroundings & {
  * count as one sample.
  */
 async function sample(site: Site, flags: Flags, terminal: Terminal, last: Sample | undefined): Promise<Sample> {
-  const { signal, environment } = terminal;
+  const { signal } = terminal;
   const ask = async (before: Sample | undefined, more: readonly "log"[]): Promise<Sample> => {
     const extras = [...GLANCE.extras, ...more];
     const previous = before?.observation;
@@ -110,7 +110,7 @@ async function sample(site: Site, flags: Flags, terminal: Terminal, last: Sample
       observe(site, { ...GLANCE, extras, previous, databases: flags.db, signal }),
       askSurroundings(site, flags, terminal, false),
     ]);
-    const { verdict, history } = await trackSite(site, environment, last?.history, observation);
+    const { verdict, history } = await memoryOf(site, terminal).track(last?.history, observation);
     return { observation, verdict, history, ...surroundings };
   };
   const first = await ask(last, []);

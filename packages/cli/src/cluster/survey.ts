@@ -7,7 +7,7 @@ import type { SiteFlags } from "../site/options.ts";
 import { resolveSite } from "../site/site.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { keepHistory, readHistory } from "./history.ts";
-import { trackSite } from "./memory.ts";
+import { memoryOf } from "../site/memory.ts";
 
 export type SurveyFlags = SiteFlags & { readonly history?: string };
 
@@ -77,7 +77,7 @@ export async function surveySite(
       observe(site, { databases: flags.db, extras, previous, signal }),
       number >= samples ? alongside?.(site) : undefined,
     ]);
-    const tracked = await trackSite(site, terminal.environment, history, observation);
+    const tracked = await memoryOf(site, terminal).track(history, observation);
     first ??= observation;
     previous = observation;
     if (number >= samples && (number >= samples + MORE_SAMPLES_MAX || isUndecided?.(tracked.verdict) !== true)) {

@@ -13,7 +13,7 @@ import { colours, type Terminal } from "../terminal/terminal.ts";
 import { print } from "../terminal/text.ts";
 import { wrap } from "../terminal/wrap.ts";
 import { type ClusterEvent, type EventState, eventText, nextEvents } from "./events.ts";
-import { trackSite } from "./memory.ts";
+import { memoryOf } from "../site/memory.ts";
 import { GLANCE } from "./survey.ts";
 import { renderStatus } from "./render.ts";
 
@@ -41,7 +41,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
         const asked = { members: accessesOf(site), tls: tlsOf(site), databases: flags.db };
         await using updates = watch({ ...asked, ...GLANCE, pollMs, everyMs: pollMs, signal });
         for await (const { observation } of updates) {
-          const tracked = await trackSite(site, terminal.environment, history, observation);
+          const tracked = await memoryOf(site, terminal).track(history, observation);
           const { verdict } = tracked;
           history = tracked.history;
           end(exitOfHealth(verdict.health));

@@ -17,7 +17,7 @@ import { printJson } from "../terminal/json.ts";
 import type { RiskFlags } from "../terminal/risk.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { duration, print } from "../terminal/text.ts";
-import { keepDrill, readDrills } from "./records.ts";
+import { memoryOf } from "../site/memory.ts";
 
 type Flags = ChangeFlags &
   RiskFlags & { readonly restart?: string; readonly maxPause?: number; readonly settle?: number };
@@ -39,7 +39,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
 
 async function run(flags: Flags, terminal: Terminal): Promise<number> {
   const { restart, maxPause: pauseMsMax, settle: settleMs } = flags;
-  const { signal, progress, environment } = terminal;
+  const { signal, progress } = terminal;
   const { site, observation, history } = await survey(flags, terminal, SAMPLES, (found) => {
     if (restart !== undefined) memberNamed(restart, found);
   });
@@ -60,7 +60,7 @@ async function run(flags: Flags, terminal: Terminal): Promise<number> {
   };
   const record = await drill(plan, {
     ...{ site, history, settleMs, signal },
-    earlier: await readDrills(site, environment),
+    earlier: await memoryOf(site, terminal).drills(),
     onProgress: (event) => {
       if (event.type === "step") report(`[${event.number}/${event.of}] ${event.step.title}`);
       if (event.type === "waiting") progress.show(`waiting: ${event.reason}`);
@@ -86,12 +86,12 @@ function lineOf({ atMs, outcome, reason, pauses }: DrillRecord): string {
 }
 
 /** A record that cannot be stored does not hide the outcome: it turns "good" into a warning. */
-async function keep(site: Site, { environment, err }: Terminal, record: DrillRecord): Promise<number> {
+async function keep(site: Site, terminal: Terminal, record: DrillRecord): Promise<number> {
   try {
-    await keepDrill(site, environment, record);
+    await memoryOf(site, terminal).recordDrill(record);
     return EXIT.good;
   } catch (error) {
-    err(`ovnha: the record of the drill was not stored: ${(error as Error).message}; set XDG_STATE_HOME\n`);
+    terminal.err(`ovnha: the record of the drill was not stored: ${(error as Error).message}; set XDG_STATE_HOME\n`);
     return EXIT.warning;
   }
 }

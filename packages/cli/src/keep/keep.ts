@@ -5,7 +5,7 @@ import { databasesOf } from "@ovnha/cluster/core";
 import type { KeeperDecision } from "@ovnha/operations/core";
 import { Keeper } from "@ovnha/operations/watch";
 import type { Command } from "commander";
-import { stateFolder, trackSite } from "../cluster/memory.ts";
+import { memoryOf } from "../site/memory.ts";
 import type { CommandContext } from "../command.ts";
 import type { KubernetesFlags } from "../site/kubernetes.ts";
 import { readSiteFor, resolveSite, siteArguments } from "../site/site.ts";
@@ -16,7 +16,6 @@ import { printJsonLine } from "../terminal/json.ts";
 import { visibleLine } from "../terminal/output.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { print } from "../terminal/text.ts";
-import { storeDecision } from "./decision-file.ts";
 import { Webhook } from "./webhook.ts";
 
 type Flags = KubernetesFlags & { readonly site?: string; readonly interval: number; readonly json?: boolean };
@@ -46,20 +45,23 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
 }
 
 async function keep(first: Site, path: string, flags: Flags, terminal: Terminal): Promise<void> {
-  const { signal, environment } = terminal;
+  const { signal } = terminal;
   let site = first;
   const log = new Log(flags, terminal);
+  const memory = memoryOf(site, terminal);
   const keeper = new Keeper({
-    workFolder: stateFolder(site, environment),
+    workFolder: memory.folder,
+    stateFolder: memory.folder,
     signal,
-    track: (history, observation) => trackSite(site, environment, history, observation),
     onDecision: async (decision, budget) => {
       const { state, text } = decision;
       log.decision(decision);
       void log.webhook.flush(site.keeper?.webhook);
-      await storeDecision(site, environment, { atMs: Date.now(), state, text, ...budget }).catch((error: Error) =>
-        log.error(`the decision cannot be stored for ovnha metrics: ${error.message}; set XDG_STATE_HOME`),
-      );
+      await memory
+        .recordDecision({ atMs: Date.now(), state, text, ...budget })
+        .catch((error: Error) =>
+          log.error(`the decision cannot be stored for ovnha metrics: ${error.message}; set XDG_STATE_HOME`),
+        );
     },
     onProgress: (progress) => {
       if (progress.type === "step") log.line("step", progress.step.title);

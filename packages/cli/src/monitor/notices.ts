@@ -2,8 +2,8 @@
 import type { Site } from "@ovnha/cluster";
 import { databaseName, type FoundNotice, type NoticeFacts, noticesOf, type ServiceReading } from "@ovnha/cluster/core";
 import { completeCommands } from "../cluster/advice.ts";
-import { lastDrill } from "../drill/records.ts";
-import { lastDecision } from "../keep/decision-file.ts";
+import { lastDrill } from "@ovnha/operations/site";
+import { memoryOf } from "../site/memory.ts";
 import type { SiteFlags } from "../site/options.ts";
 import { quoted, siteArguments } from "../site/site.ts";
 import { visibleLine } from "../terminal/output.ts";
@@ -100,8 +100,8 @@ export function askForNotices(
       attempt("limits", limitRows?.(observation)),
       attempt("claims", known.earlier && readContested(reach, known.earlier, observation)),
       attempt("certificates", isThorough && site.tls !== undefined ? readCertificates(reach) : undefined),
-      isThorough ? lastDrill(site, environment) : undefined,
-      isThorough ? lastDecision(site, environment) : undefined,
+      isThorough ? memoryOf(site, { environment }).drills().then(lastDrill) : undefined,
+      isThorough ? memoryOf(site, { environment }).lastDecision() : undefined,
     ]).finally(() => stop.abort());
     const facts = { readings, chassis, backups, limits, contested, certificates, drill, keeper, sources };
     const found = noticesOf({ ...known, ...facts, ...ofSite });

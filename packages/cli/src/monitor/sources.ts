@@ -2,8 +2,8 @@
 import type { Site } from "@ovnha/cluster";
 import { DATABASE_OF, type NoticeFacts, noticesOf, type ServiceReading } from "@ovnha/cluster/core";
 import type { ExpositionInput, SiteSamples } from "@ovnha/cluster/metrics";
-import { lastDrill } from "../drill/records.ts";
-import { lastDecision } from "../keep/decision-file.ts";
+import { lastDrill } from "@ovnha/operations/site";
+import { memoryOf } from "../site/memory.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { readBackups } from "./backups.ts";
 import { readCertificates } from "./certificates.ts";
@@ -76,8 +76,8 @@ export class Sources {
       ),
       get("limits", has(DATABASE_OF.nb) || has(DATABASE_OF.sb), () => askLimits(reach, observation)(observation)),
       get("certificates", site.tls !== undefined, () => readCertificates(reach)),
-      get("drill", true, () => lastDrill(site, environment)),
-      get("keeper", true, () => lastDecision(site, environment)),
+      get("drill", true, () => memoryOf(site, { environment }).drills().then(lastDrill)),
+      get("keeper", true, () => memoryOf(site, { environment }).lastDecision()),
     ]);
     const samples = { backups, chassis, certificates, drill, keeper, sources };
     const contested = await this.#contested(observation);

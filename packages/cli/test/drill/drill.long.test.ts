@@ -7,7 +7,7 @@ import { dumpRows, rawCall, temporaryFolder, waitFor } from "@ovnha/testkit";
 import { type OvnClusters, startOvnClusters } from "@ovnha/testkit/ovn-clusters";
 import { type ServiceCommands, startServiceCommands } from "@ovnha/testkit/service-commands";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
-import { lastDrill } from "../../src/drill/records.ts";
+import { memoryOf } from "../../src/site/memory.ts";
 import { otherOperation } from "../support/other-operation.ts";
 import { writeSite } from "../support/site-file.ts";
 import { runWith } from "../support/terminal.ts";
@@ -74,7 +74,7 @@ describe.sequential("a drill", { timeout: 180_000 }, () => {
       code: 1,
       out: expect.stringMatching(/ drill refused: .*ann@elsewhere/),
     });
-    expect([await leaders(), await lastDrill(site, environment)]).toEqual([before, undefined]);
+    expect([await leaders(), (await memoryOf(site, { environment }).drills()).at(-1)]).toEqual([before, undefined]);
   });
 
   it("moves both leaders, changes no row, prints one line and keeps a record", async () => {
@@ -89,8 +89,8 @@ describe.sequential("a drill", { timeout: 180_000 }, () => {
     expect(out).toContain(`${SB} hand-over of node${sb}: write `);
     expect(await leaders()).toEqual([expect.not.toBeOneOf([nb]), expect.not.toBeOneOf([sb])]);
     expect(await rows()).toEqual(rowsBefore);
-    const pausesMs = { [NB]: expect.any(Number), [SB]: expect.any(Number) };
-    expect(await lastDrill(site, environment)).toMatchObject({ outcome: "passed", pausesMs });
+    const pauses = expect.arrayContaining([NB, SB].map((database) => expect.objectContaining({ database })));
+    expect((await memoryOf(site, { environment }).drills()).at(-1)).toMatchObject({ outcome: "passed", pauses });
     expect(hands.calls).toEqual([]);
   });
 
@@ -99,7 +99,7 @@ describe.sequential("a drill", { timeout: 180_000 }, () => {
     const { code, out } = await run("--yes", "--restart", "node1", "--max-pause", "0s");
     expect({ code, out }).toEqual({ code: 2, out: expect.stringContaining(`failed: a write to ${NB} was not`) });
     expect([await both.sb.waitForLeader(), hands.calls]).toEqual([sb, []]);
-    expect(await lastDrill(site, environment)).toMatchObject({ outcome: "failed" });
+    expect((await memoryOf(site, { environment }).drills()).at(-1)).toMatchObject({ outcome: "failed" });
   });
 
   it("reports a pause that is clearly longer than in earlier drills", async () => {

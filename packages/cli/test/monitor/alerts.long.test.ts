@@ -7,8 +7,7 @@ import { ALARMS, canLab, commandOf, monitorLab, SITE_FILE, startLab } from "@ovn
 import { makePki } from "@ovnha/testkit/pki";
 import { hasProgram } from "@ovnha/testkit/prometheus";
 import { expect, test } from "vitest";
-import { keepDrill } from "../../src/drill/records.ts";
-import { storeDecision } from "../../src/keep/decision-file.ts";
+import { memoryOf } from "../../src/site/memory.ts";
 
 const DASHBOARD = new URL("../../../cluster/grafana/ovn-cluster.json", import.meta.url);
 const canRun = canLab() && hasProgram("prometheus");
@@ -39,8 +38,14 @@ test.skipIf(!canRun)(
     const site = { ...parseSite(operator.siteText, SITE_FILE), path: SITE_FILE };
     const environment = { HOME: operator.host.path("root") };
     const atMs = Date.now();
-    await storeDecision(site, environment, { atMs, state: "idle", text: "", actionsToday: 0, actionsPerDay: 3 });
-    await keepDrill(site, environment, {
+    await memoryOf(site, { environment }).recordDecision({
+      atMs,
+      state: "idle",
+      text: "",
+      actionsToday: 0,
+      actionsPerDay: 3,
+    });
+    await memoryOf(site, { environment }).recordDrill({
       atMs,
       outcome: "passed",
       pauses: [{ database: "OVN_Northbound", fault: "hand-over", member: "m1", writeMs: 80, readMs: 90 }],

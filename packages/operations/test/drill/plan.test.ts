@@ -3,7 +3,7 @@ import { parseSite } from "@ovnha/cluster";
 import { SampleCluster } from "@ovnha/testkit/sample-cluster";
 import { expect, test } from "vitest";
 import { planDrill } from "../../src/planners/drill.ts";
-import { type DrillPause, type DrillRecord, whySlower } from "../../src/execute/drill/record.ts";
+import { type DrillPause, type DrillRecord, whySlower } from "../../src/memory/drill-record.ts";
 import { checkCondition } from "../../src/survey/conditions.ts";
 import { checkPlan } from "../../src/plan/schema.ts";
 

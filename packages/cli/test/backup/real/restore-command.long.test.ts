@@ -8,7 +8,7 @@ import { takeBackup } from "@ovnha/backup";
 import { dumpRows, ovsdbTransact, removeFolder, serverRow, temporaryFolder, waitFor } from "@ovnha/testkit";
 import { readSite } from "@ovnha/cluster";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { recordClusterId } from "../../../src/cluster/memory.ts";
+import { memoryOf } from "../../../src/site/memory.ts";
 import { parsed, run } from "../../support/terminal.ts";
 import { writeLabSite } from "./commands.ts";
 import { createSource, DATABASE, type ServiceCluster, startServiceCluster } from "@ovnha/testkit/service-cluster";
@@ -42,7 +42,7 @@ describe("ovnha restore", { timeout: 120_000 }, () => {
     expect(wanted).toEqual(["first", "second"]);
 
     const copy = join(into, readdirSync(into).find((name) => name.endsWith(".site.yaml")) ?? "");
-    await recordClusterId(await readSite(copy), process.env, DATABASE, randomUUID());
+    await memoryOf(await readSite(copy), { environment: process.env }).recordCluster(DATABASE, randomUUID());
     const alive = await run("restore", into, ...site, "--yes");
     expect(alive.code).toBe(1);
     expect(alive.out).toContain("REFUSED STILL_ALIVE");

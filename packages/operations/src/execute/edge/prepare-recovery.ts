@@ -1,6 +1,7 @@
 /** Finds out what `recover` is to do now: a new plan from what is there, the rest of the last one, or an undo. */
 import { setTimeout as pause } from "node:timers/promises";
 import { ClusterError, type Site } from "@ovnha/cluster/core";
+import { SiteMemory } from "../../memory/edge/site-memory.ts";
 import { PlanError } from "../../plan/error.ts";
 import { hasFinished, type PlanState } from "../../plan/progress.ts";
 import { follows, type PlanRecord, recordOf } from "../../plan/record.ts";
@@ -19,7 +20,7 @@ import { rehearseInSurvey } from "./rehearse-survey.ts";
 export type RecoveryRequest = Pick<SiteSurveyOptions, "databases" | "history" | "accepted" | "signal"> &
   Pick<RecoveryOptions, "stopped" | "accept"> &
   Pick<RehearsePlanOptions, "variationsMax"> & {
-    /** An absolute folder on this machine for the journals of this site. */
+    /** An absolute folder on this machine for the journals and the memory of this site. `stateFolder(site)` is that of `ovnha`. */
     readonly stateFolder: string;
     /** Continues the last plan of this machine where that is safe. Default: a new plan, which also finishes an interrupted one. */
     readonly resume?: boolean | undefined;
@@ -41,7 +42,7 @@ export interface PreparedRecovery {
 }
 
 /**
- * Surveys the site, and returns the plan to execute. It changes nothing.
+ * Surveys the site, and returns the plan to execute. It changes nothing on the site.
  * @throws ClusterError `LOCKED` if another operation is under way; PlanError `NOT_FOUND` if there is nothing to undo.
  */
 export async function prepareRecovery(site: Site, request: RecoveryRequest): Promise<PreparedRecovery> {
@@ -49,10 +50,20 @@ export async function prepareRecovery(site: Site, request: RecoveryRequest): Pro
   const last = await lastRecovery(stateFolder);
   const own = last && recordOf(last.plan, last.site, last.state);
   const workFolder = await newWorkFolder(stateFolder);
+  const memory = new SiteMemory(site, stateFolder);
+  const known = await memory.recall();
+  const remembered = {
+    history: request.history ?? known.history,
+    accepted: [...(request.accepted ?? []), ...known.accepted],
+  };
   const look = (): Promise<[Survey, UnderWay[]]> =>
-    Promise.all([surveyRecovery(site, { ...request, workFolder, records: own && [own] }), operationsUnderWay(site)]);
+    Promise.all([
+      surveyRecovery(site, { ...request, ...remembered, workFolder, records: own && [own] }),
+      operationsUnderWay(site),
+    ]);
   let [survey, others] = await look();
   if (await outlive(site, others, request)) [survey, others] = await look();
+  await memory.track(survey.history, survey.observation);
   const records = survey.hosts.records ?? [];
   const isLatest = last !== undefined && !records.some((other) => isLater(other, last, own));
   const goesOn =

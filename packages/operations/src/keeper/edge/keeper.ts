@@ -8,6 +8,7 @@ import { execute } from "../../execute/edge/execute.ts";
 import { rehearseInSurvey } from "../../execute/edge/rehearse-survey.ts";
 import type { Progress } from "../../execute/edge/run.ts";
 import { operationsUnderWay } from "../../execute/lock/edge/under-way.ts";
+import { SiteMemory } from "../../memory/edge/site-memory.ts";
 import { surveyRecovery } from "../../planners/recover/edge/survey-recovery.ts";
 import { placesOf } from "../../survey/edge/places.ts";
 import { followClusters } from "../../survey/edge/records.ts";
@@ -29,6 +30,8 @@ import { type Entry, readLedger, writeLedger } from "./ledger.ts";
 export interface KeeperOptions {
   /** An absolute path, for the files that the keeper sends to members. */
   readonly workFolder: string;
+  /** The folder of a `SiteMemory`, such as `stateFolder(site)`. Default: the keeper forgets the clusters when it ends. */
+  readonly stateFolder?: string | undefined;
   /** Ends a round. A command that runs on a member is finished first. */
   readonly signal?: AbortSignal | undefined;
   /** Called with each decision; with `acting` before the first change. */
@@ -74,7 +77,8 @@ export class Keeper {
     let decision = this.#decide(site, facts);
     this.#isTroubled = decision.state !== "idle";
     if (decision.state === "acting") {
-      const survey = await surveyRecovery(site, { history: this.#history, workFolder: work, signal });
+      const { accepted } = (await this.#memory(site)?.recall()) ?? {};
+      const survey = await surveyRecovery(site, { history: this.#history, accepted, workFolder: work, signal });
       this.#files = undefined;
       // The time that the survey took is not a gap in the evidence.
       this.#evidence &&= { ...this.#evidence, last: survey.observation };
@@ -96,6 +100,11 @@ export class Keeper {
     }
   }
 
+  #memory(site: Site): SiteMemory | undefined {
+    const { stateFolder } = this.#options;
+    return stateFolder === undefined ? undefined : new SiteMemory(site, stateFolder);
+  }
+
   #decide(site: Site, facts: KeeperFacts): KeeperDecision {
     const { decision, evidence } = decideKeeper(site, facts, this.#evidence);
     this.#evidence = evidence;
@@ -110,7 +119,8 @@ export class Keeper {
       observe(site, { databases: databasesOf(site), extras, previous: this.#previous, signal }),
       othersWork(site),
     ]);
-    const tracked = await this.#options.track?.(this.#history, observation);
+    const tracked = await (this.#options.track?.(this.#history, observation) ??
+      this.#memory(site)?.track(this.#history, observation));
     const history =
       tracked?.before ?? (this.#history && (await followClusters(site, this.#history, observation, signal)));
     this.#history = (tracked ?? track(history, observation, { expected: site.expected })).history;

@@ -7,7 +7,7 @@ import type { ExecuteOptions } from "../../edge/run.ts";
 import type { StepEffect } from "../../../plan/effect.ts";
 import type { Step } from "../../../plan/step.ts";
 import type { DrillPlan } from "../../../planners/drill.ts";
-import { type DrillPause, type DrillRecord, whySlower } from "../record.ts";
+import { type DrillPause, type DrillRecord, whySlower } from "../../../memory/drill-record.ts";
 import { Clients } from "./clients.ts";
 import { findWaysIn, type WaysIn } from "./ways-in.ts";
 

@@ -40,3 +40,17 @@ export function whySlower(pauses: readonly DrillPause[], earlier: readonly Drill
   });
   return texts.join("; ") || undefined;
 }
+
+export type LastDrill = Pick<DrillRecord, "atMs" | "outcome"> & {
+  /** The longest pause of writes in ms, by schema name. A drill that failed may lack a database. */
+  readonly pausesMs: Readonly<Record<string, number>>;
+};
+
+/** Returns the summary of the last of these drills, or undefined. */
+export function lastDrill(drills: readonly DrillRecord[]): LastDrill | undefined {
+  const last = drills.at(-1);
+  if (last === undefined) return undefined;
+  const longestLast = last.pauses.toSorted((first, second) => first.writeMs - second.writeMs);
+  const pausesMs = Object.fromEntries(longestLast.map(({ database, writeMs }) => [database, writeMs]));
+  return { atMs: last.atMs, outcome: last.outcome, pausesMs };
+}

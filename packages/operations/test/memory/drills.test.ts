@@ -1,12 +1,14 @@
 /** The records of drills in the state folder of a site. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { parseSite } from "@ovnha/cluster";
+import { parseSite, type Site } from "@ovnha/cluster";
 import type { DrillRecord } from "@ovnha/operations/watch";
 import { temporaryFolder } from "@ovnha/testkit";
 import { expect, test } from "vitest";
-import { stateFolder } from "../../src/cluster/memory.ts";
-import { keepDrill, lastDrill, readDrills } from "../../src/drill/records.ts";
+import { SiteMemory, stateFolder } from "../../src/site.ts";
+import { lastDrill } from "../../src/memory/drill-record.ts";
+
+const memoryAt = (site: Site, environment: NodeJS.ProcessEnv) => new SiteMemory(site, stateFolder(site, environment));
 
 const site = parseSite("members: [{ name: a }]", "/drilled.yaml");
 
@@ -25,10 +27,10 @@ function withFile(text: string): Record<string, string> {
 test("keeps the newest 60 records, and reports the longest pause of the last one", async () => {
   const drills = Array.from({ length: 60 }, (_, atMs) => drillAt(atMs, 5));
   const environment = withFile(JSON.stringify({ version: 1, drills }));
-  await keepDrill(site, environment, drillAt(60, 900, 20));
-  await keepDrill(site, environment, { atMs: 61, outcome: "refused", pauses: [] });
-  expect(await readDrills(site, environment)).toEqual([...drills.slice(1), drillAt(60, 900, 20)]);
-  expect(await lastDrill(site, environment)).toEqual({
+  await memoryAt(site, environment).recordDrill(drillAt(60, 900, 20));
+  await memoryAt(site, environment).recordDrill({ atMs: 61, outcome: "refused", pauses: [] });
+  expect(await memoryAt(site, environment).drills()).toEqual([...drills.slice(1), drillAt(60, 900, 20)]);
+  expect(lastDrill(await memoryAt(site, environment).drills())).toEqual({
     atMs: 60,
     outcome: "passed",
     pausesMs: { OVN_Northbound: 900 },
@@ -36,9 +38,9 @@ test("keeps the newest 60 records, and reports the longest pause of the last one
 });
 
 test("a file that is missing or damaged has no drill, and the next drill replaces it", async () => {
-  expect(await lastDrill(site, { XDG_STATE_HOME: temporaryFolder() })).toBeUndefined();
+  expect(lastDrill(await memoryAt(site, { XDG_STATE_HOME: temporaryFolder() }).drills())).toBeUndefined();
   const environment = withFile('{"version":1,"drills":[{"atMs":"yesterday"}]}');
-  expect(await lastDrill(site, environment)).toBeUndefined();
-  await keepDrill(site, environment, drillAt(1, 5));
-  expect(await readDrills(site, environment)).toEqual([drillAt(1, 5)]);
+  expect(lastDrill(await memoryAt(site, environment).drills())).toBeUndefined();
+  await memoryAt(site, environment).recordDrill(drillAt(1, 5));
+  expect(await memoryAt(site, environment).drills()).toEqual([drillAt(1, 5)]);
 });

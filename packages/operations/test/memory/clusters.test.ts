@@ -3,13 +3,15 @@ import { chmodSync, statSync } from "node:fs";
 import { parseSite, type Site } from "@ovnha/cluster";
 import { CLUSTER_ID, idOf, SampleCluster } from "@ovnha/testkit/sample-cluster";
 import { expect, it } from "vitest";
-import { recordClusterId, stateFolder, trackSite } from "../../src/cluster/memory.ts";
+import { SiteMemory, stateFolder } from "../../src/site.ts";
+
+const memoryAt = (site: Site, environment: NodeJS.ProcessEnv) => new SiteMemory(site, stateFolder(site, environment));
 
 const { env } = process;
 const siteAt = (path: string, name = "a"): Site => parseSite(`members: [{ name: ${name} }]`, path);
 
 async function look(site: Site, cluster = new SampleCluster(), environment = env) {
-  const { before, verdict } = await trackSite(site, environment, undefined, cluster.observation());
+  const { before, verdict } = await memoryAt(site, environment).track(undefined, cluster.observation());
   const findings = verdict.databases[0]?.findings ?? [];
   return { known: before.databases["OVN_Southbound"]?.clusterId, codes: findings.map(({ code }) => code) };
 }
@@ -25,7 +27,7 @@ it("learns an id only from all members, and keeps it when the site file changes"
 
 it("replaces an id only if the operator names the new one", async () => {
   const site = siteAt("/second.yaml");
-  await recordClusterId(site, env, "sb", idOf(9));
+  await memoryAt(site, env).recordCluster("sb", idOf(9));
   await look(site);
   expect(await look(site)).toEqual({ known: idOf(9), codes: ["content-lost"] });
   const kept = new SampleCluster().kill(3).disk(3, { process: "stopped", file: { path: "/f", clusterId: idOf(9) } });
@@ -36,9 +38,9 @@ it("replaces an id only if the operator names the new one", async () => {
 
 it("works without a home, and ignores a folder that other users can write", async () => {
   const site = siteAt("/third.yaml");
-  expect(await recordClusterId(site, { HOME: "/dev/null" }, "sb", idOf(9))).toBe(false);
+  expect(await memoryAt(site, { HOME: "/dev/null" }).recordCluster("sb", idOf(9))).toBe(false);
   expect((await look(site, undefined, { HOME: "/dev/null" })).codes).toEqual([]);
-  await recordClusterId(site, env, "sb", idOf(9));
+  await memoryAt(site, env).recordCluster("sb", idOf(9));
   chmodSync(stateFolder(site, env), 0o777);
   expect((await look(site)).codes).toEqual([]);
 });

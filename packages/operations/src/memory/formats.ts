@@ -1,0 +1,100 @@
+/** The forms in which this machine stores what it remembers. */
+import type { History, KnownCluster } from "@ovnha/cluster/core";
+import { z } from "zod";
+import { PlanError } from "../plan/error.ts";
+import type { DrillRecord } from "./drill-record.ts";
+
+const ofEach = <T extends z.ZodType>(value: T): z.ZodRecord<z.ZodString, T> => z.record(z.string(), value);
+const member = z.looseObject({
+  serverId: z.string().optional(),
+  term: z.number().optional(),
+  lastIndex: z.number().optional(),
+  applied: z.number().optional(),
+  disconnections: z.number().optional(),
+  rowIndex: z.number().optional(),
+  isJoining: z.boolean().optional(),
+});
+const sample = z.looseObject({
+  atMs: z.number(),
+  wallMs: z.number().optional(),
+  monotonicMs: z.number().optional(),
+  boot: z.string().optional(),
+  term: z.number().optional(),
+  leader: z.string().optional(),
+  leaderReason: z.string().optional(),
+  leaderLogStart: z.number().optional(),
+  leaderLastIndex: z.number().optional(),
+  members: ofEach(member),
+  linked: z.array(z.string()).optional(),
+  matched: ofEach(z.number()),
+});
+const known = {
+  clusterId: z.string().optional(),
+  content: z.object({ cells: z.number(), atMs: z.number() }).optional(),
+};
+export const knownSchema: z.ZodType<KnownCluster> = z.object(known);
+const database = z.looseObject({
+  ...known,
+  findings: ofEach(z.looseObject({ firstMs: z.number(), lastMs: z.number(), sightings: z.number() })),
+  serverIds: ofEach(z.string()),
+  idOfMember: ofEach(z.string()),
+  reached: ofEach(z.looseObject({ term: z.number(), acknowledged: z.number(), atMs: z.number().optional() })),
+  elections: z.array(z.number()),
+  transfers: z.array(z.number()),
+  samples: z.array(sample),
+});
+const historySchema = z.object({ version: z.literal(1), databases: ofEach(database) });
+
+/**
+ * Checks the parsed JSON of a stored history. `path` names the file in the message.
+ * @throws PlanError `ARGUMENT` if it is something else, or a history that is damaged or newer.
+ */
+export function parseHistory(json: unknown, path: string): History {
+  const { version } = (json ?? {}) as { readonly version?: unknown };
+  if (typeof version === "number" && version > 1)
+    throw new PlanError("ARGUMENT", `${path} was written by a newer ovnha (version ${version})`, { path });
+  const result = historySchema.safeParse(json);
+  if (result.success) return result.data as History;
+  const place = result.error.issues[0]?.path.join(".") || "at the top";
+  throw new PlanError("ARGUMENT", `${path} is not a history, or it is damaged (${place})`, { path });
+}
+
+const pauseSchema = z.object({
+  database: z.string(),
+  fault: z.enum(["hand-over", "follower restart", "leader restart"]),
+  member: z.string(),
+  writeMs: z.number(),
+  readMs: z.number(),
+});
+export const drillsSchema: z.ZodType<{ version: 1; drills: DrillRecord[] }> = z.object({
+  version: z.literal(1),
+  drills: z.array(
+    z.object({
+      atMs: z.number(),
+      outcome: z.enum(["passed", "slower", "failed"]),
+      reason: z.string().optional(),
+      pauses: z.array(pauseSchema),
+    }),
+  ),
+});
+
+const KEEPER_STATES = ["idle", "waiting", "proposing", "acting", "stopped", "needs-person"] as const;
+
+/** The last decision of the keeper on this machine. */
+export interface LastDecision {
+  /** Milliseconds since 1970. */
+  readonly atMs: number;
+  readonly state: (typeof KEEPER_STATES)[number];
+  readonly text: string;
+  /** Of all keepers of the cluster, in the last 24 hours. */
+  readonly actionsToday: number;
+  readonly actionsPerDay: number;
+}
+
+export const decisionSchema: z.ZodType<LastDecision> = z.object({
+  atMs: z.number(),
+  state: z.enum(KEEPER_STATES),
+  text: z.string(),
+  actionsToday: z.number(),
+  actionsPerDay: z.number(),
+});
