@@ -79,13 +79,13 @@ describe("examples of deployment", () => {
 
   test("a unit that the servers require cannot stop them, and does not keep them off when the program is gone", () => {
     const required = SERVICES.map(text).filter((unit) => /^RequiredBy=/m.test(unit));
-    expect(required).toHaveLength(1);
+    expect(required).toHaveLength(2);
     for (const line of [
       "RefuseManualStop=true",
       "ConditionFileIsExecutable=/usr/local/bin/ovnha",
       "SuccessExitStatus=127",
     ])
-      expect(required[0]?.split("\n")).toContain(line);
+      for (const unit of required) expect(unit.split("\n")).toContain(line);
   });
 
   test.each(readdirSync(DEPLOY).filter((name) => name.endsWith(".timer")))("%s belongs to a service", (name) => {
@@ -119,10 +119,10 @@ describe("examples of deployment", () => {
     const lines = [...guide.matchAll(/^```sh\n(.*?)^```/gms)].flatMap(([, block = ""]) => block.split("\n"));
     expect(lines.flatMap(commandLines).map(([name]) => name)).toEqual(["init", "status", "backup", "init", "status"]);
     await check(lines.flatMap(commandLines));
-    const files = [...guide.matchAll(/deploy\/([\w/.-]+\w)/g)].map(([, name = ""]) => name);
+    const files = [...guide.matchAll(/deploy\/([\w/.@-]+\w)/g)].map(([, name = ""]) => name);
     const units = lines
       .filter((line) => line.startsWith("systemctl"))
-      .flatMap((line) => line.match(/ovnha-\S+/g) ?? []);
+      .flatMap((line) => line.match(/ovnha-[^\s@]+@?/g) ?? []);
     const named = [...files, ...units.map((unit) => (unit.includes(".") ? unit : `${unit}.service`))];
     expect(new Set(named.filter((name) => !existsSync(join(DEPLOY, name))))).toEqual(new Set(["kubernetes/site.yaml"]));
   });

@@ -1,5 +1,6 @@
 # kubectl patch deployment ovn-central --namespace kube-system --patch-file check-dirs.patch.yaml
-# The servers start only if their folder has the member's own files, and survives a reboot. The patch restarts the members one by one.
+# The pod starts only if its folder survives a reboot, and has the member's own file of at least one database.
+# The patch restarts the members one by one.
 # If you replace the files of a member by hand, delete /var/lib/ovnha/identity.json on its host.
 # The check warns that it does not see /etc/origin/openvswitch: a pod that mounts it cannot start where /etc is read-only, as on Talos.
 # If the CNI file of Kube-OVN has another name than 01-kube-ovn.conflist, write it twice below. With a wrong name, nothing is refilled.
@@ -21,7 +22,7 @@ spec:
             - { name: ovnha-identity, mountPath: /var/lib/ovnha }
         - name: check-dirs
           image: registry.example/ovnha:0.1.0
-          args: [backup, check-dirs, --profile, kube-ovn, --identity, /var/lib/ovnha/identity.json, --remember]
+          args: [backup, check-dirs, --profile, kube-ovn, --together, --identity, /var/lib/ovnha/identity.json, --remember]
           securityContext: *root
           # None is readOnly: the check refuses a folder that the servers could not write to.
           volumeMounts:

@@ -1,9 +1,10 @@
 /** `ovnha backup check-dirs`: whether the folders of a member survive a reboot, and are still its own. */
 import { type CheckedDirectories, checkDirectories, type CheckFinding } from "@ovnha/backup";
 import { parseSite, type Site } from "@ovnha/cluster";
-import { findProfile } from "@ovnha/cluster/core";
+import { DATABASE_KEYS, DATABASE_NAMES, findProfile } from "@ovnha/cluster/core";
 import { type Command, InvalidArgumentError } from "commander";
 import type { CommandContext } from "../command.ts";
+import { databaseNamed } from "../site/members.ts";
 import { resolveSite } from "../site/site.ts";
 import { UsageError } from "../terminal/errors.ts";
 import { EXIT } from "../terminal/exit.ts";
@@ -16,6 +17,8 @@ type Moved = Readonly<Record<string, string>>;
 type Flags = RiskFlags & {
   readonly site?: string;
   readonly profile?: string;
+  readonly db?: readonly string[];
+  readonly together?: boolean;
   readonly identity?: string;
   readonly remember?: boolean;
   readonly moved?: Moved;
@@ -24,7 +27,9 @@ type Flags = RiskFlags & {
 
 const HELP = `
 For ExecStartPre and init containers: a code other than 0 keeps the servers off.
-Example: ovnha backup check-dirs --profile debian --remember \\
+Give each server a check of its own with --db. If they share a unit or a pod,
+use --together. Without either, a fault of one database keeps both off.
+Example: ovnha backup check-dirs --profile debian --db nb --remember \\
            --identity /var/lib/ovnha/identity.json`;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
@@ -32,6 +37,8 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .argument("[member]", "default: this machine")
     .option("--site <file>", "the site file")
     .option("--profile <name>", "instead of a site file: debian, rpm, kube-ovn, …")
+    .option("--db <names...>", "only these databases: nb, sb")
+    .option("--together", "refuse only if none of the servers may start")
     .option("--identity <file>", "remembers who this member is; not in a checked folder")
     .option("--remember", "write that file if all is well")
     .option("--moved <from=to>", "a folder that is elsewhere here; can be repeated", readMoved)
@@ -42,9 +49,12 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       const site = flags.identity === undefined ? found : { ...found, identity: flags.identity };
       if (flags.remember === true && site.identity === undefined)
         throw new UsageError("--remember needs a file: add --identity FILE, or write identity: into the site file");
+      const wanted = flags.db?.map((name) => databaseNamed(name, site));
       const result = await checkDirectories({
         site,
         member,
+        databases: wanted && DATABASE_KEYS.filter((key) => wanted.includes(DATABASE_NAMES[key])),
+        together: flags.together,
         moved: flags.moved,
         remember: flags.remember,
         replace: flags.accept?.includes("new-identity"),
@@ -53,7 +63,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       if (result.findings.some(({ severity }) => severity === "warn")) terminal.onOutcome?.("warned");
       end(result.fit ? EXIT.good : EXIT.warning);
       if (flags.json === true) printJson(terminal, result);
-      else printResult(terminal, result);
+      else printResult(terminal, result, wanted?.length === 1 ? `server of ${wanted[0]}` : "servers");
     });
 }
 
@@ -76,17 +86,16 @@ const LABELS = { refuse: "REFUSED", warn: "warning", note: "note" } as const;
 const ORDER = { refuse: 0, warn: 1, note: 2 } as const;
 
 /** Plain lines, because most of them go to the journal of systemd or a pod's log. */
-function printResult(terminal: Terminal, result: CheckedDirectories): void {
+function printResult(terminal: Terminal, result: CheckedDirectories, servers: string): void {
   const line = ({ severity, code, message, remedy }: CheckFinding): string =>
     `${LABELS[severity]} ${code}: ${message}\n  remedy: ${remedy}\n`;
   const findings = result.findings.toSorted((a, b) => ORDER[a.severity] - ORDER[b.severity]);
   for (const finding of findings) print(terminal, line(finding));
   for (const text of result.fine) print(terminal, `ok ${text}\n`);
   const remembered = result.remembered ? " The identity of the member was remembered." : "";
-  print(
-    terminal,
-    result.fit
-      ? `${result.host}: the servers may start.${remembered}\n`
-      : `${result.host}: do NOT start the servers.\n`,
-  );
+  const [spared] = result.fit ? [] : result.fitDatabases;
+  if (spared !== undefined)
+    print(terminal, `Nothing speaks against ${DATABASE_NAMES[spared]}. To check it alone, add: --db ${spared}\n`);
+  const verdict = result.fit ? `the ${servers} may start.${remembered}` : `do NOT start the ${servers}.`;
+  print(terminal, `${result.host}: ${verdict}\n`);
 }

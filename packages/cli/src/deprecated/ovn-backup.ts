@@ -92,9 +92,9 @@ function restore(call: Call, to: readonly string[]): string[] {
   return [...command, ...option("--site", call.last(way)), consent(call)];
 }
 
-/** `--db` is left out, because a refusal would keep the servers off. The missing file of the other database is only a warning. */
-function checkDirs({ last }: Call, to: readonly string[]): string[] {
-  return [...to, ...option("--profile", last("--profile") ?? "debian")];
+function checkDirs({ all, last }: Call, to: readonly string[]): string[] {
+  const databases = all("--db").flatMap((name) => option("--db", name));
+  return [...to, ...databases, ...option("--profile", last("--profile") ?? "debian")];
 }
 
 const ELSEWHERE = gone('describe the member in a site file, and run "ovnha backup check-dirs MEMBER --site FILE"');

@@ -1,9 +1,10 @@
-import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { CheckedDirectories } from "@ovnha/backup";
 import { createStandalone } from "@ovnha/dbfile";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { afterAll, describe, expect, test } from "vitest";
+import { linesOf, PATCH } from "../deploy/files.ts";
 import { parsed, run } from "../support/terminal.ts";
 
 const SCHEMA = {
@@ -38,5 +39,43 @@ describe("check-dirs", () => {
     const missing = await run("backup", "check-dirs", "--profile", "debian", ...moved);
     expect(missing.code).toBe(1);
     expect(missing.out).toMatch(/^REFUSED MISSING: .*lib \(databases\) does not exist\n {2}remedy: /);
+  });
+
+  /** Two files, and the exit code of the check in a file of `deploy/` for them. */
+  async function member(name: string) {
+    const folder = join(root, name);
+    const identity = join(root, `${name}.json`);
+    mkdirSync(folder);
+    await createStandalone({ path: join(folder, "ovnnb_db.db"), schema: SCHEMA });
+    await createStandalone({ path: join(folder, "ovnsb_db.db"), schema: { ...SCHEMA, name: "OVN_Southbound" } });
+    const here = ["--identity", identity, `--moved=/var/lib/ovn=${folder}`, `--moved=/etc/origin/ovn=${folder}`];
+    const check = (file: string, key = "") =>
+      run(...linesOf(file).flatMap((line) => line.map((word) => word.replace("%i", key))), ...here);
+    const lose = (key: string): void => rmSync(join(folder, `ovn${key}_db.db`));
+    return { check, lose, here, identity };
+  }
+
+  test("the unit of one database starts its server although the other file is lost", async ({ skip }) => {
+    const { check, lose, here, identity } = await member("each");
+    const both = () => Promise.all(["nb", "sb"].map((key) => check("ovnha-check-dirs@.service", key)));
+    const [first] = await both();
+    if (first?.out.includes("REFUSED VOLATILE")) skip("the temporary folder does not survive a reboot");
+    // The two checks ran at the same time, and neither has overwritten the entry of the other.
+    expect(JSON.parse(readFileSync(identity, "utf8")).files).toHaveLength(2);
+    lose("nb");
+    expect((await both()).map(({ code }) => code)).toEqual([1, 0]);
+    expect((await both()).map(({ code }) => code)).toEqual([1, 0]);
+    const earlier = await run("backup", "check-dirs", "--profile", "debian", "--remember", ...here);
+    expect([earlier.code, earlier.out]).toEqual([1, expect.stringContaining("add: --db sb")]);
+  });
+
+  test.for(["ovnha-check-dirs.service", PATCH])("%s refuses only if both files are lost", async (file, { skip }) => {
+    const { check, lose } = await member(file);
+    if ((await check(file)).out.includes("REFUSED VOLATILE")) skip("the temporary folder does not survive a reboot");
+    lose("sb");
+    expect(await check(file)).toMatchObject({ code: 0, out: expect.stringContaining("warning WIPED") });
+    lose("nb");
+    const { code, out } = await check(file);
+    expect([code, out.match(/REFUSED WIPED/g)?.length]).toEqual([1, 2]);
   });
 });

@@ -148,6 +148,8 @@ describe.skipIf(realOvs() === "skip").sequential("the command lines of deploy/",
       if (first.includes("REFUSED VOLATILE")) skip("the temporary folder does not survive a reboot");
       expect(first).toMatch(/^0 .*was remembered\.\n$/s);
       rmSync(join(disk, "ovnnb_db.db"));
+      expect(await check()).toMatch(/^0 .*warning WIPED/s);
+      rmSync(join(disk, "ovnsb_db.db"));
       expect(await check()).toMatch(/^1 REFUSED WIPED/);
     } finally {
       for (const folder of [disk, inside("own")]) rmSync(folder, { recursive: true, force: true });

@@ -137,7 +137,7 @@ describe("the meaning stays", () => {
     ["ovn-backup restore --status w --execute", "restore --status w"],
     ["ovn-backup restore --cluster c --source a --work --yes", "restore a --site c --dry-run --work=--yes"],
     ["ovn-backup take --into b --nb unix:a --nb-file f", "backup take --nb unix:a --file f --into b"],
-    ["ovn-backup check-dirs --db nb", "backup check-dirs --profile debian"],
+    ["ovn-backup check-dirs --db nb", "backup check-dirs --db nb --profile debian"],
     ["ovn-backup check-dirs --replace", "backup check-dirs --profile debian --accept new-identity"],
     ["ovn-ha plan restart --db nb m1 -m f --settle 4", "restart m1 --dry-run --db nb --site f --settle 4s"],
     ["ovn-ha plan kick nb ab12 -m f --execute --yes", "kick nb ab12 --yes --site f"],

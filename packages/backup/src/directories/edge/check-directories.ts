@@ -1,8 +1,9 @@
 /** Checks the folders of a member before its servers start, and remembers the identity of the member. */
 import { randomBytes } from "node:crypto";
-import { mkdir, open, rename, unlink } from "node:fs/promises";
+import { mkdir, open, rename, unlink, writeFile } from "node:fs/promises";
 import { hostname } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
 import { hostRunners, type Site, type SiteMember } from "@ovnha/cluster";
 import { runnerAt } from "@ovnha/cluster/core";
 import { type DatabaseKey, type DatabaseLayout, type DirectoryRule, folderOf } from "@ovnha/cluster/core";
@@ -14,6 +15,7 @@ import { formatRemembered, parseRemembered, type Remembered, type RememberedFile
 import { type Mount, mountOf, parseMounts } from "../mounts.ts";
 import {
   type CheckFacts,
+  type CheckFinding,
   type CheckVerdict,
   type DatabaseFacts,
   type DirectoryFacts,
@@ -27,6 +29,10 @@ export interface CheckDirectoriesOptions {
   readonly site: Site;
   /** The member to check, on its own host. Default: the member that runs on this machine. */
   readonly member?: string | undefined;
+  /** Checks only these databases, so that a fault of the other one does not keep their servers off. Default: all of the member. */
+  readonly databases?: readonly DatabaseKey[] | undefined;
+  /** The servers can only start together, as in one pod. They are then kept off only if none of them may start. */
+  readonly together?: boolean | undefined;
   /** Other places of folders, such as `{ "/etc/origin": "/host/etc/origin" }` for mounts in a container. */
   readonly moved?: Readonly<Record<string, string>> | undefined;
   /** Writes the identity of the member if its servers may start. Only on the host itself. */
@@ -39,6 +45,8 @@ export interface CheckDirectoriesOptions {
 export interface CheckedDirectories extends CheckVerdict {
   /** Whether the identity was written. */
   readonly remembered: boolean;
+  /** The databases that were checked, and against whose start nothing speaks. */
+  readonly fitDatabases: readonly DatabaseKey[];
 }
 
 /** What a restore, or a start script, changes on purpose. */
@@ -72,7 +80,14 @@ export async function checkMember(
     throw new BackupError("ARGUMENT", `the identity of ${member.name} can only be remembered on its own host`, {
       remedy: "run the check there",
     });
-  const { rules, layouts } = placesOf(site, member, inspector.isHere, options.moved ?? {});
+  const keys = member.serves.filter((key) => options.databases?.includes(key) !== false);
+  if (keys.length === 0)
+    throw new BackupError("ARGUMENT", `${member.name} serves none of the databases that are to be checked`, {
+      remedy: `it serves ${member.serves.join(" and ")}`,
+    });
+  const placesFor = (serves: readonly DatabaseKey[]): Places =>
+    placesOf(site, { ...member, serves }, inspector.isHere, options.moved ?? {});
+  const { rules, layouts } = placesFor(keys);
   const mounts = parseMounts((await inspector.text("/proc/self/mountinfo")) ?? "");
   const { identity } = site;
   const facts: CheckFacts = {
@@ -88,13 +103,26 @@ export async function checkMember(
   // A question that was canceled must not count as "does not exist".
   if (signal?.aborted === true)
     throw new BackupError("ABORTED", "the check of the folders was canceled", { cause: signal.reason });
-  const verdict = checkFolders(rules, facts);
-  const others = verdict.findings.filter(({ severity, code }) => severity === "refuse" && !IDENTITY_CODES.has(code));
-  const isAllowed = verdict.fit || (options.replace === true && others.length === 0);
+  const found = checkFolders(rules, facts);
+  const refusalsOf = (key: DatabaseKey): CheckFinding[] => {
+    const own = placesFor([key]);
+    const paths = [...own.rules.map(({ path }) => path), ...own.layouts.map(({ file }) => file)];
+    return found.findings.filter(({ severity, path }) => severity === "refuse" && paths.includes(path));
+  };
+  const fitDatabases = keys.filter((key) => refusalsOf(key).length === 0);
+  // A member that is kept off for one database would also be missing from the majority of the other.
+  const isExcused = options.together === true && fitDatabases.length > 0;
+  const verdict = { ...(isExcused ? withWarningsOnly(found) : found), fitDatabases };
+  const isReplaced = options.replace === true;
+  const learned = keys.filter((key) => refusalsOf(key).every(({ code }) => isReplaced && IDENTITY_CODES.has(code)));
+  const isAllowed = isExcused || learned.length === keys.length;
   if (identity === undefined || options.remember !== true || !isAllowed) return { ...verdict, remembered: false };
   const path = resolve(identity);
+  const files = facts.files.filter((_, index) => learned.some((key) => key === keys[index]));
   try {
-    await writeRemembered(path, renew(facts, options.replace === true));
+    await inTurn(path, async () =>
+      writeRemembered(path, renew(files, await readRemembered(inspector, path), isReplaced)),
+    );
     return { ...verdict, remembered: true };
   } catch (error) {
     // The databases may be on another disk than this file. Their servers must start even if this one is full.
@@ -103,6 +131,13 @@ export async function checkMember(
     const finding = { code: "NOT_REMEMBERED", severity: "warn", path, message, remedy } as const;
     return { ...verdict, findings: [...verdict.findings, finding], remembered: false };
   }
+}
+
+function withWarningsOnly(verdict: CheckVerdict): CheckVerdict {
+  const findings = verdict.findings.map((finding) =>
+    finding.severity === "refuse" ? { ...finding, severity: "warn" as const } : finding,
+  );
+  return { ...verdict, fit: true, findings };
 }
 
 /** The member with this name; without a name, the one that runs on this machine. */
@@ -126,13 +161,18 @@ function isLocal(runner: Runner): boolean {
   return runner.name === "local";
 }
 
+type Places = {
+  readonly rules: readonly DirectoryRule[];
+  readonly layouts: readonly Pick<DatabaseLayout, "file" | "pidFile">[];
+};
+
 /** The folders and files to check. A site can keep databases elsewhere than its profile; the rules follow them. */
 function placesOf(
   { profile }: Site,
   member: SiteMember,
   isHere: boolean,
   moved: Readonly<Record<string, string>>,
-): { readonly rules: readonly DirectoryRule[]; readonly layouts: readonly Pick<DatabaseLayout, "file" | "pidFile">[] } {
+): Places {
   // The paths of a member in a pod are those that the pod sees.
   const isOnHost = isHere && member.host.kind === "pod";
   const fileOf = (key: DatabaseKey): string => (isOnHost ? profile.databases[key] : member.databases[key]).file;
@@ -225,13 +265,27 @@ async function readRemembered(inspector: Inspector, path: string): Promise<Remem
 }
 
 /** What exists now, and what was remembered about other files. With `replace`, missing files are forgotten. */
-function renew(facts: CheckFacts, replace: boolean): Remembered {
-  const now = facts.files.flatMap((file): RememberedFile[] => (file.state === "present" ? [file.file] : []));
-  const gone = new Set(facts.files.flatMap((file) => (file.state === "missing" && replace ? [file.path] : [])));
-  const kept = (facts.remembered?.files ?? []).filter(
-    ({ path }) => !gone.has(path) && !now.some((file) => file.path === path),
-  );
+function renew(files: readonly DatabaseFacts[], before: Remembered | undefined, replace: boolean): Remembered {
+  const now = files.flatMap((file): RememberedFile[] => (file.state === "present" ? [file.file] : []));
+  const gone = new Set(files.flatMap((file) => (file.state === "missing" && replace ? [file.path] : [])));
+  const kept = (before?.files ?? []).filter(({ path }) => !gone.has(path) && !now.some((file) => file.path === path));
   return { format: "ovnha-identity", formatVersion: 1, rememberedMs: Date.now(), files: [...now, ...kept] };
+}
+
+/** How long a check waits for another one to write the identity, in ms. An older lock is that of a process that was killed. */
+const TURN_MS = 5_000;
+
+/** The checks of both databases run at the same time during a boot, and each changes its own part of one file. */
+async function inTurn(path: string, change: () => Promise<void>): Promise<void> {
+  const lock = `${path}.lock`;
+  await mkdir(dirname(path), { recursive: true, mode: 0o750 });
+  const isTaken = (): Promise<boolean> =>
+    writeFile(lock, "", { flag: "wx" }).then(
+      () => false,
+      (error: NodeJS.ErrnoException) => error.code === "EEXIST",
+    );
+  for (let waitedMs = 0; waitedMs < TURN_MS && (await isTaken()); waitedMs += 20) await pause(20);
+  await change().finally(() => unlink(lock).catch(() => {}));
 }
 
 /** Writes a new file and renames it, so that a crash leaves the old or the new content. */
@@ -239,7 +293,6 @@ async function writeRemembered(path: string, remembered: Remembered): Promise<vo
   const folder = dirname(path);
   const temporary = join(folder, `.${basename(path)}.${randomBytes(4).toString("hex")}.tmp`);
   try {
-    await mkdir(folder, { recursive: true, mode: 0o750 });
     const file = await open(temporary, "wx", 0o640);
     try {
       await file.writeFile(formatRemembered(remembered));
