@@ -220,10 +220,17 @@ function startAllStep(context: PlanContext, targets: readonly Target[], resetsOn
 
 /** The old cluster has a lower log index than the one that clients have seen since. */
 export function staleAfterUndo({ site: { profile } }: PlanContext, resets: boolean = false): Action[] {
-  return profile.clients.map(({ who, command, note, at }): Action => {
+  const actions = profile.clients.map(({ who, command, note, at }): Action => {
     // It follows the commands that stop the new cluster, because it has their lane.
     if (resets && at === "here") return { kind: "reset", who, places: [HERE], commands: [command] };
     const text = `If it has seen the new cluster, reset ${who} once the old one works (${note}):\n  ${commandText(command)}`;
     return { kind: "tell", text };
   });
+  return profile.pods === undefined && actions.length > 0
+    ? [...actions, { kind: "tell", text: RESTART_NEUTRON }]
+    : actions;
 }
+
+/** The Python client remembers the highest index too. The names of its services differ with each installer. */
+const RESTART_NEUTRON =
+  "With OpenStack, restart Neutron's server and its OVN agents, such as the metadata agent, once the old cluster works. They refuse it until then, and have no reset.";

@@ -2,8 +2,9 @@
  * Steps for ovn-northd. It derives whichever Southbound it reaches from the Northbound that it saw last, and keeps those rows
  * while it is disconnected. So it is paused while Northbound changes hands.
  */
-import { DATABASE_NAMES, type SiteMember } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, type Site, type SiteMember } from "@ovnha/cluster/core";
 import type { StepEffect } from "../plan/effect.ts";
+import type { PlanRecord } from "../plan/record.ts";
 import { northdFolder } from "../plan/site.ts";
 import { type Action, type Step, step } from "../plan/step.ts";
 import { hostFacts, type RestoreFacts } from "../survey/facts.ts";
@@ -22,15 +23,26 @@ export function pausable({ site }: PlanContext, { northd, members }: RestoreFact
   });
 }
 
+/** The members whose ovn-northd one of these plans has stopped. Nothing else tells, because their instances cannot be asked. */
+export function stoppedBy(records: readonly PlanRecord[], site: Site, { members }: RestoreFacts): SiteMember[] {
+  if (!records.some(({ isPaused }) => isPaused)) return [];
+  return site.members.filter(
+    (member) =>
+      northdFolder(site, member) === undefined &&
+      member.northd !== undefined &&
+      members.some(({ name, reachable }) => name === member.name && reachable),
+  );
+}
+
 function actionsFor(context: PlanContext, members: readonly SiteMember[], verb: "pause" | "resume"): Action[] {
   const sizes = context.members.map(({ name }) => hostFacts(context, name, "nb")?.file?.sizeBytes ?? 0);
   const settleMs = 1_000 + Math.ceil(Math.max(0, ...sizes) / BYTES_PER_MS);
   return members.flatMap((member): Action[] => {
     const folder = northdFolder(context.site, member);
     if (folder !== undefined) return [{ kind: "northd", verb, at: member.name, folder, settleMs }];
-    // An instance that is stopped and started again has forgotten its rows.
+    // An instance that is stopped and started again has forgotten its rows. One that keeps running could erase Southbound.
     return (member.northd?.[verb === "pause" ? "stop" : "start"] ?? []).map((command) =>
-      run(member.name, command, true),
+      run(member.name, command, verb === "resume"),
     );
   });
 }
@@ -62,7 +74,8 @@ export function pauseSteps(context: PlanContext, members: readonly SiteMember[])
 }
 
 /** Only the real Northbound may be served by now. */
-export function resumeSteps(context: PlanContext, members: readonly SiteMember[]): Step[] {
+export function resumeSteps(context: PlanContext, paused: readonly SiteMember[]): Step[] {
+  const members = [...new Set(paused)];
   if (members.length === 0) return [];
   return [
     step({

@@ -1,7 +1,9 @@
 /** What ovn-northd needs, once it is settled which Northbound is the real one. */
 import type { Site, SiteMember } from "@ovnha/cluster/core";
 import type { PlanFinding } from "../../plan/plan.ts";
+import { unfinishedRecords } from "../../plan/record.ts";
 import type { Decision } from "../../steps/decision.ts";
+import { stoppedBy } from "../../steps/northd.ts";
 import type { NorthdState } from "../../survey/facts.ts";
 import type { Survey } from "../../survey/survey.ts";
 
@@ -25,7 +27,8 @@ export function northdNeeds(site: Site, { hosts, hadNorthd }: Survey, decisions:
     site.members.filter(({ name }) => states.includes(hosts.northd?.[name] ?? "unknown"));
   const runs = inState("active", "standby", "silent", "cut off").length > 0;
   // Even a plan that has ended may have left an instance paused. On a site that no plan has touched, an operator did it.
-  const paused = hosts.records?.length || !runs ? inState("paused") : [];
+  const seenPaused = hosts.records?.length || !runs ? inState("paused") : [];
+  const paused = [...seenPaused, ...stoppedBy(unfinishedRecords(hosts.records ?? []), site, hosts)];
   // While Northbound does not answer, the site's commands for ovn-northd are what says that it belongs on the members.
   const missing = inState("stopped").filter(
     ({ name, northd }) =>
@@ -40,7 +43,7 @@ export function northdNeeds(site: Site, { hosts, hadNorthd }: Survey, decisions:
   // A reset takes away what keeps an instance from an accidental cluster, so every member must be known to have none.
   // An instance that has never written to this Northbound may refuse one that was created by hand, without the rows.
   const isStale =
-    ((isCutOff && hadNorthd !== false) || (isUndone && paused.length > 0)) && decisions.every(hasOneCluster);
+    ((isCutOff && hadNorthd !== false) || (isUndone && seenPaused.length > 0)) && decisions.every(hasOneCluster);
   const isDown = !runs && paused.length + missing.length > 0;
   const problems = [
     ...(isDown && missing.length > 0 ? ["ovn-northd is stopped"] : []),

@@ -14,7 +14,7 @@ import {
 } from "../../steps/context.ts";
 import { moveStep } from "../../steps/files.ts";
 import { controlAll, freezeStep, staleAfterUndo, stopAllStep, thawStep } from "../../steps/new-cluster.ts";
-import { pausable, pauseSteps, resumeSteps } from "../../steps/northd.ts";
+import { pausable, pauseSteps, resumeSteps, stoppedBy } from "../../steps/northd.ts";
 import { hostFacts } from "../../survey/facts.ts";
 import { isSameAddress } from "../../survey/server.ts";
 import { situationsOf } from "../../survey/situation.ts";
@@ -75,7 +75,7 @@ export function planTakeBack(site: Site, survey: Survey, record: PlanRecord, los
     steps: [
       ...(changed.length === 0 ? [] : exchange),
       ...startAgain(context, ran, isPlaced),
-      ...resumeSteps(context, [...pause, ...paused]),
+      ...resumeSteps(context, [...pause, ...paused, ...stoppedBy([record], site, hosts)]),
       ...(freezes ? [thawStep(context)] : []),
       // The simulator has no model of the files that another plan has set aside.
     ].map(({ effects: _effects, ...rest }) => rest),

@@ -7,7 +7,7 @@ import type { Step } from "../../plan/step.ts";
 import { contextOf, type PlanContext, serving, type Target } from "../../steps/context.ts";
 import { newClusterSteps, thawStep } from "../../steps/new-cluster.ts";
 import { type NewCluster, standaloneFile } from "../../steps/new-files.ts";
-import { pausable, pauseSteps, resumeSteps, startNorthdStep } from "../../steps/northd.ts";
+import { pausable, pauseSteps, resumeSteps, startNorthdStep, stoppedBy } from "../../steps/northd.ts";
 import { proofSteps } from "../../steps/proof.ts";
 import { backupStep, clientsStep, togetherStep } from "../../steps/servers.ts";
 import { hadFiles, hostFacts, type RestoreFacts, type SourceFacts } from "../../survey/facts.ts";
@@ -187,7 +187,7 @@ function restoreSteps(
   return [
     ...newClusterSteps(context, facts, { clusters, cleared, freezes, lost, resetsOnUndo, onceReady }),
     ...(!freezes && finished.some(({ isFrozen }) => isFrozen) ? [thawStep(context)] : []),
-    ...resumeSteps(context, resume),
+    ...resumeSteps(context, [...resume, ...stoppedBy(finished, site, facts)]),
     ...databases.map((key) => togetherStep(context, key, isFinished ? ids.cid(key) : undefined)),
     backupStep(context, databases, Object.fromEntries(restored.map((key) => [key, standaloneFile(context, key)]))),
     ...(stopped.length === 0 ? [] : [startNorthdStep(stopped)]),
