@@ -26,6 +26,7 @@ export {
 export { nearestWord } from "./input/nearest.ts";
 export { parseDuration, parseSize } from "./input/quantities.ts";
 export { cleanDocument, textOfBytes } from "./input/text.ts";
+export { type CrashLoop, crashLoopOf, type LastError, lastErrorOf } from "./observe/crashes.ts";
 export { type ObservedChange, type ChangedFact, changesBetween } from "./observe/changes.ts";
 export { elapsedBetween, judgeTime, type Moment, momentOf, soundElapsedBetween } from "./observe/elapsed.ts";
 export { ofLastProcess, recentLines } from "./observe/log-lines.ts";

@@ -13,32 +13,81 @@ export type { Line };
 
 const STAMP = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?Z)\|/;
 
-/** Returns the lines of the hour before `nowMs`, and those without a time. */
-export function recentLines(logText: string, nowMs: number): Line[] {
+/** After a restart by its monitor, a program adds its name to the module of every line. No pattern expects it there. */
+const OWN_NAME = /^([^|]{0,40}\|\d{1,15}\|\w{1,80})\((?:ovsdb-server|ovn-northd)\)/;
+
+/** Returns all lines of a log. */
+export function linesOf(logText: string): readonly Line[] {
   const lines: Line[] = [];
   for (const whole of logText.slice(-LOG_CHARACTERS_MAX).split("\n")) {
     if (whole === "") continue;
-    const text = whole.slice(0, LINE_CHARACTERS_MAX);
+    const text = whole.slice(0, LINE_CHARACTERS_MAX).replace(OWN_NAME, "$1");
     const stamp = STAMP.exec(text)?.[1];
     lines.push({ atMs: stamp === undefined ? undefined : Date.parse(stamp), text });
   }
-  return markQuoted(lines).filter(({ atMs }) => atMs === undefined || atMs > nowMs - HOUR_MS);
+  return markQuoted(lines);
 }
 
+/** Returns the lines of the hour before `nowMs`, and those without a time. */
+export function recentLines(logText: string, nowMs: number): Line[] {
+  return ofLastHour(linesOf(logText), nowMs);
+}
+
+/** Like {@link recentLines}, for lines that are already read. */
+export function ofLastHour(lines: readonly Line[], nowMs: number): Line[] {
+  return lines.filter(({ atMs }) => atMs === undefined || atMs > nowMs - HOUR_MS);
+}
+
+/** The process that starts a daemon writes these lines, with numbers of its own. */
+export const OF_PARENT: RegExp = /^[^|]{0,40}\|\d{1,15}\|daemon_unix[|(]/;
+
 /**
- * Returns the lines of the process that wrote last. Each process counts its lines from 1, so a new one starts where the number
- * falls. This also works if the first lines were rotated away.
+ * Returns the lines of each process. Each counts its lines from 1, so a new one starts where the number falls, or where a
+ * monitor restarts it. This also works if the first lines were rotated away.
  */
-export function ofLastProcess(lines: readonly Line[]): readonly Line[] {
-  let start = 0;
-  let last = 0;
-  for (const [index, line] of lines.entries()) {
-    if (line.isQuoted === true) continue;
-    const number = numberOf(line) ?? last;
-    if (isFirstLine(line) || number < last) start = index;
-    last = number;
+export function runsOf(lines: readonly Line[]): Line[][] {
+  const runs: Line[][] = [];
+  let last = Number.POSITIVE_INFINITY;
+  for (const line of lines) {
+    const isOwn = line.isQuoted !== true;
+    const isOfParent = isOwn && OF_PARENT.test(line.text);
+    const number = isOwn && !isOfParent ? numberOf(line) : undefined;
+    if (runs.length === 0 || (number !== undefined && (number < last || isFirstLine(line)))) {
+      runs.push([]);
+      last = 0;
+    }
+    runs.at(-1)?.push(line);
+    last = isOfParent && line.text.endsWith(", restarting") ? Number.POSITIVE_INFINITY : (number ?? last);
   }
-  return lines.slice(start);
+  return runs;
+}
+
+/** Returns the lines of the process that wrote last. */
+export function ofLastProcess(lines: readonly Line[]): readonly Line[] {
+  return runsOf(lines).at(-1) ?? [];
+}
+
+const SERVER_ID = /^[^|]{0,40}\|\d{1,15}\|raft\|INFO\|local server ID is (\w{4})$/;
+const TERM = /^[^|]{0,40}\|\d{1,15}\|raft\|INFO\|(?:server \w{4} is leader for )?term (\d{1,20})(?::|$)/;
+
+/**
+ * Leaves out what earlier servers wrote: the log of a host outlives its clusters. A new server has another id. If the line
+ * with the old id is no longer in the log, a term that falls shows the change.
+ */
+export function ofPresentServer(lines: readonly Line[]): Line[] {
+  const runs = runsOf(lines);
+  let start = 0;
+  let id: string | undefined;
+  let term = 0;
+  for (const [index, run] of runs.entries()) {
+    const all = (pattern: RegExp): string[] =>
+      run.flatMap(({ text, isQuoted }) => (isQuoted === true ? [] : (pattern.exec(text)?.[1] ?? [])));
+    const [ownId = id] = all(SERVER_ID);
+    const terms = all(TERM).map(Number);
+    if (ownId !== (id ?? ownId) || (terms[0] ?? term) < term) [start, term] = [index, 0];
+    [id, term] = [ownId, terms.at(-1) ?? term];
+  }
+  return runs.slice(start).flat();
 }
 
 const ELECTION = /timeout expired, starting election/;

@@ -3,7 +3,7 @@ import type { Context, ExpectedDatabase } from "../findings/definition.ts";
 import { memberLog } from "../findings/logs.ts";
 import type { History } from "../history/history.ts";
 import { judgeTime, type Moment, momentOf } from "../observe/elapsed.ts";
-import { recentLines } from "../observe/log-lines.ts";
+import { linesOf, ofLastHour, ofPresentServer } from "../observe/log-lines.ts";
 import type { DatabaseObservation, Observation } from "../observe/types.ts";
 import type { Expected } from "../site/site.ts";
 import { isSourceUnseen, layoutOf } from "../quorum/layout.ts";
@@ -58,7 +58,7 @@ function assessDatabase(
   const nowMs = judgeTime(history?.samples.at(-1), now);
   const wallMs = now.atMs;
   const logs = view.members.flatMap(({ member, seen: { logText } }) =>
-    logText === undefined ? [] : [memberLog(member, recentLines(logText, wallMs))],
+    logText === undefined ? [] : [memberLog(member, ofLastHour(ofPresentServer(linesOf(logText)), wallMs))],
   );
   const context: Context = withoutLater({
     view,

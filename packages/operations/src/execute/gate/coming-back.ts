@@ -1,5 +1,5 @@
 /** Whether a member will come back after a restart, and whether the others will stay up meanwhile. */
-import { type MemberObservation, ofLastProcess, ownWords, recentLines } from "@ovnha/cluster/core";
+import { crashLoopOf, type MemberObservation } from "@ovnha/cluster/core";
 
 /** Returns why a server would not start again with its data. Undefined also if its disk was not examined. */
 export function whyNotBack({ member, disk }: MemberObservation, keepsMemory: boolean): string | undefined {
@@ -14,27 +14,8 @@ export function whyNotBack({ member, disk }: MemberObservation, keepsMemory: boo
   return undefined;
 }
 
-/** The longest time between two starts that counts as a loop, in ms. */
-const LOOP_MS = 120_000;
-const STOPPED = "terminating with signal 15";
-
-/**
- * Returns why a server may crash again soon. Its log shows two short runs in a row that no SIGTERM ended, and the present run
- * has not lasted twice as long yet.
- */
+/** Returns why a server may crash again soon. */
 export function whyCrashing({ member, logText = "" }: MemberObservation, nowMs: number): string | undefined {
-  let lines = ownWords(recentLines(logText, nowMs));
-  const starts: number[] = [];
-  while (starts.length < 3) {
-    const run = ofLastProcess(lines);
-    const atMs = run[0]?.atMs;
-    if (atMs === undefined || run.some(({ text }) => text.includes(STOPPED))) return undefined;
-    starts.push(atMs);
-    lines = lines.slice(0, -run.length);
-  }
-  const [third = 0, second = 0, first = 0] = starts;
-  const longestMs = Math.max(third - second, second - first);
-  if (longestMs > LOOP_MS || nowMs - third >= 2 * longestMs) return undefined;
-  const seconds = (ms: number): number => Math.ceil(ms / 1_000);
-  return `${member} has started three times in ${seconds(third - first)} s, and must stay up for ${seconds(2 * longestMs)} s; see its log`;
+  const loop = crashLoopOf(logText, nowMs);
+  return loop === undefined ? undefined : `${member} ${loop.text}; see its log`;
 }
