@@ -1,11 +1,19 @@
 /** Files that the commands of earlier releases wrote still open, and nothing in them is dropped on the way. */
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { readHistory } from "../../packages/cli/src/cluster/history.ts";
 import { memoryOf } from "../../packages/cli/src/site/memory.ts";
 import { run } from "../../packages/cli/test/support/terminal.ts";
-import { readSite } from "../../packages/cluster/src/index.ts";
+import { parseSite, readSite } from "../../packages/cluster/src/index.ts";
+import { operationsUnderWay } from "../../packages/operations/src/index.ts";
+import { recordSchema } from "../../packages/operations/src/plan/record.ts";
+import { placesOf } from "../../packages/operations/src/survey/edge/places.ts";
+import { readRecords } from "../../packages/operations/src/survey/edge/records.ts";
+import { openNorthbound } from "../../packages/ovn/src/index.ts";
+import { fragmentOf, placeOf } from "../../packages/simulator/src/page/link.ts";
+import { startStandalone } from "../../packages/testkit/src/index.ts";
+import { FIXTURES } from "./baseline.ts";
 import { copyOfStored } from "./folders.ts";
 
 const readJson = (...path: readonly string[]) => JSON.parse(readFileSync(join(...path), "utf8"));
@@ -17,6 +25,7 @@ async function answerOf(code: number, ...args: readonly string[]) {
 }
 
 describe.each([
+  { release: "cc7bc27", count: 4 },
   { release: "07ecdb8", count: 4 },
   { release: "abe56ec", count: 7 },
 ])("files of $release", ({ release, count }) => {
@@ -52,8 +61,9 @@ describe.each([
     const folder = copyOfStored(release);
     const [site, identity, lib] = ["host.yaml", "identity.json", "lib"].map((name) => join(folder, name));
     mkdirSync(lib!);
-    writeFileSync(identity!, readFileSync(identity!, "utf8").replaceAll("/var/tmp/x/m/lib", lib!));
-    const server = (name: string): object => ({ remote: `unix:${lib}/${name}.sock`, file: `${lib}/ovn${name}_db.db` });
+    const paths = /"\/var\/tmp\/x\/[\w/]+([ns]b)(_db)?\.db"/g;
+    writeFileSync(identity!, readFileSync(identity!, "utf8").replace(paths, `"${lib}/$1.db"`));
+    const server = (name: string): object => ({ remote: `unix:${lib}/${name}.sock`, file: `${lib}/${name}.db` });
     writeFileSync(site!, JSON.stringify({ members: [{ name: "m1", nb: server("nb"), sb: server("sb") }] }), {
       mode: 0o600,
     });
@@ -63,6 +73,8 @@ describe.each([
 });
 
 test.each([
+  ["cc7bc27", "site.yaml"],
+  ["cc7bc27", "site-init.yaml"],
   ["07ecdb8", "site.yaml"],
   ["07ecdb8", "site-init.yaml"],
   ["07ecdb8", "backups/OVN_Northbound-20261226T080331.947Z.db.site.yaml"],
@@ -76,8 +88,8 @@ test.each([
   expect(values.filter((value) => !understood.includes(value))).toEqual([]);
 });
 
-test("the state folder of 07ecdb8 is found, with its clusters and drills", async () => {
-  const folder = copyOfStored("07ecdb8");
+test.each(["cc7bc27", "07ecdb8"])("the state folder of %s is found, with its clusters and drills", async (release) => {
+  const folder = copyOfStored(release);
   // The name of a state folder comes from the path that the site file had.
   const site = { ...(await readSite(join(folder, "site.yaml"))), path: "/var/tmp/x/site.yaml" };
   const environment = { XDG_STATE_HOME: join(folder, "state") };
@@ -88,16 +100,54 @@ test("the state folder of 07ecdb8 is found, with its clusters and drills", async
   expect(await memoryOf(site, { environment }).drills()).toMatchObject(stored("last-drills").drills);
 });
 
-test("an interrupted restore of 07ecdb8 shows its plan and how far it has come", async () => {
-  const folder = join(copyOfStored("07ecdb8"), "restore-interrupted");
+test.each([
+  ["cc7bc27", { move: "done", place: "begun" }],
+  ["07ecdb8", { place: "done", "start.first": "done", "start.others": "begun" }],
+])("an interrupted restore of %s shows its plan and how far it has come", async (release, reached) => {
+  const folder = join(copyOfStored(release), "restore-interrupted");
   const { plan, steps, events } = await answerOf(3, "restore", "--status", folder);
   expect(plan).toMatchObject(readJson(folder, "plan.json").plan);
   const lines = readFileSync(join(folder, "journal.jsonl"), "utf8").trim().split("\n");
   expect(events).toMatchObject(lines.map((line) => JSON.parse(line)));
-  expect(steps).toMatchObject({ place: "done", "start.first": "done", "start.others": "begun" });
+  expect(steps).toMatchObject(reached);
+});
+
+test("the claims and records that cc7bc27 left on the members name its interrupted restore", async () => {
+  const folder = copyOfStored("cc7bc27");
+  const members = join(folder, "members");
+  const path = join(folder, "site.yaml");
+  writeFileSync(path, readFileSync(path, "utf8").replaceAll("/var/tmp/x/lab", members));
+  // By its age, a claim shows that its process has ended.
+  for (const name of readdirSync(members, { recursive: true, encoding: "utf8" })) utimesSync(join(members, name), 1, 1);
+  const site = await readSite(path);
+  expect(await operationsUnderWay(site)).toMatchObject([{ state: "unfinished", plan: "ab9e5edf" }]);
+  const [record] = await readRecords(placesOf(site, undefined, undefined));
+  const { plan, stage, successions } = readJson(members, "m1/.ovnha-plan.ab9e5edf");
+  expect(record).toMatchObject({ plan, stage, successions });
+  const done = readJson(folder, "plan-record-done.json");
+  expect(recordSchema.parse(done)).toMatchObject(done);
+});
+
+test("the rows that the reconciler of cc7bc27 has marked still belong to their owners", async () => {
+  const folder = join(copyOfStored("cc7bc27"), "reconciler");
+  await using server = await startStandalone({ databaseFiles: [join(folder, "northbound.db")] });
+  await using nb = await openNorthbound({ remote: server.remote });
+  for (const desired of readJson(folder, "desired.json")) {
+    expect((await nb.plan(desired)).changes).toEqual([]);
+    // An owner that wants nothing gives up what has its marks.
+    expect((await nb.plan({ owner: desired.owner })).changes).not.toEqual([]);
+  }
+});
+
+test("the links to the simulator's page of cc7bc27 are read, and written again unchanged", () => {
+  const links = readFileSync(join(FIXTURES, "cc7bc27/stored/page-links.txt"), "utf8").trim().split("\n");
+  const fragments = links.map((link) => link.slice(link.indexOf("#") + 1));
+  expect(fragments.map((fragment) => fragmentOf(placeOf(fragment)))).toEqual(fragments);
 });
 
 test.each([
+  ["cc7bc27", "plan.yaml", "run", 0, { traceHash: "0df7384ae8bf5356" }],
+  ["cc7bc27", "shrunk.yaml", "replay", 2, { outcome: "same" }],
   ["07ecdb8", "plan.yaml", "run", 0, { verdict: { word: "brief" } }],
   ["07ecdb8", "shrunk.yaml", "replay", 2, { failures: ["verdict-permanent"] }],
   ["abe56ec", "what-if.yaml", "run", 0, { verdict: { word: "permanent" } }],
@@ -105,4 +155,11 @@ test.each([
   ["abe56ec", "swept.yaml", "replay", 2, { run: { verdict: { word: "violation" } } }],
 ])("the scenario of %s, %s, ends as it did", async (release, name, command, code, expected) => {
   expect(await answerOf(code, "sim", command, join(copyOfStored(release), name))).toMatchObject(expected);
+});
+
+test.each([">", "|"])("text in a site file may be a block that begins with %s, as in 07ecdb8", (style) => {
+  const block = (words: string): string => `${style}\n        ${words}\n`;
+  const client = `    - who: ${block("the Neutron\n        servers")}      note: ${block("on each")}      command: [reset]\n`;
+  const site = parseSite(`members: [{ name: m1, ssh: m1 }]\nlayout:\n  clients:\n${client}`);
+  expect(site.profile.clients).toMatchObject([{ who: "the Neutron servers" }]);
 });

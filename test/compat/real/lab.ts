@@ -1,8 +1,9 @@
 /** Three members with both databases in one folder, on real servers. The recorder and the tests of its records share this. */
 import { execFile } from "node:child_process";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import { freePort, SCHEMAS } from "../../../packages/testkit/src/index.ts";
 
 export const MEMBERS = ["m1", "m2", "m3"] as const;
 export const DATABASES = {
@@ -97,4 +98,36 @@ export async function namesStored(folder: string, member: string, key: Key): Pro
   const copy = join(folder, `${member}.${key}.standalone`);
   await tool("ovsdb-tool", "cluster-to-standalone", copy, join(folder, member, `${key}.db`));
   return namesIn(await tool("ovsdb-tool", "query", copy, JSON.stringify([DATABASES[key].name, selection(key)])));
+}
+
+const SCHEMA_FILES = { nb: SCHEMAS.northbound, sb: SCHEMAS.southbound };
+
+/** Starts all servers, and writes `site.yaml`. */
+export async function makeCluster(folder: string): Promise<void> {
+  writeFileSync(join(folder, "service"), SERVICE);
+  const members = [];
+  const first: Record<string, string> = {};
+  for (const name of MEMBERS) {
+    mkdirSync(join(folder, name));
+    const member: Record<string, unknown> = { name };
+    for (const key of KEYS) {
+      const [base, schema] = [join(folder, name, key), join(folder, `${key}.ovsschema`)];
+      const [remote, address] = [`tcp:127.0.0.1:${await freePort()}`, `tcp:127.0.0.1:${await freePort()}`];
+      writeFileSync(schema, JSON.stringify(JSON.parse(readFileSync(SCHEMA_FILES[key], "utf8"))));
+      writeFileSync(`${base}.remote`, `${remote}\n`);
+      first[key] ??= address;
+      if (first[key] === address) await tool("ovsdb-tool", "create-cluster", `${base}.db`, schema, address);
+      else await tool("ovsdb-tool", "join-cluster", `${base}.db`, DATABASES[key].name, address, first[key]);
+      await service(folder, "start", `${name}/${key}`);
+      await namesServed(folder, name, key);
+      const [start, stop] = ["start", "stop"].map((verb) => [["sh", join(folder, "service"), verb, `${name}/${key}`]]);
+      const paths = { file: `${base}.db`, control: `${base}.ctl`, socket: `${base}.sock`, pidFile: `${base}.pid` };
+      member[key] = { remote, address, ...paths, log: `${base}.log`, schema, start, stop };
+    }
+    members.push(member);
+  }
+  for (const key of KEYS)
+    await transact(folder, "m1", key, { op: "insert", table: `${key.toUpperCase()}_Global`, row: {} });
+  const site = { members, layout: { northd: false, clients: [] } };
+  writeFileSync(join(folder, "site.yaml"), JSON.stringify(site, undefined, 1), { mode: 0o600 });
 }

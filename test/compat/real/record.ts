@@ -4,23 +4,10 @@
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { freePort, SCHEMAS } from "../../../packages/testkit/src/index.ts";
-import {
-  addSwitch,
-  DATABASES,
-  KEYS,
-  MEMBERS,
-  namesServed,
-  SERVERS,
-  SERVICE,
-  service,
-  signalServers,
-  tool,
-  transact,
-} from "./lab.ts";
+import { addSwitch, makeCluster, SERVERS, service, signalServers } from "./lab.ts";
 import { snapshotPath, writeSnapshot } from "./snapshot.ts";
 
 const [, , release, program] = process.argv;
@@ -30,35 +17,7 @@ if (release === undefined || program === undefined) {
 }
 
 /** The step after which ovnha is killed. */
-const MOMENTS = { moved: "move", started: "start.first" };
-const SCHEMA_FILES = { nb: SCHEMAS.northbound, sb: SCHEMAS.southbound };
-
-async function makeCluster(folder: string): Promise<void> {
-  writeFileSync(join(folder, "service"), SERVICE);
-  const members = [];
-  const first: Record<string, string> = {};
-  for (const name of MEMBERS) {
-    mkdirSync(join(folder, name));
-    const member: Record<string, unknown> = { name };
-    for (const key of KEYS) {
-      const [base, schema] = [join(folder, name, key), join(folder, `${key}.ovsschema`)];
-      const [remote, address] = [`tcp:127.0.0.1:${await freePort()}`, `tcp:127.0.0.1:${await freePort()}`];
-      writeFileSync(schema, JSON.stringify(JSON.parse(readFileSync(SCHEMA_FILES[key], "utf8"))));
-      writeFileSync(`${base}.remote`, `${remote}\n`);
-      first[key] ??= address;
-      if (first[key] === address) await tool("ovsdb-tool", "create-cluster", `${base}.db`, schema, address);
-      else await tool("ovsdb-tool", "join-cluster", `${base}.db`, DATABASES[key].name, address, first[key]);
-      await service(folder, "start", `${name}/${key}`);
-      await namesServed(folder, name, key);
-      const [start, stop] = ["start", "stop"].map((verb) => [["sh", join(folder, "service"), verb, `${name}/${key}`]]);
-      const paths = { file: `${base}.db`, control: `${base}.ctl`, socket: `${base}.sock`, pidFile: `${base}.pid` };
-      member[key] = { remote, address, ...paths, log: `${base}.log`, schema, start, stop };
-    }
-    members.push(member);
-  }
-  const site = { members, layout: { northd: false, clients: [] } };
-  writeFileSync(join(folder, "site.yaml"), JSON.stringify(site, undefined, 1), { mode: 0o600 });
-}
+const MOMENTS = { moved: "move", started: "start" };
 
 /** Runs the released command. With a step, it is killed with its children as soon as its journal has that step as done. */
 async function ovnha(folder: string, args: readonly string[], step?: string): Promise<void> {
@@ -86,8 +45,6 @@ async function record(command: "restore" | "recover", moment: string, step: stri
   const folder = mkdtempSync(join(tmpdir(), "ovnha-record-"));
   try {
     await makeCluster(folder);
-    for (const key of KEYS)
-      await transact(folder, "m1", key, { op: "insert", table: `${key.toUpperCase()}_Global`, row: {} });
     await addSwitch(folder, "m1", "early", 1);
     mkdirSync(join(folder, "backups"));
     await ovnha(folder, ["backup", "take", "--into", join(folder, "backups")]);

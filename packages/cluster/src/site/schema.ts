@@ -10,6 +10,7 @@ import {
   absolute,
   argument,
   host,
+  phrase,
   podName,
   prose,
   raftAddress,
@@ -181,7 +182,7 @@ export const siteSchema: z.ZodType<SiteFile> = z.strictObject({
       clients: z
         .array(
           z.strictObject({
-            who: text.describe("the name of the client"),
+            who: phrase.describe("the name of the client"),
             command: command.describe("resets the client"),
             note: prose.describe("where and when an operator runs it"),
             at: z

@@ -42,6 +42,8 @@ function thrownBy(read: () => unknown): string | undefined {
 export const text: z.ZodString = line();
 /** Text for people, which may have several lines. */
 export const prose: z.ZodString = checked(z.string().min(1), without(/(?![\t\n])\p{Cc}/u));
+/** A name for people. YAML ends a folded or literal block with a line feed, and messages need one line. */
+export const phrase: z.ZodString = prose.overwrite((value) => value.trim().replace(/\s*\n\s*/g, " "));
 /** An argument of a command. It may be a whole script. */
 export const argument: z.ZodString = checked(z.string(), without(/\0/));
 
