@@ -1,7 +1,9 @@
 /**
  * ssh, kubectl and sudo exit with the code of their command, and use the same codes for their own failures. So a shell at the far
- * end writes marks around the command's error output. A mark can come only from there.
+ * end writes marks around the command's error output. A mark can come only from there. Behind ssh it also marks the start of the
+ * output, because the start files of a login shell may print.
  */
+import { type CommandLine, quote } from "./command-line.ts";
 import { signalOf } from "./failure.ts";
 import type { RunResult } from "./types.ts";
 
@@ -12,13 +14,27 @@ const started = (transport: Transport): string => `ovnha-${transport}-started`;
 const failed = (transport: Transport): string => `ovnha-${transport}-command-failed`;
 
 /** Returns shell text to put after a command. The shell stays its parent, and so turns a signal into exit code 128 + n. */
-export function afterCommand(transport: Transport): string {
+function afterCommand(transport: Transport): string {
   return `; s=$?; [ $s = 0 ] || echo ${failed(transport)} >&2; exit $s`;
 }
 
 /** Returns the arguments of `sh` that run a command between both marks. `exec` keeps the shell from using a built-in. */
 export function markedArguments(transport: Transport, command: string, args: readonly string[]): string[] {
   return ["-c", `echo ${started(transport)} >&2; (exec "$@")${afterCommand(transport)}`, "sh", command, ...args];
+}
+
+/** Behind ssh, the output of the command follows this line. */
+export const LOGGED_IN: string = `${started("ssh")}\n`;
+
+/**
+ * Returns what ssh gives to the login shell. That may be csh or fish, so it only starts `sh`. No quoting of a line feed suits all
+ * shells, so `sh` takes it from its IFS, which begins as a space, a tab and a line feed.
+ */
+export function loginCommand(line: CommandLine): string {
+  const words = line.map(quote).join(" ").replaceAll("\n", `'"\${IFS#??}"'`);
+  const script = `echo ${started("ssh")} >&2; echo ${started("ssh")}; ${words}${afterCommand("ssh")}`;
+  // Between single quotes, csh still reads an exclamation mark, and fish a backslash.
+  return `exec sh -c '${script.replace(/['!\\]/g, "'\\$&'")}'`;
 }
 
 export interface Unmarked {

@@ -28,8 +28,11 @@ export interface Sshd extends AsyncDisposable {
   kill(): Promise<void>;
 }
 
-/** Starts sshd. Returns undefined if OpenSSH is not installed, or this user may not start it. */
-export async function startSshd(): Promise<Sshd | undefined> {
+/**
+ * Starts sshd. Returns undefined if OpenSSH is not installed, or this user may not start it. `login` is shell text that stands for
+ * the user's login shell, and finds the command in `$SSH_ORIGINAL_COMMAND`.
+ */
+export async function startSshd(login?: string): Promise<Sshd | undefined> {
   const folder = temporaryFolder();
   const inside = (name: string): string => join(folder, name);
   try {
@@ -54,6 +57,7 @@ export async function startSshd(): Promise<Sshd | undefined> {
     KbdInteractiveAuthentication: "no",
     PermitRootLogin: "prohibit-password",
     UsePAM: "no",
+    ...(login !== undefined && { ForceCommand: login }),
     // SHLVL makes Bash skip the startup files of this user, which can be slow or print text.
     SetEnv: `SHLVL=2 "PATH=${clientPath(await serverPath())}"`,
   };

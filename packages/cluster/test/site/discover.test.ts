@@ -25,6 +25,7 @@ Servers:
 const SSH = `#!/bin/sh
 while [ "$1" != -- ]; do shift; done
 host=$2
+echo ovnha-ssh-started
 case "$host $3" in
   "10.0.0.3 "*) echo "root@10.0.0.3: Permission denied (publickey)." >&2; exit 255 ;;
   *" hostname;"*) echo "ovn\${host##*.}" ;;

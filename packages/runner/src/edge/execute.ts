@@ -4,6 +4,7 @@ import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { checkArguments, type CommandLine } from "../command-line.ts";
 import { RunnerError } from "../error.ts";
+import type { Preface } from "../preface.ts";
 import type { RunOptions, RunResult } from "../types.ts";
 import { Limits } from "./limits.ts";
 import { Slots } from "./slots.ts";
@@ -28,10 +29,10 @@ export interface Surroundings {
   readonly env?: Readonly<Record<string, string>> | undefined;
 }
 
-/** Runs a command line on this machine. `graceMs`: how long it has to exit after SIGTERM. */
+/** Runs a command line on this machine. `graceMs`: how long it has to exit after SIGTERM. `preface` is no part of the output. */
 export async function execute(
   [command, ...args]: CommandLine,
-  options: RunOptions = {},
+  options: RunOptions & { readonly preface?: Preface } = {},
   { cwd, env }: Surroundings = {},
   graceMs: number = GRACE_MS,
 ): Promise<RunResult> {
@@ -39,7 +40,7 @@ export async function execute(
   const { input, timeoutMs = TIMEOUT_MS, outputBytesMax = OUTPUT_BYTES_MAX, signal, ownGroup = false } = options;
   const isAborted = (): boolean => signal?.aborted === true;
   if (isAborted()) throw canceled(command, signal);
-  const { inBackground = false } = options;
+  const { inBackground = false, preface } = options;
   using slot = inBackground ? NO_SLOT : await slots.take(timeoutMs, signal);
   if (isAborted()) throw canceled(command, signal);
   if (slot === undefined)
@@ -67,7 +68,7 @@ export async function execute(
     limits.kill();
   };
   const tooMuch = (output: "stdout" | "stderr"): void => fail(tooMuchOutput(command, outputBytesMax, output));
-  const stdout = collect(child.stdout, outputBytesMax, () => tooMuch("stdout"), options.onStdout, fail);
+  const stdout = collect(child.stdout, outputBytesMax, () => tooMuch("stdout"), options.onStdout, fail, preface);
   child.stdout?.on("data", () => hold(child.stdout, options.holdStdout?.()));
   const stderr = collect(child.stderr, Math.max(outputBytesMax, ERROR_BYTES_MIN), () => tooMuch("stderr"));
   const fed = feed(child, input, fail);
@@ -146,10 +147,13 @@ function collect(
   overflow: () => void,
   take?: (chunk: Uint8Array) => void,
   fail?: (error: unknown) => void,
+  preface?: Preface,
 ): () => string {
   const chunks: Uint8Array[] = [];
   let bytes = 0;
-  stream?.on("data", (chunk: Uint8Array) => {
+  stream?.on("data", (read: Buffer) => {
+    const chunk = preface?.skip(read) ?? read;
+    if (chunk.length === 0) return;
     if (take !== undefined) {
       try {
         take(chunk);

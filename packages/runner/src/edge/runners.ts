@@ -1,6 +1,5 @@
 import {
   checkArguments,
-  type CommandLine,
   type KubectlOptions,
   kubectlLine,
   sharesConnection,
@@ -8,7 +7,8 @@ import {
   sshLine,
 } from "../command-line.ts";
 import { RunnerError } from "../error.ts";
-import { afterCommand, markedArguments, reasonOf, unmark } from "../marks.ts";
+import { LOGGED_IN, loginCommand, markedArguments, reasonOf, unmark } from "../marks.ts";
+import { Preface } from "../preface.ts";
 import type { Runner, RunResult } from "../types.ts";
 import { execute, type Surroundings } from "./execute.ts";
 import { connectionOf } from "./ssh-connection.ts";
@@ -44,21 +44,28 @@ export function kubectlRunner(options: KubectlOptions): Runner {
   };
 }
 
-/** Returns a runner for another host. It uses `ssh`, and rejects with `UNREACHABLE` if ssh itself fails. */
+/** Returns a runner for another host. It uses `ssh`, and rejects with `UNREACHABLE` if ssh or the login fails. */
 export function sshRunner(options: SshOptions): Runner {
   const name = `ssh ${options.user === undefined ? "" : `${options.user}@`}${options.host}`;
   return {
     name,
     async run(command, args, runOptions) {
+      const preface = new Preface(LOGGED_IN);
       const run = (sockets?: string): Promise<RunResult> => {
         const [ssh, ...words] = sshLine(options, command, args, sockets);
-        const line: CommandLine = [ssh, ...words.slice(0, -1), `${words.at(-1)}${afterCommand("ssh")}`];
-        return execute(line, runOptions);
+        const line = loginCommand([command, ...args]);
+        return execute([ssh, ...words.slice(0, -1), line], { ...runOptions, preface });
       };
       const marked = await (sharesConnection(options) ? connectionOf(options).use(run, runOptions?.signal) : run());
-      const { result, hasFailed } = unmark("ssh", marked);
+      const { result, hasStarted, hasFailed } = unmark("ssh", marked);
       if (!hasFailed && (result.exitCode === 255 || result.exitCode === undefined)) throw unreachable(name, result);
-      return result;
+      if (preface.unfinished === undefined) return result;
+      const words = reasonOf({ ...result, stderr: `${preface.unfinished}${result.stderr}` });
+      throw new RunnerError(
+        "UNREACHABLE",
+        `${name}: the login runs no commands (exit code ${result.exitCode}): ${words}; log in as a user whose shell may start sh, without a forced command`,
+        { hasStarted },
+      );
     },
   };
 }
