@@ -23,6 +23,11 @@ export interface RunOptions {
   readonly isRepeatable?: boolean | undefined;
   /** The command changes nothing, so `joiningRunner` may send it together with others. Other runners ignore this. Default: false. */
   readonly readsOnly?: boolean | undefined;
+  /**
+   * The command prints less than 4 KiB of errors, and text in which NUL characters may be dropped; `onStdout` still gets every byte.
+   * `joiningRunner` then starts two processes for it in place of seven. Default: false.
+   */
+  readonly printsText?: boolean | undefined;
 }
 
 /** The result of a command that ran. */

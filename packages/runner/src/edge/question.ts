@@ -9,6 +9,7 @@ import { canceled, OUTPUT_BYTES_MAX, TIMEOUT_MS, timedOut, tooMuchOutput } from 
 export class Question {
   readonly line: CommandLine;
   readonly bytesMax: number;
+  readonly printsText: boolean;
   readonly timeoutMs: number;
   readonly answer: Promise<RunResult>;
   isOpen = true;
@@ -24,6 +25,7 @@ export class Question {
     const { timeoutMs = TIMEOUT_MS, outputBytesMax = OUTPUT_BYTES_MAX, signal, onStdout } = options;
     this.line = line;
     this.bytesMax = onStdout === undefined ? outputBytesMax : Number.POSITIVE_INFINITY;
+    this.printsText = options.printsText === true;
     this.timeoutMs = timeoutMs;
     this.#options = options;
     const onAbort = (): void => this.fail(canceled(line[0], signal));
@@ -62,8 +64,8 @@ export class Question {
 
   take({ kind, value }: Frame): void {
     if (!this.isOpen) return;
-    if (kind === "status") this.#exitCode = Number(value);
-    else if (kind === "stdout" || kind === "stderr") this.#keep(kind, Buffer.from(value, "base64"));
+    if (kind === "status") this.#exitCode = Number(value.toString());
+    else if (kind === "stdout" || kind === "stderr") this.#keep(kind, value);
     else if (this.#exitCode !== undefined) this.#settle(Promise.resolve(this.#result(this.#exitCode)));
   }
 

@@ -36,8 +36,13 @@ const SHELLS = {
   busybox: pathWith("busybox", Object.fromEntries(["sh", "head", "base64", "seq", "sleep"].map((n) => [n, "busybox"]))),
 };
 
-for (const [shell, PATH] of Object.entries(SHELLS))
+const WAYS = Object.entries(SHELLS).flatMap(([name, PATH]) =>
+  [false, true].map((printsText) => ({ shell: printsText ? `${name}, as text` : name, PATH, printsText })),
+);
+
+for (const { shell, PATH, printsText } of WAYS)
   describe.skipIf(PATH === undefined)(`joined commands with ${shell}`, () => {
+    const READS = { readsOnly: true, printsText };
     const far = (): ReturnType<typeof counted> => counted(localRunner({ env: { PATH: PATH ?? "" } }));
 
     it("are one command, and keep their arguments, outputs and exit codes", async () => {
@@ -60,9 +65,26 @@ for (const [shell, PATH] of Object.entries(SHELLS))
       const { runner } = far();
       const texts = ["", "\n", "\n\nlate", " \\ %s ü \n\n", `${"long".repeat(2_000)}\nmore\n`];
       const runs = texts.map((text) => runner.run("sh", ["-c", 'printf %s "$0" >&2', text], READS));
-      const endless = runner.run("sh", ["-c", "seq 1000000000 >&2"], { ...READS, outputBytesMax: 1_000 });
+      const endless = runner.run("sh", ["-c", "seq 1000000000 >&2"], { readsOnly: true, outputBytesMax: 1_000 });
       await expect(endless).rejects.toMatchObject({ code: "TOO_MUCH_OUTPUT" });
       expect((await Promise.all(runs)).map(({ stderr }) => stderr)).toEqual(texts);
+    });
+
+    it("keep every byte of a stream, and every character of a text", async () => {
+      const { runner } = counted(localRunner({ env: { PATH: PATH ?? "", LC_ALL: "C.UTF-8" } }));
+      const bytes = Buffer.from(Array.from({ length: 512 }, (_, at) => at % 256));
+      const text = `${bytes.toString("latin1", 1, 256)}\r\n:\n;\n${"€".repeat(900)}\n${"€".repeat(400)}`;
+      const [binary, textual] = [join(folder, "bytes"), join(folder, "text")];
+      writeFileSync(binary, bytes);
+      writeFileSync(textual, text);
+      const chunks: Uint8Array[] = [];
+      const results = await Promise.all([
+        runner.run("head", ["-c", "9999", textual], READS),
+        runner.run("head", ["-c", "9999", binary], { ...READS, onStdout: (chunk) => chunks.push(chunk) }),
+        runner.run("sh", ["-c", "echo $LC_ALL; kill -ALRM $$"], READS),
+      ]);
+      expect(results).toMatchObject([{ stdout: text }, { stdout: "" }, { stdout: "C.UTF-8\n", signal: "SIGALRM" }]);
+      expect(Buffer.concat(chunks)).toEqual(bytes);
     });
 
     it("outlast the limit for idle shells that hardened hosts export", async () => {
@@ -108,6 +130,13 @@ describe("joining", () => {
     expect(await twice(runner)).toMatchObject([{ value: { stdout: "1\n" } }, { value: { stdout: "1\n2\n" } }]);
     await twice(runner);
     expect(commands).toEqual(["sh", "seq", "seq", "seq", "seq"]);
+  });
+
+  it("works where a here-document is no pipe", async () => {
+    // At this level, bash writes here-documents to files, as it did before 5.1.
+    const { runner } = counted(localRunner({ env: { PATH: SHELLS.bash ?? SHELLS.sh ?? "", BASH_COMPAT: "44" } }));
+    const options = { ...READS, printsText: true };
+    expect(await twice(runner, options)).toMatchObject([{ value: { stdout: "1\n" } }, { value: { stdout: "1\n2\n" } }]);
   });
 
   it("gives a failure of the transport to every command", async () => {
