@@ -160,6 +160,6 @@ test.each([
 test.each([">", "|"])("text in a site file may be a block that begins with %s, as in 07ecdb8", (style) => {
   const block = (words: string): string => `${style}\n        ${words}\n`;
   const client = `    - who: ${block("the Neutron\n        servers")}      note: ${block("on each")}      command: [reset]\n`;
-  const site = parseSite(`members: [{ name: m1, ssh: m1 }]\nlayout:\n  clients:\n${client}`);
+  const site = parseSite(`members: [{ name: m1, ssh: m1 }]\nlayout:\n  clients:\n${client}`, "site.yaml");
   expect(site.profile.clients).toMatchObject([{ who: "the Neutron servers" }]);
 });
