@@ -83,6 +83,7 @@ class RunnerCaller implements ControlCaller {
         outputBytesMax: options.answerBytesMax ?? this.#options.answerBytesMax ?? CONTROL_ANSWER_BYTES_MAX,
         signal: signals.length > 1 ? AbortSignal.any(signals) : signals[0],
         readsOnly: !changesSomething(command),
+        printsText: true,
       });
     } catch (error) {
       throw error instanceof RunnerError ? this.#notRun(command, error) : error;

@@ -52,7 +52,7 @@ export function readHostReport(text: string, path: string, isPod: boolean, seesN
 }
 
 /** Reads a stamp. @throws ClusterError `INVALID_CONFIG` if it is not that of a regular file. */
-export function statOf(stamp: string | undefined, path: string): FileStat | undefined {
+function statOf(stamp: string | undefined, path: string): FileStat | undefined {
   if (stamp === undefined) return undefined;
   const [, id, size, seconds] = /^(\d+:\d+) 8[0-9a-f]{3} (\d+) (-?\d+) /.exec(stamp) ?? [];
   if (id === undefined)

@@ -4,20 +4,36 @@
 const STAMP = "%d:%i %f %s %Y %z";
 
 /**
- * Arguments: the database file, and the control socket. Prints lines that begin with a word; see `readHostReport`.
- * It starts four programs if a server has the file open, and otherwise a dozen, however many servers the host has.
+ * Arguments: the database file, the control socket, the file's stamp at the last reading, the offset up to which it is known, and the
+ * most bytes to send. Prints lines that begin with a word, up to "end"; see `readHostReport`. If the file has gained bytes, and not too
+ * many, a line with an offset follows, and then the bytes from there on. It starts three programs if a server has the file open,
+ * and otherwise a dozen, however many servers the host has.
  */
 export const REPORT_SCRIPT: string = `
 LC_ALL=C QUOTING_STYLE=literal; export LC_ALL QUOTING_STYLE
-file=$1 control=$2
+file=$1 control=$2 before=$3 known=$4 most=$5
 die() { printf '%s\\n' "$*" >&2; exit 1; }
+finish() {
+  echo end
+  # The file was opened before stat(1) ran. If it still has the name, the stamp is its own.
+  [ "$found" != "$before" ] && [ /proc/self/fd/7 -ef "$file" ] || exit 0
+  size=\${found#* * } && size=\${size%% *}
+  [ "\${found%% *}" = "\${before%% *}" ] && [ "$size" -gt "$known" ] || known=0
+  [ $((size - known)) -le "$most" ] || exit 0
+  echo "$known"
+  [ "$known" != 0 ] || exec head -c "$size" <&7
+  tail -c "+$((known + 1))" <&7 | head -c "$((size - known))"
+  exit
+}
 near=$file rest=
 until [ -e "\${near:-/}" ]; do
   [ ! -L "$near" ] || die "$near is a symbolic link to nothing"
   rest=/\${near##*/}$rest
   case $near in */*) near=\${near%/*} ;; *) near=. ;; esac
 done
-real=$(readlink -f -- "\${near:-/}") || die "$near cannot be resolved"
+real=$near step=$near
+case $near/ in [!/]* | *//* | */./* | */../*) ;; *) until [ -z "$step" ] || [ -L "$step" ]; do step=\${step%/*}; done ;; esac
+[ -z "$step" ] || real=$(readlink -f -- "$near") || die "$near cannot be resolved"
 real=\${real%/}$rest
 case $real in *[[:cntrl:]]*) die 'it leads to a path with control characters' ;; esac
 name=\${real##*/} folder=\${real%/*}
@@ -41,15 +57,17 @@ done 2>/dev/null
 holder=
 for descriptor; do [ "$descriptor" -ef "$file" ] && holder=$descriptor && break; done
 
-if found=$(stat -L -c '${STAMP}' -- "$file" 2>&1); then echo "file $found"
+exec 7<&-
+[ "$most" = 0 ] || [ ! -f "$file" ] || { command exec 7<"$file"; } 2>/dev/null
+if found=$(exec stat -L -c '${STAMP}' -- "$file" 2>&1); then echo "file $found"
 else case $found in *'No such file or directory') found=none ;; *) die "$found" ;; esac; fi
 exec 2>/dev/null
 date '+clock %s'
 stat -f -c 'space %a %S %T' -- "$folder/"
 # A server had the file open before and after stat(1), so the rest would add nothing.
 if [ "$found" != none ] && [ "$holder" -ef "$file" ]; then
-  printf 'open %s %s\\nend\\n' "\${found%% *}" "$holder"
-  exit
+  printf 'open %s %s\\n' "\${found%% *}" "$holder"
+  finish
 fi
 
 tag() { while IFS= read -r line; do printf '%s %s\\n' "$1" "$line"; done; }
@@ -79,7 +97,7 @@ fi
   tag mount < /proc/self/mountinfo
   [ -z "$control" ] || ! grep -qF -e " $control" /proc/net/unix || echo hidden
 }
-echo end
+finish
 `;
 
 /** Exit code of {@link SEND_SCRIPT}: another file has the name by now, as after a compaction. */
@@ -91,19 +109,4 @@ export const SEND_SCRIPT: string = `
 exec < "$1"
 [ "$(stat -L -c %d:%i /proc/self/fd/0)" = "$2" ] || exit ${REPLACED}
 tail -c "+$(($3 + 1))" | head -c "$4"
-`;
-
-/**
- * Arguments: the file, its stamp at the last reading, the offset up to which it is known, and the most bytes to send. Prints a line
- * with an offset and the present stamp, and then the bytes from there on. Prints nothing if there is nothing new, or too much.
- */
-export const NEWS_SCRIPT: string = `
-[ -f "$1" ] || exit
-exec < "$1"
-stamp=$(LC_ALL=C stat -L -c '${STAMP}' /proc/self/fd/0) && [ "$stamp" != "$2" ] || exit
-size=\${stamp#* * } && size=\${size%% *}
-[ "\${stamp%% *}" = "\${2%% *}" ] && [ "$size" -gt "$3" ] && offset=$3 || offset=0
-[ $((size - offset)) -le "$4" ] || exit
-echo "$offset $stamp"
-tail -c "+$((offset + 1))" | head -c "$((size - offset))"
 `;

@@ -173,6 +173,7 @@ function askThere<T>(
     const [program = "ovsdb-client", ...args] = [...toolPrefix, "ovsdb-client", ...question];
     const result = await runner.run(program, args, {
       readsOnly: true,
+      printsText: true,
       timeoutMs: options.timeoutMs + 10_000,
       signal: options.signal,
     });

@@ -5,7 +5,7 @@ import type { HostAccess, Target } from "../../../site/targets.ts";
 import type { DiskFacts } from "../../types.ts";
 import { type HostReport, readHostReport } from "../host-report.ts";
 import { REPORT_SCRIPT } from "../host-script.ts";
-import { askNews, type News } from "./readings.ts";
+import { endOf, lastReading, type News } from "./readings.ts";
 
 type Options = {
   readonly timeoutMs: number;
@@ -17,15 +17,16 @@ type Place = Pick<Target, "member" | "control"> & HostAccess & { readonly path: 
 
 /** A server replaces its file when it compacts it, and can do so between two commands. */
 const TRIES_MAX = 5;
+/** More would delay the other answers of the host, so it is sent by a command of its own. */
+const NEWS_BYTES_MAX = 2 << 20;
+const REPLY_BYTES_MAX = 8 * NEWS_BYTES_MAX;
+const END = "\nend\n";
 
 /** Returns the facts about a disk. @throws ClusterError or RunnerError if it is not known whether the file exists or what it holds. */
 export async function readDisk(place: Place, options: Options): Promise<DiskFacts> {
   let before: HostReport | undefined;
   for (let tries = 0; tries < TRIES_MAX; tries++) {
-    const [report, news] = await Promise.all([
-      askHost(place, options),
-      place.runner.name === "local" ? undefined : askNews(place, options),
-    ]);
+    const [report, news] = await askHost(place, options);
     // A server that starts, exits or compacts seems for a moment to have another file open.
     const isRepeated = before?.facts.isOpenFile === false && before.stat?.stamp === report.stat?.stamp;
     before = report;
@@ -39,18 +40,40 @@ export async function readDisk(place: Place, options: Options): Promise<DiskFact
   throw new ClusterError("LIMIT", `${place.path} was replaced each time that it was read; try again`);
 }
 
-async function askHost({ runner, path, control = "", ...sight }: Place, options: Options): Promise<HostReport> {
-  const { timeoutMs, signal } = options;
-  const args = ["-c", REPORT_SCRIPT, "ovnha", path, control];
+/** The report brings what the file has gained since its last reading. If that fails, the usual transfer follows and says why. */
+async function askHost(place: Place, options: Options): Promise<[HostReport, News | undefined]> {
+  const { runner, path, control = "", isPod = false, seesNode } = place;
+  const { timeoutMs, signal, fileBytesMax = NEWS_BYTES_MAX } = options;
+  const { stat, inspection, seam } = lastReading(place) ?? {};
+  const known = inspection === undefined || seam === undefined ? 0 : endOf(inspection) - seam.length;
+  const bytesMax = runner.name === "local" ? 0 : Math.floor(Math.min(fileBytesMax, NEWS_BYTES_MAX));
+  const args = ["-c", REPORT_SCRIPT, "ovnha", path, control, stat?.stamp ?? "", `${known}`, `${bytesMax}`];
+  const chunks: Uint8Array[] = [];
+  let received = 0;
+  const onStdout = (chunk: Uint8Array): void => {
+    received += chunk.length;
+    if (received > REPLY_BYTES_MAX) throw new ClusterError("LIMIT", `${runner.name} sends too much about ${path}`);
+    chunks.push(chunk);
+  };
   const sentMs = Date.now();
-  const { exitCode, stdout, stderr } = await runner.run("sh", args, { timeoutMs, signal, readsOnly: true });
-  if (exitCode === 0)
-    return withClock(readHostReport(stdout, path, sight.isPod === true, sight.seesNode), sentMs, Date.now());
-  const reason = stderr.trim().slice(-500) || `exit code ${exitCode}`;
-  throw new ClusterError(
-    "RUNNER",
-    `cannot examine ${path}: ${reason}; check the path; if this user lacks the right, ${USE_SUDO}`,
-  );
+  const [outcome] = await Promise.allSettled([
+    runner.run("sh", args, { timeoutMs, signal, onStdout, readsOnly: true, printsText: true }),
+  ]);
+  const all = Buffer.concat(chunks);
+  const isWhole = all.includes(END);
+  if (outcome.status === "rejected" && (!isWhole || signal?.aborted === true)) throw outcome.reason;
+  if (outcome.status === "fulfilled" && !isWhole && outcome.value.exitCode !== 0) {
+    const reason = outcome.value.stderr.trim().slice(-500) || `exit code ${outcome.value.exitCode}`;
+    throw new ClusterError(
+      "RUNNER",
+      `cannot examine ${path}: ${reason}; check the path; if this user lacks the right, ${USE_SUDO}`,
+    );
+  }
+  const end = isWhole ? all.indexOf(END) + END.length : all.length;
+  const report = withClock(readHostReport(all.toString("utf8", 0, end), path, isPod, seesNode), sentMs, Date.now());
+  const start = all.indexOf("\n", end) + 1;
+  const news = { offset: Number(all.toString("utf8", end, start)), bytes: all.subarray(start) };
+  return [report, start > 0 && news.offset + news.bytes.length === report.stat?.sizeBytes ? news : undefined];
 }
 
 /** The host read its clock between the two times. Only what that leaves unexplained counts, so a slow link is no offset. */
@@ -64,14 +87,11 @@ function withClock(report: HostReport, sentMs: number, receivedMs: number): Host
 async function withContent(
   place: Place,
   report: HostReport,
-  sent: News | undefined,
+  news: News | undefined,
   options: Options,
 ): Promise<DiskFacts> {
-  const { pid, facts } = report;
-  if (report.stat === undefined) return facts;
-  // The two questions ran side by side, and a server may have appended to the file between them.
-  const news = sent?.stat.id === report.stat.id ? sent : undefined;
-  const stat = news?.stat ?? report.stat;
+  const { pid, facts, stat } = report;
+  if (stat === undefined) return facts;
   const { member, runner, path } = place;
   const { timeoutMs, signal, fileBytesMax } = options;
   // Programs that read no files do not load the reader.

@@ -74,6 +74,7 @@ export class ClaimFolder {
     try {
       const { stdout } = await this.#host.exec(["sh", "-c", GLANCE, "ovnha", this.#path, CLAIM_PREFIX], {
         readsOnly: true,
+        printsText: true,
       });
       if (stdout !== "none\n") await this.list();
     } catch (error) {
