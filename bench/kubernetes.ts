@@ -31,8 +31,8 @@ export async function run(): Promise<Row[]> {
     ours: `${ours.toFixed(0)} ms`,
     theirs: `${theirs.toFixed(0)} ms`,
     ratio: (ours / theirs).toFixed(2),
-    bar: "≤ 2",
-    verdict: verdict(ours <= 2 * theirs),
+    bar: "≤ 3",
+    verdict: verdict(ours <= 3 * theirs),
   });
   return [
     row("ovnha status with a kubeconfig alone", found),

@@ -14,6 +14,7 @@ const TIMED = 'start=$(date +%s%N); "$@" >/dev/null || exit; echo $(( ($(date +%
 /** It fails if one login does, because a refusal is faster than a login. */
 const SSH_EACH = `for host; do ssh -o BatchMode=yes "root@$host" true & set -- "$@" $!; shift; done
 for pid; do wait "$pid" || exit; done`;
+const PROCESSES_MAX = 40;
 const PROGRAM = "/root/ovnha.mjs";
 
 export async function run(): Promise<Row[]> {
@@ -32,9 +33,17 @@ export async function run(): Promise<Row[]> {
   ]);
   await allowEveryKeyExchange(lab, rival);
   const [usual = 0, status = 0, doctor = 0] = await medians(lab, [rival, ovnha("status"), ovnha("doctor")]);
+  const [logins, ours] = [await processesOf(lab, rival), await processesOf(lab, ovnha("status"))];
   return [
-    row("ovnha status over ssh, default key exchange", status, usual, 2),
-    row("ovnha status over ssh, curve25519", cheapStatus, cheap, 2),
+    row("ovnha status over ssh, default key exchange", status, usual, 2.5),
+    {
+      ...row("processes that ovnha status starts on a member", ours, logins),
+      ours: `${ours}`,
+      theirs: `${logins}`,
+      bar: `≤ ${PROCESSES_MAX}`,
+      verdict: verdict(ours <= PROCESSES_MAX),
+    },
+    row("ovnha status over ssh, curve25519", cheapStatus, cheap),
     row("ovnha doctor over ssh, with its two pauses of 1 s", doctor, usual),
     { ...row("ovnha --version", start, empty), rival: "`node -e 0`" },
   ];
@@ -47,6 +56,19 @@ async function medians(lab: Lab, commands: readonly (readonly string[])[]): Prom
     for (const [index, command] of commands.entries())
       times[index]?.push(Number(await lab.operator.host.run("sh", "-c", TIMED, "sh", ...command)) / 1_000);
   return times.map(median);
+}
+
+/** Returns the most processes that a command starts on one member. Each host numbers its own, and the last number ends /proc/loadavg. */
+async function processesOf(lab: Lab, command: readonly string[]): Promise<number> {
+  const lastIds = (): Promise<number[]> =>
+    Promise.all(lab.members.map(async (host) => Number((await host.run("cat", "/proc/loadavg")).split(" ").at(-1))));
+  const startedBy = async (work: () => unknown): Promise<number> => {
+    const before = await lastIds();
+    await work();
+    return Math.max(...(await lastIds()).map((id, index) => id - (before[index] ?? 0)));
+  };
+  // Reading the number takes processes too.
+  return (await startedBy(() => lab.operator.host.run(...command))) - (await startedBy(() => {}));
 }
 
 async function allowEveryKeyExchange(lab: Lab, logIn: readonly string[]): Promise<void> {

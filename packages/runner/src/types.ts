@@ -24,8 +24,8 @@ export interface RunOptions {
   /** The command changes nothing, so `joiningRunner` may send it together with others. Other runners ignore this. Default: false. */
   readonly readsOnly?: boolean | undefined;
   /**
-   * The command prints less than 4 KiB of errors, and text in which NUL characters may be dropped; `onStdout` still gets every byte.
-   * `joiningRunner` then starts two processes for it in place of seven. Default: false.
+   * The command prints less than 4 KiB of errors, and lines of at most some 100 KiB whose NUL characters may be dropped. `onStdout`
+   * still gets every byte, of any output. `joiningRunner` then starts two or three processes for it in place of seven. Default: false.
    */
   readonly printsText?: boolean | undefined;
 }

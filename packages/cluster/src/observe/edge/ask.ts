@@ -173,7 +173,8 @@ function askThere<T>(
     const [program = "ovsdb-client", ...args] = [...toolPrefix, "ovsdb-client", ...question];
     const result = await runner.run(program, args, {
       readsOnly: true,
-      printsText: true,
+      // Other replies can be one line of many megabytes.
+      printsText: params[0] === "_Server",
       timeoutMs: options.timeoutMs + 10_000,
       signal: options.signal,
     });
