@@ -33,6 +33,8 @@ export interface Plan {
   readonly clusterIds?: Readonly<Record<string, string>>;
   /** The clusters that it gives up on purpose, by schema name. Their files are kept. */
   readonly givesUp?: Readonly<Record<string, readonly string[]>>;
+  /** The ids of those among them that were found to be born from wiped disks, and small. */
+  readonly accidental?: readonly string[];
   /** The ids of unfinished plans whose work it takes over. Those can then be neither resumed nor undone. */
   readonly supersedes?: readonly string[];
   /** The id of the plan that it takes back, from what the members remember of it. */

@@ -46,6 +46,8 @@ export interface PlanRecord {
   /** It leaves a database as it is, so the work of the plans that it supersedes is not over with it. */
   readonly isPartial?: boolean | undefined;
   readonly undoes?: string | undefined;
+  /** See `Plan.accidental`. An operator who has put their files back has withdrawn that verdict. */
+  readonly accidental?: readonly string[] | undefined;
 }
 
 const id = z.string().regex(/^[0-9a-f]{8}$/);
@@ -77,6 +79,7 @@ export const recordSchema: z.ZodType<PlanRecord> = z.object({
   supersedes: z.array(id),
   isPartial: z.boolean().optional(),
   undoes: id.optional(),
+  accidental: z.array(clusterId).optional(),
 });
 
 /** Returns what the members are to remember now. Undefined if the plan leaves nothing that a survey could not see. */
@@ -92,6 +95,7 @@ export function recordOf(plan: Plan, site: Site, state: PlanState): PlanRecord |
       restarts.some(({ member, database }) => member === name && database === DATABASE_NAMES[key]),
     ).flatMap((key) => addresses[key] ?? []),
   );
+  const hasMoved = steps.some((step) => step.phase === "move away" && state.steps.get(step.id) !== "waiting");
   return {
     version: 1,
     plan: plan.id,
@@ -105,6 +109,7 @@ export function recordOf(plan: Plan, site: Site, state: PlanState): PlanRecord |
     supersedes,
     isPartial: plan.kind === "recovery" && !undoes && databasesOf(site).some((key) => !state.steps.has(`prove.${key}`)),
     undoes,
+    accidental: state.undoing && hasMoved ? undefined : plan.accidental,
   };
 }
 
@@ -158,7 +163,7 @@ export function mergeRecords(copies: readonly PlanRecord[]): PlanRecord[] {
   const isTakenBack = ({ plan }: PlanRecord): boolean =>
     records.some(({ undoes, stage }) => undoes === plan && stage === "done");
   return records
-    .map((record): PlanRecord => (isTakenBack(record) ? { ...record, stage: "undone" } : record))
+    .map((record): PlanRecord => (isTakenBack(record) ? { ...record, stage: "undone", accidental: undefined } : record))
     .sort((a, b) => Number(follows(b, a)) - Number(follows(a, b)) || b.atMs - a.atMs);
 }
 

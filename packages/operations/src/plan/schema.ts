@@ -211,6 +211,7 @@ const plan = z.looseObject({
   databases: z.array(text),
   clusterIds: z.record(text, text).optional(),
   givesUp: z.record(text, z.array(text)).optional(),
+  accidental: z.array(text).optional(),
   supersedes: z.array(text).optional(),
   undoes: id.optional(),
   isDone: z.boolean(),

@@ -50,8 +50,8 @@ export interface Decision {
   readonly empty?: readonly Server[];
   /** The servers of other clusters than the site's own that are given up. They are stopped before anything else. */
   readonly givenUp?: readonly Server[];
-  /** How many rows clients may have stored in those and in the empty ones when they are stopped. Default: as many as now. */
-  readonly strayRowsMax?: number | undefined;
+  /** The ids of their clusters that wiped members have created. */
+  readonly accidental?: readonly string[];
   /** Of Northbound: it is not settled which one is the real one, so nothing is done to Southbound or to ovn-northd. */
   readonly isOpen?: boolean;
   /** A table of the clusters that were found, if there are several. */

@@ -138,17 +138,18 @@ function unchanged({ decision: { database, clusterId = "" }, server, isVoting }:
 
 /** Since the plan was made, clients may have written to a new database, or another operator may have rebuilt the cluster. */
 export function stillDispensable(decision: Decision, server: Server): Check[] {
-  const { key, database, empty = [], givenUp = [], strayRowsMax } = decision;
+  const { key, database, servers, empty = [], accidental = [] } = decision;
   const { name: member, disk, file } = server;
-  const path = server.member.databases[key].file;
-  // The plan names no loss for an empty Northbound, so it must stay empty. A member without a cluster may join one that is given up.
-  const mayGrow = empty.includes(server) ? key === "sb" || server.clusterId === undefined : givenUp.includes(server);
-  if (strayRowsMax !== undefined && mayGrow)
-    return [{ kind: "no rows", at: member, database: key, path, atMost: strayRowsMax }];
-  if (empty.includes(server)) return [{ kind: "no rows", at: member, database: key, path }];
+  // The plan names the loss of all rows that follow, however many they become. It names no loss for an empty Northbound.
+  const mayGrow = (other: Server): boolean =>
+    accidental.includes(other.clusterId ?? "") && (key === "sb" || !empty.includes(other));
+  // A member without a cluster may join the one that is given up.
+  const growing = (server.clusterId === undefined ? servers : [server]).find(mayGrow)?.clusterId;
+  if (growing === undefined && empty.includes(server))
+    return [{ kind: "no rows", at: member, database: key, path: server.member.databases[key].file }];
   return disk === undefined
     ? []
-    : observed({ type: "same-cluster", database, member, clusterId: file?.clusterId ?? "" });
+    : observed({ type: "same-cluster", database, member, clusterId: file?.clusterId ?? growing ?? "" });
 }
 
 /** Keeps the old files, removes the old ids, and lets the member join. Until an id is removed, all of it can be undone. */

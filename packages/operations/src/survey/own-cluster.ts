@@ -8,7 +8,7 @@ import { isSameAddress, type Server } from "./server.ts";
 import type { Evidence } from "./survey.ts";
 
 /** An accidental cluster has at most this part of the rows of the real one. */
-export const SMALL_PART: number = 1 / 3;
+const SMALL_PART = 1 / 3;
 const DAY_MS = 86_400_000;
 /** A cluster that has been the only working one for longer than this is in use, however small it is. In ms. */
 const YOUNG_MS = 7 * DAY_MS;
@@ -90,9 +90,10 @@ function isAccident(id: string, real: string, candidates: Candidates): boolean {
   return own !== undefined && others !== undefined && others > 0 && own <= others * SMALL_PART;
 }
 
-/** Whether a plan of the last day had found the cluster small, and was interrupted. Clients have gone on writing to it since. */
+/** Whether a plan of the last day had begun to give the cluster up. Clients have gone on writing to it since. */
 function isBeingGivenUp(id: string, real: string, { evidence, nowMs }: Candidates): boolean {
-  return unfinishedRecords(evidence.hosts?.records ?? []).some(
+  const records = evidence.hosts?.records ?? [];
+  return [...unfinishedRecords(records), ...records.filter(({ accidental }) => accidental?.includes(id))].some(
     ({ atMs, successions }) =>
       Math.abs(nowMs - atMs) < DAY_MS &&
       successions.some(({ from, to, source }) => from.includes(id) && (source?.clusterId ?? to) === real),

@@ -44,7 +44,9 @@ export class MemberRecords {
   /** Called before a step acts. A member that cannot store the record does not stop the plan: its files tell the rest. */
   async update(state: PlanState): Promise<void> {
     const { site } = this.#places;
-    const isSilent = this.#written === undefined && !hasActed(this.#plan, state) && !state.undoing;
+    // An accidental cluster grows, so a colleague who takes over needs the verdict from the moment of the agreement.
+    const isSilent =
+      this.#written === undefined && !hasActed(this.#plan, state) && !state.undoing && !this.#plan.accidental;
     const record = isSilent ? undefined : recordOf(this.#plan, site, state);
     const text = JSON.stringify(record);
     if (record === undefined || text === this.#written) return;

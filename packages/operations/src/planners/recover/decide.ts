@@ -18,7 +18,7 @@ import type { Evidence } from "../../survey/survey.ts";
 import { isVoting, keepCluster } from "./keep-cluster.ts";
 import { guardOldRows, lostContent } from "./lost-content.ts";
 import { chooseRepair } from "./member-repair.ts";
-import { comparisonOf, mayRival, strayRowsMax } from "./other-clusters.ts";
+import { comparisonOf, mayRival } from "./other-clusters.ts";
 import { fitPods } from "./pods.ts";
 import { rebuildCluster } from "./rebuild-cluster.ts";
 import { type MemberRepair, withoutRecover } from "./repair.ts";
@@ -48,7 +48,13 @@ function leftAlone(decision: Decision, isNorthAsked: boolean): Decision {
     text: "left as it is, because ovn-northd could erase it from the wrong Northbound",
     remedy: isNorthAsked ? "settle Northbound first" : "leave out --db",
   };
-  return { ...rest, isOpen: true, losses: [], questions: decision.problems.length === 0 ? decision.questions : [held] };
+  return {
+    ...rest,
+    isOpen: true,
+    accidental: [],
+    losses: [],
+    questions: decision.problems.length === 0 ? decision.questions : [held],
+  };
 }
 
 function decideDatabase(situation: Situation): Decision {
@@ -100,7 +106,7 @@ function decideDatabase(situation: Situation): Decision {
     ...chosen,
     empty,
     givenUp: comesBack ? givenUp : [],
-    strayRowsMax: strayRowsMax(situation),
+    accidental: situation.accidental.filter((id) => comesBack && givenUp.some((server) => server.clusterId === id)),
     isOpen: hasRival || lost.length > 0 || (!comesBack && isLost),
     problems: [...problems, ...(chosen.problems ?? [])],
   };

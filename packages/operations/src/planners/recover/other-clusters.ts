@@ -1,6 +1,5 @@
 /** Members that have another cluster than the site's own: when it is given up, and what a person needs to decide otherwise. */
 import { clustersOf, judgeOther } from "../../survey/clusters.ts";
-import { SMALL_PART } from "../../survey/own-cluster.ts";
 import { namesOf, type Server, STANDALONE } from "../../survey/server.ts";
 import type { Situation } from "../../survey/situation.ts";
 import { ask, type MemberRepair } from "./repair.ts";
@@ -78,15 +77,6 @@ function strayRows({ key, options }: Situation, clusterId: string): string {
   const more = rows > NAMED_MAX ? `, and ${rows - NAMED_MAX} more` : "";
   const names = `${written.slice(0, NAMED_MAX).join(", ")}${more}`;
   return `${what}, with the ${rows === 1 ? "row" : `${rows} rows`} that clients wrote to it (${names}) and any that follow; its file is kept`;
-}
-
-/** Clients go on writing to an accidental cluster until it is stopped. It must still be small then. */
-export function strayRowsMax({ key, accidental, options, clusterId = "", lineage }: Situation): number | undefined {
-  if (accidental.length === 0) return undefined;
-  if (key === "sb") return Number.MAX_SAFE_INTEGER;
-  const counts = lineage.generations(clusterId).map((id) => options.rows?.nb?.[id] ?? 0);
-  const stray = accidental.map((id) => options.rows?.nb?.[id] ?? 0);
-  return Math.floor(Math.max(Math.max(...counts) * SMALL_PART, ...stray) * 1.5);
 }
 
 /** Whether a cluster that is not given up could serve clients beside the site's own, or in its place. */

@@ -113,17 +113,19 @@ function proofsOf({ context, decisions }: Picture): Step[] {
 }
 
 /** Which clusters a plan is about, and which it gives up. */
-export function clusterFields(decisions: readonly Decision[]): Pick<Plan, "clusterIds" | "givesUp"> {
+export function clusterFields(decisions: readonly Decision[]): Pick<Plan, "clusterIds" | "givesUp" | "accidental"> {
   const givesUp = decisions.flatMap(({ database, givenUp = [] }) =>
     givenUp.length === 0
       ? []
       : [[database, [...new Set(givenUp.flatMap(({ clusterId }) => clusterId ?? []))]] as const],
   );
+  const accidental = decisions.flatMap((decision) => decision.accidental ?? []);
   return {
     clusterIds: Object.fromEntries(
       decisions.flatMap(({ database, clusterId }) => (clusterId ? [[database, clusterId]] : [])),
     ),
     ...(givesUp.length === 0 ? {} : { givesUp: Object.fromEntries(givesUp) }),
+    ...(accidental.length === 0 ? {} : { accidental }),
   };
 }
 
