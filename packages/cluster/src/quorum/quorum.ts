@@ -227,9 +227,14 @@ function stateWithoutVoices(view: DatabaseView, expectedMembers: number | undefi
   return answered.length > 0 ? "not-applicable" : "unknown";
 }
 
+/** A rebuild numbers the entries from the time. No cluster writes that many. */
+const REBUILT_INDEX_MIN = 1e12;
+
 /** Whether a server has created a cluster of its own: it is the only member, more are expected, and others connect to it. */
 function looksLikeSecondCluster({ leader, configured }: DatabaseView, expectedMembers?: number): boolean {
   if (configured.length !== 1 || (expectedMembers ?? 3) <= 1) return false;
+  // A server that has lost its file begins at index 1. This cluster was made on purpose, and the others have old files.
+  if ((leader?.status?.log?.start ?? 0) >= REBUILT_INDEX_MIN) return false;
   const shorts = new Set(configured.map(({ nickname }) => nickname));
   return (
     leader?.status?.connections?.some(

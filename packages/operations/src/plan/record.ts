@@ -21,9 +21,16 @@ export interface Succession {
   readonly to: string;
   /** Of a new cluster: its first log index, and the file that it was made from. */
   readonly index?: number | undefined;
-  readonly source?:
-    | { readonly name: string; readonly clusterId?: string | undefined; readonly index?: number | undefined }
-    | undefined;
+  readonly source?: Source | undefined;
+}
+
+interface Source {
+  readonly name: string;
+  readonly clusterId?: string | undefined;
+  readonly index?: number | undefined;
+  /** Of a member's file: the term of its last entry, and the time of its last transaction in ms since 1970. */
+  readonly term?: number | undefined;
+  readonly lastWriteMs?: number | undefined;
 }
 
 const STAGES = ["prepared", "stopped", "moved", "placed", "done", "undone"] as const;
@@ -54,6 +61,13 @@ const id = z.string().regex(/^[0-9a-f]{8}$/);
 const clusterId = z.string().regex(/^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/);
 export const INDEX_MAX: number = 2 ** 50;
 const index = z.number().int().min(0).max(INDEX_MAX);
+const sourceSchema = z.object({
+  name: z.string(),
+  clusterId: clusterId.optional(),
+  index: index.optional(),
+  term: z.number().optional(),
+  lastWriteMs: z.number().optional(),
+});
 
 export const recordSchema: z.ZodType<PlanRecord> = z.object({
   version: z.literal(1),
@@ -70,7 +84,7 @@ export const recordSchema: z.ZodType<PlanRecord> = z.object({
       from: z.array(clusterId),
       to: clusterId,
       index: index.optional(),
-      source: z.object({ name: z.string(), clusterId: clusterId.optional(), index: index.optional() }).optional(),
+      source: sourceSchema.optional(),
     }),
   ),
   ran: z.array(z.string()),
@@ -147,12 +161,13 @@ export function successionOf(
   const { expect, from: path } = converted;
   const fetched = actions.find((action) => action.kind === "fetch" && action.to === path);
   const name = fetched?.kind === "fetch" && fetched.at !== HERE ? `${fetched.at}:${fetched.from}` : path;
+  const last = expect.term === undefined ? {} : { term: expect.term, lastWriteMs: made?.finished?.dateMs };
   return {
     database: key,
     from: [...new Set([own, expect.clusterId, ...others].filter(isId))],
     to,
     index: made?.finished?.index,
-    source: { name: name.slice(-NAME_LENGTH_MAX), clusterId: expect.clusterId, index: expect.index },
+    source: { name: name.slice(-NAME_LENGTH_MAX), clusterId: expect.clusterId, index: expect.index, ...last },
   };
 }
 

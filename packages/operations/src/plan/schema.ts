@@ -77,6 +77,7 @@ const action = z.discriminatedUnion("kind", [
       databaseName: text,
       clusterId: text.optional(),
       index: count.optional(),
+      term: count.optional(),
       sha256: text.optional(),
       sizeBytes: count,
       contentBytes: count.optional(),

@@ -161,6 +161,8 @@ export interface ExpectedContent {
   readonly clusterId?: string | undefined;
   /** The log index of its last entry. A member's file must reach at least this far. */
   readonly index?: number | undefined;
+  /** Of a member's file: the term of that entry. */
+  readonly term?: number | undefined;
   /** Of the first `sizeBytes` bytes: a running server may append to its file. Undefined: the plan fetches the file itself. */
   readonly sha256: string | undefined;
   readonly sizeBytes: number;

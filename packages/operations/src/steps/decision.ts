@@ -50,6 +50,8 @@ export interface Decision {
   readonly empty?: readonly Server[];
   /** The servers of other clusters than the site's own that are given up. They are stopped before anything else. */
   readonly givenUp?: readonly Server[];
+  /** Those among them whose rows a rebuild has taken over. They must not take another write. */
+  readonly superseded?: readonly Server[];
   /** The ids of their clusters that wiped members have created. */
   readonly accidental?: readonly string[];
   /** Of Northbound: it is not settled which one is the real one, so nothing is done to Southbound or to ovn-northd. */

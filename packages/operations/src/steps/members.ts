@@ -138,7 +138,7 @@ function unchanged({ decision: { database, clusterId = "" }, server, isVoting }:
 
 /** Since the plan was made, clients may have written to a new database, or another operator may have rebuilt the cluster. */
 export function stillDispensable(decision: Decision, server: Server): Check[] {
-  const { key, database, servers, empty = [], accidental = [] } = decision;
+  const { key, database, servers, empty = [], accidental = [], superseded = [] } = decision;
   const { name: member, disk, file } = server;
   // The plan names the loss of all rows that follow, however many they become. It names no loss for an empty Northbound.
   const mayGrow = (other: Server): boolean =>
@@ -147,9 +147,12 @@ export function stillDispensable(decision: Decision, server: Server): Check[] {
   const growing = (server.clusterId === undefined ? servers : [server]).find(mayGrow)?.clusterId;
   if (growing === undefined && empty.includes(server))
     return [{ kind: "no rows", at: member, database: key, path: server.member.databases[key].file }];
-  return disk === undefined
-    ? []
-    : observed({ type: "same-cluster", database, member, clusterId: file?.clusterId ?? growing ?? "" });
+  if (disk === undefined) return [];
+  const { clusterId = growing ?? "", lastWriteMs } = file ?? {};
+  const same = observed({ type: "same-cluster", database, member, clusterId });
+  if (!superseded.includes(server)) return same;
+  const last = { index: server.log.index, ...(lastWriteMs === undefined ? {} : { lastWriteMs }) };
+  return [...same, ...observed({ type: "no-newer-file", database, member, clusterId, ...last })];
 }
 
 /** Keeps the old files, removes the old ids, and lets the member join. Until an id is removed, all of it can be undone. */

@@ -55,6 +55,7 @@ export function prepareSteps(context: PlanContext, cluster: NewCluster): Step[] 
   // A server may append to its file until that is copied. A backup must have all its rows, also if its damage was accepted: it is
   // one transaction, so damage leaves none of them.
   const { contentBytes, rows } = kind === "backup" ? source : { contentBytes: undefined, rows: undefined };
+  const term = kind === "clustered file" ? source.term : undefined;
   const fetch = step({
     id: `fetch.${key}`,
     phase: "prepare",
@@ -72,7 +73,7 @@ export function prepareSteps(context: PlanContext, cluster: NewCluster): Step[] 
         database: key,
         from: fetched,
         to: standalone,
-        expect: { databaseName, clusterId, index, sha256, sizeBytes, contentBytes, schemaVersion, rows },
+        expect: { databaseName, clusterId, index, term, sha256, sizeBytes, contentBytes, schemaVersion, rows },
         includeUncommitted,
       },
     ],

@@ -59,9 +59,9 @@ export class Lineage {
     return [...this.#valid, ...this.#void].find(({ to, source }) => to === id && source !== undefined);
   }
 
-  /** Returns the log index up to which the rows of the cluster went into a new one. Undefined if they never did. */
-  carriedUntil(id: string): number | undefined {
-    return this.#valid.find(({ source }) => source?.clusterId === id)?.source?.index;
+  /** Returns the file through which the rows of the cluster went into a new one. Undefined if they never did. */
+  carriedBy(id: string): Succession["source"] {
+    return this.#valid.find(({ source }) => source?.clusterId === id)?.source;
   }
 
   /** The highest log index with which a cluster has begun. */

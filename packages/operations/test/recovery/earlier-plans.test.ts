@@ -158,6 +158,22 @@ describe("after a colleague's rebuild", () => {
     expect(questions[0]?.remedy).toContain("ovnha restore FILE");
   });
 
+  it("two members that were away join, unless a later leader has written other entries than the source has", () => {
+    const back = (state: State): State => state.cluster(NEXT, [1], 9e12).with("dead", 2, 3);
+    const after = (term: number): RecoveryPlan => {
+      const successions = record("done").successions.map((one) => ({
+        ...one,
+        source: { name: "", clusterId: CLUSTER, index: 5_000_000_000, term },
+      }));
+      return plan(surveyOf(back, { ...more, hosts: { records: [record("done", { successions })] } }));
+    };
+    expect([after(1_000).actions.at(-2), after(1_000).questions]).toEqual(["[nb, sb] replace m2, m3", []]);
+    expect([after(0).steps, after(0).questions[0]?.remedy]).toEqual([
+      [],
+      expect.stringMatching(/^to keep the present/),
+    ]);
+  });
+
   it("no flag is offered that puts a backup in its place, even if the members remember nothing", () => {
     const { steps, questions } = plan(surveyOf(rebuilt, { ...more, hosts: {} }));
     expect([steps, questions.flatMap(({ flags = [] }) => flags)]).toEqual([[], []]);

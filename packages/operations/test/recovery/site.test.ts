@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { planRecovery, type RecoveryPlan } from "../../src/index.ts";
 import { initialState } from "../../src/plan/progress.ts";
+import { recordOf } from "../../src/plan/record.ts";
 import { hasOnlyPaused } from "../../src/plan/unfinished.ts";
 import type { MemberFacts, NorthdState } from "../../src/survey/facts.ts";
 import { addressOf, CLUSTER, hostsOf, NB, OTHER, observed, SB, State } from "../rehearse/states.ts";
@@ -76,6 +77,27 @@ describe("a cluster that was born from wiped disks", () => {
       return plan(surveyOf((state) => state.cluster(OTHER, [1, 2]), { ...rivals(800), hosts }));
     };
     expect([after(0).rebuilt, after(-2 * DAY_MS).rebuilt]).toEqual([[NB, SB], []]);
+  });
+
+  it("stays given up after a plan that was undone early, but not once an operator has put its files back", () => {
+    const planned = plan(surveyOf((state) => state.cluster(OTHER, [1, 2]), rivals()));
+    const after = (last: string, more: More = {}): readonly string[] => {
+      const begun = planned.steps.slice(0, planned.steps.findIndex(({ id }) => id === last) + 1);
+      const initial = initialState(planned);
+      const steps = new Map([...initial.steps, ...begun.map(({ id }) => [id, "undone"] as const)]);
+      const undone = recordOf(planned, site, { ...initial, steps, undoing: true, closed: "undone" });
+      const hosts = { records: undone && [undone] };
+      return plan(surveyOf((state) => state.cluster(OTHER, [1, 2]), { ...rivals(800), hosts, ...more })).rebuilt;
+    };
+    expect([after("stop"), after("move"), after("stop", { accepted: [OTHER] })]).toEqual([[NB, SB], [], []]);
+  });
+
+  it("needs its flag again if a plan that had it was broken off before any change", () => {
+    const survey = surveyOf((state) => state.cluster(OTHER, [1, 2]), rivals(400));
+    const planned = plan(survey, { accept: ["SECOND_CLUSTER"] });
+    const prepared = recordOf(planned, site, initialState(planned));
+    const again = plan({ ...survey, hosts: { ...survey.hosts, records: prepared && [prepared] } });
+    expect([planned.rebuilt, again.rebuilt]).toEqual([[NB, SB], []]);
   });
 
   it("is undone at once if it gets no further than the pause", () => {

@@ -106,6 +106,7 @@ function decideDatabase(situation: Situation): Decision {
     ...chosen,
     empty,
     givenUp: comesBack ? givenUp : [],
+    superseded: repairs.filter(({ isSuperseded }) => isSuperseded).map(({ server }) => server),
     accidental: situation.accidental.filter((id) => comesBack && givenUp.some((server) => server.clusterId === id)),
     isOpen: hasRival || lost.length > 0 || (!comesBack && isLost),
     problems: [...problems, ...(chosen.problems ?? [])],

@@ -30,22 +30,25 @@ export function repairOfOutsider(situation: Situation, server: Server, clusterId
   if (kind === "empty")
     return giveUp(isNew ? "empty new database" : "another cluster, whose rows ovn-northd writes again");
   if (accidental.includes(clusterId)) return giveUp("new cluster from a wiped disk", strayRows(situation, clusterId));
-  if (kind === "ended" && isCarriedOver(situation, server)) return giveUp("file from before a rebuild");
+  const present = clustersOf(servers);
+  const hasOwn = present.has(situation.clusterId ?? "");
+  // A cluster that could still work needs each of its members for that, so they are given up only together.
+  const isSuperseded =
+    kind === "ended"
+      ? isCarriedOver(situation, server)
+      : hasOwn && present.get(clusterId)?.every((one) => isCarriedOver(situation, one)) === true;
+  if (isSuperseded) return { ...giveUp("file from before a rebuild"), isSuperseded };
   // Even a single file of a cluster that has ended can have the newest rows: what this machine remembers may be out of date.
   const content = `${rows[clusterId] ?? "the"} rows`;
   if (options.accept?.includes("SECOND_CLUSTER") === true) return giveUp("second cluster", `${content} of ${what}`);
   // A pinned id is followed to the cluster that was made from it, so it cannot choose the former one.
-  const isFormer = lineage.follow(clusterId, new Set(clustersOf(servers).keys())) !== clusterId;
+  const isFormer = lineage.follow(clusterId, new Set(present.keys())) !== clusterId;
   const keep =
     isStandalone || isFormer
       ? "copy its file to this machine and run ovnha restore FILE"
       : `write that id as expected.clusterIds.${database} into the site file`;
   // Another operator may have rebuilt the site by hand. Its present rows must not give way to a backup because of one flag.
-  if (
-    !isStandalone &&
-    !clustersOf(servers).has(situation.clusterId ?? "") &&
-    !options.setAside?.some((file) => file.database === key)
-  )
+  if (!isStandalone && !hasOwn && !options.setAside?.some((file) => file.database === key))
     return ask(
       server,
       "another cluster than the known one",
@@ -53,19 +56,35 @@ export function repairOfOutsider(situation: Situation, server: Server, clusterId
       `if it is yours, as after a rebuild by hand, ${keep}, or confirm it with ovnha doctor --accept content-lost; if not, run: ovnha restore BACKUP`,
       `${content} of ${what}; no member has a file of cluster ${situation.clusterId} any more`,
     );
+  const flags = ["--accept", "second-cluster"];
+  if (isFormer)
+    return ask(
+      server,
+      "former cluster with other writes",
+      "SECOND_CLUSTER",
+      `to keep the present cluster, add --accept second-cluster; the old file is kept. Only to go back, which loses all writes since the rebuild, ${keep}`,
+      `${what} from before a rebuild may have writes that the present cluster lacks`,
+      flags,
+    );
   return ask(
     server,
     "second cluster",
     "SECOND_CLUSTER",
     `to keep those rows instead of the rows of cluster ${situation.clusterId}, ${keep}; to give them up, add --accept second-cluster`,
     `it has ${content} of ${what}, and two databases cannot be merged`,
-    ["--accept", "second-cluster"],
+    flags,
   );
 }
 
 /** Whether a rebuild has taken all that the file of this server has into the site's own cluster. */
-export function isCarriedOver({ lineage, clusterId: own = "" }: Situation, { clusterId = "", log }: Server): boolean {
-  return lineage.generations(own).includes(clusterId) && log.index <= (lineage.carriedUntil(clusterId) ?? -1);
+export function isCarriedOver({ lineage, clusterId: own = "" }: Situation, server: Server): boolean {
+  const { clusterId = "", log, file, flaw } = server;
+  const source = lineage.carriedBy(clusterId);
+  if (source === undefined || !lineage.generations(own).includes(clusterId)) return false;
+  // Each election adds an entry without rows.
+  if (flaw === undefined && source.lastWriteMs !== undefined && file?.lastWriteMs === source.lastWriteMs) return true;
+  // A later leader may have put other entries at the indexes that the source has.
+  return log.index <= (source.index ?? -1) && (log.term ?? 0) <= (source.term ?? Number.POSITIVE_INFINITY);
 }
 
 /** Chassis register again with the real Southbound, so its rows need no list. */

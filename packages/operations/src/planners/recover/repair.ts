@@ -12,6 +12,8 @@ export interface MemberRepair {
   readonly loss?: string | undefined;
   /** It has another cluster than the site's own, and that cluster is given up. */
   readonly isGivenUp?: boolean | undefined;
+  /** That cluster is given up because a rebuild has taken over all its rows. */
+  readonly isSuperseded?: boolean | undefined;
 }
 
 /** Leaves the member to a person. `flags` let the next run go on, if the person agrees. */
