@@ -18,11 +18,18 @@ export interface NewCluster {
 const UNSEEN_ENTRIES = 1e9;
 
 /**
- * Returns a log index above every one that a client has seen, also of clusters of which no file is left. No cluster writes an
- * entry in every millisecond for long, so the time is above the index of any earlier cluster that began at its own time.
+ * More than any cluster writes. Release 0.1.0 counted one for each ms, and added `UNSEEN_ENTRIES` at each further rebuild. Its
+ * clusters may be weeks ahead of the time, but they are all far below this count.
+ */
+const ENTRIES_PER_MS = 100;
+
+/**
+ * Returns a log index above every one that a client has seen, also of clusters of which nothing is left. That holds as long as
+ * no cluster begins ahead of the time, so a margin is added only if a clock is wrong.
  */
 export function firstIndex({ highestIndex, atMs }: Pick<NewCluster, "highestIndex" | "atMs">): number {
-  return Math.max(Math.floor(atMs), highestIndex + UNSEEN_ENTRIES);
+  const byTime = Math.floor(atMs) * ENTRIES_PER_MS;
+  return byTime > highestIndex ? byTime : highestIndex + UNSEEN_ENTRIES;
 }
 
 /** In the work folder: the rows of the new cluster. */
