@@ -167,7 +167,7 @@ describe("after a colleague's rebuild", () => {
       }));
       return plan(surveyOf(back, { ...more, hosts: { records: [record("done", { successions })] } }));
     };
-    expect([after(1_000).actions.at(-2), after(1_000).questions]).toEqual(["[nb, sb] replace m2, m3", []]);
+    expect([after(1_000).actions.at(-1), after(1_000).questions]).toEqual(["[nb, sb] replace m2, m3", []]);
     expect([after(0).steps, after(0).questions[0]?.remedy]).toEqual([
       [],
       expect.stringMatching(/^to keep the present/),

@@ -41,7 +41,7 @@ describe("the plan for a lost cluster", () => {
     const files = actionsOf(plan, "create.nb").filter((action) => action.kind === "create-cluster");
     const servers = Object.fromEntries(files.map(({ sid, address }) => [sid, address]));
     expect(Object.values(servers)).toEqual([1, 2, 3].map((n) => `tcp:10.0.0.${n}:6643`));
-    for (const { finished } of files) expect(finished).toEqual({ ...files[0]?.finished, servers, index: NOW_MS });
+    for (const { finished } of files) expect(finished).toEqual({ ...files[0]?.finished, servers, index: 100 * NOW_MS });
     expect(plan.clients).toEqual([]);
   });
 
