@@ -3,3 +3,4 @@ export { withWorkloads, type WorkloadOptions } from "./reach/kubernetes/edge/wit
 export type { KubernetesPlace } from "./site/aim.ts";
 export { dialerOf } from "./reach/edge/dialer.ts";
 export { findKubeOvn } from "./reach/kubernetes/edge/find-kube-ovn.ts";
+export { checkRights } from "./reach/kubernetes/edge/missing-rights.ts";

@@ -21,13 +21,16 @@ export class RunnerError extends Error {
   readonly code: RunnerErrorCode;
   /** With `UNREACHABLE`: false if the command showed no sign of having started. Undefined if the runner cannot tell. */
   readonly hasStarted?: boolean | undefined;
+  /** A login or a right was refused. The other end is alive, and another try would fail too. */
+  readonly isDenied?: boolean | undefined;
   constructor(
     code: RunnerErrorCode,
     message: string,
-    options?: ErrorOptions & { readonly hasStarted?: boolean | undefined },
+    options?: ErrorOptions & { readonly hasStarted?: boolean | undefined; readonly isDenied?: boolean | undefined },
   ) {
     super(message, options);
     this.code = code;
     this.hasStarted = options?.hasStarted;
+    this.isDenied = options?.isDenied;
   }
 }

@@ -58,7 +58,7 @@ is_ready() {
   echo True
 }
 
-case $words in get* | exec*) ;; *) exec 9>>"$root/changes" && flock 9 && echo "$words $only$replicas" >&9 ;; esac
+case $words in get* | exec* | create) ;; *) exec 9>>"$root/changes" && flock 9 && echo "$words $only$replicas" >&9 ;; esac
 case $words in
 "get pods")
   comma=

@@ -7,7 +7,7 @@ metadata: { name: ovnha-keeper, namespace: kube-system }
 rules:
   # kubectl delete watches until the pod is gone. The policy in rights.yaml limits deletions by the name of the pod.
   - { apiGroups: [""], resources: [pods], verbs: [create, delete, watch] }
-  - { apiGroups: [batch], resources: [jobs], verbs: [create, delete, list] }
+  - { apiGroups: [batch], resources: [jobs], verbs: [create, delete] }
   - apiGroups: [apps]
     resources: [deployments, statefulsets, daemonsets]
     resourceNames: [ovn-central, kube-ovn-controller, kube-ovn-monitor, kube-ovn-cni, kube-ovn-pinger]

@@ -15,6 +15,7 @@ const KUBECTL = `#!/bin/sh
 cd '${folder}' && echo "$*" >>calls
 [ ! -e failure ] || { cat failure >&2; exit 1; }
 case "$*" in
+*" create "*) [ ! -e rights ] || cat rights ;;
 *" exec "*) echo 'error: unable to upgrade connection: container not found ("ovn-central")' >&2; exit 1 ;;
 *" logs pod/ovn-central-x1 "*) echo "ERROR! host ip 10.0.0.7 not in env NODE_IPS" ;;
 *"get nodes"*) cat nodes ;;
@@ -54,7 +55,7 @@ describe.skipIf(hasOwnServers).sequential("with a kubeconfig", () => {
       { name: "lab", context: { namespace: "ovn" } },
     ];
     writeFileSync(inside("config"), JSON.stringify({ "current-context": "prod", contexts }));
-    for (const name of ["calls", "failure"]) rmSync(inside(name), { force: true });
+    for (const name of ["calls", "failure", "rights"]) rmSync(inside(name), { force: true });
     install();
   });
   afterAll(() => {
@@ -98,6 +99,18 @@ describe.skipIf(hasOwnServers).sequential("with a kubeconfig", () => {
     const { out } = await ovnha("--context", "lab", "-n", "kube-system", "status");
     expect(out).toContain("ovnha doctor --context lab --namespace kube-system");
     expect(await ovnha("status", "--context", "")).toMatchObject({ code: 64 });
+  });
+
+  it("status names the right that is missing, and does not advise a recovery", async () => {
+    const running = { containerStatuses: [{ name: "ovn-central", state: { running: {} } }] };
+    install(
+      {},
+      [1, 2, 3].map((number) => ({ ...crashedPod(number), status: { hostIP: `10.0.0.${number}`, ...running } })),
+    );
+    writeFileSync(inside("rights"), "false\ntrue\ntrue\n");
+    const out = (await ovnha("status")).out.replace(/\s+/g, " ");
+    expect(out).toContain("does not let this user get pods in kube-system");
+    expect(out).not.toContain("ovnha recover");
   });
 
   it("reports what kubectl reports", async () => {

@@ -2,7 +2,7 @@
 import { toleranceOf } from "../quorum/quorum.ts";
 import type { Quorum } from "../quorum/types.ts";
 import { arrivalsOf, type DatabaseView } from "../quorum/view.ts";
-import { type Context, type FindingDefinition, type Subject, TEMPORARY, waitRemedy } from "./definition.ts";
+import { advice, type Context, type FindingDefinition, type Subject, TEMPORARY, waitRemedy } from "./definition.ts";
 import { inStatus, printLinks, printQuorum, rolesOf, unanswered } from "./evidence.ts";
 import type { Evidence } from "./types.ts";
 import { judgeRows } from "../quorum/rows.ts";
@@ -91,6 +91,11 @@ export const quorumLostToDeadIds: FindingDefinition<"quorum-lost-to-dead-ids"> =
   },
 };
 
+const GET_ACCESS = advice(
+  "inspect",
+  "This user was refused, so the servers may be working. Correct the login, or get the rights that are named above.",
+);
+
 export const noAnswer: FindingDefinition<"no-answer"> = {
   code: "no-answer",
   area: "quorum",
@@ -106,7 +111,8 @@ export const noAnswer: FindingDefinition<"no-answer"> = {
   check({ view: { members } }) {
     if (members.length === 0 || !members.every(({ isUnreachable }) => isUnreachable)) return [];
     const evidence = members.map(({ failure = "no answer", member }) => unanswered(`${member}: ${failure}`));
-    return [{ members: members.map(({ member }) => member), evidence }];
+    const isDenied = members.some(({ seen: { status } }) => status?.ok === false && status.error.isDenied === true);
+    return [{ members: members.map(({ member }) => member), evidence, ...(isDenied && { remedy: GET_ACCESS }) }];
   },
 };
 

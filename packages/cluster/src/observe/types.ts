@@ -23,6 +23,8 @@ export type AnswerError = {
   readonly message: string;
   /** Absent if it is not known, and in observations that earlier releases stored. */
   readonly reason?: NoAnswerReason;
+  /** ssh, sudo or Kubernetes has refused this user. That shows nothing about the server. */
+  readonly isDenied?: true;
 };
 
 /** The row of one database in `_Server` (ovsdb-server(7), `_Server(5)`). */

@@ -153,6 +153,15 @@ describe("a rebuild", () => {
     expect(confirmed.losses).toEqual([expect.stringContaining("m2, m3")]);
   });
 
+  it("does not offer to call a member stopped that has only refused this user", () => {
+    const refuse = (answer: unknown): unknown =>
+      typeof answer === "object" && answer !== null && "message" in answer ? { ...answer, isDenied: true } : answer;
+    const refused = JSON.parse(JSON.stringify(observed(away)), (_key, value) => refuse(value)) as Observation;
+    const { blockers } = plan(refused);
+    expect(codes(plan(refused))).toEqual(["MEMBER_UNREACHABLE"]);
+    expect(JSON.stringify(blockers)).not.toMatch(/--stopped|host back/);
+  });
+
   it("is not chosen for members that answer, whatever the operator confirms", () => {
     expect(plan(new State().with("isolated", 1, 2, 3), { stopped: ["m2", "m3"] }).steps).toEqual([]);
   });

@@ -88,11 +88,19 @@ export function sudoRunner(runner: Runner): Runner {
       throw new RunnerError(
         "NOT_STARTED",
         `${runner.name}: sudo did not run ${command}: ${reasonOf(result)}; ${remedy}, or log in as root`,
+        { isDenied: true },
       );
     },
   };
 }
 
+/** ssh exits with 255 for every failure, so only its own words tell a host that refuses the login from one that is off. */
+const NO_LOGIN = /Permission denied \([\w,@.-]+\)\.|Host key verification failed|Too many authentication failures/;
+
 function unreachable(name: string, result: RunResult, hasStarted?: boolean): RunnerError {
-  return new RunnerError("UNREACHABLE", `${name}: the command could not be run: ${reasonOf(result)}`, { hasStarted });
+  const isDenied = NO_LOGIN.test(result.stderr) || undefined;
+  return new RunnerError("UNREACHABLE", `${name}: the command could not be run: ${reasonOf(result)}`, {
+    hasStarted,
+    isDenied,
+  });
 }

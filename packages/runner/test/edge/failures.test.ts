@@ -80,6 +80,7 @@ describe("a failure of the transport", () => {
     const error = (await outcomeOf(refused, "true")) as RunnerError;
     expect(failureOf(error)).toBe("TRANSPORT_FAILED");
     expect(error.message).toMatch(/^[^\r]*Permission denied[^\r]*$/);
+    expect(error.isDenied).toBe(true);
   });
 
   it("of kubectl is recognized in any words, also after the command has started", async () => {

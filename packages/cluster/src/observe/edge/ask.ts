@@ -32,7 +32,8 @@ export async function timed<T>(via: string, question: () => Promise<T>): Promise
     const value = await question();
     return { ok: true, value, ...when() };
   } catch (error) {
-    return { ok: false, error: answerError(error), ...when() };
+    const isDenied = [error, (error as Error).cause].some((one) => one instanceof RunnerError && one.isDenied);
+    return { ok: false, error: { ...answerError(error), ...(isDenied && { isDenied }) }, ...when() };
   }
 }
 

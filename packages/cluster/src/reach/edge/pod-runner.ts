@@ -2,6 +2,8 @@
 import { kubectlRunner, localRunner, type Runner, RunnerError } from "@ovnha/runner";
 import { PodError } from "../../control/tool-failure.ts";
 import { kubectlGet } from "../kubernetes/edge/kubectl-get.ts";
+import { denial } from "../kubernetes/edge/missing-rights.ts";
+import { TO_OBSERVE } from "../kubernetes/rights.ts";
 import { kubectlOptions, type PodSpec } from "../../site/runner-spec.ts";
 
 export interface Pod {
@@ -27,7 +29,12 @@ const OFFER_MS = 1_000;
 
 /** Returns what `kubectl get pods` lists. @throws RunnerError `UNREACHABLE` if it fails. */
 export async function getPods(spec: PodSpec, words: readonly string[], signal?: AbortSignal): Promise<Pod[]> {
-  return (await kubectlGet(spec, ["pods", ...words], signal)) as Pod[];
+  try {
+    return (await kubectlGet(spec, ["pods", ...words], signal)) as Pod[];
+  } catch (error) {
+    const hasFailed = error instanceof RunnerError && error.code === "UNREACHABLE";
+    throw (hasFailed ? await denial(spec, TO_OBSERVE) : undefined) ?? error;
+  }
 }
 
 /** Returns the member's pod as it is now: the one with its name, or the newest with the labels on its node. */
@@ -146,7 +153,8 @@ export function podRunner(spec: PodSpec): PodRunner {
           name = nameOf(pod);
           if (name !== before && !isStream) continue;
           if (pod !== undefined && isUnscheduled(pod)) throw new PodError("NO_POD", `pod ${name} has no node`, error);
-          throw isDown(pod, container) ? new PodError("CONTAINER_DOWN", error.message, error) : error;
+          if (isDown(pod, container)) throw new PodError("CONTAINER_DOWN", error.message, error);
+          throw (await unlessAborted(denial(spec, TO_OBSERVE), options?.signal)) ?? error;
         }
       }
     },

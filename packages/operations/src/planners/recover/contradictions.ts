@@ -4,6 +4,11 @@ import { isSameAddress, namesOf, ownerOf, type Server } from "../../survey/serve
 import { idsAt, isHeard, type Situation } from "../../survey/situation.ts";
 import { ask, type MemberRepair } from "./repair.ts";
 
+/** Whether ssh, sudo or Kubernetes has refused this user. */
+export function isDenied({ view: { seen } }: Server): boolean {
+  return [seen.disk, seen.status].some((answer) => answer?.ok === false && answer.error.isDenied === true);
+}
+
 /** Returns the question for a person, or undefined if the member can be judged. */
 export function findContradiction(situation: Situation, server: Server): MemberRepair | undefined {
   const { key, database, servers } = situation;
@@ -33,7 +38,9 @@ export function findContradiction(situation: Situation, server: Server): MemberR
   if (state === "unknown") {
     const reason = [view.seen.disk, view.seen.status].flatMap((answer) => (answer?.ok === false ? [answer.error] : []));
     const detail = `it is not known whether its server runs (${reason[0]?.message ?? "no access to its host"})`;
-    const remedy = "bring the host back, or correct its ssh or pod entry and its paths in the site file";
+    const remedy = isDenied(server)
+      ? "this user was refused, so the member may be running; correct the login, or get the missing rights"
+      : "bring the host back, or correct its ssh or pod entry and its paths in the site file";
     return ask(server, "cannot be reached", "MEMBER_UNREACHABLE", remedy, detail);
   }
   if (state !== "answers" && idsAt(situation, server).some((line) => isHeard(situation, line)))

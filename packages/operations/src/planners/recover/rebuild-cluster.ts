@@ -2,6 +2,7 @@
 import type { PlanFinding } from "../../plan/plan.ts";
 import { unfinishedRecords } from "../../plan/record.ts";
 import type { SourceFacts } from "../../survey/facts.ts";
+import { isDenied } from "./contradictions.ts";
 import { askAboutStranger } from "./keep-cluster.ts";
 import { clientRows } from "../../survey/client-rows.ts";
 import { ask, type MemberRepair } from "./repair.ts";
@@ -138,7 +139,7 @@ function mayBeStopped(situation: Situation, server: Server): boolean {
 /** Every old server is stopped by the plan, and every log is compared. */
 function mustBeKnown(situation: Situation, repair: MemberRepair): MemberRepair {
   const { server, question } = repair;
-  if (question !== undefined && mayBeStopped(situation, server)) {
+  if (question !== undefined && mayBeStopped(situation, server) && !isDenied(server)) {
     const remedy = `${question.remedy}. It may still work and have newer data; only if it is switched off and stays off, add --stopped ${server.name}`;
     return { ...repair, question: { ...question, remedy, flags: ["--stopped", server.name] } };
   }

@@ -9,7 +9,9 @@ import type { Command } from "../../../site/profile.ts";
 import type { PodSpec } from "../../../site/runner-spec.ts";
 import { FILES, fileJob, SIGN_OF_LIFE } from "../file-pod.ts";
 import { kubectl, type Manifest } from "../own-pods.ts";
+import { TO_REACH_FILES } from "../rights.ts";
 import { kubectlGet } from "./kubectl-get.ts";
+import { denial } from "./missing-rights.ts";
 
 /** A kubelet that runs reports on a new pod sooner than this, in ms. */
 const KUBELET_MS = 30_000;
@@ -38,16 +40,24 @@ const podState = z.object({
 /** The Jobs of this process have it in their names and labels. */
 let processToken: string | undefined;
 let jobCount = 0;
-/** The commands that remove the Jobs of this process, one for each cluster. */
-const removals = new Map<string, Command>();
+/** The Jobs of this process that may exist, by their names. */
+const removals = new Map<string, PodSpec>();
+/** Older Jobs have ended by themselves. */
+const REMOVALS_MAX = 64;
 
 function removeAll(): void {
-  for (const [program, ...args] of removals.values())
+  const byCluster = new Map<string, Command>();
+  for (const [name, spec] of removals) {
+    const key = JSON.stringify(kubectl(spec));
+    byCluster.set(key, [...(byCluster.get(key) ?? removal(spec)), name]);
+  }
+  for (const [program, ...args] of byCluster.values())
     spawnSync(program, args, { stdio: "ignore", timeout: KUBECTL_MS });
 }
 
-function removal(spec: PodSpec, selector: string): Command {
-  return kubectl(spec, "delete", "job,pod", `--selector=${selector}`, "--wait=false");
+/** A selector would need the right to list Jobs. Kubernetes deletes the pod with its Job. */
+function removal(spec: PodSpec, ...names: readonly string[]): Command {
+  return kubectl(spec, "delete", "job", "--ignore-not-found", "--wait=false", ...names);
 }
 
 function run([program, ...args]: Command, input?: string): Promise<RunResult> {
@@ -64,6 +74,7 @@ export class FilePodRunner implements Runner {
   #job: Job | undefined;
   #ready: Promise<Runner> | undefined;
   #beat: NodeJS.Timeout | undefined;
+  #hasFailedToStart = false;
   #running = 0;
   #usedMs = 0;
 
@@ -99,28 +110,36 @@ export class FilePodRunner implements Runner {
     const retry = (): void => {
       if (this.#ready === ready) this.#ready = undefined;
     };
-    ready.catch(() => setTimeout(retry, RETRY_MS).unref());
+    // The API server may be back at any moment, and to ask it again costs little.
+    ready.catch(() => setTimeout(retry, this.#hasFailedToStart ? RETRY_MS : 0).unref());
     return ready;
   }
 
   async #waitForPod(): Promise<Runner> {
     const { kind, namespace, context, kubeconfig, kubectl: program } = this.#spec;
     let isNew = false;
+    this.#hasFailedToStart = false;
     for (;;) {
       isNew ||= this.#job === undefined;
       const { name, createdMs } = this.#job ?? (await this.#create());
       const [found] = await kubectlGet(this.#spec, ["pods", `--selector=job-name=${name}`]);
       const pod = podState.safeParse(found).data;
       const { phase = "", message, containerStatuses: [container] = [] } = pod?.status ?? {};
-      if (pod !== undefined && phase === "Running")
-        return this.#enter({ kind, pod: pod.metadata.name, namespace, context, kubeconfig, kubectl: program });
+      if (pod !== undefined && phase === "Running") {
+        const runner = this.#enter({ kind, pod: pod.metadata.name, namespace, context, kubeconfig, kubectl: program });
+        // After an outage, the pod may be just about to end itself.
+        if (!isNew) await runner.run("touch", [SIGN_OF_LIFE], { timeoutMs: BEAT_MS });
+        return runner;
+      }
       const hasEnded = ["Succeeded", "Failed"].includes(phase);
       if (!isNew && (hasEnded || pod === undefined)) {
         this.#remove();
         continue;
       }
+      const limitMs = container === undefined ? KUBELET_MS : START_MS;
+      this.#hasFailedToStart = hasEnded || performance.now() - createdMs > limitMs;
       if (hasEnded) throw this.#failure(message ?? "it has ended");
-      if (performance.now() - createdMs > (container === undefined ? KUBELET_MS : START_MS))
+      if (this.#hasFailedToStart)
         throw this.#failure(
           pod === undefined
             ? `its Job makes no pod; see why with: kubectl describe job ${name}`
@@ -133,13 +152,18 @@ export class FilePodRunner implements Runner {
   async #create(): Promise<Job> {
     if (processToken === undefined) process.once("exit", removeAll);
     processToken ??= randomBytes(4).toString("hex");
-    const all = removal(this.#spec, `ovnha-process=${processToken}`);
-    removals.set(JSON.stringify(all), all);
     const name = `${FILES}-${processToken}-${++jobCount}`;
+    removals.set(name, this.#spec);
+    for (const old of [...removals.keys()].slice(0, -REMOVALS_MAX)) removals.delete(old);
     const job = fileJob(name, { "ovnha-process": processToken, "job-name": name }, this.#pod);
     const create = kubectl(this.#spec, "create", "--validate=false", "--filename=-");
     const { exitCode, stderr } = await run(create, JSON.stringify(job));
-    if (exitCode !== 0) throw this.#failure(stderr.trim().slice(-500));
+    if (exitCode !== 0) {
+      const denied = await denial(this.#spec, TO_REACH_FILES);
+      if (denied !== undefined) removals.delete(name);
+      this.#hasFailedToStart = denied !== undefined;
+      throw denied ?? this.#failure(stderr.trim().slice(-500));
+    }
     this.#beat ??= setInterval(() => this.#keepOrRemove(), BEAT_MS).unref();
     this.#job = { name, createdMs: performance.now() };
     return this.#job;
@@ -156,7 +180,7 @@ export class FilePodRunner implements Runner {
 
   /** If this fails, the pod ends by itself. */
   #remove(): void {
-    if (this.#job !== undefined) run(removal(this.#spec, `job-name=${this.#job.name}`)).catch(() => {});
+    if (this.#job !== undefined) run(removal(this.#spec, this.#job.name)).catch(() => {});
     clearInterval(this.#beat);
     [this.#job, this.#beat] = [undefined, undefined];
   }

@@ -50,7 +50,8 @@ export async function findKubeOvn(
   for (const namespace of namespaces) {
     // A user may have rights in only one of the namespaces. After any other failure, the next one may have another cluster.
     const found = await describeNamespace({ ...fixed, namespace }, signal).catch((error: unknown) => {
-      if (!(error instanceof RunnerError) || !/forbidden/i.test(error.message)) throw error;
+      if (!(error instanceof RunnerError) || !(error.isDenied === true || /forbidden/i.test(error.message)))
+        throw error;
       failure ??= error;
     });
     if (found === undefined) continue;

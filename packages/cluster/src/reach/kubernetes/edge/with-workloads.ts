@@ -7,7 +7,9 @@ import type { Site } from "../../../site/site.ts";
 import { FREEZE, HOLD } from "../holds.ts";
 import { clusterOf, liveSite, type PlacedPod } from "../live-site.ts";
 import type { Cluster } from "../own-pods.ts";
+import { lackText, roleText, TO_REPAIR } from "../rights.ts";
 import { kubectlGet } from "./kubectl-get.ts";
+import { missingRights } from "./missing-rights.ts";
 import { hostedSite, withFilesOfStoppedPods } from "./on-volumes.ts";
 import { readWorkloads } from "./read-workloads.ts";
 
@@ -50,10 +52,13 @@ async function fitted(site: Site, at: Cluster, { signal, onNote }: WorkloadOptio
   if (site.profile.pods?.statefulSets !== undefined && stops.flat().length > 0) return site;
   const isHosted = site.profile.name === KUBE_OVN_HCP.name;
   if (!isHosted && site.profile.name !== KUBE_OVN.name) return withFilesOfStoppedPods(site, { at, signal, onNote });
-  const [workloads, listed] = await Promise.all([
+  const [workloads, listed, missing] = await Promise.all([
     readWorkloads(at, signal),
     kubectlGet(at, ["pods", `--selector=app in (ovn-central,${HOLD},${FREEZE})`], signal),
+    missingRights(at, site.members.some(({ host }) => host.kind === "pod") ? TO_REPAIR : []),
   ]);
+  const { namespace = "" } = at;
+  if (missing.length > 0) onNote?.(`${lackText(missing, namespace)}; for a repair, ${roleText(missing, namespace)}`);
   const pods = listed.map((item): PlacedPod => {
     const { metadata, spec } = placed.safeParse(item).data ?? {};
     return { app: metadata?.labels?.app, node: spec?.nodeName };
