@@ -6,6 +6,7 @@ import type { Command } from "commander";
 import { addSiteOptions, type SiteFlags } from "../site/options.ts";
 import { quoted, siteArguments } from "../site/site.ts";
 import { addConfirmOptions, confirm, type ConfirmFlags } from "../terminal/confirm.ts";
+import { UsageError } from "../terminal/errors.ts";
 import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
 import type { Terminal } from "../terminal/terminal.ts";
@@ -68,6 +69,7 @@ const START_MS = 15_000;
 /** Executes a plan, and prints its progress. */
 export async function executeShown(plan: Plan, terminal: Terminal, options: ShownOptions): Promise<Result> {
   const { signal } = terminal;
+  const outageMs = outageOf(terminal);
   const onAbort = (): void =>
     terminal.err("ovnha: the command that runs is finished first; another Ctrl-C stops it too\n");
   signal.addEventListener("abort", onAbort, { once: true });
@@ -86,11 +88,18 @@ export async function executeShown(plan: Plan, terminal: Terminal, options: Show
       const text = isDetail || isUsual ? undefined : progressText(progress);
       if (text !== undefined) print({ ...terminal, out: terminal.err }, `${text}\n`);
     };
-    return await execute(plan, { ...options, signal, onProgress });
+    return await execute(plan, { ...options, outageMs, signal, onProgress });
   } finally {
     signal.removeEventListener("abort", onAbort);
     terminal.progress.setWork?.("finishing");
   }
+}
+
+function outageOf({ environment }: Terminal): number | undefined {
+  const text = environment["OVNHA_OUTAGE_SECONDS"] || undefined;
+  if (text !== undefined && !/^\d{1,5}$/.test(text))
+    throw new UsageError(`OVNHA_OUTAGE_SECONDS is ${JSON.stringify(text)}; set it to a whole number, such as 300`);
+  return text === undefined ? undefined : Number(text) * 1_000;
 }
 
 export function exitOf(result: Result, { signal, onOutcome }: Terminal): number {
@@ -115,13 +124,13 @@ function progressText(progress: Progress): string | undefined {
       return notes.length === 0 ? undefined : notes.map((note) => `    ${note}`).join("\n");
     }
     case "undo": {
-      const { undo, title } = progress.step;
-      return `undo: ${undo.kind === "actions" ? undo.title : `${title}: nothing to take back`}`;
+      const { undo } = progress.step;
+      return undo.kind === "actions" ? `undo: ${undo.title}` : undefined;
     }
-    case "undone":
-      return progress.notes.length === 0 ? undefined : progress.notes.map((note) => `    ${note}`).join("\n");
     case "note":
       return `note: ${progress.text}`;
+    // The title of an undo names its hosts, the journal has each file, and the end has the other notes.
+    case "undone":
     case "action":
     case "acted":
       return undefined;

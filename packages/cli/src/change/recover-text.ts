@@ -76,8 +76,7 @@ export function printEnd(
   causes: readonly Notice[] = [],
 ): void {
   const say = (text: string): void => print(terminal, `${text}\n`);
-  for (const note of result.notes)
-    if (result.outcome !== "undone" || note.includes("ovn-northd") || note.includes("reset")) say(note);
+  for (const note of result.notes) say(note);
   if (result.outcome === "undone" || (result.outcome === "done" && plan.undoes !== undefined))
     return say("Undone. Servers that were started with their own files keep running.");
   if (result.outcome === "stopped") return printStopped(terminal, plan, result, flags, causes);

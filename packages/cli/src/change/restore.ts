@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { readSite, type Site } from "@ovnha/cluster";
 import { diskOf, type Observation, statusOf } from "@ovnha/cluster/core";
-import { type Plan, planRestore, readOperation, readSource, renderPlan } from "@ovnha/operations";
+import { type Plan, type PlanState, planRestore, readOperation, readSource, renderPlan } from "@ovnha/operations";
 import { rehearseInSurvey, surveySite } from "@ovnha/operations/site";
 import { ACCEPTABLE, PlanError } from "@ovnha/operations/core";
 import type { Command } from "commander";
@@ -17,6 +17,7 @@ import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
 import { addRiskOption, type RiskFlags, riskName } from "../terminal/risk.ts";
 import type { Terminal } from "../terminal/terminal.ts";
+import { print as printText } from "../terminal/text.ts";
 import { carryOut, type ChangeFlags, operate } from "./operate.ts";
 import { acceptedCodes, freshBackup } from "./restore-parts.ts";
 import { reachFiles } from "./workloads.ts";
@@ -127,7 +128,8 @@ async function goOn(workFolder: string, flags: Flags, terminal: Terminal): Promi
   const { plan, site, state, events } = await readOperation(workFolder);
   const isJson = flags.json === true;
   const steps = Object.fromEntries(state.steps);
-  const show = (to: Terminal): void => to.out(renderPlan(plan, { brief: true, state }));
+  const show = (to: Terminal): void =>
+    flags.undo === undefined ? to.out(renderPlan(plan, { brief: true, state })) : printUndo(to, plan, state);
   if (!isJson) show(terminal);
   const print = (): void => {
     if (isJson) printJson(terminal, { plan, steps, events });
@@ -166,4 +168,13 @@ async function goOn(workFolder: string, flags: Flags, terminal: Terminal): Promi
   const isChanged = plan.kind === "restore" && state.closed === (isUndo ? "done" : undefined);
   if (code === EXIT.good && isChanged) await recordClusters(site, plan.databases, terminal);
   return code;
+}
+
+/** Prints the steps that an undo takes back, in its order. */
+function printUndo(terminal: Terminal, { kind, id, createdMs, steps }: Plan, state: PlanState): void {
+  const titles = steps.flatMap(({ id, undo }) =>
+    undo.kind === "actions" && !["waiting", "undone"].includes(state.steps.get(id) ?? "waiting") ? [undo.title] : [],
+  );
+  printText(terminal, `Undo the ${kind} ${id} of ${new Date(createdMs).toISOString()}\n`);
+  for (const [index, title] of titles.reverse().entries()) printText(terminal, `  ${index + 1}. ${title}\n`);
 }

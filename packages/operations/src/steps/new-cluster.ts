@@ -125,7 +125,7 @@ export function freezeStep({ site: { profile } }: PlanContext, before: readonly 
     do: profile.freeze.map((command) => run(HERE, command)),
     undo: {
       kind: "actions",
-      title: "Start it again",
+      title: "Start again what changes the databases",
       before: [],
       actions: profile.thaw.map((command) => run(HERE, command, true)),
     },

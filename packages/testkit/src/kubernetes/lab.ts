@@ -90,6 +90,17 @@ export class KubernetesLab implements AsyncDisposable {
     await this.#kubectl(["apply", "--server-side", manager, "--validate=false", "--filename=-"], list);
   }
 
+  /** Resets all connections to the API server, and refuses new ones: those of operators, kubelets and the scheduler. */
+  async withoutApi(meanwhile: () => Promise<unknown>): Promise<void> {
+    const nft = (rules: string): Promise<string> => succeeded(enter(this.#hub.pid, ["nft", "-f", "-"]), rules);
+    const rule = "ip daddr { 10.77.0.1, 10.78.0.1, 10.96.0.1 } tcp dport 443 reject with tcp reset";
+    await nft(`table ip lab {\nchain arriving {\ntype filter hook input priority 0\n${rule}\n}\n}\n`);
+    this.note("the API server is away");
+    await meanwhile();
+    await nft("flush ruleset\n");
+    this.note("the API server is back");
+  }
+
   /** Cuts a node's power, and empties its folder of the databases. */
   async wipe(name: string): Promise<void> {
     await this.node(name).powerOff();

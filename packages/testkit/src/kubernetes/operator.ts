@@ -34,11 +34,11 @@ export class Operator {
   }
 
   /** Runs the `ovnha` of this working tree. `onStep` is called when it reports the start of a step. */
-  async ovnha(args: readonly string[], onStep?: (step: Step) => void): Promise<Counted> {
+  async ovnha(args: readonly string[], onStep?: (step: Step) => void, limitS: number = LIMIT_S): Promise<Counted> {
     await this.machine.powerOn();
     this.#report(`${this.machine.name}$ ovnha ${args.join(" ")}`);
     const earlier = this.#calls().length;
-    const child = this.machine.start(["env", "-C", this.home, "ovnha", ...args], LIMIT_S);
+    const child = this.machine.start(["env", "-C", this.home, "ovnha", ...args], limitS);
     child.stdin.end();
     let reported = 0;
     const ran = await finished(child, (output) => {

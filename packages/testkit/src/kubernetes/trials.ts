@@ -1,5 +1,6 @@
 /** Situations of Kube-OVN, and what an operator with only a kubeconfig does in each. A new trial is one entry. */
 import { RECOVER, TAKE_OVER_MS } from "../lab/interruptions.ts";
+import type { Step } from "../lab/operator.ts";
 import { recordsBelow } from "../lab/oracle/evidence.ts";
 import { hashOf } from "../lab/pairs/cases.ts";
 import { DATABASES } from "../lab/server.ts";
@@ -9,6 +10,7 @@ import { DEPLOYED } from "./deployed.ts";
 import { installKeeper } from "./keeper.ts";
 import type { KubernetesLab } from "./lab.ts";
 import type { Oracle } from "./oracle.ts";
+import { RIGHTS } from "./rights.ts";
 import { RUNBOOK } from "./runbook.ts";
 import { inOrder, siteText, writeSite } from "./site-file.ts";
 import { STOP_HOOK } from "./stop-hook.ts";
@@ -25,6 +27,7 @@ const ORDERS = ["123", "132", "213", "231", "312", "321"];
 const KILLS = [1, 2, 3, 4];
 /** The keeper waits for several rounds before it acts, and the kubelet for several probes. */
 const KEEPER_MS = 420_000;
+const AWAY_LIMIT_S = 3_600;
 
 export const TRIALS: Readonly<Record<string, Trial>> = {
   founding: {
@@ -97,6 +100,11 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
       await restoreAndUndo(lab, oracle, ["ovn-central-2", "ovn-central-0", "ovn-central-1"]);
     },
   },
+  "api-away": {
+    about: "the API server is away for 60 s at each step of a restore in turn, and the same command finishes",
+    act: restoreWithoutApi,
+  },
+  rights: RIGHTS,
   "stop-hook": STOP_HOOK,
   ...Object.fromEntries(
     KILLS.map((number): [string, Trial] => [
@@ -180,6 +188,30 @@ async function restoreAndUndo(lab: KubernetesLab, oracle: Oracle, order: readonl
   const isBack = beforeRestore.every((each) => saved.has(each) || ports.includes(each));
   if (!isBack || !(await hasLaterRow()))
     throw new Error("the undo has not brought back the rows from after the backup");
+}
+
+/** OVNHA_AWAY_SECONDS shortens the absence. A step that begins during one needs no other. */
+async function restoreWithoutApi(lab: KubernetesLab, oracle: Oracle): Promise<void> {
+  const awayMs = Number(process.env["OVNHA_AWAY_SECONDS"] ?? 60) * 1_000;
+  const saved = await backUp(lab);
+  const begun = new Set<number>();
+  let away: Promise<void> | undefined;
+  const onStep = ({ number }: Step): void => {
+    if (begun.has(number)) return;
+    begun.add(number);
+    away ??= lab
+      .withoutApi(() => pace(awayMs))
+      .then(() => {
+        away = undefined;
+      });
+  };
+  const restore = ["restore", "backups", "--work", "work", "--yes", "--accept", "still-alive"];
+  const { code, output } = await lab.operator.ovnha(restore, onStep, AWAY_LIMIT_S);
+  await away;
+  if (code !== 0) throw new Error(`ovnha restore ended with exit code ${code}`);
+  if (!output.includes("the API server cannot be reached")) throw new Error("ovnha has not said why it waits");
+  if (output.includes("the fresh backup failed")) throw new Error("ovnha has taken no fresh backup");
+  oracle.forgive(lab.acknowledged().filter((each) => !saved.has(each)));
 }
 
 /** Runs the printed command in the pod of each agent. */

@@ -33,7 +33,9 @@ export class Operator {
   ): Promise<Ran & { readonly isInterrupted: boolean }> {
     await this.host.powerOn();
     this.#report(`${this.host.name}$ ovnha ${args.join(" ")}`);
-    const child = this.host.start(["sh", "-c", 'echo $$ >/run/ovnha.pid; exec ovnha "$@"', "sh", ...args], LIMIT_S);
+    // The faults of this lab last until the command has ended, so a longer wait for a host would only cost time.
+    const script = 'echo $$ >/run/ovnha.pid; OVNHA_OUTAGE_SECONDS=1 exec ovnha "$@"';
+    const child = this.host.start(["sh", "-c", script, "sh", ...args], LIMIT_S);
     child.stdin.end();
     let made: Promise<unknown> | undefined;
     let reported = 0;

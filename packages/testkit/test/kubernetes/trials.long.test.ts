@@ -5,7 +5,7 @@
 import { afterAll, describe, expect, test } from "vitest";
 import { canKubernetes, Stage, TRIALS } from "../../src/kubernetes.ts";
 
-const TRIAL_MS = 1_200_000;
+const TRIAL_MS = 3_600_000;
 const words = process.env["OVNHA_KUBERNETES_TRIALS"]?.split(",") ?? ["founding"];
 
 describe.skipIf(!canKubernetes())("on a real Kubernetes", () => {

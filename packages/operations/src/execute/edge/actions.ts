@@ -22,8 +22,19 @@ import { runCommand } from "./command.ts";
 export interface Outcome {
   readonly facts: Facts;
   readonly notes: readonly string[];
+  /** What has happened to files, which is no news once the step is done. */
+  readonly moves?: readonly Move[];
   /** Notes that the operator must also see at the end. */
   readonly warnings?: readonly string[];
+}
+
+type Move = { readonly at: string; readonly text: string };
+
+/** Returns one line for each move, with all hosts on which it was made. */
+export function moveLines({ moves = [] }: Outcome): string[] {
+  return [...new Set(moves.map(({ text }) => text))].map(
+    (text) => `${moves.flatMap((move) => (move.text === text ? move.at : [])).join(", ")}: ${text}`,
+  );
 }
 
 const NOTHING: Outcome = { facts: {}, notes: [] };
@@ -76,6 +87,7 @@ function joined(outcomes: readonly Outcome[]): Outcome {
   return {
     facts: Object.fromEntries(outcomes.flatMap(({ facts }) => Object.entries(facts))),
     notes: outcomes.flatMap(({ notes }) => notes),
+    moves: outcomes.flatMap(({ moves = [] }) => moves),
     warnings: outcomes.flatMap(({ warnings = [] }) => warnings),
   };
 }
@@ -139,6 +151,7 @@ async function backupAndCompare(action: Of<"backup">, context: Context): Promise
     }
   } catch (error) {
     signal?.throwIfAborted();
+    context.suspectLinks?.();
     notes.push(`the fresh backup failed, take one now (ovnha backup take): ${(error as Error).message}`);
   }
   return { facts: {}, notes };
@@ -166,7 +179,7 @@ async function changeFiles(actions: readonly FileAction[], context: Context): Pr
   });
   const host = context.host(first.at);
   const answers = await host.files(placeOfAction(first), operations);
-  const notes = actions.flatMap((action, index) => {
+  const texts = actions.flatMap((action, index) => {
     if (action.kind !== "move") return [];
     // A server that starts without a file may make an empty database.
     if (answers[index] === "missing" && action.required === true)
@@ -174,7 +187,7 @@ async function changeFiles(actions: readonly FileAction[], context: Context): Pr
     if (answers[index] === "moved") return [`${action.from} is now ${action.to}`];
     return answers[index] === "missing" ? [`${action.from} does not exist`] : [];
   });
-  return { facts: {}, notes };
+  return { ...NOTHING, moves: texts.map((text) => ({ at: first.at, text })) };
 }
 
 async function putFile(action: Of<"put">, context: Context): Promise<Outcome> {

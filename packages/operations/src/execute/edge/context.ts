@@ -15,6 +15,8 @@ export type FreshBackup = (
 export interface Context extends Places {
   readonly signal: AbortSignal | undefined;
   readonly freshBackup: FreshBackup | undefined;
+  /** Called if work that does not use these places has failed, which an outage may explain. */
+  readonly suspectLinks?: () => void;
   /** The value that an earlier step has recorded. Throws BackupError `JOURNAL` if there is none. */
   readonly fact: (ref: FactRef) => string;
 }

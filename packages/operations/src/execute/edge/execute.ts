@@ -3,7 +3,8 @@ import { isAbsolute } from "node:path";
 import { BackupError } from "@ovnha/backup/core";
 import { PlanError } from "../../plan/error.ts";
 import { observe } from "@ovnha/cluster";
-import { ClusterError, HERE, type Observation } from "@ovnha/cluster/core";
+import { ClusterError, type Command, HERE, type Observation } from "@ovnha/cluster/core";
+import { checkRights } from "@ovnha/cluster/kubernetes";
 import { GATE_EXTRAS, reasonsAtHosts } from "../gate/edge/hosts.ts";
 import { MemberRecords } from "./member-records.ts";
 import { restartedServers } from "../lock/edge/starts.ts";
@@ -21,8 +22,12 @@ import {
   nextMove,
   type PlanState,
 } from "../../plan/progress.ts";
+import { awaitWrites, undoneStop } from "./after-undo.ts";
+import { tidyCopies } from "./unused-copies.ts";
 import type { Context } from "./context.ts";
 import { AliveError, back, forward } from "./forward.ts";
+import { Links, OUTAGE_MS } from "./links.ts";
+import { leftBehind } from "../../plan/left-behind.ts";
 import { openJournal } from "./journal-file.ts";
 import { checkOldFiles } from "./old-files.ts";
 import { placesOf } from "../../survey/edge/places.ts";
@@ -55,16 +60,18 @@ export type CanUndo = boolean | "lose writes";
  * Holds the operation lock while it works, checks the conditions of each step, and stops at the first one that fails.
  *
  * @throws PlanError `REFUSED` for a plan with blockers, or an undo that is not possible; `JOURNAL`, `BUSY`, `IO`; `ABORTED`
- * if the signal was raised. ClusterError `LOCKED` if another operation is under way, `UNREACHABLE` if too few members answer.
+ * if the signal was raised. ClusterError `LOCKED` if another operation is under way, `UNREACHABLE` if too few members answer,
+ * `PRECONDITION` if this user lacks a right on Kubernetes.
  */
 export async function execute(plan: Plan, options: ExecuteOptions): Promise<Result> {
   const { site, runners, signal, freshBackup } = options;
   const workFolder = options.workFolder ?? plan.workFolder;
   if (workFolder !== undefined && !isAbsolute(workFolder))
     throw new PlanError("ARGUMENT", `the work folder ${workFolder} is not an absolute path`);
-  let direction: Direction = options.undo === undefined || options.undo === false ? "forward" : "undo";
+  const direction: Direction = options.undo === undefined || options.undo === false ? "forward" : "undo";
   const sha256 = planHash(plan);
-  const places = placesOf(site, runners, signal);
+  const links = new Links(placesOf(site, runners, signal), options.outageMs ?? OUTAGE_MS, signal);
+  const { places } = links;
   // Every place is looked up before anything is begun.
   for (const at of placesIn(plan)) places.host(at);
   let state = foldJournal(plan, sha256, workFolder === undefined ? [] : (await readJournal(workFolder)).events);
@@ -72,6 +79,7 @@ export async function execute(plan: Plan, options: ExecuteOptions): Promise<Resu
   refuse(first);
   if (first.kind === "closed")
     return { outcome: first.outcome, canUndo: undoOf(plan, state, workFolder), state, notes: [] };
+  if (runners === undefined) await checkRights(site, commandsHere(plan));
   const members = new MemberRecords(plan, places);
   // This comes before the claim, which would tell every operator that this plan is half done.
   await members.refuseOvertaken(state);
@@ -86,6 +94,7 @@ export async function execute(plan: Plan, options: ExecuteOptions): Promise<Resu
   const look = async (withDisks = false): Promise<Observation> => {
     const extras = hasGate ? GATE_EXTRAS : withDisks ? (["storage", "disk"] as const) : undefined;
     previous = await observe(site, { databases: databasesIn(plan), extras, previous, signal });
+    links.learn(previous);
     return previous;
   };
   const watcher = new Watcher({
@@ -119,7 +128,12 @@ export async function execute(plan: Plan, options: ExecuteOptions): Promise<Resu
           onNote,
         })
       : undefined;
-  const isLocked = async (): Promise<boolean> => (await own?.isHeld()) ?? options.lock?.signal.aborted !== true;
+  for (const member of own?.reached ?? []) links.reached(member);
+  const isLocked = async (): Promise<boolean> => {
+    const isHeld = await own?.isHeld();
+    if (isHeld === false) links.suspect();
+    return isHeld ?? options.lock?.signal.aborted !== true;
+  };
 
   // Another plan may have ended while this one waited for the claim.
   await members.refuseOvertaken(state);
@@ -137,6 +151,7 @@ export async function execute(plan: Plan, options: ExecuteOptions): Promise<Resu
     ...places,
     signal,
     freshBackup,
+    suspectLinks: () => links.suspect(),
     fact: ({ fact }) => {
       const value = state.facts.get(fact);
       if (value !== undefined) return value;
@@ -152,29 +167,88 @@ export async function execute(plan: Plan, options: ExecuteOptions): Promise<Resu
     state: () => state,
     startsOf: options.observe === undefined ? (step) => restartedServers(places, step) : undefined,
     isLocked,
+    checkLinks: async ({ acts }) => {
+      if (await links.mayHaveMissed(acts))
+        throw new PlanError("TOOL_FAILED", "the site could not be reached during this step");
+    },
     notes,
     confirmed: [],
     placed: new Set(),
     failedStarts: [],
   };
+  const afterOutage = async (): Promise<void> => {
+    await own?.regain();
+    members.includeAll();
+  };
+  try {
+    return await moveOn(run, { direction, workFolder, links, afterOutage });
+  } catch (error) {
+    for (const text of leftBehind(plan, site, state)) onNote(text);
+    throw error;
+  }
+}
+
+type Course = {
+  readonly direction: Direction;
+  readonly workFolder: string | undefined;
+  readonly links: Links;
+  readonly afterOutage: () => Promise<void>;
+};
+
+/** Makes one move after the other, until the plan is closed or a step fails. */
+async function moveOn(run: Run, { direction, workFolder, links, afterOutage }: Course): Promise<Result> {
+  const { plan, options, notes, state } = run;
+  const { signal, site } = options;
+  const isAborted = (): boolean => signal?.aborted === true;
+  const onNote = (text: string): void => options.onProgress?.({ type: "note", text });
   let failure: End | undefined;
+  let isRepeated = false;
   for (;;) {
     if (signal?.aborted === true) throw interrupted(signal, run, workFolder);
-    const move = nextMove(plan, state, direction);
+    const move = nextMove(plan, state(), direction);
     refuse(move);
-    if (move.kind === "close") await record({ type: "closed", outcome: move.outcome });
+    const unproved = move.kind === "close" && failure === undefined ? await proveUndo(run, workFolder) : undefined;
+    if (unproved !== undefined) return { ...unproved, state: state(), notes };
+    if (move.kind === "close") await run.record({ type: "closed", outcome: move.outcome });
+    if (move.kind === "close" && move.outcome === "done" && workFolder !== undefined)
+      notes.push(...(await tidyCopies(plan, workFolder, run.context)));
     if (move.kind === "close" && failure?.outcome === "stopped")
-      return { ...failure, canResume: false, canUndo: false, isTakenBack: true, state, notes };
+      return { ...failure, canResume: false, canUndo: false, isTakenBack: true, state: state(), notes };
     if (move.kind === "close" || move.kind === "closed")
-      return { outcome: move.outcome, canUndo: undoOf(plan, state, workFolder), state, notes };
+      return { outcome: move.outcome, canUndo: undoOf(plan, state(), workFolder), state: state(), notes };
     if (move.kind === "refused") continue;
     const end = await tryMove(move, run, workFolder);
-    if (end === undefined) continue;
-    const isInVain =
-      end.outcome === "stopped" && end.canUndo === true && (hasOnlyStopped(state) || hasOnlyPaused(plan, state));
-    if (options.takesBack !== true || !isInVain) return { ...end, state, notes };
+    const isStopped = end?.outcome === "stopped";
+    const isInVain = isStopped && end.canUndo === true && (hasOnlyStopped(state()) || hasOnlyPaused(plan, state()));
+    // While other hosts answer, an undo brings the service back sooner than a wait for a host that may be dead.
+    const takesBack = options.takesBack === true && isInVain && !(await links.mayHaveMissed(move.step.acts));
+    isRepeated = isStopped && (!takesBack || isRepeated) && (await links.outlast(move.step.acts, onNote));
+    if (isRepeated) {
+      // The next attempt is like a resume: it relies on nothing that was found before the outage.
+      await afterOutage();
+      run.confirmed.length = 0;
+      run.failedStarts.length = 0;
+      run.placed.clear();
+      continue;
+    }
+    links.nextStep();
+    if (end === undefined || isAborted()) continue;
+    if (!takesBack) return { ...end, state: state(), notes: [...notes, ...leftBehind(plan, site, state())] };
     [failure, direction] = [end, "undo"];
   }
+}
+
+/** The plan stays open if the old cluster does not come back, so that the same command can wait again. */
+async function proveUndo(run: Run, workFolder: string | undefined): Promise<End | undefined> {
+  const stop = undoneStop(run.plan, run.state());
+  if (stop === undefined) return undefined;
+  const { signal } = run.options;
+  const reason = await awaitWrites(stop, run).catch((error: unknown) => {
+    throw signal?.aborted === true ? interrupted(signal, run, workFolder) : error;
+  });
+  if (reason === undefined) return undefined;
+  const remedy = "find the cause with ovnha doctor";
+  return { outcome: "stopped", step: stop.id, reason, remedy, canResume: false, canUndo: false };
 }
 
 /** Every place that an action or a check of the plan names. */
@@ -186,6 +260,13 @@ function placesIn(plan: Plan): Set<string> {
       if ("at" in part && part.at !== HERE) found.add(part.at);
   }
   return found;
+}
+
+/** The commands that the plan or its undo runs on this machine. */
+function commandsHere({ steps }: Plan): Command[] {
+  return steps
+    .flatMap((step) => [...step.do, ...(step.undo.kind === "actions" ? step.undo.actions : [])])
+    .flatMap((action) => (action.kind === "run" && action.at === HERE ? [action.command] : []));
 }
 
 /** The databases that the plan changes, and those that its conditions are about. */
@@ -222,7 +303,7 @@ function interrupted(signal: AbortSignal, { plan, state }: Run, workFolder: stri
     remedy:
       workFolder === undefined
         ? "check the cluster, then make a new plan"
-        : `go on with: ${resumeCommand(plan.kind, workFolder, "--resume")}`,
+        : `go on with: ${resumeCommand(plan.kind, workFolder, state().undoing ? "--undo" : "--resume")}`,
   });
 }
 

@@ -2,7 +2,7 @@
 import { PlanError } from "../../plan/error.ts";
 import { type Action, type Check, isObserved, PATIENCE_MS, type Step } from "../../plan/step.ts";
 import { attemptOf, openSteps } from "../../plan/progress.ts";
-import { type Outcome, performAll, sideBySide } from "./actions.ts";
+import { moveLines, type Outcome, performAll, sideBySide } from "./actions.ts";
 import { firstFailure } from "./checks.ts";
 import type { Context } from "./context.ts";
 import { firstElections } from "./first-election.ts";
@@ -47,6 +47,8 @@ export async function forward(
     return { step, isDeclined: false };
   }
   await checkBefore(step, run);
+  // A server that could not be asked looks like one that is down.
+  await run.checkLinks(step);
   if (step.before.some(isObserved) && (!isChosen || options.confirm !== undefined)) {
     const now = await ready(isChosen ? [first, ...others] : [step], run);
     if (now !== step) throw refused(`${step.member} leads a database now, so that ${now.member} is next`);
@@ -140,7 +142,11 @@ async function act(step: Step, attempt: number, run: Run): Promise<void> {
   };
   const actions = attempt > 1 ? await withoutMade(step.do, context) : step.do;
   const before = await run.startsOf?.(step);
-  const { facts, notes, warnings = [] } = await sideBySide(actions, perform);
+  const outcome = await sideBySide(actions, perform);
+  const { facts, warnings = [] } = outcome;
+  const notes = [...moveLines(outcome), ...outcome.notes];
+  // Without a proof or a condition after it, nothing else shows that a command which may fail was lost on its way.
+  if (step.after.length === 0 && !step.do.some(({ kind }) => kind === "prove")) await run.checkLinks(step);
   run.notes.push(...warnings);
   onProgress?.({ type: "acted", step });
   if (step.id === "start") run.failedStarts.push(...notes);
@@ -198,11 +204,13 @@ export async function back(step: Step, attempt: number, run: Run): Promise<void>
     if (unmet !== undefined) throw refused(unmet);
     const own = step.undo.actions.filter(({ kind }) => kind !== "by hand");
     const outcome = await sideBySide(own, (actions) => performAll(actions, context));
-    notes = [...outcome.notes, ...(outcome.warnings ?? [])];
+    await run.checkLinks(step);
+    const news = [...outcome.notes, ...(outcome.warnings ?? [])];
+    notes = [...moveLines(outcome), ...news];
+    run.notes.push(...news);
     for (const action of step.undo.actions)
       if (action.kind === "by hand") run.notes.push(`to do by hand: ${action.text}`);
   }
   await record({ type: "undone", step: step.id, ...(notes.length === 0 ? {} : { notes }) });
-  run.notes.push(...notes);
   onProgress?.({ type: "undone", step, notes });
 }

@@ -50,7 +50,15 @@ export class MemberRecords {
     const record = isSilent ? undefined : recordOf(this.#plan, site, state);
     const text = JSON.stringify(record);
     if (record === undefined || text === this.#written) return;
-    this.#written = text;
-    this.#reached = await writeRecord(this.#places, state.closed === undefined ? this.#reached : site.members, record);
+    const asked = state.closed === undefined ? this.#reached : site.members;
+    const reached = await writeRecord(this.#places, asked, record);
+    // If no host has answered, the fault is at this end, and the next call tries them all again.
+    if (reached.length > 0) [this.#written, this.#reached] = [text, reached];
+  }
+
+  /** After an outage, the next record goes to every member again. */
+  includeAll(): void {
+    this.#reached = this.#places.site.members;
+    this.#written &&= "";
   }
 }

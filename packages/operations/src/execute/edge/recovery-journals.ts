@@ -1,6 +1,6 @@
 /** The journals of a site's recoveries on this machine, so that a resume or an undo needs no folder. */
 import { readdir } from "node:fs/promises";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { BackupError } from "@ovnha/backup/core";
 import { type Operation, readOperation } from "../../plan/edge/work-folder.ts";
 import { PlanError } from "../../plan/error.ts";
@@ -17,6 +17,12 @@ async function numbersIn(folder: string): Promise<number[]> {
 export async function newWorkFolder(stateFolder: string): Promise<string> {
   const [last = 0] = await numbersIn(stateFolder);
   return join(stateFolder, `recovery-${last + 1}`);
+}
+
+/** Returns the work folders of the recoveries before this one. */
+export async function earlierFolders(workFolder: string): Promise<string[]> {
+  const all = (await numbersIn(dirname(workFolder))).map((number) => join(dirname(workFolder), `recovery-${number}`));
+  return all.includes(workFolder) ? all.slice(all.indexOf(workFolder) + 1) : [];
 }
 
 /** @throws PlanError if the last journal cannot be trusted or read. */

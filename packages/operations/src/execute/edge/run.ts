@@ -60,6 +60,11 @@ export interface ExecuteOptions {
   readonly settleMs?: number | undefined;
   /** Between two observations, in ms. Default: 500. */
   readonly pollMs?: number | undefined;
+  /**
+   * How long a step waits for ssh or the API server if they fail during the plan, in ms. It then checks its conditions again, and
+   * goes on. With 0, the plan stops at once. Default: 5 minutes.
+   */
+  readonly outageMs?: number | undefined;
   /** Replaces the runners of the site. */
   readonly runners?: Runners | undefined;
   /** Replaces the observations of the site. */
@@ -80,6 +85,8 @@ export interface Run {
   readonly startsOf?: ((step: Step) => Promise<string[]>) | undefined;
   /** Whether the operation lock is still held. */
   readonly isLocked: () => Promise<boolean>;
+  /** Throws if an outage may have kept a question or a command of this attempt from arriving. */
+  readonly checkLinks: (step: Step) => Promise<void>;
   readonly notes: string[];
   /** Conditions, as JSON, that held at the end of the step before. */
   readonly confirmed: string[];

@@ -52,7 +52,7 @@ export async function callNorthd(
 }
 
 /** Kubernetes has said that the member has no pod, or that its container does not run. */
-function hasNoContainer(error: unknown): boolean {
+export function hasNoContainer(error: unknown): boolean {
   return error instanceof Error && "reason" in error && ["NO_POD", "CONTAINER_DOWN"].includes(`${error.reason}`);
 }
 

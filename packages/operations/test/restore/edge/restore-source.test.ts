@@ -135,5 +135,5 @@ test("a new file that disappeared is an error: a server started without it might
   const context = { host: () => host } as unknown as Context;
   const move = { kind: "move", at: "a", from: join(folder, "ready"), to } as const;
   await expect(performAll([{ ...move, required: true }], context)).rejects.toMatchObject({ code: "NOT_FOUND" });
-  expect((await performAll([move], context)).notes).toEqual([`${move.from} does not exist`]);
+  expect((await performAll([move], context)).moves).toEqual([{ at: "a", text: `${move.from} does not exist` }]);
 });

@@ -20,6 +20,9 @@ export class Claims {
   #token = "";
   #timer: NodeJS.Timeout | undefined;
   #hasLapsed = false;
+  /** Another operation has removed the claim, as it does with every expired one when it begins. */
+  #isTaken = false;
+  #regaining: Promise<void> | undefined;
 
   constructor(folders: readonly ClaimFolder[], claim: Claim, needed: number, findRivals: () => Promise<Rival[]>) {
     this.#folders = folders;
@@ -57,7 +60,8 @@ export class Claims {
 
   /** Whether no other operation can be running. Asks the hosts only if the last renewal leaves that open. */
   async isHeld(): Promise<boolean> {
-    if (this.#hasLapsed || this.members < this.#needed) return false;
+    if (this.#needed === 0 && this.#isLapsed()) await this.regain();
+    if (this.#isLapsed()) return false;
     if (this.members === 0) await this.#write();
     // An operation that is only trying to begin sees this claim, and withdraws its own.
     for (let tries = 0; tries < TRIES; tries++) {
@@ -69,13 +73,39 @@ export class Claims {
     return false;
   }
 
+  /** Renews the claim after the hosts were out of reach. One that has expired counts again only if no host has lost it. */
+  regain(): Promise<void> {
+    this.#regaining ??= this.#regain().finally(() => {
+      this.#regaining = undefined;
+    });
+    return this.#regaining;
+  }
+
+  async #regain(): Promise<void> {
+    const written = this.#folders.filter(({ writtenMs }) => writtenMs > 0);
+    await Promise.all(written.map((folder) => folder.list()));
+    const reached = written.filter(({ failure }) => failure === undefined);
+    if (this.#isLapsed()) {
+      this.#isTaken ||= reached.some(({ copies }) => copies.every(({ token }) => token !== this.#token));
+      if (this.#isTaken || countMembers(reached) < Math.max(1, this.#needed)) return;
+    }
+    await this.#write();
+    this.#hasLapsed = false;
+  }
+
+  /** Whether others may have regarded the claim as expired. It is then written only by {@link regain}. */
+  #isLapsed(): boolean {
+    const wasWritten = this.#folders.some(({ writtenMs }) => writtenMs > 0);
+    this.#hasLapsed ||= this.members < Math.max(wasWritten ? 1 : 0, this.#needed);
+    return this.#hasLapsed;
+  }
+
   /** Changes what the claim says. Returns the number of members that have stored it. */
   async change(fields: Partial<Claim>): Promise<number> {
     const claim = { ...this.#claim, ...fields };
     if (JSON.stringify(claim) !== JSON.stringify(this.#claim)) {
-      this.#hasLapsed ||= this.members < this.#needed;
       this.#claim = claim;
-      await this.#write();
+      if (!this.#isLapsed()) await this.#write();
     }
     return countMembers(this.#folders.filter(({ stored }) => stored === this.#claim));
   }
@@ -83,6 +113,8 @@ export class Claims {
   /** Removes the claim, unless it must outlive this process. On a host that does not answer, it expires. */
   async end(): Promise<void> {
     clearInterval(this.#timer);
+    // A renewal that is under way must not write the claim again after its removal.
+    await this.#regaining;
     const { isHalfDone, hold } = this.#claim;
     const written = this.#folders.filter(({ writtenMs, failure }) => writtenMs > 0 || failure === undefined);
     if (isHalfDone === true || hold !== undefined) await this.change({ isLeft: true });
@@ -100,8 +132,8 @@ export class Claims {
 
   /** Also tries the folders that failed: a host may be back, or a folder made again. */
   #renew(): void {
-    this.#hasLapsed ||= this.members < this.#needed;
-    for (const folder of this.#folders) if (!folder.isBusy) void folder.write(this.#token, this.#claim);
+    if (this.#isLapsed()) void this.regain();
+    else for (const folder of this.#folders) if (!folder.isBusy) void folder.write(this.#token, this.#claim);
   }
 
   #write(): Promise<void> {

@@ -27,7 +27,11 @@ export interface ProtectOptions extends ListOptions {
 }
 
 export interface Protection extends AsyncDisposable {
+  /** The members whose hosts have answered when it was taken. */
+  readonly reached: readonly string[];
   isHeld(): Promise<boolean>;
+  /** Renews the claims after an outage, unless another operation has taken the lock meanwhile. */
+  regain(): Promise<void>;
   /** Changes what the claims say. Returns whether a majority of the members has stored it. */
   change(fields: Pick<Claim, "isHalfDone" | "hold">): Promise<boolean>;
 }
@@ -59,6 +63,8 @@ export async function protect(site: Site, purpose: Omit<Claim, "by">, options: P
     throw error;
   }
   return {
+    reached: folders.filter(({ writtenMs }) => writtenMs > 0).map(({ member }) => member),
+    regain: () => claims.regain(),
     isHeld: async () => advisory?.isHeld !== false && (await claims.isHeld()),
     change: async (fields) => (await claims.change(fields)) >= majority,
     [Symbol.asyncDispose]: async () => void (await Promise.all([claims.end(), advisory?.release()])),

@@ -1,0 +1,48 @@
+/** What a plan that has not ended keeps stopped, paused or held. */
+import type { Site } from "@ovnha/cluster/core";
+import type { Plan } from "./plan.ts";
+import { hasBegun, type PlanState } from "./progress.ts";
+
+/** Returns a sentence for each such thing, and then one that says how to release them. Empty if there is none. */
+export function leftBehind(
+  { steps, databases }: Plan,
+  { platform, profile, members }: Site,
+  state: PlanState,
+): string[] {
+  const stopped = new Map<string, string>();
+  const paused = new Set<string>();
+  let isFrozen = false;
+  for (const { id, effects = [], undo } of steps) {
+    const now = state.steps.get(id) ?? "waiting";
+    // A step without an undo keeps its effect. One that has only begun may have taken something away, but not given it back.
+    const isDone = now === "done" || (now === "undone" && undo.kind === "nothing");
+    if (!isDone && (now === "waiting" || now === "undone")) continue;
+    if (id === "freeze" || (id === "thaw" && isDone)) isFrozen = id === "freeze";
+    // These pods did not run before, so the holds that this step makes have no effect in the plan.
+    for (const { name } of id === "scale" ? members : [])
+      for (const database of databases) stopped.set(`${name} ${database}`, name);
+    for (const { type, member, database } of effects) {
+      if (type === "stop" && now !== "undone") stopped.set(`${member} ${database}`, member);
+      if (type === "pause northd") paused.add(member);
+      if (isDone && (type === "start" || type === "restart")) stopped.delete(`${member} ${database}`);
+      if (isDone && type === "resume northd") paused.delete(member);
+    }
+  }
+  const list = (members: Iterable<string>): string => [...new Set(members)].join(", ");
+  const hasPods = platform !== undefined;
+  const found = [
+    stopped.size > 0 &&
+      (hasPods
+        ? `The pods ovnha-hold keep the database pods of ${list(stopped.values())} Pending.`
+        : `Database servers on ${list(stopped.values())} may be stopped.`),
+    hasBegun(state, "keep-away") && "A pod ovnha-hold keeps the database pod away from each node that is off.",
+    isFrozen &&
+      (hasPods
+        ? "The pods ovnha-freeze keep the controllers Pending, so new pods get no network."
+        : `The controllers of ${profile.name} are stopped.`),
+    paused.size > 0 && `ovn-northd on ${list(paused)} is paused or stopped, so no change reaches the network.`,
+  ].filter((text) => text !== false);
+  if (found.length === 0) return [];
+  const byHand = hasPods ? "Do not delete these pods" : "Do not start anything by hand";
+  return [...found, `This does not expire. ${byHand}: "ovnha recover" releases it safely, from any machine.`];
+}
