@@ -51,7 +51,9 @@ inside() {
 if [ "$program" = inside ]; then inside "$@"; exit; fi
 if [ "$program" = ssh ]; then
   while [ "$1" != -- ]; do shift; done
-  eval "inside $2 $3"
+  # The runner sends "exec sh -c SCRIPT", and the command follows the marks in that script.
+  eval "set -- $3 $2"
+  eval "${4%%started; *}started; inside $5 ${4#*started; }"
   exit
 fi
 
