@@ -1,7 +1,13 @@
 import { defineConfig, type Options } from "tsup";
 
 const all: Options = {
-  entry: { index: "src/index.ts", core: "src/core.ts", metrics: "src/metrics.ts", kubernetes: "src/kubernetes.ts" },
+  entry: {
+    index: "src/index.ts",
+    core: "src/core.ts",
+    metrics: "src/metrics.ts",
+    kubernetes: "src/kubernetes.ts",
+    internal: "src/internal.ts",
+  },
   format: ["esm", "cjs"],
   target: "node20",
   sourcemap: true,

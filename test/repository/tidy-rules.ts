@@ -44,7 +44,7 @@ export const FOLDER_ORDER: Readonly<Record<string, readonly string[]>> = {
     ...["input", "status", "control", "site", "reach", "observe", "quorum", "history"],
     ...["findings", "verdict", "notices", "paste", "metrics"],
   ],
-  operations: ["plan", "survey", "memory", "steps", "planners", "rehearse", "execute", "keeper"],
+  operations: ["plan", "survey", "memory", "steps", "planners", "rehearse", "execute", "examine", "keeper"],
 };
 
 /** Files in no folder that every folder of their package may import. */
@@ -292,9 +292,8 @@ function checkPurity(source: Source): Complaint[] {
   const complaints: Complaint[] = [];
   const complain = (line: number, what: string): unknown =>
     complaints.push({ rule: "purity", path, line, message: `${what} belongs in a folder named edge` });
-  const isIndex = /^packages\/[^/]+\/src\/(deprecated|index|kubernetes|site|stream|transport|twin|watch)\.ts$/.test(
-    path,
-  );
+  const isIndex =
+    /^packages\/[^/]+\/src\/(deprecated|index|internal|kubernetes|site|stream|transport|twin|watch)\.ts$/.test(path);
   for (const { specifier, line } of imports) {
     if (isNodeModule(specifier)) complain(line, specifier);
     const target = specifier.startsWith(".") ? resolve(path, specifier) : "";

@@ -24,7 +24,7 @@ export {
   type KnownCluster,
 } from "./history/history.ts";
 export { nearestWord } from "./input/nearest.ts";
-export { parseDuration, parseSize } from "./input/quantities.ts";
+export { formatDuration, parseDuration, parseSize } from "./input/quantities.ts";
 export { cleanDocument, textOfBytes } from "./input/text.ts";
 export { type CrashLoop, crashLoopOf, type LastError, lastErrorOf } from "./observe/crashes.ts";
 export { type ObservedChange, type ChangedFact, changesBetween } from "./observe/changes.ts";
@@ -79,6 +79,7 @@ export {
 } from "./quorum/view.ts";
 export { clientRemote, remotesForClients } from "./site/client-remote.ts";
 export type { KeeperLimits, KeeperRight } from "./site/keeper.ts";
+export { northdFolder } from "./site/northd.ts";
 export { type FilePodByHand, filePodByHand } from "./reach/kubernetes/file-pod.ts";
 export {
   baseName,
@@ -111,6 +112,7 @@ export { formatClusterStatus } from "./status/format.ts";
 export { parseClusterStatus, readStatusAnswer } from "./status/parse.ts";
 export type { ClusterStatus, PeerConnection, ServerLine, StatusAnswer } from "./status/types.ts";
 export { assess, type AssessOptions } from "./verdict/assess.ts";
+export { type FindingCause, groupByCause } from "./verdict/causes.ts";
 export { weightOf } from "./verdict/to-findings.ts";
 export { remember, track } from "./verdict/track.ts";
 export type { DatabaseVerdict, Finding, Health, KnownLeader, Verdict } from "./verdict/types.ts";

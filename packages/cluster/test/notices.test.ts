@@ -52,6 +52,9 @@ const STALE = "ovsdb_cs|WARN|tcp:10.0.0.1:6642: clustered database server has st
 const PROBE = "reconnect|ERR|tcp:10.0.0.1:6642: no response to inactivity probe after 5 seconds, disconnecting";
 const ERROR = 'ovsdb_idl|WARN|transaction error: {"details":"x","error":"constraint violation"}';
 const FAILED = "ovn_northd|INFO|OVNSB commit failed, force recompute next time.";
+const LOST = "ovn_northd|INFO|ovn-northd lock lost. This ovn-northd instance is now on standby.";
+const CLOSED = "reconnect|INFO|tcp:10.0.0.1:6642: connection closed by peer";
+const CRASH = [FAILED, "daemon_unix(monitor)|ERR|1 crashes: pid 9 died, killed (Segmentation fault), restarting"];
 const PINNED = "main|WARN|controller version - 23.06 mismatch with northd version - 23.03";
 const refused = (...lines: string[]): Partial<MemberClients> => ({
   cutOff: ["Southbound"],
@@ -78,6 +81,11 @@ const FAULTS: readonly [string, Partial<NoticeFacts>][] = [
     ),
   ],
   ["warning northd-stale", watched(() => [ACTIVE, refused(STALE)])],
+  ["info northd-elsewhere", watched(() => [{ state: "stopped", absentSinceMs: 1 }])],
+  ["critical northd-down", watched(() => [{ state: "stopped", absentSinceMs: 3 }])],
+  ["critical northd-crashes", watched(() => [{ ...ACTIVE, northdLog: logOf(0, ...CRASH, ...CRASH) }])],
+  ["warning northd-crashes", watched(() => [ACTIVE, { northdLog: logOf(0, ...CRASH, ...CRASH) }])],
+  ["warning northd-loses-lock", watched(() => [{ ...ACTIVE, northdLog: logOf(0, LOST, LOST, LOST) }])],
   ["critical northd-hung", watched(() => [silent(7), {}])],
   ["info northd-hung", watched((index) => [silent(index), {}])],
   ["critical northd-cut-off", watched(() => [refused("ovsdb_cs|INFO|is not cluster leader")])],
@@ -204,6 +212,11 @@ test.each<[string, Partial<NoticeFacts>]>([
     ),
   ],
   ["standbys that know only their own member", watched(() => [ACTIVE, refused("ovsdb_cs|INFO|is not cluster leader")])],
+  [
+    "a lock that is lost with each leader",
+    watched(() => [{ ...ACTIVE, northdLog: logOf(0, CLOSED, LOST, CLOSED, LOST, CLOSED, LOST) }]),
+  ],
+  ["one crash", watched(() => [{ ...ACTIVE, northdLog: logOf(0, ...CRASH) }])],
   ["a failure that does not repeat", watched(() => [{ ...ACTIVE, northdLog: logOf(0, ERROR, FAILED) }])],
   [
     "old lines",

@@ -1,5 +1,5 @@
 /** `@ovnha/operations/site`: one picture of the whole site, and the whole of `ovnha recover` for programs. */
-export { type PreparedRecovery, prepareRecovery, type RecoveryRequest } from "./execute/edge/prepare-recovery.ts";
+export { type PreparedRecovery, prepareRecovery, type RecoveryRequest } from "./examine/edge/prepare-recovery.ts";
 export { rehearseInSurvey } from "./execute/edge/rehearse-survey.ts";
 export { followClusters } from "./survey/edge/records.ts";
 export { surveySite } from "./survey/edge/survey-site.ts";
@@ -7,4 +7,5 @@ export type { Survey } from "./survey/survey.ts";
 export { SiteMemory } from "./memory/edge/site-memory.ts";
 export { stateFolder, writeHistory } from "./memory/edge/state-files.ts";
 export { parseHistory } from "./memory/formats.ts";
-export { lastDrill } from "./memory/drill-record.ts";
+export { examine, Examiner } from "./examine/edge/examine.ts";
+export type { Examination, ExamineOptions } from "./examine/edge/examination.ts";

@@ -43,7 +43,8 @@ function publicEntries(): Map<string, string> {
     for (const entry of Object.keys(publishConfig?.exports ?? {})) {
       const source = exports[entry]?.["ovnha-source"];
       // The scope is left out, because a release may rename it.
-      if (source !== undefined) entries.set(folder + entry.slice(1), join(PACKAGES, folder, source));
+      if (source !== undefined && entry !== "./internal")
+        entries.set(folder + entry.slice(1), join(PACKAGES, folder, source));
     }
   }
   return entries;

@@ -6,7 +6,7 @@ import { inspect } from "@ovnha/dbfile";
 import { parseRemotes } from "@ovnha/ovsdb/core";
 import { onFile } from "../file/text.ts";
 import type { SiteFlags } from "../site/options.ts";
-import { remotesOf } from "../site/remotes.ts";
+import { clientRemotesOf } from "@ovnha/cluster/internal";
 import { resolveSite } from "../site/site.ts";
 import { UsageError } from "../terminal/errors.ts";
 import type { RiskFlags } from "../terminal/risk.ts";
@@ -55,7 +55,7 @@ function sourcesOf(
   { db: databases, nb, sb }: TakeFlags,
   takesAll: boolean,
 ): DatabaseSource[] {
-  const remotes = site === undefined ? new Map<string, string[]>() : remotesOf(site, databases);
+  const remotes = site === undefined ? new Map<string, string[]>() : clientRemotesOf(site, databases);
   // Files select their databases, because they may be all that is left.
   const names = new Set([...(files.size === 0 || takesAll ? remotes.keys() : []), ...files.keys()]);
   // A site has no place for the `cid:` of a list of addresses.

@@ -2,7 +2,7 @@
 import { planKick } from "@ovnha/operations";
 import { combinePlans } from "@ovnha/operations/core";
 import type { Command } from "commander";
-import { SAMPLES, survey } from "../cluster/survey.ts";
+import { survey } from "../cluster/survey.ts";
 import type { CommandContext } from "../command.ts";
 import { databasesNamed } from "../site/members.ts";
 import { addChangeOptions, type ChangeFlags, operate } from "./operate.ts";
@@ -18,7 +18,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .argument("<member>", "its name, server id or Raft address")
     .addHelpText("after", HELP)
     .action(async (given: string, target: string, flags: ChangeFlags) => {
-      const found = await survey(flags, terminal, SAMPLES, (site) => databasesNamed(given, site, target));
+      const found = await survey(flags, terminal, (site) => databasesNamed(given, site, target));
       const { site, observation, history } = found;
       const planOf = async (database: string) => {
         const serverIds = await findServerIds(site, database, terminal.signal);

@@ -2,7 +2,7 @@
 import { planLeave } from "@ovnha/operations";
 import { combinePlans } from "@ovnha/operations/core";
 import type { Command } from "commander";
-import { SAMPLES, survey } from "../cluster/survey.ts";
+import { survey } from "../cluster/survey.ts";
 import type { CommandContext } from "../command.ts";
 import { databasesNamed, memberNamed } from "../site/members.ts";
 import { addChangeOptions, type ChangeFlags, operate } from "./operate.ts";
@@ -17,7 +17,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .argument("<member>", "its name")
     .addHelpText("after", HELP)
     .action(async (given: string, member: string, flags: ChangeFlags) => {
-      const { site, observation, history } = await survey(flags, terminal, SAMPLES, (found) => {
+      const { site, observation, history } = await survey(flags, terminal, (found) => {
         databasesNamed(given, found, member);
         memberNamed(member, found);
       });

@@ -2,22 +2,36 @@
 import type { Site } from "@ovnha/cluster";
 import type { PlanFinding, RecoveryPlan, Result } from "@ovnha/operations";
 import { asideName, isHalfDone, rehearsalText } from "@ovnha/operations/core";
+import type { Examination } from "@ovnha/operations/site";
 import { completeCommands } from "../cluster/advice.ts";
-import { type Notice, printNotices } from "../monitor/notices.ts";
+import { type Notice, printNotices } from "../cluster/notices.ts";
 import type { SiteFlags } from "../site/options.ts";
+import { visibleLine } from "../terminal/output.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
 import { quoted, siteArguments } from "../site/site.ts";
 import type { RiskFlags } from "../terminal/risk.ts";
 import type { RecoveryFlags } from "./recover-facts.ts";
 import { count, duration, print } from "../terminal/text.ts";
 
-export function printSummary(terminal: Terminal, plan: RecoveryPlan, flags: SiteFlags): void {
+type Examined = Pick<Examination, "causes" | "notices">;
+
+/** One line for each cause, as `doctor` names it. A cause that hits both databases has one line. */
+function causeLines({ causes, notices }: Examined): string[] {
+  const findings = causes.flatMap(({ finding: { severity, code, title, members } }) =>
+    severity === "info" ? [] : `${code}: ${title}${members.length === 0 ? "" : ` (${members.join(", ")})`}`,
+  );
+  const around = notices.flatMap(({ severity, code, text }) => (severity === "info" ? [] : `${code}: ${text}`));
+  return [...new Set([...findings, ...around])].map(visibleLine);
+}
+
+export function printSummary(terminal: Terminal, plan: RecoveryPlan, examined: Examined, flags: SiteFlags): void {
   const { problems, comparison = [], actions, losses, questions, blockers } = plan;
   const { bold } = colours(terminal);
   const say = (label: string, lines: readonly string[]): void => {
     for (const [index, line] of lines.entries())
       print(terminal, `${bold((index === 0 ? label : "").padEnd(7))}${line}\n`);
   };
+  say("Cause", causeLines(examined));
   if (plan.isDone) {
     print(terminal, `Nothing to recover in ${plan.databases.join(" and ")}.\n`);
     const notes = plan.warnings

@@ -1,13 +1,13 @@
 /** `ovnha recover`: one command from a broken cluster to one that works, for both databases. */
-import { type History, type Observation, observe, type Site } from "@ovnha/cluster";
+import type { Site } from "@ovnha/cluster";
 import { type PlanFinding, type RecoveryPlan, renderPlan } from "@ovnha/operations";
 import { type PreparedRecovery, prepareRecovery } from "@ovnha/operations/site";
 import { PlanError } from "@ovnha/operations/core";
 import { type Command, Option } from "commander";
 import { memoryOf } from "../site/memory.ts";
-import { GLANCE } from "../cluster/survey.ts";
+import { examineShown } from "../cluster/survey.ts";
 import type { CommandContext } from "../command.ts";
-import { askForNotices, type Notice, printNotices } from "../monitor/notices.ts";
+import { type Notice, printNotices, typedNotices } from "../cluster/notices.ts";
 import { resolveSite } from "../site/site.ts";
 import { addConfirmOptions, confirm } from "../terminal/confirm.ts";
 import { UsageError } from "../terminal/errors.ts";
@@ -43,20 +43,22 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
 
 async function recover(flags: Flags, terminal: Terminal): Promise<number> {
   const prepared = await prepare(await reachFiles(await resolveSite(flags, terminal), terminal), flags, terminal);
-  const { plan, state, undo } = prepared;
+  const { plan, state, undo, examination } = prepared;
+  const causes = examination.causes.filter(({ finding }) => plan.databases.includes(finding.database));
   const show = (to: Terminal): void =>
     state === undefined
-      ? printSummary(to, plan, flags)
+      ? printSummary(to, plan, { causes, notices: examination.notices }, flags)
       : print(to, `Begun on ${new Date(plan.createdMs).toISOString()}: ${renderPlan(plan, { brief: true, state })}`);
-  const notices = plan.isDone && state === undefined ? await beyondRepair(prepared, flags, terminal) : [];
-  if (notices.length > 0) {
-    if (flags.json === true) printJson(terminal, { plan, notices });
+  const notices = typedNotices(examination.notices, flags);
+  const beyondRepair = notices.filter(({ severity, isRecoverable }) => severity === "critical" && !isRecoverable);
+  if (plan.isDone && state === undefined && beyondRepair.length > 0) {
+    if (flags.json === true) printJson(terminal, { plan, causes, notices: beyondRepair });
     else {
       print(
         terminal,
         "The databases work, but changes do not reach the network. No step of a recovery repairs that.\n",
       );
-      printNotices(terminal, notices);
+      printNotices(terminal, beyondRepair);
     }
     return EXIT.warning;
   }
@@ -66,35 +68,17 @@ async function recover(flags: Flags, terminal: Terminal): Promise<number> {
   const idle = plan.blockers.length > 0 ? EXIT.warning : plan.isDone ? EXIT.good : undefined;
   const code = idle ?? (await confirm(terminal, flags, question, show));
   if (code === undefined) return run(prepared, flags, terminal);
-  if (flags.json === true) printJson(terminal, { plan });
+  if (flags.json === true) printJson(terminal, { plan, causes, notices });
   else if (state === undefined) printQuestions(terminal, [...new Set([...plan.blockers, ...plan.questions])], flags);
   return code;
 }
 
-/** Returns what stops ovn-northd or the chassis although the plan has nothing to do. */
-async function beyondRepair({ site, survey }: PreparedRecovery, flags: Flags, terminal: Terminal): Promise<Notice[]> {
-  const notices = await noticesAt(site, survey.observation, survey.history, flags, terminal);
-  return notices.filter(({ severity, command }) => severity === "critical" && !command.startsWith("ovnha recover"));
-}
-
 /** Returns why a proof has failed, as far as the notices know it. The failure is reported also if they cannot be read. */
 async function causesOfFailure(site: Site, flags: Flags, terminal: Terminal): Promise<Notice[]> {
-  const notices = await observe(site, { ...GLANCE, databases: flags.db, signal: terminal.signal })
-    .then((observation) => noticesAt(site, observation, undefined, flags, terminal))
-    .catch(() => []);
+  const examined = await examineShown(site, flags, terminal, { depth: "glance" }).catch(() => undefined);
   // Another recovery would repeat the one that has just failed, and the remedy of the proof says more.
-  return notices.filter(({ severity, command }) => severity !== "info" && !command.startsWith("ovnha recover"));
-}
-
-async function noticesAt(
-  site: Site,
-  observation: Observation,
-  history: History | undefined,
-  flags: Flags,
-  terminal: Terminal,
-): Promise<Notice[]> {
-  const { verdict } = await memoryOf(site, terminal).track(history, observation);
-  return (await askForNotices(site, flags, terminal, false).read({ observation, verdict })).notices;
+  const notices = examined?.notices.filter(({ severity, isRecoverable }) => severity !== "info" && !isRecoverable);
+  return typedNotices(notices ?? [], flags);
 }
 
 async function prepare(site: Site, flags: Flags, terminal: Terminal): Promise<PreparedRecovery> {

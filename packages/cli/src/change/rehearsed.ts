@@ -1,7 +1,7 @@
 /** Rehearses a plan before it is shown. */
 import type { Observation, Site } from "@ovnha/cluster/core";
 import { type Plan, rehearsePlan } from "@ovnha/operations";
-import { surveySite } from "../cluster/survey.ts";
+import { examineShown } from "../cluster/survey.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
 type Evidence = NonNullable<Parameters<typeof rehearsePlan>[3]> & {
@@ -19,10 +19,10 @@ export async function rehearsed<P extends Plan>(
   if (plan.rehearsal !== undefined || plan.blockers.length > 0 || plan.isDone) return plan;
   const { signal, progress, variationsMax } = terminal;
   try {
-    const { observation, history } =
+    const { observation, before: history } =
       evidence.observation === undefined
-        ? await surveySite(site, {}, terminal, { samples: 1, intervalMs: 0, extras: ["version"] })
-        : { observation: evidence.observation, history: evidence.history };
+        ? await examineShown(site, {}, terminal, { depth: "databases", samples: 1 })
+        : { observation: evidence.observation, before: evidence.history };
     progress.show("rehearsing the plan …");
     return await rehearsePlan(plan, site, observation, { ...evidence, history, variationsMax, signal });
   } finally {

@@ -2,7 +2,7 @@
 import { planRestart } from "@ovnha/operations";
 import type { Command } from "commander";
 import { addAcceptOption } from "../cluster/accept.ts";
-import { SAMPLES, survey } from "../cluster/survey.ts";
+import { survey } from "../cluster/survey.ts";
 import type { CommandContext } from "../command.ts";
 import { memberNamed } from "../site/members.ts";
 import { time } from "../terminal/arguments.ts";
@@ -21,7 +21,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .option("--settle <time>", "how long all must be healthy (default: 2 election timers)", time)
     .addHelpText("after", HELP)
     .action(async (members: readonly string[], flags: Flags) => {
-      const { site, observation, history } = await survey(flags, terminal, SAMPLES, (found) => {
+      const { site, observation, history } = await survey(flags, terminal, (found) => {
         for (const name of members) memberNamed(name, found);
         const hasPods = found.members.some(({ tools }) => tools.kind === "pod");
         if (terminal.isDeprecated === true && flags.dryRun !== true && hasPods)

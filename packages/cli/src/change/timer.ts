@@ -1,7 +1,7 @@
 /** `ovnha timer`: changes the election timer, in steps that the servers accept. */
 import { planTimer } from "@ovnha/operations";
 import type { Command } from "commander";
-import { SAMPLES, survey } from "../cluster/survey.ts";
+import { survey } from "../cluster/survey.ts";
 import type { CommandContext } from "../command.ts";
 import { databaseNamed } from "../site/members.ts";
 import { time } from "../terminal/arguments.ts";
@@ -16,9 +16,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .argument("<time>", "from 100ms to 600s", time)
     .addHelpText("after", HELP)
     .action(async (given: string, ms: number, flags: ChangeFlags) => {
-      const { site, observation, history } = await survey(flags, terminal, SAMPLES, (found) =>
-        databaseNamed(given, found),
-      );
+      const { site, observation, history } = await survey(flags, terminal, (found) => databaseNamed(given, found));
       const plan = planTimer(site, observation, ms, { database: databaseNamed(given, site), history });
       end(await operate(plan, flags, terminal, { site, observation, history }));
     });

@@ -1,7 +1,7 @@
-/** The end of `status` and `doctor`: the exit code, the last lines, `health` in JSON and the title of the page. */
-import { type DatabaseVerdict, type Health, type Verdict, weightOf } from "@ovnha/cluster/core";
+/** The end of `status` and `doctor`: the exit code, and the last lines. */
+import { type Health, type Verdict, weightOf } from "@ovnha/cluster/core";
 import type { UnderWay } from "@ovnha/operations";
-import { type Notice, printNotices } from "../monitor/notices.ts";
+import { type Notice, printNotices } from "./notices.ts";
 import { EXIT, exitOfHealth } from "../terminal/exit.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
 import { print } from "../terminal/text.ts";
@@ -9,6 +9,7 @@ import { printUnderWay } from "./hold.ts";
 
 /** All that a command has found. Failed test writes and different content are among the notices. */
 export type Report = {
+  readonly health: Health;
   readonly verdict: Verdict;
   readonly notices: readonly Notice[];
   readonly operations: readonly UnderWay[];
@@ -18,7 +19,6 @@ export type Report = {
 export type NextStep = { readonly text?: string | undefined; readonly commands: readonly string[] };
 
 export type Conclusion = NextStep & {
-  readonly health: Health;
   readonly code: number;
   readonly headline:
     | "Nothing is wrong"
@@ -28,35 +28,9 @@ export type Conclusion = NextStep & {
     | "The state is not known";
 };
 
-/**
- * Leaves out `clients-see-stale-data` if a notice has measured the same refusal. Only the notice knows whether a reset is safe.
- * It is at least a warning, so the exit code stays the same.
- */
-export function withoutRepeats<T extends Report>(report: T): T {
-  const { verdict, notices } = report;
-  if (!notices.some(({ code, command }) => code === "northd-stale" || command.endsWith("-cluster-state-reset")))
-    return report;
-  const databases = verdict.databases.map((each): DatabaseVerdict => {
-    const findings = each.findings.filter(({ code }) => code !== "clients-see-stale-data");
-    const isWell =
-      each.health === "warning" &&
-      findings.length < each.findings.length &&
-      findings.every((finding) => weightOf(finding) === "info");
-    const well = each.quorum.state === "not-applicable" ? "not-applicable" : "ok";
-    return { ...each, findings, health: isWell ? well : each.health };
-  });
-  const isWell = verdict.health === "warning" && databases.every(({ health }) => exitOfHealth(health) === EXIT.good);
-  return { ...report, verdict: { ...verdict, databases, health: isWell ? "ok" : verdict.health } };
-}
-
-/** Returns the worst of the verdict and the notices, and the words for it. `next` counts only if a database is not well. */
-export function conclude({ verdict, notices }: Report, next?: NextStep): Conclusion {
-  const ofNotices = notices.flatMap(({ severity }) => (severity === "info" ? [] : severity));
-  const health = ofNotices.reduce<Health>(
-    (worst, each) => (exitOfHealth(each) > exitOfHealth(worst) ? each : worst),
-    verdict.health,
-  );
-  const end = { health, code: exitOfHealth(health), commands: [] };
+/** Returns the exit code, and the words for the health. `next` counts only if a database is not well. */
+export function conclude({ health, verdict, notices }: Report, next?: NextStep): Conclusion {
+  const end = { code: exitOfHealth(health), commands: [] };
   const findings = verdict.databases.flatMap((database) => database.findings);
   if (end.code === EXIT.good) {
     if (findings.some(({ code }) => code === "not-judged"))

@@ -1,29 +1,27 @@
 /** `ovnha doctor`: takes several samples, reads the logs, and says what is wrong, why, and what to do. */
-import { type ServiceReading, type Verdict, weightOf } from "@ovnha/cluster/core";
-import type { Site } from "@ovnha/cluster";
+import { type Verdict, weightOf } from "@ovnha/cluster/core";
 import { outlineRecovery, type RecoverySummary } from "@ovnha/operations/core";
+import type { Examination } from "@ovnha/operations/site";
 import type { Command } from "commander";
 import type { CommandContext } from "../command.ts";
-import { askReading } from "../monitor/northd.ts";
-import { selectedReach } from "../monitor/notices.ts";
-import { addSiteOptions } from "../site/options.ts";
+import { memoryOf } from "../site/memory.ts";
+import { addSiteOptions, type SiteFlags } from "../site/options.ts";
 import { resolveSite, siteArguments } from "../site/site.ts";
 import { integer } from "../terminal/arguments.ts";
 import { printJson } from "../terminal/json.ts";
 import { addRiskOption, type RiskFlags } from "../terminal/risk.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { print } from "../terminal/text.ts";
+import { duration, print } from "../terminal/text.ts";
 import { withSiteOptions } from "./advice.ts";
-import { conclude, type NextStep, printConclusion, withoutRepeats } from "./conclusion.ts";
-import { memoryOf } from "../site/memory.ts";
-import { compareContents, probeSamples, probeText, probeUntilFast } from "./probes.ts";
-import { withoutAdvice } from "./hold.ts";
+import { conclude, type NextStep, printConclusion } from "./conclusion.ts";
+import { keepHistory, readHistory } from "./history.ts";
+import { typedNotices } from "./notices.ts";
 import { printStatus } from "./render.ts";
-import { addEvidenceOptions, SAMPLES, survey, type SurveyFlags } from "./survey.ts";
-import { askSurroundings, type Surroundings } from "./surroundings.ts";
+import { examineShown } from "./survey.ts";
 
-type Flags = SurveyFlags &
+type Flags = SiteFlags &
   RiskFlags & {
+    readonly history?: string;
     readonly samples: number;
     readonly probe?: boolean;
     readonly content?: boolean;
@@ -31,16 +29,15 @@ type Flags = SurveyFlags &
   };
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
-  addRiskOption(addEvidenceOptions(addSiteOptions(command)), "confirm an intended rebuild or deletion", [
-    "content-lost",
-  ])
-    .option("--samples <n>", "one each second; three confirm most findings", integer(1, 1000), SAMPLES.samples)
+  addSiteOptions(command).option("--history <file>", "what earlier runs observed; read and replaced");
+  addRiskOption(command, "confirm an intended rebuild or deletion", ["content-lost"])
+    .option("--samples <n>", "one each second; three confirm most findings", integer(1, 1000), 3)
     .option("--probe", "also write once, to the key ovnha-probe")
     .option("--content", "also compare the whole content of all members")
     .option("--json", "print JSON")
     .argument("[files...]", "explain saved cluster/status or logs instead; - is stdin")
     .action(async (files: readonly string[], flags: Flags) => {
-      if (files.length === 0) return end(await examine(flags, terminal));
+      if (files.length === 0) return end(await doctor(flags, terminal));
       // The operator may be pasting the text.
       terminal.progress.setWork?.(undefined);
       const { explainFiles } = await import("./paste.ts");
@@ -48,55 +45,40 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     });
 }
 
-async function examine(flags: Flags, terminal: Terminal): Promise<number> {
-  if (flags.accept?.includes("content-lost") === true) {
-    const memory = memoryOf(await resolveSite(flags, terminal), terminal);
-    for (const failure of await memory.acceptClusters(flags.db, terminal.signal))
+async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
+  const site = await resolveSite(flags, terminal);
+  if (flags.accept?.includes("content-lost") === true)
+    for (const failure of await memoryOf(site, terminal).acceptClusters(flags.db, terminal.signal))
       print({ ...terminal, out: terminal.err }, `ovnha: not accepted: ${failure}\n`);
+  const earlier = await readHistory(flags.history);
+  const { samples, probe, content } = flags;
+  const examined = await examineShown(site, flags, terminal, { samples, probe, content, history: earlier });
+  const { health, observation, verdict, causes, probes, contents, operations } = examined;
+  const recovery = outlineRecovery(site, observation, { history: examined.before });
+  const notices = typedNotices(examined.notices, flags);
+  const report = { health, verdict, notices, operations };
+  const conclusion = conclude(report, recoveryStep(verdict, recovery, flags));
+  if (flags.json === true)
+    printJson(terminal, { health, observation, verdict, causes, recovery, probes, contents, operations, notices });
+  else {
+    printStatus(terminal, observation, withSiteOptions(verdict, flags));
+    if (probes.length + contents.length > 0) terminal.out("\n");
+    for (const each of probes) print(terminal, `${probeText(each)}\n`);
+    for (const { database, type } of contents) print(terminal, `${database}: the content of the members is ${type}\n`);
+    printConclusion(terminal, report, conclusion, `in ${samples} samples.`);
   }
-  const extras = ["version", "log", "other logs"] as const;
-  let surroundings: Surroundings | undefined;
-  const alongside = async (site: Site): Promise<void> => {
-    surroundings?.questions.close();
-    surroundings = await askSurroundings(site, flags, terminal, true);
-  };
-  // With more samples, a reading at the start shows for how long a change has waited.
-  let opening: ReturnType<typeof askReading> | undefined;
-  const begin = (site: Site): void => {
-    if (flags.samples > SAMPLES.samples) opening = askReading(selectedReach(site, flags, terminal.signal));
-  };
-  const options = { ...SAMPLES, samples: flags.samples, extras, isUndecided, alongside };
-  const { site, observation, first, verdict, history, remember } = await survey(flags, terminal, options, begin);
-  const { operations, questions } = surroundings ?? (await askSurroundings(site, flags, terminal, true));
-  const earliest = await opening?.(first).catch(() => undefined);
-  const readings: ServiceReading[] = earliest ? [{ ...earliest, atMs: first.endedMs }] : [];
-  const recovery = outlineRecovery(site, observation, { history });
-  const probes = flags.probe === true ? await probeUntilFast(site, flags.db) : [];
-  if (flags.content === true) terminal.progress.setWork?.("comparing the content of the members");
-  const contents = flags.content === true ? await compareContents(site, flags.db) : [];
-  const differing = contents.flatMap(({ database, type }) => (type === "different" ? database : []));
-  const known = { observation, earlier: first, verdict, readings, probes: probeSamples(probes), differing };
-  const { notices } = await questions.read(known, operations.length > 0);
-  const report = withoutRepeats({ verdict, notices, operations });
-  const conclusion = conclude(report, recoveryStep(report.verdict, recovery, flags));
-  const { health, code } = conclusion;
-  if (flags.json === true) {
-    printJson(terminal, { health, observation, verdict, recovery, probes, contents, operations, notices });
-    return remember(code);
-  }
-  printStatus(terminal, observation, withoutAdvice(withSiteOptions(report.verdict, flags), operations));
-  if (probes.length + contents.length > 0) terminal.out("\n");
-  for (const probe of probes) print(terminal, `${probeText(probe)}\n`);
-  for (const { database, type } of contents) print(terminal, `${database}: the content of the members is ${type}\n`);
-  printConclusion(terminal, report, conclusion, `in ${flags.samples} samples.`);
-  return remember(code);
+  return keepHistory(flags.history, examined.history, terminal, conclusion.code);
 }
 
-/** Whether a finding needs more time to end or to be confirmed. */
-function isUndecided({ databases }: Verdict): boolean {
-  const findings = databases.flatMap((database) => database.findings);
-  if (findings.some((finding) => weightOf(finding) !== "info")) return false;
-  return findings.some(({ code, severity }) => severity !== "info" || code === "one-way-link");
+function probeText(probe: Examination["probes"][number]): string {
+  switch (probe.type) {
+    case "committed":
+      return `${probe.database}: a write was committed in ${probe.latencyMs.toFixed(1)} ms, entry ${probe.indexAfter}`;
+    case "impossible":
+      return `${probe.database}: no write was tried: ${probe.why}`;
+    case "failed":
+      return `${probe.database}: a write FAILED after ${duration(probe.afterMs)}: ${probe.why}`;
+  }
 }
 
 /** A recovery starts the server, but does not remove what keeps it from starting. */

@@ -1,5 +1,7 @@
 /** What happened between two observations of a cluster, one event for each thing that an operator would tell. */
 import {
+  type FindingCause,
+  groupByCause,
   type DatabaseObservation,
   type DatabaseVerdict,
   type Finding,
@@ -8,6 +10,7 @@ import {
   type Verdict,
 } from "@ovnha/cluster/core";
 import { duration } from "../terminal/text.ts";
+import { type Notice, noticeLine } from "./notices.ts";
 import { stateOf } from "./state.ts";
 
 type About = { readonly atMs: number; readonly database: string };
@@ -32,7 +35,14 @@ export type ClusterEvent = About &
         readonly to: string;
         readonly afterMs: number;
       }
-    | { readonly type: "finding" | "finding over"; readonly finding: Finding; readonly afterMs?: number }
+    /** `cause`: the code of the finding that explains this one. */
+    | {
+        readonly type: "finding" | "finding over";
+        readonly finding: Finding;
+        readonly cause?: string;
+        readonly afterMs?: number;
+      }
+    | { readonly type: "notice" | "notice over"; readonly notice: Notice; readonly afterMs?: number }
   );
 
 type MemberState = { readonly state: string; readonly sinceMs: number };
@@ -64,7 +74,7 @@ export function nextEvents(
     const about = { atMs: observation.endedMs, database: seen.database };
     if (before === undefined) events.push({ ...about, type: "start", ...startOf(judged, leaderOf(judged)) });
     else events.push(...leaderEvents(before, after, about), ...memberEvents(before, after, about));
-    events.push(...findingEvents(before, after, about));
+    events.push(...findingEvents(before, after, about, groupByCause(judged.findings)));
   }
   return [next, events];
 }
@@ -124,16 +134,41 @@ function memberEvents(before: DatabaseState, after: DatabaseState, about: About)
   });
 }
 
-function findingEvents(before: DatabaseState | undefined, after: DatabaseState, about: About): ClusterEvent[] {
+function findingEvents(
+  before: DatabaseState | undefined,
+  after: DatabaseState,
+  about: About,
+  causes: readonly FindingCause[],
+): ClusterEvent[] {
   const old = before?.findings ?? {};
   const began = Object.entries(after.findings).filter(([key]) => !Object.hasOwn(old, key));
   const ended = Object.entries(old).filter(([key]) => !Object.hasOwn(after.findings, key));
   return [
-    ...began.map(([, { finding }]): ClusterEvent => ({ ...about, type: "finding", finding })),
+    ...began.map(([, { finding }]): ClusterEvent => {
+      const cause = causes.find(({ consequences }) => consequences.some(({ code }) => code === finding.code));
+      return { ...about, type: "finding", finding, ...(cause && { cause: cause.finding.code }) };
+    }),
     ...ended.map(([, { finding, sinceMs }]): ClusterEvent => {
       return { ...about, type: "finding over", finding, afterMs: about.atMs - sinceMs };
     }),
   ];
+}
+
+/** By severity and code. */
+export type Noticed = ReadonlyMap<string, { readonly notice: Notice; readonly sinceMs: number }>;
+
+/** Like {@link nextEvents}, for the notices. They concern no single database, so their events have the database `site`. */
+export function noticeEvents(before: Noticed, notices: readonly Notice[], atMs: number): [Noticed, ClusterEvent[]] {
+  const about = { atMs, database: "site" };
+  const keyOf = ({ severity, code }: Notice): string => `${severity} ${code}`;
+  const after = new Map(
+    notices.map((notice) => [keyOf(notice), before.get(keyOf(notice)) ?? { notice, sinceMs: atMs }]),
+  );
+  const events: ClusterEvent[] = [];
+  for (const [key, { notice }] of after) if (!before.has(key)) events.push({ ...about, type: "notice", notice });
+  for (const [key, { notice, sinceMs }] of before)
+    if (!after.has(key)) events.push({ ...about, type: "notice over", notice, afterMs: atMs - sinceMs });
+  return [after, events];
 }
 
 /** States in which a member takes part. */
@@ -160,7 +195,12 @@ export function eventText(event: ClusterEvent): string {
       const { code, title, members } = event.finding;
       const who = members.length === 0 ? "" : ` (${members.join(", ")})`;
       const over = event.afterMs === undefined ? "" : `, over after ${duration(event.afterMs)}`;
-      return `${event.finding.severity} ${code}: ${title}${who}${over}`;
+      const cause = event.cause === undefined ? "" : `, because of ${event.cause}`;
+      return `${event.finding.severity} ${code}: ${title}${who}${cause}${over}`;
     }
+    case "notice":
+      return noticeLine(event.notice);
+    case "notice over":
+      return `${event.notice.severity} ${event.notice.code}, over after ${duration(event.afterMs ?? 0)}`;
   }
 }

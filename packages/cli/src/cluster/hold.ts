@@ -1,5 +1,5 @@
 /** Shows and ends what keeps other operations out: holds of the gate, and claims of plans. */
-import type { Site, Verdict } from "@ovnha/cluster";
+import type { Site } from "@ovnha/cluster";
 import { releaseClaims, type UnderWay } from "@ovnha/operations";
 import type { SiteFlags } from "../site/options.ts";
 import { quoted, siteArguments } from "../site/site.ts";
@@ -17,22 +17,6 @@ export function printHold(terminal: Terminal, member: string | undefined, forMs:
   terminal.out(
     `To end the hold earlier:\n  ovnha gate${member === undefined ? "" : ` ${quoted(member)}`} --release${siteArguments(flags)}\n`,
   );
-}
-
-/** Leaves out the remedies while an operation is under way. They could work against it, such as a start during a restore. */
-export function withoutAdvice(verdict: Verdict, operations: readonly UnderWay[]): Verdict {
-  if (operations.length === 0) return verdict;
-  const remedy = {
-    kind: "none",
-    text: "An operation is under way.",
-    isDestructive: false,
-    isIrreversible: false,
-  } as const;
-  const databases = verdict.databases.map((each) => ({
-    ...each,
-    findings: each.findings.map((finding) => ({ ...finding, remedy })),
-  }));
-  return { ...verdict, databases };
 }
 
 export function printUnderWay(terminal: Terminal, operations: readonly UnderWay[]): void {

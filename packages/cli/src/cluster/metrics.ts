@@ -1,19 +1,15 @@
 /** `ovnha metrics`: for Prometheus, once on standard output, or as an exporter. */
-import { type History, type Observation, observe, type Site } from "@ovnha/cluster";
+import type { History, Site } from "@ovnha/cluster";
 import { expose } from "@ovnha/cluster/metrics";
-import type { ProbeTarget } from "@ovnha/operations";
+import { Examiner } from "@ovnha/operations/site";
 import type { Command } from "commander";
 import type { CommandContext } from "../command.ts";
-import { PacedProbes } from "../monitor/paced-probes.ts";
-import { Sources } from "../monitor/sources.ts";
 import { addSiteOptions, type SiteFlags } from "../site/options.ts";
 import { readSiteFor, resolveSite } from "../site/site.ts";
 import { EXIT } from "../terminal/exit.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { type Routes, serveHttp } from "./http-server.ts";
-import { memoryOf } from "../site/memory.ts";
-import { GLANCE } from "./survey.ts";
-import { probeWrites } from "./probes.ts";
+import { examineOptions } from "./survey.ts";
 
 type Flags = SiteFlags & { readonly listen?: string; readonly probe?: boolean };
 
@@ -55,10 +51,8 @@ class Exporter implements Disposable {
   #site: Site;
   readonly #flags: Flags;
   readonly #terminal: Terminal;
-  #sources: Sources;
-  readonly #probes: PacedProbes;
+  #examiner: Examiner;
   #history: History | undefined;
-  #previous: Observation | undefined;
   #current: Promise<string> | undefined;
   #last: { readonly endedMs: number; readonly text: string } | undefined;
 
@@ -66,10 +60,7 @@ class Exporter implements Disposable {
     this.#site = site;
     this.#flags = flags;
     this.#terminal = terminal;
-    this.#sources = new Sources(site, terminal);
-    // The rows that the probes write to, so that each is searched once.
-    const targets = new Map<string, ProbeTarget>();
-    this.#probes = new PacedProbes((due) => probeWrites(this.#site, due ?? flags.db, targets));
+    this.#examiner = this.#newExaminer();
   }
 
   /** Resolves once a scrape has worked. Members that do not answer are part of a scrape that works. */
@@ -78,7 +69,7 @@ class Exporter implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    this.#sources.close();
+    this.#examiner[Symbol.dispose]();
   }
 
   /** Simultaneous scrapes share one observation, because the history needs them one after another. */
@@ -101,27 +92,24 @@ class Exporter implements Disposable {
     const { path, text } = this.#site;
     const site = path === undefined ? undefined : await readSiteFor(path, this.#flags).catch(() => undefined);
     if (site === undefined || site.text === text) return;
-    this.#sources.close();
+    this.#examiner[Symbol.dispose]();
     this.#site = site;
-    this.#sources = new Sources(site, this.#terminal);
+    this.#examiner = this.#newExaminer();
+  }
+
+  #newExaminer(): Examiner {
+    return new Examiner(this.#site, {
+      ...examineOptions(this.#site, this.#flags, this.#terminal),
+      history: this.#history,
+      probe: this.#flags.probe,
+      onUnreadable: (source, reason) => this.#terminal.err(`ovnha: no metrics about ${source}: ${reason}\n`),
+    });
   }
 
   async #observe(): Promise<string> {
     await this.#reload();
-    const [observation, probes] = await Promise.all([
-      observe(this.#site, {
-        ...GLANCE,
-        databases: this.#flags.db,
-        previous: this.#previous,
-        signal: this.#terminal.signal,
-      }),
-      this.#flags.probe === true ? this.#probes.read() : [],
-    ]);
-    const { history, verdict } = await memoryOf(this.#site, this.#terminal).track(this.#history, observation);
-    this.#history = history;
-    this.#previous = observation;
-    const patienceMs = PATIENCE_MS[this.#flags.listen === undefined ? "once" : "listening"];
-    const known = { observation, verdict, probes };
-    return expose({ ...known, ...(await this.#sources.read(known, patienceMs)) });
+    const examined = await this.#examiner.sample(PATIENCE_MS[this.#flags.listen === undefined ? "once" : "listening"]);
+    this.#history = examined.history;
+    return expose({ ...examined, probes: examined.surroundings.probes });
   }
 }

@@ -1,12 +1,17 @@
 /** `ovnha doctor FILE…`: explains pasted statuses and logs. It uses no site file, no cluster and no memory of earlier runs. */
-import { type DatabaseObservation, type DatabaseVerdict, type PasteReport, weightOf } from "@ovnha/cluster/core";
+import {
+  groupByCause,
+  type DatabaseObservation,
+  type DatabaseVerdict,
+  type PasteReport,
+  weightOf,
+} from "@ovnha/cluster/core";
 import type { Command } from "commander";
 import { UsageError } from "../terminal/errors.ts";
 import { exitOfHealth } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
 import { count, print, table } from "../terminal/text.ts";
-import { causesOf } from "./causes.ts";
 import { memberRows } from "./member-rows.ts";
 import { readPasted } from "./paste-input.ts";
 import { factsOf, HEALTH_WORDS, renderCause } from "./render.ts";
@@ -158,7 +163,7 @@ function renderDatabase(
     `${bold(seen.database)}  ${bold(HEALTH_WORDS[judged.health])}  ${headlineOf(judged)}\n`,
     facts === "" ? "" : dim(`  ${facts}\n`),
     table(terminal, shown(HEAD), rows.map(shown), { indent: "  ", dispensable: DISPENSABLE }),
-    ...causesOf(judged.findings).map((cause) => renderCause(terminal, cause)),
+    ...groupByCause(judged.findings).map((cause) => renderCause(terminal, cause)),
   ].join("");
 }
 
@@ -184,7 +189,7 @@ function renderLog(terminal: Terminal, log: PasteReport["logs"][number]): string
   const time = log.to === undefined ? "" : `, as of ${log.to}`;
   const head = `${colours(terminal).bold(`Log ${log.name}`)} (line ${log.line})${time}\n`;
   // The heading names the log, so its findings do not.
-  const causes = causesOf(
+  const causes = groupByCause(
     log.findings.map((finding) => ({
       ...finding,
       members: [],
@@ -212,7 +217,7 @@ function conclusionOf(terminal: Terminal, report: PasteReport): string {
     ...logs.map(({ findings }) => ({ place: "in a log", findings })),
   ];
   const worst = places.flatMap(({ place, findings }) => {
-    const finding = causesOf(findings)
+    const finding = groupByCause(findings)
       .flatMap((cause) => [cause.finding, ...cause.consequences])
       .find((one) => weightOf(one) === health);
     return finding === undefined ? [] : [`${finding.title} (${place})`];

@@ -1,17 +1,19 @@
 /** An observation and its verdict as text: a headline, a table and the findings of each database. */
-import type {
-  DatabaseObservation,
-  DatabaseVerdict,
-  Finding,
-  Health,
-  Observation,
-  Severity,
-  Verdict,
+import {
+  type FindingCause,
+  groupByCause,
+  type DatabaseObservation,
+  type DatabaseVerdict,
+  type Finding,
+  type Health,
+  type Observation,
+  type Severity,
+  type Verdict,
 } from "@ovnha/cluster/core";
 import { visibleLine } from "../terminal/output.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
 import { count, print, table } from "../terminal/text.ts";
-import { type Cause, causesOf, isSameCause, urgentRemedy } from "./causes.ts";
+import { isSameCause, urgentRemedy } from "@ovnha/cluster/internal";
 import { memberRows } from "./member-rows.ts";
 
 export function printStatus(terminal: Terminal, observation: Observation, verdict: Verdict): void {
@@ -100,8 +102,8 @@ const EVIDENCE_MAX = 3;
 /** A cause that hits several databases is explained under the first one. */
 function renderCauses(terminal: Terminal, judged: DatabaseVerdict, { databases }: Verdict): string[] {
   const earlier = databases.slice(0, databases.indexOf(judged));
-  return causesOf(judged.findings).map((cause) => {
-    const first = earlier.find(({ findings }) => causesOf(findings).some((other) => isSameCause(cause, other)));
+  return groupByCause(judged.findings).map((cause) => {
+    const first = earlier.find(({ findings }) => groupByCause(findings).some((other) => isSameCause(cause, other)));
     if (first === undefined) return renderCause(terminal, cause);
     const { code, members } = cause.finding;
     const who = members.length === 0 ? "" : ` (${members.join(", ")})`;
@@ -110,7 +112,7 @@ function renderCauses(terminal: Terminal, judged: DatabaseVerdict, { databases }
   });
 }
 
-export function renderCause(terminal: Terminal, cause: Cause): string {
+export function renderCause(terminal: Terminal, cause: FindingCause): string {
   const lines = cause.consequences.map((finding) => `      leads to ${titleOf(terminal, finding)}\n`);
   const urgent = urgentRemedy(cause);
   if (urgent !== undefined) lines.splice(1, 0, `        → ${urgent}\n`);

@@ -1,6 +1,5 @@
 /** `ovnha watch`: the table of `status`, live; in a pipe, one line for each event. */
-import type { History } from "@ovnha/cluster/core";
-import { accessesOf, tlsOf, watch } from "@ovnha/cluster";
+import { Examiner } from "@ovnha/operations/site";
 import type { Command } from "commander";
 import type { CommandContext } from "../command.ts";
 import { addSiteOptions, type SiteFlags } from "../site/options.ts";
@@ -12,9 +11,9 @@ import { visibleLine } from "../terminal/output.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
 import { print } from "../terminal/text.ts";
 import { wrap } from "../terminal/wrap.ts";
-import { type ClusterEvent, type EventState, eventText, nextEvents } from "./events.ts";
-import { memoryOf } from "../site/memory.ts";
-import { GLANCE } from "./survey.ts";
+import { type ClusterEvent, type EventState, eventText, nextEvents, type Noticed, noticeEvents } from "./events.ts";
+import { noticeLine, typedNotices } from "./notices.ts";
+import { examineOptions } from "./survey.ts";
 import { renderStatus } from "./render.ts";
 
 type Flags = SiteFlags & { readonly interval: number; readonly lines?: boolean; readonly json?: boolean };
@@ -34,24 +33,29 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       const isLive = terminal.isTerminal && flags.json !== true && flags.lines !== true;
       const screen = isLive ? await terminal.openScreen() : undefined;
       const signal = AbortSignal.any([terminal.signal, terminal.outputClosed]);
-      let history: History | undefined;
       let state: EventState = {};
+      let noticed: Noticed = new Map();
       try {
+        using examiner = new Examiner(site, { ...examineOptions(site, flags, terminal), depth: "glance", signal });
         // Regular updates keep the ages on the screen current, and confirm findings that need time.
-        const asked = { members: accessesOf(site), tls: tlsOf(site), databases: flags.db };
-        await using updates = watch({ ...asked, ...GLANCE, pollMs, everyMs: pollMs, signal });
-        for await (const { observation } of updates) {
-          const tracked = await memoryOf(site, terminal).track(history, observation);
-          const { verdict } = tracked;
-          history = tracked.history;
-          end(exitOfHealth(verdict.health));
+        for await (const { health, observation, verdict, ...examined } of examiner.watch(pollMs)) {
+          const notices = typedNotices(examined.notices, flags);
+          end(exitOfHealth(health));
           if (screen !== undefined) {
-            screen.show(screenText(terminal, observation.endedMs, renderStatus(terminal, observation, verdict)));
+            const around = [
+              ...examined.operations.map(({ text }) => `Change nothing now: ${text}`),
+              ...notices.map(noticeLine),
+            ];
+            const text = [...around.map((line) => `${line}\n`), renderStatus(terminal, observation, verdict)].join(
+              "\n",
+            );
+            screen.show(screenText(terminal, observation.endedMs, text));
             continue;
           }
           const [next, events] = nextEvents(state, observation, verdict);
-          state = next;
-          for (const event of events) printEvent(terminal, event, flags.json === true);
+          const [nextNoticed, more] = noticeEvents(noticed, notices, observation.endedMs);
+          [state, noticed] = [next, nextNoticed];
+          for (const event of [...events, ...more]) printEvent(terminal, event, flags.json === true);
         }
       } finally {
         screen?.close();
@@ -63,7 +67,7 @@ function printEvent(terminal: Terminal, event: ClusterEvent, isJson: boolean): v
   const at = new Date(event.atMs).toISOString();
   if (isJson) return printJsonLine(terminal, { at, ...event });
   const { dim, red, yellow } = colours(terminal);
-  const severity = "finding" in event && event.type === "finding" ? event.finding.severity : undefined;
+  const { severity } = event.type === "finding" ? event.finding : event.type === "notice" ? event.notice : {};
   const paint = severity === "critical" ? red : severity === "warning" ? yellow : (text: string): string => text;
   print(terminal, `${dim(at)} ${event.database} ${paint(visibleLine(eventText(event)))}\n`);
 }

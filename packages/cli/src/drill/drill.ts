@@ -6,7 +6,7 @@ import type { Command } from "commander";
 import { addChangeOptions, type ChangeFlags } from "../change/operate.ts";
 import { rehearsed } from "../change/rehearsed.ts";
 import { addAcceptOption } from "../cluster/accept.ts";
-import { SAMPLES, survey } from "../cluster/survey.ts";
+import { survey } from "../cluster/survey.ts";
 import type { CommandContext } from "../command.ts";
 import { memberNamed } from "../site/members.ts";
 import { siteArguments } from "../site/site.ts";
@@ -40,7 +40,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
 async function run(flags: Flags, terminal: Terminal): Promise<number> {
   const { restart, maxPause: pauseMsMax, settle: settleMs } = flags;
   const { signal, progress } = terminal;
-  const { site, observation, history } = await survey(flags, terminal, SAMPLES, (found) => {
+  const { site, observation, history } = await survey(flags, terminal, (found) => {
     if (restart !== undefined) memberNamed(restart, found);
   });
   const planned = planDrill(site, observation, { history, restart, pauseMsMax, accept: flags.accept });

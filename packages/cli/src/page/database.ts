@@ -1,5 +1,7 @@
 /** One database on the status page: its members with their links and log positions, its findings, and the logs. */
 import {
+  type FindingCause,
+  groupByCause,
   type DatabaseObservation,
   type DatabaseVerdict,
   type DiskFacts,
@@ -8,7 +10,7 @@ import {
   recentLines,
   viewDatabase,
 } from "@ovnha/cluster/core";
-import { type Cause, causesOf, urgentRemedy } from "../cluster/causes.ts";
+import { urgentRemedy } from "@ovnha/cluster/internal";
 import { type MemberRow, memberRows } from "../cluster/member-rows.ts";
 import { factsOf, sightingsOf } from "../cluster/render.ts";
 import { count, size } from "../terminal/text.ts";
@@ -23,7 +25,7 @@ export function databaseSection(seen: DatabaseObservation, judged: DatabaseVerdi
   const picture = linksPicture(viewDatabase(seen, { clusterId: judged.clusterId }), rows);
   return markup`<section id="${seen.database}"><h2>${seen.database}</h2><p class="faint">${factsOf(judged)}</p>
 <div class="members">${judged.health !== "not-applicable" && picture}${membersTable(seen, rows)}</div>
-<div>${causesOf(judged.findings).map(causeCard)}</div>
+<div>${groupByCause(judged.findings).map(causeCard)}</div>
 <div>${judged.health !== "ok" && logsOf(seen, atMs)}</div></section>
 `;
 }
@@ -36,7 +38,7 @@ function codeOf(finding: Finding): Markup {
   return markup`${finding.severity}, ${finding.code}${!finding.isConfirmed && `, ${sightingsOf(finding)}`}`;
 }
 
-function causeCard(cause: Cause): Markup {
+function causeCard(cause: FindingCause): Markup {
   const { finding, consequences, weight } = cause;
   const { evidence, remedy } = finding;
   const urgent = urgentRemedy(cause);

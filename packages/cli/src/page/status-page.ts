@@ -1,12 +1,9 @@
 /** The page of `ovnha status --html`: the verdict and the next command first, and then each database. */
-import type { DatabaseVerdict, Observation, Verdict } from "@ovnha/cluster/core";
+import { groupByCause, type DatabaseVerdict, type Health, type Observation, type Verdict } from "@ovnha/cluster/core";
 import type { UnderWay } from "@ovnha/operations";
 import { htmlPage } from "@ovnha/simulator/core";
-import { causesOf } from "../cluster/causes.ts";
-import { conclude } from "../cluster/conclusion.ts";
-import { withoutAdvice } from "../cluster/hold.ts";
 import { HEALTH_WORDS, headline } from "../cluster/render.ts";
-import type { Notice } from "../monitor/notices.ts";
+import type { Notice } from "../cluster/notices.ts";
 import { databaseSection } from "./database.ts";
 import { LIVE_SCRIPT } from "./live-script.ts";
 import { type Markup, markup, timeOf } from "./markup.ts";
@@ -15,6 +12,7 @@ import { STATUS_STYLE } from "./status-style.ts";
 export type Snapshot = {
   /** The site file, or how the members were found. */
   readonly source: string;
+  readonly health: Health;
   readonly observation: Observation;
   readonly verdict: Verdict;
   readonly operations: readonly UnderWay[];
@@ -29,7 +27,7 @@ export type Freshness = { readonly ageMs: number; readonly failure?: string | un
 /** Returns the page. With `live`, it has a script that keeps it current. */
 export function statusPage(snapshot: Snapshot, live?: Freshness): string {
   const { source, observation, verdict, operations, notices } = snapshot;
-  const { databases } = withoutAdvice(verdict, operations);
+  const { databases } = verdict;
   const worstFirst = databases.toSorted(
     (a, b) => Number(b.health === verdict.health) - Number(a.health === verdict.health),
   );
@@ -43,14 +41,14 @@ export function statusPage(snapshot: Snapshot, live?: Freshness): string {
 <div>${databases.map(verdictLine)}</div><div>${nextStep(snapshot)}</div>
 <div>${operations.length === 0 && notices.map(noticeCard)}</div></header>
 ${sections}</main>`;
-  const title = `${HEALTH_WORDS[conclude(snapshot).health]}: OVN databases`;
+  const title = `${HEALTH_WORDS[snapshot.health]}: OVN databases`;
   return htmlPage({ title, style: STATUS_STYLE, body: body.text, script: live && LIVE_SCRIPT });
 }
 
 function verdictLine(judged: DatabaseVerdict): Markup {
   const { database, health, findings } = judged;
   const titles = [
-    ...new Set(causesOf(findings).flatMap(({ finding, weight }) => (weight === "info" ? [] : finding.title))),
+    ...new Set(groupByCause(findings).flatMap(({ finding, weight }) => (weight === "info" ? [] : finding.title))),
   ];
   const more = titles.length > 1 && markup` <span class="more">and ${titles.length - 1} more</span>`;
   return markup`<p class="verdict ${health}"><b>${HEALTH_WORDS[health]}</b> <a href="#${database}">${database}</a> ${titles.length > 0 && markup`<strong>${titles[0]}${more}</strong>`}<span>${headline(judged)}</span></p>`;

@@ -1,11 +1,13 @@
 /** Does what an operator does: reads `ovnha doctor`, copies the command from the finding, and runs it. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { readSite } from "@ovnha/cluster";
+import { examine, parseHistory, SiteMemory, stateFolder } from "@ovnha/operations/site";
 import { realOvs, waitFor } from "@ovnha/testkit";
 import { type Loopback, startLoopback } from "@ovnha/testkit/loopback";
 import { writesOn } from "@ovnha/testkit/loopback/content";
 import { describe, expect, it } from "vitest";
-import { type Ran, runWith } from "../support/terminal.ts";
+import { parsed, type Ran, runWith, watchUntil } from "../support/terminal.ts";
 import { type Scene, SCENES } from "./scenes.ts";
 import { PROOFS } from "./table.ts";
 
@@ -67,6 +69,7 @@ async function follow(lab: Loopback, scene: Scene, codes: readonly string[]): Pr
     /^ {2}\w+( \S+: )[^→]*→ .*?`ovnha ([^`]+)`/.exec(report.match(FINDING)?.[0] ?? "") ?? [];
   expect(command, report).toContain(`--site ${lab.path}`);
   expect(report).toContain(scene.byHand?.says ?? "→");
+  await expectAgreement(lab, cause.trim().slice(0, -1), history);
   scene.byHand?.does(lab);
 
   const { code, out, err } = await type(command.split(" "));
@@ -77,4 +80,27 @@ async function follow(lab: Loopback, scene: Scene, codes: readonly string[]): Pr
     for (const server of lab.servers(key))
       expect(await writesOn(server)).toEqual(expect.arrayContaining(lab.acknowledged[key]));
   }
+}
+
+/** A program, `doctor`, `watch` and `recover` see the same site. */
+async function expectAgreement(lab: Loopback, code: string, historyFile: string): Promise<void> {
+  const options = { environment: { ...lab.environment }, variationsMax: 2 };
+  const site = await readSite(lab.path);
+  const memory = new SiteMemory(site, stateFolder(site, lab.environment));
+  const history = parseHistory(JSON.parse(readFileSync(historyFile, "utf8")), historyFile);
+  const [examined, doctor, recover] = await Promise.all([
+    examine(site, { memory, history }),
+    runWith(options, "doctor", "--json", "--site", lab.path, "--history", historyFile),
+    runWith(options, "recover", "--dry-run", "--site", lab.path),
+    watchUntil(` ${code}: `, options, "--site", lab.path).then(({ out }) =>
+      expect(out).not.toMatch(new RegExp(` ${code}: .*because of`)),
+    ),
+  ]);
+  const gist = ({ health, causes, notices }: Pick<typeof examined, "health" | "causes" | "notices">) => ({
+    health,
+    codes: [...causes.map(({ finding }) => finding), ...notices].map((each) => each.code),
+  });
+  expect(gist(examined)).toEqual(gist(parsed(doctor.out) as never));
+  expect(gist(examined).codes).toContain(code);
+  expect(recover.out).toMatch(new RegExp(`^(Cause)? +${code}: `, "m"));
 }

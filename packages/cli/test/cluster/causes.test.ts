@@ -1,9 +1,8 @@
 /** One cause is one finding in the text and on the page. */
-import { assess, type Finding, type FindingCode, FINDINGS } from "@ovnha/cluster/core";
+import { assess, groupByCause, type Finding, type FindingCode, FINDINGS } from "@ovnha/cluster/core";
 import { SampleCluster } from "@ovnha/testkit/sample-cluster";
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { causesOf } from "../../src/cluster/causes.ts";
 import { renderStatus } from "../../src/cluster/render.ts";
 import { statusPage } from "../../src/page/status-page.ts";
 import { fakeTerminal } from "../support/terminal.ts";
@@ -17,7 +16,7 @@ function finding(code: FindingCode, members: readonly string[] = [], isConfirmed
   };
 }
 const outline = (findings: readonly Finding[]): string[] =>
-  causesOf(findings).map(
+  groupByCause(findings).map(
     ({ finding: { code, members }, consequences }) => `${code} ${members} +${consequences.length}`,
   );
 
@@ -27,7 +26,15 @@ it("two wiped members are one finding, which keeps the remedy of the lost quorum
   const verdict = assess(observation);
   const findings = verdict.databases[0]?.findings ?? [];
   const text = renderStatus(fakeTerminal(), observation, verdict);
-  const page = statusPage({ source: "", observation, verdict, operations: [], notices: [], commands: [] });
+  const page = statusPage({
+    source: "",
+    observation,
+    verdict,
+    health: verdict.health,
+    operations: [],
+    notices: [],
+    commands: [],
+  });
   expect(findings.length).toBeGreaterThan(4);
   expect(text.match(/^ {2}(critical|warning|info) .*/gm)).toEqual([
     expect.stringMatching(/file-missing.*\(node2, node3\)/),
@@ -65,7 +72,7 @@ it("no finding and no member is left out", () => {
   const facts = (findings: readonly Finding[]): Set<string> =>
     new Set(findings.flatMap(({ code, members }) => [code, ...members.map((member) => `${code} ${member}`)]));
   const property = fc.property(fc.array(any, { minLength: 40, maxLength: 80 }), (findings) => {
-    const shown = causesOf(findings).flatMap((cause) => [cause.finding, ...cause.consequences]);
+    const shown = groupByCause(findings).flatMap((cause) => [cause.finding, ...cause.consequences]);
     expect(facts(shown)).toEqual(facts(findings));
   });
   fc.assert(property, { seed: 1 });

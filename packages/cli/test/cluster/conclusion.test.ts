@@ -1,5 +1,6 @@
 /** The exit code, the last lines and the title of the page agree with all that is printed. */
 import { assess } from "@ovnha/cluster/core";
+import { diagnose } from "@ovnha/cluster/internal";
 import { SampleCluster } from "@ovnha/testkit/sample-cluster";
 import fc from "fast-check";
 import { expect, test } from "vitest";
@@ -26,7 +27,8 @@ test("for any members that are down and any notices", () => {
       const cluster = new SampleCluster(3);
       for (const index of dead) cluster.kill(index);
       const observation = cluster.observation();
-      const report = { verdict: assess(observation), notices, operations: [] };
+      const found = notices.map((each) => ({ ...each, command: [] }));
+      const report = { ...diagnose(assess(observation), found, false), notices, operations: [] };
       const conclusion = conclude(report, step);
       const terminal = fakeTerminal({ columns: 500 });
       printStatus(terminal, observation, report.verdict);

@@ -22,7 +22,8 @@ describe.skipIf(realOvs() === "skip")("ovn-northd refuses a rebuilt cluster", { 
     await rebuild(site, "sb", true);
     const { code, out } = await site.ovnha("doctor");
     expect(out.replaceAll(/\s+/g, " ")).toContain("northd-stale: ovn-northd on m1 refuses Southbound as stale");
-    expect(out).not.toMatch(/Nothing is wrong|clients-see-stale-data|OVN_Southbound +warning/);
+    expect(out).not.toMatch(/Nothing is wrong/);
+    expect(out.match(/→/g)).toBeNull();
     expect(code).toBe(2);
     const metrics = (await site.ovnha("metrics")).out;
     expect(metrics).toContain("\novn_northd_up 0\n");

@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import { parseSite } from "@ovnha/cluster";
 import { assess, PROFILES } from "@ovnha/cluster/core";
+import { diagnose } from "@ovnha/cluster/internal";
 import { CLUSTER_ID, SampleCluster } from "@ovnha/testkit/sample-cluster";
 import { describe, expect, test } from "vitest";
 import { onePage } from "../../src/page/one-page.ts";
@@ -53,7 +54,7 @@ describe("the status page", () => {
     const snapshot = { ...snapshotOf(new SampleCluster(3).kill(3).observation()), notices };
     expect(commandsOf(statusPage(snapshot))).toEqual(["ovnha doctor", "ovnha backup take"]);
     const operations = [{ state: "running", text: "a restore runs", remedy: "wait until it ends" }] as const;
-    const page = statusPage({ ...snapshot, operations });
+    const page = statusPage({ ...snapshot, ...diagnose(snapshot.verdict, [], true), operations });
     expect(page).toContain("Change nothing now");
     expect(page.match(/→[^<]*|<code>/g)).toEqual(["→ wait until it ends"]);
   });

@@ -9,7 +9,7 @@ export const EVIL = `"'><img src=x onerror=alert(1)></pre></title><script>alert(
 export function snapshotOf(observation: Observation): Snapshot {
   const verdict = assess(observation);
   const commands = verdict.health === "ok" ? [] : ["ovnha doctor"];
-  return { source: "site.yaml", observation, verdict, operations: [], notices: [], commands };
+  return { source: "site.yaml", observation, verdict, health: verdict.health, operations: [], notices: [], commands };
 }
 
 /** A broken cluster with hostile text wherever a member or a file can put some. */

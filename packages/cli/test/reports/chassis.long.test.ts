@@ -1,15 +1,13 @@
 /** Public reports in which Southbound is healthy and a chassis does not follow it. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { assess, type Observation, observe } from "@ovnha/cluster";
+import { observe } from "@ovnha/cluster";
+import { reachOf, readContested } from "@ovnha/cluster/internal";
+import { Examiner, SiteMemory, stateFolder } from "@ovnha/operations/site";
 import { localRunner } from "@ovnha/runner";
 import { realOvs, runCommand, waitFor } from "@ovnha/testkit";
 import type { Loopback } from "@ovnha/testkit/loopback";
-import { describe, expect, onTestFinished, test } from "vitest";
-import { readContested } from "../../src/monitor/claims.ts";
-import { reachOf } from "../../src/monitor/reach.ts";
-import { Sources } from "../../src/monitor/sources.ts";
-import { fakeTerminal } from "../support/terminal.ts";
+import { describe, expect, test } from "vitest";
 import { ctl, doctor, end, logs, startNorthd, startOvn, startSwitch } from "./support.ts";
 
 async function registers(lab: Loopback, name: string): Promise<void> {
@@ -96,17 +94,17 @@ describe.skipIf(realOvs() === "skip")("reports about chassis", { timeout: 240_00
         [name, all.map((each) => ({ ...each, runner: localRunner(), inside: each.remotes[0], remotes: [] }))] as const,
     );
     const first = await observe(lab.site);
-    const exporter = new Sources(lab.site, fakeTerminal({ environment: lab.environment }));
-    onTestFinished(() => exporter.close());
-    const exported = async (observation: Observation): Promise<string[] | undefined> =>
-      (await exporter.read({ observation, verdict: assess(observation) }, 1_000)).notices?.map((notice) => notice.code);
-    await exported(first);
+    using exporter = new Examiner(lab.site, {
+      memory: new SiteMemory(lab.site, stateFolder(lab.site, lab.environment)),
+    });
+    const exported = async (): Promise<string[]> => (await exporter.sample(1_000)).notices.map((notice) => notice.code);
+    await exported();
     for (let count = 0; count < 2; count++) await ctl(lab, "nb", "--wait=sb", "sync");
     expect(await readContested({ ...near, targets: new Map(far) }, first, await observe(lab.site))).toEqual([
       { port: "port0", chassis: ["hv2", "hv3"] },
     ]);
 
-    await waitFor(async () => (await exported(await observe(lab.site)))?.includes("port-contested"), {
+    await waitFor(async () => (await exported()).includes("port-contested"), {
       what: "the exporter's notice",
       pauseMs: () => 1_000,
     });

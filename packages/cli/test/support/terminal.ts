@@ -1,4 +1,5 @@
 /** A terminal that remembers what was printed, and `ovnha` run in it. */
+import { waitFor } from "@ovnha/testkit";
 import { runOvnha } from "../../src/program.ts";
 import type { Keys, Screen, Terminal } from "../../src/terminal/terminal.ts";
 
@@ -84,4 +85,16 @@ export async function runWith(options: FakeOptions, ...args: readonly string[]):
 /** What `--json` printed. */
 export function parsed(out: string): Record<string, unknown> & { readonly version: number } {
   return JSON.parse(out);
+}
+
+/** Runs `ovnha watch` until it has printed a text, and returns all that it printed. */
+export async function watchUntil(text: string, options: FakeOptions, ...args: readonly string[]): Promise<Ran> {
+  const terminal = fakeTerminal({ ...options, columns: 500 });
+  const ended = runOvnha(["watch", ...args], terminal);
+  await waitFor(() => terminal.text().includes(text), { what: text, deadlineMs: 60_000 })
+    .catch((cause: unknown) => {
+      throw new Error(`watch does not print ${text}:\n${terminal.text()}${terminal.errors()}`, { cause });
+    })
+    .finally(terminal.abort);
+  return { code: await ended, out: terminal.text(), err: terminal.errors() };
 }

@@ -43,3 +43,12 @@ export function parseSize(text: string, kilobyte: 1000 | 1024 = 1024): number | 
   const bytes = Math.round(Number(number) * step ** " kmgt".indexOf(prefix.toLowerCase()));
   return Number.isSafeInteger(bytes) ? bytes : undefined;
 }
+
+/** Returns `40 ms`, `4.1 s`, `90 s`, `3 min`, `2 h` or `5 d`. */
+export function formatDuration(ms: number): string {
+  if (ms < 999.5) return `${Math.round(ms)} ms`;
+  if (ms < 9_950) return `${(ms / 1_000).toFixed(1)} s`;
+  if (ms < 120_000) return `${Math.round(ms / 1_000)} s`;
+  if (ms < 7_200_000) return `${Math.round(ms / 60_000)} min`;
+  return ms < 172_800_000 ? `${Math.round(ms / 3_600_000)} h` : `${Math.round(ms / 86_400_000)} d`;
+}

@@ -45,6 +45,7 @@ function complaintOf({ member, controllerLog: log }: MemberClients, followedMs: 
       text: `${start} ${quoteOf(last)}.`,
       remedy: `It refuses a Southbound that was rebuilt. A person must make sure that Southbound has its rows. Then reset ovn-controller on ${member}, and on the other chassis in groups.`,
       command: ["ovn-appctl", "-t", "ovn-controller", "sb-cluster-state-reset"],
+      explains: ["clients-see-stale-data"],
     };
   const command = ["tail", "-n", "50", log?.path ?? ""];
   const pinned = current(REPEATS_MS).findLast(({ text }) => text.includes("mismatch with northd version"));

@@ -43,6 +43,20 @@ export function refusalIn(log: ClientLog | undefined): Refusal | undefined {
   return undefined;
 }
 
+/** Returns whether the same follower has sent a client away twice within `withinMs`. It has then tried all its addresses. */
+export function hasTriedAll(log: ClientLog | undefined, withinMs: number): boolean {
+  const refusals = linesOf(log, withinMs).filter(({ text }) => text.includes("is not cluster leader"));
+  return new Set(refusals.map(quoteOf)).size < refusals.length;
+}
+
+/** Returns how often ovn-northd lost its lock within `withinMs`. A loss beside a change of its connection is not counted. */
+export function lockTheftsIn(log: ClientLog | undefined, withinMs: number): number {
+  const lines = linesOf(log, withinMs);
+  const isLink = (line: Line | undefined): boolean => /\|(reconnect|ovsdb_cs)\|/.test(line?.text ?? "");
+  return lines.filter(({ text }, at) => text.includes("lock lost") && !isLink(lines[at - 1]) && !isLink(lines[at + 1]))
+    .length;
+}
+
 /** Errors that a second attempt with the same rows meets again. */
 const LASTING_ERROR =
   /transaction error: .*"(constraint violation|referential integrity violation|permission error|not allowed|syntax error|unknown column)"/;

@@ -32,9 +32,13 @@ export function bothWork(facts: Judged): boolean {
   return both.length === 2 && canCommit(facts) && !isUnsteady && !both.some(isBroken);
 }
 
+/** Returns the time since the last election of either database, in ms; Infinity if that is not known. */
+export function leaderAgeMs({ observation }: Judged): number {
+  const leaders = observation.databases.flatMap(({ members }) => members.map(statusOf));
+  return Math.min(...leaders.flatMap((status) => (status?.role === "leader" ? (status.electionWon?.agoMs ?? []) : [])));
+}
+
 /** Returns whether a leader is so new that healthy clients may still be looking for it. */
-export function hasNewLeader({ observation }: Judged): boolean {
-  return observation.databases
-    .flatMap(({ members }) => members.map(statusOf))
-    .some((status) => status?.role === "leader" && (status.electionWon?.agoMs ?? FIND_LEADER_MS) < FIND_LEADER_MS);
+export function hasNewLeader(facts: Judged): boolean {
+  return leaderAgeMs(facts) < FIND_LEADER_MS;
 }

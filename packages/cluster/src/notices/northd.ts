@@ -1,7 +1,17 @@
 /** Why a change in Northbound does not reach Southbound, although both databases work. */
+import { crashLoopOf, lastErrorOf } from "../observe/crashes.ts";
 import { serverRowOf } from "../observe/types.ts";
-import { linesOf, quoteOf, type Refusal, refusalIn, REPEATS_MS, transactionError } from "./client-logs.ts";
-import { bothWork, canCommit, hasNewLeader } from "./databases.ts";
+import {
+  hasTriedAll,
+  linesOf,
+  lockTheftsIn,
+  quoteOf,
+  type Refusal,
+  refusalIn,
+  REPEATS_MS,
+  transactionError,
+} from "./client-logs.ts";
+import { bothWork, canCommit, hasNewLeader, leaderAgeMs } from "./databases.ts";
 import {
   hasAdvanced,
   hasNoWorker,
@@ -21,8 +31,11 @@ import type { MemberClients } from "../observe/surroundings/types.ts";
 const BEHIND_MINUTES = 1;
 /** No computation of a healthy ovn-northd takes this long. */
 const SILENT_MINUTES = 5;
-/** So many connections that ended after a probe within ten minutes are a pattern. */
+/** So many lost connections or locks within this time, in ms, are a pattern. */
 const DROPS_LEAST = 3;
+const PATTERN_MS = 600_000;
+/** An orderly stop logs nothing either, so only so many ends without an error are more than an operator's restarts. */
+const SILENT_ENDS_LEAST = 5;
 
 const ELSEWHERE = 'If it runs on other hosts, write "layout: { northd: false }" into the site file.';
 const NO_CHANGE = "so changes do not reach Southbound";
@@ -50,6 +63,51 @@ function waitForLeader(text: string): Occurrence {
   return { text, severity: "info", remedy, command: DOCTOR };
 }
 
+const elsewhere: NoticeDefinition = {
+  code: "northd-elsewhere",
+  severity: "info",
+  title: "ovn-northd runs on no member, but changes arrive",
+  explanation: "It probably runs on another host, where it is not watched. A change that waits is still reported.",
+  remedy: `A person must decide where it belongs. ${ELSEWHERE}`,
+  command: ["ovn-nbctl", "--timeout=30", "--wait=sb", "sync"],
+  excludes: ["northd-down"],
+  check: (facts) =>
+    canCommit(facts) && worksElsewhere(facts)
+      ? { text: "ovn-northd runs on no member, but the last change has reached Southbound." }
+      : undefined,
+};
+
+/** In a pod, the start script of the servers is known to start it. */
+function worksElsewhere({ readings = [], isInPods }: NoticeFacts): boolean {
+  const last = readings.at(-1);
+  if (last?.north?.hadNorthd !== true || last.members.length === 0 || isInPods === true) return false;
+  const { sbCfgMs } = last.north;
+  const wasAbsent = last.members.every((one) => one.state === "stopped" && (one.absentSinceMs ?? Infinity) <= sbCfgMs);
+  return wasAbsent && stalled(readings) === undefined;
+}
+
+const crashes: NoticeDefinition = {
+  code: "northd-crashes",
+  severity: "critical",
+  title: "ovn-northd ends again and again",
+  explanation:
+    "Its monitor or its service starts it again each time. This is a warning while an instance on another member works.",
+  remedy: "Another start does not help. A person must find the cause in its log; often it is one row of Northbound.",
+  command: DOCTOR,
+  check(facts) {
+    const loops = (canCommit(facts) ? membersOf(facts) : []).flatMap((one) => {
+      const loop = one.northdLog && crashLoopOf(one.northdLog.text, one.northdLog.hostMs);
+      return loop !== undefined && (loop.error !== undefined || loop.ends >= SILENT_ENDS_LEAST) ? { one, loop } : [];
+    });
+    const [first] = loops;
+    if (first === undefined) return undefined;
+    const why = first.loop.error === undefined ? "" : ` Its last error is "${first.loop.error.message}".`;
+    const isSpared = membersOf(facts).some((one) => isWorking(one) && !loops.some((each) => each.one === one));
+    const text = `ovn-northd on ${first.one.member} ${first.loop.text}.${why}`;
+    return { text, severity: isSpared ? "warning" : "critical", command: readLog(first.one) };
+  },
+};
+
 const down: NoticeDefinition = {
   code: "northd-down",
   severity: "critical",
@@ -58,13 +116,18 @@ const down: NoticeDefinition = {
   // Only a survey of the files shows whether ovn-northd would meet an accidental Northbound, and erase Southbound from it.
   remedy: `A recovery starts or resumes it once that is safe. ${ELSEWHERE}`,
   command: ["ovnha", "recover"],
+  isRecoverable: true,
   alerts: { OvnNorthdDown: [] },
   check(facts) {
     const members = membersOf(facts);
     const [first] = members;
     if (first === undefined || facts.readings?.at(-1)?.north?.hadNorthd !== true || !canCommit(facts)) return undefined;
-    if (members.some((one) => isRunning(one) || one.state === "unknown")) return undefined;
-    const text = `ovn-northd works on no member (${statesOf(members)}), ${NO_CHANGE}.`;
+    if (members.some((one) => isRunning(one) || one.state === "unknown") || worksElsewhere(facts)) return undefined;
+    const [why = ""] = members.flatMap(({ member, state, northdLog }) => {
+      const error = state === "stopped" ? lastErrorOf(northdLog?.text ?? "") : undefined;
+      return error === undefined ? [] : ` On ${member}, its last error is "${error.message}".`;
+    });
+    const text = `ovn-northd works on no member (${statesOf(members)}), ${NO_CHANGE}.${why}`;
     const isAllUp = facts.observation.databases.every((each) => each.members.every((seen) => serverRowOf(seen)));
     // In a pod, only the start script of the servers knows the options of ovn-northd.
     return facts.isInPods === true && isAllUp && members.every(({ state }) => state === "stopped")
@@ -114,6 +177,8 @@ const stale: NoticeDefinition = {
     "It remembers a higher log index than the new cluster has, and takes every server for outdated. This is a warning if only a standby does so.",
   remedy: "A recovery resets it (sb-cluster-state-reset, nb-cluster-state-reset). Each ovn-controller needs that too.",
   command: ["ovnha", "recover"],
+  isRecoverable: true,
+  explains: ["clients-see-stale-data"],
   check(facts) {
     const members = membersOf(facts);
     const refusing = members.filter(isStale);
@@ -172,9 +237,12 @@ const cutOff: NoticeDefinition = {
       ...(refusal === undefined ? [] : [`On ${first.member} it logs ${quoteOf(refusal.line)}.`]),
     ].join(" ");
     const reason = refusal === undefined || refusal.reason === "stale" ? "address" : refusal.reason;
-    if (hasNewLeader(facts) && ["follower", "probe", "address"].includes(reason)) return waitForLeader(text);
-    const remedy = `${CURES[reason]} A person must decide that, on ${first.member}.`;
-    return { text, remedy: reason === "probe" ? remedy : `${remedy} ${RESTART}`, command: readLog(first) };
+    const maySearch = hasNewLeader(facts) && !hasTriedAll(first.northdLog, leaderAgeMs(facts));
+    if (maySearch && ["follower", "probe", "address"].includes(reason)) return waitForLeader(text);
+    const cure = `${CURES[reason]} A person must decide that, on ${first.member}.`;
+    const remedy = reason === "probe" ? cure : `${cure} ${RESTART}`;
+    const isExplained = refusal !== undefined && !idle.some(isStale);
+    return { text, remedy, command: readLog(first), excludes: isExplained ? ["northd-stale"] : undefined };
   },
 };
 
@@ -260,8 +328,31 @@ const reconnects: NoticeDefinition = {
     for (const one of bothWork(facts) ? membersOf(facts).filter(isRunning) : []) {
       const drops = (withinMs: number): number =>
         linesOf(one.northdLog, withinMs).filter(({ text }) => text.includes("no response to inactivity probe")).length;
-      if (drops(600_000) >= DROPS_LEAST && drops(REPEATS_MS) > 0)
-        return { text: `ovn-northd on ${one.member} has lost ${drops(600_000)} connections to probes in 10 minutes.` };
+      if (drops(PATTERN_MS) >= DROPS_LEAST && drops(REPEATS_MS) > 0)
+        return {
+          text: `ovn-northd on ${one.member} has lost ${drops(PATTERN_MS)} connections to probes in 10 minutes.`,
+        };
+    }
+    return undefined;
+  },
+};
+
+const losesLock: NoticeDefinition = {
+  code: "northd-loses-lock",
+  severity: "warning",
+  title: "ovn-northd loses its lock again and again",
+  explanation:
+    "Another client steals the lock ovn_northd of Southbound. Each time, ovn-northd computes everything again, so changes arrive late.",
+  remedy:
+    "A person must find that client among those of the Southbound leader. Usually it is a health check that finds no active instance.",
+  command: ["ss", "--processes", "--tcp", "--unix"],
+  check(facts) {
+    for (const { member, northdLog } of bothWork(facts) ? membersOf(facts).filter(isRunning) : []) {
+      const thefts = lockTheftsIn(northdLog, PATTERN_MS);
+      if (thefts >= DROPS_LEAST && lockTheftsIn(northdLog, REPEATS_MS) > 0)
+        return {
+          text: `ovn-northd on ${member} has lost its lock ${thefts} times in 10 minutes while it was connected.`,
+        };
     }
     return undefined;
   },
@@ -269,12 +360,15 @@ const reconnects: NoticeDefinition = {
 
 /** Causes are before their consequences. Only the first of the worst ones is reported. */
 export const NORTHD_NOTICES: readonly NoticeDefinition[] = [
+  crashes,
   down,
+  elsewhere,
   stale,
   hung,
   cutOff,
   standby,
   commitFails,
   reconnects,
+  losesLock,
   behind,
 ];

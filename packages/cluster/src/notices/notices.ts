@@ -1,4 +1,5 @@
 /** The table of all notices, and their evaluation. */
+import { compareSeverity } from "../findings/types.ts";
 import { CHASSIS_NOTICES } from "./chassis.ts";
 import { LIMIT_NOTICES } from "./limits.ts";
 import { NORTHD_NOTICES } from "./northd.ts";
@@ -13,10 +14,8 @@ export const NOTICES: readonly NoticeDefinition[] = [
   ...UPKEEP_NOTICES,
 ];
 
-const RANK = { critical: 0, warning: 1, info: 2 } as const;
-
 function worstFirst(notices: readonly FoundNotice[]): FoundNotice[] {
-  return notices.toSorted((first, second) => RANK[first.severity] - RANK[second.severity]);
+  return notices.toSorted((first, second) => compareSeverity(first.severity, second.severity));
 }
 
 /** An info that names `doctor` is a state that may end soon, so asking again is its remedy. */
@@ -25,10 +24,15 @@ function leadsBack({ command: [program, name], severity }: FoundNotice): boolean
 }
 
 function found(definitions: readonly NoticeDefinition[], facts: NoticeFacts): FoundNotice[] {
-  return definitions.flatMap(({ code, severity, remedy, command, check }) => {
+  return definitions.flatMap(({ code, severity, remedy, command, isRecoverable, explains, excludes, check }) => {
     const occurrence = check(facts);
     if (occurrence === undefined) return [];
-    const notice = { code, severity, remedy, command, ...occurrence };
+    const relations = {
+      isRecoverable: occurrence.command === undefined ? isRecoverable : undefined,
+      explains,
+      excludes,
+    };
+    const notice = { code, severity, remedy, command, ...relations, ...occurrence };
     return [facts.isForDoctor === true && leadsBack(notice) ? { ...notice, command: [] } : notice];
   });
 }

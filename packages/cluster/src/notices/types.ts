@@ -1,17 +1,21 @@
 /** A notice is a finding about what the databases serve or need: ovn-northd, the chassis, backups, certificates. */
+import type { FindingCode } from "../findings/index.ts";
 import type { Severity } from "../findings/types.ts";
-import type { ServiceReading, SiteLimits, SiteSamples } from "../observe/surroundings/types.ts";
+import type { ContestedPort, ServiceReading, SiteLimits, SiteSamples } from "../observe/surroundings/types.ts";
 import type { Observation } from "../observe/types.ts";
 import type { Verdict } from "../verdict/types.ts";
 
 /** Stable; used in JSON and in the metric `ovn_notice`. */
 type NoticeCode =
   | "northd-down"
+  | "northd-elsewhere"
+  | "northd-crashes"
   | "northd-hung"
   | "northd-stale"
   | "northd-cut-off"
   | "northd-standby"
   | "northd-commit-fails"
+  | "northd-loses-lock"
   | "northd-behind"
   | "northd-reconnects"
   | "no-listener"
@@ -43,15 +47,24 @@ export interface NoticeDefinition {
   readonly remedy: string;
   /** The next command. The caller adds the options of the site to one that begins with `ovnha`. */
   readonly command: readonly string[];
+  /** A recovery repairs it, unless the occurrence has a command of its own. */
+  readonly isRecoverable?: boolean | undefined;
+  /** Findings that show the same fault. Their remedies give way to this one. */
+  readonly explains?: readonly FindingCode[] | undefined;
+  /** Faults that look alike, and that the evidence rules out. No plan tries to repair them. */
+  readonly excludes?: readonly NoticeCode[] | undefined;
   /** The alert rules of its own, each with the parts of its text that have a limit of this notice. */
   readonly alerts?: Readonly<Record<string, readonly string[]>>;
   readonly check: (facts: NoticeFacts) => Occurrence | undefined;
 }
 
 /** What was seen, in whole sentences. The other members override those of the definition. */
-export type Occurrence = { readonly text: string } & Partial<Pick<NoticeDefinition, "severity" | "remedy" | "command">>;
+export type Occurrence = { readonly text: string } & Partial<Advice> & Relations;
 
-export type FoundNotice = Required<Occurrence> & { readonly code: NoticeCode };
+export type FoundNotice = { readonly code: NoticeCode; readonly text: string } & Advice & Relations;
+
+type Advice = Pick<NoticeDefinition, "severity" | "remedy" | "command">;
+type Relations = Pick<NoticeDefinition, "isRecoverable" | "explains" | "excludes">;
 
 /** What the checks are given. What is absent is not checked. */
 export type NoticeFacts = Omit<SiteSamples, "northd"> & {
@@ -60,11 +73,7 @@ export type NoticeFacts = Omit<SiteSamples, "northd"> & {
   /** The oldest first. */
   readonly readings?: readonly ServiceReading[] | undefined;
   readonly limits?: SiteLimits | undefined;
-  readonly probes?:
-    | readonly { readonly database: string; readonly isCommitted: boolean; readonly latencyMs?: number }[]
-    | undefined;
-  /** The ports that changed their chassis again and again within seconds, with the names of those chassis. */
-  readonly contested?: readonly { readonly port: string; readonly chassis: readonly string[] }[] | undefined;
+  readonly contested?: readonly ContestedPort[] | undefined;
   /** The databases whose members have different content. */
   readonly differing?: readonly string[] | undefined;
   /** The servers run in pods, whose start script also starts ovn-northd. */

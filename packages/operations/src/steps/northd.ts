@@ -2,10 +2,9 @@
  * Steps for ovn-northd. It derives whichever Southbound it reaches from the Northbound that it saw last, and keeps those rows
  * while it is disconnected. So it is paused while Northbound changes hands.
  */
-import { DATABASE_NAMES, type Site, type SiteMember } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, northdFolder, type Site, type SiteMember } from "@ovnha/cluster/core";
 import type { StepEffect } from "../plan/effect.ts";
 import type { PlanRecord } from "../plan/record.ts";
-import { northdFolder } from "../plan/site.ts";
 import { type Action, type Step, step } from "../plan/step.ts";
 import { hostFacts, type RestoreFacts } from "../survey/facts.ts";
 import { type PlanContext, run } from "./context.ts";

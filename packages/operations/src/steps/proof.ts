@@ -6,11 +6,12 @@ import {
   type DatabaseKey,
   folderOf,
   HERE,
+  northdFolder,
   type Site,
   type SiteMember,
 } from "@ovnha/cluster/core";
 import { serverRef } from "../plan/server.ts";
-import { isInDatabasePod, northdFolder } from "../plan/site.ts";
+import { isInDatabasePod } from "../plan/site.ts";
 import { type Action, type FactRef, type Proof, type ServerRef, type Step, step } from "../plan/step.ts";
 import type { StepId } from "../plan/step-id.ts";
 import type { Target } from "./context.ts";

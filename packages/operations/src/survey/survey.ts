@@ -1,5 +1,5 @@
 /** One picture of the whole site. `surveySite` takes it, and every planner that moves files works from it. */
-import type { DatabaseKey, History, Observation } from "@ovnha/cluster/core";
+import type { DatabaseKey, FoundNotice, History, Observation } from "@ovnha/cluster/core";
 import type { PlanCode } from "../plan/plan.ts";
 import type { JudgeOptions } from "./conditions.ts";
 import type { RestoreFacts, SourceFacts } from "./facts.ts";
@@ -51,6 +51,8 @@ export interface Survey {
   readonly accepted?: readonly string[] | undefined;
   /** Whether ovn-northd has ever written to this Northbound database. Undefined if that was not asked, or is not known. */
   readonly hadNorthd?: boolean | undefined;
+  /** Those of an examination of this observation. A plan repairs nothing that they exclude. */
+  readonly notices?: readonly FoundNotice[] | undefined;
 }
 
 /** A backup without a manifest. `modifiedMs` is in ms since 1970. */

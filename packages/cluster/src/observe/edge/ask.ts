@@ -2,13 +2,14 @@
 import { type FileHandle, open } from "node:fs/promises";
 import { type Json, OvsdbError, openSession, OutcomeUnknownError, type TlsSource } from "@ovnha/ovsdb";
 import type { Dialer } from "@ovnha/ovsdb/transport";
-import { type Runner, RunnerError } from "@ovnha/runner";
+import { RunnerError } from "@ovnha/runner";
 import type { Control } from "../../control/control.ts";
 import { ClusterError, type ClusterErrorCode, type NoAnswerReason } from "../../error.ts";
 import { DATABASE_OF, databaseName, remotesHere, type Target } from "../../site/targets.ts";
+import { queryThere } from "../../reach/edge/query.ts";
 import { readServerAnswer, serverQuestion } from "../server-row.ts";
 import type { Answer, AnswerError, MemberObservation, ServerRow } from "../types.ts";
-import { endingOf, lastWords, noAnswerReason } from "../../control/tool-failure.ts";
+import { noAnswerReason } from "../../control/tool-failure.ts";
 import { socketReason, unixctl } from "../../control/edge/socket.ts";
 import { unixctlThrough } from "../../control/edge/through-runner.ts";
 
@@ -101,7 +102,10 @@ export async function askTransaction<T>(
   const question = { params, read };
   const remote = remoteThere(target);
   if (target.runner === undefined || remote === undefined) return askHere(target, question, options);
-  const there = await askThere(target, target.runner, remote, question, options);
+  const { runner, toolPrefix } = target;
+  const there = await timed(`${remote} (${runner.name})`, async () =>
+    read(await queryThere(runner, remote, params, { ...options, toolPrefix })),
+  );
   const remotes = target.inside === undefined ? [] : remotesHere(target);
   if (there.ok || remotes.length === 0 || ABOUT_SERVER.includes(there.error.reason)) return there;
   // A failure on this way may be that of a firewall, so it adds nothing.
@@ -158,44 +162,6 @@ export function sessionOptions(options: AskOptions): {
   readonly signal: AbortSignal | undefined;
 } {
   return { tls: options.tls, transport: options.transport, connectMs: options.timeoutMs, signal: options.signal };
-}
-
-/** Asks with `ovsdb-client transact` where the runner runs. */
-function askThere<T>(
-  { toolPrefix = [] }: Target,
-  runner: Runner,
-  remote: string,
-  { params, read }: Question<T>,
-  options: AskOptions,
-): Promise<Answer<T>> {
-  return timed(`${remote} (${runner.name})`, async () => {
-    const seconds = Math.max(1, Math.ceil(options.timeoutMs / 1_000));
-    const question = [`--timeout=${seconds}`, "transact", remote, JSON.stringify(params)];
-    const [program = "ovsdb-client", ...args] = [...toolPrefix, "ovsdb-client", ...question];
-    const result = await runner.run(program, args, {
-      readsOnly: true,
-      // Other replies can be one line of many megabytes.
-      printsText: params[0] === "_Server",
-      timeoutMs: options.timeoutMs + 10_000,
-      signal: options.signal,
-    });
-    if (result.exitCode === 0) return read(parseJson(result.stdout));
-    const reason = noAnswerReason(result);
-    const words = lastWords(result.stderr);
-    if (reason === "NOT_RESPONDING")
-      throw new ClusterError("TIMEOUT", `${remote}: no answer within ${options.timeoutMs} ms`, { reason });
-    if (/failed to connect|connection attempt/.test(result.stderr))
-      throw new ClusterError("UNREACHABLE", words, { reason });
-    throw new ClusterError("RUNNER", `ovsdb-client at ${runner.name} ${endingOf(result)}: ${words}`, { reason });
-  });
-}
-
-function parseJson(text: string): ReturnType<typeof serverQuestion>[number] {
-  try {
-    return JSON.parse(text) as ReturnType<typeof serverQuestion>[number];
-  } catch (cause) {
-    throw new ClusterError("PROTOCOL", `ovsdb-client did not print JSON: ${text.slice(0, 200)}`, { cause });
-  }
 }
 
 /** Reads the end of a log file. A first line that is cut is left out. */

@@ -14,6 +14,8 @@ export type MemberClients = {
   readonly folder?: string | undefined;
   /** `state` is the letter of proc(5), and `ticks` the processor time so far. */
   readonly process?: { readonly pid: number; readonly state: string; readonly ticks: number } | undefined;
+  /** No ovn-northd has run there since this time (Unix time, ms). 0: there is no trace of one. Absent if that is not known. */
+  readonly absentSinceMs?: number | undefined;
   readonly northdLog?: ClientLog | undefined;
   readonly controllerLog?: ClientLog | undefined;
 };
@@ -85,6 +87,9 @@ export type ChassisSample = {
   readonly allFollowedMs?: number | undefined;
 };
 
+/** A port that has changed its chassis again and again within seconds, with the names of those chassis. */
+export type ContestedPort = { readonly port: string; readonly chassis: readonly string[] };
+
 /** `certificate`: the path of a file, or the remote of a server. */
 export type CertificateSample = { readonly certificate: string; readonly expiresMs: number };
 
@@ -99,6 +104,10 @@ export type SiteSamples = {
     | undefined;
   readonly keeper?:
     | { readonly atMs: number; readonly state: string; readonly actionsToday: number; readonly actionsPerDay: number }
+    | undefined;
+  /** The test writes. */
+  readonly probes?:
+    | readonly { readonly database: string; readonly isCommitted: boolean; readonly latencyMs?: number }[]
     | undefined;
   /** Whether each source could be read. */
   readonly sources?: Readonly<Record<string, boolean>> | undefined;

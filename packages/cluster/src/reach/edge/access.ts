@@ -1,8 +1,8 @@
 /** How the members of a site are observed. */
 import { filesTls, type TlsSource } from "@ovnha/ovsdb";
-import type { DatabaseAccess, HostAccess, MemberAccess } from "../../site/targets.ts";
+import { type DatabaseAccess, type HostAccess, type MemberAccess, targetsOf } from "../../site/targets.ts";
 import { hostOf } from "../../address.ts";
-import { besidePod, socketInPod } from "../../site/client-remote.ts";
+import { besidePod, remotesForClients, socketInPod } from "../../site/client-remote.ts";
 import type { DatabaseKey, DatabaseLayout } from "../../site/profile.ts";
 import type { RunnerSpec, Site, SiteMember } from "../../site/site.ts";
 import { lastOutputOf } from "./pod-runner.ts";
@@ -50,6 +50,12 @@ export function accessesOf(site: Site): MemberAccess[] {
       host: host.kind === "none" ? undefined : { runner: runnerOf(host), ...sightOf(host) },
     };
   });
+}
+
+/** Returns the addresses of a site's servers for clients on this machine that use `dialerOf`, by schema name. */
+export function clientRemotesOf(site: Site, databases?: readonly string[]): Map<string, string[]> {
+  const all = [...targetsOf(accessesOf(site), databases)];
+  return new Map(all.map(([name, targets]) => [name, targets.flatMap((target) => remotesForClients(site, target))]));
 }
 
 function databasesOf({ serves, databases, others }: SiteMember): (DatabaseLayout | SiteMember["others"][string])[] {

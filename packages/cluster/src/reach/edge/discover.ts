@@ -21,6 +21,7 @@ import { onHosts } from "../../site/which-profile.ts";
 import { recognizeServers, socketsOf, sourceOf } from "./here.ts";
 import { type Login, loginAt, pathsToUse } from "./login.ts";
 import { findPods, type FoundPods } from "./pods.ts";
+import { queryThere } from "./query.ts";
 import { runnerOf } from "./runners.ts";
 import { describeStatefulSets } from "./stateful-sets.ts";
 import { profileOfUnits } from "./units.ts";
@@ -286,16 +287,11 @@ async function clientPort(
   const socket = remotes.find((remote) => remote.startsWith("punix:"))?.slice(1);
   const rows = remotes.some((remote) => remote.startsWith("db:")) && socket !== undefined;
   const select = { op: "select", table: "Connection", where: [], columns: ["target"] };
-  const question = ["--timeout=5", "transact", socket ?? "", JSON.stringify([database, select])];
-  const [program = "ovsdb-client", ...args] = [...profile.databases[key].toolPrefix, "ovsdb-client", ...question];
+  const options = { timeoutMs: 5_000, toolPrefix: profile.databases[key].toolPrefix, signal };
   // Without the tool, the ports on the command line are all that is known.
-  const answer = rows
-    ? await runner.run(program, args, { timeoutMs: ASK_MS, signal }).catch((error: unknown) => {
-        if (error instanceof RunnerError && error.code !== "CANCELED") return undefined;
-        throw error;
-      })
-    : undefined;
-  const targets = [...remotes, ...(answer?.stdout.match(/p(?:tcp|ssl):[^"]*/g) ?? [])];
+  const answer = rows ? await queryThere(runner, socket, [database, select], options).catch(() => []) : [];
+  signal?.throwIfAborted();
+  const targets = [...remotes, ...(JSON.stringify(answer).match(/p(?:tcp|ssl):[^"]*/g) ?? [])];
   return targets.map(listenerOf).find((listener) => listener !== undefined);
 }
 

@@ -7,7 +7,7 @@ import { HERE, type Observation } from "@ovnha/cluster/core";
 import { Host } from "@ovnha/backup";
 import { type Runner, RunnerError } from "@ovnha/runner";
 import { memberOf } from "../../plan/site.ts";
-import { hasNoContainer } from "../../survey/edge/northd.ts";
+import { PodError } from "@ovnha/cluster/internal";
 import type { Places } from "../../survey/edge/places.ts";
 import { listPods } from "../../survey/edge/pods.ts";
 
@@ -77,7 +77,7 @@ export class Links {
         return result;
       } catch (error) {
         const isLoss = error instanceof RunnerError && ["UNREACHABLE", "TIMED_OUT"].includes(error.code);
-        if (isLoss && !hasNoContainer(error)) this.#failed(link, error.code === "UNREACHABLE");
+        if (isLoss && !(error instanceof PodError)) this.#failed(link, error.code === "UNREACHABLE");
         throw error;
       }
     };

@@ -1,8 +1,8 @@
 /** Pauses and resumes the ovn-northd of a member. */
 import { setTimeout as pause } from "node:timers/promises";
+import { callNorthd, type NorthdAnswer } from "@ovnha/cluster/internal";
 import { PlanError } from "../../plan/error.ts";
 import type { Action } from "../../plan/step.ts";
-import { callNorthd } from "../../survey/edge/northd.ts";
 import type { Context } from "./context.ts";
 
 type NorthdAction = Extract<Action, { readonly kind: "northd" }>;
@@ -17,12 +17,12 @@ const BLIND_MS = 15_000;
 
 /** Returns what the operator must know. An instance that does not run needs nothing. @throws PlanError if a pause fails. */
 export async function switchNorthd(action: NorthdAction, context: Context): Promise<string[]> {
-  const { at, folder, verb } = action;
+  const { at, verb } = action;
   if (verb === "resume" && !(await hasReadNorthbound(action, context)))
     return [
       `ovn-northd on ${at} stays paused, because it has not connected to Northbound; the next recovery resumes it`,
     ];
-  const answer = await callNorthd(context.tools(at), folder, [verb], BUSY_S);
+  const answer = await send(action, verb, context);
   if (answer === "stopped" || (typeof answer !== "string" && answer[0] !== undefined)) return [];
   const text = `ovn-northd on ${at} has not answered the command ${verb}`;
   if (verb === "resume") return [text];
@@ -30,13 +30,19 @@ export async function switchNorthd(action: NorthdAction, context: Context): Prom
   throw new PlanError("REFUSED", `${text}, and could erase Southbound`, { remedy });
 }
 
+function send({ at, folder }: NorthdAction, command: string, context: Context): Promise<NorthdAnswer> {
+  const { runner, signal } = context.tools(at);
+  return callNorthd({ runner, folder, limitS: BUSY_S, signal }, [command]);
+}
+
 /** It asks for the rows as soon as it is connected, and answers no question while it reads them. */
-async function hasReadNorthbound({ at, folder, settleMs }: NorthdAction, context: Context): Promise<boolean> {
+async function hasReadNorthbound(action: NorthdAction, context: Context): Promise<boolean> {
+  const { settleMs } = action;
   const { signal } = context;
   const endMs = performance.now() + CONNECT_MS + settleMs;
   let sinceMs: number | undefined;
   while (performance.now() < endMs) {
-    const answer = await callNorthd(context.tools(at), folder, ["nb-connection-status"], BUSY_S);
+    const answer = await send(action, "nb-connection-status", context);
     if (answer === "stopped") return true;
     const [state] = typeof answer === "string" ? [answer] : answer;
     sinceMs = state === "connected" || state === undefined ? (sinceMs ?? performance.now()) : undefined;

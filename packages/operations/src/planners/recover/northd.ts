@@ -20,23 +20,32 @@ export interface NorthdNeeds {
 
 export const NO_NORTHD_NEEDS: NorthdNeeds = { stopped: [], paused: [], isStale: false, problems: [], questions: [] };
 
-export function northdNeeds(site: Site, { hosts, hadNorthd }: Survey, decisions: readonly Decision[]): NorthdNeeds {
+export function northdNeeds(
+  site: Site,
+  { hosts, hadNorthd, notices = [] }: Survey,
+  decisions: readonly Decision[],
+): NorthdNeeds {
   const [north, south] = decisions;
   if (north?.proved === undefined || south?.proved === undefined || north.isOpen === true) return NO_NORTHD_NEEDS;
   const inState = (...states: readonly NorthdState[]): SiteMember[] =>
     site.members.filter(({ name }) => states.includes(hosts.northd?.[name] ?? "unknown"));
+  const excluded = notices.flatMap(({ excludes = [] }) => excludes);
   const runs = inState("active", "standby", "silent", "cut off").length > 0;
   // Even a plan that has ended may have left an instance paused. On a site that no plan has touched, an operator did it.
   const seenPaused = hosts.records?.length || !runs ? inState("paused") : [];
   const paused = [...seenPaused, ...stoppedBy(unfinishedRecords(hosts.records ?? []), site, hosts)];
   // While Northbound does not answer, the site's commands for ovn-northd are what says that it belongs on the members.
-  const missing = inState("stopped").filter(
+  const missing = (excluded.includes("northd-down") ? [] : inState("stopped")).filter(
     ({ name, northd }) =>
       (hadNorthd ?? northd !== undefined) && north.proved?.includes(name) && (!runs || isStarted(north, name)),
   );
   const stopped = missing.filter(({ northd }) => northd !== undefined);
   const isCutOff =
-    north.works && south.works && inState("active", "silent").length === 0 && inState("cut off").length > 0;
+    !excluded.includes("northd-stale") &&
+    north.works &&
+    south.works &&
+    inState("active", "silent").length === 0 &&
+    inState("cut off").length > 0;
   // An undo leaves an instance paused if it refuses the old cluster, after it has seen the new one.
   const [last] = hosts.records ?? [];
   const isUndone = north.works && south.works && (last?.stage === "undone" || last?.undoes !== undefined);

@@ -3,6 +3,7 @@ import { type Json, openSession, type TlsSource } from "@ovnha/ovsdb";
 import { PlanError } from "../../plan/error.ts";
 import type { Host } from "@ovnha/backup";
 import { readServerAnswer, readStatusAnswer, serverQuestion } from "@ovnha/cluster/core";
+import { clientCommand } from "@ovnha/cluster/internal";
 import type { ConfiguredServer, ServerFacts } from "../../plan/server.ts";
 import type { ServerRef } from "../../plan/step.ts";
 import { serverText } from "../../plan/text.ts";
@@ -52,14 +53,9 @@ async function askAt(
     await using session = openSession(remote, { timeoutMs: limitMs, connectMs: limitMs, signal, tls });
     return await session.call(method === "query" ? "transact" : method, [...params], { signal });
   }
-  const command = [
-    ...server.toolPrefix,
-    ...["ovsdb-client", `--timeout=${limitMs / 1000}`],
-    ...(method === "get_schema"
-      ? ["get-schema", remote, server.databaseName]
-      : [method, remote, JSON.stringify(params)]),
-    ...(params[0] === "_Server" ? [] : ["--no-leader-only"]),
-  ];
+  const words =
+    method === "get_schema" ? ["get-schema", remote, server.databaseName] : [method, remote, JSON.stringify(params)];
+  const command = clientCommand({ timeoutMs: limitMs, toolPrefix: server.toolPrefix }, ...words);
   const { exitCode, stdout, stderr } = await tools.exec(command, {
     timeoutMs: limitMs + 5_000,
     readsOnly: method !== "transact",

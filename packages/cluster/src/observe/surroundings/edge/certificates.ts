@@ -1,9 +1,10 @@
 /** When the certificates expire: those that the site file names, and those that the servers show to clients. */
 import { X509Certificate } from "node:crypto";
-import type { CertificateSample } from "@ovnha/cluster/metrics";
+import { createReadStream } from "node:fs";
+import { text } from "node:stream/consumers";
 import { openSession } from "@ovnha/ovsdb";
-import { readText } from "../terminal/read.ts";
-import { ASK_MS, type Reach } from "./reach.ts";
+import type { CertificateSample } from "../types.ts";
+import type { Reach } from "./questions.ts";
 
 const FILE_BYTES_MAX = 1_048_576;
 
@@ -22,16 +23,18 @@ export async function readCertificates(reach: Reach): Promise<CertificateSample[
 
 async function ofFile(path: string, choose: (...timesMs: number[]) => number): Promise<CertificateSample[]> {
   const remedy = "check tls: in the site file";
-  const text = (await readText(path, { bytesMax: FILE_BYTES_MAX, remedy })) ?? "";
-  const blocks = text.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g);
+  const pems = await text(createReadStream(path, { end: FILE_BYTES_MAX })).catch((cause: Error) => {
+    throw new Error(`${path} cannot be read: ${cause.message}; ${remedy}`, { cause });
+  });
+  const blocks = pems.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g);
   if (blocks === null) throw new Error(`${path} has no certificate in PEM format; ${remedy}`);
   return [
     { certificate: path, expiresMs: choose(...blocks.map((pem) => Date.parse(new X509Certificate(pem).validTo))) },
   ];
 }
 
-async function ofServer(remote: string, { tls, signal }: Reach): Promise<CertificateSample[]> {
-  await using session = openSession(remote, { tls, signal, connectMs: ASK_MS });
+async function ofServer(remote: string, { tls, signal, timeoutMs }: Reach): Promise<CertificateSample[]> {
+  await using session = openSession(remote, { tls, signal, connectMs: timeoutMs });
   const expiresMs = (await session.ready().catch(() => undefined))?.tls?.expiresMs;
   return expiresMs === undefined ? [] : [{ certificate: remote, expiresMs }];
 }

@@ -1,9 +1,9 @@
 /** Rows of Southbound that belong to hosts which are gone (ovn-sb(5), Chassis and Chassis_Private). */
-import type { Observation } from "@ovnha/cluster";
-import { DATABASE_OF } from "@ovnha/cluster/core";
-import type { ChassisSample } from "@ovnha/cluster/metrics";
 import { z } from "zod";
-import { askRows, type Reach, type Tables } from "./reach.ts";
+import type { ChassisSample } from "../types.ts";
+import type { Observation } from "../../types.ts";
+import { DATABASE_OF } from "../../../site/targets.ts";
+import { askRows, type Reach, type Tables } from "./questions.ts";
 
 /** A chassis that has reported within this time is alive, even if `nb_cfg` rises faster than it follows. */
 const QUIET_MS = 300_000;
@@ -27,6 +27,7 @@ const tablesSchema = z.tuple([z.array(globalRow), z.array(chassisRow), z.array(p
 /** `translatedMs`: when the last change reached Southbound, if that is known. */
 export type AskedChassis = (observation: Observation, translatedMs?: number) => Promise<ChassisSample | undefined>;
 
+/** Begins the questions. `before`: as in {@link askRows}. */
 export function askChassis(reach: Reach, before?: Observation): AskedChassis {
   const shapes = { SB_Global: globalRow, Chassis: chassisRow, Chassis_Private: privateRow };
   const selects = Object.entries(shapes).map(([table, { shape }]) => ({ table, columns: Object.keys(shape) }));

@@ -1,6 +1,7 @@
 /** Finds out what `recover` is to do now: a new plan from what is there, the rest of the last one, or an undo. */
 import { setTimeout as pause } from "node:timers/promises";
-import { ClusterError, type Site } from "@ovnha/cluster/core";
+import { assess, ClusterError, type Site } from "@ovnha/cluster/core";
+import { canCommit } from "@ovnha/cluster/internal";
 import { SiteMemory } from "../../memory/edge/site-memory.ts";
 import { PlanError } from "../../plan/error.ts";
 import { hasFinished, type PlanState } from "../../plan/progress.ts";
@@ -12,10 +13,12 @@ import { planTakeBack } from "../../planners/recover/take-back.ts";
 import type { RehearsePlanOptions } from "../../rehearse/edge/rehearse-plan.ts";
 import type { SiteSurveyOptions } from "../../survey/edge/survey-site.ts";
 import type { Survey } from "../../survey/survey.ts";
-import { LIFE_MS, RENEW_MS } from "../lock/claim.ts";
-import { operationsUnderWay, type UnderWay } from "../lock/edge/under-way.ts";
-import { type LastRecovery, lastRecovery, newWorkFolder } from "./recovery-journals.ts";
-import { rehearseInSurvey } from "./rehearse-survey.ts";
+import { LIFE_MS, RENEW_MS } from "../../execute/lock/claim.ts";
+import { operationsUnderWay, type UnderWay } from "../../execute/lock/edge/under-way.ts";
+import { type LastRecovery, lastRecovery, newWorkFolder } from "../../execute/edge/recovery-journals.ts";
+import { rehearseInSurvey } from "../../execute/edge/rehearse-survey.ts";
+import type { Examination } from "./examination.ts";
+import { Examiner } from "./examine.ts";
 
 export type RecoveryRequest = Pick<SiteSurveyOptions, "databases" | "history" | "accepted" | "signal"> &
   Pick<RecoveryOptions, "stopped" | "accept"> &
@@ -39,6 +42,8 @@ export interface PreparedRecovery {
   /** How far the plan has come, if it was begun before. */
   readonly state?: PlanState;
   readonly survey: Survey;
+  /** The causes and the notices that the plan was made from. */
+  readonly examination: Examination;
 }
 
 /**
@@ -63,7 +68,8 @@ export async function prepareRecovery(site: Site, request: RecoveryRequest): Pro
     ]);
   let [survey, others] = await look();
   if (await outlive(site, others, request)) [survey, others] = await look();
-  await memory.track(survey.history, survey.observation);
+  const examination = await examineSurvey(site, survey, memory, request.signal);
+  survey = { ...survey, notices: examination.notices };
   const records = survey.hosts.records ?? [];
   const isLatest = last !== undefined && !records.some((other) => isLater(other, last, own));
   const goesOn =
@@ -71,7 +77,7 @@ export async function prepareRecovery(site: Site, request: RecoveryRequest): Pro
   if (goesOn) {
     // The operator may have corrected the access to a host.
     const hasMembers = last.site.members.every(({ name }) => site.members.some((member) => member.name === name));
-    const begun = { site: hasMembers ? site : last.site, undo, state: last.state, survey };
+    const begun = { site: hasMembers ? site : last.site, undo, state: last.state, survey, examination };
     // The journal is tied to the plan as it was stored, so the result of the rehearsal is not added to it.
     const [harm] = (await rehearseInSurvey(last.plan, begun.site, survey, { ...request, state: last.state })).blockers;
     if (harm !== undefined)
@@ -87,7 +93,20 @@ export async function prepareRecovery(site: Site, request: RecoveryRequest): Pro
     ({ state, plan: id = "" }) => state !== "unfinished" || plan.supersedes?.includes(id) !== true,
   );
   if (other !== undefined && !plan.isDone) throw new ClusterError("LOCKED", `${other.text}; ${other.remedy}`);
-  return { plan: await rehearseInSurvey(plan, site, survey, { ...request, undo: false }), site, undo: false, survey };
+  const rehearsed = await rehearseInSurvey(plan, site, survey, { ...request, undo: false });
+  return { plan: rehearsed, site, undo: false, survey, examination };
+}
+
+/** While a database is down, nothing around it is judged, so the recovery does not wait for that. */
+async function examineSurvey(
+  site: Site,
+  { observation, history }: Survey,
+  memory: SiteMemory,
+  signal: AbortSignal | undefined,
+): Promise<Examination> {
+  const works = canCommit({ observation, verdict: assess(observation, { history }) });
+  using examiner = new Examiner(site, { depth: works ? "glance" : "databases", memory, history, signal });
+  return await examiner.judge(observation);
 }
 
 /**

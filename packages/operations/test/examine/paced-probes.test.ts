@@ -1,6 +1,6 @@
 /** The exporter's test writes must not fill the history that servers keep for clients. */
 import { expect, onTestFinished, test, vi } from "vitest";
-import { PacedProbes } from "../../src/monitor/paced-probes.ts";
+import { PacedProbes } from "../../src/examine/edge/paced-probes.ts";
 
 test("an hour of scrapes writes 12 times, also while the write to another database fails and is repeated", async () => {
   vi.useFakeTimers({ toFake: ["performance"] });
@@ -14,9 +14,9 @@ test("an hour of scrapes writes 12 times, also while the write to another databa
     return databases.map((database) => ({ ...(database === "good" ? good : bad), database }));
   });
   for (let scrape = 0; scrape < 360; scrape++) {
-    expect(await probes.read()).toEqual([
-      { database: "good", isCommitted: true, latencyMs: 3 },
-      { database: "bad", isCommitted: false },
+    expect(await probes.read()).toMatchObject([
+      { database: "good", type: "committed", latencyMs: 3 },
+      { database: "bad", type: "failed" },
     ]);
     vi.advanceTimersByTime(10_000);
   }

@@ -1,16 +1,16 @@
 /** Probes of every database of a site: one write, and the whole content of all members. */
 import { type Site, tlsOf } from "@ovnha/cluster";
+import { clientRemotesOf } from "@ovnha/cluster/internal";
 import { dialerOf } from "@ovnha/cluster/kubernetes";
 import { SLOW_WRITE_MS } from "@ovnha/cluster/core";
-import type { ProbeSample } from "@ovnha/cluster/metrics";
-import { compareContent, type ContentResult, type ProbeTarget, type ProbeResult, probeWrite } from "@ovnha/operations";
-import { remotesOf } from "../site/remotes.ts";
-import { duration } from "../terminal/text.ts";
+import { compareContent, type ContentResult } from "../../execute/probe/edge/content.ts";
+import { type ProbeResult, probeWrite } from "../../execute/probe/edge/write.ts";
+import type { ProbeTarget } from "../../execute/probe/test-write.ts";
 
 export type Named<T> = T & { readonly database: string };
 
 function reachable(site: Site, databases: readonly string[] | undefined): [string, string[]][] {
-  return [...remotesOf(site, databases)].filter(([, remotes]) => remotes.length > 0);
+  return [...clientRemotesOf(site, databases)].filter(([, remotes]) => remotes.length > 0);
 }
 
 /**
@@ -51,15 +51,6 @@ export async function probeUntilFast(site: Site, databases?: readonly string[]):
   return [...last.values()];
 }
 
-/** Leaves out the databases in which no write could be tried. */
-export function probeSamples(probes: readonly Named<ProbeResult>[]): ProbeSample[] {
-  return probes.flatMap(({ database, ...result }): ProbeSample[] => {
-    if (result.type === "impossible") return [];
-    if (result.type === "failed") return [{ database, isCommitted: false }];
-    return [{ database, isCommitted: true, latencyMs: result.latencyMs }];
-  });
-}
-
 export function compareContents(site: Site, databases?: readonly string[]): Promise<Named<ContentResult>[]> {
   const [tls, transport] = [tlsOf(site), dialerOf(site)];
   return Promise.all(
@@ -68,15 +59,4 @@ export function compareContents(site: Site, databases?: readonly string[]): Prom
       database,
     })),
   );
-}
-
-export function probeText(probe: Named<ProbeResult>): string {
-  switch (probe.type) {
-    case "committed":
-      return `${probe.database}: a write was committed in ${probe.latencyMs.toFixed(1)} ms, entry ${probe.indexAfter}`;
-    case "impossible":
-      return `${probe.database}: no write was tried: ${probe.why}`;
-    case "failed":
-      return `${probe.database}: a write FAILED after ${duration(probe.afterMs)}: ${probe.why}`;
-  }
 }

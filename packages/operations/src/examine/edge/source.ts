@@ -1,4 +1,4 @@
-/** Something that the exporter reads besides the members. It may be slow, hang or fail, and must never hold up a scrape. */
+/** Something that an examination reads besides the members. It may be slow, hang or fail, and must never hold up the rest. */
 
 export type Reading<T> = { readonly isUp: boolean; readonly value?: T };
 
@@ -57,7 +57,7 @@ export class Source<T> {
 }
 
 /** Returns the result of `work`, or undefined after `limitMs`. */
-export async function within<T>(limitMs: number, work: Promise<T>): Promise<T | undefined> {
+async function within<T>(limitMs: number, work: Promise<T>): Promise<T | undefined> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<undefined>((resolve) => {
     timer = setTimeout(() => resolve(undefined), limitMs);

@@ -1,6 +1,6 @@
 /** A source that hangs or fails does not hold up a scrape. */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { Source } from "../../src/monitor/source.ts";
+import { Source } from "../../src/examine/edge/source.ts";
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] }));
 afterEach(() => void vi.useRealTimers());

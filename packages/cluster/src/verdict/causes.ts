@@ -1,7 +1,10 @@
 /** The findings of a database as people read them: one for each cause, with its members and its consequences. */
-import { compareSeverity, type Finding, type FindingCode, type Severity, weightOf } from "@ovnha/cluster/core";
+import type { FindingCode } from "../findings/index.ts";
+import { compareSeverity, type Severity } from "../findings/types.ts";
+import { weightOf } from "./to-findings.ts";
+import type { Finding } from "./types.ts";
 
-export type Cause = {
+export type FindingCause = {
   readonly finding: Finding;
   /** The worst first. */
   readonly consequences: readonly Finding[];
@@ -120,7 +123,7 @@ const RULES: readonly Rule[] = [
 const UNNAMED = /^[0-9a-f]{4} \(.+\)$/;
 
 /** Returns the causes, the worst first. Every finding is part of exactly one. */
-export function causesOf(findings: readonly Finding[]): Cause[] {
+export function groupByCause(findings: readonly Finding[]): FindingCause[] {
   const causeOf = new Map<Finding, Finding>();
   const leading = new Set<Finding>();
   for (const { cause, own = [], any = [], hidesName = false } of RULES)
@@ -139,7 +142,7 @@ export function causesOf(findings: readonly Finding[]): Cause[] {
   const causes = alike(
     findings.filter((finding) => !causeOf.has(finding)),
     true,
-  ).map((group): Cause => {
+  ).map((group): FindingCause => {
     const following = findings.filter((finding) => group.some((cause) => causeOf.get(finding) === cause));
     const [weight = "info"] = [...group, ...following].map(weightOf).sort(compareSeverity);
     return { finding: merged(group), consequences: alike(following, false).map(merged), weight };
@@ -148,13 +151,13 @@ export function causesOf(findings: readonly Finding[]): Cause[] {
 }
 
 /** Returns the remedy of the worst consequence, if that is worse than its cause. The others end with the cause. */
-export function urgentRemedy({ finding, consequences: [worst], weight }: Cause): string | undefined {
+export function urgentRemedy({ finding, consequences: [worst], weight }: FindingCause): string | undefined {
   return weight === weightOf(finding) || worst?.remedy.kind === "none" ? undefined : worst?.remedy.text;
 }
 
 /** Returns whether two databases have the same cause on the same members, with the same advice. */
-export function isSameCause(one: Cause, other: Cause): boolean {
-  const keyOf = (cause: Cause): string => {
+export function isSameCause(one: FindingCause, other: FindingCause): boolean {
+  const keyOf = (cause: FindingCause): string => {
     const { code, members, isConfirmed, remedy } = cause.finding;
     // A server has another id and another port in each database.
     const hosts = members.map((member) => (UNNAMED.test(member) ? member.slice(5).replace(/:\d+\)$/, "") : member));

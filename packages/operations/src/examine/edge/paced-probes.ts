@@ -2,9 +2,8 @@
  * The test writes of the exporter. A server keeps its last 100 transactions for clients that reconnect.
  * A write in each scrape would soon make all clients of a quiet cluster load the whole database after a fail-over.
  */
-import type { ProbeSample } from "@ovnha/cluster/metrics";
-import type { ProbeResult } from "@ovnha/operations";
-import { type Named, probeSamples } from "../cluster/probes.ts";
+import type { ProbeResult } from "../../execute/probe/edge/write.ts";
+import type { Named } from "./probes.ts";
 
 const EVERY_MS = 300_000;
 const AFTER_FAILURE_MS = 20_000;
@@ -21,13 +20,13 @@ export class PacedProbes {
   }
 
   /** Writes to the databases that are due, and returns the last result of each database. */
-  async read(): Promise<ProbeSample[]> {
+  async read(): Promise<Named<ProbeResult>[]> {
     const due = [...this.#last].flatMap(([database, { dueMs }]) => (dueMs <= performance.now() ? [database] : []));
     if (this.#last.size === 0 || due.length > 0)
       for (const result of await this.#probe(due.length > 0 ? due : undefined)) {
         const dueMs = performance.now() + (result.type === "failed" ? AFTER_FAILURE_MS : EVERY_MS);
         this.#last.set(result.database, { dueMs, result });
       }
-    return probeSamples([...this.#last.values()].map(({ result }) => result));
+    return [...this.#last.values()].map(({ result }) => result);
   }
 }

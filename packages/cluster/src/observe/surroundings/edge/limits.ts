@@ -1,8 +1,11 @@
 /** What changes slowly: schemas, listeners, file descriptors, tunnel keys and pools of addresses. */
-import type { Observation } from "@ovnha/cluster";
-import { DATABASE_KEYS, DATABASE_OF, type DatabaseKey, type SiteLimits } from "@ovnha/cluster/core";
 import { z } from "zod";
-import { type Asked, askRows, askScript, type Reach, type Target } from "./reach.ts";
+import type { SiteLimits } from "../types.ts";
+import type { Observation } from "../../types.ts";
+import { DATABASE_KEYS, type DatabaseKey } from "../../../site/profile.ts";
+import { DATABASE_OF } from "../../../site/targets.ts";
+import { type Asked, askRows, askScript, type Reach } from "./questions.ts";
+import type { Target } from "../../../site/targets.ts";
 
 /** With VXLAN, ovn-northd has only so many keys for datapaths. Without it, it has millions (ovn-architecture(7)). */
 const VXLAN_KEYS = 4_095;

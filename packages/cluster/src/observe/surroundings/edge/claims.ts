@@ -1,9 +1,13 @@
 /** Watches which chassis claim which ports. It monitors changes only, so the size of Southbound does not matter. */
-import { type Observation, serverRowOf } from "@ovnha/cluster";
-import { DATABASE_OF, type NoticeFacts } from "@ovnha/cluster/core";
 import { openSession } from "@ovnha/ovsdb";
 import { z } from "zod";
-import { ASK_MS, askRows, newestOf, type Reach, socketOf, type Target } from "./reach.ts";
+import { type Observation, serverRowOf } from "../../types.ts";
+import { DATABASE_OF } from "../../../site/targets.ts";
+import { clientCommand } from "../../../reach/edge/query.ts";
+import type { Target } from "../../../site/targets.ts";
+import { remoteThere } from "../../edge/ask.ts";
+import type { ContestedPort } from "../types.ts";
+import { askRows, newestOf, type Reach } from "./questions.ts";
 
 /** Each ovn-controller takes a port back about twice a second. */
 const WATCH_SECONDS = 3;
@@ -23,14 +27,10 @@ const update = z.object({ Port_Binding: z.record(z.string(), z.object({ new: z.u
 const printed = z.object({ headings: z.array(z.string()), data: z.array(z.array(z.unknown())) });
 
 /** Returns the ports that chassis take from each other. It watches only if Southbound has changed between the observations. */
-export async function readContested(
-  reach: Reach,
-  first: Observation,
-  last: Observation,
-): Promise<NonNullable<NoticeFacts["contested"]>> {
+export async function readContested(reach: Reach, first: Observation, last: Observation): Promise<ContestedPort[]> {
   const newest = newestOf(reach, last, DATABASE_OF.sb);
   if (newest === undefined || indexOf(last) - indexOf(first) < ENTRIES_LEAST) return [];
-  const socket = socketOf(newest.target, newest.isFromHere);
+  const socket = newest.isFromHere ? undefined : remoteThere(newest.target);
   const rows = await (socket === undefined
     ? watchHere(reach, newest.target)
     : watchThere(reach, newest.target, socket));
@@ -62,8 +62,8 @@ function contestedIn(claims: readonly Claim[]): [port: string, chassis: string[]
   return [...owners].filter(([, all]) => all.length >= CLAIMS_LEAST);
 }
 
-async function watchHere({ tls, signal }: Reach, { remotes }: Target): Promise<unknown[]> {
-  await using session = openSession(remotes, { tls, signal, connectMs: ASK_MS, timeoutMs: ASK_MS });
+async function watchHere({ tls, signal, timeoutMs }: Reach, { remotes }: Target): Promise<unknown[]> {
+  await using session = openSession(remotes, { tls, signal, connectMs: timeoutMs, timeoutMs });
   const notifications = session.notifications();
   const select = { initial: false, insert: false, delete: false, modify: true };
   await session.call("monitor", [DATABASE_OF.sb, "claims", { Port_Binding: [{ columns: COLUMNS, select }] }]);
@@ -80,14 +80,16 @@ async function watchHere({ tls, signal }: Reach, { remotes }: Target): Promise<u
   return rows;
 }
 
-async function watchThere({ signal }: Reach, { runner, appctl = [] }: Target, socket: string): Promise<unknown[]> {
-  const [program = "", ...args] = [
-    ...appctl.slice(0, -1),
-    ...["ovsdb-client", `--timeout=${WATCH_SECONDS}`, "--no-leader-only", "--format=json", "monitor", socket],
-    ...[DATABASE_OF.sb, "Port_Binding", `!initial,!insert,!delete,${COLUMNS.join(",")}`],
-  ];
+async function watchThere(
+  { signal, timeoutMs }: Reach,
+  { runner, toolPrefix }: Target,
+  socket: string,
+): Promise<unknown[]> {
+  const changes = `!initial,!insert,!delete,${COLUMNS.join(",")}`;
+  const words = ["--format=json", "monitor", socket, DATABASE_OF.sb, "Port_Binding", changes];
+  const [program = "", ...args] = clientCommand({ timeoutMs: WATCH_SECONDS * 1_000, toolPrefix }, ...words);
   // The time limit is the only way in which ovsdb-client ends, so its exit code says nothing.
-  const result = await runner?.run(program, args, { timeoutMs: 2 * ASK_MS, signal, readsOnly: true });
+  const result = await runner?.run(program, args, { timeoutMs: 2 * timeoutMs, signal, readsOnly: true });
   const lines = result?.stdout.split("\n").slice(0, -1) ?? [];
   return lines
     .filter((line) => line.startsWith("{"))

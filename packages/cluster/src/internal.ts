@@ -1,0 +1,16 @@
+/** `@ovnha/cluster/internal`: what the other packages of ovnha need. It is not for programs, and any release may change it. */
+export { PodError } from "./control/tool-failure.ts";
+export { northdSample } from "./metrics/northd-sample.ts";
+export { canCommit } from "./notices/databases.ts";
+export { diagnose } from "./notices/diagnose.ts";
+export { readCertificates } from "./observe/surroundings/edge/certificates.ts";
+export { askChassis } from "./observe/surroundings/edge/chassis.ts";
+export { readContested } from "./observe/surroundings/edge/claims.ts";
+export { askLimits } from "./observe/surroundings/edge/limits.ts";
+export { callNorthd, type NorthdAnswer, readClients } from "./observe/surroundings/edge/northd.ts";
+export { type Reach, reachOf } from "./observe/surroundings/edge/questions.ts";
+export { askReading } from "./observe/surroundings/edge/translation.ts";
+export { globalRowOf } from "./observe/surroundings/global-row.ts";
+export { clientRemotesOf } from "./reach/edge/access.ts";
+export { clientCommand } from "./reach/edge/query.ts";
+export { isSameCause, urgentRemedy } from "./verdict/causes.ts";

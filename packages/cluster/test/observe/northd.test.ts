@@ -1,0 +1,75 @@
+/** The states of a real ovn-northd, with ovs-appctl and on a machine without it. */
+import { once } from "node:events";
+import { join } from "node:path";
+import { observe, parseSite, unixctl } from "../../src/index.ts";
+import type { NorthdSample } from "../../src/metrics.ts";
+import { localRunner, type Runner } from "@ovnha/runner";
+import { ovsdbTransact, realOvs, SCHEMAS, startProcess, startStandalone, waitFor } from "@ovnha/testkit";
+import { expect, onTestFinished, test } from "vitest";
+import { askReading, northdSample, reachOf } from "../../src/internal.ts";
+
+test.skipIf(realOvs() === "skip").each(["socket", "ovs-appctl"])(
+  "ovn-northd on an idle database, by %s",
+  async (way) => {
+    await using server = await startStandalone({ schemas: [SCHEMAS.northbound, SCHEMAS.southbound], listen: "unix" });
+    const members = [{ name: "a", nb: { remote: server.unix, control: join(server.dir, "none.ctl") }, sb: false }];
+    const site = parseSite(JSON.stringify({ profile: "debian", members }), "site.yaml");
+    const near = reachOf(site, new AbortController().signal);
+    const withoutTool: Runner = {
+      name: "local",
+      run: (program, args, options) =>
+        localRunner().run(
+          program,
+          args.map((word) => word.replace("$(ovs-appctl", "$(no-ovs-appctl")),
+          options,
+        ),
+    };
+    const bare = [...near.targets].map(
+      ([name, all]) => [name, all.map((each) => ({ ...each, runner: withoutTool }))] as const,
+    );
+    const reach = way === "socket" ? { ...near, targets: new Map(bare) } : near;
+    const observation = await observe(site);
+    const read = async (from = reach): Promise<NorthdSample> =>
+      northdSample(await askReading(from, observation)(observation), []);
+    const becomes = (state: string): ReturnType<typeof read> =>
+      waitFor(() => read().then((sample) => (sample.states["a"] === state ? sample : undefined)), { what: state });
+    const raise = (): Promise<unknown> =>
+      ovsdbTransact(server.unix, "OVN_Northbound", [
+        { op: "mutate", table: "NB_Global", where: [], mutations: [["nb_cfg", "+=", 1]] },
+      ]);
+
+    await ovsdbTransact(server.unix, "OVN_Northbound", [{ op: "insert", table: "NB_Global", row: {} }]);
+    expect(await read()).toMatchObject({ states: { a: "stopped" }, isUp: undefined });
+
+    const args = [
+      `OVN_RUNDIR=${server.dir}`,
+      "ovn-northd",
+      "--pidfile",
+      `--ovnnb-db=${server.unix}`,
+      `--ovnsb-db=${server.unix}`,
+    ];
+    const northd = startProcess("env", args, join(server.dir, "northd.log"));
+    onTestFinished(() => void northd.kill("SIGKILL"));
+    await raise();
+    await waitFor(async () => (await read()).progress?.sbCfg === 1, { what: "a translation" });
+    expect(await becomes("active")).toMatchObject({
+      isUp: true,
+      progress: { nbCfg: 1, translationMs: expect.any(Number) },
+    });
+
+    await unixctl(join(server.dir, `ovn-northd.${northd.pid}.ctl`)).call("pause");
+    expect((await becomes("paused")).isUp).toBe(false);
+    await raise();
+    expect((await read()).progress).toEqual({ nbCfg: 2, sbCfg: 1, translationMs: undefined });
+
+    northd.kill("SIGSTOP");
+    expect((await becomes("silent")).isUp).toBe(true);
+
+    northd.kill("SIGKILL");
+    await once(northd, "exit");
+    expect(await read()).toMatchObject({ states: { a: "stopped" }, isUp: false });
+
+    const elsewhere = { ...reach, site: { ...site, profile: { ...site.profile, northd: false } } };
+    expect(await read(elsewhere)).toEqual({ states: {}, progress: { nbCfg: 2, sbCfg: 1 } });
+  },
+);

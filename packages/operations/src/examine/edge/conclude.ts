@@ -1,0 +1,49 @@
+/** From what was read to an examination. */
+import { formatDuration, type FoundNotice, noticesOf, type Site } from "@ovnha/cluster/core";
+import { diagnose, northdSample } from "@ovnha/cluster/internal";
+import type { ProbeSample } from "@ovnha/cluster/metrics";
+import type { SourceValues } from "./sources.ts";
+import type { Examination } from "./examination.ts";
+
+export type Evidence = Pick<Examination, "observation" | "verdict" | "history" | "before" | "probes" | "contents"> & {
+  readonly values: SourceValues;
+  /** Whether each source could be read. */
+  readonly sources: Readonly<Record<string, boolean>>;
+};
+
+export function conclude(site: Site, { values, sources, ...evidence }: Evidence, isFull: boolean): Examination {
+  const { operations = [], northd: readings, chassis, limits, claims: contested, ...samples } = values;
+  const isChanging = operations.length > 0;
+  const probes = probeSamples(evidence.probes);
+  const found = noticesOf({
+    ...evidence,
+    ...samples,
+    // An operation stops ovn-northd and more on purpose.
+    ...(isChanging ? {} : { readings, chassis, limits, contested }),
+    sources: isFull ? sources : {},
+    probes,
+    differing: evidence.contents.flatMap(({ database, type }) => (type === "different" ? database : [])),
+    isInPods: site.profile.pods !== undefined,
+    isForDoctor: isFull,
+    backupFolder: site.backups,
+    duration: formatDuration,
+  });
+  const notices = isFull ? found : found.map(asGlance);
+  const last = readings?.at(-1);
+  const surroundings = { ...samples, chassis, northd: last && northdSample(last, notices), probes, sources };
+  return { ...evidence, ...diagnose(evidence.verdict, notices, isChanging), notices, operations, surroundings };
+}
+
+/** Scripts take the health of a glance for the state of the service, and a new site has no backup yet. */
+function asGlance(notice: FoundNotice): FoundNotice {
+  return notice.code.startsWith("backup-") ? { ...notice, severity: "info" } : notice;
+}
+
+/** Leaves out the databases in which no write could be tried. */
+function probeSamples(probes: Examination["probes"]): ProbeSample[] {
+  return probes.flatMap(({ database, ...result }): ProbeSample[] => {
+    if (result.type === "impossible") return [];
+    if (result.type === "failed") return [{ database, isCommitted: false }];
+    return [{ database, isCommitted: true, latencyMs: result.latencyMs }];
+  });
+}

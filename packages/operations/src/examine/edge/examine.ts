@@ -1,0 +1,227 @@
+/** The one examination of a site. Every command that reports on a site prints it, and a recovery plans from it. */
+import { setTimeout as pause } from "node:timers/promises";
+import { observe, watch } from "@ovnha/cluster";
+import { type History, type Observation, type Site, type Verdict, weightOf } from "@ovnha/cluster/core";
+import { askReading, reachOf } from "@ovnha/cluster/internal";
+import type { ProbeTarget } from "../../execute/probe/test-write.ts";
+import { SiteMemory, type Tracked } from "../../memory/edge/site-memory.ts";
+import { conclude, type Evidence } from "./conclude.ts";
+import type { Examination, ExamineOptions } from "./examination.ts";
+import { PacedProbes } from "./paced-probes.ts";
+import { compareContents, probeUntilFast, probeWrites } from "./probes.ts";
+import { Source } from "./source.ts";
+import { type SourceContext, type SourceDefinition, SOURCES } from "./sources.ts";
+
+/** What every sample asks. The content of large files is left to a survey, which reads all of it. */
+const SAMPLE = { extras: ["storage", "memory", "disk"], fileBytesMax: 33_554_432 } as const;
+const LOGS = ["log", "other logs", "version"] as const;
+/** Findings need up to three samples to be certain. */
+const SAMPLES = { usual: 3, moreMax: 10 };
+/** Between two samples, in ms. A leader that hands over has a successor before the second look of a glance. */
+const PAUSE_MS = { glance: 500, usual: 1_000 };
+/** How long a single examination waits for a source, in ms. */
+const PATIENCE_MS = { usual: 8_000, slow: 30_000 };
+/** The least pause between two reads of the logs of a site that is followed, in ms. */
+const LOGS_EVERY_MS = 5_000;
+
+type Finish = ReturnType<SourceDefinition<unknown>["ask"]>;
+
+/**
+ * Examines a site, and returns what `ovnha doctor` knows. It changes nothing there, unless `probe` is set.
+ * @throws ClusterError `INVALID_CONFIG`, or `ABORTED` by the signal.
+ */
+export async function examine(site: Site, options: ExamineOptions = {}): Promise<Examination> {
+  using examiner = new Examiner(site, options);
+  return await examiner.examine();
+}
+
+/** Examines one site again and again, and remembers what happened over time. Await each call before the next. */
+export class Examiner implements Disposable {
+  readonly #options: ExamineOptions;
+  readonly #stop = new AbortController();
+  readonly #context: SourceContext;
+  readonly #definitions: readonly (readonly [string, SourceDefinition<unknown>])[];
+  readonly #sources = new Map<string, Source<unknown>>();
+  readonly #logs = new Source<Observation>(LOGS_EVERY_MS, () => {});
+  readonly #probes: PacedProbes;
+  #history: History | undefined;
+  #previous: Observation | undefined;
+
+  constructor(site: Site, options: ExamineOptions = {}) {
+    const { depth = "full", memory = new SiteMemory(site), databases, signal } = options;
+    const reach = reachOf(site, AbortSignal.any([this.#stop.signal, ...(signal ? [signal] : [])]), databases);
+    const unknown = { isChanging: Promise.resolve(false), translatedMs: Promise.resolve(undefined) };
+    this.#options = { ...options, depth };
+    this.#history = options.history;
+    this.#context = { reach, memory, readings: [], earlier: undefined, ...unknown };
+    this.#definitions = Object.entries<SourceDefinition<unknown>>(SOURCES).filter(
+      ([, { isUrgent, applies }]) =>
+        (depth === "full" || (depth === "glance" && isUrgent)) && applies?.(reach) !== false,
+    );
+    // The rows that the probes write to, so that each is searched once.
+    const targets = new Map<string, ProbeTarget>();
+    this.#probes = new PacedProbes((due) => probeWrites(site, due ?? databases, targets));
+  }
+
+  /** Takes samples until the findings are certain, and reads every source. */
+  async examine(): Promise<Examination> {
+    const { depth, samples = depth === "glance" ? 1 : SAMPLES.usual, onProgress } = this.#options;
+    const context = this.#context;
+    const isGlance = depth === "glance";
+    for (let number = 1; ; number++) {
+      if (!isGlance) onProgress?.(`asking the members … ${number} of ${Math.max(number, samples)}`);
+      const more = number - samples;
+      const begun = new Map(more < 0 ? [] : this.#definitions.map(([name, { ask }]) => [name, ask(context)]));
+      const observation = await this.#observe(isGlance && more <= 0 ? [] : LOGS);
+      const tracked = await context.memory.track(this.#history, observation);
+      context.earlier ??= observation;
+      if (more >= 0 && !needsMore(depth, tracked.verdict, more)) return this.#finish(observation, tracked, begun);
+      // With more samples, a reading at the start shows for how long a change has waited.
+      if (number === 1 && samples > SAMPLES.usual && depth === "full")
+        context.readings = await askReading(
+          context.reach,
+          observation,
+        )(observation).then(
+          (one) => [one],
+          () => [],
+        );
+      // The second look of a glance counts as the same sample.
+      if (!isGlance) this.#history = tracked.history;
+      await pause(PAUSE_MS[isGlance ? "glance" : "usual"], undefined, { signal: context.reach.signal }).catch(() => {});
+    }
+  }
+
+  /** Like {@link Examiner.examine}, for a sample that was just taken. */
+  async judge(observation: Observation): Promise<Examination> {
+    return this.#finish(observation, await this.#context.memory.track(this.#history, observation), new Map());
+  }
+
+  /**
+   * Takes one sample, for a caller that comes back soon. Each source is read at its own pace, and awaited for at most
+   * `patienceMs`; until it has answered, its last answer counts.
+   */
+  async sample(patienceMs: number): Promise<Examination> {
+    const [observation, probes] = await Promise.all([
+      this.#observe([]),
+      this.#options.probe ? this.#probes.read() : [],
+    ]);
+    return this.#follow(observation, patienceMs, probes);
+  }
+
+  /** Yields an examination whenever a member reports a change, and at least every `everyMs`, until the signal ends it. */
+  async *watch(everyMs: number): AsyncGenerator<Examination> {
+    const { site, signal } = this.#context.reach;
+    await using updates = watch(site, {
+      ...SAMPLE,
+      databases: this.#options.databases,
+      pollMs: everyMs,
+      everyMs,
+      signal,
+    });
+    for await (const { observation } of updates) yield await this.#follow(observation, 0, []);
+  }
+
+  /** Ends the connections and commands of reads that are under way. */
+  [Symbol.dispose](): void {
+    this.#stop.abort();
+  }
+
+  async #observe(more: readonly (typeof LOGS)[number][]): Promise<Observation> {
+    const { site, signal } = this.#context.reach;
+    const asked = { ...SAMPLE, extras: [...SAMPLE.extras, ...more], databases: this.#options.databases, signal };
+    this.#previous = await observe(site, { ...asked, previous: this.#previous });
+    return this.#previous;
+  }
+
+  async #finish(observation: Observation, tracked: Tracked, begun: ReadonlyMap<string, Finish>): Promise<Examination> {
+    const { databases, probe, content, onProgress } = this.#options;
+    const { site } = this.#context.reach;
+    // No source may answer from an earlier examination.
+    this.#sources.clear();
+    const read = await this.#read(observation, tracked, begun, ({ isSlow }) => PATIENCE_MS[isSlow ? "slow" : "usual"]);
+    const probes = probe === true ? await probeUntilFast(site, databases) : [];
+    if (content === true) onProgress?.("comparing the content of the members");
+    const contents = content === true ? await compareContents(site, databases) : [];
+    return this.#conclude({ ...read, ...tracked, observation, probes, contents });
+  }
+
+  async #follow(sample: Observation, patienceMs: number, probes: Examination["probes"]): Promise<Examination> {
+    const { reach, memory } = this.#context;
+    let observation = sample;
+    let tracked = await memory.track(this.#history, observation);
+    // The logs often show the cause, but they are long, so they are read only while something is wrong.
+    if (isWrong(tracked.verdict)) {
+      const asked = { extras: LOGS, databases: this.#options.databases, previous: sample, signal: reach.signal };
+      observation = withLogs(sample, (await this.#logs.get(() => observe(reach.site, asked), 0)).value);
+      tracked = await memory.track(this.#history, observation);
+    }
+    // Watching the claims takes seconds. It needs two observations, so the first read must not delay the second.
+    const patienceOf = (source: SourceDefinition<unknown>): number => (source === SOURCES.claims ? 0 : patienceMs);
+    const isFirst = this.#context.earlier === undefined;
+    const read = await this.#read(observation, tracked, new Map(), patienceOf);
+    if (isFirst) this.#sources.delete("claims");
+    return this.#conclude({ ...read, ...tracked, observation, probes, contents: [] });
+  }
+
+  async #read(
+    observation: Observation,
+    { verdict }: Tracked,
+    begun: ReadonlyMap<string, Finish>,
+    patienceOf: (definition: SourceDefinition<unknown>) => number,
+  ): Promise<Pick<Evidence, "values" | "sources">> {
+    const sources: Record<string, boolean> = {};
+    const values = this.#definitions.map(async ([name, definition]) => {
+      const read = (): Promise<unknown> =>
+        (begun.get(name) ?? definition.ask(this.#context, observation))({ observation, verdict });
+      const { isUp, value } = await this.#source(name, definition).get(read, patienceOf(definition));
+      // A source that nothing waits for has not failed by being late.
+      if (patienceOf(definition) > 0) sources[name] = isUp;
+      return [name, value];
+    });
+    return { values: Object.fromEntries(await Promise.all(values)), sources };
+  }
+
+  #source(name: string, { everyMs }: SourceDefinition<unknown>): Source<unknown> {
+    const report = (reason: string): void => {
+      if (!this.#context.reach.signal.aborted) this.#options.onUnreadable?.(name, reason);
+    };
+    const source = this.#sources.get(name) ?? new Source(everyMs, report);
+    this.#sources.set(name, source);
+    return source;
+  }
+
+  #conclude(evidence: Evidence): Examination {
+    this.#history = evidence.history;
+    return conclude(this.#context.reach.site, evidence, this.#options.depth === "full");
+  }
+}
+
+function isWrong({ databases }: Verdict): boolean {
+  return databases.some(({ health }) => health === "warning" || health === "critical");
+}
+
+/** A glance looks again before it reports a problem: that may have ended, and the logs may show its cause. */
+function needsMore(depth: ExamineOptions["depth"], verdict: Verdict, more: number): boolean {
+  if (depth !== "full") return depth === "glance" && more === 0 && isWrong(verdict);
+  const findings = verdict.databases.flatMap((database) => database.findings);
+  if (more >= SAMPLES.moreMax || findings.some((finding) => weightOf(finding) !== "info")) return false;
+  // Such a finding needs more time to end or to be confirmed.
+  return findings.some(({ code, severity }) => severity !== "info" || code === "one-way-link");
+}
+
+/** Both observations have the same members in the same order. */
+function withLogs(observation: Observation, other: Observation | undefined): Observation {
+  const databases = observation.databases.map(({ database, members }, at) => ({
+    database,
+    members: members.map((seen, index) => {
+      const { logText, otherLogText, version } = other?.databases[at]?.members[index] ?? {};
+      return {
+        ...(logText && { logText }),
+        ...(otherLogText && { otherLogText }),
+        ...(version && { version }),
+        ...seen,
+      };
+    }),
+  }));
+  return { ...observation, databases };
+}

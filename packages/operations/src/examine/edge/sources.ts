@@ -1,0 +1,169 @@
+/** The table of what an examination reads besides the database servers. */
+import { setTimeout as pause } from "node:timers/promises";
+import { DATABASE_OF, needsAnotherReading, type NoticeFacts, type ServiceReading } from "@ovnha/cluster/core";
+import {
+  askChassis,
+  askLimits,
+  askReading,
+  type Reach,
+  readCertificates,
+  readContested,
+} from "@ovnha/cluster/internal";
+import { operationsUnderWay, type UnderWay } from "../../execute/lock/edge/under-way.ts";
+import { lastDrill } from "../../memory/drill-record.ts";
+import type { SiteMemory } from "../../memory/edge/site-memory.ts";
+import { readBackups } from "./backups.ts";
+
+type Judged = Pick<NoticeFacts, "observation" | "verdict">;
+
+/** What each source returns. */
+export type SourceValues = Pick<NoticeFacts, "chassis" | "backups" | "limits" | "certificates" | "drill" | "keeper"> & {
+  readonly operations?: readonly UnderWay[] | undefined;
+  readonly northd?: NoticeFacts["readings"];
+  readonly claims?: NoticeFacts["contested"];
+};
+
+/** What the sources of one site share, also between examinations. */
+export interface SourceContext {
+  readonly reach: Reach;
+  readonly memory: SiteMemory;
+  isChanging: Promise<boolean>;
+  readings: readonly ServiceReading[];
+  /** When the last change reached Southbound. */
+  translatedMs: Promise<number | undefined>;
+  /** An earlier observation, which shows whether Southbound is changing. */
+  earlier: Judged["observation"] | undefined;
+}
+
+export interface SourceDefinition<T> {
+  /** The least pause between two reads of a site that is followed, in ms. */
+  readonly everyMs: number;
+  /** A glance reads it too. */
+  readonly isUrgent?: true;
+  /** It watches for seconds, so a single examination waits longer for it. */
+  readonly isSlow?: true;
+  readonly applies?: (reach: Reach) => boolean;
+  /**
+   * Begins the questions, and returns the function that finishes them. `before` is an observation that has just ended. Without
+   * it, one begins at the same moment, and each host gets one command for both.
+   */
+  readonly ask: (context: SourceContext, before?: Judged["observation"]) => (judged: Judged) => Promise<T>;
+}
+
+/** Includes the login, because this may be the first command for a host. In ms. */
+const CLAIMS_MS = 10_000;
+
+/** A source may use what one before it has put into the context. */
+export const SOURCES: { readonly [Name in keyof SourceValues]-?: SourceDefinition<SourceValues[Name]> } = {
+  operations: {
+    everyMs: 3_000,
+    isUrgent: true,
+    isSlow: true,
+    ask(context) {
+      const operations = operationsUnderWay(context.reach.site, CLAIMS_MS);
+      context.isChanging = operations.then(({ length }) => length > 0).catch(() => false);
+      return () => operations;
+    },
+  },
+  northd: {
+    everyMs: 3_000,
+    isUrgent: true,
+    isSlow: true,
+    applies: ({ targets }) => targets.has(DATABASE_OF.nb),
+    ask(context, before) {
+      const finish = askReading(context.reach, before);
+      return async (judged) => {
+        const first = finish(judged.observation);
+        context.translatedMs = first.then(({ north }) => north?.sbCfgMs || undefined).catch(() => undefined);
+        context.readings = await confirmed(context, judged, [...context.readings, await first]);
+        return context.readings;
+      };
+    },
+  },
+  chassis: {
+    everyMs: 60_000,
+    isUrgent: true,
+    applies: ({ targets }) => targets.has(DATABASE_OF.sb),
+    ask(context, before) {
+      const finish = askChassis(context.reach, before);
+      return async ({ observation }) => finish(observation, await context.translatedMs);
+    },
+  },
+  backups: {
+    everyMs: 3_000,
+    isUrgent: true,
+    applies: ({ site }) => site.backups !== undefined,
+    ask:
+      ({ reach }) =>
+      (judged) =>
+        readBackups(reach.site, judged.observation, reach.signal),
+  },
+  limits: {
+    everyMs: 300_000,
+    applies: ({ targets }) => targets.has(DATABASE_OF.nb) || targets.has(DATABASE_OF.sb),
+    ask({ reach }, before) {
+      const finish = askLimits(reach, before);
+      return ({ observation }) => finish(observation);
+    },
+  },
+  claims: {
+    everyMs: 60_000,
+    ask: (context) => (judged) => {
+      const { reach, earlier = judged.observation } = context;
+      context.earlier = judged.observation;
+      return readContested(reach, earlier, judged.observation);
+    },
+  },
+  certificates: {
+    everyMs: 300_000,
+    applies: ({ site }) => site.tls !== undefined,
+    ask:
+      ({ reach }) =>
+      () =>
+        readCertificates(reach),
+  },
+  drill: {
+    everyMs: 0,
+    ask:
+      ({ memory }) =>
+      () =>
+        memory.drills().then(lastDrill),
+  },
+  keeper: {
+    everyMs: 0,
+    ask:
+      ({ memory }) =>
+      () =>
+        memory.lastDecision(),
+  },
+};
+
+/** Between two readings of ovn-northd, in ms. */
+const PAUSE_MS = 1_000;
+/** A state that keeps changing is left to the next examination. */
+const MORE_READINGS_MAX = 4;
+/** More than five minutes of an exporter's readings. */
+const READINGS_MAX = 200;
+/** The checks compare the logs of only the last readings. */
+const LOGS_MAX = 3;
+
+/** Adds readings until they confirm or refute a fault. A healthy, idle site needs none. */
+async function confirmed(
+  context: SourceContext,
+  judged: Judged,
+  readings: ServiceReading[],
+): Promise<ServiceReading[]> {
+  const { reach } = context;
+  const moreMax = (await context.isChanging) ? 0 : MORE_READINGS_MAX;
+  for (let more = 0; more < moreMax && needsAnotherReading(judged, readings); more++) {
+    await pause(PAUSE_MS, undefined, { signal: reach.signal });
+    readings.push(await askReading(reach, judged.observation)(judged.observation));
+  }
+  return readings
+    .slice(-READINGS_MAX)
+    .map((each, index, all) => (index < all.length - LOGS_MAX ? withoutLogs(each) : each));
+}
+
+function withoutLogs(reading: ServiceReading): ServiceReading {
+  return { ...reading, members: reading.members.map(({ northdLog: _, controllerLog: __, ...rest }) => rest) };
+}
