@@ -4,7 +4,7 @@ import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { checkArguments, type CommandLine } from "../command-line.ts";
 import { RunnerError } from "../error.ts";
-import type { Preface } from "../preface.ts";
+import type { Preface } from "./preface.ts";
 import type { RunOptions, RunResult } from "../types.ts";
 import { Limits } from "./limits.ts";
 import { Slots } from "./slots.ts";

@@ -1,7 +1,8 @@
 /** Sends the questions that are asked of one place at the same moment as one command. */
 import { checkArguments } from "../command-line.ts";
 import { RunnerError } from "../error.ts";
-import { CANNOT_JOIN, frameReader, joinScript } from "../join-script.ts";
+import { frameReader } from "./frames.ts";
+import { CANNOT_JOIN, joinScript } from "../join-script.ts";
 import { reasonOf } from "../marks.ts";
 import type { Runner } from "../types.ts";
 import { Question } from "./question.ts";

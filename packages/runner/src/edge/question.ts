@@ -1,7 +1,7 @@
 /** A command that is sent together with others. */
 import type { CommandLine } from "../command-line.ts";
 import { signalOf } from "../failure.ts";
-import type { Frame } from "../join-script.ts";
+import type { Frame } from "./frames.ts";
 import type { Runner, RunOptions, RunResult } from "../types.ts";
 import { canceled, OUTPUT_BYTES_MAX, TIMEOUT_MS, timedOut, tooMuchOutput } from "./execute.ts";
 

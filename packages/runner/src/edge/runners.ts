@@ -8,7 +8,7 @@ import {
 } from "../command-line.ts";
 import { RunnerError } from "../error.ts";
 import { LOGGED_IN, loginCommand, markedArguments, reasonOf, unmark } from "../marks.ts";
-import { Preface } from "../preface.ts";
+import { Preface } from "./preface.ts";
 import type { Runner, RunResult } from "../types.ts";
 import { execute, type Surroundings } from "./execute.ts";
 import { connectionOf } from "./ssh-connection.ts";
@@ -64,7 +64,7 @@ export function sshRunner(options: SshOptions): Runner {
       throw new RunnerError(
         "UNREACHABLE",
         `${name}: the login runs no commands (exit code ${result.exitCode}): ${words}; log in as a user whose shell may start sh, without a forced command`,
-        { hasStarted },
+        { hasStarted, isDenied: true },
       );
     },
   };

@@ -1,7 +1,8 @@
 /** A shell that stays at a place, and takes one group of questions after the other. */
 import { PassThrough } from "node:stream";
 import { RunnerError } from "../error.ts";
-import { type Frame, frameReader, moreCommands, SHELL_START } from "../join-script.ts";
+import { type Frame, frameReader } from "./frames.ts";
+import { moreCommands, SHELL_START } from "../join-script.ts";
 import { reasonOf } from "../marks.ts";
 import type { Runner, RunResult } from "../types.ts";
 import type { Question } from "./question.ts";

@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { startSshd } from "@ovnha/testkit/sshd";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { joiningRunner, type Runner, sshRunner } from "../../src/index.ts";
-import { Preface } from "../../src/preface.ts";
+import { Preface } from "../../src/edge/preface.ts";
 
 const has = (program: string): boolean => spawnSync("sh", ["-c", 'command -v "$0"', program]).status === 0;
 const GREETING = "seq 20000; printf 'Welcome'; echo 'You have mail' >&2";
@@ -47,6 +47,7 @@ test.for([
     await expect(runner.run("true", [], options)).rejects.toMatchObject({
       code: "UNREACHABLE",
       hasStarted: false,
+      isDenied: true,
       message: expect.stringMatching(words),
     });
 });
