@@ -82,7 +82,7 @@ function probeText(probe: Examination["probes"][number]): string {
 }
 
 /** A recovery starts the server, but does not remove what keeps it from starting. */
-const START_OBSTACLES = ["file-locked", "file-forbidden", "stale-pid-file"] as const;
+const START_OBSTACLES = ["file-locked", "file-forbidden", "stale-pid-file", "crash-loop", "server-crashed"] as const;
 
 function recoveryStep({ databases }: Verdict, recovery: RecoverySummary, flags: Flags): NextStep | undefined {
   const wrong = databases.flatMap(({ findings }) => findings.filter((finding) => weightOf(finding) !== "info"));

@@ -113,6 +113,8 @@ export const PROOFS: Readonly<Record<FindingCode, Proof>> = {
   "bad-answer": { person: "configuration" },
   "wrong-database": { person: "configuration" },
   "two-servers": { person: "configuration" },
+  "server-crashed": { person: "host" },
+  "crash-loop": { person: "host" },
   "file-forbidden": { person: "configuration" },
   "file-unreadable": { person: "configuration" },
   "database-missing": { person: "configuration" },

@@ -43,7 +43,7 @@ export function weighHint<T extends Weighed>(
 }
 
 /** How far the clocks of two machines may differ, in ms. */
-const SKEW_MAX_MS = 5_000;
+export const SKEW_MAX_MS = 5_000;
 
 /**
  * Returns whether the leader has missed the member since about the time of the last line: it does not hear it, or it gets no

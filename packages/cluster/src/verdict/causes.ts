@@ -19,7 +19,7 @@ const OUTAGE: readonly FindingCode[] = [
   ...(["leaving-stuck", "removal-stuck", "timer-change-stuck", "frequent-elections"] as const),
 ];
 /** How a member that is missing looks to the others. */
-const SILENCE: readonly FindingCode[] = ["peer-down", "member-silent", "peer-link-down", "link-flapping"];
+const SILENCE: readonly FindingCode[] = ["peer-down", "member-silent", "peer-link-down", "link-flapping", "server-crashed", "crash-loop"];
 /** What the id of a server with a lost file leaves behind. These name the old id or other members. */
 const OLD_ID: readonly FindingCode[] = [
   ...(["quorum-lost-to-dead-ids", "duplicate-address", "misrouted-messages", "foreign-inbound"] as const),
@@ -92,11 +92,11 @@ const RULES: readonly Rule[] = [
   { cause: "storage-inconsistent", own: BEHIND },
   { cause: "quorum-lost-to-dead-ids", any: [...OUTAGE, ...OLD_ID, ...NEW_FILE] },
   { cause: "duplicate-address", own: NEW_FILE, any: [...OUTAGE, ...OLD_ID, "identity-changed"] },
-  { cause: "network-split", any: [...OUTAGE, ...SILENCE, "one-way-link", "term-ahead"] },
-  { cause: "peer-hung", own: BEHIND, any: OUTAGE },
-  ...(["file-locked", "file-forbidden", "stale-pid-file"] as const).map(
+  ...(["file-locked", "file-forbidden", "stale-pid-file", "crash-loop", "server-crashed"] as const).map(
     (cause): Rule => ({ cause, own: [...SILENCE, ...CRASHED, "control-silent"], any: OUTAGE }),
   ),
+  { cause: "network-split", any: [...OUTAGE, ...SILENCE, "one-way-link", "term-ahead"] },
+  { cause: "peer-hung", own: BEHIND, any: OUTAGE },
   { cause: "listen-failed", own: ["client-port-silent", "one-way-link"] },
   { cause: "peer-down", own: [...SILENCE, ...CRASHED, "follower-lagging"], any: OUTAGE },
   { cause: "no-active-server", any: ["member-silent", "relay-disconnected"] },

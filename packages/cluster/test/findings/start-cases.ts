@@ -14,6 +14,8 @@ export const dropOf = (host: string, seconds = 5): string =>
   `reconnect|ERR|tcp:${host}:40000: no response to inactivity probe after ${seconds} seconds, disconnecting`;
 const NO_LISTENER = "ovsdb_jsonrpc_server|ERR|ptcp:6642:10.0.0.1: listen failed: Cannot assign requested address";
 const FORBIDDEN = "lockfile|WARN|/db/.sb.db.~lock~: failed to open lock file: Permission denied";
+const CRASH = "daemon_unix(monitor)|ERR|1 crashes: pid 812 died, killed (Segmentation fault), restarting";
+const STARTED = "ovsdb_server(ovsdb-server)|INFO|ovsdb-server (Open vSwitch) 3.1.0";
 
 export const START_CASES: readonly Case[] = [
   { code: "file-locked", make: (built) => void withLog(built.kill(2), 2, [LOCKED]) },
@@ -22,6 +24,8 @@ export const START_CASES: readonly Case[] = [
     code: "stale-pid-file",
     make: (built) => void built.kill(2).disk(2, { process: "stopped", stalePid: { path: "/run/sb.pid", pid: 812 } }),
   },
+  { code: "server-crashed", make: (built) => void withLog(built.kill(2), 2, ["util|EMER|out of memory"]) },
+  { code: "crash-loop", make: (built) => void withLog(built, 2, [CRASH, STARTED, CRASH, STARTED]) },
   { code: "listen-failed", make: (built) => void withLog(built, 2, [NO_LISTENER, NO_LISTENER]) },
   { code: "default-probe", make: (built) => void withLog(built, 2, Array(3).fill(dropOf("10.1.0.7"))) },
 ];

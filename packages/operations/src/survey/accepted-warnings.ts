@@ -15,6 +15,7 @@ const HARMLESS: readonly FindingCode[] = [
 ];
 /** The members that these name may fail when their votes are needed. */
 const WEAKENING: readonly FindingCode[] = [
+  "crash-loop",
   "link-flapping",
   "one-way-link",
   "peer-link-down",

@@ -172,7 +172,8 @@ function checkWarnings(judged: Judged, nowMs: number, { member }: GateOptions, a
     return text === undefined ? [] : [{ name, text }];
   });
   const crashing = loops.map(({ name }) => name);
-  for (const finding of objectionsOf(judged)) {
+  // A crash loop is reported below, under a name of its own.
+  for (const finding of objectionsOf(judged).filter(({ code }) => code !== "crash-loop")) {
     const text = `${finding.code}${finding.members.length > 0 ? ` (${finding.members.join(", ")})` : ""}`;
     const accept = mayAccept(finding, judged, member, crashing) ? finding.code : undefined;
     // A finding that is not confirmed yet delays the restart until the next observation.

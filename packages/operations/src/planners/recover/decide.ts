@@ -88,7 +88,7 @@ function decideDatabase(situation: Situation): Decision {
     };
   const lost = works ? lostContent(situation) : [];
   const repairs = servers.map((server) => chooseRepair(situation, server)).map((repair) => guardOldRows(lost, repair));
-  const problems = [...(works ? [] : [outageOf(situation)]), ...problemsOf(repairs)];
+  const problems = [...(works ? [] : [outageOf(situation)]), ...problemsOf(repairs), ...crashesOf(situation, repairs)];
   const hasRival = repairs.some((repair) => mayRival(situation, repair));
   // A start of this cluster would give clients two databases to write to.
   if (!works && hasRival)
@@ -156,6 +156,20 @@ function problemsOf(repairs: readonly MemberRepair[]): string[] {
     (problem) =>
       `${namesOf(repairs.filter((repair) => repair.problem === problem).map(({ server }) => server))}: ${problem}`,
   );
+}
+
+/** The start is planned in spite of the log, because the log does not show whether the cause was removed since. */
+function crashesOf({ judged }: Situation, repairs: readonly MemberRepair[]): string[] {
+  const started = repairs.flatMap(({ kind, server }) => (kind === "start" ? server.name : []));
+  const crashes = judged.verdict.findings.filter(
+    ({ code, members: [member = ""] }) => ["server-crashed", "crash-loop"].includes(code) && started.includes(member),
+  );
+  if (crashes.length === 0) return [];
+  const remedies = new Set(crashes.map(({ remedy }) => remedy.text.replace(/ Then run .*/, "")));
+  return [
+    ...crashes.map(({ members, title, evidence }) => `${members.join(", ")}: ${title} (${evidence[0]?.text})`),
+    `a start fails again unless the cause is gone. ${[...remedies].join(" ")}`,
+  ];
 }
 
 function whichCluster({ servers, database }: Situation): PlanFinding {
