@@ -9,6 +9,7 @@ export {
 } from "./command-line.ts";
 export type { Surroundings } from "./edge/execute.ts";
 export { joiningRunner } from "./edge/joining.ts";
+export { ownClock } from "./edge/own-clock.ts";
 export { kubectlRunner, localRunner, sshRunner, sudoRunner } from "./edge/runners.ts";
 export { RunnerError, type RunnerErrorCode } from "./error.ts";
 export { failureOf, type RunFailure, signalOf } from "./failure.ts";

@@ -2,22 +2,21 @@ import { once } from "node:events";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { temporaryFolder } from "@ovnha/testkit";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { unixctl } from "../../src/control/edge/socket.ts";
 
-test("an answer counts that arrived while this process was paused", async () => {
-  const [path, timeoutMs] = [join(temporaryFolder(), "ctl"), 5_000];
+test.each(["before the question was sent", "while the answer arrived"])("a pause %s does not count", async (when) => {
+  const [path, timeoutMs] = [join(temporaryFolder(), "ctl"), 1_000];
+  const pause = (): unknown => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, timeoutMs + 50);
   const server = createServer((socket) =>
     socket.once("data", (request) => {
       socket.end(JSON.stringify({ id: JSON.parse(String(request)).id, result: "here\n", error: null }));
-      vi.advanceTimersByTime(timeoutMs);
+      if (when.startsWith("while")) pause();
     }),
   );
   await once(server.listen(path), "listening");
-  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
-  onTestFinished(() => {
-    vi.useRealTimers();
-    server.close();
-  });
-  expect(await unixctl(path, { timeoutMs }).call("version")).toBe("here");
+  onTestFinished(() => void server.close());
+  const answer = unixctl(path, { timeoutMs }).call("version");
+  if (when.startsWith("before")) pause();
+  expect(await answer).toBe("here");
 });

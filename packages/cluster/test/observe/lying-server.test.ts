@@ -15,10 +15,10 @@ test("a wrong value anywhere in the answer of _Server is an answer or a reported
   expect([...codes]).toEqual(expect.arrayContaining(["ok", "PROTOCOL"]));
 });
 
-test("a time-out while this process could not run is not blamed on the server", async () => {
+test("the time in which this process could not run does not count against the server", async () => {
   await using server = await startFaultyServer([]);
   const target = { database: FAULTY_DATABASE, remotes: [server.remote] };
-  const asked = askServer(target as unknown as Parameters<typeof askServer>[0], { timeoutMs: 20 });
-  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 200);
-  expect(await asked).toMatchObject({ ok: false, error: { reason: "TIMED_OUT_HERE" } });
+  const asked = askServer(target as unknown as Parameters<typeof askServer>[0], { timeoutMs: 1_000 });
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1_100);
+  expect(await asked).toMatchObject({ ok: true });
 });

@@ -57,7 +57,7 @@ export async function execute(
   });
   using limits = new Limits({ pid: child.pid as number, isGroup: ownGroup }, { timeoutMs, signal, graceMs });
   if (inBackground)
-    for (const part of [limits, child, ...(child.stdio as unknown as readonly (Socket | null)[])]) part?.unref();
+    for (const part of [child, ...(child.stdio as unknown as readonly (Socket | null)[])]) part?.unref();
   const outcome = new Promise<{ readonly code: number | null; readonly name: string | null }>((resolve) => {
     child.once("exit", (code, name) => resolve({ code, name }));
   });

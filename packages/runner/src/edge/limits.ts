@@ -1,6 +1,7 @@
 /** Ends a program when its time is up, when its caller cancels it, and with this process. */
 import { setTimeout as pause } from "node:timers/promises";
 import { endWithUs, isAlive, letGo, sendSignal, type Target } from "./ending.ts";
+import { ownClock } from "./own-clock.ts";
 
 /** How often the rest of a group that has to end is checked, in ms. */
 const POLL_MS = 50;
@@ -10,7 +11,7 @@ export class Limits implements Disposable {
   ended: "timed out" | "canceled" | undefined;
   readonly #target: Target;
   readonly #graceMs: number;
-  readonly #timer: NodeJS.Timeout;
+  readonly #cancel: () => void;
   #killer: NodeJS.Timeout | undefined;
   /** When the program is killed; monotonic ms. */
   #killMs = 0;
@@ -24,7 +25,8 @@ export class Limits implements Disposable {
     const { timeoutMs, signal, graceMs } = options;
     this.#target = target;
     this.#graceMs = graceMs;
-    this.#timer = setTimeout(() => this.#end("timed out"), timeoutMs);
+    // The program keeps this process alive, unless it runs in the background.
+    this.#cancel = ownClock.after(timeoutMs, () => this.#end("timed out"), true);
     const onAbort = (): void => this.#end("canceled");
     signal?.addEventListener("abort", onAbort, { once: true });
     this.#stop = () => signal?.removeEventListener("abort", onAbort);
@@ -39,11 +41,6 @@ export class Limits implements Disposable {
     this.#killMs = performance.now() + this.#graceMs;
     sendSignal(this.#target, "SIGTERM");
     this.#killer = setTimeout(() => this.kill(), this.#graceMs);
-  }
-
-  /** Lets this process end before the time is up. */
-  unref(): void {
-    this.#timer.unref();
   }
 
   /** Kills the program, or its whole group. */
@@ -64,7 +61,7 @@ export class Limits implements Disposable {
   }
 
   #clear(): void {
-    clearTimeout(this.#timer);
+    this.#cancel();
     clearTimeout(this.#killer);
     this.#stop();
   }

@@ -4,6 +4,7 @@ import { signalOf } from "../failure.ts";
 import type { Frame } from "./frames.ts";
 import type { Runner, RunOptions, RunResult } from "../types.ts";
 import { canceled, OUTPUT_BYTES_MAX, TIMEOUT_MS, timedOut, tooMuchOutput } from "./execute.ts";
+import { ownClock } from "./own-clock.ts";
 
 /** One command, with the limits that it would have alone. */
 export class Question {
@@ -29,12 +30,11 @@ export class Question {
     this.timeoutMs = timeoutMs;
     this.#options = options;
     const onAbort = (): void => this.fail(canceled(line[0], signal));
-    // Timers run before input is read. If this process was paused, the answer may be in the pipe.
-    const timer = setTimeout(() => setImmediate(() => this.fail(timedOut(line[0], timeoutMs))), timeoutMs);
+    const cancel = ownClock.after(timeoutMs, () => this.fail(timedOut(line[0], timeoutMs)));
     this.answer = new Promise((resolve) => {
       this.#settle = (outcome) => {
         this.isOpen = false;
-        clearTimeout(timer);
+        cancel();
         signal?.removeEventListener("abort", onAbort);
         resolve(outcome);
       };

@@ -5,6 +5,7 @@ import { type Frame, frameReader } from "./frames.ts";
 import { moreCommands, SHELL_START } from "../join-script.ts";
 import { reasonOf } from "../marks.ts";
 import type { Runner, RunResult } from "../types.ts";
+import { ownClock } from "./own-clock.ts";
 import type { Question } from "./question.ts";
 
 /** A shell without questions is ended after this time, in ms, before a proxy on the way forgets its connection. */
@@ -99,8 +100,7 @@ class Shell {
     const check = (): void => {
       if (this.#frames === before) this.#end(this.#incomplete(`nothing arrived for ${SILENCE_MS} ms`));
     };
-    // Timers run before input is read. If this process was paused, the frame may be in the pipe.
-    setTimeout(() => setImmediate(check), SILENCE_MS).unref();
+    ownClock.after(SILENCE_MS, check, true);
   }
 
   #take(frame: Frame): void {

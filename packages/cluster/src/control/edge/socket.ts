@@ -4,6 +4,7 @@
  */
 import { OvsdbError, openSession, type RawSession, TimeoutError, TransportError } from "@ovnha/ovsdb";
 import { socketDialer } from "@ovnha/ovsdb/transport";
+import { ownClock } from "@ovnha/runner";
 import { NOT_RESPONDING, queueIsFull, refusalOf, unanswered } from "../errors.ts";
 import { Control } from "../control.ts";
 import {
@@ -92,6 +93,7 @@ class SocketCaller implements ControlCaller {
     const session = openSession("unix:control", {
       transport: (_endpoint, events) => dial({ kind: "unix", path: this.name }, events),
       connectMs: timeoutMs,
+      clock: ownClock,
     });
     let isSent = false;
     let ending: "TIMEOUT" | "ABORTED" | undefined;
@@ -99,11 +101,7 @@ class SocketCaller implements ControlCaller {
       ending ??= why;
       void session.close();
     };
-    const dueMs = performance.now() + timeoutMs;
-    // A timer that is late shows that this process was paused. That time does not count against the server.
-    let timer = setTimeout(() => {
-      timer = setTimeout(() => end("TIMEOUT"), Math.max(1, Math.min(timeoutMs, performance.now() - dueMs)));
-    }, timeoutMs);
+    const cancel = ownClock.after(timeoutMs, () => end("TIMEOUT"));
     const onAbort = (): void => end("ABORTED");
     signal?.addEventListener("abort", onAbort, { once: true });
     session.ready().then(
@@ -117,7 +115,7 @@ class SocketCaller implements ControlCaller {
     } catch (error) {
       throw this.#problem(command, error, isSent, ending, timeoutMs);
     } finally {
-      clearTimeout(timer);
+      cancel();
       signal?.removeEventListener("abort", onAbort);
       await session.close();
     }

@@ -1,8 +1,15 @@
 /** One question to one member. A missing or wrong answer is a value, never an exception. */
 import { type FileHandle, open } from "node:fs/promises";
-import { type Json, OvsdbError, openSession, OutcomeUnknownError, type TlsSource } from "@ovnha/ovsdb";
+import {
+  type Json,
+  OvsdbError,
+  openSession,
+  OutcomeUnknownError,
+  type RawSessionOptions,
+  type TlsSource,
+} from "@ovnha/ovsdb";
 import type { Dialer } from "@ovnha/ovsdb/transport";
-import { RunnerError } from "@ovnha/runner";
+import { ownClock, RunnerError } from "@ovnha/runner";
 import type { Control } from "../../control/control.ts";
 import { ClusterError, type ClusterErrorCode, type NoAnswerReason } from "../../error.ts";
 import { DATABASE_OF, databaseName, remotesHere, type Target } from "../../site/targets.ts";
@@ -36,6 +43,19 @@ export async function timed<T>(via: string, question: () => Promise<T>): Promise
     const isDenied = [error, (error as Error).cause].some((one) => one instanceof RunnerError && one.isDenied);
     return { ok: false, error: { ...answerError(error), ...(isDenied && { isDenied }) }, ...when() };
   }
+}
+
+/**
+ * Like {@link timed}, for a question that a tool asks. The tool keeps its own time limit, and may have been paused together with
+ * this process. So its time-out shows nothing about the server if this process ran for less than half of that limit.
+ */
+export async function timedTool<T>(via: string, limitMs: number, question: () => Promise<T>): Promise<Answer<T>> {
+  let hasRun = false;
+  const cancel = ownClock.after(limitMs / 2, () => (hasRun = true));
+  const answer = await timed(via, question).finally(cancel);
+  if (answer.ok || answer.error.reason !== "NOT_RESPONDING" || hasRun || answer.tookMs < limitMs) return answer;
+  const message = `${via}: no answer within ${limitMs} ms, but this machine was too busy to tell why`;
+  return { ...answer, error: { code: "TIMEOUT", message, reason: "TIMED_OUT_HERE" } };
 }
 
 /** Converts an error to data. */
@@ -103,7 +123,7 @@ export async function askTransaction<T>(
   const remote = remoteThere(target);
   if (target.runner === undefined || remote === undefined) return askHere(target, question, options);
   const { runner, toolPrefix } = target;
-  const there = await timed(`${remote} (${runner.name})`, async () =>
+  const there = await timedTool(`${remote} (${runner.name})`, options.timeoutMs, async () =>
     read(await queryThere(runner, remote, params, { ...options, toolPrefix })),
   );
   const remotes = target.inside === undefined ? [] : remotesHere(target);
@@ -117,19 +137,11 @@ const ABOUT_SERVER: readonly (NoAnswerReason | undefined)[] = ["NOT_LISTENING", 
 
 type Question<T> = { readonly params: Json[]; readonly read: (results: Json) => T };
 
-/** If this process was busy for more than this share of a wait, the time-out shows nothing about the server. */
-const BUSY_SHARE = 0.5;
-
-async function askHere<T>(target: Target, { params, read }: Question<T>, options: AskOptions): Promise<Answer<T>> {
-  const before = performance.eventLoopUtilization();
-  const answer = await timed(target.remotes.join(","), async () => {
+function askHere<T>(target: Target, { params, read }: Question<T>, options: AskOptions): Promise<Answer<T>> {
+  return timed(target.remotes.join(","), async () => {
     await using session = openSession([...target.remotes], sessionOptions(options));
     return read(await session.call("transact", params, { timeoutMs: options.timeoutMs }));
   });
-  if (answer.ok || answer.error.reason !== undefined || answer.tookMs < options.timeoutMs - 1) return answer;
-  // A TLS handshake needs several turns of the event loop, and on a busy machine each can take seconds.
-  const isOwnFault = performance.eventLoopUtilization(before).utilization > BUSY_SHARE;
-  return isOwnFault ? { ...answer, error: { ...answer.error, reason: "TIMED_OUT_HERE" } } : answer;
 }
 
 /** Asks a server that does not have one database of OVN whether it has the other one, or one of the interconnection. */
@@ -155,13 +167,8 @@ export async function askOther(
   return isOther ? { database, via: names.via } : undefined;
 }
 
-export function sessionOptions(options: AskOptions): {
-  readonly tls: TlsSource | undefined;
-  readonly transport: Dialer | undefined;
-  readonly connectMs: number;
-  readonly signal: AbortSignal | undefined;
-} {
-  return { tls: options.tls, transport: options.transport, connectMs: options.timeoutMs, signal: options.signal };
+export function sessionOptions({ tls, transport, timeoutMs, signal }: AskOptions): RawSessionOptions {
+  return { tls, transport, connectMs: timeoutMs, signal, clock: ownClock };
 }
 
 /** Reads the end of a log file. A first line that is cut is left out. */

@@ -10,7 +10,7 @@ import type { Answer, MemberObservation, Observation } from "../types.ts";
 import type { Site } from "../../site/site.ts";
 import { accessesOf, tlsOf } from "../../reach/edge/access.ts";
 import { askDisk, withDisk } from "./ask-disk.ts";
-import { type AskOptions, askLog, askOther, askServer, controlOf, timed } from "./ask.ts";
+import { type AskOptions, askLog, askOther, askServer, controlOf, timedTool } from "./ask.ts";
 import { askNorthdLog, withOtherLogs } from "./ask-others.ts";
 import { askStandalone, withStandalone } from "./ask-standalone.ts";
 import { countTimeouts, limitAfter } from "../patience.ts";
@@ -131,7 +131,7 @@ export async function observeMember(
   const ofServer = { ...ask, timeoutMs: limitAfter(before, all, ask.timeoutMs) };
   const control = controlOf(target, ofServer);
   const through = async <T>(isAsked: boolean, question: () => Promise<T>): Promise<Answer<T> | undefined> =>
-    control === undefined || !isAsked ? undefined : timed(control.name, question);
+    control === undefined || !isAsked ? undefined : timedTool(control.name, ofServer.timeoutMs, question);
   const [server, status, storage, memory, version, logText, northdLog, disk] = await Promise.all([
     target.remotes.length === 0 ? undefined : askServer(target, ofServer),
     through(true, () => need(control).status(target.database)),

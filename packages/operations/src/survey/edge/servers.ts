@@ -1,5 +1,6 @@
 /** Questions to servers: over a socket from this machine, or through `ovsdb-client` and `ovs-appctl` at the member. */
 import { type Json, openSession, type TlsSource } from "@ovnha/ovsdb";
+import { ownClock } from "@ovnha/runner";
 import { PlanError } from "../../plan/error.ts";
 import type { Host } from "@ovnha/backup";
 import { readServerAnswer, readStatusAnswer, serverQuestion } from "@ovnha/cluster/core";
@@ -50,7 +51,7 @@ async function askAt(
   if (isNear(remote, server, tools)) {
     // A call that is given up tells the server so; if only the session ended, it would wait for its limit.
     const signal = tools.callSignal();
-    await using session = openSession(remote, { timeoutMs: limitMs, connectMs: limitMs, signal, tls });
+    await using session = openSession(remote, { timeoutMs: limitMs, connectMs: limitMs, signal, tls, clock: ownClock });
     return await session.call(method === "query" ? "transact" : method, [...params], { signal });
   }
   const words =

@@ -1,6 +1,7 @@
 /** Measures how long a write takes until it is committed. */
 import { randomUUID } from "node:crypto";
 import { type Json, openSession, type TlsSource } from "@ovnha/ovsdb";
+import { ownClock } from "@ovnha/runner";
 import type { Dialer } from "@ovnha/ovsdb/transport";
 import { ClusterError } from "@ovnha/cluster/core";
 import { isUsable, type ProbeTarget, probeColumns, probeOperations } from "../test-write.ts";
@@ -46,9 +47,16 @@ export type ProbeResult =
  */
 export async function probeWrite(remote: string, options: ProbeOptions): Promise<ProbeResult> {
   const { database, tls, transport, signal, timeoutMs = 10_000 } = options;
-  const startedMs = performance.now();
-  const rest = (): number => Math.max(1, timeoutMs - (performance.now() - startedMs));
-  await using session = openSession(remote, { tls, transport, connectMs: timeoutMs, timeoutMs, signal });
+  const startedMs = ownClock.nowMs();
+  const rest = (): number => Math.max(1, timeoutMs - (ownClock.nowMs() - startedMs));
+  await using session = openSession(remote, {
+    tls,
+    transport,
+    connectMs: timeoutMs,
+    timeoutMs,
+    signal,
+    clock: ownClock,
+  });
   const call: Call = (method, params) => session.call(method, params, { timeoutMs: rest() });
   let known = options.target !== undefined && isUsable(options.target) ? options.target : undefined;
   let isSent = false;
@@ -57,10 +65,10 @@ export async function probeWrite(remote: string, options: ProbeOptions): Promise
       const target = known ?? (await findTarget(call, database));
       if (typeof target === "string") return { type: "impossible", remote, why: target };
       const indexBefore = await readIndex(call, database);
-      const sentMs = performance.now();
+      const sentMs = ownClock.nowMs();
       isSent = true;
       const reply = await call("transact", [database, ...(probeOperations(target, randomUUID()) as Json[])]);
-      const latencyMs = performance.now() - sentMs;
+      const latencyMs = ownClock.nowMs() - sentMs;
       const refusal = refusalIn(reply);
       // A client has deleted that row meanwhile. Nothing was written; the next try uses another row.
       if (refusal === GONE && tries > 1) {
@@ -73,7 +81,7 @@ export async function probeWrite(remote: string, options: ProbeOptions): Promise
     }
   } catch (error) {
     if (signal?.aborted) throw new ClusterError("ABORTED", "the probe was aborted", { cause: error });
-    return { type: "failed", remote, afterMs: performance.now() - startedMs, why: (error as Error).message, isSent };
+    return { type: "failed", remote, afterMs: ownClock.nowMs() - startedMs, why: (error as Error).message, isSent };
   }
 }
 
