@@ -1,6 +1,6 @@
 /** Restarts members one after another, each only when the gate is open. */
 import { layoutOf, type Observation, type Site } from "@ovnha/cluster/core";
-import { checkAccepted, mayAccept, objectionsOf } from "../survey/accepted-warnings.ts";
+import { checkAccepted, CRASHING, mayAccept, objectionsOf } from "../survey/accepted-warnings.ts";
 import { whyNoCluster } from "../survey/unclustered.ts";
 import { isOnlyObserved, expectedBy, judge, type JudgeOptions, type Judged } from "../survey/conditions.ts";
 import { makePlan, type Plan, type PlanFinding } from "../plan/plan.ts";
@@ -114,7 +114,8 @@ function healthBlockers(judged: Judged, members: readonly string[], accept: read
   };
   const isAcceptable = objections.every((finding) => going.every((member) => mayAccept(finding, judged, member)));
   if (health !== "warning" || objections.length === 0 || !isAcceptable) return [blocker];
-  const open = [...new Set(objections.map(({ code }) => code))].filter((code) => !accept.includes(code));
+  const names = objections.map(({ code }) => (code === "crash-loop" ? CRASHING : code));
+  const open = [...new Set(names)].filter((code) => !accept.includes(code));
   const flags = open.flatMap((code) => ["--accept", code]);
   return open.length === 0 ? [] : [{ ...blocker, remedy: `repair it, or accept it: ${flags.join(" ")}`, flags }];
 }

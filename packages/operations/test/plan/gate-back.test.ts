@@ -42,3 +42,12 @@ test.each([
   built.at(3).logText = starts.join(end);
   expect(codes(built)).toEqual(wanted);
 });
+
+test("a member that its monitor restarts is one reason, and only that member may go down in spite of it", () => {
+  const built = new SampleCluster();
+  const line = (ago: number, text: string): string => `${new Date(AT_MS - ago * 1_000).toISOString()}|00005|${text}\n`;
+  const crash = "daemon_unix(monitor)|ERR|1 crashes: pid 7 died, killed (Aborted), restarting";
+  built.at(3).logText = [20, 10].map((ago) => line(ago, crash) + line(ago, "memory|INFO|monitors:0")).join("");
+  expect(codes(built, { accept: ["crashing"] })).toEqual(["CRASHING"]);
+  expect(codes(built, { accept: ["crashing"], member: nameOf(3) })).toEqual([]);
+});
