@@ -1,10 +1,11 @@
 /** A cluster that is not the known one, or no longer has its rows. */
-import { cellsOf, isEmptied } from "../history/known.ts";
+import { cellsOf, cutOf, isEmptied } from "../history/known.ts";
 import { diskOf } from "../observe/types.ts";
 import { isSameId, type MemberView } from "../quorum/view.ts";
-import type { Context, FindingDefinition, Subject } from "./definition.ts";
+import { advice, type Context, type FindingDefinition, type Subject } from "./definition.ts";
 import { clusterIdOf } from "./evidence.ts";
 import { inFile } from "./files-of.ts";
+import { SKEW_MAX_MS } from "./log-evidence.ts";
 import type { Evidence } from "./types.ts";
 
 const CONFIRM =
@@ -14,16 +15,16 @@ export const contentLost: FindingDefinition<"content-lost"> = {
   code: "content-lost",
   area: "identity",
   severity: "critical",
-  title: "the database lost its content",
+  title: "the database lost its content, or a part of it",
   explanation:
-    "No member has the known cluster any more, as after all disks were wiped, or nine tenths of its rows are gone. An empty cluster looks healthy, and its clients take the network down.",
+    "No member has the known cluster any more, as after all disks were wiped, or nine tenths of its rows are gone, or its log has lost committed entries. An empty cluster looks healthy, and its clients take the network down.",
   remedy: {
     kind: "inspect",
     text: `Check that the site file names the right hosts, and that their disks are mounted. If the data is gone, run \`ovnha recover\`: it finds the newest file or backup. ${CONFIRM}`,
   },
   sources: ["status", "server", "memory", "file", "history", "expected"],
   sightings: 1,
-  check: (context) => [...replaced(context, true), ...emptied(context)],
+  check: (context) => [...replaced(context, true), ...emptied(context), ...cut(context)],
 };
 
 export const unexpectedClusterId: FindingDefinition<"unexpected-cluster-id"> = {
@@ -70,6 +71,25 @@ function mayHave({ seen, clusterId, status }: MemberView, wanted: string): boole
   // A frozen server can still have the content in its memory.
   if (disk?.process !== "stopped") return true;
   return file !== undefined && file.hasJoined !== false && file.clusterId === undefined;
+}
+
+const AFTER_CUT = advice(
+  "inspect",
+  "Acknowledged writes are gone, as when a start script cuts a damaged file. Keep any copy of the old file. A person must decide whether to go back to a backup with `ovnha restore`, which drops all later writes. To go on as it is, write the lost rows again, and confirm it on this machine with `ovnha doctor --accept content-lost`.",
+);
+
+function cut({ view, known }: Context): Subject[] {
+  const cutTo = cutOf(known, view);
+  if (cutTo === undefined || known.committed === undefined) return [];
+  const { index, atMs } = known.committed;
+  const text = `the log went back to entry ${cutTo}; entry ${index} was committed by ${new Date(atMs).toISOString()}`;
+  const copies = view.members.flatMap(({ member, seen }) => {
+    const copy = diskOf(seen)?.copy;
+    // An older copy cannot have that entry.
+    if (copy === undefined || copy.madeMs < atMs - SKEW_MAX_MS) return [];
+    return [inFile(member, `the file from before the cut is ${copy.path}`)];
+  });
+  return [{ members: [], evidence: [{ source: "history", text }, ...copies], remedy: AFTER_CUT }];
 }
 
 function emptied({ view, known }: Context): Subject[] {

@@ -38,11 +38,21 @@ export type Sample = {
   readonly matched: Readonly<Record<string, number>>;
 };
 
-/** The valid cluster of a database. To accept another cluster, or a loss of rows, remove both fields. */
+/** The valid cluster of a database. To accept another cluster, or a loss of rows or entries, remove all fields. */
 export type KnownCluster = {
   readonly clusterId?: string | undefined;
   /** Its largest recent size in rows times columns, from `memory/show`, and when that was seen (Unix time, ms). */
   readonly content?: { readonly cells: number; readonly atMs: number } | undefined;
+  readonly committed?: Committed | undefined;
+};
+
+/** The last entry that a leader had committed, that leader's term, and when that was seen (Unix time, ms). */
+export type Committed = {
+  readonly index: number;
+  readonly term: number;
+  readonly atMs: number;
+  /** The log was later seen to end here. This is kept, because new entries soon hide the loss. */
+  readonly cutTo?: number | undefined;
 };
 
 /** `atMs`: the sample in which one of the numbers last rose. An answer from before it may be lower. */

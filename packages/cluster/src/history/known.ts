@@ -1,7 +1,8 @@
 /** Which cluster is the valid one, and how much it holds. A loss never replaces what is known. */
+import { majority } from "@ovnha/raft";
 import type { Quorum } from "../quorum/types.ts";
 import { type DatabaseView, isSameId } from "../quorum/view.ts";
-import type { KnownCluster } from "./history.ts";
+import { type Committed, type DatabaseHistory, EMPTY_DATABASE, type KnownCluster } from "./history.ts";
 
 /** About 40 logical switches. A smaller database can lose nine tenths of its rows in ordinary use. */
 const CELLS_MIN = 500;
@@ -28,11 +29,44 @@ export function isEmptied({ content }: KnownCluster, cells: number): boolean {
 }
 
 /**
+ * Returns where the log of the known cluster was cut, if it has lost committed entries. Raft never allows that: a majority keeps
+ * each of them, and every later leader has them when it is elected (Raft thesis §3.6.1).
+ */
+export function cutOf({ clusterId, committed }: KnownCluster, view: DatabaseView): number | undefined {
+  const { leader, voices, configured } = view;
+  if (committed === undefined || view.clusterId !== clusterId) return undefined;
+  if (committed.cutTo !== undefined || leader?.status?.log === undefined) return committed.cutTo;
+  const { term = 0, log, servers } = leader.status;
+  // The leader's own next_index stays where its log ended at its election.
+  const electedWith = (servers?.find(({ isSelf }) => isSelf)?.nextIndex ?? log.end) - 1;
+  if (term > committed.term && electedWith < committed.index) return electedWith;
+  const shorter = voices.filter(({ status, seen: { status: answer } }) => {
+    const isFresh = answer !== undefined && answer.atMs - answer.tookMs > committed.atMs;
+    return isFresh && status?.log !== undefined && status.log.end <= committed.index;
+  });
+  return shorter.includes(leader) && shorter.length >= majority(configured.length) ? log.end - 1 : undefined;
+}
+
+/** A caller that observes all the time stores a new index this seldom, in ms. */
+const INDEX_EVERY_MS = 10_000;
+
+function committedAfter(before: DatabaseHistory, view: DatabaseView, atMs: number): Committed | undefined {
+  const { committed, samples } = before;
+  const cutTo = cutOf(before, view);
+  if (committed !== undefined && cutTo !== undefined) return { ...committed, cutTo };
+  const { term, log, uncommitted } = view.leader?.status ?? {};
+  if (term === undefined || log === undefined || uncommitted === undefined) return committed;
+  const index = log.end - 1 - uncommitted;
+  const isDue = samples.length === 0 || Math.abs(atMs - (committed?.atMs ?? 0)) > INDEX_EVERY_MS;
+  return isDue && index > (committed?.index ?? 0) ? { index, term, atMs } : committed;
+}
+
+/**
  * Returns what is known after an observation. Members that all lost their disks also agree on a cluster, so only the
  * operator replaces a known id. `isReplaced`: the verdict found that the cluster is not the valid one.
  */
 export function learn(
-  before: KnownCluster,
+  before: DatabaseHistory,
   view: DatabaseView,
   quorum: Quorum,
   isReplaced: boolean,
@@ -40,13 +74,15 @@ export function learn(
 ): KnownCluster {
   const clusterId = (isReplaced ? undefined : agreedClusterId(view, quorum)) ?? before.clusterId;
   if (clusterId === undefined) return {};
-  const content = clusterId === before.clusterId ? before.content : undefined;
-  const known = content === undefined ? { clusterId } : { clusterId, content };
+  const past = clusterId === before.clusterId ? before : EMPTY_DATABASE;
+  const { content } = past;
+  const committed = view.clusterId === clusterId ? committedAfter(past, view, atMs) : past.committed;
+  const known = { clusterId, ...(content && { content }), ...(committed && { committed }) };
   const cells = view.clusterId === clusterId ? cellsOf(view)?.cells : undefined;
   if (cells === undefined || isEmptied(known, cells)) return known;
   // Small growth is left out, so that a busy cluster does not cause a write for each sample.
   const isNews = content === undefined || cells > content.cells * 1.05 || Math.abs(atMs - content.atMs) > PEAK_MS;
-  return isNews ? { clusterId, content: { cells, atMs } } : known;
+  return isNews ? { ...known, content: { cells, atMs } } : known;
 }
 
 /** All observed members report the id, and they have a quorum. A silent member may have the data of an older cluster. */

@@ -88,6 +88,8 @@ export type DiskFacts = {
   readonly isOpenFile?: boolean;
   /** The server is stopped, and its pid file names another process that runs. */
   readonly stalePid?: { readonly path: string; readonly pid: number };
+  /** The newest copy that a start script has left beside the file, as Kube-OVN does before it cuts a damaged log. */
+  readonly copy?: { readonly path: string; readonly madeMs: number };
   /** Of the file system with the database. Absent if the folder does not exist. */
   readonly freeBytes?: number;
   /** The file system is in memory or is an overlay, so a reboot empties it. */

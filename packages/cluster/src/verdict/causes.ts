@@ -19,7 +19,14 @@ const OUTAGE: readonly FindingCode[] = [
   ...(["leaving-stuck", "removal-stuck", "timer-change-stuck", "frequent-elections"] as const),
 ];
 /** How a member that is missing looks to the others. */
-const SILENCE: readonly FindingCode[] = ["peer-down", "member-silent", "peer-link-down", "link-flapping", "server-crashed", "crash-loop"];
+const SILENCE: readonly FindingCode[] = [
+  "peer-down",
+  "member-silent",
+  "peer-link-down",
+  "link-flapping",
+  "server-crashed",
+  "crash-loop",
+];
 /** What the id of a server with a lost file leaves behind. These name the old id or other members. */
 const OLD_ID: readonly FindingCode[] = [
   ...(["quorum-lost-to-dead-ids", "duplicate-address", "misrouted-messages", "foreign-inbound"] as const),

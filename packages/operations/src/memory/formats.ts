@@ -31,6 +31,9 @@ const sample = z.looseObject({
 const known = {
   clusterId: z.string().optional(),
   content: z.object({ cells: z.number(), atMs: z.number() }).optional(),
+  committed: z
+    .object({ index: z.number(), term: z.number(), atMs: z.number(), cutTo: z.number().optional() })
+    .optional(),
 };
 export const knownSchema: z.ZodType<KnownCluster> = z.object(known);
 const database = z.looseObject({

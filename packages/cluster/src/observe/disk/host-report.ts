@@ -48,7 +48,9 @@ export function readHostReport(text: string, path: string, isPod: boolean, seesN
   const [, named, pidFile] = /^(\d+) (.+)$/.exec(lines("pid")[0] ?? "") ?? [];
   const isStale = server.process === "stopped" && pidFile !== undefined;
   const stale = isStale ? { stalePid: { path: pidFile, pid: Number(named) } } : {};
-  return { stat, pid, clockMs, facts: { ...server, ...stale, ...(type === undefined ? {} : space) } };
+  const [copyPath, seconds] = /^.*\.backup-(\d{10})\b.*$/.exec(lines("copy")[0] ?? "") ?? [];
+  const copy = copyPath === undefined ? {} : { copy: { path: copyPath, madeMs: Number(seconds) * 1_000 } };
+  return { stat, pid, clockMs, facts: { ...server, ...stale, ...copy, ...(type === undefined ? {} : space) } };
 }
 
 /** Reads a stamp. @throws ClusterError `INVALID_CONFIG` if it is not that of a regular file. */

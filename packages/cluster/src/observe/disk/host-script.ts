@@ -39,6 +39,8 @@ case $real in *[[:cntrl:]]*) die 'it leads to a path with control characters' ;;
 name=\${real##*/} folder=\${real%/*}
 lock=$folder/.$name.~lock~
 printf 'real %s\\n' "$real"
+for copy in "$file".backup-[0-9]*; do :; done
+case $copy in *[[:cntrl:]]*) ;; *) [ ! -f "$copy" ] || printf 'copy %s\\n' "$copy" ;; esac
 
 lines=
 set --

@@ -139,6 +139,6 @@ export class SiteMemory {
 }
 
 /** A history has more about a database than is remembered between runs. */
-function knownPart({ clusterId, content }: KnownCluster = {}): KnownCluster {
-  return { clusterId, content };
+function knownPart({ clusterId, content, committed }: KnownCluster = {}): KnownCluster {
+  return { clusterId, content, committed };
 }

@@ -7,8 +7,13 @@ import type { Situation } from "../../survey/situation.ts";
 /** The rows were deleted, or all disks were wiped and only a backup shows that there was another cluster. */
 export function lostContent({ judged, options, key, clusterId = "" }: Situation): PlanFinding[] {
   const finding = judged.verdict.findings.find(({ code }) => code === "content-lost");
-  if (finding !== undefined)
-    return [{ code: "NOT_HEALTHY", text: finding.title, remedy: withoutRecover(finding.remedy.text) }];
+  if (finding !== undefined) {
+    const evidence = finding.evidence.map(({ member, text }) => (member === undefined ? text : `${member}: ${text}`));
+    const newer = options.backups?.find(({ cid, problems }) => cid === clusterId && problems.length === 0);
+    const offer = newer === undefined ? "" : ` This backup has writes that were lost: ovnha restore ${newer.path}`;
+    const remedy = `${withoutRecover(finding.remedy.text)}${offer}`;
+    return [{ code: "NOT_HEALTHY", text: `${finding.title} (${evidence.join("; ")})`, remedy }];
+  }
   if (options.accepted?.includes(clusterId) === true) return [];
   const backup = options.backups?.find(({ database, cid }) => database === key && cid !== clusterId);
   const rows = clientRows(key, backup?.rows ?? {});

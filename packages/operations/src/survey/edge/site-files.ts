@@ -40,6 +40,7 @@ export class SiteFiles {
     // The rivals may have shown that the site's own cluster is another one.
     for (const situation of situationsOf(site, survey.observation, this.#addedTo(survey)))
       if (mayNeedSource(situation)) await this.#readSources(situation, survey.hosts);
+      else await this.#readBeforeCut(situation, survey);
     return this.#addedTo(survey);
   }
 
@@ -94,6 +95,18 @@ export class SiteFiles {
     if (!this.#handMade.get(situation.key)?.length)
       this.#handMade.set(situation.key, await handMadeOf(this.#places.site, situation, this.#signal));
     await this.#readSetAside(situation, hosts);
+  }
+
+  /** Reads the newest backup that has entries which the log has lost. One from after the cut has others with the same index. */
+  async #readBeforeCut(situation: Situation, { history }: Survey): Promise<void> {
+    const { cutTo, atMs = 0 } = history?.databases[situation.database]?.committed ?? {};
+    if (cutTo === undefined || situation.leader === undefined) return;
+    const untilMs = Math.max(atMs, ...situation.servers.map(({ disk }) => disk?.copy?.madeMs ?? 0));
+    const backup = (await backupsOf(this.#places.site, situation)).find(
+      ({ manifest: { cluster, createdAt } }) =>
+        cluster?.cid === situation.clusterId && (cluster?.index ?? 0) > cutTo && Date.parse(createdAt) <= untilMs,
+    );
+    if (backup !== undefined) await this.#addBackup(backup.path, () => readBackup(backup, this.#signal));
   }
 
   get #signal(): AbortSignal | undefined {
