@@ -83,8 +83,8 @@ describe.skipIf(realOvs() === "skip")("reports about what happens over time", { 
     const refused = await recover(lab, "--yes");
     expect(refused.code).not.toBe(0);
     expect(refused.said).toMatch(/the log went back.*backup-.*ovnha restore \S+\/m1\/log\//);
-    const [, backup = ""] = /lost: ovnha restore (\S+)/.exec(refused.said) ?? [];
-    const way = wayOut === "restore" ? ["restore", backup, "--yes"] : ["doctor", "--accept", "content-lost"];
+    const [, offered = ""] = /lost: ovnha (restore \S+ --accept \S+)/.exec(refused.said) ?? [];
+    const way = wayOut === "restore" ? [...offered.split(" "), "--yes"] : ["doctor", "--accept", "content-lost"];
     const { output } = await ovnha(lab, way);
     expect((await doctor(lab)).said, output).not.toContain("content-lost");
     expect(await ctl(lab, "nb", "ls-list")).toContain(wayOut === "restore" ? "switch29x" : "later19");

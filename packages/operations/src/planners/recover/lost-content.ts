@@ -10,7 +10,10 @@ export function lostContent({ judged, options, key, clusterId = "" }: Situation)
   if (finding !== undefined) {
     const evidence = finding.evidence.map(({ member, text }) => (member === undefined ? text : `${member}: ${text}`));
     const newer = options.backups?.find(({ cid, problems }) => cid === clusterId && problems.length === 0);
-    const offer = newer === undefined ? "" : ` This backup has writes that were lost: ovnha restore ${newer.path}`;
+    const offer =
+      newer === undefined
+        ? ""
+        : ` This backup has writes that were lost: ovnha restore ${newer.path} --accept still-alive`;
     const remedy = `${withoutRecover(finding.remedy.text)}${offer}`;
     return [{ code: "NOT_HEALTHY", text: `${finding.title} (${evidence.join("; ")})`, remedy }];
   }
