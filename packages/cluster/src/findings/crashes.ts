@@ -69,8 +69,8 @@ function subjectsOf(context: Context, isLoop: boolean): Subject[] {
 
 function errorOfEnd({ view, wallMs }: Context, own: MemberView): LastError | undefined {
   const { status, logText = "" } = own.seen;
-  const process = diskOf(own.seen)?.process ?? "unknown";
-  const isDown = process === "unknown" ? status?.ok === false && showsStopped(status.error) : process === "stopped";
+  const state = diskOf(own.seen)?.process ?? "unknown";
+  const isDown = state === "unknown" ? status?.ok === false && showsStopped(status.error) : state === "stopped";
   const error = isDown && !own.hasAnswered ? lastErrorOf(logText) : undefined;
   const server = view.configured.find((one) => one.view === own);
   const ageMs = view.leader && server && lineOf(view.leader, server)?.lastMessageMs;

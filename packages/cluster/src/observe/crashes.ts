@@ -23,8 +23,8 @@ export type CrashLoop = {
   readonly text: string;
 };
 
-/** An error of the process, or its monitor's report of a crash. The line has no text left if a client can cause it. */
-const ERROR = /^[^|]{0,40}\|\d{1,15}\|[^|]{1,80}\|(?:(?:EMER|ERR)\||WARN\|(?=\d{1,9} crashes: ))(.+)/;
+/** An error of the daemon itself, or its monitor's report of a crash. A line that a client can cause has no text left. */
+const ERROR = /^[^|]{0,40}\|\d{1,15}\|(?!ovsdb_tool)[^|]{1,80}\|(?:(?:EMER|ERR)\||WARN\|(?=\d{1,9} crashes: ))(.+)/;
 const FATAL = /\|EMER\||\|daemon_unix[|(]/;
 /** The process was told to stop, or it gave way to one that already runs. */
 const STOPPED = /terminating with signal (?:2|15) |died, exit status 0|already running as pid|: cannot lock file/;
