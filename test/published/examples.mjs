@@ -38,6 +38,7 @@ const EXAMPLES = {
   "cluster-1": { prints: /OVN_Southbound: ok, led by 10\.0\.0\.\d/, servers: true },
   "library-cluster-1": { prints: /ovn_cluster_quorum\{database="OVN_Northbound"\} 1/, servers: true },
   "library-cluster-2": { prints: /OVN_Northbound 10\.0\.0\.1 connected true/, servers: true, endless: true },
+  "library-examine-1": { prints: /^health: \w+$/m, servers: true },
   "dbfile-1": { prints: /Logical_Switch [1-9]\d* rows/, servers: true },
   "library-files-1": { args: ["nb1.db", "nb2.db"], prints: /restore from .*nb[12]\.db/, servers: true },
   "operations-1": { prints: /Restart master3/, servers: true },

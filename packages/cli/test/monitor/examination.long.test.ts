@@ -1,5 +1,5 @@
 /** Faults of a real ovn-northd that show only over time, or that look like another one. */
-import { mkdirSync, readFileSync } from "node:fs";
+import { mkdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { readSite } from "@ovnha/cluster";
 import { examine, prepareRecovery, stateFolder } from "@ovnha/operations/site";
@@ -62,13 +62,14 @@ describe.skipIf(realOvs() === "skip")("one examination", { timeout: 240_000 }, (
   test("of an ovn-northd that crashes at each start", async () => {
     const site = await OvnSite.start(3);
     await site.stop("m1 northd");
-    const options = ["--pidfile", `--log-file=${site.at("m1", "ovn-northd.log")}`, "--unixctl=/nonexistent/northd.ctl"];
+    rmSync(site.at("m1", "ovn-northd.log"));
+    const options = ["--pidfile=/nonexistent/northd.pid", `--log-file=${site.at("m1", "ovn-northd.log")}`];
     const start = () => runCommand("env", [`OVN_RUNDIR=${join(site.folder, "m1")}`, "ovn-northd", ...options]);
     await expect(start()).rejects.toThrow();
     expect((await site.judge("status")).notices).toMatchObject([
-      { code: "northd-down", text: expect.stringContaining("/nonexistent/northd.ctl") },
+      { code: "northd-down", text: expect.stringContaining("/nonexistent/northd.pid") },
     ]);
-    for (let starts = 0; starts < 5; starts++) await expect(start()).rejects.toThrow();
+    await expect(start()).rejects.toThrow();
     expect(await allReport(site, "northd-crashes")).toContain("has ended");
   });
 

@@ -1,6 +1,6 @@
 /** The one examination of a site. Every command that reports on a site prints it, and a recovery plans from it. */
 import { setTimeout as pause } from "node:timers/promises";
-import { observe, watch } from "@ovnha/cluster";
+import { observe, type ObserveOptions, watch } from "@ovnha/cluster";
 import { type History, type Observation, type Site, type Verdict, weightOf } from "@ovnha/cluster/core";
 import { askReading, reachOf } from "@ovnha/cluster/internal";
 import type { ProbeTarget } from "../../execute/probe/test-write.ts";
@@ -12,9 +12,11 @@ import { compareContents, probeUntilFast, probeWrites } from "./probes.ts";
 import { Source } from "./source.ts";
 import { type SourceContext, type SourceDefinition, SOURCES } from "./sources.ts";
 
-/** What every sample asks. The content of large files is left to a survey, which reads all of it. */
-const SAMPLE = { extras: ["storage", "memory", "disk"], fileBytesMax: 33_554_432 } as const;
 const LOGS = ["log", "other logs", "version"] as const;
+const EXTRAS = ["storage", "memory", "disk"] as const;
+/** What is asked often leaves out the content of large files. */
+const BRIEF = { extras: EXTRAS, fileBytesMax: 33_554_432 };
+const WHOLE = { extras: [...EXTRAS, ...LOGS] };
 /** Findings need up to three samples to be certain. */
 const SAMPLES = { usual: 3, moreMax: 10 };
 /** Between two samples, in ms. A leader that hands over has a successor before the second look of a glance. */
@@ -72,7 +74,7 @@ export class Examiner implements Disposable {
       if (!isGlance) onProgress?.(`asking the members … ${number} of ${Math.max(number, samples)}`);
       const more = number - samples;
       const begun = new Map(more < 0 ? [] : this.#definitions.map(([name, { ask }]) => [name, ask(context)]));
-      const observation = await this.#observe(isGlance && more <= 0 ? [] : LOGS);
+      const observation = await this.#observe(isGlance ? { ...BRIEF, ...(more > 0 && WHOLE) } : WHOLE);
       const tracked = await context.memory.track(this.#history, observation);
       context.earlier ??= observation;
       if (more >= 0 && !needsMore(depth, tracked.verdict, more)) return this.#finish(observation, tracked, begun);
@@ -102,7 +104,7 @@ export class Examiner implements Disposable {
    */
   async sample(patienceMs: number): Promise<Examination> {
     const [observation, probes] = await Promise.all([
-      this.#observe([]),
+      this.#observe(BRIEF),
       this.#options.probe ? this.#probes.read() : [],
     ]);
     return this.#follow(observation, patienceMs, probes);
@@ -112,7 +114,7 @@ export class Examiner implements Disposable {
   async *watch(everyMs: number): AsyncGenerator<Examination> {
     const { site, signal } = this.#context.reach;
     await using updates = watch(site, {
-      ...SAMPLE,
+      ...BRIEF,
       databases: this.#options.databases,
       pollMs: everyMs,
       everyMs,
@@ -126,10 +128,10 @@ export class Examiner implements Disposable {
     this.#stop.abort();
   }
 
-  async #observe(more: readonly (typeof LOGS)[number][]): Promise<Observation> {
+  async #observe(asked: Pick<ObserveOptions, "extras" | "fileBytesMax">): Promise<Observation> {
     const { site, signal } = this.#context.reach;
-    const asked = { ...SAMPLE, extras: [...SAMPLE.extras, ...more], databases: this.#options.databases, signal };
-    this.#previous = await observe(site, { ...asked, previous: this.#previous });
+    const { databases } = this.#options;
+    this.#previous = await observe(site, { ...asked, databases, previous: this.#previous, signal });
     return this.#previous;
   }
 
