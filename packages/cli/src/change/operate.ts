@@ -49,7 +49,12 @@ export async function operate(
   return carryOut(plan, isJson, terminal, options);
 }
 
-type ShownOptions = Omit<ExecuteOptions, "signal" | "onProgress">;
+export type Stopped = Extract<Result, { readonly outcome: "stopped" }>;
+
+type ShownOptions = Omit<ExecuteOptions, "signal" | "onProgress"> & {
+  /** Returns the command that goes on after a failure, with a new plan. Default: the plan is resumed. */
+  readonly goOn?: (result: Stopped) => string;
+};
 
 export async function carryOut(
   plan: Plan,
@@ -59,7 +64,7 @@ export async function carryOut(
 ): Promise<number> {
   const result = await executeShown(plan, terminal, options);
   if (isJson) printJson(terminal, { plan, result: resultJson(plan, result) });
-  else printResult(terminal, plan, result, options.site);
+  else printResult(terminal, plan, result, options);
   return exitOf(result, terminal);
 }
 
@@ -144,7 +149,7 @@ export function resultJson(plan: Plan, { state, ...result }: Result): object {
   return { ...result, steps };
 }
 
-function printResult(terminal: Terminal, plan: Plan, result: Result, site: Site): void {
+function printResult(terminal: Terminal, plan: Plan, result: Result, { site, goOn }: ShownOptions): void {
   const say = (text: string): void => print(terminal, `${text}\n`);
   for (const note of result.notes) say(note);
   switch (result.outcome) {
@@ -155,18 +160,26 @@ function printResult(terminal: Terminal, plan: Plan, result: Result, site: Site)
     case "declined":
       return say(`Stopped before ${result.step}. Nothing after it was done.`);
     case "stopped": {
+      const next = goOn?.(result);
       say(`Stopped at ${result.step}: ${result.reason}`);
-      say(`No later step was begun. What to do: ${result.remedy}`);
+      say(`No later step was begun. What to do: ${next === undefined ? result.remedy : ownRemedy(result)}`);
       const { workFolder } = plan;
       if (result.isTakenBack === true) return say("The plan was undone, so what it had stopped runs again.");
       if (workFolder === undefined) return;
-      if (result.canResume) terminal.out(`To go on:\n  ovnha restore --resume ${quoted(workFolder)}\n`);
+      if (result.canResume && next === undefined)
+        terminal.out(`To go on:\n  ovnha restore --resume ${quoted(workFolder)}\n`);
       if (result.canUndo !== false)
         terminal.out(`To take everything back:\n  ${undoCommand(workFolder, result.canUndo)}\n`);
       if (isHalfDone(plan, result.state))
         terminal.out("To bring the site back from the newest files, on any machine:\n  ovnha recover\n");
+      if (next !== undefined) terminal.out(`When the cause is repaired, go on with:\n  ${next}\n`);
     }
   }
+}
+
+/** The remedy without its advice to resume, for commands that go on with a new plan. */
+export function ownRemedy({ remedy }: Stopped): string {
+  return remedy.replace(/, (then|and) (resume|continue).*$/, "");
 }
 
 type CanUndo = boolean | "lose writes";

@@ -10,6 +10,7 @@ import { visibleLine } from "../terminal/output.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
 import { quoted, siteArguments } from "../site/site.ts";
 import type { RiskFlags } from "../terminal/risk.ts";
+import { ownRemedy, type Stopped } from "./operate.ts";
 import type { RecoveryFlags } from "./recover-facts.ts";
 import { count, duration, print } from "../terminal/text.ts";
 
@@ -110,7 +111,7 @@ export function printEnd(
 function printStopped(
   terminal: Terminal,
   plan: RecoveryPlan,
-  result: Extract<Result, { readonly outcome: "stopped" }>,
+  result: Stopped,
   flags: Flags,
   causes: readonly Notice[],
 ): void {
@@ -126,9 +127,7 @@ function printStopped(
     return;
   }
   const own =
-    causes.length > 0
-      ? `repair the cause above: ${causes.map(({ code }) => code).join(", ")}`
-      : result.remedy.replace(/, (then|and) (resume|continue).*$/, "");
+    causes.length > 0 ? `repair the cause above: ${causes.map(({ code }) => code).join(", ")}` : ownRemedy(result);
   const remedy =
     own === "solve the problem" ? `repair the cause; ovnha doctor${siteArguments(flags)} helps to find it` : own;
   printQuestions(terminal, [...plan.questions, { code: "NOT_HEALTHY", text: remedy }], flags);

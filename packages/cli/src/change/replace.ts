@@ -8,11 +8,11 @@ import type { Command } from "commander";
 import { memoryOf } from "../site/memory.ts";
 import type { CommandContext } from "../command.ts";
 import { databaseNamed, memberNamed } from "../site/members.ts";
-import { resolveSite } from "../site/site.ts";
+import { quoted, resolveSite, siteArguments } from "../site/site.ts";
 import { addConfirmOptions } from "../terminal/confirm.ts";
 import { UsageError } from "../terminal/errors.ts";
 import { addRiskOption, type RiskFlags, riskName } from "../terminal/risk.ts";
-import { type ChangeFlags, operate } from "./operate.ts";
+import { type ChangeFlags, operate, type Stopped } from "./operate.ts";
 import { acceptedCodes, freshBackup } from "./restore-parts.ts";
 import { reachFiles } from "./workloads.ts";
 
@@ -58,6 +58,17 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
         survey,
       });
       const plan = await rehearseInSurvey(planned, site, survey, { signal, variationsMax: terminal.variationsMax });
-      end(await operate(plan, flags, terminal, { site, observation, freshBackup: freshBackup(plan.workFolder, site) }));
+      const goOn = (result: Stopped): string => nextCommand(command.name(), name, flags, result) + siteArguments(flags);
+      const options = { site, observation, freshBackup: freshBackup(plan.workFolder, site), goOn };
+      end(await operate(plan, flags, terminal, options));
     });
+}
+
+function nextCommand(verb: string, member: string, flags: Flags, { state, withdrawn }: Stopped): string {
+  // The new server may still be joining, or may have joined. A recovery waits for it, or gives it another file.
+  if (withdrawn === undefined && state.steps.get(`start.${member}`) !== "waiting") return "ovnha recover";
+  const databases = withdrawn?.databases ?? flags.db ?? [];
+  const accepted = withdrawn === undefined ? (flags.accept ?? []) : [];
+  const options = [...databases.flatMap((key) => ["--db", key]), ...accepted.flatMap((risk) => ["--accept", risk])];
+  return ["ovnha", verb, member, ...options].map(quoted).join(" ");
 }

@@ -113,6 +113,7 @@ export type PlanCode =
   | "NEWER_FILE"
   | "CUT_OFF"
   | "SHARED_PROCESS"
+  | "VERSION"
   // What to know before it is done.
   | "ID_FROM_LOG"
   | "NO_TOLERANCE"

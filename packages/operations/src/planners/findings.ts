@@ -24,6 +24,7 @@ export const ACCEPTABLE: ReadonlySet<PlanCode> = new Set<PlanCode>([
   "STILL_ALIVE",
   "SECOND_CLUSTER",
   "MEMBER_COUNT",
+  "VERSION",
 ]);
 
 const riskOf = (code: PlanCode): string => code.toLowerCase().replaceAll("_", "-");
@@ -49,9 +50,11 @@ export class Findings {
   }
 
   refuse(code: PlanCode, text: string, remedy: string): void {
+    const accepted = `${text} (accepted)`;
     if (this.blockers.some((known) => known.text === text)) return;
+    if (this.warnings.some((known) => known.text === accepted)) return;
     if (!ACCEPTABLE.has(code)) this.blockers.push({ code, text, remedy });
-    else if (this.#accept.has(code)) this.warnings.push({ code, text: `${text} (accepted)`, remedy });
+    else if (this.#accept.has(code)) this.warnings.push({ code, text: accepted, remedy });
     else
       this.blockers.push({
         code,

@@ -59,6 +59,8 @@ export interface MemberDatabaseFacts {
   readonly configured: readonly ConfiguredServer[];
   /** Of the schema that is installed there; undefined if it was not found. */
   readonly schemaVersion: string | undefined;
+  /** Of the Open vSwitch that is installed there, such as `3.5.0`. Undefined if the host does not show it. */
+  readonly ovsVersion?: string | undefined;
 }
 
 export type MemberFacts =

@@ -25,6 +25,7 @@ import {
 import { awaitWrites, undoneStop } from "./after-undo.ts";
 import { tidyCopies } from "./unused-copies.ts";
 import type { Context } from "./context.ts";
+import { type Withdrawn, WithdrawnError } from "./failed-join.ts";
 import { AliveError, back, forward } from "./forward.ts";
 import { Links, OUTAGE_MS } from "./links.ts";
 import { leftBehind } from "../../plan/left-behind.ts";
@@ -49,6 +50,8 @@ export type Result = { readonly state: PlanState; readonly notes: readonly strin
       readonly canUndo: CanUndo;
       /** The plan was undone at once, see `ExecuteOptions.takesBack`. */
       readonly isTakenBack?: boolean;
+      /** These servers died while they joined. They were stopped, and their new ids were removed again. */
+      readonly withdrawn?: Withdrawn;
     }
 );
 
@@ -347,10 +350,11 @@ function waysOn(
   workFolder: string | undefined,
   error: unknown,
   own: string | undefined,
-): { readonly remedy: string; readonly canResume: boolean; readonly canUndo: CanUndo } {
+): Pick<Extract<End, { readonly outcome: "stopped" }>, "remedy" | "canResume" | "canUndo" | "withdrawn"> {
   const canUndo = move.step.phase === "prove" ? false : undoOf(plan, state(), workFolder);
   if (error instanceof AliveError) return { remedy: LEAVE_ALONE, canResume: false, canUndo };
   const solve = own ?? "solve the problem";
+  if (error instanceof WithdrawnError) return { remedy: solve, canResume: false, canUndo, withdrawn: error.withdrawn };
   if (move.kind === "undo") return { remedy: `${solve}, then continue the undo`, canResume: false, canUndo };
   if (workFolder === undefined) return { remedy: `${solve}, then make a new plan`, canResume: false, canUndo };
   return {

@@ -5,6 +5,7 @@ import { attemptOf, openSteps } from "../../plan/progress.ts";
 import { moveLines, type Outcome, performAll, sideBySide } from "./actions.ts";
 import { firstFailure } from "./checks.ts";
 import type { Context } from "./context.ts";
+import { JoinWatch } from "./failed-join.ts";
 import { firstElections } from "./first-election.ts";
 import type { Run } from "./run.ts";
 import { firstMissing, isHostCheck, waitUntil } from "./wait.ts";
@@ -59,8 +60,19 @@ export async function forward(
   // A step that is refused was not begun, so an undo has nothing to take back.
   await record({ type: "begun", step: step.id, attempt });
   if (step.phase === "verify" && attempt > 1) await startAgain(run);
-  await act(step, attempt, run);
+  const joins = new JoinWatch(step, run);
+  await act(step, attempt, run, () => joins.look()).catch(async (error: Error) => {
+    throw await joins.explain(error, (extra) => beside(extra, run));
+  });
   return { step, isDeclined: false };
+}
+
+/** Does a step that the plan does not have, so that the journal cannot record it. */
+async function beside(step: Step, run: Run): Promise<void> {
+  run.options.onProgress?.({ type: "note", text: step.title });
+  if (step.before.some(isObserved)) await ready([step], run);
+  await checkLock(step, run);
+  await act(step, 1, { ...run, record: async () => {} });
 }
 
 /** The start of a new cluster is done once a majority works. A resume gives the other servers another chance. */
@@ -122,7 +134,7 @@ async function checkBefore(step: Step, { context, confirmed, placed }: Run): Pro
   if (unmet !== undefined) throw refused(unmet);
 }
 
-async function act(step: Step, attempt: number, run: Run): Promise<void> {
+async function act(step: Step, attempt: number, run: Run, watch?: () => Promise<void>): Promise<void> {
   const { context, options, record } = run;
   const { onProgress } = options;
   const onWaiting = (reason: string): void => onProgress?.({ type: "waiting", step, reason });
@@ -157,7 +169,7 @@ async function act(step: Step, attempt: number, run: Run): Promise<void> {
   const { repeatMs = waitMs } = step;
   const elect = firstElections(run.plan, step, context);
   const wait = (): Promise<string | undefined> =>
-    waitUntil(step.after, { ...step, waitMs: repeatMs }, run, onWaiting, elect);
+    waitUntil(step.after, { ...step, waitMs: repeatMs }, run, onWaiting, () => Promise.all([elect?.(), watch?.()]));
   let still = await wait();
   for (let waitedMs = repeatMs; still !== undefined && waitedMs < waitMs; waitedMs += repeatMs) {
     if ((await firstMissing(step.before, run)) === undefined) await sideBySide(actions, perform);

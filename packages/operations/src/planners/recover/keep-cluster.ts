@@ -1,8 +1,10 @@
 /** The way out while a majority of the listed servers runs or can be started: the cluster keeps its id. */
 import { majorityOf } from "@ovnha/cluster/core";
 import type { PlanFinding } from "../../plan/plan.ts";
+import { commandText } from "../../plan/text.ts";
 import { hasFailed } from "./member-repair.ts";
 import { ask, type MemberRepair } from "./repair.ts";
+import { isRiskyToGrow, releaseConflict } from "./new-voter.ts";
 import { guardNewerFile } from "./newer-file.ts";
 import { isLeaving, isListedAs, isWhole, type Listed, namesOf, newestFirst, type Server } from "../../survey/server.ts";
 import { idsAt, isHeard, isListed, type Situation, strangersOf, voterOf } from "../../survey/situation.ts";
@@ -34,9 +36,9 @@ export function keepCluster(situation: Situation, given: readonly MemberRepair[]
   const best = leader ?? [...candidates].sort(newestFirst)[0];
   if (best === undefined) throw new Error("unreachable: a repair without a member");
   const lastIndex = Math.max(best.log.index, (best.view.status?.log?.end ?? 0) - 1);
-  const repairs = given.map((repair) =>
-    guardIds(situation, repair.server.state === "answers" ? repair : guardNewerFile(situation, repair, lastIndex)),
-  );
+  const repairs = given
+    .map((repair) => (repair.server.state === "answers" ? repair : guardNewerFile(situation, repair, lastIndex)))
+    .map((repair) => guardRelease(situation, guardIds(situation, repair)));
   const questions = repairs.flatMap(({ question }) => question ?? []);
   // A member that is leaving must be restarted before any start brings a leader.
   const starts = serversOf(repairs, "start").sort(
@@ -57,7 +59,7 @@ export function keepCluster(situation: Situation, given: readonly MemberRepair[]
   const first = leader === undefined ? electorsOf(isOlder, running, starts, needed) : [];
   const voters = [...new Set([...running, ...starts])];
   const { ghosts, unconfirmed } = ghostsOf(situation, repairs);
-  const { renewals, refused } = renewalsOf(situation, repairs, voters.length, listed.length - ghosts.length);
+  const { renewals, refused } = renewalsOf(situation, repairs, voters, ghosts);
   const sure = voters.filter((server) => starts.includes(server) || !isMissed(situation, server));
   const missed = voters.filter((server) => !sure.includes(server));
   if (missed.length > 0) questions.push(brokenLinks(missed));
@@ -75,6 +77,11 @@ function guardIds(situation: Situation, repair: MemberRepair): MemberRepair {
   if (repair.kind !== "renew" || idsAt(situation, repair.server).every(isWhole)) return repair;
   const remedy = "give access to a member's file in the site file; if no member has one, take a backup and restore it";
   return ask(repair.server, "only four digits of its old id are known", "FULL_ID_UNKNOWN", remedy);
+}
+
+function guardRelease(situation: Situation, repair: MemberRepair): MemberRepair {
+  const question = repair.kind === "renew" ? releaseConflict(situation, repair.server) : undefined;
+  return question === undefined ? repair : { ...repair, kind: "person", question };
 }
 
 function serversOf(repairs: readonly MemberRepair[], kind: MemberRepair["kind"]): Server[] {
@@ -156,9 +163,10 @@ export function askAboutStranger({ id, address }: Listed): PlanFinding {
 function renewalsOf(
   situation: Situation,
   repairs: readonly MemberRepair[],
-  live: number,
-  size: number,
+  voters: readonly Server[],
+  ghosts: readonly Listed[],
 ): { renewals: Renewal[]; refused: PlanFinding[] } {
+  const [live, size] = [voters.length, situation.listed.length - ghosts.length];
   // A member with a full disk keeps the leader in office, but it cannot commit a change of the members.
   const hasFullDisk = repairs.some(({ question }) => question?.code === "SPACE");
   if (hasFullDisk && live < majorityOf(size)) return { renewals: [], refused: [] };
@@ -173,14 +181,46 @@ function renewalsOf(
       const own = mayArrive && id !== undefined && address !== undefined ? [{ id, address }] : [];
       return { server, ids: [...ids, ...own], isVoting: isVoting(situation, repair) };
     });
-  const idle = all.filter((renewal) => !renewal.isVoting);
+  const { idle, waiting } = besideTheDead(
+    situation,
+    all.filter((renewal) => !renewal.isVoting),
+    voters,
+    ghosts,
+  );
   const voting = all.filter((renewal) => renewal.isVoting);
   const sizeThen = idle.reduce((sum, { server }) => sum + 1 - idsAt(situation, server).length, size);
-  if (live + idle.length - 1 >= majorityOf(sizeThen)) return { renewals: [...idle, ...voting], refused: [] };
+  if (live + idle.length - 1 >= majorityOf(sizeThen)) return { renewals: [...idle, ...voting], refused: waiting };
   const remedy = "do not stop its server; take a backup, and bring the other members back first";
   const detail = "its server could not start again, and the majority needs it";
   return {
     renewals: idle,
-    refused: voting.flatMap(({ server }) => ask(server, detail, "NO_TOLERANCE", remedy).question ?? []),
+    refused: [
+      ...waiting,
+      ...voting.flatMap(({ server }) => ask(server, detail, "NO_TOLERANCE", remedy).question ?? []),
+    ],
+  };
+}
+
+/** Members that take the place of their own old ids come first. The others enlarge the cluster, which a dead voter can forbid. */
+function besideTheDead(
+  situation: Situation,
+  renewals: readonly Renewal[],
+  voters: readonly Server[],
+  ghosts: readonly Listed[],
+): { idle: Renewal[]; waiting: PlanFinding[] } {
+  const returning = renewals.filter(({ server }) => idsAt(situation, server).length > 0);
+  const added = renewals.filter((renewal) => !returning.includes(renewal));
+  const removed = [...ghosts, ...returning.flatMap(({ ids }) => ids)];
+  const kept = situation.listed.filter((line) => !removed.includes(line));
+  const dead = kept.filter((line) => !isHeard(situation, line) && !voters.some((voter) => isListedAs(voter, line)));
+  const size = kept.length + returning.length;
+  const first = added.findIndex((_renewal, index) => isRiskyToGrow(size + index - dead.length, size + index));
+  const waiting = first === -1 ? [] : added.splice(first);
+  const address = dead[0]?.address ?? "";
+  const detail = `it would count for the majority even if it failed while it joins, and the server at ${address} is dead`;
+  const remedy = `first bring that server back, or remove it: ${commandText(["ovnha", "kick", situation.key, address])}`;
+  return {
+    idle: [...returning, ...added],
+    waiting: waiting.flatMap(({ server }) => ask(server, detail, "QUORUM_AFTER", remedy).question ?? []),
   };
 }

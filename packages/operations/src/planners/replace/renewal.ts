@@ -15,6 +15,7 @@ import {
 import { isListed, type Situation } from "../../survey/situation.ts";
 import type { Findings } from "../findings.ts";
 import { findContradiction } from "../recover/contradictions.ts";
+import { isRiskyToGrow, releaseConflict } from "../recover/new-voter.ts";
 import { guardNewerFile } from "../recover/newer-file.ts";
 import { isCarriedOver } from "../recover/other-clusters.ts";
 
@@ -45,8 +46,10 @@ export function decideRenewal(
   const ids = listed.filter(
     (line) => isSameAddress(line.address, address) || (isListed(situation, found) && isListedAs(found, line)),
   );
-  checkQuorum(situation, found, voters, ids, findings);
+  checkQuorum(situation, found, voters, ids, isNew, findings);
   checkIdentity(situation, found, findings);
+  const conflict = releaseConflict(situation, found);
+  if (conflict !== undefined) findings.refuse(conflict.code, conflict.text, conflict.remedy ?? "");
   if (hasAddress(options.hosts, name, address) === false && server.movedTo !== undefined)
     findings.refuse("ADDRESS", `the host of ${name} does not have the address of ${address}`, "correct the site file");
   if (isNew && ids.length > 0)
@@ -90,6 +93,7 @@ function checkQuorum(
   target: Server,
   voters: readonly Server[],
   ids: readonly Listed[],
+  isNew: boolean,
   findings: Findings,
 ): void {
   const live = voters.filter((voter) => voter !== target);
@@ -121,11 +125,11 @@ function checkQuorum(
       `it counts for the majority; correct the site file, or if its host is gone for good, run: ${kick}`,
     );
   if (ids.length > 0) return;
-  // A server counts from the moment it is added. If it fails then, the others must be a majority of the larger cluster.
-  if (live.length < size && live.length >= majorityOf(size) && live.length < majorityOf(size + 1))
+  // A new host can always wait. A member that returns is only refused if its failure would raise the majority.
+  if (live.length >= majorityOf(size) && (isNew ? live.length < size : isRiskyToGrow(live.length, size)))
     findings.refuse(
       "QUORUM_AFTER",
-      `${database}: only ${live.length} of ${size} servers are connected, so it would stop if ${target.name} failed while it joins`,
+      `${database}: only ${live.length} of ${size} servers are connected, and ${target.name} would count for the majority even if it failed while it joins`,
       `first bring the missing server back, or remove it: ${kick}`,
     );
   if (size % 2 === 1)

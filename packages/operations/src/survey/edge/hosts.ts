@@ -173,11 +173,13 @@ async function askDatabase(
   const ref = serverRef(member, key);
   const host = places.host(member.name);
   const tools = places.tools(member.name);
-  const [file, folderFound, server, installed] = await Promise.all([
+  const [file, folderFound, server, installed, tool] = await Promise.all([
     host.find(layout.file),
     host.find(folder),
     hostsOnly ? undefined : attempt<ServerFacts | undefined>(() => askServer(tools, ref, places.tls), undefined),
     attempt(() => schemaVersion(host, layout.schema), undefined),
+    // ovsdb-server itself is not on the PATH of every user.
+    attempt(() => host.run([...layout.toolPrefix, "ovsdb-tool", "--version"]), undefined),
   ]);
   const isFolder = folderFound?.isFolder === true;
   const configured =
@@ -196,6 +198,7 @@ async function askDatabase(
     server,
     configured,
     schemaVersion: installed,
+    ovsVersion: /\d+\.\d+\.\d+/.exec(tool?.stdout ?? "")?.[0],
   };
 }
 

@@ -1,0 +1,60 @@
+/** What speaks against a new voter. `join`, `replace`, `recover` and the keeper all ask here. */
+import type { PlanFinding } from "../../plan/plan.ts";
+import { hostFacts } from "../../survey/facts.ts";
+import { namesOf, type Server } from "../../survey/server.ts";
+import { isListed, type Situation } from "../../survey/situation.ts";
+import { compareVersions } from "../findings.ts";
+
+/** The kinds of log entries that older servers cannot read, with the first release that writes and that reads each. */
+const FORMATS: readonly { readonly what: string; readonly written: string; readonly read: readonly string[] }[] = [
+  { what: "transactions", written: "2.15.0", read: ["2.15.0"] },
+  { what: "schema conversions", written: "3.2.0", read: ["2.17.7", "3.0.5", "3.1.2"] },
+];
+
+const branchOf = (version: string): string => version.replace(/\.\d+$/, "");
+
+/** `firsts` has the first release of each branch, the newest last. */
+function isSince(version: string, firsts: readonly string[]): boolean {
+  const first = firsts.find((other) => branchOf(other) === branchOf(version)) ?? firsts.at(-1) ?? "";
+  return compareVersions(version, first) >= 0;
+}
+
+/**
+ * Returns why the release on a member must not meet that of the cluster. An older server ends on an entry that it cannot read,
+ * and the start script of a newer one converts the schema. A cluster in which that release already runs gets nothing new.
+ */
+export function releaseConflict(situation: Situation, joiner: Server): PlanFinding | undefined {
+  const installed = ({ name }: Server): string | undefined =>
+    hostFacts(situation.options.hosts, name, situation.key)?.ovsVersion;
+  const running = ({ view: { seen } }: Server): string | undefined =>
+    seen.version?.ok === true ? /\d+\.\d+\.\d+/.exec(seen.version.value)?.[0] : undefined;
+  const own = installed(joiner) ?? running(joiner);
+  const members = situation.servers.flatMap((server) => {
+    const isVoter = isListed(situation, server) && (server !== joiner || server.view.row?.connected === true);
+    const version = running(server) ?? installed(server);
+    return isVoter && version !== undefined ? [{ name: server.name, version, runs: server.state === "answers" }] : [];
+  });
+  if (own === undefined) return undefined;
+  for (const { what, written, read } of FORMATS) {
+    const writers = members.filter(({ version }) => isSince(version, [written]));
+    const older = members.filter(({ version }) => !isSince(version, read));
+    const isTooOld = !older.some(({ runs }) => runs) && !isSince(own, read);
+    const isTooNew = !writers.some(({ runs }) => runs) && isSince(own, [written]);
+    const others = isTooOld ? writers : isTooNew ? older : [];
+    if (others[0] === undefined) continue;
+    const { version } = others[0];
+    const [reader, writer] = isTooOld ? [own, version] : [version, own];
+    const text = `${joiner.name} has Open vSwitch ${own}, and the cluster has ${version} on ${namesOf(others)}; a server of ${reader} crashes on the ${what} of ${writer}`;
+    const remedy = `install ${branchOf(version)} on ${joiner.name}${isTooOld ? "" : `, or first upgrade ${namesOf(others)}`}`;
+    return { code: "VERSION", text, remedy };
+  }
+  return undefined;
+}
+
+/**
+ * Whether one more voter lowers what a cluster with a dead voter survives. A server counts from the moment it is added, and an
+ * even number needs one more vote than the odd number before it.
+ */
+export function isRiskyToGrow(live: number, size: number): boolean {
+  return live < size && size % 2 === 1;
+}
