@@ -140,6 +140,10 @@ test.each(FAULTS)("%s is the only notice of its fault", (name, more) => {
   expect(found(factsOf(more))).toEqual([name]);
 });
 
+test("a healthy site outweighs the last words of a keeper that was killed", () => {
+  for (const state of ["needs-person", "proposing"]) expect(found(factsOf(keeper(state, 90_000)))).toEqual([]);
+});
+
 test("every notice has a case", () => {
   expect(new Set(FAULTS.map(([name]) => name.split(" ")[1]))).toEqual(new Set(NOTICES.map(({ code }) => code)));
 });

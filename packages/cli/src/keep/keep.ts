@@ -82,6 +82,10 @@ async function keep(first: Site, path: string, flags: Flags, terminal: Terminal)
     void log.webhook.flush(site.keeper?.webhook);
     await pause(flags.interval, undefined, { signal }).catch(() => {});
   }
+  // A keeper that has ended no longer sees a repair, so its last request for one must not outlive it.
+  const last = await memory.lastDecision().catch(() => undefined);
+  if (last !== undefined && last.state !== "idle")
+    await memory.recordDecision({ ...last, state: "waiting", text: "the keeper has ended" }).catch(() => {});
   await log.webhook.flush(site.keeper?.webhook);
 }
 

@@ -9,6 +9,8 @@ const SHRANK_DAYS = 2;
 const SHRANK_ROWS_LEAST = 100;
 const DRILL_DAYS = 35;
 const KEEPER_SILENT_S = { waiting: 300, acting: 3_600 };
+/** A keeper that runs repeats its decision within this time, in ms. */
+const KEEPER_ROUND_MS = 60_000;
 
 const occurrence = (sentences: readonly string[]): Occurrence | undefined =>
   sentences.length === 0 ? undefined : { text: sentences.join(" ") };
@@ -173,7 +175,8 @@ function keeperSilentMs({ keeper, observation }: NoticeFacts): number | undefine
 
 /** The last words of a keeper that has ended say nothing about the present. */
 function keeperIn(facts: NoticeFacts, ...states: readonly string[]): Occurrence | undefined {
-  const { state = "" } = facts.keeper ?? {};
-  const isCurrent = states.includes(state) && keeperSilentMs(facts) === undefined;
+  const { state = "", atMs = 0 } = facts.keeper ?? {};
+  const isOvertaken = facts.verdict.health === "ok" && facts.observation.endedMs - atMs > KEEPER_ROUND_MS;
+  const isCurrent = states.includes(state) && keeperSilentMs(facts) === undefined && !isOvertaken;
   return isCurrent ? { text: `The last decision of the keeper is ${state}.` } : undefined;
 }
