@@ -155,15 +155,11 @@ describe("the plan for a lost cluster", () => {
     ["good, no room", one({ freeBytes: (1 << 20) - 1 }), ["refuse SPACE"]],
     ["good, room enough", one({ freeBytes: 1 << 20 }), []],
     ["good, a lock that cannot be seen", one({ lock: "unknown" }), ["refuse LOCK_UNKNOWN"]],
-    [
-      "good, the cluster alive",
-      makeFacts((name) => up(name)),
-      ["refuse STILL_ALIVE", "warn SOURCE_BEHIND", "warn SOURCE_BEHIND", "warn SOURCE_BEHIND"],
-    ],
+    ["good, the cluster alive", makeFacts((name) => up(name)), ["refuse STILL_ALIVE", "warn SOURCE_BEHIND"]],
     [
       "good, the leader frozen",
       makeFacts((name) => (name === "n1" ? { ...up(name), server: undefined } : up(name))),
-      ["refuse STILL_ALIVE", "warn SOURCE_BEHIND", "warn SOURCE_BEHIND"],
+      ["refuse STILL_ALIVE", "warn SOURCE_BEHIND"],
     ],
     [
       "good, two servers run and do not answer",

@@ -20,13 +20,15 @@ export function checkBehind(
   const { database: key, path, cid, index } = source;
   if (cid === undefined) return;
   const servers = serversOf(facts, key).filter(({ server }) => server.cid === cid);
-  for (const { name, server } of servers)
-    if (index !== undefined && server.index !== undefined && server.index > index)
-      findings.warn(
-        "SOURCE_BEHIND",
-        `${name} has applied index ${server.index}, and ${path} ends at ${index}: ${server.index - index} entries will be lost`,
-        "take a backup of that member first, or restore from its file (ovnha file rank)",
-      );
+  // The member that is furthest ahead has all the entries that the others would lose.
+  const applied = Math.max(0, ...servers.map(({ server }) => server.index ?? 0));
+  const ahead = servers.find(({ server }) => server.index === applied);
+  if (ahead !== undefined && index !== undefined && applied > index)
+    findings.warn(
+      "SOURCE_BEHIND",
+      `${ahead.name} has applied index ${applied}, and ${path} ends at ${index}: ${applied - index} entries will be lost`,
+      "take a backup of that member first, or restore from its file (ovnha file rank)",
+    );
   const newer = newerFiles(facts, source);
   const [newest] = newer;
   if (newest === undefined) return;
