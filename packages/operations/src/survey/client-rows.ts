@@ -7,6 +7,9 @@ const CLIENT_TABLES = {
   sb: /^(Chassis|Chassis_Private|Encap|MAC_Binding|FDB|IGMP_Group|Controller_Event|Learned_Route)$/,
 };
 
+/** The tables whose rows show that a database is the one with the network. They are small even in a large site. */
+export const NETWORK_TABLES: readonly string[] = ["Logical_Switch", "Logical_Router", "Datapath_Binding"];
+
 export function isClientTable(key: DatabaseKey, table: string): boolean {
   return CLIENT_TABLES[key].test(table);
 }

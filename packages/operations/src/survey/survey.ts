@@ -11,6 +11,8 @@ export type ByCluster<T> = Readonly<Partial<Record<DatabaseKey, Readonly<Record<
 export interface ClusterFacts {
   /** The rows of all tables. */
   readonly totalRows: number;
+  /** Of Southbound: its datapaths. Of Northbound: the switches and routers, each of which needs one. */
+  readonly datapaths?: number | undefined;
   /** When it was created, or a time before that, in ms since 1970. Undefined if that is not known. */
   readonly bornMs: number | undefined;
   /** How it began. `unknown`: its log was compacted. */

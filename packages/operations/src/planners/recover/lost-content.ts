@@ -1,5 +1,8 @@
 /** A cluster that works, but has lost its rows. Only the operator knows whether that was intended. */
+import { DATABASE_KEYS } from "@ovnha/cluster/core";
 import type { PlanFinding } from "../../plan/plan.ts";
+import type { Decision } from "../../steps/decision.ts";
+import type { Survey } from "../../survey/survey.ts";
 import { clientRows } from "../../survey/client-rows.ts";
 import { ask, type MemberRepair, withoutRecover } from "./repair.ts";
 import type { Situation } from "../../survey/situation.ts";
@@ -24,6 +27,21 @@ export function lostContent({ judged, options, key, clusterId = "" }: Situation)
   const text = `the database is empty, and its newest backup has ${rows} rows of another cluster`;
   const remedy = `if all disks were wiped, run: ovnha restore ${backup.path}; if it is meant to be empty, run: ovnha backup take --accept rows-lost`;
   return [{ code: "NOT_HEALTHY", text, remedy }];
+}
+
+/**
+ * Returns the line for a Southbound that ovn-northd has erased, after it read the Northbound of an accidental cluster. All its
+ * members still work, so no repair of a member names it.
+ */
+export function erasedSouth({ clusters, rows, hadNorthd }: Survey, decisions: readonly Decision[]): string[] {
+  const [north = "", south = ""] = DATABASE_KEYS.map((key) => decisions.find((one) => one.key === key)?.clusterId);
+  const [wanted = 0, found = wanted] = [clusters?.nb?.[north]?.datapaths, clusters?.sb?.[south]?.datapaths];
+  const hasChassis = (rows?.sb?.[south] ?? 0) > 0;
+  // The accidental Northbound can have a few switches of its own.
+  if (hadNorthd === false || !hasChassis || found * 2 >= wanted) return [];
+  return [
+    `[sb] Southbound has lost its content: it has ${found} of the ${wanted} switches and routers, so the traffic of guests is affected until ovn-northd has written them again`,
+  ];
 }
 
 /** A member that has missed the deletion has the last copy of the rows. Its server would apply the deletion, and compact. */

@@ -10,6 +10,7 @@ import { proofSteps } from "../../steps/proof.ts";
 import type { Evidence, Survey } from "../../survey/survey.ts";
 import { CASES } from "./cases.ts";
 import { decide } from "./decide.ts";
+import { erasedSouth } from "./lost-content.ts";
 import { northdNeeds } from "./northd.ts";
 import { type Picture, pictureOf } from "./picture.ts";
 import { oncePerPod, startsBesideHold } from "./pods.ts";
@@ -83,7 +84,7 @@ export function planRecovery(site: Site, facts: RecoveryFacts, options: Recovery
   return {
     ...plan,
     ...own,
-    problems: [...own.problems, ...needs.problems],
+    problems: [...own.problems, ...erasedSouth(facts, decisions), ...needs.problems],
     actions: [
       ...line(cases.slice(0, Math.max(0, firstOfDatabase))),
       ...own.actions,

@@ -3,7 +3,7 @@ import type { Host } from "@ovnha/backup";
 import type { DatabaseKey } from "@ovnha/cluster/core";
 import { type Inspection, inspect, replay } from "@ovnha/dbfile";
 import { countRows } from "@ovnha/dbfile/stream";
-import { clientRows, isClientTable } from "../client-rows.ts";
+import { clientRows, isClientTable, NETWORK_TABLES } from "../client-rows.ts";
 import type { ClusterFacts } from "../survey.ts";
 import { withMemberFile } from "./member-file.ts";
 
@@ -34,7 +34,8 @@ export async function readCluster(
     const { rows, dateMs } = await countRows(file, { signal, includeUncommitted: true, untilBad: true, onRow });
     const birth = await birthOf(file, found, firstUsedMs, signal);
     const totalRows = Object.values(rows).reduce((sum, count) => sum + count, 0);
-    const facts = { ...birth, totalRows, lastWriteMs: dateMs, written: [...written.values()] };
+    const datapaths = NETWORK_TABLES.reduce((sum, table) => sum + (rows[table] ?? 0), 0);
+    const facts = { ...birth, totalRows, datapaths, lastWriteMs: dateMs, written: [...written.values()] };
     return { rows: clientRows(key, rows), facts };
   };
   const counted = await withMemberFile(host, path, sizeBytes, read).catch(() => undefined);

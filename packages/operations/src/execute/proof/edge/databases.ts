@@ -2,6 +2,7 @@
 import { randomUUID } from "node:crypto";
 import type { Json } from "@ovnha/ovsdb";
 import { z } from "zod";
+import { NETWORK_TABLES } from "../../../survey/client-rows.ts";
 import { globalRowIn } from "../../../survey/edge/northd.ts";
 import { lookTogether } from "../../edge/checks.ts";
 import type { Context } from "../../edge/context.ts";
@@ -56,8 +57,6 @@ async function writeAndDelete(server: ServerRef, context: Context): Promise<void
   await remove();
 }
 
-/** The tables whose rows show that a database is the one with the network. They are small even in a large site. */
-const NETWORK_TABLES = ["Logical_Switch", "Logical_Router", "Datapath_Binding"];
 const selected = z.array(z.object({ rows: z.array(z.unknown()) }));
 
 /**
