@@ -49,7 +49,7 @@ describe.skipIf(realOvs() === "skip")("a join", { timeout: 300_000 }, () => {
 
     const failed = await ovnha(lab, "join", "m4");
     expect(failed.code, failed.text).toBe(3);
-    expect(failed.text).toMatch(/the log of OVN_Southbound on m4 says "\S+pid\S* create failed/);
+    expect(failed.text).toMatch(/the log of OVN_Southbound on m4 says "\S+EMER\S+pid\S* create failed/);
     expect(failed.text).not.toContain("resume");
     expect(await voters(lab)).toEqual([4, 3]);
     expect(south?.pid()).toBeUndefined();

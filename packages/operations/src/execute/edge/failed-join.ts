@@ -88,7 +88,9 @@ export class JoinWatch {
     const quotes = await Promise.all(this.#joiners.map((joiner) => this.#quote(joiner)));
     const reason = [error instanceof PlanError ? error.reason : error.message, ...quotes.flat()].join("; ");
     const [first] = failed;
-    if (first === undefined) return quotes.flat().length === 0 ? error : new PlanError("TOOL_FAILED", reason);
+    const hasRemedy = error instanceof PlanError && error.remedy !== undefined;
+    if (first === undefined)
+      return quotes.flat().length === 0 || hasRemedy ? error : new PlanError("TOOL_FAILED", reason);
     const { name } = first.member;
     const own = failed.filter(({ member }) => member.name === name);
     const names = own.map(({ key }) => DATABASE_NAMES[key]).join(" and ");
@@ -146,7 +148,7 @@ export class JoinWatch {
         .run(tail)
         .catch(() => undefined)) ?? {};
     const error = lastErrorOf(stdout) ?? crashLoopOf(stdout, Date.now())?.error;
-    return error === undefined ? [] : [`the log of ${DATABASE_NAMES[key]} on ${member.name} says "${error.message}"`];
+    return error === undefined ? [] : [`the log of ${DATABASE_NAMES[key]} on ${member.name} says "${error.text}"`];
   }
 
   /** The file stays in its place: a start script that finds none could create a second cluster. */
@@ -158,7 +160,6 @@ export class JoinWatch {
       alsoDown(site, "stop", name, of).every((other) => databases.includes(other)),
     );
     const title = `Take the join back: stop ${alone.join(" and ")} on ${name}`;
-    const stop = step({ id: `stop.${name}`, phase: "stop", title, do: serviceActions(site, "stop", name, alone) });
     const removals = joiners.map(({ key, sid, address, voters }) =>
       removeIdStep(site, {
         ...REMOVAL,
@@ -171,6 +172,17 @@ export class JoinWatch {
         evidence: [],
       }),
     );
+    // The server may be about to return, so it is stopped only if the others do not need its vote.
+    const before = removals.flatMap((removal) => removal.before);
+    const actions = serviceActions(site, "stop", name, alone);
+    const stop = step({
+      id: `stop.${name}`,
+      phase: "stop",
+      title,
+      before,
+      patienceMs: REMOVAL.patienceMs,
+      do: actions,
+    });
     return alone.length === 0 ? removals : [stop, ...removals];
   }
 }
