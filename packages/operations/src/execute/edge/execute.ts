@@ -225,7 +225,9 @@ async function moveOn(run: Run, { direction, workFolder, links, afterOutage }: C
     const isInVain = isStopped && end.canUndo === true && (hasOnlyStopped(state()) || hasOnlyPaused(plan, state()));
     // While other hosts answer, an undo brings the service back sooner than a wait for a host that may be dead.
     const takesBack = options.takesBack === true && isInVain && !(await links.mayHaveMissed(move.step.acts));
-    isRepeated = isStopped && (!takesBack || isRepeated) && (await links.outlast(move.step.acts, onNote));
+    // Another attempt would start a server whose id was removed.
+    const mayRepeat = isStopped && end.withdrawn === undefined;
+    isRepeated = mayRepeat && (!takesBack || isRepeated) && (await links.outlast(move.step.acts, onNote));
     if (isRepeated) {
       // The next attempt is like a resume: it relies on nothing that was found before the outage.
       await afterOutage();
