@@ -1,7 +1,7 @@
 /** The one examination of a site. Every command that reports on a site prints it, and a recovery plans from it. */
 import { setTimeout as pause } from "node:timers/promises";
 import { observe, type ObserveOptions, watch } from "@ovnha/cluster";
-import { type History, type Observation, type Site, type Verdict, weightOf } from "@ovnha/cluster/core";
+import { type History, type Observation, type Site, track, type Verdict, weightOf } from "@ovnha/cluster/core";
 import { askReading, reachOf } from "@ovnha/cluster/internal";
 import type { ProbeTarget } from "../../execute/probe/test-write.ts";
 import { SiteMemory, type Tracked } from "../../memory/edge/site-memory.ts";
@@ -44,8 +44,8 @@ export class Examiner implements Disposable {
   readonly #context: SourceContext;
   readonly #definitions: readonly (readonly [string, SourceDefinition<unknown>])[];
   readonly #sources = new Map<string, Source<unknown>>();
-  readonly #logs = new Source<Observation>(LOGS_EVERY_MS, () => {});
   readonly #probes: PacedProbes;
+  #logs: Source<Observation> | undefined;
   #history: History | undefined;
   #previous: Observation | undefined;
 
@@ -79,14 +79,10 @@ export class Examiner implements Disposable {
       context.earlier ??= observation;
       if (more >= 0 && !needsMore(depth, tracked.verdict, more)) return this.#finish(observation, tracked, begun);
       // With more samples, a reading at the start shows for how long a change has waited.
-      if (number === 1 && samples > SAMPLES.usual && depth === "full")
-        context.readings = await askReading(
-          context.reach,
-          observation,
-        )(observation).then(
-          (one) => [one],
-          () => [],
-        );
+      if (number === 1 && samples > SAMPLES.usual && depth === "full") {
+        const reading = askReading(context.reach, observation)(observation);
+        context.readings = await Promise.all([reading]).catch(() => []);
+      }
       // The second look of a glance counts as the same sample.
       if (!isGlance) this.#history = tracked.history;
       await pause(PAUSE_MS[isGlance ? "glance" : "usual"], undefined, { signal: context.reach.signal }).catch(() => {});
@@ -154,9 +150,10 @@ export class Examiner implements Disposable {
     // The logs often show the cause, but they are long, so they are read only while something is wrong.
     if (isWrong(tracked.verdict)) {
       const asked = { extras: LOGS, databases: this.#options.databases, previous: sample, signal: reach.signal };
+      this.#logs ??= new Source(LOGS_EVERY_MS, () => {});
       observation = withLogs(sample, (await this.#logs.get(() => observe(reach.site, asked), 0)).value);
-      tracked = await memory.track(this.#history, observation);
-    }
+      tracked = { ...tracked, ...track(tracked.before, observation, { expected: reach.site.expected }) };
+    } else this.#logs = undefined;
     // Watching the claims takes seconds. It needs two observations, so the first read must not delay the second.
     const patienceOf = (source: SourceDefinition<unknown>): number => (source === SOURCES.claims ? 0 : patienceMs);
     const isFirst = this.#context.earlier === undefined;

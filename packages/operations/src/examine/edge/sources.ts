@@ -154,8 +154,8 @@ async function confirmed(
   readings: ServiceReading[],
 ): Promise<ServiceReading[]> {
   const { reach } = context;
-  const moreMax = (await context.isChanging) ? 0 : MORE_READINGS_MAX;
-  for (let more = 0; more < moreMax && needsAnotherReading(judged, readings); more++) {
+  for (let more = 0; more < MORE_READINGS_MAX && needsAnotherReading(judged, readings); more++) {
+    if (await context.isChanging) break;
     await pause(PAUSE_MS, undefined, { signal: reach.signal });
     readings.push(await askReading(reach, judged.observation)(judged.observation));
   }
