@@ -74,15 +74,13 @@ async function begin(given: readonly string[], flags: Flags, terminal: Terminal)
   terminal.progress.show("asking the members …");
   const workFolder = flags.work === undefined ? undefined : resolve(flags.work);
   const all = flags.rebuildSb === true ? (["nb", "sb"] as const) : databases;
-  const { history } = await memoryOf(site, terminal).recall();
-  const survey = await surveySite(site, { sources, databases: all, history, workFolder, signal }).finally(
+  const known = await memoryOf(site, terminal).recall();
+  const survey = await surveySite(site, { sources, databases: all, ...known, workFolder, signal }).finally(
     terminal.progress.clear,
   );
   const timer = site.expected?.electionTimerMs;
-  const remembered = Object.entries(history.databases).map(([database, { clusterId }]) => [database, clusterId]);
   const planned = planRestore(site, survey.hosts, {
     accept: acceptedCodes(flags.accept),
-    clusterIds: { ...Object.fromEntries(remembered), ...site.expected?.clusterIds },
     includeUncommitted: flags.committedOnly !== true,
     rebuildSouthbound: flags.rebuildSb,
     electionTimerMs: typeof timer === "number" ? timer : timerIn(survey.observation),

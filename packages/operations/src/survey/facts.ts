@@ -143,6 +143,10 @@ export interface RestoreFacts {
   readonly members: readonly MemberFacts[];
   readonly sources: readonly SourceFacts[];
   readonly references?: readonly RowReference[] | undefined;
+  /** Of a restore: the clusters that the site is known to have had, by schema name. */
+  readonly clusterIds?: Readonly<Record<string, string | undefined>> | undefined;
+  /** Of a restore: the ids of other clusters on the members that a recovery would give up without a flag. */
+  readonly accidental?: readonly string[] | undefined;
   /** What the members remember of earlier plans, the newest first. */
   readonly records?: readonly PlanRecord[] | undefined;
   /** By member. Empty if ovn-northd does not run on the members. */

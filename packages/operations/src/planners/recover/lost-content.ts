@@ -25,7 +25,7 @@ export function lostContent({ judged, options, key, clusterId = "" }: Situation)
   const rows = clientRows(key, backup?.rows ?? {});
   if (backup === undefined || rows === 0 || options.rows?.[key]?.[clusterId] !== 0) return [];
   const text = `the database is empty, and its newest backup has ${rows} rows of another cluster`;
-  const remedy = `if all disks were wiped, run: ovnha restore ${backup.path}; if it is meant to be empty, run: ovnha backup take --accept rows-lost`;
+  const remedy = `if all disks were wiped, run \`ovnha restore ${backup.path} --accept source-cluster --accept still-alive\`; if it is meant to be empty, run: ovnha backup take --accept rows-lost`;
   return [{ code: "NOT_HEALTHY", text, remedy }];
 }
 

@@ -53,7 +53,7 @@ export function repairOfOutsider(situation: Situation, server: Server, clusterId
       server,
       "another cluster than the known one",
       "SECOND_CLUSTER",
-      `if it is yours, as after a rebuild by hand, ${keep}, or confirm it with ovnha doctor --accept content-lost; if not, run: ovnha restore BACKUP`,
+      `if it is yours, as after a rebuild by hand, ${keep}, or confirm it with \`ovnha doctor --accept content-lost\`; if not, run \`ovnha restore BACKUP --accept second-cluster\``,
       `${content} of ${what}; no member has a file of cluster ${situation.clusterId} any more`,
     );
   const flags = ["--accept", "second-cluster"];

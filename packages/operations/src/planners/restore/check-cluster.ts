@@ -7,7 +7,7 @@ import { hostFacts, type RestoreFacts } from "../../survey/facts.ts";
 import type { Findings } from "../findings.ts";
 import { type PlanContext, serving } from "../../steps/context.ts";
 
-/** Judges the cluster as a whole: its size, its commands, whether it is alive, room for the work. */
+/** Judges the cluster as a whole: its size, its commands and its layout. */
 export function judgeCluster(
   context: PlanContext,
   facts: RestoreFacts,
@@ -51,7 +51,6 @@ export function judgeCluster(
           profile.pods?.statefulSets === undefined ? "add stop and start to the site file" : noFilesRemedy(profile),
         );
     }
-  for (const key of restored) judgeAlive(context, facts, findings, key);
   for (const key of [...restored, ...cleared]) judgeLayout(facts, findings, key);
 }
 
@@ -102,7 +101,7 @@ export function lostChecks(
 }
 
 /** A cluster that still has its quorum has newer data than any backup. */
-function judgeAlive(context: PlanContext, facts: RestoreFacts, findings: Findings, key: DatabaseKey): void {
+export function judgeAlive(context: PlanContext, facts: RestoreFacts, findings: Findings, key: DatabaseKey): void {
   const connected = serversOf(facts, key).filter(({ server }) => isWorking(server));
   const leader = connected.find(({ server }) => server.leader);
   const size = serving(context.site, key).length;

@@ -14,7 +14,7 @@ export interface ReplaceOptions {
 }
 
 export interface RestoreOptions extends Omit<ReplaceOptions, "isNew" | "survey"> {
-  /** The clusters that the site is known to have had, by schema name. Default: `expected.clusterIds` of the site. */
+  /** The clusters that the site is known to have had, by schema name. Default: those of the survey and of the site file. */
   readonly clusterIds?: Readonly<Record<string, string | undefined>> | undefined;
   /** A source that is older is refused, in ms. Default: 24 hours. */
   readonly sourceAgeMsMax?: number | undefined;

@@ -5,7 +5,7 @@ import { PLAN_VERSION, type Plan, type RestorePlan } from "../../plan/plan.ts";
 import type { PlanRecord } from "../../plan/record.ts";
 import type { Step } from "../../plan/step.ts";
 import { contextOf, type PlanContext, serving, type Target } from "../../steps/context.ts";
-import { newClusterSteps, thawStep } from "../../steps/new-cluster.ts";
+import { type Exchange, newClusterSteps, thawStep } from "../../steps/new-cluster.ts";
 import { type NewCluster, standaloneFile } from "../../steps/new-files.ts";
 import { pausable, pauseSteps, resumeSteps, startNorthdStep, stoppedBy } from "../../steps/northd.ts";
 import { proofSteps } from "../../steps/proof.ts";
@@ -14,8 +14,9 @@ import { hadFiles, hostFacts, type RestoreFacts, type SourceFacts } from "../../
 import { Lineage } from "../../survey/lineage.ts";
 import { Findings, judgeMembers, judgeSources, judgeVersions } from "../findings.ts";
 import { checkBehind } from "./check-behind.ts";
-import { judgeCluster, lostChecks } from "./check-cluster.ts";
+import { judgeAlive, judgeCluster, lostChecks } from "./check-cluster.ts";
 import { checkNorthbound, checkOrigin, clustersOnHosts } from "./check-origin.ts";
+import { checkOthers } from "./check-others.ts";
 import { judgeRows } from "./check-rows.ts";
 import { finishedPlans } from "./left-over.ts";
 import type { RestoreOptions } from "./options.ts";
@@ -32,7 +33,7 @@ export function planRestore(given: Site, facts: RestoreFacts, options: RestoreOp
     sourceAgeMsMax = DAY_MS,
     accept = [],
     includeUncommitted = true,
-    clusterIds = given.expected?.clusterIds,
+    clusterIds = { ...given.expected?.clusterIds, ...facts.clusterIds },
   } = options;
   const megabytes = Math.floor(facts.sources.reduce((sum, { contentBytes }) => sum + contentBytes, 0) / 1e6);
   // The first election may need a whole timer, and a second one if the votes are split.
@@ -47,7 +48,7 @@ export function planRestore(given: Site, facts: RestoreFacts, options: RestoreOp
   const site: Site = needsScript ? given : { ...given, profile: { ...given.profile, form: "cluster" } };
   const replaced = replacedClusters(facts, [
     ...sources,
-    ...cleared.map((database) => ({ database, cid: clusterIds?.[DATABASE_NAMES[database]], isCleared: true })),
+    ...cleared.map((database) => ({ database, cid: clusterIds[DATABASE_NAMES[database]], isCleared: true })),
   ]);
   const context = { ...contextOf(site, facts, connectMs), staysStopped: otherNorthbound(site, facts, replaced) };
   const findings = new Findings(accept);
@@ -56,10 +57,15 @@ export function planRestore(given: Site, facts: RestoreFacts, options: RestoreOp
   judgeRows(facts, findings);
   judgeMembers(site, facts, findings, judging, workFolder);
   judgeCluster(context, facts, findings, restored, cleared);
+  const knownOf = ({ database }: SourceFacts): string | undefined => clusterIds[DATABASE_NAMES[database]];
+  const others = sources.map((source) => checkOthers(facts, findings, source, knownOf(source), accept));
+  const usual = sources.filter((_source, index) => others[index] === undefined);
+  for (const { database } of usual) judgeAlive(context, facts, findings, database);
   for (const source of sources) {
     checkBehind(facts, findings, source, serving(site, source.database).length, accept);
-    checkOrigin(site, facts, findings, source, clusterIds?.[DATABASE_NAMES[source.database]]);
+    if (usual.includes(source)) checkOrigin(site, facts, findings, source, knownOf(source));
   }
+  const beforeStop = others.flatMap((checks) => checks ?? []);
   checkNorthbound(facts, findings);
   const finished = finishedPlans(site, facts, databases, findings);
   const [first] = site.members;
@@ -79,7 +85,7 @@ export function planRestore(given: Site, facts: RestoreFacts, options: RestoreOp
     isDone: false,
     blockers: findings.blockers,
     warnings: findings.warnings,
-    steps: restoreSteps(context, facts, clusters, cleared, options.freeze !== false, finished),
+    steps: restoreSteps(context, facts, { clusters, cleared, freezes: options.freeze !== false, beforeStop }, finished),
     witnesses: [],
     profile: site.profile.name,
     workFolder,
@@ -146,11 +152,10 @@ function otherNorthbound({ members }: Site, facts: RestoreFacts, { givesUp }: Pi
 function restoreSteps(
   context: PlanContext,
   facts: RestoreFacts,
-  clusters: readonly NewCluster[],
-  cleared: readonly DatabaseKey[],
-  freezes: boolean,
+  exchange: Omit<Exchange, "lost">,
   finished: readonly PlanRecord[],
 ): Step[] {
+  const { clusters, cleared, freezes } = exchange;
   const { site, ids } = context;
   const { profile } = site;
   const restored = clusters.map(({ source }) => source.database);
@@ -185,7 +190,7 @@ function restoreSteps(
     clustersOnHosts(facts, key).length === 1 && serving(site, key).every(({ name }) => hadFiles(facts, name, [key]));
   const resetsOnUndo = site.platform !== undefined && DATABASE_KEYS.every(isOneCluster);
   return [
-    ...newClusterSteps(context, facts, { clusters, cleared, freezes, lost, resetsOnUndo, onceReady }),
+    ...newClusterSteps(context, facts, { ...exchange, lost, resetsOnUndo, onceReady }),
     ...(!freezes && finished.some(({ isFrozen }) => isFrozen) ? [thawStep(context)] : []),
     ...resumeSteps(context, [...resume, ...stoppedBy(finished, site, facts)]),
     ...databases.map((key) => togetherStep(context, key, isFinished ? ids.cid(key) : undefined)),

@@ -82,9 +82,12 @@ export class SiteFiles {
     // The members may have been started without a file, after a plan had moved the real ones away.
     const mayHideFiles =
       asideFiles(situation, hosts).length > 0 && !lineage.wasChosen(clusterId) && mayBeNew(situation);
-    if (isAlone && !mayHideFiles && backup === undefined) return;
+    // The source of a restore counts like any backup, also if the site file does not name its folder.
+    const source = hosts.sources.find(({ database, cid }) => database === key && !present.includes(cid ?? ""));
+    if (isAlone && !mayHideFiles && backup === undefined && source === undefined) return;
     if (isAlone && lineage.wasChosen(clusterId)) return;
     await this.#countPresent(situation, hosts);
+    if (source !== undefined) await this.#addBackup(`${key} ${source.path}`, async () => source);
     if (backup !== undefined) await this.#addBackup(`${key} ${backup.path}`, () => readBackup(backup, this.#signal));
     if (mayHideFiles) await this.#readSetAside(situation, hosts);
   }

@@ -13,6 +13,7 @@ import {
 } from "@ovnha/cluster/core";
 import { mergeRecords, type PlanRecord } from "../../plan/record.ts";
 import { serverRef } from "../../plan/server.ts";
+import { clustersOf } from "../clusters.ts";
 import type { RestoreFacts } from "../facts.ts";
 import { situationsOf } from "../situation.ts";
 import type { Survey } from "../survey.ts";
@@ -64,7 +65,7 @@ export async function surveySite(site: Site, options: SiteSurveyOptions = {}): P
   const ifSure = async (observation: Observation, number: number): Promise<Survey | undefined> => {
     const hosts = number > SAMPLES_LEAST ? await withNorthdAgain(places, await asked) : await asked;
     const survey = await withNorthdPast(places, await files.add({ observation, history, hosts, accepted }));
-    return number >= (samplesFor?.(survey) ?? 1) ? withAsideReferences(survey) : undefined;
+    return number >= (samplesFor?.(survey) ?? 1) ? withRestoreFacts(site, survey) : undefined;
   };
   for (let number = 1; ; number++) {
     const isWhole = samplesFor === undefined || number % SAMPLES_LEAST === 0;
@@ -94,9 +95,10 @@ function lacksMostFiles({ members, databases }: RestoreFacts): boolean {
   return hosts.length === members.length && databases.every(isLost);
 }
 
-/** A restore compares its source with the members' files, and so also with those that a plan has moved away. */
-function withAsideReferences(survey: Survey): Survey {
-  const { hosts, setAside = [] } = survey;
+/** A restore compares its source with the members' clusters, and also with the files that a plan has moved away. */
+function withRestoreFacts(site: Site, survey: Survey): Survey {
+  const { hosts, setAside = [], rows, accepted } = survey;
+  if (hosts.sources.length === 0) return survey;
   const aside = setAside.map(({ database, at, path, cid, index }) => ({
     database,
     what: `${at}'s file ${path}`,
@@ -105,9 +107,15 @@ function withAsideReferences(survey: Survey): Survey {
     cid,
     index,
   }));
-  return hosts.sources.length === 0
-    ? survey
-    : { ...survey, hosts: { ...hosts, references: [...(hosts.references ?? []), ...aside] } };
+  const known = situationsOf(site, survey.observation, survey).filter(({ isKnown }) => isKnown);
+  const clusterIds = Object.fromEntries(known.map(({ database, clusterId }) => [database, clusterId]));
+  const accidental = known.flatMap(({ key, servers, clusterId, accidental: small }) =>
+    [...clustersOf(servers).keys()].filter(
+      (id) => small.includes(id) || (id !== clusterId && rows?.[key]?.[id] === 0 && !accepted?.includes(id)),
+    ),
+  );
+  const references = [...(hosts.references ?? []), ...aside];
+  return { ...survey, hosts: { ...hosts, references, clusterIds, accidental } };
 }
 
 async function withNorthdAgain(places: Places, hosts: RestoreFacts): Promise<RestoreFacts> {

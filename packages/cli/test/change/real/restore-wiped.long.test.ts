@@ -1,0 +1,56 @@
+/** The only member has lost its disk, and serves a new cluster. The site file does not name the folder of the backups. */
+import { mkdirSync, readdirSync } from "node:fs";
+import { join } from "node:path";
+import { planRestore, readSource, surveyRestore } from "@ovnha/operations";
+import { stateFolder } from "@ovnha/operations/site";
+import { realOvs } from "@ovnha/testkit";
+import { fault, type Loopback, startLoopback, writesOn } from "@ovnha/testkit/loopback";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { startNorthd } from "../../reports/support.ts";
+import { addSets, expectRun, expectTranslation, startWriter } from "./under-load.ts";
+
+async function wiped(strayRows: number): Promise<{ lab: Loopback; backups: string }> {
+  const lab = await startLoopback({ members: 1 });
+  onTestFinished(() => lab[Symbol.asyncDispose]());
+  startNorthd(lab, "m1");
+  await addSets(lab.server("m1"), "real", 1_500);
+  await expectTranslation(lab, "first");
+  const backups = join(lab.folder, "backups");
+  mkdirSync(backups);
+  await expectRun(lab, `backup take --into ${backups}`, 0);
+  await expectRun(lab, "recover --yes", 0);
+  await fault(lab, "second-bootstrap");
+  await addSets(lab.server("m1"), "stray", strayRows);
+  startWriter(lab.server("m1"), "steady");
+  return { lab, backups };
+}
+
+async function expectRealRows(lab: Loopback): Promise<void> {
+  const names = await writesOn(lab.server("m1"));
+  expect([names.includes("real_0"), names.includes("stray_0")]).toEqual([true, false]);
+  await expectTranslation(lab, "restored");
+}
+
+describe.skipIf(realOvs() === "skip")("a restore over a wiped member", { timeout: 400_000 }, () => {
+  it("needs no flag while the new cluster is small", async () => {
+    const { lab, backups } = await wiped(1);
+    expect(await expectRun(lab, `restore ${backups} --yes`, 0)).toContain("wiped members have created cluster");
+    await expectRealRows(lab);
+  });
+
+  it("needs the flag that recover prints if the new cluster is large, also in a program", async () => {
+    const { lab, backups } = await wiped(1_500);
+    const paths = readdirSync(backups).filter((name) => /^OVN_Northbound.*\.db(\.gz|\.zst)?$/.test(name));
+    const sources = await Promise.all(paths.map((name) => readSource(join(backups, name))));
+    const facts = await surveyRestore(lab.site, { sources, stateFolder: stateFolder(lab.site, lab.environment) });
+    expect(planRestore(lab.site, facts).blockers.map(({ code }) => code)).toEqual(["SECOND_CLUSTER"]);
+    // The flags that earlier releases asked for still do.
+    expect(planRestore(lab.site, facts, { accept: ["SOURCE_CLUSTER", "STILL_ALIVE"] }).blockers).toEqual([]);
+
+    const said = await expectRun(lab, "recover --yes", 1);
+    const [, advised = ""] = /`ovnha (restore [^`]*)`/.exec(said) ?? [];
+    expect(advised, said).toMatch(/BACKUP .*--site /);
+    await expectRun(lab, `${advised.replace("BACKUP", backups).replace(/ --site \S+/, "")} --yes`, 0);
+    await expectRealRows(lab);
+  });
+});
