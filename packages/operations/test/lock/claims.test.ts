@@ -120,6 +120,19 @@ describe.skipIf(process.platform !== "linux").sequential("the operation lock", (
     expect(await lock.isHeld()).toBe(false);
   });
 
+  test("of a rescue counts while the hosts do not answer, but after an outage only once they show it", async () => {
+    let isDown = false;
+    const runner: Runner = { name: "ssh", run: (...line) => (isDown ? DOWN : localRunner()).run(...line) };
+    await using lock = await take({}, { isRescue: true, runners: Object.fromEntries(NAMES.map((at) => [at, runner])) });
+    vi.useFakeTimers({ toFake: ["Date"], now: Date.now() + 3_600_000 });
+    isDown = true;
+    expect(await lock.isHeld()).toBe(true);
+    await lock.regain();
+    expect(await lock.isHeld()).toBe(false);
+    isDown = false;
+    expect(await lock.isHeld()).toBe(true);
+  });
+
   test("is renewed, also in a folder that was wiped", async () => {
     vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
     await using _lock = await take();

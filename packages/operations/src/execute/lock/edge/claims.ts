@@ -10,6 +10,8 @@ import { countingIn, refuseRivals, type Rival } from "./under-way.ts";
 const TRUST_MS: number = LIFE_MS * 0.75;
 /** How often an operation tries again after it has met another one that began at the same moment. */
 const TRIES = 10;
+/** The limit for each command once the claim has expired, in ms. The hosts may only be too slow for the usual one. */
+const SLOW_MS = 30_000;
 
 export class Claims {
   readonly #folders: readonly ClaimFolder[];
@@ -22,6 +24,7 @@ export class Claims {
   #hasLapsed = false;
   /** Another operation has removed the claim, as it does with every expired one when it begins. */
   #isTaken = false;
+  #wasAway = false;
   #regaining: Promise<void> | undefined;
 
   constructor(folders: readonly ClaimFolder[], claim: Claim, needed: number, findRivals: () => Promise<Rival[]>) {
@@ -60,8 +63,9 @@ export class Claims {
 
   /** Whether no other operation can be running. Asks the hosts only if the last renewal leaves that open. */
   async isHeld(): Promise<boolean> {
-    if (this.#needed === 0 && this.#isLapsed()) await this.regain();
-    if (this.#isLapsed()) return false;
+    if (this.#needed === 0 && this.#isLapsed()) await this.#regainOnce();
+    // Hosts that are only slow must not stop a rescue. After an outage, another operator may well have taken over.
+    if (this.#isLapsed()) return this.#needed === 0 && !this.#isTaken && !this.#wasAway;
     if (this.members === 0) await this.#write();
     // An operation that is only trying to begin sees this claim, and withdraws its own.
     for (let tries = 0; tries < TRIES; tries++) {
@@ -75,6 +79,11 @@ export class Claims {
 
   /** Renews the claim after the hosts were out of reach. One that has expired counts again only if no host has lost it. */
   regain(): Promise<void> {
+    this.#wasAway = true;
+    return this.#regainOnce();
+  }
+
+  #regainOnce(): Promise<void> {
     this.#regaining ??= this.#regain().finally(() => {
       this.#regaining = undefined;
     });
@@ -83,6 +92,7 @@ export class Claims {
 
   async #regain(): Promise<void> {
     const written = this.#folders.filter(({ writtenMs }) => writtenMs > 0);
+    if (this.#isLapsed()) for (const folder of written) folder.timeoutMs = SLOW_MS;
     await Promise.all(written.map((folder) => folder.list()));
     const reached = written.filter(({ failure }) => failure === undefined);
     if (this.#isLapsed()) {
@@ -90,10 +100,10 @@ export class Claims {
       if (this.#isTaken || countMembers(reached) < Math.max(1, this.#needed)) return;
     }
     await this.#write();
-    this.#hasLapsed = false;
+    [this.#hasLapsed, this.#wasAway] = [false, false];
   }
 
-  /** Whether others may have regarded the claim as expired. It is then written only by {@link regain}. */
+  /** Whether others may have regarded the claim as expired. It is then written only after a look at the hosts. */
   #isLapsed(): boolean {
     const wasWritten = this.#folders.some(({ writtenMs }) => writtenMs > 0);
     this.#hasLapsed ||= this.members < Math.max(wasWritten ? 1 : 0, this.#needed);
@@ -132,7 +142,7 @@ export class Claims {
 
   /** Also tries the folders that failed: a host may be back, or a folder made again. */
   #renew(): void {
-    if (this.#isLapsed()) void this.regain();
+    if (this.#isLapsed()) void this.#regainOnce();
     else for (const folder of this.#folders) if (!folder.isBusy) void folder.write(this.#token, this.#claim);
   }
 

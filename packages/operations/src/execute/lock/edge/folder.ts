@@ -30,6 +30,8 @@ export class ClaimFolder {
   writtenMs = 0;
   /** The claim of that write, unless the disk had no room for its text. */
   stored: Claim | undefined;
+  /** The limit for one command, in ms. */
+  timeoutMs: number;
   readonly #path: string;
   /** Of the names that this process writes. */
   readonly #prefix: string;
@@ -51,8 +53,14 @@ export class ClaimFolder {
     this.#usesSudo = usesSudo;
     this.member = member;
     this.#path = path;
+    this.timeoutMs = timeoutMs;
     const run: Runner["run"] = (program, args, options) =>
-      runner.run(program, args, { ...options, timeoutMs, outputBytesMax: OUTPUT_BYTES_MAX, isRepeatable: true });
+      runner.run(program, args, {
+        ...options,
+        timeoutMs: this.timeoutMs,
+        outputBytesMax: OUTPUT_BYTES_MAX,
+        isRepeatable: true,
+      });
     this.#host = new Host(member, { name: runner.name, run }, this.#closed.signal);
   }
 
