@@ -127,8 +127,7 @@ describe.skipIf(process.platform !== "linux").sequential("the operation lock", (
     vi.useFakeTimers({ toFake: ["Date"], now: Date.now() + 3_600_000 });
     isDown = true;
     expect(await lock.isHeld()).toBe(true);
-    await lock.regain();
-    expect(await lock.isHeld()).toBe(false);
+    expect([await lock.regain(), await lock.isHeld()]).toEqual([false, false]);
     isDown = false;
     expect(await lock.isHeld()).toBe(true);
   });

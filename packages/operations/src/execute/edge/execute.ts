@@ -180,7 +180,7 @@ export async function execute(plan: Plan, options: ExecuteOptions): Promise<Resu
     failedStarts: [],
   };
   const afterOutage = async (): Promise<void> => {
-    await own?.regain();
+    while ((await own?.regain()) === false && (await links.pause()));
     members.includeAll();
   };
   try {

@@ -144,6 +144,12 @@ export class Links {
     return this.#wasCutOff || (acts && this.#wasRefused && this.#blips < BLIPS_MAX && this.#limitMs > 0);
   }
 
+  /** Pauses between two tries. Returns whether this step may wait any longer. */
+  async pause(): Promise<boolean> {
+    const isWhole = await pause(POLL_MS, true, { signal: this.#signal }).catch(() => false);
+    return isWhole && performance.now() < (this.#endMs ?? 0);
+  }
+
   /** Waits for the links that have failed. Returns whether the step is worth another attempt. */
   async outlast(acts: boolean, onNote: (text: string) => void): Promise<boolean> {
     if ((await this.mayHaveMissed(acts)) && this.#known.has(API)) this.#doubted.add(API);
@@ -166,10 +172,10 @@ export class Links {
       if (!away.has(API)) await Promise.all([...away].map(ask));
       if (away.size === 0) return isTold || wasCutOff || this.#blips++ < BLIPS_MAX;
       const names = away.has(API) ? API : [...away].join(", ");
-      const limit = Math.ceil((endMs - startMs) / 1_000);
+      const limit = Math.round((endMs - startMs) / 1_000);
       if (!isTold) onNote(`${names} cannot be reached; waiting up to ${limit} s to go on (Ctrl-C stops the plan)`);
       isTold = true;
-      await pause(POLL_MS, undefined, { signal: this.#signal }).catch(() => {});
+      await this.pause();
     }
     // A host that is only late is waited for again if the next attempt needs it.
     for (const link of away) {

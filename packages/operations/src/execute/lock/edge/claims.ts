@@ -77,10 +77,14 @@ export class Claims {
     return false;
   }
 
-  /** Renews the claim after the hosts were out of reach. One that has expired counts again only if no host has lost it. */
-  regain(): Promise<void> {
+  /**
+   * Renews the claim after the hosts were out of reach. One that has expired counts again only if no host has lost it. Returns
+   * false if too few hosts have answered to tell.
+   */
+  async regain(): Promise<boolean> {
     this.#wasAway = true;
-    return this.#regainOnce();
+    await this.#regainOnce();
+    return this.#isTaken || !this.#isLapsed();
   }
 
   #regainOnce(): Promise<void> {

@@ -30,8 +30,8 @@ export interface Protection extends AsyncDisposable {
   /** The members whose hosts have answered when it was taken. */
   readonly reached: readonly string[];
   isHeld(): Promise<boolean>;
-  /** Renews the claims after an outage, unless another operation has taken the lock meanwhile. */
-  regain(): Promise<void>;
+  /** Renews the claims after an outage, unless another operation has taken the lock meanwhile. False: that is not known yet. */
+  regain(): Promise<boolean>;
   /** Changes what the claims say. Returns whether a majority of the members has stored it. */
   change(fields: Pick<Claim, "isHalfDone" | "hold">): Promise<boolean>;
 }
