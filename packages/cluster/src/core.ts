@@ -62,7 +62,7 @@ export { explainPaste } from "./paste/explain.ts";
 export type { PasteReport } from "./paste/types.ts";
 export { noticesOf } from "./notices/notices.ts";
 export { needsAnotherReading } from "./notices/readings.ts";
-export type { FoundNotice, NoticeFacts } from "./notices/types.ts";
+export type { FoundNotice, Leftovers, NoticeFacts } from "./notices/types.ts";
 export type { MemberClients, ServiceReading, SiteLimits } from "./observe/surroundings/types.ts";
 export { SLOW_WRITE_MS } from "./notices/upkeep.ts";
 export { computeQuorum, SETTLE_TIMERS, toleranceOf } from "./quorum/quorum.ts";

@@ -13,4 +13,6 @@ export { askReading } from "./observe/surroundings/edge/translation.ts";
 export { globalRowOf } from "./observe/surroundings/global-row.ts";
 export { clientRemotesOf } from "./reach/edge/access.ts";
 export { clientCommand } from "./reach/edge/query.ts";
+export { type OwnPod, ownPodsOf, throughFilePods } from "./reach/kubernetes/edge/own-pods.ts";
+export { signHolds } from "./reach/kubernetes/holds.ts";
 export { isSameCause, urgentRemedy } from "./verdict/causes.ts";

@@ -11,6 +11,7 @@ import {
 } from "../src/core.ts";
 import { NOTICES } from "../src/notices/notices.ts";
 
+const FREEZE = { name: "ovnha-freeze-a", keepsAway: "controllers" } as const;
 const DAY_MS = 86_400_000;
 const NORTH = { nbCfg: 5, sbCfg: 5, nbCfgMs: 1, sbCfgMs: 2, hadNorthd: true };
 
@@ -125,6 +126,8 @@ const FAULTS: readonly [string, Partial<NoticeFacts>][] = [
   ["warning pool-nearly-full", { limits: { servers: [], pools: [{ name: "keys", used: 4_000, size: 4_095 }] } }],
   ["critical write-failed", { probes: [{ database: "OVN_Northbound", isCommitted: false }] }],
   ["warning write-slow", { probes: [{ database: "OVN_Northbound", isCommitted: true, latencyMs: 1_500 }] }],
+  ["warning plan-unfinished", { leftovers: { plans: [{ name: "restore 0000aaaa" }], pods: [], hasRecords: true } }],
+  ["critical plan-unfinished", { leftovers: { plans: [], pods: [FREEZE], hasRecords: false } }],
   ["critical content-differs", { differing: ["OVN_Northbound"] }],
   ["warning backup-stale", backups(backup(1, 2 * DAY_MS))],
   ["warning backup-shrank", backups(backup(10, 0), backup(100, DAY_MS))],
@@ -149,7 +152,7 @@ test("every notice has a case", () => {
 });
 
 /** The tests of the command line follow these commands on real programs. */
-const FOLLOWED = ["northd-down", "northd-stale", "descriptors-low", "backup-stale"];
+const FOLLOWED = ["plan-unfinished", "northd-down", "northd-stale", "descriptors-low", "backup-stale"];
 
 test.each(FAULTS)("%s has advice that a test follows, or leaves the decision to a person", (_name, more) => {
   for (const { code, severity, remedy } of noticesOf(factsOf(more)))

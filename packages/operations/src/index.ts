@@ -17,7 +17,7 @@ export { type RenderOptions, renderPlan } from "./plan/render.ts";
 export type { Step } from "./plan/step.ts";
 export { compareContent, type ContentResult } from "./execute/probe/edge/content.ts";
 export { type ProbeResult, probeWrite } from "./execute/probe/edge/write.ts";
-export type { NoOpTarget, ProbeTarget } from "./execute/probe/test-write.ts";
+export type { ProbeTarget as NoOpTarget } from "./execute/probe/test-write.ts";
 export { planKick } from "./planners/kick.ts";
 export { planLeave } from "./planners/leave.ts";
 export { planRestart } from "./planners/restart.ts";

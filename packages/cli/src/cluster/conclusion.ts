@@ -50,11 +50,16 @@ export function conclude({ health, verdict, notices }: Report, next?: NextStep):
   return { ...end, headline: health === "unknown" ? "The state is not known" : "Something is wrong", text };
 }
 
+/** Other advice could work against an operation that has a claim. */
+export function shownNotices({ notices, operations }: Pick<Report, "notices" | "operations">): readonly Notice[] {
+  return notices.filter(({ code }) => operations.length === 0 || code === "plan-unfinished");
+}
+
 /** Prints the notices and the last lines. `allIsWell` follows the words "Nothing is wrong"; without it, they are left out. */
 export function printConclusion(terminal: Terminal, report: Report, conclusion: Conclusion, allIsWell?: string): void {
   const { headline, text, commands } = conclusion;
+  printNotices(terminal, shownNotices(report));
   if (report.operations.length > 0) return printUnderWay(terminal, report.operations);
-  printNotices(terminal, report.notices);
   if (headline === "Nothing is wrong" && allIsWell === undefined) return;
   const mark = headline === "What to do" ? ":" : ";";
   const rest = headline === "Nothing is wrong" ? ` ${allIsWell}` : `${mark}${text === undefined ? "" : ` ${text}`}`;

@@ -3,6 +3,7 @@ import { groupByCause, type DatabaseVerdict, type Health, type Observation, type
 import type { UnderWay } from "@ovnha/operations";
 import { htmlPage } from "@ovnha/simulator/core";
 import { HEALTH_WORDS, headline } from "../cluster/render.ts";
+import { shownNotices } from "../cluster/conclusion.ts";
 import type { Notice } from "../cluster/notices.ts";
 import { databaseSection } from "./database.ts";
 import { LIVE_SCRIPT } from "./live-script.ts";
@@ -26,7 +27,7 @@ export type Freshness = { readonly ageMs: number; readonly failure?: string | un
 
 /** Returns the page. With `live`, it has a script that keeps it current. */
 export function statusPage(snapshot: Snapshot, live?: Freshness): string {
-  const { source, observation, verdict, operations, notices } = snapshot;
+  const { source, observation, verdict } = snapshot;
   const { databases } = verdict;
   const worstFirst = databases.toSorted(
     (a, b) => Number(b.health === verdict.health) - Number(a.health === verdict.health),
@@ -39,7 +40,7 @@ export function statusPage(snapshot: Snapshot, live?: Freshness): string {
 <main><header><h1>OVN databases</h1>
 <p class="faint"><time>${timeOf(observation.endedMs)}</time>, ${live ? "updated every few seconds" : "a snapshot that does not update"}. Members from ${source}</p>
 <div>${databases.map(verdictLine)}</div><div>${nextStep(snapshot)}</div>
-<div>${operations.length === 0 && notices.map(noticeCard)}</div></header>
+<div>${shownNotices(snapshot).map(noticeCard)}</div></header>
 ${sections}</main>`;
   const title = `${HEALTH_WORDS[snapshot.health]}: OVN databases`;
   return htmlPage({ title, style: STATUS_STYLE, body: body.text, script: live && LIVE_SCRIPT });

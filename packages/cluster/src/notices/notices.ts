@@ -1,6 +1,7 @@
 /** The table of all notices, and their evaluation. */
 import { compareSeverity } from "../findings/types.ts";
 import { CHASSIS_NOTICES } from "./chassis.ts";
+import { planUnfinished } from "./leftovers.ts";
 import { LIMIT_NOTICES } from "./limits.ts";
 import { NORTHD_NOTICES } from "./northd.ts";
 import type { FoundNotice, NoticeDefinition, NoticeFacts } from "./types.ts";
@@ -8,6 +9,7 @@ import { UPKEEP_NOTICES } from "./upkeep.ts";
 
 /** All notices, in the order of the reference. */
 export const NOTICES: readonly NoticeDefinition[] = [
+  planUnfinished,
   ...NORTHD_NOTICES,
   ...CHASSIS_NOTICES,
   ...LIMIT_NOTICES,
@@ -45,5 +47,6 @@ export function noticesOf(facts: NoticeFacts): FoundNotice[] {
   const chassis = all[0]?.code === "controller-blocked" ? all.filter(({ severity }) => severity !== "info") : all;
   const hasNoListener = chassis[0]?.code === "no-listener";
   const others = found([...LIMIT_NOTICES, ...UPKEEP_NOTICES], facts);
-  return worstFirst([...northd, ...(hasNoListener ? chassis.slice(0, 1) : chassis), ...others]);
+  const plan = found([planUnfinished], facts);
+  return worstFirst([...plan, ...northd, ...(hasNoListener ? chassis.slice(0, 1) : chassis), ...others]);
 }

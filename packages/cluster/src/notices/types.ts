@@ -7,6 +7,7 @@ import type { Verdict } from "../verdict/types.ts";
 
 /** Stable; used in JSON and in the metric `ovn_notice`. */
 type NoticeCode =
+  | "plan-unfinished"
   | "northd-down"
   | "northd-elsewhere"
   | "northd-crashes"
@@ -66,6 +67,22 @@ export type FoundNotice = { readonly code: NoticeCode; readonly text: string } &
 type Advice = Pick<NoticeDefinition, "severity" | "remedy" | "command">;
 type Relations = Pick<NoticeDefinition, "isRecoverable" | "explains" | "excludes">;
 
+/** What plans have left, while no operation runs. */
+export type Leftovers = {
+  /** The plans that are not finished. `name` is the kind and the id, and `atMs` counts from 1970. */
+  readonly plans: readonly {
+    readonly name: string;
+    readonly by?: string | undefined;
+    readonly atMs?: number | undefined;
+    /** The plan has paused or stopped ovn-northd, or has stopped the controllers. */
+    readonly isPaused?: boolean | undefined;
+    readonly isFrozen?: boolean | undefined;
+  }[];
+  readonly pods: readonly { readonly name: string; readonly keepsAway: "databases" | "controllers" }[];
+  /** The members remember a plan, finished or not. */
+  readonly hasRecords: boolean;
+};
+
 /** What the checks are given. What is absent is not checked. */
 export type NoticeFacts = Omit<SiteSamples, "northd"> & {
   readonly observation: Observation;
@@ -74,6 +91,7 @@ export type NoticeFacts = Omit<SiteSamples, "northd"> & {
   readonly readings?: readonly ServiceReading[] | undefined;
   readonly limits?: SiteLimits | undefined;
   readonly contested?: readonly ContestedPort[] | undefined;
+  readonly leftovers?: Leftovers | undefined;
   /** The databases whose members have different content. */
   readonly differing?: readonly string[] | undefined;
   /** The servers run in pods, whose start script also starts ovn-northd. */

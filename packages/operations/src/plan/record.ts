@@ -39,6 +39,8 @@ export interface PlanRecord {
   readonly version: 1;
   readonly plan: string;
   readonly kind: string;
+  /** `user@host, process 12`. Records of earlier releases lack it. */
+  readonly by?: string | undefined;
   /** When the plan was made, in ms since 1970. */
   readonly atMs: number;
   /** The last stage that was begun. */
@@ -73,6 +75,7 @@ export const recordSchema: z.ZodType<PlanRecord> = z.object({
   version: z.literal(1),
   plan: id,
   kind: z.string().regex(/^[a-z]{1,12}$/),
+  by: z.string().max(300).optional().catch(undefined),
   atMs: z
     .number()
     .min(0)

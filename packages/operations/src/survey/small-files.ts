@@ -15,7 +15,8 @@ export function parseListed<T>(
   });
 }
 
-function parseText<T>(text: string, form: z.ZodType<T>): T | undefined {
+/** Returns the value of one such file; undefined if its text is not valid. */
+export function parseText<T>(text: string, form: z.ZodType<T>): T | undefined {
   try {
     return form.safeParse(JSON.parse(text)).data;
   } catch {

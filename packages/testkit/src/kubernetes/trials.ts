@@ -7,6 +7,7 @@ import { DATABASES } from "../lab/server.ts";
 import { pace } from "../pace.ts";
 import { foundingStory, powerCut, reinstall } from "./damage.ts";
 import { DEPLOYED } from "./deployed.ts";
+import { HELD } from "./held.ts";
 import { installKeeper } from "./keeper.ts";
 import type { KubernetesLab } from "./lab.ts";
 import type { Oracle } from "./oracle.ts";
@@ -106,6 +107,7 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
   },
   rights: RIGHTS,
   "stop-hook": STOP_HOOK,
+  held: HELD,
   ...Object.fromEntries(
     KILLS.map((number): [string, Trial] => [
       `killed-${number}`,

@@ -4,6 +4,8 @@ import { PodError } from "../../control/tool-failure.ts";
 import { kubectlGet } from "../kubernetes/edge/kubectl-get.ts";
 import { denial } from "../kubernetes/edge/missing-rights.ts";
 import { TO_OBSERVE } from "../kubernetes/rights.ts";
+import { FILES } from "../kubernetes/file-pod.ts";
+import { FREEZE, HOLD } from "../kubernetes/holds.ts";
 import { kubectlOptions, type PodSpec } from "../../site/runner-spec.ts";
 
 export interface Pod {
@@ -11,6 +13,8 @@ export interface Pod {
     readonly name?: string;
     readonly namespace?: string;
     readonly labels?: Readonly<Record<string, string>>;
+    readonly annotations?: Readonly<Record<string, string>>;
+    readonly creationTimestamp?: string;
   };
   readonly spec?: { readonly nodeName?: string };
   readonly status?: {
@@ -20,12 +24,19 @@ export interface Pod {
   };
 }
 
+type Listing = { readonly members: Pod[]; readonly own: readonly Pod[] };
+
 /** The listings that are under way. All members of a site share one. */
-const listings = new Map<string, Promise<Pod[]>>();
+const listings = new Map<string, Promise<Listing>>();
 
 /** The pods of a recent listing that no runner has used yet. */
 const offers = new Map<string, { pods: readonly Pod[]; readonly atMs: number }>();
 const OFFER_MS = 1_000;
+
+/** The labels `app` of the pods that ovnha starts. Each listing of the database pods has them too, which saves a process. */
+const OWN_APPS: readonly string[] = [HOLD, FREEZE, FILES];
+/** Those pods in the last listing. */
+let lastOwn: { readonly key: string; readonly pods: readonly Pod[]; readonly atMs: number } | undefined;
 
 /** Returns what `kubectl get pods` lists. @throws RunnerError `UNREACHABLE` if it fails. */
 export async function getPods(spec: PodSpec, words: readonly string[], signal?: AbortSignal): Promise<Pod[]> {
@@ -45,21 +56,36 @@ async function currentPod(spec: PodSpec, signal: AbortSignal | undefined): Promi
   const offered = offer?.pods.findLast((pod) => pod.spec?.nodeName === spec.node);
   if (offer !== undefined) offer.pods = offer.pods.filter((pod) => pod.spec?.nodeName !== spec.node);
   if (offered !== undefined && performance.now() - (offer?.atMs ?? 0) < OFFER_MS) return offered;
-  const listing = listings.get(key) ?? getPods(spec, wordsOf(spec)).finally(() => listings.delete(key));
+  return (await sharedListing(spec, signal)).members.findLast((pod) => pod.spec?.nodeName === spec.node);
+}
+
+function sharedListing(spec: PodSpec, signal: AbortSignal | undefined): Promise<Listing> {
+  const key = keyOf(spec);
+  const listing = listings.get(key) ?? list(spec, undefined).finally(() => listings.delete(key));
   listings.set(key, listing);
-  return (await unlessAborted(listing, signal)).findLast((pod) => pod.spec?.nodeName === spec.node);
+  return unlessAborted(listing, signal);
+}
+
+/** Returns the pods that ovnha has started. Unless `isFresh`, those of a recent listing do. */
+export async function listOwnPods(spec: PodSpec, isFresh: boolean, signal?: AbortSignal): Promise<readonly Pod[]> {
+  if (!isFresh && lastOwn?.key === keyOf(spec) && performance.now() - lastOwn.atMs < OFFER_MS) return lastOwn.pods;
+  return (await sharedListing(spec, signal)).own;
 }
 
 /** Lists the pods with the labels. The runners of these pods begin with this list if they are used at once, which saves a process. */
 export async function listForRunners(spec: PodSpec, signal: AbortSignal | undefined): Promise<Pod[]> {
-  const pods = await getPods(spec, wordsOf(spec), signal);
+  const { members: pods } = await list(spec, signal);
   offers.clear();
   offers.set(keyOf(spec), { pods, atMs: performance.now() });
   return pods;
 }
 
-function wordsOf({ selector = "" }: PodSpec): string[] {
-  return [`--selector=${selector}`, "--sort-by=.metadata.creationTimestamp"];
+async function list(spec: PodSpec, signal: AbortSignal | undefined): Promise<Listing> {
+  const selector = (spec.selector ?? "").replace(/^app=([\w.-]+)$/, `app in ($1,${OWN_APPS.join()})`);
+  const pods = await getPods(spec, [`--selector=${selector}`, "--sort-by=.metadata.creationTimestamp"], signal);
+  const isOwn = ({ metadata }: Pod): boolean => OWN_APPS.includes(metadata?.labels?.["app"] ?? "");
+  lastOwn = { key: keyOf(spec), pods: pods.filter(isOwn), atMs: performance.now() };
+  return { members: pods.filter((pod) => !isOwn(pod)), own: lastOwn.pods };
 }
 
 function keyOf(spec: PodSpec): string {

@@ -1,7 +1,7 @@
 /** The short-lived pod through which the files of a member are reached, whether or not its database pod runs. */
 import type { Command } from "../../site/profile.ts";
 import type { RunnerSpec } from "../../site/site.ts";
-import { applyCommand, kubectl, type Manifest, mainContainer, podOnNode } from "./own-pods.ts";
+import { createCommand, kubectl, type Manifest, mainContainer, podOnNode } from "./own-pods.ts";
 import type { Container, Workload } from "./workloads.ts";
 
 /** The label `app` of these pods and their Jobs. */
@@ -90,7 +90,7 @@ export function filePodByHand(host: RunnerSpec, number: number): FilePodByHand |
   const [container] = host.filePod["containers"] as readonly Manifest[];
   const spec = { ...host.filePod, containers: [{ ...container, command: ["sleep", String(DEADLINE_S)] }] };
   return {
-    start: applyCommand(host, [fileJob(name, {}, spec)]),
+    start: createCommand(host, [fileJob(name, {}, spec)]),
     wait: kubectl(host, "wait", "--for=jsonpath={.status.ready}=1", "--timeout=3m", `job/${name}`),
     exec: kubectl(host, "exec", `job/${name}`),
     enter: kubectl(host, "exec", "--stdin", "--tty", `job/${name}`, "--", "sh"),

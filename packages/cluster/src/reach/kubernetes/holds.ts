@@ -4,13 +4,29 @@
  * It outlives ovnha on purpose: a server must not start between two steps that exchange its files.
  */
 import type { Command } from "../../site/profile.ts";
-import { applyCommand, type Cluster, kubectl, type Manifest, podOnNode, selectorOf } from "./own-pods.ts";
+import { createCommand, type Cluster, kubectl, type Manifest, podOnNode, selectorOf } from "./own-pods.ts";
 import type { Workload } from "./workloads.ts";
 
 /** The label `app` of a pod that keeps the database pod away from its node. */
 export const HOLD = "ovnha-hold";
 /** The label `app` of a pod that keeps the controllers away from all nodes. */
 export const FREEZE = "ovnha-freeze";
+
+/** Annotations of a hold, which {@link signHolds} fills in. */
+export const PLAN_NOTE = "ovnha/plan";
+export const BY_NOTE = "ovnha/by";
+const ANNOTATIONS = {
+  "kubernetes.io/description":
+    'A plan of ovnha keeps pods of OVN Pending with this pod. Do not delete it: a server that starts without its file can create an empty cluster. "ovnha status" shows whether the plan still runs; if not, "ovnha recover" finishes it and removes this pod.',
+  [PLAN_NOTE]: "",
+  [BY_NOTE]: "",
+};
+
+/** Returns the command with the plan and its operator in the holds that it creates. Other commands stay as they are. */
+export function signHolds([program, ...args]: Command, plan: string, by: string): Command {
+  const signed = JSON.stringify({ ...ANNOTATIONS, [PLAN_NOTE]: plan, [BY_NOTE]: by });
+  return [program, ...args.map((word) => word.replaceAll(JSON.stringify(ANNOTATIONS), () => signed))];
+}
 
 const ONE_NODE = "kubernetes.io/hostname";
 /** All nodes that can run these pods have the same value. */
@@ -25,7 +41,7 @@ function holdPod(app: string, post: Post, like: Workload, away: readonly Workloa
   return {
     apiVersion: "v1",
     kind: "Pod",
-    metadata: { name: `${app}-${post.name}`, labels: { app } },
+    metadata: { name: `${app}-${post.name}`, labels: { app }, annotations: ANNOTATIONS },
     spec: {
       ...podOnNode(like, post.node, { command: ["sleep", "2147483647"], securityContext }),
       affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: terms } },
@@ -39,10 +55,10 @@ function deletePods(at: Cluster, selector: string, node: string | undefined, ...
   return kubectl(at, "delete", "pod", `--selector=${selector}`, ...where, ...options);
 }
 
-/** A node that shuts down ends its pods. The scheduler ignores those, and `kubectl apply` would not replace them. */
+/** A node that shuts down ends its pods. The scheduler ignores those, but their names would keep new holds from being created. */
 function putHolds(at: Cluster, app: string, pods: readonly Manifest[]): Command[] {
   const ended = "--field-selector=status.phase!=Running,status.phase!=Pending";
-  return [deletePods(at, `app=${app}`, undefined, ended), applyCommand(at, pods)];
+  return [deletePods(at, `app=${app}`, undefined, ended), createCommand(at, pods)];
 }
 
 /** The scheduler may look at a Pending pod again only after minutes, but it looks at a new one at once. */

@@ -13,11 +13,13 @@ export function kubectl(at: Cluster, ...words: readonly string[]): Command {
   return [at.kubectl ?? "kubectl", ...kubectlOptions(at), ...words];
 }
 
+/** `kubectl apply` would need the right to patch a hold that another plan has signed. */
+export const CREATE: string =
+  'text=$1; shift; printf %s "$text" | "$@" create --validate=false --filename=- || printf %s "$text" | "$@" get --output=name --filename=-';
+
 /** Creates objects unless they exist. A command has no input, so a shell passes the manifests on; it does not read them. */
-export function applyCommand(at: Cluster, items: readonly Manifest[]): Command {
-  const list = JSON.stringify({ apiVersion: "v1", kind: "List", items });
-  const apply = kubectl(at, "apply", "--validate=false", "--filename=-");
-  return ["sh", "-c", 'text=$1; shift; printf %s "$text" | "$@"', "ovnha", list, ...apply];
+export function createCommand(at: Cluster, items: readonly Manifest[]): Command {
+  return ["sh", "-c", CREATE, "ovnha", JSON.stringify({ apiVersion: "v1", kind: "List", items }), ...kubectl(at)];
 }
 
 export function mainContainer({ podSpec, container }: Workload): Container {

@@ -1,5 +1,6 @@
 /** The rights that ovnha needs on Kubernetes, and the Role that gives them. */
 import type { Command } from "../../site/profile.ts";
+import { CREATE } from "./own-pods.ts";
 
 /** `resource` may name a subresource, as in `pods/exec`. `name` limits the right to one object. */
 export type Right = {
@@ -27,7 +28,9 @@ export function rightsFor(commands: readonly Command[], namespace: string): Righ
     if (!command.includes(`--namespace=${namespace}`)) return [];
     const at = command.findIndex((word) => ["apply", "delete", "scale"].includes(word));
     const [verb, kind, name] = at < 0 ? [] : command.slice(at);
-    if (verb === "apply" && command.includes("ovnha")) return rights("pods", ["get", "create"]);
+    // Stored plans of earlier releases apply their holds.
+    if (command.includes(CREATE) || (verb === "apply" && command.includes("ovnha")))
+      return rights("pods", ["get", "create"]);
     if (verb === "delete" && kind === "pod" && name?.startsWith("--")) return rights("pods", ["list", "delete"]);
     const isWorkload = kind === "deployment" || kind === "statefulset";
     return verb === "scale" && isWorkload ? [{ verb: "patch", resource: `${kind}s/scale`, group: "apps", name }] : [];

@@ -12,7 +12,8 @@ export type Evidence = Pick<Examination, "observation" | "verdict" | "history" |
 };
 
 export function conclude(site: Site, { values, sources, ...evidence }: Evidence, isFull: boolean): Examination {
-  const { operations = [], northd: readings, chassis, limits, claims: contested, ...samples } = values;
+  const { operations: work, northd: readings, chassis, limits, claims: contested, ...samples } = values;
+  const { operations = [], leftovers } = work ?? {};
   const isChanging = operations.length > 0;
   const probes = probeSamples(evidence.probes);
   const found = noticesOf({
@@ -20,6 +21,7 @@ export function conclude(site: Site, { values, sources, ...evidence }: Evidence,
     ...samples,
     // An operation stops ovn-northd and more on purpose.
     ...(isChanging ? {} : { readings, chassis, limits, contested }),
+    leftovers,
     sources: isFull ? sources : {},
     probes,
     differing: evidence.contents.flatMap(({ database, type }) => (type === "different" ? database : [])),

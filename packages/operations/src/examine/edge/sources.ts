@@ -9,7 +9,7 @@ import {
   readCertificates,
   readContested,
 } from "@ovnha/cluster/internal";
-import { operationsUnderWay, type UnderWay } from "../../execute/lock/edge/under-way.ts";
+import { type OwnWork, readOwnWork } from "../../execute/lock/edge/leftovers.ts";
 import { lastDrill } from "../../memory/drill-record.ts";
 import type { SiteMemory } from "../../memory/edge/site-memory.ts";
 import { readBackups } from "./backups.ts";
@@ -18,7 +18,7 @@ type Judged = Pick<NoticeFacts, "observation" | "verdict">;
 
 /** What each source returns. */
 export type SourceValues = Pick<NoticeFacts, "chassis" | "backups" | "limits" | "certificates" | "drill" | "keeper"> & {
-  readonly operations?: readonly UnderWay[] | undefined;
+  readonly operations?: OwnWork | undefined;
   readonly northd?: NoticeFacts["readings"];
   readonly claims?: NoticeFacts["contested"];
 };
@@ -60,9 +60,9 @@ export const SOURCES: { readonly [Name in keyof SourceValues]-?: SourceDefinitio
     isUrgent: true,
     isSlow: true,
     ask(context) {
-      const operations = operationsUnderWay(context.reach.site, CLAIMS_MS);
-      context.isChanging = operations.then(({ length }) => length > 0).catch(() => false);
-      return () => operations;
+      const work = readOwnWork(context.reach.site, CLAIMS_MS, context.reach.signal);
+      context.isChanging = work.then(({ operations }) => operations.length > 0).catch(() => false);
+      return () => work;
     },
   },
   northd: {

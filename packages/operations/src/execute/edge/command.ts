@@ -1,6 +1,8 @@
 /** One command of a step, at its place. If it fails, the error says how much of it may have taken effect. */
 import { RunnerError, type RunResult } from "@ovnha/runner";
 import { BackupError } from "@ovnha/backup/core";
+import { signHolds } from "@ovnha/cluster/internal";
+import { whoAmI } from "../lock/edge/token.ts";
 import { PlanError } from "../../plan/error.ts";
 import type { Host } from "@ovnha/backup";
 import type { RunAction } from "../../plan/step.ts";
@@ -22,8 +24,9 @@ const NOT_STARTED: ReadonlySet<string> = new Set(["NOT_FOUND", "NOT_STARTED", "B
 export async function runCommand(action: RunAction, context: Context): Promise<string[]> {
   const host = (action.tools === true ? context.tools : context.host)(action.at);
   const text = `${host.runner.name}: ${commandText(action.command)}`;
+  const command = signHolds(action.command, context.planName ?? "", whoAmI());
   try {
-    const { exitCode, signal, stdout, stderr } = await run(action, host);
+    const { exitCode, signal, stdout, stderr } = await run({ ...action, command }, host);
     if (exitCode === 0) return [];
     const output = `${stderr.trim() || stdout.trim()}`.slice(0, 1000) || "it printed nothing";
     throw new PlanError(

@@ -13,6 +13,8 @@ export type FreshBackup = (
 ) => Promise<Readonly<Partial<Record<DatabaseKey, string>>>>;
 
 export interface Context extends Places {
+  /** The kind and the id of the plan, for the holds that it creates. */
+  readonly planName?: string;
   readonly signal: AbortSignal | undefined;
   readonly freshBackup: FreshBackup | undefined;
   /** Called if work that does not use these places has failed, which an outage may explain. */

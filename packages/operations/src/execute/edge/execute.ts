@@ -155,6 +155,7 @@ export async function execute(plan: Plan, options: ExecuteOptions): Promise<Resu
     signal,
     freshBackup,
     suspectLinks: () => links.suspect(),
+    planName: `${plan.kind} ${plan.id}`,
     fact: ({ fact }) => {
       const value = state.facts.get(fact);
       if (value !== undefined) return value;

@@ -6,6 +6,7 @@ import { hasActed, type PlanState } from "../../plan/progress.ts";
 import { follows, type PlanRecord, recordOf } from "../../plan/record.ts";
 import type { Places } from "../../survey/edge/places.ts";
 import { readRecords, writeRecord } from "../../survey/edge/records.ts";
+import { whoAmI } from "../lock/edge/token.ts";
 
 export class MemberRecords {
   readonly #plan: Plan;
@@ -47,7 +48,8 @@ export class MemberRecords {
     // An accidental cluster grows, so a colleague who takes over needs the verdict from the moment of the agreement.
     const isSilent =
       this.#written === undefined && !hasActed(this.#plan, state) && !state.undoing && !this.#plan.accidental;
-    const record = isSilent ? undefined : recordOf(this.#plan, site, state);
+    const known = isSilent ? undefined : recordOf(this.#plan, site, state);
+    const record = known && { ...known, by: whoAmI() };
     const text = JSON.stringify(record);
     if (record === undefined || text === this.#written) return;
     const asked = state.closed === undefined ? this.#reached : site.members;

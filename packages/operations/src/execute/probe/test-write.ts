@@ -20,9 +20,6 @@ export type ProbeTarget = {
   readonly row: string;
 };
 
-/** @deprecated Use {@link ProbeTarget}. */
-export type NoOpTarget = ProbeTarget;
-
 function member(json: Json, name: string): Json {
   return typeof json === "object" && json !== null && !Array.isArray(json)
     ? (json as Record<string, Json>)[name]

@@ -1,0 +1,51 @@
+/** The pods of ovnha are found in the listing that the runners need anyway. */
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { temporaryFolder } from "@ovnha/testkit";
+import { expect, test } from "vitest";
+import { parseSite } from "../../../src/index.ts";
+import { ownPodsOf, signHolds, throughFilePods } from "../../../src/internal.ts";
+import { runnerOf } from "../../../src/reach/edge/runners.ts";
+import { CentralHolds } from "../../../src/reach/kubernetes/holds.ts";
+import type { Workload } from "../../../src/reach/kubernetes/workloads.ts";
+
+const CENTRAL = { labels: { app: "ovn-central" }, container: "c", podSpec: { containers: [] } } as unknown as Workload;
+const BY = 'a "$&" b';
+
+const podOf = (app: string, node: string, phase: string) => ({
+  metadata: { name: `${app}-${node}`, labels: { app } },
+  spec: { nodeName: node },
+  status: { phase },
+});
+
+test("a signed hold names its plan, is no member's pod, and costs no kubectl of its own", async () => {
+  const folder = temporaryFolder();
+  const [kubectl, calls] = [join(folder, "kubectl"), join(folder, "calls")];
+  const commands = new CentralHolds({}, CENTRAL).stop("m1").map((each) => signHolds(each, "restore 0000aaaa", BY));
+  const [hold] = JSON.parse(commands.flat().find((word) => word.startsWith("{")) ?? "").items;
+  const items = [
+    { ...hold, status: { phase: "Pending" } },
+    podOf("ovnha-freeze", "m1", "Running"),
+    podOf("ovnha-hold", "m2", "Failed"),
+    podOf("ovnha-files", "m1", "Running"),
+    podOf("ovnha-files", "m2", "Pending"),
+  ];
+  writeFileSync(join(folder, "pods"), JSON.stringify({ items }));
+  writeFileSync(kubectl, `#!/bin/sh\necho "$*" >>${calls}\ncat ${folder}/pods\n`, { mode: 0o755 });
+  const members = [1, 2].map((n) => ({ name: `m${n}`, address: `192.0.2.${n}`, pod: { kubectl } }));
+  const site = parseSite(JSON.stringify({ profile: "kube-ovn", members }), "test");
+
+  const entered = site.members.map(({ tools }) => runnerOf(tools).run("true", []).catch(String));
+  const pods = await ownPodsOf(site, false);
+  for (const failure of await Promise.all(entered)) expect(failure).toContain("no pod with the labels app=ovn-central");
+  expect(readFileSync(calls, "utf8").trim().split("\n")).toEqual([
+    expect.stringContaining("--selector=app in (ovn-central,ovnha-hold,ovnha-freeze,ovnha-files)"),
+  ]);
+  expect(pods).toMatchObject([
+    { name: "ovnha-hold-m1", keepsAway: "databases", plan: "restore 0000aaaa", by: BY },
+    { name: "ovnha-freeze-m1", keepsAway: "controllers", plan: undefined },
+    { name: "ovnha-files-m1", keepsAway: undefined },
+  ]);
+  const hosts = throughFilePods(site, pods).members.map(({ host }) => host);
+  expect(hosts).toEqual([expect.objectContaining({ pod: "ovnha-files-m1" }), site.members[1]?.host]);
+});
