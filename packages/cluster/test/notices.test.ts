@@ -86,6 +86,16 @@ const FAULTS: readonly [string, Partial<NoticeFacts>][] = [
   ["critical northd-down", watched(() => [{ state: "stopped", absentSinceMs: 3 }])],
   ["critical northd-crashes", watched(() => [{ ...ACTIVE, northdLog: logOf(0, ...CRASH, ...CRASH) }])],
   ["warning northd-crashes", watched(() => [ACTIVE, { northdLog: logOf(0, ...CRASH, ...CRASH) }])],
+  ["warning northd-crashes", watched(() => [{ state: "unknown" }, { northdLog: logOf(0, ...CRASH, ...CRASH) }])],
+  [
+    "critical northd-down",
+    {
+      readings: watched(
+        () => [{ state: "stopped", absentSinceMs: 1 }],
+        () => ({ southCfg: 4 }),
+      ).readings.slice(0, 1),
+    },
+  ],
   ["warning northd-loses-lock", watched(() => [{ ...ACTIVE, northdLog: logOf(0, LOST, LOST, LOST) }])],
   ["critical northd-hung", watched(() => [silent(7), {}])],
   ["info northd-hung", watched((index) => [silent(index), {}])],

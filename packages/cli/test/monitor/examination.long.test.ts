@@ -31,6 +31,9 @@ describe.skipIf(realOvs() === "skip")("one examination", { timeout: 240_000 }, (
     const site = await OvnSite.start(3);
     await site.stop("m1 northd");
     await allReport(site, "northd-down");
+    const held = await site.ovnha("gate", "m2", "--hold", "--wait", "--no-reboot");
+    expect(held.code, held.out + held.err).toBe(0);
+    expect((await site.ovnha("metrics")).out).toContain('ovn_notice{code="northd-down",severity="critical"} 1');
   });
 
   test("of an ovn-northd that lacks the address of the leader, which no reset repairs", async () => {

@@ -15,6 +15,7 @@ import { bothWork, canCommit, hasNewLeader, leaderAgeMs } from "./databases.ts";
 import {
   hasAdvanced,
   hasNoWorker,
+  isBehind,
   isRunning,
   isWorking,
   keepsFailing,
@@ -36,6 +37,9 @@ const DROPS_LEAST = 3;
 const PATTERN_MS = 600_000;
 /** An orderly stop logs nothing either, so only so many ends without an error are more than an operator's restarts. */
 const SILENT_ENDS_LEAST = 5;
+
+/** An instance that has run this long since its last crash has translated what waited. In ms. */
+const STEADY_MS = 30_000;
 
 const ELSEWHERE = 'If it runs on other hosts, write "layout: { northd: false }" into the site file.';
 const NO_CHANGE = "so changes do not reach Southbound";
@@ -83,15 +87,15 @@ function worksElsewhere({ readings = [], isInPods }: NoticeFacts): boolean {
   if (last?.north?.hadNorthd !== true || last.members.length === 0 || isInPods === true) return false;
   const { sbCfgMs } = last.north;
   const wasAbsent = last.members.every((one) => one.state === "stopped" && (one.absentSinceMs ?? Infinity) <= sbCfgMs);
-  return wasAbsent && stalled(readings) === undefined;
+  const isFollowing = !isBehind(last) || (last.atMs - sbCfgMs < BEHIND_MINUTES * 60_000 && !stalled(readings));
+  return wasAbsent && isFollowing;
 }
 
 const crashes: NoticeDefinition = {
   code: "northd-crashes",
   severity: "critical",
   title: "ovn-northd ends again and again",
-  explanation:
-    "Its monitor or its service starts it again each time. This is a warning while an instance on another member works.",
+  explanation: "Its monitor or its service starts it again each time. This is a warning while an instance can work.",
   remedy: "Another start does not help. A person must find the cause in its log; often it is one row of Northbound.",
   command: DOCTOR,
   check(facts) {
@@ -102,7 +106,12 @@ const crashes: NoticeDefinition = {
     const [first] = loops;
     if (first === undefined) return undefined;
     const why = first.loop.error === undefined ? "" : ` Its last error is "${first.loop.error.message}".`;
-    const isSpared = membersOf(facts).some((one) => isWorking(one) && !loops.some((each) => each.one === one));
+    const isSpared = membersOf(facts).some((one) => {
+      const own = loops.find((each) => each.one === one)?.loop;
+      // An instance that computes, or whose host does not answer, may be the one that works.
+      if (own === undefined) return isRunning(one) || one.state === "unknown";
+      return isWorking(one) && (one.northdLog?.hostMs ?? 0) - (own.error?.atMs ?? Infinity) > STEADY_MS;
+    });
     const text = `ovn-northd on ${first.one.member} ${first.loop.text}.${why}`;
     return { text, severity: isSpared ? "warning" : "critical", command: readLog(first.one) };
   },

@@ -14,7 +14,7 @@ export type MemberClients = {
   readonly folder?: string | undefined;
   /** `state` is the letter of proc(5), and `ticks` the processor time so far. */
   readonly process?: { readonly pid: number; readonly state: string; readonly ticks: number } | undefined;
-  /** No ovn-northd has run there since this time (Unix time, ms). 0: there is no trace of one. Absent if that is not known. */
+  /** No ovn-northd has run there since this time (Unix time, ms). Absent if that is not known. */
   readonly absentSinceMs?: number | undefined;
   readonly northdLog?: ClientLog | undefined;
   readonly controllerLog?: ClientLog | undefined;

@@ -7,22 +7,27 @@ import type { Examination } from "./examination.ts";
 
 export type Evidence = Pick<Examination, "observation" | "verdict" | "history" | "before" | "probes" | "contents"> & {
   readonly values: SourceValues;
+  /** It is one of many samples, as those of an exporter are. */
+  readonly isFollowed?: true;
   /** Whether each source could be read. */
   readonly sources: Readonly<Record<string, boolean>>;
 };
 
-export function conclude(site: Site, { values, sources, ...evidence }: Evidence, isFull: boolean): Examination {
+export function conclude(
+  site: Site,
+  { values, sources, isFollowed, ...evidence }: Evidence,
+  isFull: boolean,
+): Examination {
   const { operations: work, northd: readings, chassis, limits, claims: contested, ...samples } = values;
   const { operations = [], leftovers } = work ?? {};
   const isChanging = operations.length > 0;
+  const around = { readings, chassis, limits, contested, sources: isFull ? sources : {} };
   const probes = probeSamples(evidence.probes);
   const found = noticesOf({
     ...evidence,
-    ...samples,
-    // An operation stops ovn-northd and more on purpose.
-    ...(isChanging ? {} : { readings, chassis, limits, contested }),
+    // An operation stops ovn-northd and more on purpose. A hold can last for a day, so the alarms of a followed site stay.
+    ...(isChanging && !isFollowed ? {} : { ...samples, ...around }),
     leftovers,
-    sources: isFull ? sources : {},
     probes,
     differing: evidence.contents.flatMap(({ database, type }) => (type === "different" ? database : [])),
     isInPods: site.profile.pods !== undefined,

@@ -42,7 +42,7 @@ export interface Examination {
   readonly causes: readonly FindingCause[];
   /** What is wrong around the databases, the worst first. */
   readonly notices: readonly FoundNotice[];
-  /** While there is one, change nothing. ovn-northd and the chassis are not judged then. */
+  /** While there is one, change nothing. A single examination judges nothing around the databases then. */
   readonly operations: readonly UnderWay[];
   readonly probes: readonly (ProbeResult & { readonly database: string })[];
   readonly contents: readonly (ContentResult & { readonly database: string })[];

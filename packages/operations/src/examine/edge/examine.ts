@@ -16,7 +16,6 @@ const LOGS = ["log", "other logs", "version"] as const;
 const EXTRAS = ["storage", "memory", "disk"] as const;
 /** What is asked often leaves out the content of large files. */
 const BRIEF = { extras: EXTRAS, fileBytesMax: 33_554_432 };
-const WHOLE = { extras: [...EXTRAS, ...LOGS] };
 /** Findings need up to three samples to be certain. */
 const SAMPLES = { usual: 3, moreMax: 10 };
 /** Between two samples, in ms. A leader that hands over has a successor before the second look of a glance. */
@@ -74,7 +73,7 @@ export class Examiner implements Disposable {
       if (!isGlance) onProgress?.(`asking the members … ${number} of ${Math.max(number, samples)}`);
       const more = number - samples;
       const begun = new Map(more < 0 ? [] : this.#definitions.map(([name, { ask }]) => [name, ask(context)]));
-      const observation = await this.#observe(isGlance ? { ...BRIEF, ...(more > 0 && WHOLE) } : WHOLE);
+      const observation = await this.#observe(questionsAt(depth, more));
       const tracked = await context.memory.track(this.#history, observation);
       context.earlier ??= observation;
       if (more >= 0 && !needsMore(depth, tracked.verdict, more)) return this.#finish(observation, tracked, begun);
@@ -124,7 +123,7 @@ export class Examiner implements Disposable {
     this.#stop.abort();
   }
 
-  async #observe(asked: Pick<ObserveOptions, "extras" | "fileBytesMax">): Promise<Observation> {
+  async #observe(asked: Questions): Promise<Observation> {
     const { site, signal } = this.#context.reach;
     const { databases } = this.#options;
     this.#previous = await observe(site, { ...asked, databases, previous: this.#previous, signal });
@@ -159,7 +158,7 @@ export class Examiner implements Disposable {
     const isFirst = this.#context.earlier === undefined;
     const read = await this.#read(observation, tracked, new Map(), patienceOf);
     if (isFirst) this.#sources.delete("claims");
-    return this.#conclude({ ...read, ...tracked, observation, probes, contents: [] });
+    return this.#conclude({ ...read, ...tracked, observation, probes, contents: [], isFollowed: true });
   }
 
   async #read(
@@ -193,6 +192,14 @@ export class Examiner implements Disposable {
     this.#history = evidence.history;
     return conclude(this.#context.reach.site, evidence, this.#options.depth === "full");
   }
+}
+
+type Questions = Pick<ObserveOptions, "extras" | "fileBytesMax">;
+
+/** `more`: how many samples beyond the least number this one is. What clients log must not keep a planner from acting. */
+function questionsAt(depth: ExamineOptions["depth"], more: number): Questions {
+  if (depth === "glance") return more > 0 ? { ...BRIEF, extras: [...EXTRAS, ...LOGS] } : BRIEF;
+  return { extras: [...EXTRAS, ...LOGS.filter((extra) => depth === "full" || extra !== "other logs")] };
 }
 
 function isWrong({ databases }: Verdict): boolean {

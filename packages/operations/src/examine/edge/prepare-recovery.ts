@@ -68,7 +68,7 @@ export async function prepareRecovery(site: Site, request: RecoveryRequest): Pro
     ]);
   let [survey, others] = await look();
   if (await outlive(site, others, request)) [survey, others] = await look();
-  const examination = await examineSurvey(site, survey, memory, request.signal);
+  const examination = await examineSurvey(site, survey, memory, request);
   survey = { ...survey, notices: examination.notices };
   const records = survey.hosts.records ?? [];
   const isLatest = last !== undefined && !records.some((other) => isLater(other, last, own));
@@ -102,10 +102,10 @@ async function examineSurvey(
   site: Site,
   { observation, history }: Survey,
   memory: SiteMemory,
-  signal: AbortSignal | undefined,
+  { databases, signal }: RecoveryRequest,
 ): Promise<Examination> {
   const works = canCommit({ observation, verdict: assess(observation, { history }) });
-  using examiner = new Examiner(site, { depth: works ? "glance" : "databases", memory, history, signal });
+  using examiner = new Examiner(site, { depth: works ? "glance" : "databases", memory, databases, history, signal });
   return await examiner.judge(observation);
 }
 

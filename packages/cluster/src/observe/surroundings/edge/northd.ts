@@ -35,7 +35,6 @@ if [ -n "$logs" ]; then
       LC_ALL=C sed -nE -e "/${NOTABLE}/{s/^/$name /p;d;}" -e "\\$s/^/$name /p" && echo
   done
   [ -e "$file" ] || date -r "$folder" +'changed %s'
-  [ -e "$file" ] || [ -e "$logs/ovn-northd.log" ] || ! [ -x "$logs" ] || echo "trace none"
 fi
 [ -n "$pid" ] || { echo "pid none"; exit 0; }
 read -r stat <"/proc/$pid/stat" && echo "process $stat"
@@ -89,8 +88,7 @@ export async function readClients(
     hostMs,
   }));
   // An instance that ends removes its pid file, which changes the folder. The time is in whole seconds.
-  const [changedMs] = lines("changed").map((seconds) => 1_000 * (Number(seconds) + 1));
-  const absentSinceMs = lines("trace").length > 0 && member.northd === undefined ? 0 : changedMs;
+  const [absentSinceMs] = lines("changed").map((seconds) => 1_000 * (Number(seconds) + 1));
   return { ...seen, process: processIn(lines), absentSinceMs, northdLog, controllerLog };
 }
 
@@ -119,6 +117,8 @@ async function answerIn(lines: Lines, call: NorthdCall, commands: readonly strin
     text: line.replace(/^\d+ ?/, ""),
   }));
   const failure = answers.find(({ code }) => code !== 0 && code !== 2);
+  // The first question can wake it for a long computation, so the answer to that one stays valid.
+  if (failure !== undefined && commands === QUESTIONS && answers[0]?.code === 0) return [answers[0].text];
   if (failure === undefined)
     return answers.length < commands.length
       ? "unknown"
