@@ -160,7 +160,7 @@ describe("after a colleague's rebuild", () => {
 
   it("two members that were away join, unless a later leader has written other entries than the source has", () => {
     const back = (state: State): State => state.cluster(NEXT, [1], 9e12).with("dead", 2, 3);
-    const after = (term: number): RecoveryPlan => {
+    const after = (term: number | undefined): RecoveryPlan => {
       const successions = record("done").successions.map((one) => ({
         ...one,
         source: { name: "", clusterId: CLUSTER, index: 5_000_000_000, term },
@@ -168,6 +168,8 @@ describe("after a colleague's rebuild", () => {
       return plan(surveyOf(back, { ...more, hosts: { records: [record("done", { successions })] } }));
     };
     expect([after(1_000).actions.at(-1), after(1_000).questions]).toEqual(["[nb, sb] replace m2, m3", []]);
+    // A record of an earlier release has no term.
+    expect(after(undefined).steps).toEqual([]);
     expect([after(0).steps, after(0).questions[0]?.remedy]).toEqual([
       [],
       expect.stringMatching(/^to keep the present/),

@@ -141,9 +141,13 @@ function isLater(other: PlanRecord, { plan }: LastRecovery, own: PlanRecord | un
   return (own !== undefined && follows(other, own)) || other.atMs > plan.createdMs;
 }
 
+/** Clients go on writing to an accidental cluster, so the agreement to give it up ends after this time, in ms. */
+const VERDICT_MS = 86_400_000;
+
 /** A rebuild that has not moved a file is planned again, because its copy of the best file may be out of date. */
 function canResume({ plan, state }: LastRecovery): boolean {
   if (state.closed !== undefined || state.undoing) return false;
+  if (plan.accidental !== undefined && Date.now() - plan.createdMs > VERDICT_MS) return false;
   return plan.rebuilt.length === 0 || isHalfDone(plan, state) || hasFinished(state, "move");
 }
 

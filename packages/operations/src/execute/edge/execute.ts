@@ -83,7 +83,7 @@ export async function execute(plan: Plan, options: ExecuteOptions): Promise<Resu
   if (first.kind === "closed")
     return { outcome: first.outcome, canUndo: undoOf(plan, state, workFolder), state, notes: [] };
   if (runners === undefined) await checkRights(site, commandsHere(plan));
-  const members = new MemberRecords(plan, places);
+  const members = new MemberRecords(plan, places, direction === "undo");
   // This comes before the claim, which would tell every operator that this plan is half done.
   await members.refuseOvertaken(state);
   if (direction === "undo" && hasServed(plan, state)) {

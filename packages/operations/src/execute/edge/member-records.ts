@@ -15,8 +15,9 @@ export class MemberRecords {
   #reached: readonly SiteMember[];
   #written: string | undefined;
 
-  constructor(plan: Plan, places: Places) {
-    this.#plan = plan;
+  /** `isUndo`: an operator has asked to take the plan back, and so withdraws its verdict on accidental clusters. */
+  constructor(plan: Plan, places: Places, isUndo = false) {
+    this.#plan = isUndo ? { ...plan, accidental: [] } : plan;
     this.#places = places;
     this.#reached = places.site.members;
   }

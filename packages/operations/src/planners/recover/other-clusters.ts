@@ -33,10 +33,11 @@ export function repairOfOutsider(situation: Situation, server: Server, clusterId
   const present = clustersOf(servers);
   const hasOwn = present.has(situation.clusterId ?? "");
   // A cluster that could still work needs each of its members for that, so they are given up only together.
+  // Without the term of the source, an entry that they have committed cannot be told from one that the source had.
+  const isProved = (one: Server): boolean =>
+    one.flaw === undefined && lineage.carriedBy(clusterId)?.term !== undefined && isCarriedOver(situation, one);
   const isSuperseded =
-    kind === "ended"
-      ? isCarriedOver(situation, server)
-      : hasOwn && present.get(clusterId)?.every((one) => isCarriedOver(situation, one)) === true;
+    kind === "ended" ? isCarriedOver(situation, server) : hasOwn && present.get(clusterId)?.every(isProved) === true;
   if (isSuperseded) return { ...giveUp("file from before a rebuild"), isSuperseded };
   // Even a single file of a cluster that has ended can have the newest rows: what this machine remembers may be out of date.
   const content = `${rows[clusterId] ?? "the"} rows`;
