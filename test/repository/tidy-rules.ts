@@ -44,6 +44,10 @@ export const FOLDER_ORDER: Readonly<Record<string, readonly string[]>> = {
     ...["input", "status", "control", "site", "reach", "observe", "quorum", "history"],
     ...["findings", "verdict", "notices", "paste", "metrics"],
   ],
+  cli: [
+    ...["terminal", "site", "report", "page", "types", "backup", "file", "change", "cluster", "drill", "keep"],
+    ...["sandbox", "sim", "reference", "deprecated"],
+  ],
   operations: ["plan", "survey", "memory", "steps", "planners", "rehearse", "execute", "examine", "keeper"],
 };
 
@@ -222,7 +226,9 @@ function checkFolders({ path, place, imports }: Source): Complaint[] {
   if (!order.includes(own)) return [{ rule: "imports", path, line: 1, message: `${own} is not a layer; ${layers}` }];
   return imports.flatMap(({ specifier, line }): Complaint[] => {
     const file = specifier.startsWith(".") ? resolve(path, specifier) : path;
-    const target = BELOW_ALL_FOLDERS.test(file) ? own : folderOf(file);
+    // The earlier commands translate their arguments, and then run the whole program.
+    const isOldCommand = own === "deprecated" && file.endsWith("/src/program.ts");
+    const target = BELOW_ALL_FOLDERS.test(file) || isOldCommand ? own : folderOf(file);
     if (target !== undefined && order.indexOf(target) <= order.indexOf(own)) return [];
     const message = `${own} imports ${specifier}, but may import only from folders before it; ${layers}`;
     return [{ rule: "imports", path, line, message }];

@@ -6,7 +6,7 @@ import { DbFile } from "@ovnha/dbfile";
 import type { FoundDatabase } from "@ovnha/dbfile/core";
 import type { Command } from "commander";
 import type { CommandContext } from "../command.ts";
-import { onFile } from "../file/text.ts";
+import { onFile } from "./on-file.ts";
 import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
 import type { Terminal } from "../terminal/terminal.ts";

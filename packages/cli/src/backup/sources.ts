@@ -4,7 +4,7 @@ import { tlsOf } from "@ovnha/cluster";
 import { DATABASE_OF, databaseName, type Site } from "@ovnha/cluster/core";
 import { inspect } from "@ovnha/dbfile";
 import { parseRemotes } from "@ovnha/ovsdb/core";
-import { onFile } from "../file/text.ts";
+import { onFile } from "./on-file.ts";
 import type { SiteFlags } from "../site/options.ts";
 import { clientRemotesOf } from "@ovnha/cluster/internal";
 import { resolveSite } from "../site/site.ts";

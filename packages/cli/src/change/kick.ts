@@ -2,7 +2,7 @@
 import { planKick } from "@ovnha/operations";
 import { combinePlans } from "@ovnha/operations/core";
 import type { Command } from "commander";
-import { survey } from "../cluster/survey.ts";
+import { survey } from "../report/examine.ts";
 import type { CommandContext } from "../command.ts";
 import { databasesNamed } from "../site/members.ts";
 import { addChangeOptions, type ChangeFlags, operate } from "./operate.ts";

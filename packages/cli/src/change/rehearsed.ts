@@ -1,7 +1,7 @@
 /** Rehearses a plan before it is shown. */
 import type { Observation, Site } from "@ovnha/cluster/core";
 import { type Plan, rehearsePlan } from "@ovnha/operations";
-import { examineShown } from "../cluster/survey.ts";
+import { examineShown } from "../report/examine.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
 type Evidence = NonNullable<Parameters<typeof rehearsePlan>[3]> & {

@@ -1,8 +1,8 @@
 /** `ovnha restart`: restarts members one after another, the leaders last. */
 import { planRestart } from "@ovnha/operations";
 import type { Command } from "commander";
-import { addAcceptOption } from "../cluster/accept.ts";
-import { survey } from "../cluster/survey.ts";
+import { addAcceptOption } from "./accept.ts";
+import { survey } from "../report/examine.ts";
 import type { CommandContext } from "../command.ts";
 import { memberNamed } from "../site/members.ts";
 import { time } from "../terminal/arguments.ts";

@@ -1,7 +1,7 @@
 /** `ovnha timer`: changes the election timer, in steps that the servers accept. */
 import { planTimer } from "@ovnha/operations";
 import type { Command } from "commander";
-import { survey } from "../cluster/survey.ts";
+import { survey } from "../report/examine.ts";
 import type { CommandContext } from "../command.ts";
 import { databaseNamed } from "../site/members.ts";
 import { time } from "../terminal/arguments.ts";

@@ -12,12 +12,12 @@ import { printJson } from "../terminal/json.ts";
 import { addRiskOption, type RiskFlags } from "../terminal/risk.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { duration, print } from "../terminal/text.ts";
-import { withSiteOptions } from "./advice.ts";
-import { conclude, type NextStep, printConclusion } from "./conclusion.ts";
+import { withSiteOptions } from "../report/advice.ts";
+import { conclude, type NextStep, printConclusion } from "../report/conclusion.ts";
 import { keepHistory, readHistory } from "./history.ts";
-import { typedNotices } from "./notices.ts";
-import { printStatus } from "./render.ts";
-import { examineShown } from "./survey.ts";
+import { typedNotices } from "../report/notices.ts";
+import { printStatus } from "../report/render.ts";
+import { examineShown } from "../report/examine.ts";
 
 type Flags = SiteFlags &
   RiskFlags & {

@@ -10,8 +10,8 @@ import {
   type Verdict,
 } from "@ovnha/cluster/core";
 import { duration } from "../terminal/text.ts";
-import { type Notice, noticeLine } from "./notices.ts";
-import { stateOf } from "./state.ts";
+import { type Notice, noticeLine } from "../report/notices.ts";
+import { stateOf } from "../report/state.ts";
 
 type About = { readonly atMs: number; readonly database: string };
 

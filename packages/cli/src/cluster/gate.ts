@@ -13,7 +13,7 @@ import { printJson } from "../terminal/json.ts";
 import type { RiskFlags } from "../terminal/risk.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
 import { print } from "../terminal/text.ts";
-import { addAcceptOption } from "./accept.ts";
+import { addAcceptOption } from "../change/accept.ts";
 import { runGuarded } from "./guarded.ts";
 import { printHold, release } from "./hold.ts";
 import { memoryOf } from "../site/memory.ts";

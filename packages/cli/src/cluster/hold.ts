@@ -1,11 +1,11 @@
 /** Shows and ends what keeps other operations out: holds of the gate, and claims of plans. */
 import type { Site } from "@ovnha/cluster";
-import { releaseClaims, type UnderWay } from "@ovnha/operations";
+import { releaseClaims } from "@ovnha/operations";
 import type { SiteFlags } from "../site/options.ts";
 import { quoted, siteArguments } from "../site/site.ts";
 import { confirm, type ConfirmFlags } from "../terminal/confirm.ts";
 import { EXIT } from "../terminal/exit.ts";
-import { colours, type Terminal } from "../terminal/terminal.ts";
+import type { Terminal } from "../terminal/terminal.ts";
 import { print } from "../terminal/text.ts";
 
 export function printHold(terminal: Terminal, member: string | undefined, forMs: number, flags: SiteFlags): void {
@@ -17,12 +17,6 @@ export function printHold(terminal: Terminal, member: string | undefined, forMs:
   terminal.out(
     `To end the hold earlier:\n  ovnha gate${member === undefined ? "" : ` ${quoted(member)}`} --release${siteArguments(flags)}\n`,
   );
-}
-
-export function printUnderWay(terminal: Terminal, operations: readonly UnderWay[]): void {
-  const { bold } = colours(terminal);
-  for (const { text, remedy } of operations)
-    print(terminal, `\n${bold("Change nothing now")}: ${text}\n${bold("What to do")}: ${remedy}\n`);
 }
 
 /** `gate --release`. With a member, it ends only that member's hold: a script must not end the hold of the next operator. */

@@ -8,8 +8,8 @@ import { addSiteOptions, type SiteFlags } from "../site/options.ts";
 import { readSiteFor, resolveSite } from "../site/site.ts";
 import { EXIT } from "../terminal/exit.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { type Routes, serveHttp } from "./http-server.ts";
-import { examineOptions } from "./survey.ts";
+import { type Routes, serveHttp } from "../terminal/http-server.ts";
+import { examineOptions } from "../report/examine.ts";
 
 type Flags = SiteFlags & { readonly listen?: string; readonly probe?: boolean };
 

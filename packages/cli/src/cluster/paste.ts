@@ -12,9 +12,9 @@ import { exitOfHealth } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
 import { count, print, table } from "../terminal/text.ts";
-import { memberRows } from "./member-rows.ts";
+import { memberRows } from "../report/member-rows.ts";
 import { readPasted } from "./paste-input.ts";
-import { factsOf, HEALTH_WORDS, renderCause } from "./render.ts";
+import { factsOf, HEALTH_WORDS, renderCause } from "../report/render.ts";
 
 /** Every other option is about a live cluster, also those that `doctor` gets later. */
 const FOR_FILES: ReadonlySet<string> = new Set(["db", "json"]);

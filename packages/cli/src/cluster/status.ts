@@ -8,11 +8,11 @@ import { addSiteOptions, type SiteFlags } from "../site/options.ts";
 import { quoted, resolveSite, siteArguments } from "../site/site.ts";
 import { EXIT, exitOfHealth } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
-import { withSiteOptions } from "./advice.ts";
-import { conclude, printConclusion } from "./conclusion.ts";
-import { typedNotices } from "./notices.ts";
-import { examineOptions } from "./survey.ts";
-import { printStatus } from "./render.ts";
+import { withSiteOptions } from "../report/advice.ts";
+import { conclude, printConclusion } from "../report/conclusion.ts";
+import { typedNotices } from "../report/notices.ts";
+import { examineOptions } from "../report/examine.ts";
+import { printStatus } from "../report/render.ts";
 import { UsageError } from "../terminal/errors.ts";
 
 const STARTS = ["ssh", "pod", "control"] as const;

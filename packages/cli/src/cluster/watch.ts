@@ -12,9 +12,9 @@ import { colours, type Terminal } from "../terminal/terminal.ts";
 import { print } from "../terminal/text.ts";
 import { wrap } from "../terminal/wrap.ts";
 import { type ClusterEvent, type EventState, eventText, nextEvents, type Noticed, noticeEvents } from "./events.ts";
-import { noticeLine, typedNotices } from "./notices.ts";
-import { examineOptions } from "./survey.ts";
-import { renderStatus } from "./render.ts";
+import { noticeLine, typedNotices } from "../report/notices.ts";
+import { examineOptions } from "../report/examine.ts";
+import { renderStatus } from "../report/render.ts";
 
 type Flags = SiteFlags & { readonly interval: number; readonly lines?: boolean; readonly json?: boolean };
 

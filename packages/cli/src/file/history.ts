@@ -6,7 +6,8 @@ import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
 import { visibleLine } from "../terminal/output.ts";
 import { print } from "../terminal/text.ts";
-import { dateText, onFile, plainValue, valueText } from "./text.ts";
+import { dateText, plainValue, valueText } from "./text.ts";
+import { onFile } from "../backup/on-file.ts";
 
 /** No person reads more changes of one row. */
 const CHANGES_MAX = 100_000;

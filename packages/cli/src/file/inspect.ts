@@ -6,7 +6,8 @@ import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
 import { print, size } from "../terminal/text.ts";
 import { databaseFiles } from "./paths.ts";
-import { dateText, onFile } from "./text.ts";
+import { dateText } from "./text.ts";
+import { onFile } from "../backup/on-file.ts";
 
 const HELP = `
 Checks every record of the file. A server can use the file meanwhile.`;

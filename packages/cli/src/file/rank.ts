@@ -7,7 +7,7 @@ import { printJson } from "../terminal/json.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
 import { print, table } from "../terminal/text.ts";
 import { databaseFiles, type NamedFile } from "./paths.ts";
-import { onFile } from "./text.ts";
+import { onFile } from "../backup/on-file.ts";
 
 const HELP = `
 Give the files of all members, or copies of them. Nothing is changed.

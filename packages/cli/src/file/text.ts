@@ -1,16 +1,5 @@
-/** What the commands that read database files share. */
-import { fromDbFile } from "@ovnha/backup";
-import { DbFileError } from "@ovnha/dbfile";
+/** The values in database files, as text. */
 import { stringifyJson } from "@ovnha/ovsdb/core";
-
-/** Runs work on a file; its errors name the file and say what to do. */
-export async function onFile<T>(path: string, work: () => Promise<T>): Promise<T> {
-  try {
-    return await work();
-  } catch (error) {
-    throw error instanceof DbFileError ? fromDbFile(error, path) : error;
-  }
-}
 
 export function dateText(ms: number | undefined): string {
   return ms === undefined ? "-" : new Date(ms).toISOString();

@@ -11,8 +11,8 @@ import {
   viewDatabase,
 } from "@ovnha/cluster/core";
 import { urgentRemedy } from "@ovnha/cluster/internal";
-import { type MemberRow, memberRows } from "../cluster/member-rows.ts";
-import { factsOf, sightingsOf } from "../cluster/render.ts";
+import { type MemberRow, memberRows } from "../report/member-rows.ts";
+import { factsOf, sightingsOf } from "../report/render.ts";
 import { count, size } from "../terminal/text.ts";
 import { linksPicture } from "./links.ts";
 import { type Markup, markup } from "./markup.ts";

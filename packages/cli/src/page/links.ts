@@ -1,6 +1,6 @@
 /** The members of one database on a circle, with the Raft links between them. */
 import { type DatabaseView, linkState } from "@ovnha/cluster/core";
-import { type MemberRow, OTHER_CLUSTER } from "../cluster/member-rows.ts";
+import { type MemberRow, OTHER_CLUSTER } from "../report/member-rows.ts";
 import { type Markup, markup, shortened } from "./markup.ts";
 
 const WIDTH = 340;

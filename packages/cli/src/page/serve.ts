@@ -1,6 +1,6 @@
 /** `ovnha status --listen`: samples the members at its own pace, so that readers of the page add no load to them. */
 import { setTimeout as pause } from "node:timers/promises";
-import { type Reply, serveHttp } from "../cluster/http-server.ts";
+import { type Reply, serveHttp } from "../terminal/http-server.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { type Snapshot, statusPage } from "./status-page.ts";
 

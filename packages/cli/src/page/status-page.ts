@@ -2,9 +2,9 @@
 import { groupByCause, type DatabaseVerdict, type Health, type Observation, type Verdict } from "@ovnha/cluster/core";
 import type { UnderWay } from "@ovnha/operations";
 import { htmlPage } from "@ovnha/simulator/core";
-import { HEALTH_WORDS, headline } from "../cluster/render.ts";
-import { shownNotices } from "../cluster/conclusion.ts";
-import type { Notice } from "../cluster/notices.ts";
+import { HEALTH_WORDS, headline } from "../report/render.ts";
+import { shownNotices } from "../report/conclusion.ts";
+import type { Notice } from "../report/notices.ts";
 import { databaseSection } from "./database.ts";
 import { LIVE_SCRIPT } from "./live-script.ts";
 import { type Markup, markup, timeOf } from "./markup.ts";

@@ -3,7 +3,7 @@ import { assess, groupByCause, type Finding, type FindingCode, FINDINGS } from "
 import { SampleCluster } from "@ovnha/testkit/sample-cluster";
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { renderStatus } from "../../src/cluster/render.ts";
+import { renderStatus } from "../../src/report/render.ts";
 import { statusPage } from "../../src/page/status-page.ts";
 import { fakeTerminal } from "../support/terminal.ts";
 

@@ -4,8 +4,8 @@ import { diagnose } from "@ovnha/cluster/internal";
 import { SampleCluster } from "@ovnha/testkit/sample-cluster";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { conclude, printConclusion } from "../../src/cluster/conclusion.ts";
-import { printStatus } from "../../src/cluster/render.ts";
+import { conclude, printConclusion } from "../../src/report/conclusion.ts";
+import { printStatus } from "../../src/report/render.ts";
 import { statusPage } from "../../src/page/status-page.ts";
 import { fakeTerminal } from "../support/terminal.ts";
 

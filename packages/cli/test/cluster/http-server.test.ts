@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { text } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";
-import { type Routes, serveHttp } from "../../src/cluster/http-server.ts";
+import { type Routes, serveHttp } from "../../src/terminal/http-server.ts";
 
 const UP: Routes = { "/metrics": () => ({ text: "up 1\n" }) };
 

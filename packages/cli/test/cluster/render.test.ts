@@ -5,7 +5,7 @@ import { SampleCluster } from "@ovnha/testkit/sample-cluster";
 import { LAB_SAMPLES } from "@ovnha/testkit/status-samples";
 
 import { describe, expect, it } from "vitest";
-import { renderFinding, renderStatus } from "../../src/cluster/render.ts";
+import { renderFinding, renderStatus } from "../../src/report/render.ts";
 import { screenText } from "../../src/cluster/watch.ts";
 import { fakeTerminal } from "../support/terminal.ts";
 import { wrap } from "../../src/terminal/wrap.ts";

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { DATABASE_OF } from "@ovnha/cluster/core";
 import { freePort, runCommand, SCHEMAS, startProcess, temporaryFolder, waitFor } from "@ovnha/testkit";
 import { onTestFinished } from "vitest";
-import type { Notice } from "../../src/cluster/notices.ts";
+import type { Notice } from "../../src/report/notices.ts";
 import { parsed, type Ran, run } from "../support/terminal.ts";
 
 type Key = "nb" | "sb";

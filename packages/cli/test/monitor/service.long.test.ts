@@ -4,7 +4,7 @@ import { connect } from "node:net";
 import { join } from "node:path";
 import { realOvs, runCommand, SCHEMAS, waitFor } from "@ovnha/testkit";
 import { describe, expect, test } from "vitest";
-import type { Notice } from "../../src/cluster/notices.ts";
+import type { Notice } from "../../src/report/notices.ts";
 import { OvnSite } from "./ovn-site.ts";
 
 /** Expects exactly one notice, with these words, and the exit code of its severity. */

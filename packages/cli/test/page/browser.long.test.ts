@@ -4,7 +4,7 @@ import { type Browser, hasBrowser, startBrowser } from "@ovnha/testkit/browser";
 import { fault, foundingDisaster, startLoopback } from "@ovnha/testkit/loopback";
 import { SampleCluster } from "@ovnha/testkit/sample-cluster";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { serveHttp } from "../../src/cluster/http-server.ts";
+import { serveHttp } from "../../src/terminal/http-server.ts";
 import { STALE_MS } from "../../src/page/live-script.ts";
 import { onePage } from "../../src/page/one-page.ts";
 import { serveStatus } from "../../src/page/serve.ts";

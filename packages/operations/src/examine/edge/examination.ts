@@ -43,9 +43,9 @@ export interface Examination {
   /** What is wrong around the databases, the worst first. */
   readonly notices: readonly FoundNotice[];
   /** While there is one, change nothing. A single examination judges nothing around the databases then. */
-  readonly operations: readonly UnderWay[];
-  readonly probes: readonly (ProbeResult & { readonly database: string })[];
-  readonly contents: readonly (ContentResult & { readonly database: string })[];
+  readonly operations: UnderWay[];
+  readonly probes: (ProbeResult & { readonly database: string })[];
+  readonly contents: (ContentResult & { readonly database: string })[];
   /** The values behind the notices. */
   readonly surroundings: SiteSamples;
   /** For the next examination. */

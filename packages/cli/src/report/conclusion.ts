@@ -5,7 +5,6 @@ import { type Notice, printNotices } from "./notices.ts";
 import { EXIT, exitOfHealth } from "../terminal/exit.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
 import { print } from "../terminal/text.ts";
-import { printUnderWay } from "./hold.ts";
 
 /** All that a command has found. Failed test writes and different content are among the notices. */
 export type Report = {
@@ -65,4 +64,10 @@ export function printConclusion(terminal: Terminal, report: Report, conclusion: 
   const rest = headline === "Nothing is wrong" ? ` ${allIsWell}` : `${mark}${text === undefined ? "" : ` ${text}`}`;
   print(terminal, `\n${colours(terminal).bold(headline)}${rest}\n`);
   for (const command of commands) terminal.out(`  ${command}\n`);
+}
+
+function printUnderWay(terminal: Terminal, operations: readonly UnderWay[]): void {
+  const { bold } = colours(terminal);
+  for (const { text, remedy } of operations)
+    print(terminal, `\n${bold("Change nothing now")}: ${text}\n${bold("What to do")}: ${remedy}\n`);
 }

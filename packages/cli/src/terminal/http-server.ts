@@ -1,8 +1,8 @@
 /** The HTTP server behind every `--listen`. It answers GET and HEAD for a fixed set of paths. */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { type AddressInfo, isIP, type Socket } from "node:net";
-import { UsageError } from "../terminal/errors.ts";
-import type { Terminal } from "../terminal/terminal.ts";
+import { UsageError } from "./errors.ts";
+import type { Terminal } from "./terminal.ts";
 
 /** Default: status 200, plain text. Names of headers are in lower case. */
 export type Reply = {
