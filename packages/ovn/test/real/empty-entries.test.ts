@@ -12,11 +12,11 @@ test.skipIf(realOvs() === "skip")("a write without an effect does not reach the 
   await nb.apply({ owner: "ports", Logical_Switch: [{ name: "web", ports }] });
   await nb.apply({ owner: "groups", Port_Group: [{ name: "pg" }] });
   const rows = await nb.transact((tx) => tx.select("Logical_Switch_Port", { columns: ["_uuid", "name"] }));
-  const add = (port: string, options = {}) =>
+  const add = (port: string) =>
     nb.transact((tx) => {
       const uuids = rows.filter(({ name }) => name === port).map(({ _uuid }) => _uuid);
       return tx.where("Port_Group", { name: "pg" }).mutate((row) => row.ports.insert(...uuids));
-    }, options);
+    });
   const outdated = await nb.plan({ owner: "groups", Port_Group: [{ name: "pg", ports: ["goes"] }] });
   await nb.apply({ owner: "ports", Logical_Switch: [{ name: "web", ports: ports.slice(0, 1) }] });
 
@@ -24,7 +24,6 @@ test.skipIf(realOvs() === "skip")("a write without an effect does not reach the 
   await expect(outdated.apply()).rejects.toThrow();
   await nb.apply({ owner: "groups", Port_Group: [{ name: "pg" }] });
   for (const options of [{}, { once: true }, { dryRun: true }, { comment: "a comment" }]) {
-    expect(await add("goes", options)).toBe(1);
     await nb.transact((tx) => tx.where("Port_Group", { name: "pg" }).update({ name: "pg" }), options);
   }
   // The switch is missing, so the server drops the port.

@@ -57,10 +57,6 @@ export function decideByReply(sent: SentTransaction, reply: Json): Decision {
     if (dryRun || !changesData(operations)) return { type: "failed", error };
     return { type: "unknown", why: `transact: ${error.message}; it may have been committed or not`, cause: error };
   }
-  if (verdict.failed?.role === "target" && error.code === "TIMED_OUT") {
-    const before = operations.slice(0, -1);
-    return decideByReply({ ...sent, operations: before }, (reply as readonly Json[]).slice(0, before.length));
-  }
   if (verdict.failed?.role === "witness") {
     if (isFirstRun(error.details)) return { type: "unwitnessed" };
     const why = "transact: the parent of an inserted row is missing, and an earlier run may have been committed";

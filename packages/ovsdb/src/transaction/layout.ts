@@ -15,8 +15,6 @@ export type OperationRole =
   | "keep"
   /** The same for a row that only the guard needs. If it fails, the transaction is sent without it. */
   | "witness"
-  /** A `wait` with timeout 0 that fails if the transaction would change nothing; see weak-target.ts. */
-  | "target"
   /** The `assert` of a lock. */
   | "lock";
 
@@ -47,13 +45,4 @@ export function inWireOrder(operations: readonly LaidOperation[]): readonly Laid
   return operations.toSorted((a, b) => RANK[a.role] - RANK[b.role]);
 }
 
-const RANK: Record<OperationRole, number> = {
-  once: 0,
-  lock: 1,
-  verify: 2,
-  expect: 3,
-  caller: 3,
-  keep: 4,
-  witness: 4,
-  target: 4,
-};
+const RANK: Record<OperationRole, number> = { once: 0, lock: 1, verify: 2, expect: 3, caller: 3, keep: 4, witness: 4 };

@@ -21,7 +21,6 @@ import { answerOf, unmetExpectation } from "../judge.ts";
 import { inWireOrder, type LaidOperation } from "../layout.ts";
 import type { Survival, SurvivalPlan } from "../survival.ts";
 import { answered, type Answered, type Pending, PendingRows } from "../symbols.ts";
-import { targetCheck } from "../weak-target.ts";
 import { addGuard, DRY_RUN, noteUnguarded, read } from "./guard.ts";
 import type { TransactHost, TransactOptions } from "./host.ts";
 import { readGuard, resolveOutcome } from "./resolve.ts";
@@ -71,7 +70,7 @@ export async function commit<T>(
   const attempts = laid.some(({ role }) => role === "verify") ? 1 : GUARD_ATTEMPTS;
   for (let attempt = 1; ; attempt++) {
     const rows = survival && { survival, ...survival.plan(returned, needsWitness) };
-    const operations = laid.concat(rows?.checks ?? targetCheck(laid, host.encoder().schema));
+    const operations = rows === undefined ? laid.slice() : laid.concat(rows.checks);
     const outcome = await attemptCommit(host, operations, rows, value, options, deadlineMs);
     if ("value" in outcome) return outcome.value;
     if (outcome.type === "unwitnessed") needsWitness = false;
