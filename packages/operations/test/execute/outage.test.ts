@@ -117,6 +117,24 @@ describe.skipIf(sshd === undefined).sequential("while ssh is lost", () => {
     expect([logged("next"), claims()]).toEqual([[], []]);
   });
 
+  test("a step that only checks starts no server again once another operation has the lock", async () => {
+    const start = step({ id: "start", phase: "start", title: "start", do: onAll("start") });
+    const look = step({ id: "verify.nb", phase: "verify", title: "look", do: onAll("look"), acts: false });
+    const onProgress = (progress: Progress): void => {
+      if (progress.type === "done" && progress.step.id === "start") {
+        writeFileSync(join(home, "log"), "");
+        for (const port of ports) void port.refuse();
+      }
+      if (progress.type !== "note" || !progress.text.includes("cannot be reached")) return;
+      expireClaims();
+      for (const file of claims()) rmSync(file);
+      reopen();
+    };
+    const result = await run([start, look], { at: "" }, { onProgress });
+    expect(result).toMatchObject({ outcome: "stopped", reason: expect.stringContaining("lock was lost") });
+    expect(logged("start")).toEqual([]);
+  });
+
   test("the wait has a limit, and the end says what is left stopped", async () => {
     const result = await run([stop(), next()], { at: "move", lost: ports.slice(2) }, { outageMs: 1 });
     expect(result).toMatchObject({ outcome: "stopped", step: "move" });

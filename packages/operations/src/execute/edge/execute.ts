@@ -183,6 +183,8 @@ export async function execute(plan: Plan, options: ExecuteOptions): Promise<Resu
   const afterOutage = async (): Promise<void> => {
     while ((await own?.regain()) === false && (await links.pause()));
     members.includeAll();
+    // Another operator may have finished or taken back the plan meanwhile.
+    await members.refuseOvertaken(state);
   };
   try {
     return await moveOn(run, { direction, workFolder, links, afterOutage });

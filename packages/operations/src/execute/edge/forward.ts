@@ -38,10 +38,7 @@ export async function forward(
   options.onProgress?.({ type: "step", step, number, of, attempt });
   if (await isDone(step, attempt, run)) {
     // The process before may have ended between the start commands of two members.
-    if (step.id === "start" && attempt > 1) {
-      await checkLock(step, run);
-      await startAgain(run);
-    }
+    if (step.id === "start" && attempt > 1) await startAgain(run);
     await record({ type: "begun", step: step.id, attempt });
     await record({ type: "done", step: step.id, how: "found", facts: {} });
     options.onProgress?.({ type: "done", step, how: "found", notes: [] });
@@ -76,9 +73,11 @@ async function beside(step: Step, run: Run): Promise<void> {
 }
 
 /** The start of a new cluster is done once a majority works. A resume gives the other servers another chance. */
-async function startAgain({ plan, context, failedStarts }: Run): Promise<void> {
+async function startAgain(run: Run): Promise<void> {
+  const { plan, context, failedStarts } = run;
   const start = plan.steps.find(({ id }) => id === "start");
   if (start === undefined || (await firstFailure(start.before.filter(isHostCheck), context)) !== undefined) return;
+  await checkLock(start, run);
   failedStarts.push(...(await sideBySide(start.do, (actions) => performAll(actions, context))).notes);
 }
 

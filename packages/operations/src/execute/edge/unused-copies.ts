@@ -1,4 +1,5 @@
 /** The copies of databases that a finished plan, and the plans before it, no longer need. */
+import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { dirname } from "node:path";
 import { folderOf } from "@ovnha/cluster/core";
@@ -9,6 +10,7 @@ import { visible } from "../../plan/text.ts";
 import type { Places } from "../../survey/edge/places.ts";
 import { earlierFolders } from "./recovery-journals.ts";
 
+const FOR_MEMBERS = ["create-cluster", "join-cluster"];
 const LIST = 'for file in "$1"*/ready/*; do [ ! -f "$file" ] || dirname "$file"; done';
 const LIST_MS = 10_000;
 
@@ -25,17 +27,18 @@ export async function tidyCopies(plan: Plan, workFolder: string, places: Places)
     if (stored === undefined) continue;
     // A file that cannot be removed only takes room.
     await Promise.allSettled(madeFiles(stored, folder).map((path) => rm(path, { force: true })));
-    if (stored.steps.some((step) => step.do.some(({ kind }) => kind === "convert"))) withRows.push(folder);
+    withRows.push(...madeFiles(stored, folder, ["fetch", "convert"]).filter(existsSync));
   }
-  if (!withRows.includes(workFolder)) return [];
-  const copies = [...withRows.map((folder) => `this machine: ${folder}/*.db`), ...(await unplaced(plan, places))];
+  if (madeFiles(plan, workFolder, ["convert"]).length === 0) return [];
+  // The work folder may also have files of the operator, so no pattern is printed.
+  const copies = [...withRows.map((path) => `this machine: ${path}`), ...(await unplaced(plan, places))];
   return [["Copies that you can delete once a new backup is verified:", ...copies].join("\n  ")];
 }
 
-function madeFiles({ steps }: Plan, folder: string): string[] {
+function madeFiles({ steps }: Plan, folder: string, kinds: readonly string[] = FOR_MEMBERS): string[] {
   return steps
     .flatMap((step) => step.do)
-    .flatMap((action) => (action.kind === "create-cluster" || action.kind === "join-cluster" ? [action.to] : []))
+    .flatMap((action) => (kinds.includes(action.kind) && "to" in action ? [`${action.to}`] : []))
     .filter((path) => dirname(path) === folder);
 }
 
