@@ -33,3 +33,22 @@ test("hosts that die once, and probes that were raised, are not the fault of the
   expect(codes(withLog(new SampleCluster(3), 2, once))).toEqual([]);
   expect(codes(withLog(new SampleCluster(3), 2, Array(3).fill(dropOf("10.1.0.1", 60))))).toEqual([]);
 });
+
+test("the elections of an earlier cluster on the same host do not count", () => {
+  const election = [
+    "raft|INFO|term 2: 1500 ms timeout expired, starting election",
+    "raft|INFO|term 2: elected leader by 1",
+  ];
+  const after = (id: string): string[] => {
+    const built = withLog(new SampleCluster(3), 2, [
+      `raft|INFO|local server ID is ${id}`,
+      ...Array(5).fill(election).flat(),
+    ]);
+    const before = built.at(2).logText;
+    withLog(built, 2, ["vlog|INFO|opened log file x", "raft|INFO|local server ID is 2222"]);
+    built.at(2).logText = `${before}${built.at(2).logText}`;
+    return codes(built);
+  };
+  expect(after("2222")).toEqual(["frequent-elections"]);
+  expect(after("9999")).toEqual([]);
+});

@@ -167,7 +167,7 @@ function crashesOf({ judged }: Situation, repairs: readonly MemberRepair[]): str
   if (crashes.length === 0) return [];
   const remedies = new Set(crashes.map(({ remedy }) => remedy.text.replace(/ Then run .*/, "")));
   return [
-    ...crashes.map(({ members, title, evidence }) => `${members.join(", ")}: ${title} (${evidence[0]?.text})`),
+    ...crashes.map(({ members, evidence }) => `${members.join(", ")}: ${evidence[0]?.text.replace(/^.*\|/, "")}`),
     `a start fails again unless the cause is gone. ${[...remedies].join(" ")}`,
   ];
 }
