@@ -87,7 +87,9 @@ function decideDatabase(situation: Situation): Decision {
       questions: [whichCluster(situation)],
     };
   const lost = works ? lostContent(situation) : [];
-  const repairs = servers.map((server) => chooseRepair(situation, server)).map((repair) => guardOldRows(lost, repair));
+  const repairs = servers
+    .map((server) => chooseRepair(situation, server))
+    .map((repair) => guardOldRows(situation, lost, repair));
   const problems = [...(works ? [] : [outageOf(situation)]), ...problemsOf(repairs), ...crashesOf(situation, repairs)];
   const hasRival = repairs.some((repair) => mayRival(situation, repair));
   // A start of this cluster would give clients two databases to write to.

@@ -1,6 +1,7 @@
 /** A cluster that works, but has lost its rows. Only the operator knows whether that was intended. */
 import { DATABASE_KEYS } from "@ovnha/cluster/core";
 import type { PlanFinding } from "../../plan/plan.ts";
+import { commandText } from "../../plan/text.ts";
 import type { Decision } from "../../steps/decision.ts";
 import type { Survey } from "../../survey/survey.ts";
 import { clientRows } from "../../survey/client-rows.ts";
@@ -8,20 +9,24 @@ import { ask, type MemberRepair, withoutRecover } from "./repair.ts";
 import type { Situation } from "../../survey/situation.ts";
 
 /** The rows were deleted, or all disks were wiped and only a backup shows that there was another cluster. */
-export function lostContent({ judged, options, key, clusterId = "" }: Situation): PlanFinding[] {
+export function lostContent({ judged, options, key, database, clusterId = "" }: Situation): PlanFinding[] {
   const finding = judged.verdict.findings.find(({ code }) => code === "content-lost");
   if (finding !== undefined) {
     const evidence = finding.evidence.map(({ member, text }) => (member === undefined ? text : `${member}: ${text}`));
-    const newer = options.backups?.find(({ cid, problems }) => cid === clusterId && problems.length === 0);
+    const { cutTo = Infinity } = options.history?.databases[database]?.committed ?? {};
+    // A later backup has the log that began at the cut.
+    const [beforeCut] = (options.backups ?? [])
+      .filter(({ cid, index = 0, problems }) => cid === clusterId && index > cutTo && problems.length === 0)
+      .sort((one, other) => one.takenMs - other.takenMs);
     const offer =
-      newer === undefined
+      beforeCut === undefined
         ? ""
-        : ` This backup has writes that were lost: ovnha restore ${newer.path} --accept still-alive`;
+        : ` This backup lacks all writes since the cut, and has writes that were lost: ${commandText(["ovnha", "restore", beforeCut.path, "--accept", "still-alive"])}`;
     const remedy = `${withoutRecover(finding.remedy.text)}${offer}`;
     return [{ code: "NOT_HEALTHY", text: `${finding.title} (${evidence.join("; ")})`, remedy }];
   }
   if (options.accepted?.includes(clusterId) === true) return [];
-  const backup = options.backups?.find(({ database, cid }) => database === key && cid !== clusterId);
+  const backup = options.backups?.find((one) => one.database === key && one.cid !== clusterId);
   const rows = clientRows(key, backup?.rows ?? {});
   if (backup === undefined || rows === 0 || options.rows?.[key]?.[clusterId] !== 0) return [];
   const text = `the database is empty, and its newest backup has ${rows} rows of another cluster`;
@@ -45,9 +50,16 @@ export function erasedSouth({ clusters, rows, hadNorthd }: Survey, decisions: re
 }
 
 /** A member that has missed the deletion has the last copy of the rows. Its server would apply the deletion, and compact. */
-export function guardOldRows(lost: readonly PlanFinding[], repair: MemberRepair): MemberRepair {
+export function guardOldRows(
+  { options, database }: Situation,
+  lost: readonly PlanFinding[],
+  repair: MemberRepair,
+): MemberRepair {
   const { server, problem = "down" } = repair;
   if (lost.length === 0 || repair.kind !== "start" || server.state === "answers") return repair;
+  // A file with entries of a later term has followed a log that was cut.
+  const { cutTo, term = 0 } = options.history?.databases[database]?.committed ?? {};
+  if (cutTo !== undefined && (server.log.term ?? 0) > term) return repair;
   const remedy = `do not start its server; copy ${server.file?.path} to this machine, and check it with: ovnha file inspect FILE`;
   return ask(server, problem, "NEWER_FILE", remedy, "its file may still have the rows that the others have lost");
 }
