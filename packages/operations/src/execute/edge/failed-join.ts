@@ -3,7 +3,8 @@ import { crashLoopOf, DATABASE_NAMES, type DatabaseKey, lastErrorOf, type SiteMe
 import { PlanError } from "../../plan/error.ts";
 import { serverRef } from "../../plan/server.ts";
 import { alsoDown, memberOf, serviceActions } from "../../plan/site.ts";
-import { type Step, step } from "../../plan/step.ts";
+import { isObserved, observed, type Step, step } from "../../plan/step.ts";
+import { unlocked } from "../../steps/context.ts";
 import { removeIdStep } from "../../steps/remove-id.ts";
 import { configuredServers } from "../../survey/edge/servers.ts";
 import { verify } from "./checks.ts";
@@ -95,8 +96,7 @@ export class JoinWatch {
     const own = failed.filter(({ member }) => member.name === name);
     const names = own.map(({ key }) => DATABASE_NAMES[key]).join(" and ");
     const failures: string[] = [];
-    for (const extra of this.#withdrawal(name, own))
-      await perform(extra).catch((cause: Error) => failures.push(cause.message));
+    await this.#withdraw(name, own, perform).catch((cause: Error) => failures.push(cause.message));
     const stillListed = await Promise.all(own.map((joiner) => this.#isListed(joiner)));
     if (failures.length > 0 && stillListed.some((isListed) => isListed !== false))
       return new PlanError("TOOL_FAILED", `${reason}; it still counts for the majority: ${failures.join("; ")}`);
@@ -113,17 +113,19 @@ export class JoinWatch {
     const { context } = this.#run;
     const hasFailed = async (joiner: Joiner): Promise<boolean> => {
       const { member, key } = joiner;
+      const isDown = async (): Promise<boolean> =>
+        (await verify({ kind: "unlocked", at: member.name, path: member.databases[key].file }, context)) === undefined;
       if (!this.#diedMs.has(joiner)) {
-        const isDown = async (): Promise<boolean> =>
-          (await verify({ kind: "unlocked", at: member.name, path: member.databases[key].file }, context)) ===
-          undefined;
         // It may have started and joined between the first two questions.
         if (!((await isDown()) && (await this.#isListed(joiner)) && (await isDown()))) return false;
         this.#diedMs.set(joiner, performance.now());
       }
       const isBack = await verify({ kind: "connected", server: serverRef(member, key), cid: undefined }, context);
       if (isBack === undefined) this.#diedMs.delete(joiner);
-      return isBack !== undefined;
+      // A server that has come back may need long to load its file, so the host must show the death again.
+      return (
+        isBack !== undefined && ((await isDown()) || crashLoopOf(await this.#log(joiner), Date.now()) !== undefined)
+      );
     };
     const verdicts = await Promise.all(this.#joiners.map(hasFailed));
     return this.#joiners.filter((_joiner, index) => verdicts[index]);
@@ -140,27 +142,33 @@ export class JoinWatch {
     return lines.length === 0 ? undefined : lines.some((one) => sid.startsWith(one.shortId) && one.address === address);
   }
 
-  async #quote({ member, key }: Joiner): Promise<string[]> {
+  /** Empty if it cannot be read. */
+  async #log({ member, key }: Joiner): Promise<string> {
     const tail = ["tail", "-c", `${LOG_BYTES}`, "--", member.databases[key].logFile];
     const { stdout = "" } =
       (await this.#run.context
         .host(member.name)
         .run(tail)
         .catch(() => undefined)) ?? {};
-    const error = lastErrorOf(stdout) ?? crashLoopOf(stdout, Date.now())?.error;
+    return stdout;
+  }
+
+  async #quote(joiner: Joiner): Promise<string[]> {
+    const { member, key } = joiner;
+    const log = await this.#log(joiner);
+    const error = lastErrorOf(log) ?? crashLoopOf(log, Date.now())?.error;
     return error === undefined ? [] : [`the log of ${DATABASE_NAMES[key]} on ${member.name} says "${error.text}"`];
   }
 
   /** The file stays in its place: a start script that finds none could create a second cluster. */
-  #withdrawal(name: string, joiners: readonly Joiner[]): Step[] {
+  async #withdraw(name: string, joiners: readonly Joiner[], perform: (extra: Step) => Promise<void>): Promise<void> {
     const { site } = this.#run.options;
     const databases: string[] = joiners.map(({ key }) => DATABASE_NAMES[key]);
     // A shared pod stays, if its other server may have a vote.
-    const alone = databases.filter((of) =>
-      alsoDown(site, "stop", name, of).every((other) => databases.includes(other)),
-    );
-    const title = `Take the join back: stop ${alone.join(" and ")} on ${name}`;
-    const removals = joiners.map(({ key, sid, address, voters }) =>
+    const other = databases.flatMap((of) => alsoDown(site, "stop", name, of)).find((of) => !databases.includes(of));
+    if (other !== undefined) throw new PlanError("REFUSED", `a stop would also end ${other} on ${name}`);
+    const title = `Take the join back: stop ${databases.join(" and ")} on ${name}`;
+    const removals = joiners.map(({ member, key, sid, address, voters }) =>
       removeIdStep(site, {
         ...REMOVAL,
         id: `remove.${key}.${sid.slice(0, 8)}`,
@@ -169,12 +177,15 @@ export class JoinWatch {
         serverId: sid,
         address,
         through: voters,
-        evidence: [],
+        evidence: [
+          unlocked({ member, key }),
+          ...observed({ type: "unheard", database: DATABASE_NAMES[key], server: `${sid.slice(0, 4)}@${address}` }),
+        ],
       }),
     );
-    // The server may be about to return, so it is stopped only if the others do not need its vote.
-    const before = removals.flatMap((removal) => removal.before);
-    const actions = serviceActions(site, "stop", name, alone);
+    // The server may be about to return, so it is stopped only if the others neither hear it nor need its vote.
+    const before = removals.flatMap((removal) => removal.before).filter(isObserved);
+    const actions = serviceActions(site, "stop", name, databases);
     const stop = step({
       id: `stop.${name}`,
       phase: "stop",
@@ -183,6 +194,7 @@ export class JoinWatch {
       patienceMs: REMOVAL.patienceMs,
       do: actions,
     });
-    return alone.length === 0 ? removals : [stop, ...removals];
+    // After a stop that has failed, a supervisor may start the server again, so its id must stay.
+    for (const extra of [stop, ...removals]) await perform(extra);
   }
 }

@@ -68,6 +68,7 @@ export async function forward(
 async function beside(step: Step, run: Run): Promise<void> {
   run.options.onProgress?.({ type: "note", text: step.title });
   if (step.before.some(isObserved)) await ready([step], run);
+  await checkBefore(step, { ...run, confirmed: [] });
   await checkLock(step, run);
   await act(step, 1, { ...run, record: async () => {} });
 }
