@@ -69,13 +69,31 @@ describe("check-dirs", () => {
     expect([earlier.code, earlier.out]).toEqual([1, expect.stringContaining("add: --db sb")]);
   });
 
-  test.for(["ovnha-check-dirs.service", PATCH])("%s refuses only if both files are lost", async (file, { skip }) => {
-    const { check, lose } = await member(file);
-    if ((await check(file)).out.includes("REFUSED VOLATILE")) skip("the temporary folder does not survive a reboot");
-    lose("sb");
-    expect(await check(file)).toMatchObject({ code: 0, out: expect.stringContaining("warning WIPED") });
+  test("the check of a repaired database protects the other one again, and excuses no loss", async ({ skip }) => {
+    // As after a repair, nothing is remembered.
+    const { check, lose } = await member("repaired");
+    const unit = (key: string) => check("ovnha-check-dirs@.service", key);
+    if ((await unit("sb")).out.includes("REFUSED VOLATILE")) skip("the temporary folder does not survive a reboot");
     lose("nb");
-    const { code, out } = await check(file);
+    expect((await unit("sb")).code).toBe(0);
+    expect(await unit("nb")).toMatchObject({ code: 1, out: expect.stringContaining("REFUSED WIPED") });
+  });
+
+  test("the one check for two units refuses the loss of one file", async ({ skip }) => {
+    const { check, lose } = await member("both");
+    const unit = () => check("ovnha-check-dirs.service");
+    if ((await unit()).out.includes("REFUSED VOLATILE")) skip("the temporary folder does not survive a reboot");
+    lose("nb");
+    expect(await unit()).toMatchObject({ code: 1, out: expect.stringContaining("REFUSED WIPED") });
+  });
+
+  test("the check of a pod refuses only if both files are lost", async ({ skip }) => {
+    const { check, lose } = await member("pod");
+    if ((await check(PATCH)).out.includes("REFUSED VOLATILE")) skip("the temporary folder does not survive a reboot");
+    lose("sb");
+    expect(await check(PATCH)).toMatchObject({ code: 0, out: expect.stringContaining("warning WIPED") });
+    lose("nb");
+    const { code, out } = await check(PATCH);
     expect([code, out.match(/REFUSED WIPED/g)?.length]).toEqual([1, 2]);
   });
 });

@@ -148,7 +148,7 @@ describe.skipIf(realOvs() === "skip").sequential("the command lines of deploy/",
       if (first.includes("REFUSED VOLATILE")) skip("the temporary folder does not survive a reboot");
       expect(first).toMatch(/^0 .*was remembered\.\n$/s);
       rmSync(join(disk, "ovnnb_db.db"));
-      expect(await check()).toMatch(/^0 .*warning WIPED/s);
+      expect(await check()).toMatch(name === PATCH ? /^0 .*warning WIPED/s : /^1 REFUSED WIPED/);
       rmSync(join(disk, "ovnsb_db.db"));
       expect(await check()).toMatch(/^1 REFUSED WIPED/);
     } finally {
