@@ -99,7 +99,14 @@ export async function dumpRows(
   return new Map(
     tables.map((table, index) => [
       table,
-      new Map((results[index]?.rows ?? []).map((row) => [String((row["_uuid"] as RawJson[])[1]), row])),
+      new Map((results[index]?.rows ?? []).map((row) => [String((row["_uuid"] as RawJson[])[1]), withoutProbe(row)])),
     ]),
   );
+}
+
+/** Every proof and drill gives the key `ovnha-probe` a new value, which is no difference of the content. */
+function withoutProbe(row: Record<string, RawJson>): Record<string, RawJson> {
+  const [tag, pairs] = Array.isArray(row["external_ids"]) ? row["external_ids"] : [];
+  if (tag !== "map") return row;
+  return { ...row, external_ids: [tag, (pairs as RawJson[][]).filter(([key]) => key !== "ovnha-probe")] };
 }

@@ -1,6 +1,6 @@
 /** Decides what progress is shown, and when. It has no clock, timer or stream of its own. */
 import { type LiveLine, visibleLine } from "./output.ts";
-import { duration, size } from "./units.ts";
+import { size } from "./units.ts";
 
 /** How far the work on one file has come. The libraries publish this on the diagnostics channel `ovnha:progress`. */
 export type Advance = {
@@ -175,7 +175,7 @@ function figuresOf(passes: readonly Pass[], elapsedMs: number): Figures {
 }
 
 function seconds(ms: number): string {
-  return ms < 10_000 ? `${Math.max(1, Math.round(ms / 1_000))} s` : duration(ms);
+  return ms < 120_000 ? `${Math.max(1, Math.round(ms / 1_000))} s` : `${Math.round(ms / 60_000)} min`;
 }
 
 /** The numbers are cut last. The name of the work is left out if the file leaves it too little room. */

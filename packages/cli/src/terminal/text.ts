@@ -3,7 +3,8 @@ import Table from "cli-table3";
 import { colours, type Terminal } from "./terminal.ts";
 import { widthOf, wrap } from "./wrap.ts";
 
-export { duration, size } from "./units.ts";
+export { formatDuration as duration } from "@ovnha/cluster/core";
+export { size } from "./units.ts";
 
 /** Prints text for people. On a terminal, long lines are broken between words. */
 export function print(terminal: Terminal, text: string): void {

@@ -1,6 +1,4 @@
-/** Times and sizes for people. */
-
-export { formatDuration as duration } from "@ovnha/cluster/core";
+/** Sizes for people. Every command loads this file, so it imports nothing. */
 
 const UNITS = ["B", "KiB", "MiB", "GiB", "TiB"];
 

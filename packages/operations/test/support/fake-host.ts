@@ -161,7 +161,7 @@ async function answer(world: World, [program = "", ...args]: readonly string[]):
       return ok();
     case "sh":
       // The survey asks for missing programs, and for ovn-northd.
-      return ok(args[1]?.includes("ovn-northd.pid") ? "stopped\n" : "");
+      return ok(args[1]?.includes("ovn-northd.pid") ? "pid none\n" : "");
     case "id":
       // Not root: then the path to a folder does not matter.
       return ok("1000\n");
@@ -258,7 +258,7 @@ async function makeCluster(file: string, localAddress: string): Promise<void> {
 
 /** Sockets are named after the files: `unix:FILE.sock`. The first of the running servers leads. */
 async function query(world: World, args: readonly string[]): Promise<RunResult> {
-  const remote = args[args.length - 2] ?? "";
+  const remote = args.find((word) => word.startsWith("unix:")) ?? "";
   const file = remote.slice("unix:".length, -".sock".length);
   const server = world.running.get(file);
   if (server === undefined) return fail(`${remote}: failed to connect`);

@@ -14,7 +14,7 @@ export type QueryOptions = {
 /** Returns a command line of ovsdb-client. It also talks to a follower, which it would refuse by default. */
 export function clientCommand({ timeoutMs, toolPrefix = [] }: QueryOptions, ...words: readonly string[]): string[] {
   const seconds = Math.max(1, Math.ceil(timeoutMs / 1_000));
-  return [...toolPrefix, "ovsdb-client", `--timeout=${seconds}`, "--no-leader-only", ...words];
+  return [...toolPrefix, "ovsdb-client", `--timeout=${seconds}`, ...words, "--no-leader-only"];
 }
 
 /** Returns the results of a transaction that changes nothing. @throws ClusterError, or the runner's error. */
