@@ -26,8 +26,9 @@ export async function queryThere(
 ): Promise<Json> {
   const { timeoutMs, signal } = options;
   const [program = "", ...args] = clientCommand(options, "transact", remote, JSON.stringify(params));
-  // Other replies can be one line of many megabytes.
-  const printsText = params[0] === "_Server";
+  // A global table has one row. Other replies can be one line of many megabytes.
+  const [database, ...operations] = params as readonly [string, ...{ readonly table?: string }[]];
+  const printsText = database === "_Server" || operations.every(({ table }) => table?.endsWith("_Global"));
   const result = await runner.run(program, args, {
     readsOnly: true,
     printsText,

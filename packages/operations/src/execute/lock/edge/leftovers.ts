@@ -37,7 +37,7 @@ async function glanceAtRecords(site: Site, timeoutMs: number, signal: AbortSigna
   const { host } = placesOf(site, undefined, signal);
   const found = site.members.map(async ({ name, serves, databases }) => {
     const starts = new Set(serves.map((key) => `${folderOf(databases[key].file)}/${RECORD_PREFIX}`));
-    const options = { timeoutMs, outputBytesMax: OUTPUT_BYTES_MAX, readsOnly: true, signal };
+    const options = { timeoutMs, outputBytesMax: OUTPUT_BYTES_MAX, readsOnly: true, printsText: true, signal };
     const result = await host(name)
       .runner.run("sh", ["-c", RECORDS, "ovnha", ...starts], options)
       .catch(() => undefined);
