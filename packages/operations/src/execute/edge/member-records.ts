@@ -47,8 +47,9 @@ export class MemberRecords {
   async update(state: PlanState): Promise<void> {
     const { site } = this.#places;
     // An accidental cluster grows, so a colleague who takes over needs the verdict from the moment of the agreement.
-    const isSilent =
-      this.#written === undefined && !hasActed(this.#plan, state) && !state.undoing && !this.#plan.accidental;
+    // A plan that only proves the work of an interrupted one must still record that this work is over.
+    const hasNews = this.#plan.accidental !== undefined || state.undoing || state.closed === "done";
+    const isSilent = this.#written === undefined && !hasActed(this.#plan, state) && !hasNews;
     const known = isSilent ? undefined : recordOf(this.#plan, site, state);
     const record = known && { ...known, by: whoAmI() };
     const text = JSON.stringify(record);
