@@ -144,7 +144,9 @@ export class Live implements AsyncDisposable {
         const isOurs = [before, after].some((content) =>
           String(content.tables.get(table)?.get(uuid)?.["name"]).startsWith(NAME),
         );
-        if (!isOurs && !(kind === "left" && deleted.has(uuid))) found.push(`${kind} ${table} ${uuid}`);
+        const ids = after.tables.get(table)?.get(uuid)?.["external_ids"];
+        const isProbed = ids instanceof Map && ids.has("ovnha-probe");
+        if (!isOurs && !isProbed && !(kind === "left" && deleted.has(uuid))) found.push(`${kind} ${table} ${uuid}`);
       }
       for (const name of clients.flatMap((client) => [...client.kept]))
         if (!names.has(name)) found.push(`lost: ${name}`);
