@@ -39,7 +39,12 @@ describe.sequential("a drill", { timeout: 180_000 }, () => {
   const run = (...args: readonly string[]) =>
     runWith({ environment }, "drill", "--settle", "0s", "--site", file, ...args);
   const leaders = (): Promise<number[]> => Promise.all([both.nb.waitForLeader(), both.sb.waitForLeader()]);
-  const rows = () => Promise.all([dumpRows(both.nb.member(0).unix, NB), dumpRows(both.sb.member(0).unix, SB)]);
+  /** The test write gives its row a new version. */
+  async function rows(): Promise<object[]> {
+    const dumps = await Promise.all([dumpRows(both.nb.member(0).unix, NB), dumpRows(both.sb.member(0).unix, SB)]);
+    const tables = dumps.flatMap((dump) => [...dump.values()]);
+    return tables.flatMap((table) => [...table.values()].map(({ _version: _, ...row }) => row));
+  }
 
   async function healthyPlan(restart?: string): Promise<DrillPlan> {
     let plan: DrillPlan | undefined;
@@ -77,7 +82,7 @@ describe.sequential("a drill", { timeout: 180_000 }, () => {
     expect([await leaders(), (await memoryOf(site, { environment }).drills()).at(-1)]).toEqual([before, undefined]);
   });
 
-  it("moves both leaders, changes no row, prints one line and keeps a record", async () => {
+  it("moves both leaders, changes only its own key, prints one line and keeps a record", async () => {
     const [[nb, sb], rowsBefore] = [await leaders(), await rows()];
     const { code, out, err } = await run("--yes", "--max-pause", "1m");
     expect({ code, err, out }).toEqual({
