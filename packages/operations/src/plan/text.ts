@@ -104,7 +104,7 @@ export function actionText(action: Action): string {
 function proofText(proof: Proof): string {
   switch (proof.type) {
     case "write":
-      return `${checkText({ kind: "together", servers: proof.servers, cid: undefined })}; then a write that changes no data`;
+      return `${checkText({ kind: "together", servers: proof.servers, cid: undefined })}; then a write to the key ovnha-probe`;
     case "rows":
       return `count the rows on ${proof.server.member}, and compare them with the source   # built in`;
     case "northd":
