@@ -20,6 +20,13 @@ function addMember(lab: Loopback, change: (server: LoopbackServer) => object = (
   return servers;
 }
 
+function giveNewerTools(lab: Loopback, names: readonly string[]): void {
+  const site = JSON.parse(readFileSync(lab.path, "utf8"));
+  for (const member of site.members)
+    if (names.includes(member.name)) member.nb.toolPrefix = ["env", `PATH=${newerPath}`];
+  writeFileSync(lab.path, JSON.stringify(site));
+}
+
 let runs = 0;
 async function ovnha(lab: Loopback, ...args: string[]): Promise<{ code: number; text: string; lastLine: string }> {
   const work = args[0] === "recover" ? [] : ["--work", join(lab.folder, `work${++runs}`)];
@@ -79,10 +86,12 @@ describe.skipIf(realOvs() === "skip")("a join", { timeout: 300_000 }, () => {
         await server.join();
       }
       const refusal = /m\d has Open vSwitch 3\.1\.0, and the cluster has .* a server of 3\.1\.0 crashes/;
+      giveNewerTools(lab, ["m1", "m2", "m3"]);
       addMember(lab);
       expect(await ovnha(lab, "join", "m4")).toMatchObject({ code: 1, text: expect.stringMatching(refusal) });
 
       lab.writeSite();
+      giveNewerTools(lab, ["m1", "m2"]);
       await fault(lab, "wiped", "m3");
       await lab.leader();
       for (const command of [["replace", "m3"], ["recover"]])

@@ -24,10 +24,16 @@ function isSince(version: string, firsts: readonly string[]): boolean {
  * and the start script of a newer one converts the schema. A cluster in which that release already runs gets nothing new.
  */
 export function releaseConflict(situation: Situation, joiner: Server): PlanFinding | undefined {
-  const installed = ({ name }: Server): string | undefined =>
+  const tool = ({ name }: Server): string | undefined =>
     hostFacts(situation.options.hosts, name, situation.key)?.ovsVersion;
   const running = ({ view: { seen } }: Server): string | undefined =>
     seen.version?.ok === true ? /\d+\.\d+\.\d+/.exec(seen.version.value)?.[0] : undefined;
+  // An upgrade leaves a server older than its tools. One that is newer shows that the servers come from elsewhere on this site.
+  const isFromElsewhere = situation.servers.some((server) => {
+    const [ofTool, ofServer] = [tool(server), running(server)];
+    return ofTool !== undefined && ofServer !== undefined && compareVersions(ofTool, ofServer) < 0;
+  });
+  const installed = (server: Server): string | undefined => (isFromElsewhere ? undefined : tool(server));
   const own = installed(joiner) ?? running(joiner);
   const members = situation.servers.flatMap((server) => {
     const isVoter = isListed(situation, server) && (server !== joiner || server.view.row?.connected === true);
