@@ -8,6 +8,8 @@ ip link set lo up
 mount -t tmpfs tmpfs /run
 mount -t tmpfs tmpfs /var
 mkdir -p /run/ovn /var/lib/ovn /var/backups/ovn /var/log /var/tmp
+# Each run has new clusters, which the memory of an earlier run would take for strangers.
+export XDG_STATE_HOME=/var/tmp/state
 
 start_member() { # HOST DATABASE SHORT_NAME CLIENT_PORT RAFT_PORT SCHEMA
   local ip=10.0.0.$1 file=/var/lib/ovn/ovn$3_db.db control=/run/ovn/ovn$3_db.ctl
