@@ -1,5 +1,5 @@
 /** On the real server: what the test write changes, and that it holds up no other client. */
-import { type OvsdbCluster, SCHEMAS, startCluster, waitFor } from "@ovnha/testkit";
+import { type OvsdbCluster, realOvs, SCHEMAS, startCluster, waitFor } from "@ovnha/testkit";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { openSession, type RawSession } from "@ovnha/ovsdb";
 import { probeWrite } from "../../src/index.ts";
@@ -61,18 +61,22 @@ describe.sequential("the test write", () => {
     expect(await idsOf("Logical_Switch")).toEqual([{ external_ids: ["map", []] }]);
   });
 
-  it("prefers a row of Connection, and each of several writes at once changes it", async () => {
-    const target = `punix:${cluster.dir}/listener`;
-    await transact(
-      { op: "insert", table: "Connection", "uuid-name": "one", row: { target } },
-      { op: "update", table: "NB_Global", where: [], row: { connections: ["named-uuid", "one"] } },
-    );
-    const [before, global] = [await index(), await idsOf("NB_Global")];
-    await Promise.all([1, 2, 3].map(() => probeWrite(cluster.member(0).remote, { database: NB })));
-    expect(await index()).toBe(before + 3);
-    expect(await idsOf("Connection")).toEqual([{ external_ids: ["map", [ours]] }]);
-    expect(await idsOf("NB_Global")).toEqual(global);
-  });
+  // The small schema that stands in for that of OVN lacks this table.
+  it.skipIf(realOvs() === "skip")(
+    "prefers a row of Connection, and each of several writes at once changes it",
+    async () => {
+      const target = `punix:${cluster.dir}/listener`;
+      await transact(
+        { op: "insert", table: "Connection", "uuid-name": "one", row: { target } },
+        { op: "update", table: "NB_Global", where: [], row: { connections: ["named-uuid", "one"] } },
+      );
+      const [before, global] = [await index(), await idsOf("NB_Global")];
+      await Promise.all([1, 2, 3].map(() => probeWrite(cluster.member(0).remote, { database: NB })));
+      expect(await index()).toBe(before + 3);
+      expect(await idsOf("Connection")).toEqual([{ external_ids: ["map", [ours]] }]);
+      expect(await idsOf("NB_Global")).toEqual(global);
+    },
+  );
 
   it("keeps a row that it knows, and replaces one that is gone or that an earlier release has chosen", async () => {
     const { remote } = cluster.member(0);
