@@ -129,7 +129,7 @@ describe.skipIf(!isInstalled).sequential("on an API server", { timeout: 120_000 
     for (const line of ["label node master-1 a-", "scale deployment ovnha --replicas=0", "get deployment ovnha"])
       expect(kubectl(`${AS_OVNHA} ${line}`)).toMatch(/is forbidden/);
     must(`${AS_OVNHA} create job ovnha-files-1 --image=none`);
-    must(`${AS_OVNHA} delete job --selector=job-name=ovnha-files-1 --wait=false`);
+    must(`${AS_OVNHA} delete job --ignore-not-found --wait=false ovnha-files-1`);
     must(`${AS_OVNHA} delete pod --selector=app=ovn-central --field-selector=spec.nodeName=master-1`);
     expect(kubectl("get pod ovn-central-master-1")).toMatch(/NotFound/);
     addPod("ovn-central", "master-1");
