@@ -22,7 +22,8 @@ await inLab({ about: "Serves metrics to Prometheus.", onSite: "only observes, un
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/metrics`;
-  console.log(`metrics: ${url}\nalert rules: node_modules/@ovnha/cluster/alerts/ovn-cluster.rules.yaml`);
+  console.log(`metrics: ${url}`);
+  console.log("alert rules: packages/cluster/alerts/ovn-cluster.rules.yaml, in a clone or node_modules/@ovnha/ovsdb");
   if (!lab.isOwn) return;
   const scrape = async (): Promise<string> => {
     const lines = (await (await fetch(url)).text()).split("\n");

@@ -1,7 +1,7 @@
 // npm run check:published: installs the archives into empty projects, and runs the manual's examples on several runtimes.
 // `npm run check` does the same with the archives that it has built.
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { archiveName, build, isBuilt, pack } from "./build.mjs";
@@ -26,7 +26,7 @@ function downloadRuntimes() {
 function extractExamples(page, name, project) {
   const blocks = [...readFileSync(page, "utf8").matchAll(/^```(ts|js)\n(.*?)^```$/gms)];
   for (const [i, [, language, code]] of blocks.entries())
-    writeFileSync(join(project, `${name}-${i + 1}.${language === "ts" ? "mts" : "cjs"}`), asSubpaths(code));
+    writeFileSync(join(project, `${name}-${i + 1}.${language === "ts" ? "mts" : "cjs"}`), code);
 }
 
 /** Network, mount and process namespaces, in which examples run against the addresses and paths that they name. */
@@ -56,7 +56,9 @@ function install(specs, project) {
 /** Installs the archives in a folder and uses them as a stranger would; returns 0, or 1 if something failed. */
 export function checkPublished(archives) {
   const project = mkdtempSync(join(tmpdir(), "ovnha-published-"));
-  const apart = mkdtempSync(join(tmpdir(), "ovnha-packages-"));
+  // The README of a package imports it by the name that it has on a registry, so it runs in a project with those archives.
+  const apart = join(project, "packages");
+  mkdirSync(apart);
   const here = join(root, "test", "published");
   const archiveOf = (folder) => join(archives, archiveName(manifestOf(folder)));
   let failures = 0;
@@ -73,14 +75,12 @@ export function checkPublished(archives) {
       output(join(apart, "node_modules", ".bin", "ovnha"), ["--version"]);
     });
 
-    // The top package has the same files, so all further steps use it, with imports changed as the README says.
+    // The top package has the same files, so all further steps use it. It is installed as the README says.
     install([`@ovnha/ovsdb@${archiveOf(root)}`, ...TOOLS], project);
     const entries = specifiers.map(asSubpaths);
     cpSync(here, project, { recursive: true });
-    for (const name of readdirSync(here).filter((each) => /\.m[jt]s$/.test(each)))
-      writeFileSync(join(project, name), asSubpaths(readFileSync(join(here, name), "utf8")));
     extractExamples(join(root, "README.md"), "ovnha", project);
-    for (const folder of publicPackages()) extractExamples(join(folder, "README.md"), basename(folder), project);
+    for (const folder of publicPackages()) extractExamples(join(folder, "README.md"), basename(folder), apart);
     for (const page of readdirSync(join(root, "docs"), { recursive: true }).filter((path) => path.endsWith(".md")))
       extractExamples(join(root, "docs", page), page.slice(0, -".md".length).replaceAll("/", "-"), project);
 
@@ -159,7 +159,7 @@ export function checkPublished(archives) {
     failures++;
     console.error(error.message);
   } finally {
-    for (const folder of [project, apart]) rmSync(folder, { recursive: true, force: true });
+    rmSync(project, { recursive: true, force: true });
   }
   return failures === 0 ? 0 : 1;
 }

@@ -1,6 +1,6 @@
 // A controller with a standby: gives every logical switch a localnet port. Only the process that holds the lock writes.
 // Usage: controller.mts NAME REMOTE
-import { openNorthbound } from "@ovnha/ovn";
+import { openNorthbound } from "@ovnha/ovsdb/ovn";
 
 const [name = "controller", remote = "tcp:127.0.0.1:6641"] = process.argv.slice(2);
 

@@ -1,6 +1,6 @@
 // A live dashboard: one line whenever the number of switches, or what is known about the cluster, changes.
 // Usage: dashboard.mts REMOTE,REMOTE,…
-import { assess, siteOfRemotes, watch } from "@ovnha/cluster";
+import { assess, siteOfRemotes, watch } from "@ovnha/ovsdb/cluster";
 import { openDatabase } from "@ovnha/ovsdb";
 
 const remotes = (process.argv[2] ?? "tcp:127.0.0.1:6641").split(",");

@@ -1,9 +1,9 @@
-// node examples.mjs servers|no-servers COMMAND ARGS…: runs the examples in the current folder with this command, such as `node`.
-// Each must print what is listed here, and end with exit code 0 unless it runs until it is stopped.
+// node examples.mjs servers|no-servers COMMAND ARGS…: runs the examples in the current folder and in `packages` with this command,
+// such as `node`. Each must print what is listed here, and end with exit code 0 unless it runs until it is stopped.
 import { spawn } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { createRequire } from "node:module";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 
 const LIMIT_MS = 120_000;
 const NORTHBOUND = "tcp:10.0.0.1:6641,tcp:10.0.0.2:6641,tcp:10.0.0.3:6641";
@@ -61,8 +61,10 @@ const EXAMPLES = {
 };
 
 const [mode, command, ...commandArgs] = process.argv.slice(2);
-const files = readdirSync(".").filter((file) => /\.(mts|cjs)$/.test(file));
-const nameOf = (file) => file.replace(/\.\w+$/, "");
+const files = [".", "packages"]
+  .flatMap((folder) => readdirSync(folder).map((file) => join(folder, file)))
+  .filter((file) => /\.(mts|cjs)$/.test(file));
+const nameOf = (file) => basename(file).replace(/\.\w+$/, "");
 
 const unlisted = files.map(nameOf).filter((name) => name !== "controller" && !Object.hasOwn(EXAMPLES, name));
 if (unlisted.length > 0) {

@@ -1,7 +1,7 @@
 // A status report in Markdown: the health of the cluster, and what is in a copy of its database.
 // Usage: status-report.mts FILE REMOTE,REMOTE,…
-import { assess, observe, siteOfRemotes } from "@ovnha/cluster";
-import { inspect, replay } from "@ovnha/dbfile";
+import { assess, observe, siteOfRemotes } from "@ovnha/ovsdb/cluster";
+import { inspect, replay } from "@ovnha/ovsdb/dbfile";
 
 const [file = "/var/lib/ovn/ovnnb_db.db", remotes = "tcp:127.0.0.1:6641"] = process.argv.slice(2);
 

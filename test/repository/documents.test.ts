@@ -58,6 +58,12 @@ test("the READMEs that npm shows have whole URLs as links", () => {
   expect(shown.flatMap(linksOf).filter((link) => !link.startsWith(ONLINE))).toEqual([]);
 });
 
+test("the programs of the manual import only the package that the README installs", () => {
+  const pages = DOCUMENTS.filter((path) => path === "README.md" || path.startsWith("docs/"));
+  const others = pages.flatMap((page) => read(page).match(/(from |require\()"@ovnha\/(?!ovsdb["/]).*/g) ?? []);
+  expect(others).toEqual([]);
+});
+
 test.each(DOCUMENTS)("%s names scripts that exist", (document) => {
   const { scripts } = JSON.parse(read("package.json")) as { scripts: Record<string, string> };
   const named = [...read(document).matchAll(/npm run ([\w:-]*\w)/g)].map(([, name = ""]) => name);

@@ -51,7 +51,7 @@ function metricsPage(): string {
   const rows = METRICS.map(({ name, help, labels }) => `| \`${name}\` | ${help} | ${labels.join(", ")} |`);
   return `# Metrics
 
-\`ovnha metrics\` and \`expose\` of \`@ovnha/cluster/metrics\` give these. All are gauges.
+\`ovnha metrics\` and \`expose\` of \`@ovnha/ovsdb/cluster/metrics\` give these. All are gauges.
 This page is generated from \`packages/cluster/src/metrics/\`. [Monitoring](../operate/monitoring.md) explains the alert rules and the dashboard.
 
 | name | meaning | labels |
