@@ -55,7 +55,8 @@ export function prepare(version) {
   const cli = JSON.parse(read("packages/cli/package.json"));
   replace(`"version": "${cli.version}"`, `"version": "${version}"`, "*package.json");
   replace(`VERSION = "${cli.version}"`, `VERSION = "${version}"`, "packages/*/src/version.ts");
-  replace(`/ovnha:${cli.version}`, `/ovnha:${version}`, "packages/cli/deploy", "docs/operate/install.md");
+  const withImage = ["packages/cli/deploy", "packages/testkit/src", "docs/operate/install.md"];
+  replace(`/ovnha:${cli.version}`, `/ovnha:${version}`, ...withImage);
   replace(cli.bugs.replace(/\/issues$/, ""), repository, ".", ":!package.json");
   const [oldScope] = cli.name.split("/");
   // The second form is that of regular expressions.

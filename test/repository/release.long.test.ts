@@ -31,12 +31,12 @@ describe.sequential("npm run release", { timeout: 120_000 }, () => {
 
   beforeAll(() => {
     top = mkdtempSync(join(tmpdir(), "ovnha-release-"));
-    for (const path of ["scripts", "CHANGELOG.md"])
-      cpSync(join(import.meta.dirname, "../..", path), join(top, path), { recursive: true });
+    cpSync(join(import.meta.dirname, "../../scripts"), join(top, "scripts"), { recursive: true });
     const version = "0.1.0";
     const config = { repository: "https://github.com/acme/watch", scope: "@acme" };
     const files = {
       ".gitignore": "release/",
+      "CHANGELOG.md": "# Changelog\n",
       "scripts/check.mjs": CHECK,
       "bin/npm": NPM,
       "package.json": { name: "ovnha", version, files: [], config, scripts: { format: "true" } },
@@ -100,5 +100,13 @@ describe.sequential("npm run release", { timeout: 120_000 }, () => {
       "PUBLISH acme-cli-0.3.0-rc.1.tgz --provenance --tag=next",
       "",
     ]);
+  });
+
+  test("releases the version that the files have already, and keeps its section of the changelog", () => {
+    const changelog = "# Changelog\n\n## 0.3.0-rc.1\n\nBy hand.\n";
+    writeFileSync(join(top, "CHANGELOG.md"), changelog);
+    const line = "git tag -d v0.3.0-rc.1 && git commit -qam Notes && node scripts/release.mjs 0.3.0-rc.1";
+    expect(sh(line)).toMatch(/^0 .*Tagged v0.3.0-rc.1/s);
+    expect([read("CHANGELOG.md"), read("release/NOTES.md")]).toEqual([changelog, "By hand.\n"]);
   });
 });

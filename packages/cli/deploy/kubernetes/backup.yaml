@@ -45,7 +45,7 @@ spec:
           # The containers run one after the other; rotation begins when a new backup is whole, and only then.
           initContainers:
             - name: take
-              image: registry.example/ovnha:0.1.0
+              image: registry.example/ovnha:0.2.0
               args: [backup, take, --gzip]
               resources: &resources
                 requests: { cpu: 100m, memory: 256Mi }
@@ -61,7 +61,7 @@ spec:
                 - { name: scratch, mountPath: /tmp }
           containers:
             - name: rotate
-              image: registry.example/ovnha:0.1.0
+              image: registry.example/ovnha:0.2.0
               args: [backup, rotate, --keep, "daily=7,weekly=4,monthly=12", --yes]
               resources: *resources
               securityContext: *locked

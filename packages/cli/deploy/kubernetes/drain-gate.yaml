@@ -37,7 +37,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: gate
-          image: registry.example/ovnha:0.1.0
+          image: registry.example/ovnha:0.2.0
           command: [tini, --, sleep, infinity]
           readinessProbe:
             exec:

@@ -37,7 +37,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: keeper
-          image: registry.example/ovnha:0.1.0
+          image: registry.example/ovnha:0.2.0
           # Each round runs kubectl several times for each member.
           args: [keep, --interval, 20s]
           resources: &resources
@@ -55,7 +55,7 @@ spec:
             - { name: state, mountPath: /var/lib/ovnha }
             - { name: scratch, mountPath: /tmp }
         - name: exporter
-          image: registry.example/ovnha:0.1.0
+          image: registry.example/ovnha:0.2.0
           args: [metrics, --listen, "0.0.0.0:9476"]
           ports: [{ name: metrics, containerPort: 9476 }]
           livenessProbe:

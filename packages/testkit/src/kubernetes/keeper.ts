@@ -5,7 +5,7 @@ import type { KubernetesLab } from "./lab.ts";
 import { siteText } from "./site-file.ts";
 
 const DEPLOY = fileURLToPath(new URL("../../../cli/deploy/kubernetes", import.meta.url));
-const IMAGE = "registry.example/ovnha:0.1.0";
+const IMAGE = "registry.example/ovnha:0.2.0";
 const BACKUPS = "/var/backups/ovn";
 
 /** Gives the nodes the image, and the operator the manifests. Returns their folder. */
