@@ -53,6 +53,8 @@ function subjectsOf(context: Context, isLoop: boolean): Subject[] {
     const isTooOld = !view.hasAnswered && TOO_OLD.test(error?.message ?? "");
     return (loop ?? error) === undefined ? [] : [{ member: view.member, loop, error, isTooOld }];
   });
+  if (crashes.length === 0) return [];
+  // The first use of Intl takes 17 ms, which a healthy site should not wait for.
   const old = new Intl.ListFormat("en").format(crashes.flatMap(({ member, isTooOld }) => (isTooOld ? member : [])));
   const upgrade = `Upgrade ${old}: a newer release has converted the schema, and Open vSwitch before 3.2 crashes on that entry at every start. Keep the files. Then run \`ovnha recover\`.`;
   return crashes
