@@ -176,8 +176,7 @@ export class UpdateFeed extends RowFeed {
       if (start === -1) return false;
     }
     const rows = packer.slab as RowSlab;
-    const uuid = rows.column(start, "_uuid") as Uuid;
-    const ref = store.find(uuid) ?? uuid;
+    const ref = store.findPacked(rows, start);
     const before = store.row(ref);
     const steps = this.#stepsOf(store);
     if (steps.has(ref) || isInsert !== (before === undefined)) return false;

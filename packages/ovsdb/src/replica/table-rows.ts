@@ -57,6 +57,13 @@ export class TableRows {
     return this.row(this.#numberOf(uuid) ?? uuid);
   }
 
+  /** Names the row that the last row of a packer changes, and unpacks it. Only an unknown uuid becomes a string. */
+  findPacked(slab: RowSlab, start: number): RowRef {
+    const number = this.#hashes.get(hashOfBytes(slab.view, start + LENGTH_BYTES));
+    const row = number === -1 ? undefined : this.row(number);
+    return row !== undefined && slab.hasUuid(start, row._uuid) ? number : (slab.column(start, "_uuid") as Uuid);
+  }
+
   #numberOf(uuid: Uuid): number | undefined {
     if (this.#numberedCount === 0 || typeof uuid !== "string" || uuid.length !== UUID_LENGTH) return undefined;
     const number = this.#hashes.get(hashOfText(uuid));

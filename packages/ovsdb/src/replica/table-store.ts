@@ -71,6 +71,11 @@ export class TableStore {
     return this.#rows.find(uuid);
   }
 
+  /** Like {@link find}, for the last row of a packer. Returns its uuid if the table does not have it. */
+  findPacked(slab: RowSlab, start: number): RowRef {
+    return this.#rows.findPacked(slab, start);
+  }
+
   row(ref: RowRef): Row | undefined {
     return this.#rows.row(ref);
   }

@@ -2,7 +2,7 @@
  * The rows of a large snapshot wait as checked bytes until they are first read. Making their strings, sets and maps takes most
  * of the time of a sync and half of its memory, and many programs read only a few rows.
  *
- * In a slab, a row is its uuid, a list of cells, and `END`. A cell is the number of its column, its length, and its atoms.
+ * In a slab, a row is its length, its uuid, a list of cells, and `END`; it starts at its uuid. A cell is the number of its column, its length, and its atoms.
  */
 import type { ByteCursor, Token } from "../wire/byte-cursor.ts";
 import { type AsciiDecoder, LENGTH_BYTES, Slab } from "../wire/slab.ts";
@@ -34,29 +34,19 @@ export function unpacked(stored: StoredRow): Row {
   return stored instanceof PackedRow ? stored.row : stored;
 }
 
-const NO_BYTES = new Uint8Array(0);
-
-/** A slab with rows of one table. When it is full, it has its bytes only from {@link open} until its last row is unpacked. */
+/** A slab with rows of one table. When it is full, its bytes are the window of its store, which shows one row at a time. */
 export class RowSlab extends Slab {
   readonly codec: RowCodec;
   readonly #cells: readonly CellPacker[];
   readonly #store: SlabStore;
   #stored: StoredBytes | undefined;
   #packedRows = 0;
-  #isFull = false;
 
   constructor(size: number, decode: AsciiDecoder, codec: RowCodec, cells: readonly CellPacker[], store: SlabStore) {
     super(size, decode, store.take(size));
     this.codec = codec;
     this.#cells = cells;
     this.#store = store;
-  }
-
-  /** Makes the bytes readable. */
-  open(): void {
-    if (this.#stored === undefined) return;
-    this.#use(this.#store.restore(this.#stored));
-    this.#stored = undefined;
   }
 
   /** For the packer: it has added a row. */
@@ -66,21 +56,29 @@ export class RowSlab extends Slab {
 
   /** For the packer: it adds no more rows. */
   close(): void {
-    this.#isFull = true;
-    if (this.#packedRows > 0) this.#stored = this.#store.store(this.bytes, this.end);
-    else this.#store.recycle(this.bytes);
-    this.#use(NO_BYTES);
+    this.#stored = this.#store.store(this.bytes, this.#packedRows > 0 ? this.end : 0);
+    this.view = this.#store.window;
+    this.bytes = new Uint8Array(this.view.buffer);
+  }
+
+  /** Makes a row readable until the next one is opened, and returns its index in `bytes`. */
+  #open(start: number): number {
+    const stored = this.#stored;
+    if (stored === undefined) return start;
+    const length = (stored[start - LENGTH_BYTES] as number) | ((stored[start - 1] as number) << 8);
+    this.bytes.set(new Uint8Array(stored.buffer, start, length));
+    return 0;
   }
 
   /** Makes a row. Its bytes must not be read afterwards. */
   unpack(start: number): Row {
-    this.open();
-    const row = this.codec.blank(this.string(start));
-    for (let at = start + UUID_BYTES; this.bytes[at] !== END; at = this.#after(at)) {
+    const first = this.#open(start);
+    const row = this.codec.blank(this.string(first));
+    for (let at = first + UUID_BYTES; this.bytes[at] !== END; at = this.#after(at)) {
       const cell = this.#cellAt(at);
       row[cell.name] = cell.unpack(this, at + CELL_HEAD_BYTES, this.#after(at));
     }
-    if (--this.#packedRows === 0 && this.#isFull) this.#free();
+    if (--this.#packedRows === 0) this.#stored?.buffer.resize(0);
     return row as Row;
   }
 
@@ -89,11 +87,10 @@ export class RowSlab extends Slab {
    * difference of a set or a map, or changes a column again; then `RowCodec.applyModify` must decide.
    */
   modify(start: number, before: Row): Row | undefined {
-    this.open();
     const row: Record<string, Value> = { ...before };
     let differs = false;
     this.#packedRows--;
-    for (let at = start + UUID_BYTES; this.bytes[at] !== END; at = this.#after(at)) {
+    for (let at = this.#open(start) + UUID_BYTES; this.bytes[at] !== END; at = this.#after(at)) {
       const cell = this.#cellAt(at);
       if (!cell.isSingle || (differs && row[cell.name] !== before[cell.name])) return undefined;
       const value = cell.unpack(this, at + CELL_HEAD_BYTES, this.#after(at));
@@ -105,21 +102,31 @@ export class RowSlab extends Slab {
 
   /** Returns the value of one column, and makes no other. */
   column(start: number, name: string): Value {
-    this.open();
-    if (name === "_uuid") return this.string(start);
+    const first = this.#open(start);
+    if (name === "_uuid") return this.string(first);
     let found = -1;
-    for (let at = start + UUID_BYTES; this.bytes[at] !== END; at = this.#after(at))
+    for (let at = first + UUID_BYTES; this.bytes[at] !== END; at = this.#after(at))
       if (this.#cellAt(at).name === name) found = at;
     if (found === -1) return this.codec.codec(name)?.defaultValue;
     return this.#cellAt(found).unpack(this, found + CELL_HEAD_BYTES, this.#after(found));
   }
 
-  /** Returns the index of the `END` of a row. */
-  endOf(start: number): number {
-    this.open();
-    let at = start + UUID_BYTES;
+  /** Returns whether a row has this uuid, without making a string. */
+  hasUuid(start: number, uuid: Uuid): boolean {
+    const first = this.#open(start) + LENGTH_BYTES;
+    for (let at = 0; at < UUID_LENGTH; at++) if (this.bytes[first + at] !== uuid.charCodeAt(at)) return false;
+    return true;
+  }
+
+  /** Returns whether two rows have the same bytes. It is false for rows of one store, whose window shows only one of them. */
+  hasBytes(start: number, other: RowSlab, otherStart: number): boolean {
+    if (this.#store === other.#store) return false;
+    const first = this.#open(start);
+    const shift = other.#open(otherStart) - first;
+    let at = first + UUID_BYTES;
     while (this.bytes[at] !== END) at = this.#after(at);
-    return at;
+    for (; at >= first; at--) if (this.bytes[at] !== other.bytes[at + shift]) return false;
+    return true;
   }
 
   #cellAt(at: number): CellPacker {
@@ -128,16 +135,6 @@ export class RowSlab extends Slab {
 
   #after(at: number): number {
     return at + CELL_HEAD_BYTES + this.lengthAt(at + 1);
-  }
-
-  #free(): void {
-    this.#store.recycle(this.bytes);
-    this.#use(NO_BYTES);
-  }
-
-  #use(bytes: Uint8Array): void {
-    this.bytes = bytes;
-    this.view = new DataView(bytes.buffer);
   }
 }
 
@@ -170,11 +167,7 @@ export class PackedRow {
     const own = this.#content;
     const theirs = other.#content;
     if (!(own instanceof RowSlab && theirs instanceof RowSlab) || own.codec !== theirs.codec) return false;
-    const shift = other.#start - this.#start;
-    theirs.open();
-    for (let at = own.endOf(this.#start); at >= this.#start; at--)
-      if (own.bytes[at] !== theirs.bytes[at + shift]) return false;
-    return true;
+    return own.hasBytes(this.#start, theirs, other.#start);
   }
 }
 
@@ -186,7 +179,7 @@ export class RowPacker {
   /** The column with which the last row began. */
   #first: CellPacker | undefined;
   #slabBytes = ROW_BYTES_MAX;
-  readonly #store = new SlabStore();
+  readonly #store = new SlabStore(ROW_BYTES_MAX);
   /** Has the last row. */
   slab: RowSlab | undefined;
 
@@ -207,15 +200,17 @@ export class RowPacker {
       this.slab = new RowSlab(this.#slabBytes, cursor.decode, this.#codec, this.#cells, this.#store);
     }
     const { slab } = this;
-    const start = slab.end;
-    slab.limit = start + ROW_BYTES_MAX;
+    const start = slab.end + LENGTH_BYTES;
+    slab.limit = slab.end + ROW_BYTES_MAX;
+    slab.end = start;
     const hasUuid = cursor.copyString(slab) && slab.end === start + UUID_BYTES;
     if (hasUuid && cursor.skip(between) && this.#packCells(cursor, slab) && cursor.skipByte(CLOSE_BRACE)) {
       slab.bytes[slab.end++] = END;
+      slab.view.setUint16(start - LENGTH_BYTES, slab.end - start, true);
       slab.added();
       return start;
     }
-    slab.end = start;
+    slab.end = start - LENGTH_BYTES;
     return -1;
   }
 

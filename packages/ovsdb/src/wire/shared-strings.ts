@@ -30,7 +30,7 @@ let slots: Slots | undefined;
 const wanted = new Int32Array(SLOT_WORDS);
 
 /**
- * Returns the {@link shared} string of `length` bytes, without decoding them if they are known. The bytes are ASCII without
+ * Like {@link shared}, for `length` bytes, which are not decoded if they are known. The bytes are ASCII without
  * NUL, and at most `SHARED_LENGTH_MAX`. `view` shows the same bytes, and at least four more.
  */
 export function sharedAscii(
@@ -64,7 +64,7 @@ export function sharedAscii(
       break;
     }
   }
-  const text = shared(decode(bytes, start, start + length));
+  const text = decode(bytes, start, start + length);
   hashes[victim] = hash;
   texts[victim] = text;
   for (let index = 0; index < count; index++) words[victim * SLOT_WORDS + index] = wanted[index] as number;

@@ -3,19 +3,26 @@
  * for a full garbage collection, and then stays with the allocator of the process. A program that reads every row would
  * have the rows in memory twice.
  *
- * Only a resizable buffer can return its memory, but access to one is slow. So the content is copied back before it is read.
+ * Only a resizable buffer can return its memory, but access to one is slow. So each row is copied to a window before it is read.
  */
 import { SPARE_BYTES } from "./slab.ts";
 
-/** The content of a slab that is not being read. */
-export type StoredBytes = ArrayBuffer & { readonly maxByteLength: number; resize(size: number): void };
-
 /** Node.js 20 has resizable buffers, but the types of ES2023 do not. */
-const ResizableBuffer = ArrayBuffer as unknown as new (size: number, options: { maxByteLength: number }) => StoredBytes;
+type Resizable = ArrayBuffer & { resize(size: number): void };
+const ResizableBuffer = ArrayBuffer as unknown as new (size: number, options: { maxByteLength: number }) => Resizable;
+
+/** The content of a full slab. */
+export type StoredBytes = Uint8Array<Resizable>;
 
 export class SlabStore {
-  /** Slabs are filled in order, and a loop over a table reads them in order. So one spare block is enough. */
+  readonly #windowBytes: number;
+  #window: DataView<ArrayBuffer> | undefined;
+  /** Slabs are filled one after the other, so one spare block is enough. */
   #spare: Uint8Array | undefined;
+
+  constructor(windowBytes: number) {
+    this.#windowBytes = windowBytes;
+  }
 
   /** Returns the memory for a slab of this size. */
   take(size: number): Uint8Array {
@@ -24,25 +31,17 @@ export class SlabStore {
     return spare === undefined || spare.length < size + SPARE_BYTES ? new Uint8Array(size + SPARE_BYTES) : spare;
   }
 
-  /** Takes back memory whose content is no longer needed. */
-  recycle(bytes: Uint8Array): void {
-    this.#spare = bytes;
-  }
-
   /** Takes back memory, and returns its content up to `end`. */
   store(bytes: Uint8Array, end: number): StoredBytes {
-    // A writer may pass the size of its slab by one number.
-    const stored = new ResizableBuffer(end, { maxByteLength: Math.max(bytes.length - SPARE_BYTES, end) });
-    new Uint8Array(stored).set(bytes.subarray(0, end));
-    this.recycle(bytes);
+    const stored = new Uint8Array(new ResizableBuffer(end, { maxByteLength: end }), 0, end);
+    stored.set(bytes.subarray(0, end));
+    this.#spare = bytes;
     return stored;
   }
 
-  /** Returns memory with the content, and frees `stored`. */
-  restore(stored: StoredBytes): Uint8Array {
-    const bytes = this.take(stored.maxByteLength);
-    bytes.set(new Uint8Array(stored));
-    stored.resize(0);
-    return bytes;
+  /** The memory through which all full slabs of this store are read. */
+  get window(): DataView<ArrayBuffer> {
+    this.#window ??= new DataView(new ArrayBuffer(this.#windowBytes + SPARE_BYTES));
+    return this.#window;
   }
 }

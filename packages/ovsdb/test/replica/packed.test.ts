@@ -167,16 +167,16 @@ describe("packed rows", () => {
     expect(names).toEqual(rows.slice(1_000).map(([, { name }]) => name));
   });
 
-  it("share one slab while a loop reads them, and stay intact when they are read in any order", () => {
+  it("return the memory of a slab with its last row, and stay intact when they are read in any order", () => {
     const rows = Array.from({ length: 2_000 }, (_none, at): Sent => [uuidOf(at), { name: `${at} `.repeat(200) }, true]);
     const [looped, scattered] = [newReplica(), newReplica()];
-    for (const replica of [looped, scattered]) load(replica, rows);
-    using restore = vi.spyOn(SlabStore.prototype, "restore");
+    load(scattered, rows);
+    using store = vi.spyOn(SlabStore.prototype, "store");
+    load(looped, rows);
+    const heldBytes = () => store.mock.results.map(({ value }) => value.buffer.byteLength);
+    expect(heldBytes().filter((bytes) => bytes > 0).length).toBeGreaterThan(6);
     looped.table("T").rows();
-    const restored = restore.mock.results.map(({ value }) => value as Uint8Array);
-    expect(restored.length).toBeGreaterThan(6);
-    expect(new Set(restored.filter(({ length }) => length >= 256 * 1024)).size).toBe(1);
-    expect(restore.mock.calls.map(([stored]) => stored.byteLength)).toEqual(restored.map(() => 0));
+    expect(heldBytes().filter((bytes) => bytes > 0)).toEqual([]);
     for (let step = 0; step < rows.length; step++) {
       const [id, { name }] = rows[(step * 331) % rows.length] as Sent;
       expect(scattered.table("T").get(id)?.["name"]).toBe(name);
@@ -185,7 +185,7 @@ describe("packed rows", () => {
 
   it("are stored also if the last number of a slab lies beyond its size", () => {
     // The first two rows fill half of the first slab, and the third is as large as a packed row can be.
-    const cells = [8_148, 8_148, 16_331, 1].map((length) => ({ name: "x".repeat(length) }));
+    const cells = [8_146, 8_146, 16_329, 1].map((length) => ({ name: "x".repeat(length) }));
     const rows = cells.map((row, at): Sent => [uuidOf(at), at === 2 ? { ...row, tags: 7 } : row, true]);
     const replica = newReplica();
     using store = vi.spyOn(SlabStore.prototype, "store");
