@@ -4,8 +4,8 @@ import { runChild, timed, type Usage } from "./support/programs.ts";
 import { atMost, ROUNDS, roundsRow, seconds } from "./support/rounds.ts";
 import type { Row } from "./support/table.ts";
 
-type Ours = { replyMs: number; cpuMs: number; rssMiB: number; readRssMiB: number; rows: number };
-type Bare = { replyMs: number; bytes: number };
+type Ours = { wallMs: number; cpuMs: number; rssMiB: number; readRssMiB: number; rows: number };
+type Bare = { wallMs: number; bytes: number };
 
 export async function run(): Promise<Row[]> {
   await using server = await startLargeServer();
@@ -23,12 +23,12 @@ export async function run(): Promise<Row[]> {
   const size = `${ours[0]?.rows} rows, ${mebibytes((bare[0]?.bytes ?? 0) / 2 ** 20)}`;
   return [
     roundsRow({
-      promise: `first sync (${size}): from the first byte to a ready replica`,
+      promise: `first sync (${size}): from the connection to a ready replica`,
       rival: "bare socket",
-      ours: ours.map(({ replyMs }) => replyMs),
-      theirs: bare.map(({ replyMs }) => replyMs),
+      ours: ours.map(({ wallMs }) => wallMs),
+      theirs: bare.map(({ wallMs }) => wallMs),
       show: seconds,
-      goal: atMost(3),
+      goal: atMost(1.1),
     }),
     roundsRow({
       promise: "first sync: client CPU",

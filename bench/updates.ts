@@ -1,8 +1,8 @@
-/** 100,000 row changes in a table of 200,000 rows. All clients follow the same transactions at the same time. */
+/** A first copy of 210,000 rows, and then 100,000 row changes. Both clients follow the same transactions at the same time. */
 import { spawn } from "node:child_process";
 import { rawCall, waitFor } from "@ovnha/testkit";
 import { southboundFlow } from "@ovnha/testkit/southbound";
-import { C_IDL, cpuMsOf, FIND_FLOWS, isInstalled, startLargeServer } from "./support/idl.ts";
+import { C_IDL, cpuMsOf, FIND_FLOWS, FIND_PORTS, isInstalled, startLargeServer } from "./support/idl.ts";
 import { startChild } from "./support/programs.ts";
 import { atMost, ROUNDS, roundsRow, seconds } from "./support/rounds.ts";
 import type { Row } from "./support/table.ts";
@@ -11,38 +11,33 @@ const ROWS_PER_TRANSACTION = 1_000;
 const TRANSACTIONS = 100;
 const CHANGES = TRANSACTIONS * ROWS_PER_TRANSACTION;
 
-/**
- * The C IDL makes all its rows in the first sync, which is not measured here. Our client makes a row when it is first read
- * or changed. So it is measured in both states, each round in a new process.
- */
-const STATES = { read: "rows that were read before", unread: "rows that were never read" };
+type Cpu = { readonly allMs: number; readonly changesMs: number };
 
+/** The C IDL makes all its rows in the first copy, and our client when they first change. So only the sum has a goal. */
 export async function run(): Promise<Row[]> {
   await using server = await startLargeServer();
-  using idl = isInstalled("ovn-sbctl") ? followWithIdl(server.unix) : undefined;
-  const ours = Object.entries(STATES).map(([state, what]) => ({ state, what, cpuMs: [] as number[] }));
-  const theirs: number[] = [];
+  const ours: Cpu[] = [];
+  const theirs: Cpu[] = [];
   for (let round = 0; round < ROUNDS; round++) {
-    const followers = ours.map(({ state, cpuMs }) => ({
-      cpuMs,
-      ...startChild<{ cpuMs: number }>("updates-ours.mjs", [server.remote, String(CHANGES), state]),
-    }));
-    await Promise.all(followers.map(({ ready }) => ready));
-    const beforeMs = (await idl?.cpuMsWhenIdle()) ?? 0;
+    const follower = startChild<Cpu>("updates-ours.mjs", [server.remote, String(CHANGES)]);
+    await follower.ready;
+    using idl = isInstalled("ovn-sbctl") ? followWithIdl(server.unix) : undefined;
+    const copyMs = (await idl?.cpuMsWhenIdle()) ?? 0;
     for (let transaction = 0; transaction < TRANSACTIONS; transaction++) await write(server.unix, round, transaction);
-    for (const { cpuMs, answer } of followers) cpuMs.push((await answer).cpuMs);
-    if (idl !== undefined) theirs.push((await idl.cpuMsWhenIdle()) - beforeMs);
+    ours.push(await follower.answer);
+    const allMs = await idl?.cpuMsWhenIdle();
+    if (allMs !== undefined) theirs.push({ allMs, changesMs: allMs - copyMs });
   }
-  return ours.map(({ what, cpuMs }) =>
-    roundsRow({
-      promise: `${CHANGES} changes of ${what}: client CPU`,
-      rival: C_IDL,
-      ours: cpuMs,
-      theirs,
-      show: seconds,
-      goal: atMost(0.2),
-    }),
-  );
+  const figures = (key: keyof Cpu) => ({
+    rival: C_IDL,
+    ours: ours.map((cpu) => cpu[key]),
+    theirs: theirs.map((cpu) => cpu[key]),
+    show: seconds,
+  });
+  return [
+    roundsRow({ promise: `first sync and ${CHANGES} changes: client CPU`, ...figures("allMs"), goal: atMost(0.2) }),
+    roundsRow({ promise: "the changes alone: client CPU", ...figures("changesMs") }),
+  ];
 }
 
 async function write(remote: string, round: number, transaction: number): Promise<void> {
@@ -58,10 +53,10 @@ async function write(remote: string, round: number, transaction: number): Promis
   await rawCall(remote, "transact", ["OVN_Southbound", ...(operations as never[])], 60_000);
 }
 
-/** `wait-until` keeps the IDL following, because its condition is never met. The `find` makes it follow every column. */
+/** `wait-until` keeps the IDL following, because its condition is never met. Each `find` makes it follow every column. */
 function followWithIdl(remote: string): Disposable & { cpuMsWhenIdle(): Promise<number> } {
   const waiting = ["wait-until", "Logical_Flow", southboundFlow(0), "match=never"];
-  const child = spawn("ovn-sbctl", [`--db=${remote}`, ...waiting, ...FIND_FLOWS], { stdio: "ignore" });
+  const child = spawn("ovn-sbctl", [`--db=${remote}`, ...waiting, ...FIND_FLOWS, ...FIND_PORTS], { stdio: "ignore" });
   return {
     async cpuMsWhenIdle() {
       let lastMs = 0;
