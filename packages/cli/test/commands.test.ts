@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { COMMANDS } from "../src/commands.ts";
-import { referencePage } from "../src/reference/markdown.ts";
+import { referencePage } from "./reference-page.ts";
 import { createProgram } from "../src/program.ts";
 import { leavesOf, treeOf } from "../src/reference/tree.ts";
 import { VERSION } from "../src/version.ts";

@@ -1,6 +1,6 @@
 /**
- * Closed forms: the availability of a cluster and the duration of its elections, without a simulation. Each has a
- * Monte Carlo beside it (sampled.ts) that must agree. Availabilities are shares of time, times are milliseconds.
+ * Closed forms: the availability of a cluster and the duration of its elections, without a simulation. The tests
+ * compare each with a Monte Carlo estimate. Availabilities are shares of time, times are milliseconds.
  */
 import { majority } from "@ovnha/raft";
 import type { Delay } from "../scenario/types.ts";
@@ -97,12 +97,7 @@ export function staleLeaderMs(electionTimerMs: number): number {
   return 2 * (electionTimerMs + RANGE_MS);
 }
 
-/** P(the k-th round of a heal wins): a coin toss each, from 3.3 on, when terms are unequal. */
-export function healRound(k: number): number {
-  return 2 ** -k;
-}
-
-/** How long a heal takes that wins in its `rounds`-th round; on average two rounds, 3 T + 1.5 s. */
+/** How long a heal takes that wins in its `rounds`-th round. Each is a coin toss, so on average two rounds, 3 T + 1.5 s. */
 export function healMs(electionTimerMs: number, rounds = 2): number {
   return (
     electionTimerMs +

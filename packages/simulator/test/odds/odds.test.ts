@@ -7,7 +7,6 @@ import { Stream } from "../../src/kernel/random.ts";
 import { YEAR_HOURS, zonedLosses, quorumLosses } from "../../src/odds/repair.ts";
 import {
   choose,
-  healRound,
   minutesPerYear,
   normalTail,
   failoverMs,
@@ -20,15 +19,15 @@ import {
   unavailability,
   zonedUnavailability,
 } from "../../src/odds/closed.ts";
+import { agrees, sampledUnavailability } from "../../src/odds/sampled.ts";
 import {
-  agrees,
+  healRound,
   sampledFailover,
   sampledFirstLoss,
   sampledFirstTimeout,
   sampledOverlap,
   sampledSplit,
-  sampledUnavailability,
-} from "../../src/odds/sampled.ts";
+} from "./estimates.ts";
 
 describe("golden tables", () => {
   test.each([

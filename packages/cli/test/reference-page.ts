@@ -1,6 +1,6 @@
 /** The reference page `docs/reference/commands.md`. */
-import type { CommandNode } from "./tree.ts";
-import { leavesOf } from "./tree.ts";
+import type { CommandNode } from "../src/reference/tree.ts";
+import { leavesOf } from "../src/reference/tree.ts";
 
 const HEAD = `# Commands of ovnha
 
