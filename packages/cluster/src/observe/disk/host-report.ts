@@ -23,7 +23,7 @@ export type HostReport = {
 };
 
 /** An overlay is the writable layer of a container or of an immutable host, which begins empty at each start. */
-const VOLATILE = ["tmpfs", "ramfs", "overlayfs"];
+const VOLATILE = ["tmpfs", "ramfs", "overlayfs", "aufs"];
 
 /** Returns the rest of each line that begins with a word. */
 type Lines = (word: string) => string[];
