@@ -72,3 +72,8 @@ export type SyncState = {
   /** Stays true on a standby that has lost its connection, until it connects again. */
   readonly isReplicating?: boolean;
 };
+
+/** Removes the line feed with which a server ends its text. */
+export function withoutLineFeed(text: string): string {
+  return text.endsWith("\n") ? text.slice(0, -1) : text;
+}

@@ -3,14 +3,10 @@
  * not changed are passed on, so the schema of the site file checks them and refuses unknown ones.
  */
 import { z } from "zod";
+import { defined } from "./runner-spec.ts";
 
 const text = z.string().min(1);
 const object = z.looseObject({});
-
-/** Leaves out the keys whose value is undefined. */
-function defined(value: object): Record<string, unknown> {
-  return Object.fromEntries(Object.entries(value).filter(([, of]) => of !== undefined));
-}
 
 const access = z.union([
   text.transform((remote) => ({ remote })),

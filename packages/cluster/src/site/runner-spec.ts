@@ -75,6 +75,7 @@ export function runnerOfPod(
   return { ...found, selector, node: found.node ?? name };
 }
 
-function defined<T extends object>(value: T): T {
+/** Leaves out the keys whose value is undefined. */
+export function defined<T extends object>(value: T): T {
   return Object.fromEntries(Object.entries(value).filter(([, of]) => of !== undefined)) as T;
 }

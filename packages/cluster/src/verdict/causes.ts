@@ -3,6 +3,7 @@ import type { FindingCode } from "../findings/index.ts";
 import { compareSeverity, type Severity } from "../findings/types.ts";
 import { weightOf } from "./to-findings.ts";
 import type { Finding } from "./types.ts";
+import { groupBy } from "../findings/group.ts";
 
 export type FindingCause = {
   readonly finding: Finding;
@@ -177,19 +178,9 @@ type Group = [Finding, ...Finding[]];
 
 /** Groups the findings that differ only in their members, their evidence, and a remedy that is not shown. */
 function alike(findings: readonly Finding[], showsRemedy: boolean): Group[] {
-  const groups = new Map<string, Group>();
-  for (const finding of findings) {
-    const key = JSON.stringify([
-      finding.code,
-      finding.severity,
-      finding.isConfirmed,
-      showsRemedy && finding.remedy.text,
-    ]);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [finding]);
-    else group.push(finding);
-  }
-  return [...groups.values()];
+  const keyOf = ({ code, severity, isConfirmed, remedy }: Finding): string =>
+    JSON.stringify([code, severity, isConfirmed, showsRemedy && remedy.text]);
+  return [...groupBy(findings, keyOf).values()];
 }
 
 function merged(group: Group): Finding {

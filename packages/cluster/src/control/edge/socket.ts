@@ -13,6 +13,7 @@ import {
   type ControlCaller,
   type ControlCallOptions,
   type JsonAnswer,
+  withoutLineFeed,
 } from "../types.ts";
 import { ClusterError } from "../../error.ts";
 
@@ -182,8 +183,4 @@ function plainText(name: string, command: string, value: unknown): string {
     "PROTOCOL",
     `${name}: ${command}: the answer is not text; check that this is the control socket of an OVS daemon`,
   );
-}
-
-function withoutLineFeed(text: string): string {
-  return text.endsWith("\n") ? text.slice(0, -1) : text;
 }

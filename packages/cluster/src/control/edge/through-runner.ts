@@ -10,6 +10,7 @@ import {
   type ControlCaller,
   type ControlCallOptions,
   type JsonAnswer,
+  withoutLineFeed,
 } from "../types.ts";
 import { ClusterError } from "../../error.ts";
 
@@ -139,8 +140,4 @@ function jsonAnswer(stdout: string): JsonAnswer {
   } catch {
     return { type: "text", text: withoutLineFeed(stdout) };
   }
-}
-
-function withoutLineFeed(text: string): string {
-  return text.endsWith("\n") ? text.slice(0, -1) : text;
 }

@@ -2,7 +2,7 @@
 import { createHash, randomBytes } from "node:crypto";
 import { type FileHandle, rm } from "node:fs/promises";
 import { basename } from "node:path";
-import { type DatabaseSchema, randomUuid, stringifyJson } from "@ovnha/ovsdb/core";
+import { type DatabaseSchema, stringifyJson } from "@ovnha/ovsdb/core";
 import { type DiskImage, encodeHeader, encodeRecord } from "@ovnha/raft";
 import { type FromFile, readSchema, schemaText, withoutEphemeral } from "../../content/content.ts";
 import { DbFileError } from "../../error.ts";
@@ -22,6 +22,7 @@ import { type NewMemberFile, memberImages } from "../member-images.ts";
 import { refuseLost } from "./content-of.ts";
 import type { CreateClusterOptions } from "./create.ts";
 import { flatten } from "./flatten.ts";
+import { drawUuid } from "./create.ts";
 
 export type ClusterFilesOptions = FromFile &
   Pick<CreateClusterOptions, "clusterId" | "entryId" | "index" | "electionTimerMs" | "signal"> & {
@@ -221,8 +222,4 @@ async function compare(pieces: AsyncIterable<Buffer>, files: readonly Written[])
 
 function notAsWritten({ path }: DbFile, why: string): DbFileError {
   return new DbFileError("IO", `${path} is not as it was written: ${why}; check the disk, and try again`, { path });
-}
-
-function drawUuid(): string {
-  return randomUuid(randomBytes(16));
 }

@@ -203,6 +203,7 @@ function contentText(schema: DatabaseSchema, content: Content, rows: RowCounts):
   return transactionText(schema, content.rows ?? [], annotations, rows, content.check);
 }
 
-function drawUuid(): string {
+/** Returns a random UUID. */
+export function drawUuid(): string {
   return randomUuid(randomBytes(16));
 }
