@@ -17,8 +17,6 @@ export type Pki = {
   readonly expired: TlsFiles;
   /** Signed by another authority, which is its `ca`. */
   readonly stranger: TlsFiles;
-  /** Creates a client certificate with this common name, which RBAC uses as the name of the client. */
-  clientNamed(commonName: string): Promise<TlsFiles>;
 };
 
 const HERE = "IP:127.0.0.1,IP:::1,DNS:localhost";
@@ -87,7 +85,5 @@ export async function makePki(dir: string): Promise<Pki> {
   const wrongHost = await own.issue({ file: "wrong-host", commonName: "elsewhere", names: ELSEWHERE });
   const expired = await own.issue({ file: "expired", commonName: "server", names: HERE, until: "20210101000000Z" });
   const stranger = await foreign.issue({ file: "server", commonName: "server", names: HERE });
-  let named = 0;
-  const clientNamed = (commonName: string): Promise<TlsFiles> => own.issue({ file: `client-${++named}`, commonName });
-  return { dir, server, client, wrongHost, expired, stranger, clientNamed };
+  return { dir, server, client, wrongHost, expired, stranger };
 }

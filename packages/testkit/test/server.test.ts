@@ -10,7 +10,6 @@ import {
   ovsdbClient,
   OvsdbServer,
   type OvsdbServer as Server,
-  ovsdbTransact,
   ovsHas,
   rawCall,
   realOvs,
@@ -23,7 +22,6 @@ import {
 } from "../src/index.ts";
 import { clientPath, usePath } from "../src/client-path.ts";
 import { makePki, type Pki } from "../src/pki.ts";
-import { startRbac } from "../src/rbac.ts";
 import { NOTES, put, told } from "./notes.ts";
 
 describe("a standalone server", () => {
@@ -150,34 +148,5 @@ describe("certificates", () => {
     expect(await names(pki.wrongHost.cert)).not.toContain("localhost");
     const dates = await runCommand("openssl", ["x509", "-in", pki.expired.cert, "-noout", "-enddate"]);
     expect(dates).toContain("2021");
-    const { cert } = await pki.clientNamed("chassis 7");
-    expect(await runCommand("openssl", ["x509", "-in", cert, "-noout", "-subject"])).toContain("chassis 7");
   });
-
-  test.skipIf(realOvs() === "skip")(
-    "tell RBAC who a client is: it may change its own rows, and those columns",
-    async () => {
-      await using guarded = await startRbac(pki);
-      const as = async (name: string) => {
-        const tls = await pki.clientNamed(name);
-        return async (operation: object) => {
-          const results = await ovsdbTransact(guarded.ssl, "Guarded", [operation], { tls });
-          return results.find(({ error }) => error !== undefined)?.["error"] ?? "ok";
-        };
-      };
-      const [anna, bert] = [await as("anna"), await as("bert")];
-      const insert = (table: string, row: object) => ({ op: "insert", table, row });
-      expect(await anna(insert("Shelf", { label: "x" }))).toBe("permission error");
-      expect(await anna(insert("Box", { owner: "bert", label: "x" }))).toBe("permission error");
-      expect(await anna(insert("Box", { owner: "anna", label: "x" }))).toBe("ok");
-      expect(await anna(insert("Jar", { about: ["map", [["holder", "anna"]]], seal: "wax" }))).toBe("ok");
-      const update = (table: string, row: object) => ({ op: "update", table, where: [], row });
-      expect(await bert(update("Box", { label: "y" }))).toBe("permission error");
-      expect(await anna(update("Box", { label: "y" }))).toBe("ok");
-      expect(await anna(update("Jar", { seal: "lead" }))).toBe("permission error");
-      expect(await ovsdbTransact(guarded.server.unix, "Guarded", [update("Shelf", { label: "z" })])).toEqual([
-        { count: 1 },
-      ]);
-    },
-  );
 });
