@@ -29,7 +29,7 @@ export async function run(): Promise<Row[]> {
   try {
     const content = join(folder, "northbound.db");
     await makeNorthbound(content, 0.1);
-    await using lab = await startSite({ databases: ["nb"], content: { nb: content } });
+    await using lab = await startSite(content);
     await using clients = new Clients(lab.site.members.flatMap(({ remotes }) => remotes.nb ?? []));
     const { backups } = await takeBackup({ site: lab.site, into: folder });
     const backup = backups[0]?.path ?? "";

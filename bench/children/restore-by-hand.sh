@@ -11,7 +11,7 @@ each() {
   shift
   while [ $# -gt 0 ]; do
     case $verb in
-    stop) sh "$service" stop "$1" "$2" ;;
+    stop) sh "$service" exit "$1" "$2" ;;
     away) [ ! -e "$1/db.db" ] || mv "$1/db.db" "$1/db.old" ;;
     esac
     shift 3

@@ -27,7 +27,7 @@ export function numbersOf(variable: string, usual: readonly number[]): readonly 
 
 /** Starts the members from finished files, because two joins would take as long as a round. */
 export async function startLargeSite(content: string, electionTimerMs: number): Promise<RealSite> {
-  const lab = await startSite({ databases: ["nb"] });
+  const lab = await startSite();
   for (const member of lab.site.members) await wipe(lab, member);
   const members = lab.site.members.map(({ databases, addresses }) => ({
     path: databases.nb.file,

@@ -1,5 +1,5 @@
 /** A cluster of servers behind service commands. They outlive the process that starts them, as services do. */
-import { mkdirSync, readdirSync, readlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readlinkSync, realpathSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseSite } from "@ovnha/cluster";
@@ -8,6 +8,7 @@ import { createCluster, joinCluster } from "@ovnha/dbfile";
 import {
   atExit,
   createFile,
+  createFirstFile,
   freePort,
   ovsdbTransact,
   removeFolder,
@@ -23,13 +24,28 @@ import { serverPath } from "./server-path.ts";
 export const DATABASE = "OVN_Northbound";
 
 /** `SERVICE start|stop FOLDER` starts or stops the server of a folder. */
-export const SERVICE: string = fileURLToPath(new URL("service-cluster.sh", import.meta.url));
+export const SERVICE: string = fileURLToPath(new URL("service.sh", import.meta.url));
 
 /** Names with which a shell would do something else. */
 const NAMES = ["node-1", "node 2 '$(touch PWNED)' \"q\"", "node 3;`touch PWNED`&"] as const;
 
 /** What a site file says about one server. */
-export type ServerEntry = Readonly<Record<string, unknown>> & { readonly address: string; readonly file: string };
+export type ServerEntry = Readonly<Record<string, unknown>> & {
+  readonly address: string;
+  readonly file: string;
+  readonly start: readonly (readonly string[])[];
+};
+
+export type ServiceOptions = {
+  /** Default: "nb". */
+  readonly key?: DatabaseKey;
+  /** Default: three names that need quotes. */
+  readonly names?: readonly string[];
+  /** Called with each member's folder before anything is in it. Its result replaces keys of the server's entry. */
+  readonly prepare?: (home: string) => Promise<object> | undefined;
+  /** Default: 1,000. */
+  readonly electionTimerMs?: number;
+};
 
 export interface ServiceCluster extends AsyncDisposable {
   readonly folder: string;
@@ -74,23 +90,20 @@ export async function createSource(path: string, name: string): Promise<void> {
   await ovsdbTransact(server.unix, DATABASE, [{ op: "insert", table: "Logical_Switch", row: { name } }]);
 }
 
-/** Makes three folders, and with `source` a running cluster made from that standalone file. */
+/** Starts a cluster from a standalone file, or without one from OVN's schema. */
 export async function startServiceCluster(
   source: string | undefined,
-  key: DatabaseKey = "nb",
-  /** Called with each member's folder before anything is in it. */
-  prepare: (home: string) => void = () => {},
-  electionTimerMs = 1_000,
+  { key = "nb", names = NAMES, prepare, electionTimerMs = 1_000 }: ServiceOptions = {},
 ): Promise<ServiceCluster> {
+  const schema = key === "nb" ? SCHEMAS.northbound : SCHEMAS.southbound;
   const database = DATABASE_NAMES[key];
-  const folder = temporaryFolder();
+  const folder = realpathSync(temporaryFolder());
   writeFileSync(join(folder, "path"), await serverPath());
-  const folders = NAMES.map((name) => join(folder, name));
+  const folders = names.map((name) => join(folder, name));
   const servers: Record<string, ServerEntry> = {};
-  for (const [index, name] of NAMES.entries()) {
+  for (const [index, name] of names.entries()) {
     const home = folders[index] ?? "";
     mkdirSync(home);
-    prepare(home);
     servers[name] = {
       address: `tcp:127.0.0.1:${await freePort()}`,
       file: join(home, "db.db"),
@@ -99,22 +112,14 @@ export async function startServiceCluster(
       control: join(home, "ctl"),
       pidFile: join(home, "pid"),
       log: join(home, "log"),
-      schema: key === "nb" ? SCHEMAS.northbound : SCHEMAS.southbound,
+      schema,
       stop: [["sh", SERVICE, "stop", home]],
       start: [["sh", SERVICE, "start", home]],
+      ...(await prepare?.(home)),
     };
   }
   const remotes = folders.map((home) => `unix:${join(home, "db.sock")}`);
-  // Found by their working folder: the PID files may be gone, and a killed process cannot say which servers it has started.
-  const stopAll = (): void => {
-    for (const pid of readdirSync("/proc").filter((name) => /^\d+$/.test(name))) {
-      try {
-        if (readlinkSync(`/proc/${pid}/cwd`).startsWith(`${folder}/`)) process.kill(Number(pid), "SIGKILL");
-      } catch {
-        // It has ended, or belongs to another user.
-      }
-    }
-  };
+  const stopAll = (): void => void killIn(folder);
   atExit(stopAll);
   const lab: ServiceCluster = {
     folder,
@@ -143,13 +148,29 @@ export async function startServiceCluster(
       removeFolder(folder);
     },
   };
-  if (source === undefined) return lab;
   const [first, ...others] = Object.values(servers);
   if (first === undefined) return lab;
-  await createCluster({ path: first.file, localAddress: first.address, source, electionTimerMs });
+  if (source === undefined) await createFirstFile(first.file, schema, first.address);
+  else await createCluster({ path: first.file, localAddress: first.address, source, electionTimerMs });
   for (const { file, address } of others)
     await joinCluster({ path: file, localAddress: address, name: database, remotes: [first.address] });
-  for (const index of folders.keys()) await lab.service("start", index);
+  for (const { start } of Object.values(servers)) await runCommand("sh", start[0]?.slice(1) ?? [], 600_000);
   await lab.connected();
   return lab;
+}
+
+/**
+ * Kills the processes that work in a folder or below it, and returns their ids. PID files would not do: they may be gone or name
+ * another test's process by now, and a killed process cannot say which servers it has started.
+ */
+export function killIn(folder: string): string[] {
+  return readdirSync("/proc").filter((pid) => {
+    try {
+      const isInside = /^\d+$/.test(pid) && `${readlinkSync(`/proc/${pid}/cwd`)}/`.startsWith(`${folder}/`);
+      return isInside && process.kill(Number(pid), "SIGKILL");
+    } catch {
+      // It has ended, or belongs to another user.
+      return false;
+    }
+  });
 }

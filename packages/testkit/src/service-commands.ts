@@ -49,15 +49,6 @@ export class ServiceCommands implements AsyncDisposable {
     }
   }
 
-  /** Options of the command line that make it use this program. */
-  get options(): string[] {
-    return [
-      ...["--restart-command", `here:${this.program} restart {member}`],
-      ...["--start-command", `here:${this.program} start {member} {database}`],
-      ...["--stop-command", `here:${this.program} stop {member} {database}`],
-    ];
-  }
-
   [Symbol.asyncDispose](): Promise<void> {
     this.#server.closeAllConnections();
     return new Promise((resolve) => this.#server.close(() => resolve()));

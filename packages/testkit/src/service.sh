@@ -1,6 +1,6 @@
 #!/bin/sh
-# service.sh start|stop|restart FOLDER REMOTE: the service manager of the examples, for the ovsdb-server of FOLDER/db.db.
-# A site file names it where yours names systemctl or kubectl.
+# service.sh start|stop|exit|restart FOLDER [tcp:PORT]: a service manager for the ovsdb-server of FOLDER/db.db. All may be repeated.
+# A site file names it where yours names systemctl or kubectl. FOLDER/../path holds the PATH in which the server is found.
 set -u
 cd "$2" || exit 1
 alive() {
@@ -10,19 +10,20 @@ alive() {
 }
 stop() {
   alive || return 0
-  # A leader hands its leadership over before it exits.
-  ovs-appctl -t "$PWD/ctl" exit || kill "$(cat pid)"
+  # With exit, a leader hands its leadership over first. With a signal, it does not.
+  { [ "$1" = exit ] && ovs-appctl -t "$PWD/ctl" exit; } || kill "$(cat pid)"
   while alive; do sleep 0.02; done
 }
 start() {
   alive && return 0
-  [ -e db.db ] || { echo "$PWD/db.db does not exist" >&2; exit 1; }
-  ovsdb-server db.db --remote="punix:$PWD/db.sock" --remote="p$1:127.0.0.1" --unixctl="$PWD/ctl" --pidfile="$PWD/pid" \
+  [ -e db.db ] || { echo "no db.db" >&2; exit 1; }
+  PATH=$(cat ../path)
+  exec ovsdb-server db.db --remote="punix:$PWD/db.sock" ${1:+"--remote=p$1:127.0.0.1"} --unixctl="$PWD/ctl" --pidfile="$PWD/pid" \
     --log-file="$PWD/log" --detach --no-chdir -vconsole:off -vfile:info </dev/null >/dev/null 2>&1
 }
 case "$1" in
-start) start "$3" ;;
-stop) stop ;;
-restart) stop && start "$3" ;;
+start) start "${3-}" ;;
+stop | exit) stop "$1" ;;
+restart) stop exit && start "${3-}" ;;
 *) exit 64 ;;
 esac

@@ -9,7 +9,7 @@ import { execute, planRestore, readSource, surveyRestore } from "../../src/index
 test.skipIf(realOvs() === "skip")(
   "a new cluster elects its first leader before its election timer is over, and keeps that timer",
   async () => {
-    await using lab = await startSite({ databases: ["nb"] });
+    await using lab = await startSite();
     const { site } = lab;
     const { backups } = await takeBackup({ site, into: lab.folder });
     const sources = [await readSource(backups[0]?.path ?? "")];

@@ -23,7 +23,7 @@ async function namesOf(lab: RealSite): Promise<[string, string, string]> {
 
 describe.skipIf(realOvs() === "skip")("a recovery", { timeout: 120_000 }, () => {
   test("waits for more samples, unless the disks prove that no majority can come back", async () => {
-    await using lab = await startSite({ databases: ["nb"] });
+    await using lab = await startSite();
     const [leader, follower, survivor] = await namesOf(lab);
     const look = async () => {
       const survey = await surveyOf(lab);
@@ -43,7 +43,7 @@ describe.skipIf(realOvs() === "skip")("a recovery", { timeout: 120_000 }, () => 
   });
 
   test("sends no select to a survivor with an uncommitted entry, because it would wait in vain", async () => {
-    await using lab = await startSite({ databases: ["nb"] });
+    await using lab = await startSite();
     const [leader, ...others] = await namesOf(lab);
     const { databases } = lab.member(leader);
     const appctl = (...words: string[]) => runCommand("ovs-appctl", ["-t", databases.nb.controlSocket, ...words]);
@@ -68,7 +68,7 @@ describe.skipIf(realOvs() === "skip")("a recovery", { timeout: 120_000 }, () => 
   });
 
   test("starts no new cluster beside a server that was started while the files were moved", async () => {
-    await using lab = await startSite({ databases: ["nb"] });
+    await using lab = await startSite();
     const { site } = lab;
     const [leader, follower, survivor] = await namesOf(lab);
     await rawCall(remoteOf(lab, survivor), "transact", insert("kept"));

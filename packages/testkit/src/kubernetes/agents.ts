@@ -1,6 +1,6 @@
 /** The agents of a node, read from its processes. After a power cut, the API server still shows the old containers for a while. */
 import { readdirSync } from "node:fs";
-import { textOf } from "../lab/machine.ts";
+import { textOf } from "../processes.ts";
 import type { Machine } from "./machine.ts";
 
 export const AGENTS: readonly (readonly [name: string, commandLine: RegExp])[] = [

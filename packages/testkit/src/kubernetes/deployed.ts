@@ -1,7 +1,7 @@
 /** Trials of the manifests in deploy/kubernetes, each installed with the commands that it documents. */
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import { RECOVER } from "../lab/interruptions.ts";
-import { textOf } from "../lab/machine.ts";
+import { textOf } from "../processes.ts";
 import { KEYS } from "../lab/server.ts";
 import { Hopeless } from "../wait-for.ts";
 import { type Item, isReady } from "./api.ts";

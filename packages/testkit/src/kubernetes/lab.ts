@@ -4,7 +4,7 @@ import { join, resolve } from "node:path";
 import { clusterFiles, FIRST_INDEX, recordOf } from "../lab/content.ts";
 import { enter, type Hub, succeeded } from "../lab/hub.ts";
 import { SITE } from "../lab/lab.ts";
-import { textOf } from "../lab/machine.ts";
+import { textOf } from "../processes.ts";
 import { DATABASES, KEYS, type Key } from "../lab/server.ts";
 import { waitFor } from "../wait-for.ts";
 import { Api, isReady, NAMESPACE } from "./api.ts";

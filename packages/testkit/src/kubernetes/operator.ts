@@ -1,8 +1,8 @@
 /** An operator's machine. It has kubectl and a kubeconfig, and reaches the API server but no node. */
 import { copyFileSync, mkdirSync, rmSync } from "node:fs";
-import { finished, type Hub, type Ran } from "../lab/hub.ts";
-import { textOf } from "../lab/machine.ts";
-import { type Step, stepOf } from "../lab/operator.ts";
+import type { Hub, Ran } from "../lab/hub.ts";
+import { textOf } from "../processes.ts";
+import { followSteps, type Step } from "../lab/operator.ts";
 import { LAB, Machine } from "./machine.ts";
 
 const LIMIT_S = 900;
@@ -39,17 +39,7 @@ export class Operator {
     this.#report(`${this.machine.name}$ ovnha ${args.join(" ")}`);
     const earlier = this.#calls().length;
     const child = this.machine.start(["env", "-C", this.home, "ovnha", ...args], limitS);
-    child.stdin.end();
-    let reported = 0;
-    const ran = await finished(child, (output) => {
-      const end = output.lastIndexOf("\n");
-      for (const line of end < reported ? [] : output.slice(reported, end).split("\n")) {
-        this.#report(`  ${line}`);
-        const step = stepOf(line);
-        if (step !== undefined) onStep?.(step);
-      }
-      reported = end + 1;
-    });
+    const ran = await followSteps(child, this.#report, onStep);
     const kubectlCalls = this.#calls().slice(earlier);
     const time = `${(ran.ms / 1_000).toFixed(1)} s`;
     this.#report(`  [exit code ${ran.code ?? "none"}, ${time}, ${kubectlCalls.length} kubectl processes]`);

@@ -1,5 +1,5 @@
 /** Judges a site in Kubernetes. It speaks raw JSON-RPC, reads the API and the nodes' files, and uses no code of the product. */
-import { textOf } from "../lab/machine.ts";
+import { textOf } from "../processes.ts";
 import { configurationOf, recordsBelow, rowsOn } from "../lab/oracle/evidence.ts";
 import { DATABASES, KEYS, type Key } from "../lab/server.ts";
 import { waitFor } from "../wait-for.ts";
@@ -7,6 +7,7 @@ import { agentsOn } from "./agents.ts";
 import type { KubernetesLab } from "./lab.ts";
 import type { PodServer } from "./server.ts";
 import { shapeOf } from "./shape.ts";
+import { without } from "../lab/oracle/verdict.ts";
 
 /** Probes run every 15 s, and ovn-northd and ovn-controller pause for up to 8 s between their attempts to connect. */
 const PATIENCE_MS = 90_000;
@@ -16,11 +17,6 @@ const SHOWN = 3;
 function about(what: string, all: readonly string[]): string[] {
   const more = all.length > SHOWN ? `, and ${all.length - SHOWN} more` : "";
   return all.length === 0 ? [] : [`${what}: ${all.slice(0, SHOWN).join("; ")}${more}`];
-}
-
-function without(all: readonly string[], others: Iterable<string>): string[] {
-  const set = new Set(others);
-  return all.filter((each) => !set.has(each));
 }
 
 /** The controller adds ports to one switch all the time. The ports themselves are compared. */

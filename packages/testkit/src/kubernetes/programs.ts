@@ -1,23 +1,15 @@
 /** What the Kubernetes lab needs from this machine. */
-import { execFileSync, spawnSync } from "node:child_process";
+import { execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
+import { findLack } from "../lab/machine.ts";
 
 const FETCH = fileURLToPath(new URL("../../fetch-kubernetes.sh", import.meta.url));
 const PACKAGES = { "/usr/bin/ip": "iproute2", "/usr/bin/openssl": "openssl", "/usr/sbin/mkfs.ext4": "e2fsprogs" };
 
 /** Returns why this machine cannot run the lab, also after {@link fetchPrograms}. Undefined: it can. */
 export function whyNoKubernetes(): string | undefined {
-  const missing = Object.entries(PACKAGES).filter(([path]) => !existsSync(path));
-  if (missing.length > 0)
-    return `the lab needs more packages; run: apt-get install ${missing.map(([, name]) => name).join(" ")}`;
-  if (
-    process.getuid?.() !== 0 ||
-    spawnSync("unshare", ["-mnpf", "true"]).status !== 0 ||
-    !existsSync("/dev/loop-control")
-  )
-    return "the lab needs namespaces and loop devices; run it as root on Linux";
-  return undefined;
+  return findLack(PACKAGES);
 }
 
 export function isFetched(): boolean {

@@ -6,7 +6,7 @@ import { waitFor } from "../wait-for.ts";
 import { recordOf } from "./content.ts";
 import type { Host } from "./host.ts";
 import { type Lab, pauseMs } from "./lab.ts";
-import { textOf } from "./machine.ts";
+import { textOf } from "../processes.ts";
 import { happens } from "./oracle/measure.ts";
 import { KEYS, type Server } from "./server.ts";
 

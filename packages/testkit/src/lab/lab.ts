@@ -5,9 +5,10 @@ import { waitFor } from "../wait-for.ts";
 import { ELECTION_TIMER_MS, insertChassis, markerOf, writeClusterFiles } from "./content.ts";
 import { Host } from "./host.ts";
 import { type Hub, SCRIPTS, startHub } from "./hub.ts";
-import { textOf, whyNoLab } from "./machine.ts";
+import { whyNoLab } from "./machine.ts";
 import { Operator } from "./operator.ts";
 import { DATABASES, KEYS, type Key, Server } from "./server.ts";
+import { textOf } from "../processes.ts";
 
 export type LabOptions = {
   /** Default: 3. Their names are m1, m2 and so on. */

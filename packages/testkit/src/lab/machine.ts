@@ -1,6 +1,6 @@
 /** What the lab needs from this machine, and the release of Open vSwitch that it runs. */
 import { spawnSync } from "node:child_process";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 
 export const PATH = "/usr/local/bin:/usr/sbin:/usr/bin";
@@ -20,12 +20,13 @@ let lack: string | undefined | null = null;
 
 /** Returns why this machine cannot run the lab, with the remedy. Undefined: it can. */
 export function whyNoLab(): string | undefined {
-  if (lack === null) lack = findLack();
+  if (lack === null) lack = findLack(PACKAGES);
   return lack;
 }
 
-function findLack(): string | undefined {
-  const missing = Object.entries(PACKAGES).filter(([path]) => !existsSync(path));
+/** `packages` has the name of the package of each program that a lab needs. */
+export function findLack(packages: Readonly<Record<string, string>>): string | undefined {
+  const missing = Object.entries(packages).filter(([path]) => !existsSync(path));
   if (missing.length > 0)
     return `the lab needs more packages; run: apt-get install ${missing.map(([, name]) => name).join(" ")}`;
   const mayUnshare = process.getuid?.() === 0 && spawnSync("unshare", ["-mnpf", "true"]).status === 0;
@@ -58,13 +59,4 @@ export function releaseFolder(): string | undefined {
 export function labVersion(): string {
   const { stdout } = spawnSync(`${releaseFolder() ?? ""}/usr/sbin/ovsdb-server`, ["--version"], { encoding: "utf8" });
   return /\d+\.\d+\.\d+/.exec(stdout)?.[0] ?? "unknown";
-}
-
-/** Returns the text of a file, or an empty text if it cannot be read. */
-export function textOf(path: string): string {
-  try {
-    return readFileSync(path, "utf8");
-  } catch {
-    return "";
-  }
 }

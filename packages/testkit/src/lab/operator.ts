@@ -2,7 +2,7 @@
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import type { Host } from "./host.ts";
-import { finished, type Ran } from "./hub.ts";
+import { type Child, finished, type Ran } from "./hub.ts";
 
 export const SITE_FILE = "/root/.config/ovnha/site.yaml";
 export const BACKUPS = "/var/backups";
@@ -36,18 +36,9 @@ export class Operator {
     // The faults of this lab last until the command has ended, so a longer wait for a host would only cost time.
     const script = 'echo $$ >/run/ovnha.pid; OVNHA_OUTAGE_SECONDS=1 exec ovnha "$@"';
     const child = this.host.start(["sh", "-c", script, "sh", ...args], LIMIT_S);
-    child.stdin.end();
     let made: Promise<unknown> | undefined;
-    let reported = 0;
-    const ran = await finished(child, (output) => {
-      const end = output.lastIndexOf("\n");
-      for (const line of end < reported ? [] : output.slice(reported, end).split("\n")) {
-        this.#report(`  ${line}`);
-        const step = stepOf(line);
-        if (made === undefined && step !== undefined && interruption?.at(step))
-          made = interruption.make().catch((error: unknown) => error);
-      }
-      reported = end + 1;
+    const ran = await followSteps(child, this.#report, (step) => {
+      if (made === undefined && interruption?.at(step)) made = interruption.make().catch((error: unknown) => error);
     });
     const error = await made;
     if (error !== undefined) throw error;
@@ -96,6 +87,21 @@ export class Operator {
   replaceAddress(old: string, address: string): void {
     this.siteText = this.siteText.replace(/\d+\.\d+\.\d+\.\d+/g, (found) => (found === old ? address : found));
   }
+}
+
+/** Reports each line that `ovnha` prints, and calls `onStep` when a step starts. */
+export function followSteps(child: Child, report: (text: string) => void, onStep?: (step: Step) => void): Promise<Ran> {
+  child.stdin.end();
+  let reported = 0;
+  return finished(child, (output) => {
+    const end = output.lastIndexOf("\n");
+    for (const line of end < reported ? [] : output.slice(reported, end).split("\n")) {
+      report(`  ${line}`);
+      const step = stepOf(line);
+      if (step !== undefined) onStep?.(step);
+    }
+    reported = end + 1;
+  });
 }
 
 /** The printed plan has the same titles, but only the line of a running step starts with a counter such as "[3/9]". */

@@ -1,7 +1,7 @@
 /** The server of one database on one host. The lab asks it through its Unix sockets, so a cut link hides nothing. */
 import { type RawJson, rawCall, type ServerDatabaseRow, serverRow } from "../raw-client.ts";
 import type { Host } from "./host.ts";
-import { textOf } from "./machine.ts";
+import { textOf } from "../processes.ts";
 
 export const KEYS = ["nb", "sb"] as const;
 export type Key = (typeof KEYS)[number];

@@ -1,13 +1,13 @@
 /** What tests write to loopback servers, and how they find it again. */
 import type { RawJson } from "../raw-client.ts";
-import type { SiteDatabase } from "../site.ts";
+import type { DatabaseKey } from "@ovnha/cluster/core";
 import type { LoopbackServer } from "./server.ts";
 
 /** ovn-northd deletes no rows of these tables. */
 const WRITTEN = { nb: "Address_Set", sb: "Chassis" } as const;
 
 /** Returns the operations that fill a new database. Each switch has one port. */
-export function firstRows(key: SiteDatabase, switches: number): RawJson[] {
+export function firstRows(key: DatabaseKey, switches: number): RawJson[] {
   if (key === "sb") return [{ op: "insert", table: "SB_Global", row: {} }];
   const pairs = Array.from({ length: switches }, (_none, index): RawJson[] => [
     { op: "insert", table: "Logical_Switch_Port", "uuid-name": `p${index}`, row: { name: `port${index}` } },
@@ -17,7 +17,7 @@ export function firstRows(key: SiteDatabase, switches: number): RawJson[] {
 }
 
 /** Returns the operations of a write. It is longer than a page, so that a full disk cannot take it. */
-export function writeOf(key: SiteDatabase, name: string): RawJson[] {
+export function writeOf(key: DatabaseKey, name: string): RawJson[] {
   const row = { name, external_ids: ["map", [["padding", "x".repeat(4_096)]]] };
   if (key === "nb") return [{ op: "insert", table: WRITTEN.nb, row }];
   return [

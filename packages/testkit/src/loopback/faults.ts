@@ -3,11 +3,11 @@ import { spawnSync } from "node:child_process";
 import { copyFileSync, readdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { createFirstFile } from "../ovsdb-tool.ts";
-import { startProcess } from "../processes.ts";
-import type { SiteDatabase } from "../site.ts";
+import { startProcess, textOf } from "../processes.ts";
+import type { DatabaseKey } from "@ovnha/cluster/core";
 import { waitFor } from "../wait-for.ts";
 import { type Loopback, oldFileOf } from "./loopback.ts";
-import { type LoopbackServer, textOf } from "./server.ts";
+import type { LoopbackServer } from "./server.ts";
 
 /** A server logs a sync that takes more than 1 s. */
 const SLOW_MS = 1_200;
@@ -57,7 +57,7 @@ export async function fault(
   all: Loopback,
   name: FaultName,
   member = "m1",
-  keys: readonly SiteDatabase[] = all.keys,
+  keys: readonly DatabaseKey[] = all.keys,
 ): Promise<void> {
   if (!canMake(name)) throw new Error(`this machine cannot make the fault ${name}; check canMake() first`);
   for (const key of keys) await FAULTS[name](all.server(member, key), all);

@@ -6,7 +6,7 @@ import { parseSite, type Site } from "@ovnha/cluster";
 import { createFirstFile, createJoiningFile } from "../ovsdb-tool.ts";
 import { makePki, type Pki } from "../pki.ts";
 import { serverPath } from "../server-path.ts";
-import type { SiteDatabase } from "../site.ts";
+import type { DatabaseKey } from "@ovnha/cluster/core";
 import { waitFor } from "../wait-for.ts";
 import { firstRows, writeOf, writesOn } from "./content.ts";
 import { type Place, reservePlace } from "./machine.ts";
@@ -16,7 +16,7 @@ export type LoopbackOptions = {
   /** Default: 3. Their names are m1, m2 and so on. */
   readonly members?: number;
   /** Default: both. */
-  readonly databases?: readonly SiteDatabase[];
+  readonly databases?: readonly DatabaseKey[];
   /** Default: 3. */
   readonly switches?: number;
   /** The members and the site file use TLS; needs real servers. Default: false. */
@@ -27,12 +27,12 @@ export class Loopback implements AsyncDisposable {
   readonly folder: string;
   /** The site file. */
   readonly path: string;
-  readonly keys: readonly SiteDatabase[];
+  readonly keys: readonly DatabaseKey[];
   readonly members: readonly string[];
   /** For `ovnha`: keeps its journals in the folder. */
   readonly environment: Readonly<Record<string, string>>;
   /** The names of all writes that were acknowledged. */
-  readonly acknowledged: Record<SiteDatabase, string[]> = { nb: [], sb: [] };
+  readonly acknowledged: Record<DatabaseKey, string[]> = { nb: [], sb: [] };
   /** Undefined without TLS. */
   readonly pki: Pki | undefined;
   readonly #place: Place;
@@ -66,11 +66,11 @@ export class Loopback implements AsyncDisposable {
     return { name, home: join(this.folder, name), ip: `${this.#place.network}.${this.#hosts}` };
   }
 
-  servers(key: SiteDatabase): LoopbackServer[] {
+  servers(key: DatabaseKey): LoopbackServer[] {
     return this.#servers.filter((server) => server.key === key);
   }
 
-  server(member: string, key: SiteDatabase = "nb"): LoopbackServer {
+  server(member: string, key: DatabaseKey = "nb"): LoopbackServer {
     const found = this.servers(key).find(({ host }) => host.name === member);
     if (found === undefined) throw new Error(`the lab has no ${key} server on ${member}`);
     return found;
@@ -92,7 +92,7 @@ export class Loopback implements AsyncDisposable {
   }
 
   /** Waits for a leader that has the lab's content. The leader of a second, empty cluster does not count. */
-  leader(key: SiteDatabase = "nb", deadlineMs = 60_000): Promise<LoopbackServer> {
+  leader(key: DatabaseKey = "nb", deadlineMs = 60_000): Promise<LoopbackServer> {
     const leads = async (server: LoopbackServer): Promise<boolean> => {
       const row = await server.row();
       if (!row?.leader || !row.connected) return false;
@@ -105,7 +105,7 @@ export class Loopback implements AsyncDisposable {
   }
 
   /** Writes rows until one is acknowledged. Records its name, and returns it. */
-  write(key: SiteDatabase = "nb", deadlineMs = 60_000): Promise<string> {
+  write(key: DatabaseKey = "nb", deadlineMs = 60_000): Promise<string> {
     const attempt = async (): Promise<string> => {
       const leader = await this.leader(key, 0);
       const name = `write_${++this.#writes}`;
@@ -117,7 +117,7 @@ export class Loopback implements AsyncDisposable {
   }
 
   /** Writes a row, and waits until all members have it. */
-  async writeToAll(key: SiteDatabase = "nb"): Promise<void> {
+  async writeToAll(key: DatabaseKey = "nb"): Promise<void> {
     const name = await this.write(key);
     for (const server of this.servers(key))
       await waitFor(async () => (await writesOn(server)).includes(name), { what: `${name} on ${server.remote}` });

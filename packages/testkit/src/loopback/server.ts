@@ -1,12 +1,12 @@
 /** One `ovsdb-server` on a host of the lab. A host is a loopback address and the folders `state`, `run` and `log`. */
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { SCHEMAS } from "../environment.ts";
-import { runCommand } from "../processes.ts";
+import { runCommand, textOf } from "../processes.ts";
 import { rawCall, type RawJson, type ServerDatabaseRow, serverRow } from "../raw-client.ts";
 import type { TlsFiles } from "../server.ts";
-import type { SiteDatabase } from "../site.ts";
+import type { DatabaseKey } from "@ovnha/cluster/core";
 import { waitFor } from "../wait-for.ts";
 
 const UNIT = fileURLToPath(new URL("unit.sh", import.meta.url));
@@ -22,7 +22,7 @@ export type Host = { readonly name: string; readonly home: string; readonly ip: 
 
 export class LoopbackServer {
   readonly host: Host;
-  readonly key: SiteDatabase;
+  readonly key: DatabaseKey;
   readonly database: string;
   readonly schema: string;
   readonly remote: string;
@@ -36,7 +36,7 @@ export class LoopbackServer {
   readonly run: string;
 
   /** Started without a file, the server joins the one on `first`. On that host it creates a cluster, as with ovn-ctl. */
-  constructor(host: Host, key: SiteDatabase, first: Host, tls?: TlsFiles) {
+  constructor(host: Host, key: DatabaseKey, first: Host, tls?: TlsFiles) {
     const { name, schema, clientPort, raftPort } = DATABASES[key];
     this.host = host;
     this.key = key;
@@ -118,14 +118,5 @@ export class LoopbackServer {
     const failed = results.find((result) => result?.error !== undefined);
     if (failed !== undefined) throw new Error(`${this.remote}: ${JSON.stringify(failed)}`);
     return results;
-  }
-}
-
-/** Returns the text of a file, or an empty text if it cannot be read. */
-export function textOf(path: string): string {
-  try {
-    return readFileSync(path, "utf8");
-  } catch {
-    return "";
   }
 }

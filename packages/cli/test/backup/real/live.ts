@@ -49,7 +49,7 @@ export class Live implements AsyncDisposable {
     const clients: Client[] = [];
     for (const key of keys) {
       const source = key === "nb" ? await makeNorthbound(folder, megabytes) : await makeSouthbound(flowsOf(megabytes));
-      const lab = await startServiceCluster(source, key, undefined, ELECTION_MS);
+      const lab = await startServiceCluster(source, { key, electionTimerMs: ELECTION_MS });
       labs.set(key, lab);
       const victims = [...((await replay(source)).content.tables.get(VICTIM_TABLES[key])?.uuids() ?? [])];
       for (const half of [0, 1])

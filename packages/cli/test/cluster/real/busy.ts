@@ -2,7 +2,7 @@
 import { pace } from "@ovnha/testkit/pace";
 import { freePort, rawCall, waitFor } from "@ovnha/testkit";
 import { type Loopback, type LoopbackServer, startLoopback } from "@ovnha/testkit/loopback";
-import { textOf } from "@ovnha/testkit/loopback/server";
+import { textOf } from "@ovnha/testkit/processes";
 import { runOvnha } from "../../../src/program.ts";
 import { burnCores, knock, playChassis, startNorthds, startRelay } from "./busy-neighbours.ts";
 import { fakeTerminal, runWith } from "../../support/terminal.ts";

@@ -2,7 +2,7 @@
 import { appendFileSync } from "node:fs";
 import { realOvs } from "@ovnha/testkit";
 import { type Loopback, startLoopback } from "@ovnha/testkit/loopback";
-import { textOf } from "@ovnha/testkit/loopback/server";
+import { textOf } from "@ovnha/testkit/processes";
 import { describe, expect, it } from "vitest";
 import { type Ran, runWith } from "../../support/terminal.ts";
 import { knock } from "./busy-neighbours.ts";

@@ -43,9 +43,11 @@ describe.skipIf(!mayMount)("a disk that fills up during a restore", { timeout: 1
   beforeAll(async () => {
     await createSource(source, "x".repeat(100_000));
     const homes: string[] = [];
-    lab = await startServiceCluster(source, "nb", (home) => {
-      homes.push(home);
-      if (homes.length === 2) mount(home);
+    lab = await startServiceCluster(source, {
+      prepare: (home) => {
+        homes.push(home);
+        if (homes.length === 2) mount(home);
+      },
     });
     disk = homes[1] ?? "";
     for (const index of lab.folders.keys()) await lab.service("stop", index);

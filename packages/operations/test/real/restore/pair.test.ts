@@ -63,7 +63,7 @@ test("a pair: every row of both databases is back on every member, and check-dir
 async function labOf(key: "nb" | "sb"): Promise<ServiceCluster> {
   const source = join(folder, `${key}.source.db`);
   await createFile(source, key === "nb" ? SCHEMAS.northbound : SCHEMAS.southbound);
-  return startServiceCluster(source, key);
+  return startServiceCluster(source, { key });
 }
 
 /** Of every member, without the versions of rows, which a server chooses when it reads a file. */

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { rawCall } from "../../raw-client.ts";
 import type { Host } from "../host.ts";
-import { textOf } from "../machine.ts";
+import { textOf } from "../../processes.ts";
 import type { Key, Server } from "../server.ts";
 
 /** The columns that never change in a healthy lab. ovn-northd may give a logical flow a new id, but no other row. */

@@ -3,7 +3,7 @@ import type { RawJson } from "../../raw-client.ts";
 import { waitFor } from "../../wait-for.ts";
 import { markerOf } from "../content.ts";
 import { type Lab, pauseMs, SITE } from "../lab.ts";
-import { textOf } from "../machine.ts";
+import { textOf } from "../../processes.ts";
 import { KEYS, type Key, type Server } from "../server.ts";
 import { configurationOf, fingerprintOf, flowsOn, recordsBelow, recordsIn, rowsOn, runsNorthd } from "./evidence.ts";
 import type { DatabaseState, NetworkState } from "./verdict.ts";

@@ -60,7 +60,7 @@ export function verdictOf(before: NetworkState, after: NetworkState, demand: Dem
   };
 }
 
-function without(all: readonly string[], others: readonly string[]): string[] {
+export function without(all: readonly string[], others: Iterable<string>): string[] {
   const set = new Set(others);
   return all.filter((each) => !set.has(each));
 }

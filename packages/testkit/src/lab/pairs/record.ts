@@ -4,7 +4,7 @@ import { createHash } from "node:crypto";
 import { appendFileSync, mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { textOf } from "../machine.ts";
+import { textOf } from "../../processes.ts";
 import type { CaseResult } from "./run-case.ts";
 
 const TOP = fileURLToPath(new URL("../../../../..", import.meta.url));
