@@ -58,6 +58,11 @@ export default defineConfig(({ mode }) => {
     project({ name: "isolated", include: mocking }),
   ];
   const config = project({});
-  const ofRun = { globalSetup: ["test/setup/bundles.mjs"], sequence: { sequencer: ServersFirst } };
+  const ofRun = {
+    globalSetup: ["test/setup/bundles.mjs"],
+    sequence: { sequencer: ServersFirst },
+    // A line for each of some hundred files would hide the failures.
+    ...(mode === "all" && { reporters: ["dot"] }),
+  };
   return { ...config, test: { ...config.test, ...ofRun, ...(projects && { projects }) } };
 });

@@ -7,6 +7,9 @@ import { cpus, totalmem } from "node:os";
 import { fileURLToPath } from "node:url";
 import { markdown, type Row } from "./support/table.ts";
 
+// With this variable, each start of Node.js parses all root certificates. No part needs them, and no rival pays for them.
+delete process.env["NODE_EXTRA_CA_CERTS"];
+
 /** The limit of each part in seconds: about three times what it takes on a quiet machine. */
 const LIMITS: Readonly<Record<string, number>> = {
   status: 90,

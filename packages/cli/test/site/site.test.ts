@@ -103,10 +103,13 @@ describe("a command that asks a cluster", () => {
     const open = put("open.yaml", "members: [{ name: a, nb: tcp:127.0.0.1:1 }]");
     chmodSync(open, 0o646);
     await refused(["status", "--site", open], "open.yaml can be written by other users (mode 0646)", "chmod go-w");
-    if (process.getuid?.() !== 0) return;
-    chmodSync(open, 0o644);
-    chownSync(open, 12345, 0);
-    await refused(["status", "--site", open], "open.yaml belongs to user 12345");
+  });
+
+  // Only root can give a file away.
+  test.runIf(process.getuid?.() === 0)("refuses a site file of another user", async () => {
+    const foreign = put("foreign.yaml", "members: [{ name: a, nb: tcp:127.0.0.1:1 }]");
+    chownSync(foreign, 12345, 0);
+    await refused(["status", "--site", foreign], "foreign.yaml belongs to user 12345");
   });
 
   test.each([

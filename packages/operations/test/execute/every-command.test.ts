@@ -1,10 +1,11 @@
 /** A restore is cut off before each of its commands. The next process finishes it, or takes everything back. */
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { type FileHandle, open } from "node:fs/promises";
 import { join } from "node:path";
 import { createCluster, inspect, joinCluster, replay } from "@ovnha/dbfile";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { findProfile, HERE, type LayoutProfile, type Site } from "@ovnha/cluster/core";
 import {
   execute,
@@ -130,6 +131,9 @@ describe.each<Kind>(["each", "together"])(
 
     /** Runs until the plug is pulled, and leaves the mark of a process that is gone. */
     async function cutOff({ world }: Scene, after: number, undo: boolean): Promise<boolean> {
+      // Only the journal calls `datasync`.
+      await using any = await open(join(template, "identity.json"));
+      using journals = vi.spyOn(Object.getPrototypeOf(any), "datasync");
       world.left = after;
       const pulled = new Promise<true>((resolve) => {
         world.pulled = () => resolve(true);
@@ -137,7 +141,8 @@ describe.each<Kind>(["each", "together"])(
       const ended = carryOut(undo && "lose writes").then(() => false as const);
       const wasCut = await Promise.race([pulled, ended]);
       world.left = Number.POSITIVE_INFINITY;
-      // A real process would take its lock with it; this one only hangs.
+      // A real process would take its lock and its open files with it; this one only hangs.
+      for (const journal of new Set(journals.mock.contexts as FileHandle[])) await journal.close();
       rmSync(join(home, "work", "executor.lock"), { force: true });
       return wasCut;
     }

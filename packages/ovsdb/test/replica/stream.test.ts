@@ -140,7 +140,11 @@ async function foldsBatches(story: Story, overflow: "coalesce" | "error"): Promi
 
 const holds = (check: (story: Story) => Promise<void>, how: fc.Parameters<[Story]> = {}): Promise<void> =>
   fc.assert(fc.asyncProperty(story, check), { numRuns: sampleSize(CASES), ...how });
-const UNTIL_CAUGHT = { numRuns: CASES, endOnFailure: true };
+/** Only a failed comparison counts. A planted bug that throws would show nothing about the property. */
+const isCaught = (check: (story: Story) => Promise<void>): Promise<void> =>
+  expect(holds(check, { numRuns: CASES, endOnFailure: true })).rejects.toMatchObject({
+    cause: { name: "AssertionError" },
+  });
 
 describe("folding a stream onto nothing gives exactly the replica, at any speed of reading", () => {
   test("changes, coalesced", () => holds((story) => foldsChanges(story)));
@@ -166,24 +170,24 @@ describe("folding a stream onto nothing gives exactly the replica, at any speed 
 describe("planted bugs are caught", () => {
   test("coalescing forgets the oldest value", async () => {
     const note = PendingTable.prototype.note;
-    const bug = vi.spyOn(PendingTable.prototype, "note").mockImplementation(function (
+    using _bug = vi.spyOn(PendingTable.prototype, "note").mockImplementation(function (
       this: PendingTable,
       before,
       after,
       initial,
     ) {
-      const earlier = this.take();
-      if (earlier !== undefined && earlier.row._uuid !== (after ?? before)?._uuid)
-        note.call(this, earlier.before, earlier.kind === "delete" ? undefined : earlier.row, false);
+      const earlier = Array.from({ length: this.size }, () => this.take());
+      for (const { kind, row, uuid, before: oldest } of earlier.filter((change) => change !== undefined))
+        if (kind === "delete") note.call(this, row, undefined, false);
+        else if (kind !== "update" || uuid !== after?._uuid) note.call(this, oldest, row, kind === "initial");
       note.call(this, before, after, initial);
     });
-    await expect(holds((story) => foldsChanges(story), UNTIL_CAUGHT)).rejects.toThrow();
-    bug.mockRestore();
+    await isCaught((story) => foldsChanges(story));
   });
 
   test("an insert and its delete do not cancel out", async () => {
     const note = PendingTable.prototype.note;
-    const bug = vi.spyOn(PendingTable.prototype, "note").mockImplementation(function (
+    using _bug = vi.spyOn(PendingTable.prototype, "note").mockImplementation(function (
       this: PendingTable,
       before,
       after,
@@ -191,14 +195,12 @@ describe("planted bugs are caught", () => {
     ) {
       if (after !== undefined || this.size === 0) note.call(this, before, after, initial);
     });
-    await expect(holds((story) => foldsChanges(story), UNTIL_CAUGHT)).rejects.toThrow();
-    bug.mockRestore();
+    await isCaught((story) => foldsChanges(story));
   });
 
   test("rows that a reload no longer has are not told", async () => {
-    const bug = vi.spyOn(SnapshotFeed.prototype, "settle").mockReturnValue(true);
-    await expect(holds((story) => foldsBatches(story, "coalesce"), UNTIL_CAUGHT)).rejects.toThrow();
-    bug.mockRestore();
+    using _bug = vi.spyOn(SnapshotFeed.prototype, "settle").mockReturnValue(true);
+    await isCaught((story) => foldsBatches(story, "coalesce"));
   });
 });
 

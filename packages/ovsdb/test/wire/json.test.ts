@@ -116,19 +116,24 @@ describe("parseJsonExact", () => {
         return undefined;
       }
     };
+    // As ovsdb-server does. The text decides, because a member that is named twice hides its first value.
+    const hasRefusedAtom = (text: string): boolean =>
+      (text.match(/"(?:[^"\\]|\\.)*"|-?\d[\d.eE+-]*/gs) ?? [])
+        .map((token) => JSON.parse(token))
+        .some((atom) =>
+          typeof atom === "number"
+            ? !Number.isFinite(atom)
+            : atom.includes("\0") || /[\ud800-\udbff](?![\udc00-\udfff])/.test(atom),
+        );
     let refused = 0;
     fc.assert(
       fc.property(fc.array(piece, { maxLength: 8 }), (pieces) => {
         const text = pieces.join("");
         const expected = parse(text);
-        try {
-          const exact = parseJsonExact(text);
-          expect(JSON.parse(stringifyJson(exact))).toEqual(JSON.parse(JSON.stringify(expected)));
-        } catch (error) {
-          expect(error).toBeInstanceOf(OvsdbSyntaxError);
-          if (expected !== undefined) expect(JSON.stringify(expected)).toMatch(/\\u0000|\\ud83d|null/);
+        if (expected === undefined || hasRefusedAtom(text)) {
+          expect(() => parseJsonExact(text)).toThrow(OvsdbSyntaxError);
           refused++;
-        }
+        } else expect(JSON.parse(stringifyJson(parseJsonExact(text)))).toEqual(JSON.parse(JSON.stringify(expected)));
       }),
       { numRuns: sampleSize(2_000) },
     );
