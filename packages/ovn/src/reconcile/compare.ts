@@ -2,8 +2,17 @@
 import { type Json, ValueError } from "@ovnha/ovsdb";
 import { type Draft, type Drafts, isStored, type Target, targetOf } from "./drafts.ts";
 import { elementsOf, type Reference, settle } from "./inventory.ts";
-import { KEY_MARK, MARK, OWNER_MARK, PARENT_MARK, ROW_MARK, readRecord, writeRecord } from "./marks.ts";
-import { describeOwner, isRecord, type Matching, NOT_PLAIN, type Wanted } from "./match.ts";
+import {
+  KEY_MARK,
+  MARK,
+  OWNER_MARK,
+  PARENT_MARK,
+  PARENT_UUID_MARK,
+  ROW_MARK,
+  readRecord,
+  writeRecord,
+} from "./marks.ts";
+import { describeOwner, isRecord, type Matching, mayTake, NOT_PLAIN, OWNER_NAME, type Wanted } from "./match.ts";
 import { type Column, keyColumns, quoted, type Shape, whyRefused } from "./shape.ts";
 import { isAsBefore, snapshotOf } from "./snapshot.ts";
 
@@ -22,12 +31,22 @@ export function compareRow(planning: Planning, wanted: Wanted): void {
   const { matching } = planning;
   const settled = wanted.stored?.settled;
   if (settled?.owner === matching.owner && !matching.options.isPartial && isAsBefore(settled, wanted.given)) {
-    let isSame = true;
+    let isSame = parentMarks(wanted, matching.owner).every(([mark, value]) => wanted.stored?.marks.get(mark) === value);
     for (const { column, name, target } of settled.references)
       isSame &&= matching.resolve(wanted, column, name) === target;
     if (isSame) return;
   }
   new Comparison(planning, wanted).run();
+}
+
+/** Returns the marks that tell the parent which the owner chose for a row from those that other programs choose. */
+function parentMarks({ shape, mode, parent }: Wanted, owner: string): [string, string | undefined][] {
+  if (mode !== "own" || parent === undefined || shape.isIndexed) return [];
+  const isOwn = parent.mode === "own" || (parent.mode === "find" && parent.stored?.owner === owner);
+  return [
+    [PARENT_MARK, `${parent.shape.name} ${parent.key}`],
+    [PARENT_UUID_MARK, isOwn ? undefined : parent.stored?.uuid],
+  ];
 }
 
 class Comparison {
@@ -84,7 +103,9 @@ class Comparison {
 
   #checkMember(name: string, value: unknown): void {
     const { shape } = this.#wanted;
-    if (name === "$adopt" || name === "$existing") {
+    if (name === "$adopt" && typeof value === "string") {
+      if (!OWNER_NAME.test(value)) this.#refuse(name, "must be true or false, or the name of an owner");
+    } else if (name === "$adopt" || name === "$existing") {
       if (value !== undefined && typeof value !== "boolean") this.#refuse(name, "must be true or false");
     } else if (name === "$key") {
       if (value !== undefined && (shape.isNamed || this.#wanted.key === ""))
@@ -135,7 +156,7 @@ class Comparison {
       this.#refuse(column.name, ONLY_OWNER);
     const take = (name: string): void => {
       const other = theirs.get(name);
-      if (adopts || (other === undefined && (this.#isOwn || mine.has(name)))) return;
+      if (mayTake(this.#wanted, other) || (other === undefined && (this.#isOwn || mine.has(name)))) return;
       const writer = other === undefined ? "another program" : quoted(other);
       this.#refuse(column.name, `${quoted(name)} was set by ${writer}; leave it as it is, or add $adopt: true`);
     };
@@ -250,7 +271,7 @@ class Comparison {
   }
 
   #writeMarks(): void {
-    const { shape, given, stored, key, mode, parent } = this.#wanted;
+    const { shape, given, stored, key } = this.#wanted;
     const { owner } = this.#matching;
     const next = new Map<string, string | undefined>();
     for (const claim of stored?.claims ?? [])
@@ -258,7 +279,7 @@ class Comparison {
     for (const [mark, value] of this.#marks) next.set(mark, value);
     if (this.#isOwn || stored?.owner === owner) next.set(OWNER_MARK, this.#isOwn ? owner : undefined);
     if (this.#isOwn && given["$key"] !== undefined) next.set(KEY_MARK, key);
-    if (mode === "own" && parent && !shape.isIndexed) next.set(PARENT_MARK, `${parent.shape.name} ${parent.key}`);
+    for (const [mark, value] of parentMarks(this.#wanted, owner)) next.set(mark, value);
     if (![...next].some(([mark, value]) => stored?.marks.get(mark) !== value)) return;
 
     const draft = this.#draft();

@@ -31,8 +31,11 @@ export type DesiredColumns<T extends Table> = {
     | ValueOf<T, C>
     | (ValueOf<T, C> extends readonly object[] ? never : undefined);
 } & {
-  /** Takes over the row and its nested rows, and the map keys that they name, if they are not the owner's. */
-  readonly $adopt?: boolean | undefined;
+  /**
+   * Takes over the row and its nested rows, and the map keys that they name, if they are not the owner's. With the name
+   * of an owner, it takes nothing from other owners. A row with a `$key` is taken only from an owner that is named.
+   */
+  readonly $adopt?: boolean | string | undefined;
 };
 
 type Identity<T extends Table> = Entries[T]["key"] extends readonly ["name"]
@@ -65,7 +68,7 @@ export type DesiredState = {
   readonly owner: string;
   /** Keys of the maps of the one global row. */
   readonly NB_Global?: Pick<Insert<Northbound, "NB_Global">, "options" | "external_ids"> & {
-    readonly $adopt?: boolean | undefined;
+    readonly $adopt?: boolean | string | undefined;
   };
 } & { readonly [T in RootTable]?: readonly DesiredRow<T>[] };
 

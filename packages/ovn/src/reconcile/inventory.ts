@@ -1,6 +1,6 @@
 /** The rows of the managed tables, indexed for planning. It follows a replica change by change, and does no I/O. */
 import type { DatabaseSchema } from "@ovnha/ovsdb/core";
-import { type Claim, claimsOf, KEY_MARK, type Marks, OWNER_MARK, PARENT_MARK, ROW_MARK, readRowMark } from "./marks.ts";
+import { type Claim, claimsOf, KEY_MARK, type Marks, OWNER_MARK, ROW_MARK, readRowMark } from "./marks.ts";
 import { type Column, keyOf, type Shape, shapesOf } from "./shape.ts";
 import { GLOBAL } from "./tables.ts";
 
@@ -46,12 +46,6 @@ const NO_MARKS: Marks = new Map();
 /** Returns the elements of a set or of an optional value. */
 export function elementsOf(value: unknown): ReadonlySet<string> {
   return value instanceof Set ? value : new Set(value === undefined ? NONE : [value as string]);
-}
-
-/** Returns whether another program has put an own child into its parent. A row with an index has only one parent. */
-export function isBorrowed({ shape, owner, marks }: Stored, { from, column }: Link): boolean {
-  if (shape.isIndexed || column.kind !== "children" || from.owner === owner) return false;
-  return marks.get(PARENT_MARK) !== `${from.shape.name} ${from.key}`;
 }
 
 /** Replaces what a row remembers of the desired state. */

@@ -6,6 +6,7 @@
  * | `ovnha:owner` | the owner of the row |
  * | `ovnha:key` | the row's `$key` |
  * | `ovnha:parent` | in a child without an index: the table and key of the parent into which its owner put it |
+ * | `ovnha:parent-uuid` | beside it, if that parent is not the owner's: its uuid, which outlasts a new name |
  * | `ovnha:wrote:OWNER:COLUMN`, or with `:PART` | a JSON array of the map keys, set elements or names that OWNER wrote |
  *
  * A table without `external_ids` has the marks of each row as a JSON object under `ovnha:row:UUID` in those of NB_Global.
@@ -17,6 +18,7 @@ export const MARK = "ovnha:";
 export const OWNER_MARK = "ovnha:owner";
 export const KEY_MARK = "ovnha:key";
 export const PARENT_MARK = "ovnha:parent";
+export const PARENT_UUID_MARK = "ovnha:parent-uuid";
 export const ROW_MARK = "ovnha:row:";
 const WROTE = "ovnha:wrote:";
 

@@ -1,6 +1,8 @@
 /** Walks a desired state, and finds the row of the database that each desired row means. */
 import { DesiredStateError } from "./desired.ts";
+import { parentsOf } from "./holders.ts";
 import { elementsOf, type Inventory, type Reference, type Settled, type Stored, type Values } from "./inventory.ts";
+import { KEY_MARK } from "./marks.ts";
 import { type Column, keyOf, quoted, type Shape } from "./shape.ts";
 import { isAsBefore } from "./snapshot.ts";
 import { GLOBAL } from "./tables.ts";
@@ -27,9 +29,12 @@ export type Wanted = {
   readonly column: Column | undefined;
   readonly index: number;
   readonly mode: Mode;
-  readonly adopts: boolean;
+  /** The value of `$adopt`, which nested rows inherit. */
+  readonly adopts: boolean | string;
   key: string;
   stored: Stored | undefined;
+  /** The row that it would adopt if no other parent had it too. The new row takes its place in this parent. */
+  original?: Stored;
 };
 
 export type MatchOptions = {
@@ -39,11 +44,17 @@ export type MatchOptions = {
   readonly isRepeat: boolean;
 };
 
+export const OWNER_NAME: RegExp = /^[\w./-]{1,64}$/;
 export const NOT_PLAIN = "must be a plain object; copy the members of a class instance, and await a promise";
 const UNDEFINED = "is undefined; give the rows, or leave it out to delete all that the owner has there";
 
 export function isRemoved({ mode }: Wanted): boolean {
   return mode === "remove" || mode === "remove if exists";
+}
+
+/** Returns whether `$adopt` allows to take something from this owner, or from none. */
+export function mayTake({ adopts }: Wanted, owner: string | undefined): boolean {
+  return typeof adopts === "string" ? owner === undefined || owner === adopts : adopts;
 }
 
 export function describeOwner({ owner }: Stored): string {
@@ -72,7 +83,7 @@ export class Matching {
     this.options = options;
     if (!isRecord(desired)) throw new DesiredStateError("state", NOT_PLAIN);
     const { owner, ...tables } = desired;
-    if (typeof owner !== "string" || !/^[\w./-]{1,64}$/.test(owner))
+    if (typeof owner !== "string" || !OWNER_NAME.test(owner))
       throw new DesiredStateError("owner", "must be the name of your program: 1 to 64 letters, digits and _./-");
     this.owner = owner;
     for (const [table, rows] of Object.entries(tables)) {
@@ -106,15 +117,20 @@ export class Matching {
     const byUuid = found.length === 0 ? this.inventory.get(name) : undefined;
     if (byUuid?.shape === shape) found = [byUuid];
     for (const stored of found) if (this.isWanted(stored)) return stored;
-    const staying = found.filter(
-      (row) => !this.byStored.has(row) && (this.options.isPartial || row.owner !== this.owner),
-    );
+    // A name of the owner never falls to the row of another party, and a `$key` has a meaning only for its owner.
+    const own = found.filter((row) => row.owner === this.owner);
+    const isInReach = (row: Stored): boolean =>
+      row === byUuid || !row.marks.has(KEY_MARK) || elementsOf(from.stored?.row[column.name]).has(row.uuid);
+    const meant = own.length > 0 ? own : found.filter(isInReach);
+    const staying = meant.filter((row) => !this.byStored.has(row) && (this.options.isPartial || own.length === 0));
     if (staying.length === 1) return staying[0] as Stored;
     const what = `${shape.name} ${quoted(name)}`;
     if (staying.length > 1) {
       const uuids = staying.map(({ uuid }) => uuid).join(", ");
       this.refuse(from, column.name, `${what} is ambiguous; give one of the uuids ${uuids} in its place`);
     }
+    if (meant.length === 0 && found.length > 0)
+      this.refuse(from, column.name, `${what} is not a $key of this owner; add the row, or give the uuid of another`);
     const state = found.length === 0 ? "does not exist" : "would be deleted";
     return this.refuse(from, column.name, `${what} ${state}; add it to the desired state, or remove the reference`);
   }
@@ -146,11 +162,10 @@ export class Matching {
       if (positions !== undefined && this.#skip(positions[index], rows[index], parent as Wanted)) continue;
       const wanted = this.#read(shape, rows[index], parent, column, index);
       const { key, given } = wanted;
-      let candidates = withKey(key);
-      // A row that is adopted does not have its `$key` yet.
-      if (wanted.adopts && wanted.mode === "own" && candidates.length === 0 && shape.entry.key.length > 0)
-        candidates = withKey(this.#keyOf(wanted)).filter((row) => row.owner !== this.owner && !this.byStored.has(row));
-      const stored = this.#choose(wanted, candidates);
+      let stored = this.#choose(wanted, this.#candidates(wanted, withKey));
+      const isAdopted = wanted.mode === "own" && stored?.owner !== this.owner;
+      if (stored !== undefined && isAdopted && !shape.isGlobal && parentsOf(stored).length > 1)
+        [wanted.original, stored] = [stored, undefined];
       const twin = (stored && this.byStored.get(stored)) ?? fresh.get(key);
       if (twin !== undefined || stored?.settled?.visit === this.#visit) {
         const remedy = shape.isNamed ? "remove or rename one" : "remove one, or give each a $key";
@@ -188,7 +203,8 @@ export class Matching {
   #read(shape: Shape, row: unknown, parent: Wanted | undefined, column: Column | undefined, index: number): Wanted {
     const given: Wanted["given"] = isRecord(row) ? row : {};
     const mode = given[MODE] ?? (given["$existing"] === true || shape.name === GLOBAL ? "existing" : "own");
-    const adopts = (given["$adopt"] ?? (parent?.mode === "own" && parent.adopts)) === true;
+    const adopt = given["$adopt"] ?? (parent?.mode === "own" && parent.adopts);
+    const adopts = typeof adopt === "string" ? adopt : adopt === true;
     const wanted: Wanted = { shape, given, parent, column, index, mode, adopts, key: "", stored: undefined };
     if (given !== row) this.refuse(wanted, undefined, NOT_PLAIN);
     if (shape.name === GLOBAL) return wanted;
@@ -205,7 +221,7 @@ export class Matching {
   }
 
   /** A reference counts by its name, also if it is given as a uuid. */
-  #keyOf({ shape, given }: Wanted): string {
+  #keyOf({ shape, given }: Pick<Wanted, "shape" | "given">): string {
     return keyOf(shape, given, (name) => this.inventory.get(name as string)?.row["name"] ?? name);
   }
 
@@ -220,6 +236,25 @@ export class Matching {
     return byKey;
   }
 
+  /** Returns the rows that a desired row can mean. Each owner has its own range of `$key`. */
+  #candidates(wanted: Wanted, withKey: (key: string) => readonly Stored[]): readonly Stored[] {
+    const { shape, given, key, mode, adopts, parent } = wanted;
+    const found = withKey(key);
+    if (mode !== "own" || shape.isNamed || given["$key"] === undefined) return found;
+    if (found.some(({ owner }) => owner === this.owner)) return found;
+    if (adopts === false) return [];
+    // The rows in an adopted parent come from the owner of that parent.
+    const source = adopts === true ? (parent?.mode === "own" ? parent.stored?.owner : undefined) : adopts;
+    const isFree = (row: Stored): boolean =>
+      row.owner !== this.owner && (row.owner === undefined || row.owner === source) && !this.byStored.has(row);
+    const columns = this.#keyOf(wanted);
+    const marked = found.filter(
+      (row) => isFree(row) && (row.owner !== undefined || this.#keyOf({ shape, given: row.row }) === columns),
+    );
+    // A row that is adopted does not have its `$key` yet.
+    return marked.length > 0 || shape.entry.key.length === 0 ? marked : withKey(columns).filter(isFree);
+  }
+
   /** Returns the row that is meant among those with the right key. */
   #choose(wanted: Wanted, candidates: readonly Stored[]): Stored | undefined {
     const { shape, mode, key, parent, column } = wanted;
@@ -228,9 +263,7 @@ export class Matching {
     for (const row of candidates) if (row.owner === this.owner && (own === undefined || row.uuid < own.uuid)) own = row;
     if (mode === "own" && own !== undefined) return own;
     if (shape.name === GLOBAL) return this.inventory.global;
-    // Each owner has its own range of `$key`.
-    if (mode === "own" && (candidates.length === 0 || (wanted.given["$key"] !== undefined && !wanted.adopts)))
-      return undefined;
+    if (mode === "own" && candidates.length === 0) return undefined;
     const what = `${shape.name} ${shape.isNamed ? quoted(key) : key}`;
     const stored = own ?? candidates[0];
     if (own === undefined && candidates.length > 1)
@@ -243,8 +276,9 @@ export class Matching {
     }
     if (isRemoved(wanted) && own === undefined)
       this.refuse(wanted, undefined, `${what} ${describeOwner(stored)}; to remove it, first take it over with $adopt`);
-    if (mode === "own" && !wanted.adopts) {
-      const remedy = `give yours ${shape.isNamed ? "another name" : "a $key"}, or add $adopt: true to take it over`;
+    if (mode === "own" && !mayTake(wanted, stored.owner)) {
+      const adopt = `$adopt: ${JSON.stringify(stored.owner ?? true)}`;
+      const remedy = `give yours ${shape.isNamed ? "another name" : "a $key"}, or add ${adopt} to take it over`;
       const share = this.options.isPartial ? "" : ", or $existing: true to add to it";
       this.refuse(wanted, undefined, `${what} exists and ${describeOwner(stored)}; ${remedy}${share}`);
     }

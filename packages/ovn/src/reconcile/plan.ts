@@ -1,5 +1,5 @@
 /** A plan as programs and people see it. */
-import { ConflictError, type Json, type Lock, type WaitOptions } from "@ovnha/ovsdb";
+import { ConflictError, type Json, type Lock, ValueError, type WaitOptions } from "@ovnha/ovsdb";
 
 /** The change of one column. Of a set or a map, `from` has only what is removed, and `to` what is added. */
 export type ColumnChange = { readonly column: string; readonly from: Json; readonly to: Json };
@@ -43,7 +43,16 @@ export type ReconcileOptions = WaitOptions & {
   readonly wait?: "sb" | "hv" | undefined;
   /** Commits only while this lock is held. */
   readonly lock?: Lock | undefined;
+  /** Returns the changes, and neither writes nor waits. */
+  readonly dryRun?: boolean | undefined;
 };
+
+/** Refuses an option that the call does not have, because it could be meant to prevent a write. */
+export function checkOptionNames(options: object, known: readonly string[]): void {
+  const unknown = Object.entries(options).find(([name, value]) => value !== undefined && !known.includes(name));
+  if (unknown !== undefined)
+    throw new ValueError(undefined, undefined, `${unknown[0]} is not an option of this call; use ${known.join(", ")}`);
+}
 
 /** The rows have changed since a plan was made, and nothing was committed. */
 export class StalePlanError extends ConflictError {

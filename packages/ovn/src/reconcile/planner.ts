@@ -2,7 +2,8 @@
 import { compareRow, type Planning } from "./compare.ts";
 import { DesiredStateError } from "./desired.ts";
 import { bareWanted, Drafts, isStored, type Target, targetOf } from "./drafts.ts";
-import { elementsOf, type Inventory, isBorrowed, type Stored } from "./inventory.ts";
+import { isBorrowed } from "./holders.ts";
+import { elementsOf, type Inventory, type Stored } from "./inventory.ts";
 import { KEY_MARK } from "./marks.ts";
 import { isRemoved, Matching, type MatchOptions, type Wanted } from "./match.ts";
 import type { PlannedChange } from "./plan.ts";
@@ -75,6 +76,10 @@ function notePosition({ parent, column, stored, shape, index }: Wanted): void {
 function place(drafts: Drafts, wanted: Wanted): void {
   const { parent, column, stored, shape } = wanted;
   if (parent === undefined || column === undefined) return;
+  if (wanted.original !== undefined) {
+    drafts.of(targetOf(parent)).edit(column).removed.add(wanted.original);
+    drafts.of(wanted).notes.push("replaces a row that another parent has too, and keeps");
+  }
   const moves: string[] = [];
   let isThere = false;
   for (const link of stored?.referrers ?? []) {

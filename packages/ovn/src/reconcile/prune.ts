@@ -1,6 +1,7 @@
 /** Decides which rows are deleted. A row stays if its deletion would take something from another owner. */
 import type { Planning } from "./compare.ts";
-import { elementsOf, isBorrowed, type Link, type Stored } from "./inventory.ts";
+import { isBorrowed } from "./holders.ts";
+import { elementsOf, type Link, type Stored } from "./inventory.ts";
 import { OWNER_MARK, ROW_MARK, readRecord, readRowMark, claimsOf } from "./marks.ts";
 import { isRemoved } from "./match.ts";
 import { quoted } from "./shape.ts";

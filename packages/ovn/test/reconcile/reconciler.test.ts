@@ -62,7 +62,7 @@ describe("bad input", () => {
       [withPort({ tag_request: 5000 }), `${port}.tag_request`, "5000"],
       [withPort({ options: { a: 1 } }), `${port}.options`, "1"],
       [withPort({ up: true }), `${port}.up`, "written by ovn-northd"],
-      [withPort({ $adopt: "yes" }), `${port}.$adopt`, "true or false"],
+      [withPort({ $adopt: 1 }), `${port}.$adopt`, "true or false"],
       [withPort({ external_ids: { "ovnha:owner": "x" } }), `${port}.external_ids`, "record ownership"],
       [withPort({ dhcpv4_options: "none" }), `${port}.dhcpv4_options`, "does not exist"],
       [inWeb({ ports: [{ name: "a" }, { name: "a" }] }), "Logical_Switch[0].ports[1]", `same key as ${port}`],

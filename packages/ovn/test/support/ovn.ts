@@ -12,6 +12,8 @@ export type Ovn = AsyncDisposable & {
   readonly nb: NorthboundDatabase;
   readonly remote: string;
   nbctl(...args: string[]): Promise<string>;
+  /** Returns whether ovn-trace delivers a TCP packet between two ports that {@link vm} has made. */
+  delivers(datapath: string, from: number, to: number, port?: number): Promise<boolean>;
 };
 
 /** A server of the newest schema: ovsdb-server if it is installed. */
@@ -20,7 +22,7 @@ export function startNorthbound(): Promise<Ovn> {
 }
 
 /** Both databases with ovn-northd. `release` is a folder with the `usr` of another release. */
-export function startOvn(release?: string): Promise<Ovn> {
+export function startOvn(release: string | undefined = process.env["OVNHA_LAB_OVS"]): Promise<Ovn> {
   if (release === undefined) return start([SCHEMAS.northbound, SCHEMAS.southbound], "");
   const schemas = ["nb", "sb"].map((name) => `${release}/usr/share/ovn/ovn-${name}.ovsschema`);
   return start(schemas, `${release}/usr/bin/`);
@@ -37,6 +39,13 @@ async function start(schemas: readonly (string | object)[], programs: string | u
     nb,
     remote,
     nbctl: (...words) => runCommand(`${programs ?? ""}ovn-nbctl`, [`--db=${remote}`, ...words], 50_000),
+    async delivers(datapath, from, to, port = 22) {
+      const [source, target] = [from, to].map((n) => vm(n).addresses[0].split(" ")) as [string[], string[]];
+      const frame = `inport=="vm${from}" && eth.src==${source[0]} && eth.dst==${target[0]}`;
+      const flow = `${frame} && ip4.src==${source[1]} && ip4.dst==${target[1]} && ip.ttl==64 && tcp.dst==${port}`;
+      const options = [`--db=${remote}`, "--minimal", ...Array<string>(4).fill("--ct=new")];
+      return (await runCommand("ovn-trace", [...options, datapath, flow])).includes(`output("vm${to}")`);
+    },
     async [Symbol.asyncDispose]() {
       await nb.close();
       northd?.kill("SIGKILL");
@@ -44,6 +53,18 @@ async function start(schemas: readonly (string | object)[], programs: string | u
       await server[Symbol.asyncDispose]();
     },
   };
+}
+
+/** Returns the port with this number, which is below 100. */
+export function vm(n: number): { readonly name: string; readonly addresses: readonly [string] } {
+  return { name: `vm${n}`, addresses: [`02:00:00:00:00:${String(n).padStart(2, "0")} 192.0.2.${n}`] };
+}
+
+/** Returns the words for ovn-nbctl that add these ports to a switch. */
+export function addVms(name: string, ...numbers: number[]): string[] {
+  return numbers
+    .map(vm)
+    .flatMap((port) => ["--", "lsp-add", name, port.name, "--", "lsp-set-addresses", port.name, ...port.addresses]);
 }
 
 /** Tells the rows of the tests apart. */

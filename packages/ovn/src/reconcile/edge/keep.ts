@@ -2,7 +2,7 @@
 import { ClosedError, type Lock, TimeoutError, ValueError } from "@ovnha/ovsdb";
 import { isId } from "@ovnha/ovsdb/core";
 import type { DesiredState } from "../desired.ts";
-import type { Reconciliation } from "../plan.ts";
+import { checkOptionNames, type Reconciliation } from "../plan.ts";
 import type { Reconciler } from "./reconciler.ts";
 
 export type KeepStateOptions = {
@@ -54,6 +54,7 @@ export class KeepLoop implements KeptState {
         undefined,
         "keep needs the option lock: a letter or _, then letters, digits and _",
       );
+    checkOptionNames(options, ["lock", "onError", "onChange", "timeoutMs", "signal"]);
     const { timeoutMs = SOURCE_MS } = options;
     if (!(timeoutMs > 0 && timeoutMs < 2 ** 31))
       throw new ValueError(undefined, undefined, `timeoutMs is ${timeoutMs}; give 1 to ${2 ** 31 - 1}`);

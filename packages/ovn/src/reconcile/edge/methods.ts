@@ -16,7 +16,8 @@ export interface ReconcilerMethods {
   plan(desired: DesiredState, options?: WaitOptions): Promise<NorthboundPlan>;
   /**
    * Brings about the desired state in one transaction, and returns the changes. It plans again if another writer was
-   * faster or a reply was lost, so do not modify `desired` before the call ends.
+   * faster or a reply was lost, so do not modify `desired` before the call ends. The calls of one owner on this
+   * database object are committed in their order.
    *
    * @throws DesiredStateError; ConflictError after 30 attempts; OutcomeUnknownError if the rows cannot be read after a
    * lost reply. It is always safe to call it again.

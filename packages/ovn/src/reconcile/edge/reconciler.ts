@@ -13,11 +13,12 @@ import {
 } from "@ovnha/ovsdb";
 import { Inventory, type RowUpdate } from "../inventory.ts";
 import { formatChanges, type NorthboundPlan, type PlannedChange, type Reconciliation } from "../plan.ts";
-import { type ReconcileOptions, StalePlanError } from "../plan.ts";
+import { checkOptionNames, type ReconcileOptions, StalePlanError } from "../plan.ts";
 import { makePlan, type Planned } from "../planner.ts";
 import { replicatedColumns } from "../shape.ts";
 import { copyOf } from "../snapshot.ts";
 import { GLOBAL } from "../tables.ts";
+import { Turns } from "./turns.ts";
 
 type Replica = LiveReplica<AnySchema, Record<string, string[]>>;
 type Clock = Pick<NonNullable<OpenOptions["clock"]>, "nowMs" | "after" | "seed" | "randomUuid">;
@@ -32,6 +33,7 @@ const SYSTEM_CLOCK: Clock = {
   randomUuid: () => crypto.randomUUID(),
 };
 
+const OPTIONS: readonly string[] = ["signal", "timeoutMs", "wait", "lock", "dryRun"];
 const ATTEMPTS = 30;
 const PAUSE_MS_MAX = 500;
 const WAIT_MS = 60_000;
@@ -44,6 +46,7 @@ type Task = { readonly desired: unknown; readonly isPartial: boolean; readonly a
 export class Reconciler {
   readonly database: Database;
   readonly clock: Clock;
+  readonly #turns = new Turns((waitMs, run) => this.clock.after(waitMs, run));
   #replica: Replica | undefined;
   #opening: Promise<Replica> | undefined;
   #inventory: Inventory | undefined;
@@ -56,13 +59,17 @@ export class Reconciler {
   }
 
   async plan(desired: unknown, options: WaitOptions = {}): Promise<NorthboundPlan> {
+    checkOptionNames(options, OPTIONS);
     const replica = await this.synced(this.#limit(options));
     return this.#offer(desired, this.#plan(replica, { desired, isPartial: false }, false));
   }
 
   /** Plans and commits, and plans again if another writer was faster or the reply was lost. */
   async apply(task: Task, options: ReconcileOptions = {}): Promise<Reconciliation> {
-    const { wait, lock } = options;
+    checkOptionNames(options, OPTIONS);
+    const { wait, lock, dryRun = false } = options;
+    if (typeof dryRun !== "boolean")
+      throw new ValueError(undefined, undefined, `dryRun is ${JSON.stringify(dryRun)}; give true or false`);
     if (lock !== undefined && typeof lock?.held !== "boolean")
       throw new ValueError(
         undefined,
@@ -72,8 +79,8 @@ export class Reconciler {
     if (wait !== undefined && wait !== "sb" && wait !== "hv")
       throw new ValueError(undefined, undefined, `wait is ${JSON.stringify(wait)}; give "sb" or "hv"`);
     const left = this.#limit(options);
-    const done = await this.#commit(task, options, left);
-    if (wait !== undefined) await this.#translated(wait, left);
+    const done = await this.#turns.run(Object(task.desired).owner, left(), () => this.#commit(task, options, left));
+    if (wait !== undefined && !dryRun) await this.#translated(wait, left);
     return done;
   }
 
@@ -176,7 +183,7 @@ export class Reconciler {
         if (task.approved !== undefined && !isDone && !isSame(task.approved, found.changes))
           throw new StalePlanError(this.#offer(task.desired, planned));
         report = isDone ? (lost?.report ?? found) : found;
-        await this.#send(planned, options, left);
+        if (options.dryRun !== true) await this.#send(planned, options, left);
         return report;
       } catch (error) {
         if (options.signal?.aborted) throw error;

@@ -1,0 +1,74 @@
+/** Calls that overlap, and their options. */
+import { channel } from "node:diagnostics_channel";
+import { expect, test } from "vitest";
+import type { DesiredState } from "../../src/index.ts";
+import { factsOf, namesOf, startNorthbound } from "../support/ovn.ts";
+
+const owner = "me";
+const web = (...names: string[]): DesiredState => ({
+  owner,
+  Logical_Switch: [{ name: "web", ports: names.map((name) => ({ name })) }],
+});
+
+test.each([
+  [["a"], [], ["a"]],
+  [[], ["b"], ["c"]],
+])("from %j, two calls for %j and %j end as the second one asks", async (start, first, second) => {
+  await using ovn = await startNorthbound();
+  await ovn.nb.apply(web(...start));
+  await Promise.all([ovn.nb.apply(web(...first)), ovn.nb.apply(web(...second))]);
+  expect(await namesOf(ovn.nb, "Logical_Switch_Port")).toEqual(second);
+});
+
+test("a call that fails, or is aborted while it waits, neither writes nor holds up the next one", async () => {
+  await using ovn = await startNorthbound();
+  const { nb } = ovn;
+  const stop = new AbortController();
+  const calls = [
+    nb.apply(web("a")),
+    nb.apply({ owner, Address_Set: [{ name: "aborted" }] }, { signal: stop.signal }),
+    nb.apply(web("b", "b")),
+    nb.change(owner, (verbs) => verbs.switch("web").port("c").ensure()),
+  ];
+  stop.abort();
+  const states = (await Promise.allSettled(calls)).map(({ status }) => status);
+  expect(states).toEqual(["fulfilled", "rejected", "rejected", "fulfilled"]);
+  expect(await namesOf(nb, "Logical_Switch_Port")).toEqual(["a", "c"]);
+});
+
+test("the verbs of one owner do not conflict with each other", async () => {
+  await using ovn = await startNorthbound();
+  await ovn.nb.apply(web());
+  let sent = 0;
+  const count = (): void => void sent++;
+  const add = (priority: number) =>
+    ovn.nb.change(owner, (verbs) =>
+      verbs.switch("web").acl({ direction: "to-lport", priority, match: "ip4" }).ensure({ action: "drop" }),
+    );
+  channel("ovnha:ovsdb:transaction").subscribe(count);
+  await Promise.all(Array.from({ length: 30 }, (_, n) => add(n))).finally(() =>
+    channel("ovnha:ovsdb:transaction").unsubscribe(count),
+  );
+  expect([sent, (await ovn.nb.select("ACL")).length]).toEqual([30, 30]);
+});
+
+test("dryRun writes nothing, and an unknown option is refused", async () => {
+  await using ovn = await startNorthbound();
+  const { nb } = ovn;
+  await nb.apply(web());
+  const before = await factsOf(nb);
+  const plan = await nb.plan({ owner });
+  const calls = [
+    (options: object) => nb.apply({ owner }, options),
+    (options: object) => plan.apply(options),
+    (options: object) => nb.change(owner, (verbs) => verbs.switch("web").remove(), options),
+  ];
+  for (const call of calls) {
+    expect(String(await call({ dryRun: true, wait: "sb" }))).toBe("- Logical_Switch web");
+    await expect(call({ dryrun: true })).rejects.toThrow("dryrun is not an option");
+    await expect(call({ dryRun: "yes" })).rejects.toThrow("give true or false");
+  }
+  const options = { lock: "me", dryRun: true };
+  expect(() => nb.keep(() => ({ owner }), options)).toThrow("dryRun is not an option");
+  expect(await factsOf(nb)).toEqual(before);
+});
