@@ -4,9 +4,18 @@ import { readFileSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { rawCall, realOvs, runCommand, SCHEMAS, serverRow, waitFor } from "@ovnha/testkit";
 import { type RealSite, startSite } from "@ovnha/testkit/site";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { execute, type Progress, planRecovery, surveyRecovery } from "../../src/index.ts";
 import { prepareRecovery } from "../../src/site.ts";
+
+// A survey stops early only if it has read the disks within its first pause. On a busy machine that takes longer.
+const pauses = vi.hoisted(() => ({ areEndless: false }));
+vi.mock("node:timers/promises", async (original) => {
+  const timers = await original<typeof import("node:timers/promises")>();
+  const setTimeout: typeof timers.setTimeout = (ms, value, options) =>
+    pauses.areEndless && value === false ? new Promise(() => {}) : timers.setTimeout(ms, value, options);
+  return { ...timers, setTimeout };
+});
 
 const DATABASE = "OVN_Northbound";
 const insert = (name: string) => [DATABASE, { op: "insert", table: "Logical_Switch", row: { name } }];
@@ -37,7 +46,11 @@ describe.skipIf(realOvs() === "skip")("a recovery", { timeout: 120_000 }, () => 
     wipe(lab, leader);
     expect(await look()).toEqual({ hasWaited: true, rebuilds: false, blockers: [] });
     wipe(lab, follower);
-    expect(await look()).toEqual({ hasWaited: false, rebuilds: true, blockers: [] });
+    pauses.areEndless = true;
+    const early = await look().finally(() => {
+      pauses.areEndless = false;
+    });
+    expect(early).toEqual({ hasWaited: false, rebuilds: true, blockers: [] });
     await lab.kill(survivor);
     expect(await look()).toEqual({ hasWaited: true, rebuilds: true, blockers: [] });
   });
