@@ -1,6 +1,9 @@
 /** How to restart the members of a cluster: what the plan in question leads to, and what to do instead. */
+import type { Duration } from "../scenario/builder.ts";
+import { durationMs } from "../scenario/duration.ts";
+import { ScenarioError } from "../scenario/error.ts";
 import { summarize, type Sweep } from "../search/sweep.ts";
-import { completePlan, type CompletePlan, whatIf } from "./what-if.ts";
+import { completePlan, type CompletePlan, type Wait, whatIf } from "./what-if.ts";
 import { type Inactive, spareOf } from "./live.ts";
 import {
   capitalized,
@@ -76,12 +79,40 @@ export type RestartAdvice = {
 
 type Plan = PlanQuestion & CompletePlan;
 
+/** A question whose times may have units, as in a scenario. Each wins over its key in milliseconds. */
+type WrittenQuestion = Omit<PlanQuestion, "wait"> & {
+  readonly down?: Duration | undefined;
+  readonly timer?: Duration | undefined;
+  readonly target?: Duration | undefined;
+  readonly wait?: Wait | Duration | undefined;
+};
+
+function msOf(key: string, text: string): number {
+  const ms = durationMs(String(text));
+  if (ms === undefined) throw new ScenarioError(`${key}: "${text}" is not a duration; write it like "30s" or "500ms"`);
+  return ms;
+}
+
+function inMilliseconds({ down, timer, target, wait, ...rest }: WrittenQuestion): PlanQuestion {
+  return {
+    ...rest,
+    downMs: down === undefined ? rest.downMs : msOf("down", down),
+    electionTimerMs: timer === undefined ? rest.electionTimerMs : msOf("timer", timer),
+    targetMs: target === undefined ? rest.targetMs : msOf("target", target),
+    wait: typeof wait !== "string" || wait === "healthy" || wait === "joined" ? wait : msOf("wait", wait),
+  };
+}
+
 /**
  * Judges a rolling restart and finds the smallest change that makes it safe. Runs some hundreds of simulations.
  *
  * Throws `ScenarioError` for a plan that cannot be simulated, such as one with unknown members.
  */
-export async function planWait(given: PlanQuestion): Promise<RestartAdvice> {
+export function planWait(question: WrittenQuestion): Promise<RestartAdvice>;
+/** The same in milliseconds. `Parameters<typeof planWait>` gives this form, which also fits `whatIf`. */
+export function planWait(question: PlanQuestion): Promise<RestartAdvice>;
+export async function planWait(written: WrittenQuestion): Promise<RestartAdvice> {
+  const given = inMilliseconds(written);
   const question: Plan = { ...given, ...completePlan(given) };
   const { how, wait, order, wipe, kick, ghosts, inactive = [] } = question;
   const targetMs = targetOf(question);

@@ -17,6 +17,19 @@ const MASTERS = {
 } as const;
 
 describe("planWait", () => {
+  test("takes times with units, which win over those in milliseconds", async () => {
+    const quick = { ...MASTERS, seeds: 1, findsWait: false };
+    const written = await planWait({ ...quick, down: "6s", timer: "0.5s", wait: "20s", target: "1m" });
+    expect(written).toMatchObject({ asked: { wait: 20_000 }, targetMs: 60_000 });
+    expect(written).toEqual(
+      await planWait({ ...quick, downMs: 6000, electionTimerMs: 500, wait: 20_000, targetMs: 60_000 }),
+    );
+    // @ts-expect-error A program in JavaScript can pass any text.
+    await expect(planWait({ wait: "soon" })).rejects.toThrow('wait: "soon" is not a duration');
+    // @ts-expect-error A number does not say whether it means seconds.
+    await expect(planWait({ down: 30 })).rejects.toThrow('down: "30" is not a duration');
+  });
+
   test("refuses s5, disks wiped in turn, and proposes s6, the kick after each", async () => {
     const found = await planWait({ ...MASTERS, wipe: true, wait: "joined", findsWait: false });
     expect(found.asked).toMatchObject({ word: "fatal", fatalShare: 1 });
