@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { archiveName, build, pack } from "./build.mjs";
+import { buildReference } from "./docs.mjs";
 import { checkInstalls } from "./installs.mjs";
 import { checkPublished } from "./published.mjs";
 import { bin, libraries, manifestOf, publicPackages, root, run, setup } from "./setup.mjs";
@@ -33,7 +34,7 @@ const steps = [
   ["publint, attw", judgeArchives],
   ["the packages as published", () => checkPublished(archives)],
   ["the ways to install", () => checkInstalls(archives)],
-  ["typedoc", () => run(bin("typedoc"), ["--treatWarningsAsErrors", "--logLevel", "Warn"])],
+  ["typedoc", buildReference],
 ];
 
 // A failed step does not stop the others, so that one run reports everything.
