@@ -9,7 +9,7 @@ import { asSubpaths } from "./build-top.mjs";
 import { entriesOf, libraries, manifestOf, publicPackages, root, setup, withoutNpmOptions } from "./setup.mjs";
 import { download, downloadNode, output, step as tryStep } from "./steps.mjs";
 
-const TOOLS = ["typescript@7.0.2", "@types/node@26.6.12", "tsx@4.23.16"];
+const TOOLS = ["typescript@7.0.2", "@types/node@26.6.12", "tsx@4.23.16", "vitest@4.1.12"];
 
 /** The first is the oldest Node.js that the packages promise to support. */
 function downloadRuntimes() {

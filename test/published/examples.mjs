@@ -1,7 +1,7 @@
 // node examples.mjs servers|no-servers COMMAND ARGS…: runs the examples in the current folder and in `packages` with this command,
 // such as `node`. Each must print what is listed here, and end with exit code 0 unless it runs until it is stopped.
 import { spawn } from "node:child_process";
-import { readdirSync } from "node:fs";
+import { cpSync, readdirSync } from "node:fs";
 import { createRequire } from "node:module";
 import { basename, join } from "node:path";
 
@@ -9,7 +9,8 @@ const LIMIT_MS = 120_000;
 const NORTHBOUND = "tcp:10.0.0.1:6641,tcp:10.0.0.2:6641,tcp:10.0.0.3:6641";
 
 const EXAMPLES = {
-  "ovnha-2": { prints: /leader in term 7\nhealth: warning\n- .*27bd/ },
+  "ovnha-2": { prints: /^leader 7 3$/m },
+  "library-cluster-3": { prints: /^warning \[.*\w/s },
   "server-1": { prints: /'sw0', 'sw1'/ },
   "raft-1": { prints: /leader until \d+ ms/ },
   "runner-1": { prints: /0 it's \$HOME, unchanged/ },
@@ -17,16 +18,19 @@ const EXAMPLES = {
   "library-test-server-1": { prints: /sw0/ },
   "library-test-server-2": { prints: /p0 is up after \d{4} ms/ },
   "library-ovn-2": { prints: /vm1 came up and went down/ },
-  "library-client-3": { prints: /initial vm1 on hv1 at 192\.0\.2\.1\nupdate vm1 on hv1 at 192\.0\.2\.9/ },
+  "library-client-4": { prints: /initial vm1 on hv1 at 192\.0\.2\.1\nupdate vm1 on hv1 at 192\.0\.2\.9/ },
   "library-reconciler-1": { prints: /\+ Logical_Switch web \/ ports vm1.*- Logical_Switch web \/ ports vm1/s },
   "library-reconciler-2": { prints: /blue exists; active: true/ },
   "library-reconciler-3": { prints: /\+ Logical_Switch web \/ ports web-gw/ },
-  "library-simulator-1": { prints: /to recover: \S/ },
-  "library-simulator-2": { prints: /m2 is running again/ },
+  "library-simulator-1": { prints: /longest pause: \d+ ms.*2 passed/s, vitest: true },
+  "library-simulator-2": { prints: /^Do not follow this plan; wait at least 41 s .*\noutage 41000$/m },
+  "library-simulator-3": { prints: /m2 is running again/ },
   "library-simulator-page-1": { prints: /wrote two-down\.html/ },
   "ovnha-1": { prints: /'web'.*[\da-f]{8}-/s, servers: true },
   "ovsdb-1": { prints: /sw0/, servers: true },
-  "library-client-1": { prints: /br-int/ },
+  "ovnha-3": { prints: /^OVN_Northbound$/m, servers: true },
+  "library-client-3": { prints: /br-int/ },
+  "library-client-1": { prints: /name: 'web'.*initial web 1/s, servers: true, endless: true },
   "library-client-2": { prints: /1.* blue!/, servers: true },
   "library-cookbook-1": { prints: /sw1 exists/, servers: true },
   "library-cookbook-2": { prints: /active/, servers: true, endless: true },
@@ -46,7 +50,14 @@ const EXAMPLES = {
   "library-plans-2": { prints: /^\[\] \[\] \[\] \[\]$/m, servers: true },
   "library-plans-3": { args: ["nb1.db"], prints: /STILL_ALIVE/, servers: true },
   "backup-1": { prints: /is good/, servers: true },
-  "library-backup-1": { prints: /ms until a restored member serves/, servers: true },
+  "library-backup-1": { prints: /from a follower is good\n\d+ kept, \d+ removed/, servers: true },
+  "library-ovsdb-tool-1": { prints: /nightly-OVN_Southbound-.* has schema \d/, servers: true },
+  "library-status-1": {
+    prints: /listening/,
+    answers: { url: "http://127.0.0.1:8080", body: /^\{"ok":true,"role":"\w+","term":\d+,"members":3\}$/ },
+    servers: true,
+    endless: true,
+  },
   "status-report": {
     args: ["/var/lib/ovn/ovnnb_db.db", NORTHBOUND],
     prints: /ok, led by (?!undefined)\S.*\| Logical_Switch \| \d/s,
@@ -73,10 +84,13 @@ if (unlisted.length > 0) {
 }
 
 /** Starts an example. `printed` resolves when its output matches; it rejects if the example ends or LIMIT_MS pass before. */
-function start(name, args = []) {
+function start(name, args = [], { vitest = false } = {}) {
   const file = files.find((each) => nameOf(each) === name) ?? `${name}.mts`;
+  if (vitest) cpSync(file, join("tests", `${name}.test.mts`));
+  const program = vitest ? ["node_modules/vitest/vitest.mjs", "run", `tests/${name}.test.mts`] : [file];
   // tsx runs the example in a process of its own: a group ends both.
-  const child = spawn(command, [...commandArgs, file, ...args], {
+  const child = spawn(command, [...commandArgs, ...program, ...args], {
+    env: { ...process.env, NO_COLOR: "1" },
     stdio: ["ignore", "pipe", "pipe"],
     detached: true,
   });
@@ -116,10 +130,14 @@ function start(name, args = []) {
   return { printed, exited, failed, kill, end };
 }
 
-async function runExample(name, { args, prints, endless }) {
-  const example = start(name, args);
+async function runExample(name, { args, prints, answers, endless, vitest }) {
+  const example = start(name, args, { vitest });
   try {
     await example.printed(prints);
+    if (answers !== undefined) {
+      const body = await (await fetch(answers.url, { signal: AbortSignal.timeout(LIMIT_MS) })).text();
+      if (!answers.body.test(body)) throw example.failed(`answered ${body}, and not ${answers.body}`);
+    }
     if (endless) return;
     const late = setTimeout(() => example.kill(), LIMIT_MS);
     const status = await example.exited;

@@ -34,6 +34,8 @@ for host in 1 2 3; do
 done
 ovn-northd --detach --no-chdir --unixctl=/run/northd.ctl -vconsole:off \
   --ovnnb-db=tcp:10.0.0.1:6641,tcp:10.0.0.2:6641,tcp:10.0.0.3:6641 --ovnsb-db=tcp:10.0.0.1:6642,tcp:10.0.0.2:6642,tcp:10.0.0.3:6642
+# An example of the README writes this file, and overwrites none.
+rm -f nb-backup.db
 cp /var/lib/ovn/ovnnb_db.db nb1.db
 cp /var/lib/ovn/ovnnb_db.2.db nb2.db
 cp /var/lib/ovn/ovnnb_db.3.db nb3.db
