@@ -105,7 +105,6 @@ function inMilliseconds({ down, timer, target, wait, ...rest }: WrittenQuestion)
 
 /**
  * Judges a rolling restart and finds the smallest change that makes it safe. Runs some hundreds of simulations.
- *
  * Throws `ScenarioError` for a plan that cannot be simulated, such as one with unknown members.
  */
 export function planWait(question: WrittenQuestion): Promise<RestartAdvice>;
