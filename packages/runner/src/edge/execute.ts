@@ -71,7 +71,7 @@ export async function execute(
   const stdout = collect(child.stdout, outputBytesMax, () => tooMuch("stdout"), options.onStdout, fail, preface);
   child.stdout?.on("data", () => hold(child.stdout, options.holdStdout?.()));
   const stderr = collect(child.stderr, Math.max(outputBytesMax, ERROR_BYTES_MIN), () => tooMuch("stderr"));
-  const fed = feed(child, input, fail);
+  feed(child, input, fail);
 
   const { code, name } = await outcome;
   await limits.finish();
@@ -83,7 +83,7 @@ export async function execute(
   // Timers run before input is read. If this process was paused, the end of the output may still be in the pipes.
   const drained = setTimeout(() => setImmediate(cut), DRAIN_MS);
   child.stdin?.destroy();
-  await Promise.all([closed, fed]);
+  await closed;
   clearTimeout(drained);
   if (failure !== undefined) throw failure.error;
   if (limits.ended === "canceled") throw canceled(command, signal);
@@ -111,8 +111,11 @@ async function start(command: string, args: readonly string[], options: object):
   }
 }
 
-/** Writes the input. A program may exit before it has read all of it. */
-async function feed(child: ChildProcess, input: RunOptions["input"], fail: (error: unknown) => void): Promise<void> {
+/**
+ * Writes the input. A program may exit before it has read all of it. Nothing waits for the end of the writing: in Node.js 26,
+ * a pipeline ends only when its source has answered, and a source may be silent for ever.
+ */
+function feed(child: ChildProcess, input: RunOptions["input"], fail: (error: unknown) => void): void {
   const { stdin } = child;
   if (stdin === null || input === undefined) return;
   stdin.on("error", () => {});
@@ -120,7 +123,6 @@ async function feed(child: ChildProcess, input: RunOptions["input"], fail: (erro
     stdin.end(input);
     return;
   }
-  let isFromSource = false;
   async function* chunks(source: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
     // If the pipe closes, its error is thrown at `yield`.
     let isReading = true;
@@ -131,13 +133,12 @@ async function feed(child: ChildProcess, input: RunOptions["input"], fail: (erro
         isReading = true;
       }
     } catch (error) {
-      isFromSource = isReading;
+      // After the exit, the process id may belong to another program.
+      if (isReading && stdin?.destroyed === false) fail(error);
       throw error;
     }
   }
-  await pipeline(Readable.from(chunks(input)), stdin).catch((error: unknown) => {
-    if (isFromSource) fail(error);
-  });
+  pipeline(Readable.from(chunks(input)), stdin).catch(() => {});
 }
 
 /** Keeps the chunks of a stream up to a limit, or passes them on. Returns a function that gives the text. */

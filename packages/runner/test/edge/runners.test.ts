@@ -1,6 +1,7 @@
 import { chmodSync, createReadStream, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { PassThrough } from "node:stream";
 import { waitFor } from "@ovnha/testkit";
 import { bundle } from "@ovnha/testkit/bundle";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -56,6 +57,13 @@ describe("the local runner", () => {
       throw new RangeError("the input broke off");
     }
     await expect(here.run("sleep", ["60"], { input: broken() })).rejects.toThrow(RangeError);
+  });
+
+  it("reports the exit of a program while its input is silent", async () => {
+    const input = new PassThrough();
+    input.write("line\n");
+    expect(await here.run("sh", ["-c", "read line; exit 3"], { input })).toMatchObject({ exitCode: 3 });
+    input.destroy(new Error("too late to matter"));
   });
 
   it("does not wait for a program that reads nothing of a large input", async () => {
