@@ -1,4 +1,4 @@
-/** The journal of a restore that abe56ec began is read wherever it ends. real/first-format.test.ts goes on from there. */
+/** The journal of a restore that abe56ec began is read wherever it ends. real/first-format.long.test.ts goes on from there. */
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";

@@ -8,9 +8,11 @@ import { join } from "node:path";
 import { startChild } from "@ovnha/server";
 
 const folders = new Set<string>();
+const cleaners: (() => void)[] = [];
 
 process.on("exit", () => {
   if (process.env["OVNHA_KEEP"] !== "1") for (const folder of folders) rmSync(folder, { recursive: true, force: true });
+  for (const clean of cleaners) clean();
 });
 for (const signal of ["SIGINT", "SIGTERM"] as const)
   process.once(signal, () => process.exit(signal === "SIGINT" ? 130 : 143));
@@ -31,7 +33,7 @@ export function removeFolder(folder: string): void {
 
 /** Calls a synchronous function when this process exits, after its children were killed. */
 export function atExit(clean: () => void): void {
-  process.on("exit", clean);
+  cleaners.push(clean);
 }
 
 /** Starts a process that writes to a file, and that ends with this process. */

@@ -1,4 +1,5 @@
 /** No disguise changes what a paste shows, and no cut makes it show something false. */
+import { sampleSize } from "@ovnha/testkit/sample-size";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { explainPaste, parseClusterStatus } from "../../src/core.ts";
@@ -22,7 +23,7 @@ test("prefixes, layouts and encodings give the result of the clean text", () => 
       const disguised = steps.reduce((before, step) => step?.(before) ?? "", text);
       expect(claimsOf(explainPaste(disguised))).toEqual(claimsOf(explainPaste(text)));
     }),
-    { seed: 25, numRuns: 400 },
+    { seed: 25, numRuns: sampleSize(400) },
   );
 });
 
@@ -46,7 +47,7 @@ test("a cut status shows nothing that the whole one does not show", () => {
       for (const { quorum } of cut.verdict.databases)
         expect([0, whole.verdict.databases[0]?.quorum.configured]).toContain(quorum.configured);
     }),
-    { seed: 25, numRuns: 3_000 },
+    { seed: 25, numRuns: sampleSize(3_000) },
   );
 });
 
@@ -57,7 +58,7 @@ test("no part of the session of a healthy cluster shows a problem", () => {
     fc.property(fc.nat(length), fc.nat(length), (one, other) => {
       expect(codesOf(explainPaste(healthy.slice(Math.min(one, other), Math.max(one, other))))).toEqual([]);
     }),
-    { seed: 25, numRuns: 500 },
+    { seed: 25, numRuns: sampleSize(500) },
   );
 });
 
@@ -70,6 +71,6 @@ test("statuses of any clusters and times give no destructive advice", () => {
         expect(["kick", "rejoin", "stop", "restart", "rebuild", "resize"]).not.toContain(remedy.kind);
       }
     }),
-    { seed: 25, numRuns: 200 },
+    { seed: 25, numRuns: sampleSize(200) },
   );
 });

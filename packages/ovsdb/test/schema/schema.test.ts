@@ -1,4 +1,5 @@
 import { existsSync, readFileSync } from "node:fs";
+import { sampleSize } from "@ovnha/testkit/sample-size";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { SchemaError } from "../../src/error/index.ts";
@@ -174,7 +175,7 @@ describe("the same verdict as ovsdb-tool create", () => {
           const verdict = toolVerdict(json);
           expect(isTaken(json), `${stringifyJson(json)} → ${verdict ?? "taken"}`).toBe(verdict === undefined);
         }),
-        { numRuns: 300 },
+        { numRuns: sampleSize(300) },
       );
   }, 60_000);
 });

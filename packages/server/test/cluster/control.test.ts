@@ -6,7 +6,7 @@ import { assess, type Control, observe, parseSite, unixctl } from "@ovnha/cluste
 import { checkCluster, createStandalone, lockState } from "@ovnha/dbfile";
 import { openDatabase } from "@ovnha/ovsdb";
 import { rawCall, removeFolder, temporaryFolder, waitFor } from "@ovnha/testkit";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { Counter } from "../../src/cluster/coverage.ts";
 import { type ClusterMember, type RunningCluster, startCluster, startMember } from "../../src/index.ts";
 
@@ -190,7 +190,9 @@ test("a member ignores a last record that is incomplete, and refuses damage befo
   await member.kill();
   const whole = readFileSync(file, "utf8");
   appendFileSync(file, `OVSDB CLUSTER 50 ${"0".repeat(40)}\n{"term":`);
+  using warn = vi.spyOn(process, "emitWarning").mockReturnValue();
   await member.start();
+  expect(warn).toHaveBeenCalledWith(expect.stringContaining("incomplete record"), { code: "OVNHA_TORN_TAIL" });
   await member.kill();
   expect(readFileSync(file, "utf8").slice(0, whole.length)).toBe(whole);
   writeFileSync(file, whole.replace('"vote"', '"veto"'));

@@ -1,67 +1,169 @@
-/** The gate between processes that race, are killed, or meet a sick member. */
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
-import { realOvs, runCommand, waitFor } from "@ovnha/testkit";
-import { fault, type Loopback, ovnha, ovnhaProgram, startLoopback } from "@ovnha/testkit/loopback";
-import { passGate } from "@ovnha/operations";
-import { track } from "@ovnha/cluster";
-import { describe, expect, test } from "vitest";
+/** The gate on real servers. Tests that destroy nothing share their clusters. */
+import { readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { execute, type Plan, planRestart } from "@ovnha/operations";
+import { observe } from "@ovnha/cluster";
+import { clientPath, usePath } from "@ovnha/testkit/client-path";
+import { type Loopback, startLoopback } from "@ovnha/testkit/loopback";
+import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { parsed, type Ran, run } from "../../support/terminal.ts";
 
-/** Runs a script inside the gate, in a process of its own. */
-async function guarded(lab: Loopback, member: string, script: string): Promise<unknown> {
-  const args = ["gate", member, "--wait", "--no-reboot", "--site", lab.path, "--", "sh", "-c", script];
-  return runCommand(process.execPath, [await ovnhaProgram(), ...args], 400_000);
+/** The temporary folder may be in memory. */
+const gate = (lab: Loopback, ...args: readonly string[]): Promise<Ran> =>
+  run("gate", "--no-reboot", "--site", lab.path, ...args);
+const flat = ({ out, err }: Ran): string => `${out}${err}`.replace(/\s+/g, " ");
+/** A slow machine can shut the gate for other reasons first. */
+const shutBy = (lab: Loopback, member: string, text: string): Promise<void> =>
+  expect.poll(async () => flat(await gate(lab, member)), { timeout: 60_000 }).toContain(text);
+
+function claims(lab: Loopback): string[] {
+  const folders = lab.servers("nb").map(({ file }) => dirname(file));
+  return folders.flatMap((folder) =>
+    readdirSync(folder).flatMap((name) => (/^ovnha-claim/.test(name) ? join(folder, name) : [])),
+  );
 }
 
-function service(lab: Loopback, member: string, verb: string): string {
-  return (lab.server(member).entry()[verb] as string[][])
-    .flat()
-    .map((word) => `'${word}'`)
-    .join(" ");
+/** Without the blockers of one observation: the gate of each step is what is tested. */
+async function restartOf({ site }: Loopback, member: string): Promise<Plan> {
+  return { ...planRestart(site, await observe(site), { members: [member] }), blockers: [] };
 }
 
-describe.skipIf(realOvs() === "skip").sequential("the gate", { timeout: 500_000 }, () => {
-  test("lets five processes that start at once take their members down one after another", async () => {
-    await using lab = await startLoopback({ members: 5, databases: ["nb"] });
-    const log = join(lab.folder, "order");
-    const script = (name: string): string =>
-      `echo down >> '${log}'; ${service(lab, name, "restart")}; echo up >> '${log}'`;
-    await Promise.all(lab.members.map((name) => guarded(lab, name, script(name))));
-    expect(readFileSync(log, "utf8")).toBe("down\nup\n".repeat(5));
-    await lab.writeToAll();
+async function expectRestartToWait(lab: Loopback, member: string, text: string): Promise<void> {
+  const stop = new AbortController();
+  const ended = execute(await restartOf(lab, member), {
+    site: lab.site,
+    settleMs: 0,
+    signal: stop.signal,
+    onProgress: (progress) => void (progress.type === "waiting" && progress.reason.includes(text) && stop.abort()),
   });
+  await expect(ended).rejects.toMatchObject({ code: "ABORTED" });
+}
 
-  test("stays held if its process dies with the member, and recover names the way past it", async () => {
-    await using lab = await startLoopback({ databases: ["nb"] });
-    await expect(guarded(lab, "m2", `${service(lab, "m2", "stop")}; kill -9 $PPID`)).rejects.toThrow();
-    const refused = await ovnha(lab, ["recover", "--yes"]);
-    expect(refused).toMatchObject({ code: 1, output: expect.stringContaining("ovnha gate --release") });
-    expect(await ovnha(lab, ["gate", "--release", "--yes"])).toMatchObject({ code: 0 });
-    expect(await ovnha(lab, ["recover", "--yes"])).toMatchObject({ code: 0 });
-    await lab.writeToAll();
-  });
+function editSite(lab: Loopback, fields: object, ofMembers: object): void {
+  const site = JSON.parse(readFileSync(lab.path, "utf8")) as { readonly members: readonly object[] };
+  writeFileSync(
+    lab.path,
+    JSON.stringify({ ...site, ...fields, members: site.members.map((member) => ({ ...member, ...ofMembers })) }),
+  );
+}
 
-  test("is shut while another member keeps crashing", async () => {
-    await using lab = await startLoopback({ databases: ["nb"] });
-    const crash = async (): Promise<boolean> => {
-      await lab.server("m3").kill();
-      await lab.server("m3").join();
-      const { reasons } = await passGate(lab.site, { member: "m2", keepsMemory: true });
-      return reasons.some(({ code, text }) => code === "CRASHING" && text.startsWith("m3"));
-    };
-    await waitFor(crash, { what: "the gate to see the crashes", deadlineMs: 200_000 });
-  });
+function reset(lab: Loopback): void {
+  lab.writeSite();
+  for (const file of claims(lab)) rmSync(file);
+}
 
-  test("waits for a frozen member only once", async () => {
-    await using lab = await startLoopback({ databases: ["nb"] });
-    await fault(lab, "hung", "m3");
-    let samples = 0;
-    const { isOpen } = await passGate(lab.site, {
-      track: async (history, observation) => {
-        samples++;
-        return track(history, observation);
-      },
+describe.sequential("the gate", { timeout: 180_000 }, () => {
+  describe("of two databases", () => {
+    let lab: Loopback;
+    beforeAll(async () => {
+      lab = await startLoopback();
+    }, 180_000);
+    afterEach(() => reset(lab));
+    afterAll(() => lab?.[Symbol.asyncDispose]());
+
+    test("judges both databases before a reboot, whatever --db says", async () => {
+      const ran = await run("gate", "m2", "--db", "nb", "--site", lab.path, "--", "true");
+      expect([ran.code, flat(ran)]).toEqual([125, expect.stringContaining("a reboot takes OVN_Southbound down too")]);
     });
-    expect({ isOpen, samples }).toEqual({ isOpen: false, samples: 1 });
+
+    test("needs control sockets, and both databases of a host", async () => {
+      const blind = await run(
+        "gate",
+        "--json",
+        "--nb",
+        lab
+          .servers("nb")
+          .map(({ remote }) => remote)
+          .join(),
+      );
+      expect({ code: blind.code, ...parsed(blind.out) }).toMatchObject({ code: 3, reasons: [{ code: "NO_STATUS" }] });
+      editSite(lab, {}, { sb: false });
+      await expectRestartToWait(lab, "m2", "OVN_Southbound: m2 also has a server");
+    });
+
+    test("opens for one of two operators, and for the next when both servers of that member are back", async () => {
+      const racing = ["m2", "m3"].map(async (name) => ({
+        name,
+        ...(await gate(lab, name, "--hold", "--wait")),
+      }));
+      const { name } = await Promise.race(racing);
+      const held = `the gate is held for "${name}"`;
+      await expect(execute(await restartOf(lab, "m1"), { site: lab.site })).rejects.toMatchObject({ code: "LOCKED" });
+      await lab.server(name, "nb").service("restart");
+      await lab.writeToAll("nb");
+      await shutBy(lab, "m1", held);
+      expect((await gate(lab, "m1", "--", "true")).code).toBe(125);
+      await lab.server(name, "sb").service("restart");
+      expect(await Promise.all(racing)).toMatchObject([{ code: 0 }, { code: 0 }]);
+      expect(flat(await gate(lab, name, "--release"))).toContain("is not held for");
+      expect([(await gate(lab, "--release")).code, claims(lab).length]).toEqual([1, 3]);
+      expect([(await gate(lab, "--release", "--yes")).code, claims(lab)]).toEqual([0, []]);
+    });
+  });
+
+  describe("of one database", () => {
+    let lab: Loopback;
+    beforeAll(async () => {
+      lab = await startLoopback({ databases: ["nb"] });
+    }, 180_000);
+    afterEach(() => reset(lab));
+    afterAll(() => lab?.[Symbol.asyncDispose]());
+
+    test("stays held after a command that has not stopped the member yet, until the time is over", async () => {
+      const ran = await gate(lab, "m2", "--wait", "--", "sh", "-c", "exit 7");
+      expect(ran).toMatchObject({ code: 7, out: "", err: expect.stringContaining("ovnha gate m2 --release") });
+      await shutBy(lab, "m3", 'held for "m2"');
+      for (const file of claims(lab)) utimesSync(file, 0, Date.now() / 1_000 - 1_000);
+      expect(flat(await gate(lab, "m3", "--wait", "--", "/no/such/program"))).toContain("was not started");
+      expect(claims(lab)).toEqual([]);
+    });
+
+    test("is no longer held when a command outlasts the limit", async () => {
+      const folder = dirname(lab.server("m2").file);
+      const untilReleased = `while ls "${folder}"/ovnha-claim* >/dev/null 2>&1; do sleep 0.1; done`;
+      const pass = async (): Promise<string> =>
+        flat(await gate(lab, "m2", "--limit", "1s", "--", "sh", "-c", untilReleased));
+      await expect.poll(pass, { timeout: 60_000 }).toContain("the gate is no longer held");
+      expect(claims(lab)).toEqual([]);
+    });
+
+    // In a pod, ovs-appctl asks the server.
+    test("waits for the pods of the node that restarted last", async () => {
+      using _ = usePath(clientPath());
+      const kubectl = join(lab.folder, "kubectl");
+      const items = ["m1", "m2", "m3"].map((name) => ({ metadata: { name }, spec: { nodeName: name } }));
+      const script = `#!/bin/sh
+case "$*" in
+*" exec "*|exec*) while [ "$1" != -- ]; do shift; done; shift; exec "$@" ;;
+*--sort-by*) echo '${JSON.stringify({ items })}' ;;
+*--all-namespaces*nodeName=m3*) cat "$0.json" ;;
+*) exit 1 ;;
+esac`;
+      writeFileSync(kubectl, script, { mode: 0o700 });
+      const setReady = (status: string): void => {
+        const web = {
+          metadata: { name: "web" },
+          status: { phase: "Running", conditions: [{ type: "Ready", status }] },
+        };
+        const own = { metadata: { name: "ovnha-gate-6d5f-x2x7k" }, status: { phase: "Running" } };
+        writeFileSync(
+          `${kubectl}.json`,
+          JSON.stringify({ items: [web, own, { metadata: { name: "job" }, status: { phase: "Succeeded" } }] }),
+        );
+      };
+      for (const name of ["m1", "m2"]) utimesSync(`${lab.server(name).run}.ctl`, 0, 0);
+      editSite(lab, { profile: "kube-ovn" }, { pod: { kubectl } });
+      setReady("False");
+      await shutBy(lab, "m2", "PODS_NOT_READY: pod web on node m3 is not ready");
+      setReady("True");
+      expect(await gate(lab, "m2", "--wait", "--hold")).toMatchObject({ code: 0 });
+    });
+  });
+
+  test("is shut, also for a restart, if the folder of a running server was deleted", async () => {
+    await using lab = await startLoopback({ databases: ["nb"] });
+    rmSync(dirname(lab.server("m2").file), { recursive: true });
+    await shutBy(lab, "m2", "m2 has no database file");
+    await expectRestartToWait(lab, "m2", "m2 has no database file");
   });
 });

@@ -9,10 +9,9 @@ import { type Lab, NB, SB, startLab } from "./lab.ts";
 /** Leaves the processor to the servers. */
 const GAP_MS = 20;
 
-/** Writes through all members, one write after another, and keeps what was acknowledged and the longest time without. */
+/** Writes through all members, one write after another, and keeps what was acknowledged. */
 class Writer {
   readonly acknowledged: string[] = [];
-  longestMs = 0;
   #isStopped = false;
   readonly #done: Promise<void>;
 
@@ -21,7 +20,6 @@ class Writer {
   }
 
   async #run(lab: Lab, tag: string): Promise<void> {
-    let lastMs = performance.now();
     for (let number = 0; !this.#isStopped; number++) {
       await pace(GAP_MS);
       const name = `${tag}-${number}`;
@@ -42,10 +40,7 @@ class Writer {
         Array.isArray(reply) && reply.every((one) => (one as { error?: string } | null)?.error === undefined);
       if (!isDone) continue;
       this.acknowledged.push(name);
-      this.longestMs = Math.max(this.longestMs, performance.now() - lastMs);
-      lastMs = performance.now();
     }
-    this.longestMs = Math.max(this.longestMs, performance.now() - lastMs);
   }
 
   async stop(): Promise<void> {
@@ -71,7 +66,7 @@ describe.sequential("a rolling restart of a loaded cluster", () => {
   }, 60_000);
   afterAll(() => lab?.[Symbol.asyncDispose]());
 
-  it("through the gate: no acknowledged write is lost, and the pauses are those of elections", async () => {
+  it("through the gate: no acknowledged write is lost", async () => {
     const writer = new Writer(lab, "gated");
     // With what was seen before: under load one look may show entries that are under way a moment longer than usual.
     const plan = planRollingRestart(await lab.look(), {
@@ -89,9 +84,6 @@ describe.sequential("a rolling restart of a loaded cluster", () => {
     const names = await namesIn(lab);
     expect(writer.acknowledged.filter((name) => !names.includes(name))).toEqual([]);
     expect(names.filter((name, index) => names.indexOf(name) !== index)).toEqual([]);
-    console.log(
-      `with the gate: ${writer.acknowledged.length} writes, longest pause ${Math.round(writer.longestMs)} ms`,
-    );
   }, 90_000);
 
   it("the members hold the same, at one transaction", async () => {
@@ -161,9 +153,6 @@ describe.sequential("a rolling restart of a loaded cluster", () => {
     await writer.stop();
     const names = await namesIn(lab);
     expect(writer.acknowledged.filter((name) => !names.includes(name))).toEqual([]);
-    console.log(
-      `without the gate: ${writer.acknowledged.length} writes, longest pause ${Math.round(writer.longestMs)} ms`,
-    );
     await lab.forget();
   }, 60_000);
 });
