@@ -1,21 +1,9 @@
 // Prints the script of the simulator's page: the pure half of the simulator, the views and Preact, as one text.
 // It writes no file. packages/simulator/src/edge/page-script.ts runs it, for the sources and for every build.
-import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { build } from "rolldown";
-import { manifestOf, root } from "./setup.mjs";
-
-/** The licences of the bundled packages require that their texts go with every copy of the page. */
-function licences(paths) {
-  const folders = new Set(paths.flatMap((path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path)?.[0] ?? []));
-  const texts = [...folders].sort().map((folder) => {
-    const licence = readdirSync(folder).find((name) => /^licen[cs]e/i.test(name));
-    if (licence === undefined) throw new Error(`The page contains ${folder}, which has no licence file.`);
-    return `${manifestOf(folder).name}\n\n${readFileSync(join(folder, licence), "utf8").trim()}`;
-  });
-  const own = `This script is a part of ovnha, under the licence ${manifestOf(root).license}. It also contains:`;
-  return `/* ${own}\n\n${texts.join("\n\n----\n\n").replaceAll("*/", "* /")}\n*/`;
-}
+import { licences } from "./build-copies.mjs";
+import { root } from "./setup.mjs";
 
 // The script is not minified, because it becomes a part of ovnha.mjs, which operators must be able to read.
 const { output } = await build({

@@ -3,9 +3,15 @@
 // So there is one copy of each class, and no registry is asked for them.
 import { cpSync, existsSync, realpathSync } from "node:fs";
 import { createRequire } from "node:module";
-import { join } from "node:path";
-import { FORMATS, write } from "./build-types.mjs";
+import { join, relative } from "node:path";
+import { DECLARATIONS, write } from "./build-types.mjs";
 import { entriesOf, libraries, manifestOf, root } from "./setup.mjs";
+
+/**
+ * What nothing loads from a dependency: tests, source maps, zod's earlier version, and TypeScript in folders. The types that
+ * ours refer to are at the top of their package, or end in `.d.cts`.
+ */
+const UNUSED = /^(node_modules|test|specs|v3)$|\.map$|[\\/].*\.m?ts$/;
 
 /** Returns what a user of the top package imports in place of a library's entry, or in place of each in a program. */
 export function asSubpaths(text) {
@@ -23,7 +29,7 @@ function copyDependencies(folder, modules) {
     const source = realpathSync(places.map((place) => join(place, name)).find((path) => existsSync(path)));
     const copy = join(modules, name);
     if (!existsSync(copy)) {
-      cpSync(source, copy, { recursive: true, filter: (path) => path !== join(source, "node_modules") });
+      cpSync(source, copy, { recursive: true, filter: (path) => !UNUSED.test(relative(source, path)) });
       copyDependencies(source, modules);
     } else if (manifestOf(copy).version !== manifestOf(source).version) {
       throw new Error(`The libraries need two versions of ${name}. Make them use one, in pnpm-lock.yaml.`);
@@ -35,9 +41,9 @@ function copyDependencies(folder, modules) {
 export function buildTop() {
   const dist = join(root, "dist");
   for (const library of libraries()) {
-    const { name, version, type, sideEffects, files, main, types, publishConfig } = manifestOf(library);
+    const { name, version, type, sideEffects, files, main, types, imports, publishConfig } = manifestOf(library);
     const copy = join(dist, "node_modules", name);
-    const manifest = { name, version, type, sideEffects, main, types, exports: publishConfig.exports };
+    const manifest = { name, version, type, sideEffects, main, types, imports, exports: publishConfig.exports };
     write(join(copy, "package.json"), `${JSON.stringify(manifest, undefined, 2)}\n`);
     for (const file of files) cpSync(join(library, file), join(copy, file), { recursive: true });
     copyDependencies(library, join(dist, "node_modules"));
@@ -47,7 +53,7 @@ export function buildTop() {
       const reexport = `export * from "${specifier}";\n`;
       write(`${stem}.js`, reexport);
       write(`${stem}.cjs`, `module.exports = require("${specifier}");\n`);
-      for (const format of FORMATS) write(`${stem}.${format.types}`, reexport);
+      for (const ending of DECLARATIONS) write(`${stem}.${ending}`, reexport);
     }
   }
 }

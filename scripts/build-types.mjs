@@ -8,11 +8,8 @@ const scratch = join(root, "node_modules", ".cache", "declarations");
 /** A relative path in an import, an export or an import type. */
 const RELATIVE_IMPORT = /(?<=\b(?:from |import |import\()["'])(\.\.?\/[^"']+)\.ts(?=["'])/g;
 
-/** The endings of the code and of its declarations, for import and for require. */
-export const FORMATS = [
-  { code: "js", types: "d.ts" },
-  { code: "cjs", types: "d.cts" },
-];
+/** The endings of the declarations, for import and for require. */
+export const DECLARATIONS = ["d.ts", "d.cts"];
 
 /** Writes a file, and makes its folder if need be. */
 export function write(path, text) {
@@ -20,7 +17,10 @@ export function write(path, text) {
   writeFileSync(path, text);
 }
 
-/** Copies the declarations that the entries of a library need into its dist/types, once for each format. */
+/**
+ * Copies the declarations that the entries of a library need into its dist/types. They are those of CommonJS, which ES modules
+ * can import too, so one copy serves both formats.
+ */
 function place(library) {
   const stemOf = (source) => relative(join(library, "src"), source).replace(/\.ts$/, "");
   const entries = entriesOf(library);
@@ -29,12 +29,11 @@ function place(library) {
   for (const stem of stems) {
     const text = readFileSync(join(scratch, relative(packages, library), "src", `${stem}.d.ts`), "utf8");
     for (const [, path] of text.matchAll(RELATIVE_IMPORT)) stems.add(join(dirname(stem), path));
-    for (const { code, types } of FORMATS)
-      write(join(library, "dist", "types", `${stem}.${types}`), text.replace(RELATIVE_IMPORT, `$1.${code}`));
+    write(join(library, "dist", "types", `${stem}.d.cts`), text.replace(RELATIVE_IMPORT, "$1.cjs"));
   }
   for (const { name, source } of entries)
-    for (const { code, types } of FORMATS)
-      write(join(library, "dist", `${name}.${types}`), `export * from "./types/${stemOf(source)}.${code}";\n`);
+    for (const ending of DECLARATIONS)
+      write(join(library, "dist", `${name}.${ending}`), `export * from "./types/${stemOf(source)}.cjs";\n`);
 }
 
 /** Returns the exit status of the compiler. */

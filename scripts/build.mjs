@@ -37,8 +37,9 @@ export function isBuilt() {
 }
 
 async function bundle(cwd) {
-  const [tool, flag] = existsSync(join(cwd, "rolldown.config.ts")) ? ["rolldown", "--config"] : ["tsup", "--silent"];
-  const [status] = await once(spawn(bin(tool), [flag], { cwd, stdio: ["ignore", "ignore", "inherit"] }), "exit");
+  const tsup = ["tsup", "--silent", "--config", join(root, "scripts", "tsup.config.mjs")];
+  const [tool, ...args] = existsSync(join(cwd, "rolldown.config.ts")) ? ["rolldown", "--config"] : tsup;
+  const [status] = await once(spawn(bin(tool), args, { cwd, stdio: ["ignore", "ignore", "inherit"] }), "exit");
   if (status !== 0) console.error(`${tool} could not build ${relative(root, cwd)}.`);
   return status === 0;
 }

@@ -1,10 +1,11 @@
-// npm run check: lint, types, compatibility, build, documentation, the archives, and every way to install.
+// npm run check: lint, types, compatibility, build, documentation, the archives, bundles, and every way to install.
 // With an empty folder as its argument, it leaves the archives there.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { archiveName, build, pack } from "./build.mjs";
 import { buildReference } from "./docs.mjs";
+import { checkBundles } from "./bundles.mjs";
 import { checkInstalls } from "./installs.mjs";
 import { checkPublished } from "./published.mjs";
 import { bin, libraries, manifestOf, publicPackages, root, run, setup } from "./setup.mjs";
@@ -33,6 +34,7 @@ const steps = [
   ["build", build],
   ["publint, attw", judgeArchives],
   ["the packages as published", () => checkPublished(archives)],
+  ["bundles and sizes", () => checkBundles(archives)],
   ["the ways to install", () => checkInstalls(archives)],
   ["typedoc", buildReference],
 ];

@@ -5,30 +5,19 @@
  * and a line `// PATH` names the origin of each module.
  */
 import { chmodSync, readdirSync, readFileSync, realpathSync } from "node:fs";
-import { basename, join } from "node:path";
+import { join } from "node:path";
 import type { Plugin, RolldownOptions } from "rolldown";
 import { builtModule, PAGE_SCRIPT_MODULE } from "../simulator/src/edge/page-script.ts";
+import { builtShipped, SHIPPED_MODULE } from "../simulator/src/edge/shipped.ts";
 import { quickStart } from "./quick-start.ts";
 
 const PROGRAM = "ovnha.mjs";
-const SCENARIOS = join(import.meta.dirname, "../simulator/scenarios");
 /** It is inside the script of the page, so it is not among the modules. */
 const PREACT = join(import.meta.dirname, "../simulator/node_modules/preact");
 
-/** Unlike JSON, a template literal keeps the lines of the text. */
-const templateOf = (text: string): string => `\`${text.replace(/[\\`$]/g, "\\$&")}\``;
-
-/** Takes the place of `edge/assets.ts` of the simulator. `sweep-worker` is handled in `src/main.ts`. */
-function simulatorAssets(): string {
-  const texts = readdirSync(SCENARIOS)
-    .filter((file) => file.endsWith(".yaml"))
-    .map((file) => {
-      const text = templateOf(readFileSync(join(SCENARIOS, file), "utf8"));
-      return `{ name: ${JSON.stringify(basename(file, ".yaml"))}, text: ${text} }`;
-    });
-  return `export const shippedTexts = () => [${texts.join(",")}];
-    export const workerProgram = () => ({ module: import.meta.filename, args: ["sweep-worker"], execArgv: [] });`;
-}
+/** Takes the place of `edge/worker-program.ts` of the simulator. `sweep-worker` is handled in `src/main.ts`. */
+const WORKER_PROGRAM =
+  'export const workerProgram = () => ({ module: import.meta.filename, args: ["sweep-worker"], execArgv: [] });';
 
 /** Returns the folders of the npm packages that these modules belong to. */
 function packagesOf(paths: readonly string[]): string[] {
@@ -61,7 +50,8 @@ function bundled(folders: readonly string[]): string {
 const oneFile: Plugin = {
   name: "one-file",
   load(path) {
-    if (/simulator[\\/]src[\\/]edge[\\/]assets\.ts$/.test(path)) return simulatorAssets();
+    if (/simulator[\\/]src[\\/]edge[\\/]worker-program\.ts$/.test(path)) return WORKER_PROGRAM;
+    if (SHIPPED_MODULE.test(path)) return builtShipped();
     if (PAGE_SCRIPT_MODULE.test(path)) return builtModule();
     // Messages are English; the other languages of zod are 0.4 MB.
     if (/zod[\\/]v4[\\/]locales[\\/]index\.js$/.test(path)) return 'export { default as en } from "./en.js";';

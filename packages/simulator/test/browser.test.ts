@@ -6,7 +6,7 @@ import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { build } from "tsup";
 import { afterAll, expect, test } from "vitest";
 import * as sources from "../src/core.ts";
-import { withPageScript } from "../tsup.config.ts";
+import { builtModule, PAGE_SCRIPT_MODULE } from "../src/edge/page-script.ts";
 
 const CORE = fileURLToPath(new URL("../src/core.ts", import.meta.url));
 const WRITERS_OF_THE_PAGE = ["simulatorPage", "report", "heatMapHtml"];
@@ -28,7 +28,12 @@ async function bundled(name: string, names: readonly string[]): Promise<string> 
     minify: true,
     // Every package becomes part of the file; one that needs Node.js is an error.
     noExternal: [/.*/],
-    esbuildPlugins: [withPageScript],
+    esbuildPlugins: [
+      {
+        name: "page",
+        setup: ({ onLoad }) => onLoad({ filter: PAGE_SCRIPT_MODULE }, () => ({ contents: builtModule() })),
+      },
+    ],
     esbuildOptions: (options) => {
       options.conditions = ["ovnha-source"];
     },

@@ -4,7 +4,7 @@ import { nearestWord, textOfBytes } from "@ovnha/cluster/core";
 import { ScenarioError } from "../scenario/error.ts";
 import { parseScenario } from "../scenario/yaml.ts";
 import type { Scenario } from "../scenario/scenario.ts";
-import { type ShippedFile, shippedTexts } from "./assets.ts";
+import { type ShippedFile, shippedTexts } from "./shipped.ts";
 
 const FILE_MAX = 1 << 20;
 

@@ -3,7 +3,7 @@ import { fork } from "node:child_process";
 import { availableParallelism } from "node:os";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { runSeed, type SeedResult, type Sweep, summarize } from "../sweep.ts";
-import { workerProgram } from "../../edge/assets.ts";
+import { type WorkerProgram, workerProgram } from "../../edge/worker-program.ts";
 import type { WorkerTask } from "../../edge/serve-sweep.ts";
 
 export type SweepOptions = {
@@ -12,7 +12,7 @@ export type SweepOptions = {
   /** Default 1. */
   readonly firstSeed?: number | undefined;
   readonly profile?: string | undefined;
-  /** Processes; default as many as there are cores, at most 16. 1 runs in this one. */
+  /** Processes; default as many as there are cores, at most 16. 1 runs in this one, and so does every sweep inside a bundle. */
   readonly workers?: number | undefined;
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: ((done: number, of: number) => void) | undefined;
@@ -51,8 +51,9 @@ export async function runJobs(
   const seeds = jobs.reduce((sum, { from, to }) => sum + to - from, 0);
   let next = 0;
   const claim = (): Job | undefined => (options.signal?.aborted === true ? undefined : jobs[next++]);
-  if (workers > 1 && seeds >= WORTH) {
-    await Promise.all(Array.from({ length: workers }, () => runWorker(claim, options.signal)));
+  const program = workers > 1 && seeds >= WORTH ? workerProgram() : undefined;
+  if (program !== undefined) {
+    await Promise.all(Array.from({ length: workers }, () => runWorker(program, claim, options.signal)));
     return;
   }
   for (let job = claim(); job !== undefined; job = claim()) {
@@ -62,8 +63,12 @@ export async function runJobs(
   }
 }
 
-function runWorker(claim: () => Job | undefined, signal: AbortSignal | undefined): Promise<void> {
-  const { module, args, execArgv } = workerProgram();
+function runWorker(
+  program: WorkerProgram,
+  claim: () => Job | undefined,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const { module, args, execArgv } = program;
   const child = fork(module, args, {
     execArgv: [...execArgv],
     // In a process group of its own: Ctrl-C is for this process alone, also while that one has only begun to load.

@@ -1,0 +1,55 @@
+// Does real work with every library. scripts/bundles.mjs bundles it, and runs it in a folder that has no node_modules.
+import assert from "node:assert/strict";
+import { mkdtempSync, readFileSync } from "node:fs";
+import { takeBackup, verifyBackup } from "@ovnha/backup";
+import { assess, observe, parseClusterStatus, parseSite, siteOfRemotes } from "@ovnha/cluster";
+import { expose } from "@ovnha/cluster/metrics";
+import { replay } from "@ovnha/dbfile";
+import { planRestart, renderPlan } from "@ovnha/operations";
+import { Northbound, openNorthbound } from "@ovnha/ovn";
+import { localRunner } from "@ovnha/runner";
+import { startCluster } from "@ovnha/server";
+import { findScenario, parseScenario, scenario, shippedScenarios, simulate, sweep } from "@ovnha/simulator";
+import { formatScenario, simulatorPage } from "@ovnha/simulator/core";
+
+async function useSite() {
+  assert.equal(parseClusterStatus(readFileSync("status.txt", "utf8")).role, "leader");
+  assert.equal(parseSite(readFileSync("site.yaml", "utf8"), "site.yaml").members.length, 3);
+  // The English messages of zod must not have been shaken out.
+  assert.throws(() => parseSite("members: 7", "wrong.yaml"), /wrong\.yaml:1.*list/s);
+  assert.equal((await localRunner().run("printf", ["ran"], { timeoutMs: 60_000 })).stdout, "ran");
+}
+
+async function useServers() {
+  const cluster = await startCluster({ schema: Northbound, members: 3 });
+  const nb = await openNorthbound({ remote: cluster.remote });
+  await nb.transact((tx) => tx.insert("Logical_Switch", { name: "sw0" }));
+  await nb.close();
+
+  const databases = [{ database: "OVN_Northbound", remote: cluster.remote }];
+  const [{ path }] = (await takeBackup({ into: mkdtempSync("backups-"), databases })).backups;
+  assert.equal((await verifyBackup(path)).ok, true);
+  assert.equal((await replay(path)).content.tables.get("Logical_Switch").size, 1);
+
+  const site = siteOfRemotes(cluster.remote, undefined);
+  const observation = await observe(site);
+  const metrics = await expose({ observation, verdict: assess(observation) });
+  assert.match(metrics, /^ovn_cluster_members_observed\{.*\} 3$/m);
+  assert.match(renderPlan(planRestart(site, observation)), /restart/i);
+  await cluster.close();
+}
+
+async function useSimulator() {
+  assert.ok(shippedScenarios().length > 10);
+  assert.ok(simulate(findScenario("s1"), { seed: 1, trace: "none" }).traceHash);
+  const stop = parseScenario(formatScenario(scenario("stop").at("2s").stop("m2").for("3s").build()));
+  // So many seeds would go to workers.
+  assert.equal((await sweep(stop, { seeds: 40, workers: 2 })).seeds, 40);
+  assert.match(simulatorPage(), /<script/);
+}
+
+// CommonJS has no await at the top level.
+useSite()
+  .then(useServers)
+  .then(useSimulator)
+  .then(() => console.log("done"));
