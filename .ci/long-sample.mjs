@@ -10,7 +10,7 @@ import { delimiter, join } from "node:path";
 const BUDGET_MS = 7 * 60_000;
 /** A slow machine must not reach this limit, so a file of the rotation should take a third of it at most. */
 const FILE_S = 900;
-/** CI never runs these. docs/verification.md gives the reason for each, and a test compares the two lists. */
+/** CI never runs these. packages/testkit/CI.md gives the reason for each, and a test compares the two lists. */
 const LEFT_OUT = [
   "packages/cli/test/backup/real/live.long.test.ts",
   "packages/cli/test/change/real/recover-killed.long.test.ts",

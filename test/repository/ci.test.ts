@@ -14,9 +14,9 @@ const linesOf = (command: string, args: readonly string[], cwd: string = top): s
 const LONG_TESTS = linesOf("git", ["ls-files", "*.long.test.ts"]);
 const ON_THE_LAB: string[] = read(".ci/lab").match(/\S+\.long\.test\.ts/g) ?? [];
 
-test("the page on verification gives a reason for exactly those long tests that CI never runs", () => {
+test("the page on CI gives a reason for exactly those long tests that CI never runs", () => {
   const run = [...ON_THE_LAB, ...linesOf(process.execPath, [SAMPLE, "--list"])];
-  const explained = read("docs/verification.md").match(/(?<=^\| `)\S+\.long\.test\.ts(?=` \| \w)/gm) ?? [];
+  const explained = read("packages/testkit/CI.md").match(/(?<=^\| `)\S+\.long\.test\.ts(?=` \| \w)/gm) ?? [];
   expect(explained.toSorted()).toEqual(LONG_TESTS.filter((path) => !run.includes(path)).sort());
 });
 

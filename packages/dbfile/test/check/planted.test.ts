@@ -53,7 +53,9 @@ describe("checkCluster", () => {
       const { severity, ovsdbTool } = finding(code, "", "");
       return [code, severity, words[ovsdbTool]];
     });
-    expect(rows).toEqual(kinds);
+    const shared = kinds.filter(([, severity, tool]) => severity === "error" && tool === words.error);
+    expect(rows).toEqual(kinds.filter((kind) => !shared.includes(kind)));
+    expect(/errors for both:[^.]*/.exec(text)?.[0].match(/[A-Z_]+/g)).toEqual(shared.map(([code]) => code));
   });
 
   test("every kind of finding is planted at least once", () => {

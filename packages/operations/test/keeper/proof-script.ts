@@ -17,7 +17,9 @@ const ROWS: Readonly<Record<keyof Tally, string>> = {
 
 const tally = compare(seedsFrom(1, count), CONTENDERS);
 const { keeper } = tally;
-console.log(`| of ${count.toLocaleString("en")} schedules | \`ovnha keep\` | kube-ovn 6363 | before kube-ovn 7138 |`);
+console.log(
+  `| of ${count.toLocaleString("en")} schedules | \`ovnha keep\` | checker that deletes | checker that stops |`,
+);
 console.log("|---|--:|--:|--:|");
 for (const measure of Object.keys(ROWS) as (keyof Tally)[]) {
   const cells = [keeper, tally.count, tally.leader].map((one) => one[measure].length.toLocaleString("en"));

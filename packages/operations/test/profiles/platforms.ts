@@ -1,4 +1,4 @@
-/** Platforms as the sources in docs/operate/platforms.md describe them. Nothing here is taken from a profile. */
+/** Platforms as the sources that the profiles name describe them. Nothing here is taken from a profile. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";

@@ -1,4 +1,4 @@
-/** The profiles of servers that a host starts. docs/operate/platforms.md names their sources. */
+/** The profiles of servers that a host starts. */
 import { databaseDirectory, nodeDatabase, ROOT, runDirectory, tlsDirectory } from "../directories.ts";
 import { type ClientReset, type Command, DATABASE_KEYS, type DatabaseKey, type LayoutProfile } from "../profile.ts";
 import { databases, ON_EVERY_CHASSIS, reset } from "./parts.ts";
@@ -99,6 +99,7 @@ const RPM_PLACES = {
   log: (key: DatabaseKey): string => `/var/log/ovn/ovsdb-server-${key}.log`,
 };
 
+/** Source, also of `RPM_NORTHD`: ovn-org/ovn 497ec3fd and 07da3e3a, the units in rhel/. */
 export const RPM: LayoutProfile = {
   ...DEBIAN,
   name: "rpm",
@@ -155,6 +156,7 @@ export const UPSTREAM: LayoutProfile = {
 };
 
 const SNAP = "/var/snap/microovn/common";
+/** Source: canonical/microovn 7943959a: snap/snapcraft.yaml, snapcraft/, microovn/ovn/paths/paths.go and microovn/ovn/start.go. */
 export const MICROOVN: LayoutProfile = {
   ...DEBIAN,
   name: "microovn",
@@ -196,6 +198,7 @@ const container = (key: DatabaseKey): string => `ovn_${key}_db`;
 /** Each container has a unit with `Restart=always`, which undoes `docker stop` after 11 s. */
 const unit = (verb: string, name: string): Command => ["systemctl", verb, `kolla-${name}-container.service`];
 
+/** Source: openstack/kolla-ansible 1a681814: ansible/roles/ovn-db/, ansible/module_utils/kolla_systemd_worker.py. */
 export const KOLLA: LayoutProfile = {
   ...DEBIAN,
   name: "kolla",

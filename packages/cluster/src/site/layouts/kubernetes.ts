@@ -1,4 +1,4 @@
-/** The profiles of servers in pods. docs/operate/platforms.md names their sources. */
+/** The profiles of servers in pods. */
 import { cniDirectory, databaseDirectory, nodeDatabase, ROOT, runDirectory } from "../directories.ts";
 import { type Command, DATABASE_KEYS, type LayoutProfile } from "../profile.ts";
 import { databases, ON_EVERY_CHASSIS, reset } from "./parts.ts";
@@ -22,6 +22,10 @@ const deletePod = (selector: string): Command => [
   "--wait=true",
 ];
 
+/**
+ * Source, also of `KUBE_OVN_HCP`: kubeovn/kube-ovn 1533681d: dist/images/start-db.sh,
+ * charts/kube-ovn/templates/central-deploy.yaml, charts/kube-ovn-v2/templates/central/central-deployment.yaml.
+ */
 export const KUBE_OVN: LayoutProfile = {
   name: "kube-ovn",
   title: "Kube-OVN, files on the hosts, servers in pods",
@@ -100,6 +104,10 @@ export const KUBE_OVN: LayoutProfile = {
   values: { namespace: "kube-system", controllerReplicas: "3", joinGateway: "100.64.0.1" },
 };
 
+/**
+ * Source: ovn-kubernetes/ovn-kubernetes e815766e: helm/ovn-kubernetes/charts/ovnkube-db-raft/templates/statefulset.yaml,
+ * dist/images/ovndb-raft-functions.sh, go-controller/pkg/ovndbmanager/ovndbmanager.go.
+ */
 export const OVN_KUBERNETES: LayoutProfile = {
   name: "ovn-kubernetes",
   title: "ovn-kubernetes in raft mode (until 2026), files on the hosts",
@@ -214,6 +222,7 @@ export const KUBE_OVN_HCP: LayoutProfile = {
   values: { namespace: "hcp" },
 };
 
+/** Source: openstack-k8s-operators/ovn-operator 0a0ad59d: internal/ovndbcluster/statefulset.go, templates/ovndbcluster/. */
 export const OPENSTACK_K8S_OPERATORS: LayoutProfile = {
   ...ON_VOLUMES,
   name: "openstack-k8s-operators",
