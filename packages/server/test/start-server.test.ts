@@ -1,7 +1,7 @@
 /** The options and faults of a standalone server. */
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
-import { openDatabase } from "@ovnha/ovsdb";
+import { openDatabase, openSession } from "@ovnha/ovsdb";
 import { parseEndpoint } from "@ovnha/ovsdb/core";
 import { filesTls, request, socketDialer } from "@ovnha/ovsdb/transport";
 import { makePki } from "@ovnha/testkit/pki";
@@ -160,4 +160,15 @@ test("an older schema ends the monitors, and keeps the rows as far as it has the
   expect(await aware.call("get_schema", "Lab")).toMatchObject({ version: "1.0.0" });
   expect(await unaware.next()).toBeUndefined();
   expect(await switchNames({ remote: server.remote })).toEqual(["sw0"]);
+});
+
+test("close stops the server and releases its file, also if it is disposed afterwards", async () => {
+  const file = join(temporaryFolder(), "lab.db");
+  await using server = await startServer({ schema: LAB, rows, file });
+  const { remote } = server;
+  await server.close();
+  await expect(openSession(remote).ready()).rejects.toThrow(/refused|no server is listening/);
+  await using next = await startServer({ file });
+  await using db = await openDatabase(LAB, { remote: next.remote });
+  expect(await db.select("Switch", { columns: ["name"] })).toMatchObject([{ name: "sw0" }]);
 });

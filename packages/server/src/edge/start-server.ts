@@ -45,7 +45,7 @@ export interface StartServerOptions extends ServedDatabase {
   readonly probeMs?: number | undefined;
 }
 
-/** A database server in this process. Dispose it to stop it. */
+/** A database server in this process. Close or dispose it to stop it. */
 export interface RunningServer extends AsyncDisposable {
   /** For `openDatabase`, `ovsdb-client` and all others, such as `tcp:127.0.0.1:40123`. */
   readonly remote: string;
@@ -71,6 +71,8 @@ export interface RunningServer extends AsyncDisposable {
    * @throws SchemaError, OperationError if the rows do not fit.
    */
   convert(schema: NonNullable<InitialContent["schema"]>): void;
+  /** Stops the server, as `await using` does. Further calls do nothing. */
+  close(): Promise<void>;
 }
 
 /**
@@ -113,6 +115,8 @@ export async function startServer(options: StartServerOptions): Promise<RunningS
     await stop();
     throw error;
   }
+  let closing: Promise<void> | undefined;
+  const close = (): Promise<void> => (closing ??= stop());
   return {
     remote: listeners[0]?.remote ?? "unix:memory",
     remotes: listeners.map(({ remote }) => remote),
@@ -137,7 +141,8 @@ export async function startServer(options: StartServerOptions): Promise<RunningS
       convertServed(server, schema);
       clients.pump();
     },
-    [Symbol.asyncDispose]: stop,
+    close,
+    [Symbol.asyncDispose]: close,
   };
 }
 
