@@ -357,10 +357,9 @@ export function dropMonitor(state: SessionState, link: LinkState | undefined, id
 
 /**
  * Whether a replica that had its content is being loaded again. A reply that arrives now must wait: the change that it
- * confirms is in the content that is still to come.
+ * confirms is in the content that is still to come. If the connection is lost, that content comes from the next one.
  */
 function isReloading(state: SessionState): boolean {
-  if (state.active === undefined) return false;
   for (const { phase, reloadReason, retryMs } of state.monitors.values()) {
     // A replica that waits for its next try after a contradiction does not claim to be up to date.
     const isPaused = retryMs !== Number.POSITIVE_INFINITY;

@@ -176,6 +176,8 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
    * inserted row is replaced by its uuid, and each operation by its number of rows.
    *
    * After it resolves, a replica of this database shows the change: the server sends the update before the reply.
+   * If the replica is being loaded again, the call waits for that. When its limit, its signal or `close` ends this wait,
+   * it still resolves, because the change is committed.
    *
    * @throws an `OvsdbError` of the class that fits the server's answer; `UnavailableError` if nothing was sent in time;
    * `OutcomeUnknownError` if it was sent and the reply is lost.
