@@ -1,4 +1,5 @@
 /** The base of the async iterators of a replica. */
+import { followAbort, unfollowAbort } from "../runtime/abort.ts";
 
 /** Lets the event loop run. */
 export type Breathe = () => Promise<void>;
@@ -36,7 +37,7 @@ export abstract class PullStream<T> implements AsyncIterableIterator<T> {
     this.#breathe = breathe;
     this.#signal = signal;
     if (signal?.aborted === true) this.#state = "ended";
-    else signal?.addEventListener("abort", this.#onAbort);
+    else followAbort(signal, this.#onAbort);
   }
 
   protected get isOpen(): boolean {
@@ -136,7 +137,7 @@ export abstract class PullStream<T> implements AsyncIterableIterator<T> {
   #end(): void {
     if (this.#state === "ended") return;
     this.#state = "ended";
-    this.#signal?.removeEventListener("abort", this.#onAbort);
+    unfollowAbort(this.#signal, this.#onAbort);
     this.release();
     this.wake();
   }

@@ -1,6 +1,7 @@
 /** Waits until the replica's content meets a predicate. Each change of the replica asks again; nothing polls. */
 import { ClosedError, TimeoutError, ValueError } from "../error/index.ts";
 import type { Closable, Hub, Subscription } from "./hub.ts";
+import { followAbort, unfollowAbort } from "../runtime/abort.ts";
 
 export type UntilOptions = {
   /** Gives up; the promise rejects with the signal's reason. */
@@ -34,7 +35,7 @@ export function until<T>(
       unsubscribe();
       disarm?.();
       hub.drop(closable);
-      signal?.removeEventListener("abort", onAbort);
+      unfollowAbort(signal, onAbort);
       finish();
     };
     const unsubscribe = subscribe((look) => {
@@ -48,7 +49,7 @@ export function until<T>(
     const late = (): void =>
       settle(() => reject(new TimeoutError(`until: the condition was not met within ${timeoutMs} ms`)));
     const disarm = hasLimit ? hub.after?.(timeoutMs, late) : undefined;
-    signal?.addEventListener("abort", onAbort);
+    followAbort(signal, onAbort);
     hub.hold(closable);
   });
 }

@@ -2,6 +2,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { endWithUs, isAlive, letGo, sendSignal, type Target } from "./ending.ts";
 import { ownClock } from "./own-clock.ts";
+import { followAbort, unfollowAbort } from "./abort.ts";
 
 /** How often the rest of a group that has to end is checked, in ms. */
 const POLL_MS = 50;
@@ -28,8 +29,8 @@ export class Limits implements Disposable {
     // The program keeps this process alive, unless it runs in the background.
     this.#cancel = ownClock.after(timeoutMs, () => this.#end("timed out"), true);
     const onAbort = (): void => this.#end("canceled");
-    signal?.addEventListener("abort", onAbort, { once: true });
-    this.#stop = () => signal?.removeEventListener("abort", onAbort);
+    followAbort(signal, onAbort);
+    this.#stop = () => unfollowAbort(signal, onAbort);
     endWithUs(target);
     // The abort may have come while the program was being started.
     if (signal?.aborted === true) onAbort();

@@ -5,6 +5,7 @@ import type { Frame } from "./frames.ts";
 import type { Runner, RunOptions, RunResult } from "../types.ts";
 import { canceled, OUTPUT_BYTES_MAX, TIMEOUT_MS, timedOut, tooMuchOutput } from "./execute.ts";
 import { ownClock } from "./own-clock.ts";
+import { followAbort, unfollowAbort } from "./abort.ts";
 
 /** One command, with the limits that it would have alone. */
 export class Question {
@@ -35,11 +36,11 @@ export class Question {
       this.#settle = (outcome) => {
         this.isOpen = false;
         cancel();
-        signal?.removeEventListener("abort", onAbort);
+        unfollowAbort(signal, onAbort);
         resolve(outcome);
       };
     });
-    signal?.addEventListener("abort", onAbort);
+    followAbort(signal, onAbort);
     if (signal?.aborted === true) onAbort();
   }
 

@@ -1,3 +1,5 @@
+import { followAbort, unfollowAbort } from "./abort.ts";
+
 /** Limits how many programs run at a time. The others wait in the order of their arrival. */
 export class Slots {
   #free: number;
@@ -25,13 +27,13 @@ export class Slots {
       const end = (isGiven: boolean): void => {
         this.#waiting.delete(give);
         clearTimeout(timer);
-        signal?.removeEventListener("abort", giveUp);
+        unfollowAbort(signal, giveUp);
         resolve(isGiven);
       };
       const give = (): void => end(true);
       const giveUp = (): void => end(false);
       const timer = setTimeout(giveUp, timeoutMs);
-      signal?.addEventListener("abort", giveUp);
+      followAbort(signal, giveUp);
       this.#waiting.add(give);
     });
   }

@@ -5,6 +5,7 @@
 import { OvsdbError, openSession, type RawSession, TimeoutError, TransportError } from "@ovnha/ovsdb";
 import { socketDialer } from "@ovnha/ovsdb/transport";
 import { ownClock } from "@ovnha/runner";
+import { followAbort, unfollowAbort } from "@ovnha/ovsdb/core";
 import { NOT_RESPONDING, queueIsFull, refusalOf, unanswered } from "../errors.ts";
 import { Control } from "../control.ts";
 import {
@@ -104,7 +105,7 @@ class SocketCaller implements ControlCaller {
     };
     const cancel = ownClock.after(timeoutMs, () => end("TIMEOUT"));
     const onAbort = (): void => end("ABORTED");
-    signal?.addEventListener("abort", onAbort, { once: true });
+    followAbort(signal, onAbort);
     session.ready().then(
       () => {
         isSent = true;
@@ -117,7 +118,7 @@ class SocketCaller implements ControlCaller {
       throw this.#problem(command, error, isSent, ending, timeoutMs);
     } finally {
       cancel();
-      signal?.removeEventListener("abort", onAbort);
+      unfollowAbort(signal, onAbort);
       await session.close();
     }
   }

@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import { setMaxListeners } from "node:events";
 import type { TlsSource } from "@ovnha/ovsdb";
 import type { Dialer } from "@ovnha/ovsdb/transport";
+import { followAbort, unfollowAbort } from "@ovnha/ovsdb/core";
 import { ClusterError } from "../../error.ts";
 import { type MemberAccess, type Target, targetsOf } from "../../site/targets.ts";
 import type { Answer, MemberObservation, Observation } from "../types.ts";
@@ -109,9 +110,9 @@ export function manyListeners(signal: AbortSignal | undefined): { readonly signa
   const own = new AbortController();
   setMaxListeners(0, own.signal);
   const onAbort = (): void => own.abort(signal?.reason);
-  signal?.addEventListener("abort", onAbort, { once: true });
+  followAbort(signal, onAbort);
   if (signal?.aborted) onAbort();
-  return { signal: own.signal, [Symbol.dispose]: () => signal?.removeEventListener("abort", onAbort) };
+  return { signal: own.signal, [Symbol.dispose]: () => unfollowAbort(signal, onAbort) };
 }
 
 /** Asks the server of one database of one member. */

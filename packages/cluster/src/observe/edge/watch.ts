@@ -2,6 +2,7 @@
  * A live observation. A monitor of `_Server` reports changes immediately, and a regular question shows that the server is alive.
  * Control sockets are asked regularly, and immediately when a monitor reports a change.
  */
+import { followAbort, unfollowAbort } from "@ovnha/ovsdb/core";
 import { ClusterError } from "../../error.ts";
 import { type ObservedChange, changesSince, hasChanged, type Known } from "../changes.ts";
 import type { Site } from "../../site/site.ts";
@@ -107,7 +108,7 @@ export class Watch implements AsyncIterableIterator<WatchUpdate>, AsyncDisposabl
     );
     this.#whole = manyListeners(this.#end.signal);
     const { signal } = options;
-    signal?.addEventListener("abort", this.#onAbort, { once: true });
+    followAbort(signal, this.#onAbort);
     if (signal?.aborted) {
       this.#onAbort();
       return;
@@ -144,7 +145,7 @@ export class Watch implements AsyncIterableIterator<WatchUpdate>, AsyncDisposabl
 
   readonly #onAbort = (): void => {
     if (this.#end.signal.aborted) return;
-    this.#options.signal?.removeEventListener("abort", this.#onAbort);
+    unfollowAbort(this.#options.signal, this.#onAbort);
     clearTimeout(this.#timer);
     this.#end.abort();
     for (const { resolve } of this.#readers.splice(0)) resolve({ done: true, value: undefined });

@@ -1,5 +1,6 @@
 /** Runs commands in the pod of a member. What became of a pod is read from the list of pods, never from an error of kubectl. */
 import { kubectlRunner, localRunner, type Runner, RunnerError } from "@ovnha/runner";
+import { followAbort, unfollowAbort } from "@ovnha/ovsdb/core";
 import { PodError } from "../../control/tool-failure.ts";
 import { kubectlGet } from "../kubernetes/edge/kubectl-get.ts";
 import { denial } from "../kubernetes/edge/missing-rights.ts";
@@ -125,9 +126,9 @@ const LOGS_LIMITS = { timeoutMs: 5_000, outputBytesMax: 256 * 1024 };
 export function unlessAborted<T>(work: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
   return new Promise((resolve, reject) => {
     const onAbort = (): void => reject(new RunnerError("CANCELED", "kubectl was canceled", { cause: signal?.reason }));
-    signal?.addEventListener("abort", onAbort);
+    followAbort(signal, onAbort);
     if (signal?.aborted === true) onAbort();
-    work.then(resolve, reject).finally(() => signal?.removeEventListener("abort", onAbort));
+    work.then(resolve, reject).finally(() => unfollowAbort(signal, onAbort));
   });
 }
 

@@ -18,6 +18,7 @@ import { type LinkLimits, SocketLink } from "./link.ts";
 import { connectError } from "./socket-error.ts";
 import { openedInfo } from "./opened-info.ts";
 import type { TlsSource } from "./tls.ts";
+import { followAbort, unfollowAbort } from "../../runtime/abort.ts";
 
 export type ListenOptions = {
   /** For `pssl:`: the certificate and key of this program, and the authority of the servers' certificates. */
@@ -81,6 +82,7 @@ class SocketListener implements Listener {
   readonly endpoint: PassiveEndpoint;
   readonly #server: Server;
   readonly #options: ListenOptions;
+  readonly #onAbort = (): void => void this.close();
   readonly #waiting: Arrived[] = [];
   readonly #handshaking = new Set<Socket>();
   #wake: (() => void) | undefined;
@@ -94,7 +96,7 @@ class SocketListener implements Listener {
     server.on("connection", (socket) => this.#arrive(socket));
     // From now on, errors concern a single connection (too many open files); the next one may succeed.
     server.on("error", (error) => publishWarning(connectError(endpoint, error).message));
-    options.signal?.addEventListener("abort", () => void this.close(), { once: true });
+    followAbort(options.signal, this.#onAbort);
   }
 
   get pending(): number {
@@ -118,6 +120,7 @@ class SocketListener implements Listener {
   async close(): Promise<void> {
     if (this.#isClosed) return;
     this.#isClosed = true;
+    unfollowAbort(this.#options.signal, this.#onAbort);
     for (const { socket } of this.#waiting.splice(0)) socket.destroy();
     for (const socket of this.#handshaking) socket.destroy();
     this.#server.close();

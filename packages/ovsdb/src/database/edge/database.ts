@@ -28,6 +28,7 @@ import type { TransactHost, TransactOptions } from "../../transaction/edge/host.
 import { type WaitOptions, within } from "../../runtime/edge/wait.ts";
 import { openView, type ViewOptions } from "../../view/edge/open-view.ts";
 import type { LiveView, OnlyKnown, ShapeOf } from "../../view/typed-view.ts";
+import { followAbort, unfollowAbort } from "../../runtime/abort.ts";
 
 /**
  * A database of an OVSDB server or cluster. It stays connected to a server that can be used, also when the leader
@@ -128,8 +129,8 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
     }
     // The signal may outlive the database, so `close` takes the listener away.
     const onAbort = (): void => void this.close();
-    signal?.addEventListener("abort", onAbort);
-    this.#closing.signal.addEventListener("abort", () => signal?.removeEventListener("abort", onAbort));
+    followAbort(signal, onAbort);
+    this.#closing.signal.addEventListener("abort", () => unfollowAbort(signal, onAbort));
   }
 
   /** The state of the connection, with a reason for every endpoint that is not used. */

@@ -1,4 +1,5 @@
 import type { Clock } from "./clock.ts";
+import { followAbort, unfollowAbort } from "../abort.ts";
 
 /** How long a call may wait. */
 export type WaitOptions = {
@@ -44,13 +45,13 @@ export function within<T>(
   return new Promise((resolve, reject) => {
     const settle = (run: () => void): void => {
       disarm();
-      signal?.removeEventListener("abort", onAbort);
+      unfollowAbort(signal, onAbort);
       run();
     };
     const onAbort = (): void => settle(() => reject(signal?.reason));
     const disarm = patientTimer(clock, timeoutMs, () => settle(() => reject(late(timeoutMs))));
     if (signal?.aborted) return onAbort();
-    signal?.addEventListener("abort", onAbort, { once: true });
+    followAbort(signal, onAbort);
     promise.then(
       (value) => settle(() => resolve(value)),
       (error: unknown) => settle(() => reject(error)),

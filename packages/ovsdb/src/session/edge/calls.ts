@@ -5,6 +5,7 @@ import { publishLatency } from "../../runtime/edge/diagnostics.ts";
 import { patientTimer } from "../../runtime/edge/wait.ts";
 import { afterLoss, errorOfLostCall } from "../lost-call.ts";
 import type { SentOn } from "./life-lock.ts";
+import { followAbort, unfollowAbort } from "../../runtime/abort.ts";
 
 export type CallOptions = {
   readonly signal?: AbortSignal | undefined;
@@ -107,10 +108,10 @@ export class Calls {
     const token = this.#nextToken++;
     return new Promise<Json>((resolve, reject) => {
       const onAbort = (): void => this.#giveUp(token, "it was aborted", signal?.reason);
-      signal?.addEventListener("abort", onAbort, { once: true });
+      followAbort(signal, onAbort);
       const settle = (outcome: Outcome): void => {
         call.disarm?.();
-        signal?.removeEventListener("abort", onAbort);
+        unfollowAbort(signal, onAbort);
         this.#calls.delete(token);
         if ("error" in outcome) reject(outcome.error);
         else resolve(outcome.result);

@@ -31,6 +31,7 @@ import {
 } from "../../wire/message.ts";
 import { reasonOf } from "../links.ts";
 import { Calls } from "./calls.ts";
+import { followAbort, unfollowAbort } from "../../runtime/abort.ts";
 
 export type RawSessionOptions = {
   /** For `ssl:` remotes; see `filesTls`. */
@@ -122,8 +123,8 @@ export class RawSession implements AsyncDisposable {
     const { signal } = options;
     if (signal !== undefined) {
       const onAbort = (): void => void this.close();
-      signal.addEventListener("abort", onAbort, { once: true });
-      void this.#closed.then(() => signal.removeEventListener("abort", onAbort));
+      followAbort(signal, onAbort);
+      void this.#closed.then(() => unfollowAbort(signal, onAbort));
     }
     this.#tryNext(endpoints, []);
     if (signal?.aborted) void this.close();

@@ -3,6 +3,7 @@ import { EditBuilder } from "../edit-builder.ts";
 import { type Answered, answered } from "../symbols.ts";
 import { commit } from "./transact.ts";
 import type { TransactHost, TransactOptions } from "./host.ts";
+import { followAbort, unfollowAbort } from "../../runtime/abort.ts";
 
 export type EditOptions = TransactOptions & {
   /** How often the function may run; default 8. */
@@ -82,13 +83,13 @@ async function moved(
   const stop = new AbortController();
   const disarm = host.clock.after(pauseMs, () => stop.abort());
   const onAbort = (): void => stop.abort();
-  signal?.addEventListener("abort", onAbort, { once: true });
+  followAbort(signal, onAbort);
   try {
     await replica.until(() => builder.hasMoved(), { signal: stop.signal });
   } catch (error) {
     if (!stop.signal.aborted) throw error;
   } finally {
     disarm();
-    signal?.removeEventListener("abort", onAbort);
+    unfollowAbort(signal, onAbort);
   }
 }

@@ -1,5 +1,4 @@
 /** Finds out what became of a transaction whose reply was lost; transaction/outcome.ts has the rules. */
-import { setMaxListeners } from "node:events";
 import type { OutcomeResolution, ResolveOptions } from "../../error/index.ts";
 import type { Json, JsonObject } from "../../wire/json.ts";
 import { askGuard, type Guard, judgeGuard } from "../once.ts";
@@ -7,6 +6,7 @@ import { type Evidence, NO_EVIDENCE, nextStep, withLeader } from "../outcome.ts"
 import type { CallOptions } from "../../session/edge/calls.ts";
 import type { Clock } from "../../runtime/edge/clock.ts";
 import type { SentOn } from "../../session/edge/life-lock.ts";
+import { followAbort, unfollowAbort } from "../../runtime/abort.ts";
 
 /** What finding out needs of the client. */
 export interface ResolveHost {
@@ -47,10 +47,9 @@ export async function resolveOutcome(
   const closing = host.closing.aborted ? undefined : host.closing;
   const stop = new AbortController();
   const onAbort = (): void => stop.abort();
-  setMaxListeners(0, host.closing);
-  closing?.addEventListener("abort", onAbort);
+  followAbort(closing, onAbort);
   const withinLimit: CallOptions = { timeoutMs, signal: stop.signal };
-  signal?.addEventListener("abort", onAbort, { once: true });
+  followAbort(signal, onAbort);
   const disarm = timeoutMs === Number.POSITIVE_INFINITY ? () => {} : host.clock.after(timeoutMs, onAbort);
   let evidence: Evidence = NO_EVIDENCE;
   let why = `no leader answered within ${timeoutMs} ms`;
@@ -78,8 +77,8 @@ export async function resolveOutcome(
     }
   } finally {
     disarm();
-    signal?.removeEventListener("abort", onAbort);
-    closing?.removeEventListener("abort", onAbort);
+    unfollowAbort(signal, onAbort);
+    unfollowAbort(closing, onAbort);
   }
   signal?.throwIfAborted();
   closing?.throwIfAborted();
@@ -91,11 +90,11 @@ function pause(clock: Clock, waitMs: number, signal: AbortSignal): Promise<void>
   return new Promise((resolve) => {
     const end = (): void => {
       disarm();
-      signal.removeEventListener("abort", end);
+      unfollowAbort(signal, end);
       resolve();
     };
     const disarm = clock.after(waitMs, end);
-    signal.addEventListener("abort", end, { once: true });
+    followAbort(signal, end);
     if (signal.aborted) end();
   });
 }

@@ -1,0 +1,25 @@
+/** One listener for each signal. Programs give one signal to many calls, and Node.js warns of a leak from 11 listeners on. */
+const followers = new WeakMap<AbortSignal, Set<() => void>>();
+
+function notifyFollowers(this: AbortSignal): void {
+  for (const follower of followers.get(this) ?? []) follower();
+  followers.delete(this);
+}
+
+/** Calls `follower` when the signal aborts, unless it has aborted already. `follower` must not throw. @internal */
+export function followAbort(signal: AbortSignal | undefined, follower: () => void): void {
+  if (signal === undefined || signal.aborted) return;
+  const known = followers.get(signal);
+  if (known !== undefined) return void known.add(follower);
+  followers.set(signal, new Set([follower]));
+  signal.addEventListener("abort", notifyFollowers, { once: true });
+}
+
+/** Undoes `followAbort`. The listener is removed with the last follower. @internal */
+export function unfollowAbort(signal: AbortSignal | undefined, follower: () => void): void {
+  if (signal === undefined) return;
+  const known = followers.get(signal);
+  if (known === undefined || !known.delete(follower) || known.size > 0) return;
+  followers.delete(signal);
+  signal.removeEventListener("abort", notifyFollowers);
+}
