@@ -1,7 +1,7 @@
 /** `ovnha types`: prints the schema of a server or a file as a TypeScript module. */
 import type { TlsSource } from "@ovnha/ovsdb";
 import { type Json, parseSchema, printSchemaModule } from "@ovnha/ovsdb/core";
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
 import type { CommandContext } from "../command.ts";
 import { UsageError } from "../terminal/errors.ts";
 import { EXIT } from "../terminal/exit.ts";
@@ -9,12 +9,21 @@ import { printJson } from "../terminal/json.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { readSchemaFile } from "./schema-file.ts";
 
-type Options = { readonly db?: string; readonly docs?: boolean; readonly importFrom: string; readonly json?: boolean };
+const POLICIES = ["bigint", "auto", "checked"] as const;
+
+type Options = {
+  readonly db?: string;
+  readonly docs?: boolean;
+  readonly importFrom: string;
+  readonly integers: (typeof POLICIES)[number];
+  readonly json?: boolean;
+};
 
 const HELP = `
 Examples:
   ovnha types tcp:127.0.0.1:6641 --db OVN_Northbound > ovn-northbound.ts
-  ovnha types /usr/share/ovn/ovn-sb.ovsschema`;
+  ovnha types /usr/share/ovn/ovn-sb.ovsschema
+  ovnha types vswitch.ovsschema --integers bigint`;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   command
@@ -22,14 +31,15 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .option("--db <name>", "the database, if the server has several")
     .option("--docs", "add comments with types and constraints")
     .option("--import-from <module>", "the module that has defineSchema", "@ovnha/ovsdb")
+    .addOption(new Option("--integers <policy>", "the type of 64-bit integers").choices(POLICIES).default("checked"))
     .option("--json", "print the schema as JSON")
     .addHelpText("after", HELP)
-    .action(async (source: string, { db, docs = false, importFrom, json }: Options) => {
+    .action(async (source: string, { db, docs = false, importFrom, integers, json }: Options) => {
       const isServer = /^(tcp|ssl|unix|ptcp|pssl|punix|cid):/.test(source);
       const schema = isServer ? await schemaOfServer(source, db, terminal) : await schemaOfFile(source, db);
       const parsed = parseSchema(schema);
       if (json === true) printJson(terminal, { schema });
-      else terminal.out(printSchemaModule(parsed, { docs, importFrom, source, sorted: isServer }));
+      else terminal.out(printSchemaModule(parsed, { docs, importFrom, integers, source, sorted: isServer }));
       end(EXIT.good);
     });
 }

@@ -103,6 +103,7 @@ describe("ovnha types", () => {
 
   test.each<[string, string[], number, RegExp]>([
     ["no argument", [], 64, /missing required argument/],
+    ["unknown policy", [lab, "--integers", "big"], 64, /bigint, auto, checked/],
     ["unknown option", [lab, "--dbs"], 64, /unknown option/],
     ["another schema in the file", [lab, "--db", "Other"], 64, /holds the schema Lab, not Other/],
     [
@@ -119,6 +120,28 @@ describe("ovnha types", () => {
     const result = await run("types", ...args);
     expect(result).toMatchObject({ code, out: "" });
     expect(result.err).toMatch(message);
+  });
+
+  test.each(["bigint", "auto"])("--integers %s reaches the columns that allow large values", async (policy) => {
+    const integer = (limits: JsonObject): JsonObject => ({ type: { key: { type: "integer", ...limits } } });
+    const columns = {
+      safe: integer({ minInteger: -Number.MAX_SAFE_INTEGER, maxInteger: Number.MAX_SAFE_INTEGER }),
+      listed: integer({ enum: ["set", [1, 2]] }),
+      above: integer({ minInteger: 0, maxInteger: 2n ** 53n }),
+      below: integer({ maxInteger: 0 }),
+      listedLarge: integer({ enum: ["set", [1, 2n ** 60n]] }),
+      values: { type: { key: "string", value: "integer", min: 0, max: "unlimited" } },
+    };
+    const tables = { T: { columns }, Small: { columns: { safe: columns.safe } } };
+    const file = put("wide.ovsschema", stringifyJson({ name: "Wide", tables }));
+    const { out } = await run("types", file, "--integers", policy);
+    const policies = new Function(`return ${/ as const, (.*)\);/s.exec(out)?.[1]}`)() as unknown;
+    expect(policies).toEqual({
+      integers: { T: { above: policy, below: policy, listedLarge: policy, values: policy } },
+    });
+    expect(out).not.toContain("--integers");
+    // A program that prints its schema in each build must keep compiling, so the default only names the flag.
+    expect((await run("types", file)).out).toMatch(/add --integers bigint\..* as const\);/s);
   });
 
   test("prints the schema of a real server", async () => {

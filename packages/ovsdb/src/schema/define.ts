@@ -68,7 +68,8 @@ export type TypedSchema<S extends SchemaLiteral = SchemaLiteral, P = unknown> = 
 export type AnySchema = TypedSchema<SchemaLiteral, unknown>;
 
 /**
- * Makes a typed schema of a literal.
+ * Makes a typed schema of a literal. Give `integers` for columns that can reach 2^53, such as counters. By default their
+ * type is `number`, but a replica has a `bigint` from there on, and `select` rejects.
  *
  * ```ts
  * export const Lab = defineSchema({

@@ -2,7 +2,9 @@
  * Prints a schema as the TypeScript file that `defineSchema` infers from; the command line of `@ovnha/cli` writes it.
  */
 import { formatBaseType } from "./base-type.ts";
-import { type ColumnSchema, type ColumnType, columnKind, type DatabaseSchema, type TableSchema } from "./schema.ts";
+import type { BaseType, ColumnSchema, ColumnType, DatabaseSchema, TableSchema } from "./schema.ts";
+import { columnKind } from "./schema.ts";
+import type { IntegerPolicy } from "../value/value.ts";
 
 export type LiteralOptions = {
   /** Put a comment with its type and constraints over each column. */
@@ -16,6 +18,8 @@ export type LiteralOptions = {
    * next.
    */
   readonly sorted?: boolean;
+  /** The policy of the columns that allow integers beyond ±(2^53-1). Others stay `number`. Default: "checked". */
+  readonly integers?: IntegerPolicy;
 };
 
 /**
@@ -24,21 +28,43 @@ export type LiteralOptions = {
  * the order of the schema unless `sorted`.
  */
 export function printSchemaModule(schema: DatabaseSchema, options: LiteralOptions = {}): string {
-  const { importFrom = "@ovnha/ovsdb", source } = options;
+  const { importFrom = "@ovnha/ovsdb", source, integers = "checked" } = options;
   const origin = source === undefined ? "" : ` from ${oneLine(source)}`;
   const version = schema.version === undefined ? "" : ` ${schema.version}`;
   const name = exportName(schema.name);
+  const policies = printPolicies(schema, options);
+  const isChecked = integers === "checked";
+  const argument = policies === undefined || isChecked ? "" : `, { integers: ${policies} }`;
   return [
     `// Schema ${schema.name}${version}, printed${origin} by ovnha types. Print it again instead of editing it.`,
+    ...(policies !== undefined && isChecked ? [CHECKED_NOTE] : []),
     `import { defineSchema } from ${JSON.stringify(importFrom)};`,
     "",
-    `const schema = defineSchema(${printSchemaLiteral(schema, options)} as const);`,
+    `const schema = defineSchema(${printSchemaLiteral(schema, options)} as const${argument});`,
     "type Schema = typeof schema;",
     `/** The type of the schema, as in \`Row<${name}, "…">\`. */`,
     `export interface ${name} extends Schema {}`,
     `export const ${name}: ${name} = schema;`,
     "",
   ].join("\n");
+}
+
+const CHECKED_NOTE =
+  "// Its 64-bit integers have the type number, which holds only below 2^53. For counters, add --integers bigint.";
+
+/** Returns the policy of each column that allows large integers, as a literal; undefined if there is no such column. */
+function printPolicies(schema: DatabaseSchema, options: LiteralOptions): string | undefined {
+  const lines = ordered(schema.tables, options).flatMap((table) => {
+    const columns = ordered(table.columns, options).filter(({ type }) => [type.key, type.value].some(allowsLarge));
+    const policies = Object.fromEntries(columns.map(({ name }) => [name, options.integers]));
+    return columns.length === 0 ? [] : [`  ${table.name}: ${print(policies)},\n`];
+  });
+  return lines.length === 0 ? undefined : `{\n${lines.join("")}}`;
+}
+
+function allowsLarge(base: BaseType | undefined): boolean {
+  if (base?.type !== "integer") return false;
+  return !(base.enum ?? [base.minInteger, base.maxInteger]).every((integer) => Number.isSafeInteger(integer));
 }
 
 /** The object literal alone. */
