@@ -146,6 +146,9 @@ importers:
       '@ovnha/runner':
         specifier: workspace:*
         version: link:../packages/runner
+      '@ovnha/server':
+        specifier: workspace:*
+        version: link:../packages/server
       '@ovnha/simulator':
         specifier: workspace:*
         version: link:../packages/simulator

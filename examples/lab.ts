@@ -139,13 +139,22 @@ export async function inSandbox(folder: string, run: (lab: Lab) => Promise<void>
   throw new Error("the sandbox did not start");
 }
 
+/** Runs an example on a sandbox, or on the cluster of `--site`. */
+export function inLab(example: Example, run: (lab: Lab) => Promise<void>): Promise<void> {
+  return inFolder(example, (folder) => inSandbox(folder, run), run);
+}
+
 /** Runs an example to its end. Exit codes: 0 it worked, 1 it failed, 64 wrong arguments, 130 interrupted. */
-export async function inLab(example: Example, run: (lab: Lab) => Promise<void>): Promise<void> {
+export async function inFolder(
+  example: Example,
+  run: (folder: string) => Promise<void>,
+  runOnSite?: (lab: Lab) => Promise<void>,
+): Promise<void> {
   const { name = `run example:${basename(process.argv[1] ?? "", ".ts")}`, about, onSite } = example;
   const usage = [
     `Usage: npm ${name}${onSite === undefined ? "" : " -- [--site FILE]"}\n`,
     about,
-    "It starts its own cluster on this machine, and needs no Open vSwitch.",
+    "It starts its own servers on this machine, and needs no Open vSwitch.",
     ...(onSite === undefined ? [] : [`\n  --site FILE  use your cluster instead: the example ${onSite}`]),
   ].join("\n");
   let values: { readonly site?: string | boolean | undefined; readonly help?: boolean | undefined };
@@ -169,9 +178,9 @@ export async function inLab(example: Example, run: (lab: Lab) => Promise<void>):
         .then(() => process.exit(130));
     });
   try {
-    if (typeof values.site !== "string") return await inSandbox(folder, run);
+    if (typeof values.site !== "string" || runOnSite === undefined) return await run(folder);
     const lab = new Lab(await readSite(values.site), folder);
-    const running = run(lab);
+    const running = runOnSite(lab);
     cleanUp = () => lab.cleanUp(running);
     await running.finally(() => ending ?? cleanUp());
   } catch (error) {

@@ -33,7 +33,9 @@ function extractExamples(page, name, project) {
 function unshare() {
   const args = ["--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"];
   if (process.getuid?.() !== 0) args.unshift("--map-root-user");
-  const possible = ["ovsdb-server", "ovsdb-tool"].every((tool) => spawnSync(tool, ["--version"]).status === 0);
+  const possible = ["ovsdb-server", "ovsdb-tool", "ovs-vswitchd"].every(
+    (tool) => spawnSync(tool, ["--version"]).status === 0,
+  );
   return possible && spawnSync("unshare", [...args, "true"]).status === 0 ? args : undefined;
 }
 
@@ -151,7 +153,7 @@ export function checkPublished(archives) {
     }
     if (namespaces === undefined) {
       const why =
-        "Examples with servers were not run: they need ovsdb-server, ovsdb-tool, and unshare from util-linux.";
+        "Examples with servers were not run: they need ovsdb-server, ovsdb-tool, ovs-vswitchd, and unshare from util-linux.";
       console.log(why);
       if (process.env.OVNHA_REQUIRE_OVS === "1") failures++;
     }

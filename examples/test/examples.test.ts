@@ -11,7 +11,7 @@ describe("an example", () => {
       (JSON.parse(readFileSync(path, "utf8")) as { scripts: Record<string, string> }).scripts;
     const [top, own] = [scriptsOf(`${folder}../package.json`), scriptsOf(`${folder}package.json`)];
     const files = readdirSync(folder).flatMap((file) => /^(.*)\.ts$/.exec(file)?.[1] ?? []);
-    const examples = files.filter((name) => !["lab", "ovnha", "start", "writer"].includes(name));
+    const examples = files.filter((name) => !["lab", "ovnha", "own-switch", "start", "writer"].includes(name));
     expect(Object.keys(own).sort()).toEqual(examples.sort());
     expect(names.toSorted()).toEqual(examples);
     for (const name of examples) {

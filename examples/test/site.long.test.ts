@@ -13,7 +13,9 @@ const UNTIL: Readonly<Record<string, RegExp>> = {
   exporter: /alert rules/,
 };
 
-test.each(Object.keys(STORIES))("%s leaves the cluster of --site as it was", (name) =>
+const WITH_SITE = Object.keys(STORIES).filter((name) => name !== "bridge");
+
+test.each(WITH_SITE)("%s leaves the cluster of --site as it was", (name) =>
   inSandbox(tmpdir(), async (lab) => {
     await lab.addSwitches(1);
     const ran = await run(name, ["--site", lab.site.path ?? ""], UNTIL[name]);

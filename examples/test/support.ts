@@ -33,6 +33,8 @@ export const STORIES: Readonly<Record<string, RegExp>> = {
   "safe-edit": /10 writers, \d+ runs, counter = 10/,
   "lock-failover": /tryLock returns undefined[\s\S]*second: holds the lock: true\nsecond: removed the switch under/,
   controller: /\+ Logical_Switch web \/ ports vm1[\s\S]*again: no changes\n[\s\S]*- .* vm2 \(also leaves Port_Group/,
+  bridge:
+    /br0 has the port vm1.*\nvm1: rx_packets 1, rx_bytes 64 \(\+64\)\nvm1: rx_packets 2, rx_bytes 1564 \(\+1500\)/,
   doctor: /OVN_Northbound: ok; 3 of 3 live[\s\S]*warning peer-down[\s\S]*critical no-quorum/,
   "rolling-restart": /(done: Restart member\d[\s\S]*){3}\d+ writes acknowledged, 0 lost/,
   "plan-restart": /2 s between two restarts: \w+; [\s\S]*smallest wait that works: [\s\S]*\n1\. If /,

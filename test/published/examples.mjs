@@ -37,6 +37,7 @@ const EXAMPLES = {
   "library-cookbook-3": { prints: /sw2 is in use/, servers: true },
   "library-cookbook-4": { prints: /"name": "sw1"/, servers: true },
   "library-cookbook-5": { prints: /sw1/, servers: true },
+  "library-vswitch-1": { args: ["unix:/run/own-switch/db.sock"], prints: /br-demo received 0n bytes/, servers: true },
   "ovn-1": { prints: /admins \[ '192\.0\.2\.7' \]/, servers: true },
   "library-ovn-1": { prints: /action: 'drop'/, servers: true },
   "cluster-1": { prints: /OVN_Southbound: ok, led by 10\.0\.0\.\d/, servers: true },

@@ -40,4 +40,12 @@ cp /var/lib/ovn/ovnnb_db.db nb1.db
 cp /var/lib/ovn/ovnnb_db.2.db nb2.db
 cp /var/lib/ovn/ovnnb_db.3.db nb3.db
 
+# A switch with dummy devices, which needs no kernel module.
+switch=/run/own-switch
+mkdir "$switch"
+ovsdb-tool create "$switch/conf.db" /usr/share/openvswitch/vswitch.ovsschema
+OVS_RUNDIR=$switch ovsdb-server --detach --no-chdir -vconsole:off --remote="punix:$switch/db.sock" "$switch/conf.db"
+ovs-vsctl --db="unix:$switch/db.sock" --no-wait init
+OVS_RUNDIR=$switch ovs-vswitchd --detach --no-chdir -vconsole:off --enable-dummy=override --disable-system "unix:$switch/db.sock"
+
 "$@"

@@ -39,6 +39,7 @@ export type OvsdbErrorCode =
   | "DUPLICATE_UUID_NAME"
   | "EXPECTATION"
   | "INTEGER_RANGE"
+  | "INTERFACE"
   | "IO"
   | "LIMIT"
   | "NOT_ALLOWED"

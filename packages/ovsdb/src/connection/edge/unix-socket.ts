@@ -28,6 +28,11 @@ export function connectUnix(given: string, connect: (path: string) => Socket): S
 /** Open vSwitch looks for a relative path in its run folder. A socket in the current folder comes first here. */
 function located(path: string): string {
   if (isAbsolute(path) || existsSync(path)) return path;
-  const inRunFolder = join(process.env["OVS_RUNDIR"] || "/var/run/openvswitch", path);
+  const inRunFolder = join(runFolder(), path);
   return existsSync(inRunFolder) ? inRunFolder : path;
+}
+
+/** Returns the folder in which Open vSwitch has its sockets. */
+export function runFolder(): string {
+  return process.env["OVS_RUNDIR"] || "/var/run/openvswitch";
 }
