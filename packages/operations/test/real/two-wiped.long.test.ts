@@ -11,7 +11,7 @@ import { prepareRecovery } from "../../src/site.ts";
 // A survey stops early only if it has read the disks within its first pause. On a busy machine that takes longer.
 const pauses = vi.hoisted(() => ({ areEndless: false }));
 vi.mock("node:timers/promises", async (original) => {
-  const timers = await original<typeof import("node:timers/promises")>();
+  const timers = await original<{ setTimeout: (ms: number, value: unknown, options: unknown) => Promise<unknown> }>();
   const setTimeout: typeof timers.setTimeout = (ms, value, options) =>
     pauses.areEndless && value === false ? new Promise(() => {}) : timers.setTimeout(ms, value, options);
   return { ...timers, setTimeout };
