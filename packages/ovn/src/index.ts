@@ -6,7 +6,15 @@ export { openNorthbound, openSouthbound } from "./edge/open.ts";
 export type { DesiredRow, DesiredState } from "./reconcile/desired.ts";
 export { DesiredStateError } from "./reconcile/desired.ts";
 export type { KeepStateOptions, KeptState } from "./reconcile/edge/keep.ts";
-export type { NorthboundPlan, PlannedChange, ReconcileOptions, Reconciliation } from "./reconcile/plan.ts";
+export type {
+  NorthboundPlan,
+  OtherParties,
+  PlannedChange,
+  PlannedEffect,
+  ReconcileOptions,
+  Reconciliation,
+  Stranger,
+} from "./reconcile/plan.ts";
 export { StalePlanError } from "./reconcile/plan.ts";
 export { Northbound } from "./schema/northbound.ts";
 export type { UnlistedValue } from "./schema/releases.ts";

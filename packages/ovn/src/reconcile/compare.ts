@@ -1,29 +1,23 @@
 /** Compares one desired row with the row of the database, column by column, and drafts the difference. */
 import { type Json, ValueError } from "@ovnha/ovsdb";
 import { type Draft, type Drafts, isStored, type Target, targetOf } from "./drafts.ts";
+import { recordsOf } from "./holders.ts";
 import { elementsOf, type Reference, settle } from "./inventory.ts";
-import {
-  KEY_MARK,
-  MARK,
-  OWNER_MARK,
-  PARENT_MARK,
-  PARENT_UUID_MARK,
-  ROW_MARK,
-  readRecord,
-  writeRecord,
-} from "./marks.ts";
+import { KEY_MARK, MARK, OWNER_MARK, PARENT_MARK, PARENT_UUID_MARK, ROW_MARK, writeRecord } from "./marks.ts";
 import { describeOwner, isRecord, type Matching, mayTake, NOT_PLAIN, OWNER_NAME, type Wanted } from "./match.ts";
-import { type Column, keyColumns, quoted, type Shape, whyRefused } from "./shape.ts";
+import { asJson } from "./plan.ts";
+import { type Column, canonical, keyColumns, quoted, type Shape, whyRefused } from "./shape.ts";
 import { isAsBefore, snapshotOf } from "./snapshot.ts";
 
 export type Planning = { readonly matching: Matching; readonly drafts: Drafts; readonly newUuid: () => string };
 
-/** A verb's change of a column of references: by name, whether it is to be there. The other references stay. */
+/** A verb's change of a set: by name, whether an element or a reference is to be there. The others stay. */
 export class Amendment extends Map<string, boolean> {}
 
 /** The elements of a column by the text that records them: a map's values, a set's elements, or targets. */
 type Elements = Map<string, unknown>;
 
+const ONLY_WHOLE = "is only for an own row in a whole desired state; leave it out";
 const ONLY_OWNER = "only the owner of the row sets this column; leave it out, or replace $existing by $adopt";
 
 /** Drafts what makes the row as it is wanted. @throws DesiredStateError */
@@ -59,6 +53,7 @@ class Comparison {
   readonly #writers: readonly (string | undefined)[];
   readonly #marks = new Map<string, string>();
   readonly #references: Reference[] = [];
+  readonly #wants: [Column, Elements][] = [];
   #isChanged = false;
 
   constructor(planning: Planning, wanted: Wanted) {
@@ -84,6 +79,11 @@ class Comparison {
       else if (!isLeft) this.#scalar(column, value);
     }
     this.#writeMarks();
+    if (stored !== undefined && this.#isChanged) {
+      const listed = (column: Column, want: Elements) =>
+        new Set(column.kind === "reference" ? want.values() : want.keys());
+      this.#draft().listed = new Map(this.#wants.map(([column, want]) => [column, listed(column, want)]));
+    }
     if (stored !== undefined && !this.#isChanged && !options.isPartial) {
       const { given: copy, size } = snapshotOf(shape, given);
       settle(stored, { owner, given: copy, size, references: this.#references, isValid: true, visit: undefined });
@@ -102,11 +102,17 @@ class Comparison {
   }
 
   #checkMember(name: string, value: unknown): void {
-    const { shape } = this.#wanted;
-    if (name === "$adopt" && typeof value === "string") {
-      if (!OWNER_NAME.test(value)) this.#refuse(name, "must be true or false, or the name of an owner");
-    } else if (name === "$adopt" || name === "$existing") {
+    const { shape, mode, parent } = this.#wanted;
+    const isWhole = mode === "own" && !this.#matching.options.isPartial;
+    if (name === "$adoptFrom" && value !== undefined) {
+      if (typeof value !== "string" || !OWNER_NAME.test(value)) this.#refuse(name, "must be the name of an owner");
+    } else if (name === "$adopt" || name === "$existing" || name === "$exclusive") {
       if (value !== undefined && typeof value !== "boolean") this.#refuse(name, "must be true or false");
+      if (name === "$exclusive" && value && !isWhole) this.#refuse(name, ONLY_WHOLE);
+    } else if (name === "$renamedFrom" && value !== undefined) {
+      if (!shape.isNamed || parent !== undefined) this.#refuse(name, `a ${shape.name} cannot be renamed; leave it out`);
+      if (typeof value !== "string") this.#refuse(name, "must be the former name");
+      if (!isWhole) this.#refuse(name, ONLY_WHOLE);
     } else if (name === "$key") {
       if (value !== undefined && (shape.isNamed || this.#wanted.key === ""))
         this.#refuse(name, `${shape.name} needs none; leave it out`);
@@ -132,13 +138,17 @@ class Comparison {
     const { name, codec } = column;
     const want = value === undefined ? codec.defaultValue : this.#checked(column, value);
     const have = stored === undefined ? codec.defaultValue : stored.row[name];
+    const isSame =
+      want === have || (stored !== undefined && canonical(shape, name, want) === canonical(shape, name, have));
     if (!this.#isOwn) {
-      if (value === undefined || (want === have && keyColumns(shape, given).includes(name))) return;
+      if (value === undefined || (isSame && keyColumns(shape, given).includes(name))) return;
       this.#refuse(name, ONLY_OWNER);
     }
-    if (want === have) return;
+    if (isSame) return;
     const draft = this.#draft();
     draft.scalars[name] = want;
+    // Before OVN 26.03.2, ovn-northd leaves the tag that it has copied from an earlier request.
+    if (name === "tag_request" && have !== undefined && !want) draft.scalars["tag"] = undefined;
     draft.shown.push({ column: name, from: stored === undefined ? null : asJson(have), to: asJson(want) });
   }
 
@@ -149,6 +159,7 @@ class Comparison {
     const [mine, theirs] = this.#claimed(column);
     const want = this.#want(column, value);
     const have = this.#have(column, want, mine);
+    this.#wants.push([column, want]);
     if (isWhole && this.#isOwn) {
       theirs.clear();
       for (const name of have.keys()) mine.add(name);
@@ -204,9 +215,8 @@ class Comparison {
   #claimed(column: Column): [Set<string>, Map<string, string>] {
     const [mine, theirs] = [new Set<string>(), new Map<string, string>()];
     const { stored } = this.#wanted;
-    for (const { mark, owner, column: claimed } of stored?.claims ?? []) {
-      if (claimed !== column.name) continue;
-      for (const name of readRecord(stored?.marks.get(mark))) {
+    for (const [owner, names] of stored === undefined ? [] : recordsOf(stored, column)) {
+      for (const name of names) {
         if (this.#writers.includes(owner)) mine.add(name);
         else theirs.set(name, owner);
       }
@@ -217,6 +227,11 @@ class Comparison {
   #want(column: Column, value: unknown): Elements {
     const want: Elements = new Map();
     if (value instanceof Amendment) {
+      if (column.kind === "set")
+        return this.#want(
+          column,
+          [...value].flatMap(([name, isThere]) => (isThere ? [name] : [])),
+        );
       const { inventory, options } = this.#matching;
       const shape = inventory.shapes.get(column.target) as Shape;
       for (const [name, isThere] of value) {
@@ -246,17 +261,20 @@ class Comparison {
     return want;
   }
 
-  #have(column: Column, want: Elements, mine: ReadonlySet<string>): Elements {
+  #have(column: Column, want: Elements, mine: Set<string>): Elements {
     const value = this.#wanted.stored?.row[column.name];
     if (column.kind !== "reference") return new Map((value as Elements | undefined)?.entries());
     const { inventory, owner } = this.#matching;
     const have: Elements = new Map();
     const doubtful = new Set<string>();
+    const wantedAs = new Map([...want].map(([name, target]) => [target, name]));
     for (const uuid of elementsOf(value)) {
       const target = inventory.get(uuid);
       if (target === undefined) continue;
       const isByUuid = want.get(target.key) !== target && (want.has(uuid) || mine.has(uuid));
-      const name = isByUuid ? uuid : target.key;
+      const name = wantedAs.get(target) ?? (isByUuid ? uuid : target.key);
+      // A row that the owner has recorded under its former name stays recorded.
+      if (name !== target.key && name !== uuid && mine.has(target.key)) mine.add(name);
       const isWanted = want.get(name) === target;
       // References are recorded by name. Another row of the same name was put there by another program.
       if (!isWanted && want.has(name) && !mine.has(name) && column.type.max > 1) continue;
@@ -296,8 +314,4 @@ class Comparison {
     const text = JSON.stringify(Object.fromEntries([...(stored?.marks ?? []), ...next]));
     this.#planning.drafts.global().mark(ROW_MARK + (stored?.uuid ?? draft.uuid), text === "{}" ? undefined : text);
   }
-}
-
-function asJson(value: unknown): Json {
-  return typeof value === "bigint" ? String(value) : ((value ?? null) as Json);
 }

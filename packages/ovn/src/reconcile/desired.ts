@@ -8,7 +8,7 @@ type Table = Exclude<keyof Entries, "NB_Global">;
 type Listed<Entry, Member extends string> = Entry extends { readonly [M in Member]: readonly (infer Name)[] }
   ? Name
   : never;
-type RootTable = { [T in Table]: Entries[T] extends { readonly parents: unknown } ? never : T }[Table];
+export type RootTable = { [T in Table]: Entries[T] extends { readonly parents: unknown } ? never : T }[Table];
 type ColumnsOf<T extends Table> = Northbound["literal"]["tables"][T]["columns"];
 type Written<T extends Table> = Required<Insert<Northbound, T>>;
 
@@ -31,15 +31,18 @@ export type DesiredColumns<T extends Table> = {
     | ValueOf<T, C>
     | (ValueOf<T, C> extends readonly object[] ? never : undefined);
 } & {
-  /**
-   * Takes over the row and its nested rows, and the map keys that they name, if they are not the owner's. With the name
-   * of an owner, it takes nothing from other owners. A row with a `$key` is taken only from an owner that is named.
-   */
-  readonly $adopt?: boolean | string | undefined;
+  /** Takes over the row and its nested rows, and the map keys that they name, if they are not the owner's. */
+  readonly $adopt?: boolean | undefined;
+  /** As `$adopt`, but only from this owner or from none. Only this takes a row with a `$key` from an owner. */
+  readonly $adoptFrom?: string | undefined;
 };
 
 type Identity<T extends Table> = Entries[T]["key"] extends readonly ["name"]
-  ? { readonly name: string }
+  ? {
+      readonly name: string;
+      /** If the owner has a top-level row of this name and none of the new one, that row is renamed, with all that is in it. */
+      readonly $renamedFrom?: string | undefined;
+    }
   : Entries[T]["key"] extends readonly []
     ? { readonly $key: string }
     : {
@@ -55,7 +58,11 @@ type WithoutDefault<T extends Table> = {
 export type DesiredRow<T extends Table> = DesiredColumns<T> &
   Identity<T> &
   (
-    | (WithoutDefault<T> & { readonly $existing?: false | undefined })
+    | (WithoutDefault<T> & {
+        readonly $existing?: false | undefined;
+        /** Removes from the row and its nested rows the children, keys and elements that no owner has recorded. */
+        readonly $exclusive?: boolean | undefined;
+      })
     | {
         /** The row exists and is not the owner's. Only the children, map keys and set elements in it are. */
         readonly $existing: true;
@@ -68,7 +75,7 @@ export type DesiredState = {
   readonly owner: string;
   /** Keys of the maps of the one global row. */
   readonly NB_Global?: Pick<Insert<Northbound, "NB_Global">, "options" | "external_ids"> & {
-    readonly $adopt?: boolean | string | undefined;
+    readonly $adopt?: boolean | undefined;
   };
 } & { readonly [T in RootTable]?: readonly DesiredRow<T>[] };
 

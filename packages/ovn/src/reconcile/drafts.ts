@@ -1,6 +1,6 @@
 /** What a plan does to each row, and the transaction that does it. */
 import type { Transaction, Uuid } from "@ovnha/ovsdb";
-import type { Inventory, Stored, Values } from "./inventory.ts";
+import { elementsOf, type Inventory, type Link, type Stored, type Values } from "./inventory.ts";
 import { KEY_MARK, OWNER_MARK } from "./marks.ts";
 import type { Wanted } from "./match.ts";
 import type { ColumnChange } from "./plan.ts";
@@ -31,6 +31,8 @@ export class Draft {
   readonly edits: Map<Column, Edit> = new Map();
   /** Columns that must be unchanged, besides those that follow from the changes. */
   readonly verified: string[] = [];
+  /** The keys, elements and rows that the desired state lists in a row of the database. */
+  listed: Map<Column, ReadonlySet<unknown>> | undefined;
   readonly shown: ColumnChange[] = [];
   readonly notes: string[] = [];
 
@@ -86,6 +88,54 @@ export class Drafts {
     return this.of(this.#global);
   }
 
+  /** Drafts the deletion of a row, and of the links to it from rows that stay. Returns the links. */
+  drop(stored: Stored, stays: (row: Stored) => boolean = () => true): Link[] {
+    const draft = this.of(stored);
+    draft.action = "delete";
+    draft.verified.push(...stored.shape.holds);
+    const links = stored.referrers.filter(({ from }) => stays(from));
+    // Weak references too: ovsdb-server 3.1 can leave one behind in a row that the same transaction changes.
+    for (const { from, column } of links) this.of(from).edit(column).removed.add(stored);
+    return links;
+  }
+
+  /** Returns a single value as it is after the plan. */
+  valueAfter(target: Target, name: string): unknown {
+    const scalars = this.all.get(target)?.scalars;
+    if (scalars !== undefined && name in scalars) return scalars[name];
+    return isStored(target) ? target.row[name] : undefined;
+  }
+
+  /** Returns the keys of a map with their values, or the elements of a set, as they are after the plan. */
+  entriesAfter(target: Target, name: string): ReadonlyMap<unknown, unknown> {
+    const edit = this.#editOf(target, name);
+    if (!isStored(target)) return edit?.added ?? new Map();
+    const entries = new Map((target.row[name] as Map<unknown, unknown> | undefined)?.entries());
+    for (const key of edit?.removed ?? []) entries.delete(key);
+    for (const [key, value] of edit?.added ?? []) entries.set(key, value);
+    return entries;
+  }
+
+  /** Returns the rows that a column has before or after the plan. */
+  rowsAround(target: Target, name: string): Target[] {
+    const rows = [...(this.#editOf(target, name)?.added.keys() ?? [])] as Target[];
+    for (const uuid of elementsOf(isStored(target) ? target.row[name] : undefined)) {
+      const row = this.#inventory.get(uuid);
+      if (row !== undefined) rows.push(row);
+    }
+    return rows;
+  }
+
+  /** Returns the rows that a column has after the plan. */
+  rowsAfter(target: Target, name: string): Target[] {
+    const removed = this.#editOf(target, name)?.removed;
+    return this.rowsAround(target, name).filter((row) => removed?.has(row) !== true);
+  }
+
+  #editOf(target: Target, name: string): Edit | undefined {
+    return this.all.get(target)?.edits.get(target.shape.columns.get(name) as Column);
+  }
+
   get hasWrites(): boolean {
     for (const { action, edits } of this.all.values())
       if (edits.size > 0 || (action !== "rely" && action !== "keep")) return true;
@@ -98,8 +148,11 @@ export class Drafts {
    */
   write(tx: Transaction): void {
     for (const draft of this.all.values()) {
-      if (isStored(draft.target)) verifyStored(tx, draft, draft.target);
-      else this.#verifyAbsent(tx, draft.target);
+      const { target, scalars } = draft;
+      if (isStored(target)) verifyStored(tx, draft, target);
+      else this.#verifyAbsent(tx, target);
+      if (isStored(target) && target.shape.isNamed && "name" in scalars)
+        this.#verifyAbsent(tx, { shape: target.shape, key: String(scalars["name"]), given: {} });
     }
     const inserted = new Map<Target, unknown>();
     const idOf = (target: Target): unknown => {
@@ -114,7 +167,7 @@ export class Drafts {
   }
 
   /** Each such check scans the table, so it is made only where neither an index nor a parent guards the key. */
-  #verifyAbsent(tx: Transaction, { shape, key, given }: Wanted): void {
+  #verifyAbsent(tx: Transaction, { shape, key, given }: Pick<Wanted, "shape" | "key" | "given">): void {
     if (shape.isIndexed || !shape.isGlobal || shape.name === GLOBAL) return;
     const expect = (where: Values | readonly unknown[], rows: readonly Stored[]): void =>
       tx.waitUntil(shape.name, {

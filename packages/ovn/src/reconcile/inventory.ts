@@ -1,6 +1,7 @@
 /** The rows of the managed tables, indexed for planning. It follows a replica change by change, and does no I/O. */
 import type { DatabaseSchema } from "@ovnha/ovsdb/core";
 import { type Claim, claimsOf, KEY_MARK, type Marks, OWNER_MARK, ROW_MARK, readRowMark } from "./marks.ts";
+import { mentionsOf } from "./mentions.ts";
 import { type Column, keyOf, type Shape, shapesOf } from "./shape.ts";
 import { GLOBAL } from "./tables.ts";
 
@@ -21,6 +22,15 @@ export type Stored = {
   settled: Settled | undefined;
   /** The settled children, by their column and their position in the last desired state. */
   positions: Map<Column, Settled[]> | undefined;
+  mentions: readonly string[];
+  /** Is computed when needed, and forgotten when the row changes, or the owner or key of a row in it. */
+  additions: readonly Addition[] | undefined;
+};
+/** A map key, set element, reference or child that the owner of a row has not put there. */
+export type Addition = {
+  readonly column: Column;
+  readonly element: string | Stored;
+  readonly owner: string | undefined;
 };
 export type Link = { readonly from: Stored; readonly column: Column };
 
@@ -61,7 +71,10 @@ export class Inventory {
   global: Stored | undefined;
   readonly #rows = new Map<string, Stored>();
   readonly #byKey = new Map<Shape, Map<string, Stored[]>>();
-  readonly #byWriter = new Map<string, Set<Stored>>();
+  readonly #byWriter: Index = new Map();
+  readonly #byMention: Index = new Map();
+  /** By owner, the rows that have additions, or are not yet known to have none. */
+  readonly #unchecked: Index = new Map();
 
   constructor(served: DatabaseSchema) {
     this.served = served;
@@ -86,6 +99,18 @@ export class Inventory {
   /** Returns the rows that an owner has, or has written into. */
   writtenBy(owner: string): ReadonlySet<Stored> {
     return this.#byWriter.get(owner) ?? new Set();
+  }
+
+  /** Returns the rows whose texts have this mention. */
+  mentioning(name: string): Iterable<Stored> {
+    return this.#byMention.get(name) ?? NONE;
+  }
+
+  /** Returns the rows of an owner that can have additions. Those that are known to have none are left out. */
+  withAdditions(owner: string): Iterable<Stored> {
+    const rows = this.#unchecked.get(owner) ?? new Set();
+    for (const row of rows) if (row.additions?.length === 0) remove(this.#unchecked, owner, row);
+    return rows;
   }
 
   /** Takes the changes of whole transactions. */
@@ -125,15 +150,14 @@ export class Inventory {
   }
 
   #index(stored: Stored): void {
-    const { shape, row, uuid } = stored;
+    const { shape, row, uuid, owner, key } = stored;
     const byKey = this.#byKey.get(shape);
     const namesakes = byKey?.get(stored.key)?.filter((other) => other !== stored);
     if (namesakes?.length === 0) byKey?.delete(stored.key);
     else if (namesakes !== undefined) byKey?.set(stored.key, namesakes);
-    for (const writer of writersOf(stored)) {
-      const rows = this.#byWriter.get(writer);
-      if (rows?.delete(stored) && rows.size === 0) this.#byWriter.delete(writer);
-    }
+    for (const writer of writersOf(stored)) remove(this.#byWriter, writer, stored);
+    for (const name of stored.mentions) remove(this.#byMention, name, stored);
+    if (owner !== undefined) remove(this.#unchecked, owner, stored);
     settle(stored, undefined);
     if (!this.#rows.has(uuid)) return;
 
@@ -145,14 +169,46 @@ export class Inventory {
     const others = byKey?.get(stored.key);
     if (others === undefined) byKey?.set(stored.key, [stored]);
     else others.push(stored);
-    for (const writer of writersOf(stored))
-      this.#byWriter.set(writer, (this.#byWriter.get(writer) ?? new Set<Stored>()).add(stored));
+    for (const writer of writersOf(stored)) add(this.#byWriter, writer, stored);
+    stored.mentions = mentionsOf(shape, row);
+    for (const name of stored.mentions) add(this.#byMention, name, stored);
+    this.#forgetAdditions(stored);
+    if (owner !== stored.owner || key !== stored.key)
+      for (const { from } of stored.referrers) this.#forgetAdditions(from);
+  }
+
+  #forgetAdditions(stored: Stored): void {
+    stored.additions = undefined;
+    if (stored.owner !== undefined && this.#rows.has(stored.uuid)) add(this.#unchecked, stored.owner, stored);
   }
 }
 
+type Index = Map<string, Set<Stored>>;
+
+function add(index: Index, key: string, stored: Stored): void {
+  if (index.get(key)?.add(stored) === undefined) index.set(key, new Set([stored]));
+}
+
+function remove(index: Index, key: string, stored: Stored): void {
+  const rows = index.get(key);
+  if (rows?.delete(stored) && rows.size === 0) index.delete(key);
+}
+
 function newStored(shape: Shape, uuid: string): Stored {
-  const [owner, settled, positions] = [undefined, undefined, undefined];
-  return { shape, uuid, row: {}, key: "", marks: NO_MARKS, owner, claims: NONE, referrers: [], settled, positions };
+  return {
+    shape,
+    uuid,
+    row: {},
+    key: "",
+    marks: NO_MARKS,
+    owner: undefined,
+    claims: NONE,
+    referrers: [],
+    settled: undefined,
+    positions: undefined,
+    mentions: NONE,
+    additions: undefined,
+  };
 }
 
 function writersOf({ owner, claims }: Stored): string[] {

@@ -3,7 +3,7 @@ import { DesiredStateError } from "./desired.ts";
 import { parentsOf } from "./holders.ts";
 import { elementsOf, type Inventory, type Reference, type Settled, type Stored, type Values } from "./inventory.ts";
 import { KEY_MARK } from "./marks.ts";
-import { type Column, keyOf, quoted, type Shape } from "./shape.ts";
+import { type Column, canonicalKeyOf, keyOf, quoted, type Shape } from "./shape.ts";
 import { isAsBefore } from "./snapshot.ts";
 import { GLOBAL } from "./tables.ts";
 
@@ -29,7 +29,7 @@ export type Wanted = {
   readonly column: Column | undefined;
   readonly index: number;
   readonly mode: Mode;
-  /** The value of `$adopt`, which nested rows inherit. */
+  /** The value of `$adoptFrom` or `$adopt`, which nested rows inherit. */
   readonly adopts: boolean | string;
   key: string;
   stored: Stored | undefined;
@@ -47,6 +47,12 @@ export type MatchOptions = {
 export const OWNER_NAME: RegExp = /^[\w./-]{1,64}$/;
 export const NOT_PLAIN = "must be a plain object; copy the members of a class instance, and await a promise";
 const UNDEFINED = "is undefined; give the rows, or leave it out to delete all that the owner has there";
+
+/** @throws DesiredStateError */
+export function checkOwner(owner: unknown): string {
+  if (typeof owner === "string" && OWNER_NAME.test(owner)) return owner;
+  throw new DesiredStateError("owner", "must be the name of your program: 1 to 64 letters, digits and _./-");
+}
 
 export function isRemoved({ mode }: Wanted): boolean {
   return mode === "remove" || mode === "remove if exists";
@@ -72,6 +78,8 @@ export class Matching {
   readonly fresh: Map<Shape, Map<string, Wanted>> = new Map();
   /** The number of own rows that are not in {@link rows}, because they are settled and at their last position. */
   skipped = 0;
+  /** A reference counts by its name, also if it is given as a uuid. */
+  readonly nameOf = (name: unknown): unknown => this.inventory.get(name as string)?.row["name"] ?? name;
   readonly #skippedReferences: [Wanted, Reference][] = [];
   readonly #maySkip: boolean;
   readonly #visit = Symbol("visit");
@@ -83,9 +91,7 @@ export class Matching {
     this.options = options;
     if (!isRecord(desired)) throw new DesiredStateError("state", NOT_PLAIN);
     const { owner, ...tables } = desired;
-    if (typeof owner !== "string" || !OWNER_NAME.test(owner))
-      throw new DesiredStateError("owner", "must be the name of your program: 1 to 64 letters, digits and _./-");
-    this.owner = owner;
+    this.owner = checkOwner(owner);
     for (const [table, rows] of Object.entries(tables)) {
       const shape = inventory.shapes.get(table);
       if (shape === undefined || shape.entry.parents !== undefined)
@@ -116,7 +122,9 @@ export class Matching {
     let found = this.inventory.withKey(shape, name);
     const byUuid = found.length === 0 ? this.inventory.get(name) : undefined;
     if (byUuid?.shape === shape) found = [byUuid];
-    for (const stored of found) if (this.isWanted(stored)) return stored;
+    const isRenamed = (row: Stored): boolean => shape.isNamed && row !== byUuid && this.byStored.get(row)?.key !== name;
+    for (const stored of found)
+      if (this.isWanted(stored) && !(this.byStored.has(stored) && isRenamed(stored))) return stored;
     // A name of the owner never falls to the row of another party, and a `$key` has a meaning only for its owner.
     const own = found.filter((row) => row.owner === this.owner);
     const isInReach = (row: Stored): boolean =>
@@ -155,6 +163,16 @@ export class Matching {
     }
     const siblings = shape.isGlobal ? undefined : this.#childrenByKey(parent?.stored, column);
     const withKey = (key: string): readonly Stored[] => siblings?.get(key) ?? this.inventory.withKey(shape, key);
+    let spelt: Map<string, Stored[]> | undefined;
+    const withColumns = ({ given }: Wanted): readonly Stored[] => {
+      const found = withKey(this.#keyOf({ shape, given }));
+      if (found.length > 0 || shape.entry.spellings === undefined) return found;
+      // Rows with a `$key` stay out of this search, as they do with the exact spelling.
+      spelt ??= this.#childrenByKey(parent?.stored, column, ({ row, key, marks }) =>
+        marks.has(KEY_MARK) ? key : canonicalKeyOf(shape, row, this.nameOf),
+      );
+      return spelt.get(canonicalKeyOf(shape, given, this.nameOf)) ?? [];
+    };
     const fresh = this.fresh.get(shape) ?? new Map<string, Wanted>();
     if (shape.isGlobal) this.fresh.set(shape, fresh);
     const positions = this.#maySkip && column !== undefined ? parent?.stored?.positions?.get(column) : undefined;
@@ -162,11 +180,13 @@ export class Matching {
       if (positions !== undefined && this.#skip(positions[index], rows[index], parent as Wanted)) continue;
       const wanted = this.#read(shape, rows[index], parent, column, index);
       const { key, given } = wanted;
-      let stored = this.#choose(wanted, this.#candidates(wanted, withKey));
+      let stored = this.#choose(wanted, this.#candidates(wanted, withKey, withColumns));
       const isAdopted = wanted.mode === "own" && stored?.owner !== this.owner;
       if (stored !== undefined && isAdopted && !shape.isGlobal && parentsOf(stored).length > 1)
         [wanted.original, stored] = [stored, undefined];
       const twin = (stored && this.byStored.get(stored)) ?? fresh.get(key);
+      // A row that several parents share can be listed in each, as long as the owner wants nothing in it.
+      if (twin?.mode === "existing" && twin.parent !== parent && wanted.mode === "existing" && isBare(wanted)) continue;
       if (twin !== undefined || stored?.settled?.visit === this.#visit) {
         const remedy = shape.isNamed ? "remove or rename one" : "remove one, or give each a $key";
         this.refuse(wanted, undefined, `has the same key as ${this.#path(twin ?? wanted)} (${key}); ${remedy}`);
@@ -203,7 +223,7 @@ export class Matching {
   #read(shape: Shape, row: unknown, parent: Wanted | undefined, column: Column | undefined, index: number): Wanted {
     const given: Wanted["given"] = isRecord(row) ? row : {};
     const mode = given[MODE] ?? (given["$existing"] === true || shape.name === GLOBAL ? "existing" : "own");
-    const adopt = given["$adopt"] ?? (parent?.mode === "own" && parent.adopts);
+    const adopt = given["$adoptFrom"] ?? given["$adopt"] ?? (parent?.mode === "own" && parent.adopts);
     const adopts = typeof adopt === "string" ? adopt : adopt === true;
     const wanted: Wanted = { shape, given, parent, column, index, mode, adopts, key: "", stored: undefined };
     if (given !== row) this.refuse(wanted, undefined, NOT_PLAIN);
@@ -220,39 +240,57 @@ export class Matching {
     return wanted;
   }
 
-  /** A reference counts by its name, also if it is given as a uuid. */
   #keyOf({ shape, given }: Pick<Wanted, "shape" | "given">): string {
-    return keyOf(shape, given, (name) => this.inventory.get(name as string)?.row["name"] ?? name);
+    return keyOf(shape, given, this.nameOf);
   }
 
-  #childrenByKey(parent: Stored | undefined, column: Column | undefined): Map<string, Stored[]> {
+  #childrenByKey(
+    parent: Stored | undefined,
+    column: Column | undefined,
+    keyOfChild: (child: Stored) => string = ({ key }) => key,
+  ): Map<string, Stored[]> {
     const byKey = new Map<string, Stored[]>();
     for (const uuid of elementsOf(parent?.row[column?.name ?? ""])) {
       const child = this.inventory.get(uuid);
       // If an own row is in two parents, the first one keeps it, and the second one gets a new row.
       if (child === undefined || (child.owner === this.owner && this.byStored.has(child))) continue;
-      byKey.set(child.key, [...(byKey.get(child.key) ?? []), child]);
+      const key = keyOfChild(child);
+      byKey.set(key, [...(byKey.get(key) ?? []), child]);
     }
     return byKey;
   }
 
   /** Returns the rows that a desired row can mean. Each owner has its own range of `$key`. */
-  #candidates(wanted: Wanted, withKey: (key: string) => readonly Stored[]): readonly Stored[] {
-    const { shape, given, key, mode, adopts, parent } = wanted;
+  #candidates(
+    wanted: Wanted,
+    withKey: (key: string) => readonly Stored[],
+    withColumns: (wanted: Wanted) => readonly Stored[],
+  ): readonly Stored[] {
+    const { shape, given, key, mode, adopts, parent, column } = wanted;
     const found = withKey(key);
-    if (mode !== "own" || shape.isNamed || given["$key"] === undefined) return found;
+    if (shape.isNamed) {
+      const former = given["$renamedFrom"];
+      if (found.length > 0 || mode !== "own" || typeof former !== "string") return found;
+      return withKey(former).filter(({ owner }) => owner === this.owner);
+    }
+    if (given["$key"] === undefined) return found.length > 0 ? found : withColumns(wanted);
+    const named = this.inventory.get(key);
+    const isInParent = parent === undefined || elementsOf(parent.stored?.row[column?.name ?? ""]).has(key);
+    const byUuid = named?.shape === shape && isInParent ? [named] : [];
+    if (mode !== "own") return found.length > 0 ? found : byUuid;
     if (found.some(({ owner }) => owner === this.owner)) return found;
     if (adopts === false) return [];
     // The rows in an adopted parent come from the owner of that parent.
     const source = adopts === true ? (parent?.mode === "own" ? parent.stored?.owner : undefined) : adopts;
     const isFree = (row: Stored): boolean =>
       row.owner !== this.owner && (row.owner === undefined || row.owner === source) && !this.byStored.has(row);
+    if (byUuid.some(isFree)) return byUuid;
     const columns = this.#keyOf(wanted);
     const marked = found.filter(
       (row) => isFree(row) && (row.owner !== undefined || this.#keyOf({ shape, given: row.row }) === columns),
     );
     // A row that is adopted does not have its `$key` yet.
-    return marked.length > 0 || shape.entry.key.length === 0 ? marked : withKey(columns).filter(isFree);
+    return marked.length > 0 || shape.entry.key.length === 0 ? marked : withColumns(wanted).filter(isFree);
   }
 
   /** Returns the row that is meant among those with the right key. */
@@ -277,13 +315,17 @@ export class Matching {
     if (isRemoved(wanted) && own === undefined)
       this.refuse(wanted, undefined, `${what} ${describeOwner(stored)}; to remove it, first take it over with $adopt`);
     if (mode === "own" && !mayTake(wanted, stored.owner)) {
-      const adopt = `$adopt: ${JSON.stringify(stored.owner ?? true)}`;
+      const adopt = stored.owner === undefined ? "$adopt: true" : `$adoptFrom: "${stored.owner}"`;
       const remedy = `give yours ${shape.isNamed ? "another name" : "a $key"}, or add ${adopt} to take it over`;
       const share = this.options.isPartial ? "" : ", or $existing: true to add to it";
       this.refuse(wanted, undefined, `${what} exists and ${describeOwner(stored)}; ${remedy}${share}`);
     }
     return stored;
   }
+}
+
+function isBare({ shape, given }: Wanted): boolean {
+  return Object.keys(given).every((name) => name.startsWith("$") || shape.columns.get(name)?.kind === "scalar");
 }
 
 /** Other objects can have members that are not listed, and these would count as left out. */

@@ -19,6 +19,39 @@ export type PlannedChange = {
   readonly notes: readonly string[];
 };
 
+/** What a plan does to another party: another owner, or a program that writes without the reconciler. */
+export type PlannedEffect = {
+  /**
+   * - "adopt": the party's row becomes the owner's.
+   * - "change", "delete": the plan writes the party's row, or deletes it.
+   * - "remove": the plan removes or replaces what the party has put into a row of the owner.
+   * - "indirect": the party's row stays as it is, but its traffic can change, because it depends on a changed row.
+   */
+  readonly kind: "adopt" | "change" | "delete" | "remove" | "indirect";
+  /** `null` if no owner has recorded it. */
+  readonly owner: string | null;
+  readonly table: string;
+  readonly row: string;
+  readonly uuid: string;
+  /** The `row` of the first change that has this effect. */
+  readonly cause: string;
+};
+
+/** What another party has added to a row of the owner, and the plan leaves there. `table`, `row` and `uuid` are that row. */
+export type Stranger = {
+  /** `null` if no owner has recorded it. */
+  readonly owner: string | null;
+  readonly table: string;
+  readonly row: string;
+  readonly uuid: string;
+  readonly column: string;
+  /** The key of a map, the element of a set, or the key of a child or of a row that is referred to. */
+  readonly element: string;
+};
+
+/** What every plan and every result says about other parties. */
+export type OtherParties = { readonly effects: readonly PlannedEffect[]; readonly strangers: readonly Stranger[] };
+
 /** The changes of one transaction. `String` prints them, and `JSON.stringify` gives the data. */
 export interface Reconciliation {
   readonly changes: readonly PlannedChange[];
@@ -32,7 +65,7 @@ export interface NorthboundPlan extends Reconciliation {
   /**
    * Commits exactly these changes, all or none.
    *
-   * @throws StalePlanError if the rows have changed so that the plan would be another one.
+   * @throws StalePlanError if the rows have changed so that the plan would have other changes or new effects.
    */
   apply(options?: ReconcileOptions): Promise<Reconciliation>;
 }
@@ -58,18 +91,32 @@ export function checkOptionNames(options: object, known: readonly string[]): voi
 export class StalePlanError extends ConflictError {
   override readonly name: string = "StalePlanError";
   /** The plan for the same desired state and the present rows. */
-  readonly plan: NorthboundPlan;
+  readonly plan: NorthboundPlan & OtherParties;
   constructor(plan: NorthboundPlan) {
     super(1, "the rows have changed since the plan was made, and nothing was committed; review and apply error.plan");
-    this.plan = plan;
+    this.plan = Object.assign(plan, { effects: [], strangers: [], ...plan });
   }
 }
 
 const LINE_MAX = 80;
 const SIGNS = { create: "+", update: "~", delete: "-", keep: "!" } as const;
 
-export function formatChanges(changes: readonly PlannedChange[]): string {
-  return changes.length === 0 ? "no changes" : changes.map(formatChange).join("\n");
+const VERBS = { change: "changes", delete: "deletes", remove: "removes entries from", indirect: "can affect" } as const;
+
+export function asJson(value: unknown): Json {
+  return typeof value === "bigint" ? String(value) : ((value ?? null) as Json);
+}
+
+export function formatPlan({ changes, effects, strangers }: Pick<Reconciliation, "changes"> & OtherParties): string {
+  const lines = changes.length === 0 ? ["no changes"] : changes.map(formatChange);
+  const party = (owner: string | null): string => (owner === null ? "another program" : `the owner ${owner}`);
+  // The line of an adopted row has that effect already.
+  for (const { kind, owner, row, cause } of effects)
+    if (kind !== "adopt")
+      lines.push(`* ${party(owner)}: ${VERBS[kind]} ${row}${cause === row ? "" : `\n    through ${cause}`}`);
+  for (const { owner, row, column, element } of strangers)
+    lines.push(`? ${party(owner)} has added to ${row}: ${column} ${element}`);
+  return lines.join("\n");
 }
 
 function formatChange({ action, row, columns, notes }: PlannedChange): string {

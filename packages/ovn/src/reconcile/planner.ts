@@ -1,18 +1,19 @@
 /** Makes a plan from a desired state and the rows of the database. Pure: the edge sends it. */
 import { compareRow, type Planning } from "./compare.ts";
 import { DesiredStateError } from "./desired.ts";
-import { bareWanted, Drafts, isStored, type Target, targetOf } from "./drafts.ts";
-import { isBorrowed } from "./holders.ts";
+import { describe, type Lists } from "./describe.ts";
+import { bareWanted, Drafts, targetOf } from "./drafts.ts";
+import { additionsOf, isBorrowed, parentsOf } from "./holders.ts";
 import { elementsOf, type Inventory, type Stored } from "./inventory.ts";
-import { KEY_MARK } from "./marks.ts";
 import { isRemoved, Matching, type MatchOptions, type Wanted } from "./match.ts";
-import type { PlannedChange } from "./plan.ts";
 import { prune } from "./prune.ts";
-import { keyColumns, quoted } from "./shape.ts";
+import { quoted, type Shape } from "./shape.ts";
+import { findStrangers, removeStrangers } from "./strangers.ts";
 import { GLOBAL } from "./tables.ts";
+import { validate } from "./validate.ts";
 
 /** `drafts` is valid until the inventory changes. */
-export type Planned = { readonly drafts: Drafts; readonly changes: readonly PlannedChange[] };
+export type Planned = Lists & { readonly drafts: Drafts };
 
 /** @throws DesiredStateError */
 export function makePlan(
@@ -31,16 +32,22 @@ export function makePlan(
     else compareRow(planning, wanted);
     if (wanted.mode === "own") place(drafts, wanted);
   }
-  if (options.isPartial) addOwnChildren(matching, doomed);
-  else {
+  if (options.isPartial) {
+    addOwnChildren(matching, doomed);
+    addPeers(matching, doomed);
+    // A peer has children too.
+    addOwnChildren(matching, doomed);
+  } else {
     for (const stored of unlisted(matching)) {
       if (stored.owner === matching.owner) doomed.add(stored);
       else compareRow(planning, bareWanted(stored.shape, stored));
     }
   }
+  const strangers = removeStrangers(planning, findStrangers(planning));
   prune(planning, doomed);
-  checkDistinct(matching, doomed);
-  return { drafts, changes: changesOf(planning) };
+  checkMoves(planning);
+  validate(planning);
+  return { drafts, ...describe(planning, strangers) };
 }
 
 function match(inventory: Inventory, desired: unknown, options: MatchOptions): Matching {
@@ -103,6 +110,40 @@ function place(drafts: Drafts, wanted: Wanted): void {
   if (!shape.isIndexed) holder.verified.push(column.name);
 }
 
+/** Refuses a rename without `$renamedFrom` that would leave the rules of another party behind, on a row without ports. */
+function checkMoves({ matching, drafts }: Planning): void {
+  for (const [stored, { parent, shape }] of matching.byStored) {
+    if (parent === undefined || parent.stored !== undefined || !shape.entry.isPort) continue;
+    for (const { from } of parentsOf(stored)) {
+      if (drafts.all.get(from)?.action !== "keep") continue;
+      const rule = additionsOf(matching.inventory, from).find(
+        ({ column }) => column.kind === "children" && column.name !== "ports",
+      );
+      if (rule === undefined) continue;
+      const loss = `its ports would leave the ${rule.column.name} that ${rule.owner ?? "another program"} has in ${quoted(from.key)}`;
+      const remedy = `add $renamedFrom: ${JSON.stringify(from.key)}, or list both rows to move the ports`;
+      matching.refuse(parent, undefined, `${loss}; ${remedy}`);
+    }
+  }
+}
+
+/** Adds the far ports that `connect` has made for a switch or router that is removed. */
+function addPeers({ inventory, owner, byStored }: Matching, doomed: Set<Stored>): void {
+  const [switchPorts, routerPorts] = ["Logical_Switch_Port", "Logical_Router_Port"].map(
+    (name) => inventory.shapes.get(name) as Shape,
+  );
+  for (const port of [...doomed].filter(({ shape }) => shape.entry.isPort)) {
+    const parent = parentsOf(port)[0]?.from;
+    if (parent === undefined || !doomed.has(parent) || !port.key.startsWith(`${parent.key}-`)) continue;
+    const name = `${port.key.slice(parent.key.length + 1)}-${parent.key}`;
+    for (const peer of inventory.withKey((port.shape === switchPorts ? routerPorts : switchPorts) as Shape, name)) {
+      const [inSwitch, inRouter] = port.shape === switchPorts ? [port, peer] : [peer, port];
+      const isPeer = (inSwitch.row["options"] as Map<string, string>).get("router-port") === inRouter.key;
+      if (isPeer && peer.owner === owner && !byStored.has(peer)) doomed.add(peer);
+    }
+  }
+}
+
 function addOwnChildren({ inventory, owner, byStored }: Matching, doomed: Set<Stored>): void {
   // The loop also visits the rows that it adds.
   for (const { shape, row } of doomed) {
@@ -113,43 +154,4 @@ function addOwnChildren({ inventory, owner, byStored }: Matching, doomed: Set<St
       }
     }
   }
-}
-
-/** ovn-northd binds only one of two ports with one name, although each table has an index of its own. */
-function checkDistinct(matching: Matching, doomed: ReadonlySet<Stored>): void {
-  const { inventory, fresh } = matching;
-  for (const [shape, rows] of fresh) {
-    const other = inventory.shapes.get(shape.entry.distinctFrom ?? "");
-    if (other === undefined) continue;
-    for (const [key, wanted] of rows)
-      if (fresh.get(other)?.has(key) || inventory.withKey(other, key).some((stored) => !doomed.has(stored)))
-        matching.refuse(wanted, "name", `a ${other.name} has the name ${quoted(key)} too; rename one of them`);
-  }
-}
-
-function changesOf({ matching, drafts }: Planning): PlannedChange[] {
-  const changes: PlannedChange[] = [];
-  for (const { target, action, shown, notes } of drafts.all.values()) {
-    if (action === "rely") continue;
-    const isByColumns = !isStored(target) && target.given["$key"] === undefined;
-    // The title has the key already.
-    const hidden = isByColumns ? keyColumns(target.shape, target.given) : [];
-    const columns = shown.filter(({ column }) => !hidden.includes(column));
-    const change = { action, table: target.shape.name, row: titleOf(matching, target), columns, notes };
-    changes.push(isStored(target) ? { ...change, uuid: target.uuid } : change);
-  }
-  // The order must not depend on the order in which the rows arrived, because plans are compared.
-  const order = (a = "", b = ""): number => (a < b ? -1 : Number(a > b));
-  return changes.sort((a, b) => order(a.row, b.row) || order(a.uuid, b.uuid));
-}
-
-function titleOf(matching: Matching, target: Target): string {
-  const { shape, key } = target;
-  const isChosen = isStored(target) ? target.marks.has(KEY_MARK) : target.given["$key"] !== undefined;
-  const name = key === "" ? "" : ` ${shape.entry.key.length > 1 && !isChosen ? key : quoted(key)}`;
-  const wanted = isStored(target) ? matching.byStored.get(target) : target;
-  if (wanted?.parent !== undefined)
-    return `${titleOf(matching, targetOf(wanted.parent))} / ${wanted.column?.name}${name}`;
-  const link = isStored(target) ? target.referrers.find(({ column }) => column.kind === "children") : undefined;
-  return link === undefined ? shape.name + name : `${titleOf(matching, link.from)} / ${link.column.name}${name}`;
 }

@@ -33,16 +33,10 @@ export function prune(planning: Planning, doomed: Set<Stored>): void {
     }
   }
   for (const stored of doomed) {
-    const draft = drafts.of(stored);
-    draft.action = "delete";
-    draft.verified.push(...stored.shape.holds);
-    for (const { from, column } of stored.referrers) {
-      if (doomed.has(from)) continue;
-      // Weak references too: ovsdb-server 3.1 can leave one behind in a row that the same transaction changes.
-      drafts.of(from).edit(column).removed.add(stored);
-      if (column.kind !== "children") draft.notes.push(`also leaves ${from.shape.name} ${quoted(from.key)}`);
-    }
-    draft.notes.sort();
+    const { notes } = drafts.of(stored);
+    for (const { from, column } of drafts.drop(stored, (row) => !doomed.has(row)))
+      if (column.kind !== "children") notes.push(`also leaves ${from.shape.name} ${quoted(from.key)}`);
+    notes.sort();
   }
   dropRowMarks(planning, doomed);
 }

@@ -2,7 +2,8 @@
 import { type ColumnCodec, type ColumnSchema, columnCodec, columnKind, type DatabaseSchema } from "@ovnha/ovsdb/core";
 import { NORTHBOUND_RELEASES, Northbound } from "../schema/northbound.ts";
 import { describeSchema } from "../schema/releases.ts";
-import { TABLES, type TableEntry } from "./tables.ts";
+import { canonicalPrefix } from "./addresses.ts";
+import { TABLES, type TableEntry, TEXTS, type TextEntry } from "./tables.ts";
 
 export type Column = {
   readonly name: string;
@@ -18,7 +19,7 @@ export type Column = {
 
 export type Shape = {
   readonly name: string;
-  readonly entry: TableEntry;
+  readonly entry: TableEntry & TextEntry;
   readonly columns: ReadonlyMap<string, Column>;
   readonly children: readonly Column[];
   /** The children and the references. */
@@ -58,7 +59,7 @@ export function shapesOf(served: DatabaseSchema): ReadonlyMap<string, Shape> {
     const isIndexed = table.indexes.some((index) => index.join() === entry.key.join());
     shapes.set(name, {
       name,
-      entry,
+      entry: { ...entry, ...TEXTS[name] },
       columns: new Map(columns.map((column) => [column.name, column])),
       children: columns.filter(({ kind }) => kind === "children"),
       links: columns.filter(({ target }) => target !== ""),
@@ -130,6 +131,19 @@ export function keyOf(
       parts.push(`${name}=${quoted(String(value))}`);
   }
   return parts.join(" ");
+}
+
+/** Returns one text for all spellings of a value. */
+export function canonical({ entry }: Shape, column: string, value: unknown): unknown {
+  const spelling = entry.spellings?.[column];
+  if (spelling === "policy") return value ?? "dst-ip";
+  return spelling === "prefix" && typeof value === "string" ? canonicalPrefix(value) : value;
+}
+
+/** As {@link keyOf}, but equal for all spellings of a row. */
+export function canonicalKeyOf(...[shape, row, nameOf]: Parameters<typeof keyOf>): string {
+  const entries = keyColumns(shape, row).map((name) => [name, canonical(shape, name, row[name])]);
+  return keyOf(shape, Object.fromEntries(entries), nameOf);
 }
 
 /** Puts a text in quotes unless it is one plain word. */

@@ -19,6 +19,16 @@ export type TableEntry = {
   readonly isPort?: true;
 };
 
+/** What the texts in the rows of a table mean. It is apart from {@link TABLES}, from which public types follow. */
+export type TextEntry = {
+  /** A column that a new row must have, although the server has a default. */
+  readonly needs?: string;
+  /** The columns in which several texts mean the same: a prefix, or a policy, whose default is "dst-ip". */
+  readonly spellings?: Readonly<Record<string, "prefix" | "policy">>;
+  /** The texts that name other rows: a sign of mentions.ts or "match", the column, and the key in a map. */
+  readonly mentions?: readonly (readonly [sign: string, column: string, key?: string])[];
+};
+
 export const TABLES = {
   NB_Global: { key: [], only: ["options", "external_ids"] },
   Logical_Switch: { key: ["name"] },
@@ -66,6 +76,31 @@ export const TABLES = {
   Meter_Band: { key: ["action", "rate"], parents: ["Meter.bands"] },
   Copp: { key: ["name"] },
 } as const;
+
+const PORT = '"';
+const METER = "%";
+const MATCH = ["match", "match"] as const;
+
+export const TEXTS: Readonly<Record<string, TextEntry>> = {
+  Logical_Switch_Port: {
+    mentions: [
+      [PORT, "options", "router-port"],
+      [PORT, "parent_name"],
+      [PORT, "peer"],
+    ],
+  },
+  ACL: { needs: "match", mentions: [MATCH, [METER, "meter"]] },
+  QoS: { needs: "match", mentions: [MATCH] },
+  Forwarding_Group: { mentions: [[PORT, "child_port"]] },
+  Logical_Router_Port: { mentions: [[PORT, "peer"]] },
+  NAT: { spellings: { logical_ip: "prefix", external_ip: "prefix" }, mentions: [MATCH, [PORT, "logical_port"]] },
+  Logical_Router_Static_Route: {
+    spellings: { policy: "policy", ip_prefix: "prefix", nexthop: "prefix" },
+    mentions: [[PORT, "output_port"]],
+  },
+  Logical_Router_Policy: { needs: "match", mentions: [MATCH] },
+  Copp: { mentions: [[METER, "meters"]] },
+};
 
 /** The table that has one row, which never has an owner. */
 export const GLOBAL = "NB_Global";

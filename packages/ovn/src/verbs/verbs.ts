@@ -1,14 +1,14 @@
 /** The verbs of `change`. They only write down a part of a desired state, which the reconciler then applies. */
 import { ValueError } from "@ovnha/ovsdb";
 import { Amendment } from "../reconcile/compare.ts";
-import type { DesiredColumns, DesiredRow } from "../reconcile/desired.ts";
+import type { DesiredColumns, DesiredRow, RootTable } from "../reconcile/desired.ts";
 import { DERIVED, isRecord, MODE, type Mode, NOT_PLAIN } from "../reconcile/match.ts";
 
 /** The verbs for one row. Until `ensure` is called, the row must exist, and it can belong to any owner. */
 export interface RowVerbs<Columns> {
   /** Creates the row if it is missing, and sets these columns. `undefined` resets a column; the others stay. */
   ensure(columns?: Columns): this;
-  /** Deletes the row and its children. It must be the owner's, and no other owner may depend on it. */
+  /** Deletes the row and its children, and both ports of each `connect` of it. It must be the owner's, and no other owner may depend on it. */
   remove(options?: { readonly ifExists?: boolean | undefined }): void;
 }
 
@@ -18,8 +18,8 @@ interface DatapathVerbs<Columns> extends RowVerbs<Columns> {
   detach(loadBalancer: string): this;
 }
 
-type Named<T extends NamedTable> = Omit<DesiredColumns<T>, "name">;
-type NamedTable = "Logical_Switch" | "Logical_Switch_Port" | "Logical_Router" | "Logical_Router_Port" | "Load_Balancer";
+type Named<T extends RootTable | "Logical_Switch_Port" | "Logical_Router_Port"> = Omit<DesiredColumns<T>, "name">;
+type KeyOf<T extends RootTable> = Pick<DesiredRow<T>, ("name" | "cidr" | "$key") & keyof DesiredRow<T>>;
 type AclKey = Required<Pick<DesiredColumns<"ACL">, "direction" | "priority" | "match">> &
   Pick<DesiredColumns<"ACL">, "tier">;
 type NatKey = Pick<DesiredColumns<"NAT">, "gateway_port" | "match"> &
@@ -42,11 +42,22 @@ export interface RouterVerbs extends DatapathVerbs<Named<"Logical_Router">> {
   disconnect(switchName: string): this;
 }
 
+interface SetVerbs<Columns> extends RowVerbs<Columns> {
+  /** Adds ports to a group, or addresses to a set. The others stay. */
+  add(...names: string[]): this;
+  /** Takes out ports or addresses that the owner has added. */
+  delete(...names: string[]): this;
+}
+
 /** What the function of `change` receives. Its calls describe one result, so for each row the last verb counts. */
 export interface OvnVerbs {
   switch(name: string): SwitchVerbs;
   router(name: string): RouterVerbs;
   loadBalancer(name: string): RowVerbs<Named<"Load_Balancer">>;
+  portGroup(name: string): SetVerbs<Named<"Port_Group">> & Pick<SwitchVerbs, "acl">;
+  addressSet(name: string): SetVerbs<Named<"Address_Set">>;
+  /** Any other row without a parent, such as `row("DHCP_Options", { cidr })` or `row("DNS", { $key })`. */
+  row<T extends RootTable>(table: T, key: KeyOf<T>): RowVerbs<Named<T>>;
 }
 
 type Row = Record<string, unknown> & { [MODE]?: Mode; [DERIVED]?: true };
@@ -55,8 +66,11 @@ class Verbs implements SwitchVerbs, RouterVerbs {
   readonly #row: Row;
   readonly #root: Verbs;
   readonly #children = new Map<string, Verbs>();
+  /** The column that `add` and `delete` change. */
+  readonly #members: string;
 
-  constructor(row: Row, root?: Verbs) {
+  constructor(row: Row, root?: Verbs, table?: string) {
+    this.#members = table === "Address_Set" ? "addresses" : "ports";
     this.#row = row;
     this.#root = root ?? this;
   }
@@ -69,7 +83,7 @@ class Verbs implements SwitchVerbs, RouterVerbs {
       const row: Row = { ...key, [MODE]: "find" };
       this.#row[column] ??= [];
       (this.#row[column] as Row[]).push(row);
-      child = new Verbs(row, this.#root);
+      child = new Verbs(row, this.#root, column);
       this.#children.set(text, child);
     }
     return child;
@@ -104,11 +118,19 @@ class Verbs implements SwitchVerbs, RouterVerbs {
   }
 
   attach(loadBalancer: string): this {
-    return this.#amend(loadBalancer, true);
+    return this.#amend("load_balancer", [loadBalancer], true);
   }
 
   detach(loadBalancer: string): this {
-    return this.#amend(loadBalancer, false);
+    return this.#amend("load_balancer", [loadBalancer], false);
+  }
+
+  add(...names: string[]): this {
+    return this.#amend(this.#members, names, true);
+  }
+
+  delete(...names: string[]): this {
+    return this.#amend(this.#members, names, false);
   }
 
   connect(switchName: string, port: object): this {
@@ -134,12 +156,12 @@ class Verbs implements SwitchVerbs, RouterVerbs {
     return [this.port(`${router}-${name}`), this.#root.child("Logical_Switch", { name }).port(`${name}-${router}`)];
   }
 
-  #amend(name: string, isThere: boolean): this {
-    this.#row["load_balancer"] ??= new Amendment();
-    const names = this.#row["load_balancer"];
-    if (names instanceof Amendment) names.set(name, isThere);
-    else if (Array.isArray(names))
-      this.#row["load_balancer"] = [...names.filter((other) => other !== name), ...(isThere ? [name] : [])];
+  #amend(column: string, names: readonly string[], isThere: boolean): this {
+    this.#row[column] ??= new Amendment();
+    const before = this.#row[column];
+    if (before instanceof Amendment) for (const name of names) before.set(name, isThere);
+    else if (Array.isArray(before) || before instanceof Set)
+      this.#row[column] = [...[...before].filter((other) => !names.includes(other)), ...(isThere ? names : [])];
     return this;
   }
 }
@@ -152,6 +174,9 @@ export function recordVerbs(owner: string, write: (ovn: OvnVerbs) => unknown): u
     switch: (name) => root.child("Logical_Switch", { name }),
     router: (name) => root.child("Logical_Router", { name }),
     loadBalancer: (name) => root.child("Load_Balancer", { name }),
+    portGroup: (name) => root.child("Port_Group", { name }),
+    addressSet: (name) => root.child("Address_Set", { name }),
+    row: (table, key) => root.child(table, key),
   });
   if (result instanceof Promise)
     throw new ValueError(

@@ -56,6 +56,8 @@ describe("garbage collection", () => {
       "! Logical_Switch old is kept: 1 of its ports must stay for another owner",
       "- Logical_Switch web",
       "- Logical_Switch web / ports vm1 (also leaves Port_Group pg)",
+      "* the owner guest: changes Port_Group pg",
+      "    through Logical_Switch web / ports vm1",
     ]);
     expect(await namesOf(nb, "Logical_Switch_Port")).toEqual(["theirs"]);
   });
@@ -94,7 +96,9 @@ describe("garbage collection", () => {
     await using ovn = await startNorthbound();
     const { nb } = ovn;
     await nb.apply({ owner, Address_Set: [{ name: "allowed" }] });
-    const nat = [{ type: "snat", logical_ip: "10.0.0.0/8", allowed_ext_ips: "allowed" } as const];
+    const nat = [
+      { type: "snat", logical_ip: "10.0.0.0/8", external_ip: "192.0.2.1", allowed_ext_ips: "allowed" } as const,
+    ];
     await nb.apply({ owner: "guest", Logical_Router: [{ name: "gw", nat }] });
     await expect(nb.plan({ owner: "third", Address_Set: [{ name: "allowed" }] })).rejects.toThrow("belongs to me");
     expect(String(await nb.apply({ owner }))).toMatch(/^! Address_Set allowed is kept:\s+NAT .* refers to it$/);
@@ -191,7 +195,7 @@ describe("rows without a key", () => {
     const ports = [{ name: "p", mac: "02:00:00:00:00:01", networks: ["10.0.0.1/8"] }];
     await ovn.nb.apply({ owner, Logical_Router: [{ name: "gw", ports }] });
     const gateway_port = (await ovn.nb.select("Logical_Router_Port"))[0]?._uuid;
-    const nat = [{ type: "snat", logical_ip: "10.0.0.0/8", gateway_port } as const];
+    const nat = [{ type: "snat", logical_ip: "10.0.0.0/8", external_ip: "192.0.2.1", gateway_port } as const];
     const desired = { owner, Logical_Router: [{ name: "gw", ports, nat }] };
     await ovn.nb.apply(desired);
     expect((await ovn.nb.plan(desired)).changes).toEqual([]);

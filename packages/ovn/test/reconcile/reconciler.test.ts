@@ -62,7 +62,7 @@ describe("bad input", () => {
       [withPort({ tag_request: 5000 }), `${port}.tag_request`, "5000"],
       [withPort({ options: { a: 1 } }), `${port}.options`, "1"],
       [withPort({ up: true }), `${port}.up`, "written by ovn-northd"],
-      [withPort({ $adopt: 1 }), `${port}.$adopt`, "true or false"],
+      [withPort({ $adopt: "yes" }), `${port}.$adopt`, "true or false"],
       [withPort({ external_ids: { "ovnha:owner": "x" } }), `${port}.external_ids`, "record ownership"],
       [withPort({ dhcpv4_options: "none" }), `${port}.dhcpv4_options`, "does not exist"],
       [inWeb({ ports: [{ name: "a" }, { name: "a" }] }), "Logical_Switch[0].ports[1]", `same key as ${port}`],
@@ -120,15 +120,20 @@ describe("bad input", () => {
 describe("ownership", () => {
   test("keys that another program puts into an own row stay, and own keys and the addresses are repaired", async () => {
     await using ovn = await start();
-    const desired = withPort({ addresses: ["a"], options: { mine: "1" } });
+    const desired = withPort({ addresses: ["unknown"], options: { mine: "1" } });
     await ovn.nb.apply(desired);
     await ovn.nb.apply(desired);
-    const drift = { addresses: ["b"], port_security: ["b"], options: { mine: "2", theirs: "1" }, type: "localnet" };
+    const drift = {
+      addresses: ["dynamic"],
+      port_security: ["dynamic"],
+      options: { mine: "2", theirs: "1" },
+      type: "localnet",
+    };
     await ovn.nb.transact((tx) => tx.where("Logical_Switch_Port", true).update(drift));
     const port = async () => JSON.parse(JSON.stringify((await ovn.nb.select("Logical_Switch_Port"))[0]));
     await ovn.nb.apply(desired);
     expect(await port()).toMatchObject({
-      addresses: ["a"],
+      addresses: ["unknown"],
       port_security: [],
       options: { mine: "1", theirs: "1" },
       type: "",
@@ -152,12 +157,12 @@ describe("ownership", () => {
 
   test("$adopt takes a row with its nested rows and their records, and $existing gives it up", async () => {
     await using ovn = await start();
-    await ovn.nb.apply({ ...withPort({ addresses: ["a"] }), owner: "old" });
-    const adopted = await ovn.nb.apply(inWeb({ $adopt: true, ports: [{ name: "vm1", addresses: ["b"] }] }));
+    await ovn.nb.apply({ ...withPort({ addresses: ["unknown"] }), owner: "old" });
+    const adopted = await ovn.nb.apply(inWeb({ $adopt: true, ports: [{ name: "vm1", addresses: ["dynamic"] }] }));
     expect(String(adopted).split("\n")).toEqual([
       "~ Logical_Switch web (is adopted: it belongs to old)",
       "~ Logical_Switch web / ports vm1:",
-      '    addresses ["a"] -> ["b"]',
+      '    addresses ["unknown"] -> ["dynamic"]',
       "    (is adopted: it belongs to old)",
     ]);
     expect((await ovn.nb.plan({ owner: "old" })).changes).toEqual([]);
@@ -192,28 +197,30 @@ describe("ownership", () => {
 describe("a plan", () => {
   test("is data, and does not follow later changes of the desired objects, as the next one does", async () => {
     await using ovn = await start();
-    const addresses = ["a"];
+    const addresses = ["unknown"];
     const desired = withPort({ addresses });
     await ovn.nb.apply(desired);
     await ovn.nb.apply(desired);
-    addresses[0] = "b";
+    addresses[0] = "dynamic";
     const plan = await ovn.nb.plan(desired);
-    addresses[0] = "c";
-    const columns = [{ column: "addresses", from: ["a"], to: ["b"] }];
+    addresses[0] = "router";
+    const columns = [{ column: "addresses", from: ["unknown"], to: ["dynamic"] }];
     const change = { action: "update", table: "Logical_Switch_Port", row: "Logical_Switch web / ports vm1", columns };
     expect(structuredClone(plan)).toEqual({
       isEmpty: false,
+      effects: [],
+      strangers: [],
       changes: [{ ...change, uuid: expect.any(String), notes: [] }],
     });
     expect((await plan.apply()).changes).toEqual(plan.changes);
-    expect(await factsOf(ovn.nb)).toContain("Logical_Switch:web/ports:vm1 addresses b");
+    expect(await factsOf(ovn.nb)).toContain("Logical_Switch:web/ports:vm1 addresses dynamic");
   });
 
   test("is the same from a client that remembers the unchanged ports as from a new one", async () => {
     await using ovn = await start();
     const { nb } = ovn;
-    const [a, b] = [{ name: "a", dhcpv4_options: "net" }, { name: "b" }];
-    const state = (web: object[], db: object[] = [], more: object = { DHCP_Options: [{ cidr: "net" }] }) =>
+    const [a, b] = [{ name: "a", dhcpv4_options: "10.0.0.0/8" }, { name: "b" }];
+    const state = (web: object[], db: object[] = [], more: object = { DHCP_Options: [{ cidr: "10.0.0.0/8" }] }) =>
       ({
         owner,
         Logical_Switch: [
@@ -234,7 +241,7 @@ describe("a plan", () => {
       [state([a, b], [b])],
       [state([a], [b])],
       [state([a, b], [], {})],
-      [state([a, b], [], { DHCP_Options: [{ cidr: "net" }], Port_Group: [{ name: "pg", ports: ["b"] }] })],
+      [state([a, b], [], { DHCP_Options: [{ cidr: "10.0.0.0/8" }], Port_Group: [{ name: "pg", ports: ["b"] }] })],
       [state([a, { ...b, $existing: true }])],
       [{ ...base, owner: "guest" }],
       [base, share],

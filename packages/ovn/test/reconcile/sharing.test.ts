@@ -70,3 +70,31 @@ test("$adopt finds a row by its key columns, and gives it the $key", async () =>
   await nb.apply(desired);
   expect([await factsOf(nb), (await nb.plan(desired)).changes]).toEqual([before, []]);
 });
+
+test("a renamed load balancer keeps its references, and its former name means nothing", async () => {
+  await using ovn = await startNorthbound();
+  const { nb } = ovn;
+  await nb.apply(web({}, "host"));
+  const state = (name: string, ...load_balancer: string[]): DesiredState => ({
+    ...web({ $existing: true, load_balancer }),
+    Load_Balancer: [{ name, $renamedFrom: "old" }],
+  });
+  await nb.apply(state("old", "old"));
+  await expect(nb.apply(state("new", "old"))).rejects.toThrow("Load_Balancer old would be deleted");
+  await nb.apply(state("new", "new"));
+  expect(await factsOf(nb)).toContain("Logical_Switch:web load_balancer new");
+  await nb.apply(state("new"));
+  expect(await factsOf(nb)).not.toContain("Logical_Switch:web load_balancer new");
+});
+
+test("a rule whose marks lack the uuid of its foreign parent only gets that mark", async () => {
+  await using ovn = await startNorthbound();
+  const { nb } = ovn;
+  const external_ids = { "ovnha:owner": owner, "ovnha:parent": "Logical_Switch web" };
+  await nb.transact(
+    (tx) => void tx.insert("Logical_Switch", { name: "web", acls: [tx.insert("ACL", { ...rule, external_ids })] }),
+  );
+  expect(await nb.plan({ owner })).toMatchObject({ changes: [{ action: "delete" }] });
+  const done = await nb.apply(web({ $existing: true, acls: [rule] }));
+  expect(done).toMatchObject({ changes: [{ action: "update", columns: [] }], effects: [] });
+});

@@ -3,17 +3,24 @@ import { once } from "node:events";
 import { join } from "node:path";
 import type { Database } from "@ovnha/ovsdb";
 import { type AnyRow, formatSchema } from "@ovnha/ovsdb/core";
-import { runCommand, SCHEMAS, startProcess, startStandalone } from "@ovnha/testkit";
+import { rawCall, runCommand, SCHEMAS, startProcess, startStandalone } from "@ovnha/testkit";
 import { Northbound, type NorthboundDatabase, openNorthbound } from "../../src/index.ts";
 
+let traces = 0;
+
 export const NEWEST = formatSchema(Northbound.parsed) as object;
+
+/** A TCP packet between two ports that {@link vm} has made. */
+export type Probe = { readonly datapath: string; readonly from: number; readonly to: number; readonly port: number };
 
 export type Ovn = AsyncDisposable & {
   readonly nb: NorthboundDatabase;
   readonly remote: string;
   nbctl(...args: string[]): Promise<string>;
-  /** Returns whether ovn-trace delivers a TCP packet between two ports that {@link vm} has made. */
-  delivers(datapath: string, from: number, to: number, port?: number): Promise<boolean>;
+  /** Returns for each packet whether ovn-trace delivers it. */
+  trace(probes: readonly Probe[]): Promise<boolean[]>;
+  /** The same for one packet to port 22. */
+  delivers(datapath: string, from: number, to: number): Promise<boolean>;
 };
 
 /** A server of the newest schema: ovsdb-server if it is installed. */
@@ -39,13 +46,9 @@ async function start(schemas: readonly (string | object)[], programs: string | u
     nb,
     remote,
     nbctl: (...words) => runCommand(`${programs ?? ""}ovn-nbctl`, [`--db=${remote}`, ...words], 50_000),
-    async delivers(datapath, from, to, port = 22) {
-      const [source, target] = [from, to].map((n) => vm(n).addresses[0].split(" ")) as [string[], string[]];
-      const frame = `inport=="vm${from}" && eth.src==${source[0]} && eth.dst==${target[0]}`;
-      const flow = `${frame} && ip4.src==${source[1]} && ip4.dst==${target[1]} && ip.ttl==64 && tcp.dst==${port}`;
-      const options = [`--db=${remote}`, "--minimal", ...Array<string>(4).fill("--ct=new")];
-      return (await runCommand("ovn-trace", [...options, datapath, flow])).includes(`output("vm${to}")`);
-    },
+    trace: (probes) => trace(remote, join(dir, "trace.ctl"), probes),
+    delivers: async (datapath, from, to) =>
+      (await trace(remote, join(dir, "trace.ctl"), [{ datapath, from, to, port: 22 }]))[0] === true,
     async [Symbol.asyncDispose]() {
       await nb.close();
       northd?.kill("SIGKILL");
@@ -53,6 +56,27 @@ async function start(schemas: readonly (string | object)[], programs: string | u
       await server[Symbol.asyncDispose]();
     },
   };
+}
+
+/** As a daemon, ovn-trace reads the database once and then answers many questions. */
+async function trace(remote: string, socket: string, probes: readonly Probe[]): Promise<boolean[]> {
+  const control = `${socket}.${traces++}`;
+  await runCommand("ovn-trace", [`--db=${remote}`, "--detach", "--no-chdir", `--unixctl=${control}`]);
+  const ask = async ({ datapath, from, to, port }: Probe): Promise<boolean> => {
+    const [source, target] = [from, to].map((n) => vm(n).addresses[0].split(" ")) as [string[], string[]];
+    const frame = `inport=="vm${from}" && eth.src==${source[0]} && eth.dst==${target[0]}`;
+    const flow = `${frame} && ip4.src==${source[1]} && ip4.dst==${target[1]} && ip.ttl==64 && tcp.dst==${port}`;
+    const text = String(await rawCall(`unix:${control}`, "trace", ["--minimal", datapath, flow]));
+    if (!text.startsWith("# tcp")) throw new Error(`ovn-trace has not traced the packet: ${text}`);
+    return text.includes(`output("vm${to}")`);
+  };
+  try {
+    const verdicts: boolean[] = [];
+    for (const probe of probes) verdicts.push(await ask(probe));
+    return verdicts;
+  } finally {
+    await rawCall(`unix:${control}`, "exit", []);
+  }
 }
 
 /** Returns the port with this number, which is below 100. */

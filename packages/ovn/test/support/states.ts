@@ -21,6 +21,9 @@ const acls = rows(
   { ...rule, action: one("allow", "drop") },
   { log: fc.boolean(), options: map },
 );
+const NETWORKS = ["10.1.0.0/16", "10.2.0.0/16"];
+const HOPS = ["10.0.0.1", "10.0.0.2"];
+const vips = fc.dictionary(one("10.0.0.3", "10.0.0.4"), one(...HOPS, ""), { noNullPrototype: true });
 const PORTS = ["p1", "p2", "p3"];
 const MANY = Array.from({ length: 70 }, (_, n) => `10.0.0.${n}`);
 const balanced = { load_balancer: some("lb1", "lb2", "x-lb"), load_balancer_group: some("g1") };
@@ -29,11 +32,11 @@ const ports = rows(
   PORTS,
   {},
   {
-    addresses: some("a1", "a2"),
+    addresses: some("unknown", "dynamic"),
     enabled: fc.boolean(),
     type: one("", "localnet"),
     options: map,
-    dhcpv4_options: one("n1", "n2"),
+    dhcpv4_options: one(...NETWORKS),
   },
 );
 const gateways = rows("name", ["c1"], { chassis_name: one("h1", "h2") }, { priority: one(1, 2) });
@@ -42,25 +45,20 @@ const router = {
   ports: rows(
     "name",
     ["rp1", "rp2"],
-    { mac: one("m1", "m2"), networks: one(["n1"], ["n2"], ["n1", "n2"]) },
+    { mac: one("02:00:00:00:00:01", "02:00:00:00:00:02"), networks: fc.subarray(NETWORKS, { minLength: 1 }) },
     { gateway_chassis: gateways },
   ),
   nat: rows(
     "logical_ip",
-    ["l1", "l2"],
-    { type: one("snat"), external_ip: one("e1", "e2") },
+    NETWORKS,
+    { type: one("snat"), external_ip: one(...HOPS) },
     { allowed_ext_ips: one("as1", "x-as"), gateway_port: one("rp1") },
   ),
-  static_routes: rows("ip_prefix", ["r1", "r2"], { nexthop: one("h1", "h2") }, { options: map }),
-  policies: rows(
-    "match",
-    ["ip4"],
-    { priority: one(1, 2), action: one("allow", "drop") },
-    { nexthops: some("h1", "h2") },
-  ),
+  static_routes: rows("ip_prefix", NETWORKS, { nexthop: one(...HOPS) }, { options: map }),
+  policies: rows("match", ["ip4"], { priority: one(1, 2), action: one("allow", "drop") }, { nexthops: some(...HOPS) }),
 };
 const inSwitch = { ...balanced, ports, acls, other_config: map, external_ids: map };
-const qos_rules = rows("match", ["ip4"], rule, { bandwidth: one({}, { rate: 1 }, { rate: 2, burst: 3 }) });
+const qos_rules = rows("match", ["ip4"], { ...rule, bandwidth: one({ rate: 1 }, { rate: 2, burst: 3 }) });
 const bands = one(...[[1], [2], [1, 2]].map((rates) => rates.map((rate) => ({ action: "drop", rate }))));
 
 const loose = fc.record({
@@ -83,10 +81,10 @@ const loose = fc.record({
     "name",
     ["lb1", "lb2"],
     {},
-    { vips: map, protocol: one("tcp", "udp"), health_check: rows("vip", ["v1"], {}) },
+    { vips, protocol: one("tcp", "udp"), health_check: rows("vip", ["v1"], {}) },
   ),
   Load_Balancer_Group: rows("name", ["g1"], {}, { load_balancer: some("lb1", "x-lb") }),
-  DHCP_Options: rows("cidr", ["n1", "n2"], {}, { options: map }),
+  DHCP_Options: rows("cidr", NETWORKS, {}, { options: map }),
   DNS: rows("$key", ["d1"], { records: map }),
   Meter: rows("name", ["m1"], { unit: one("kbps", "pktps"), bands }),
 });

@@ -102,3 +102,32 @@ test("a missing name, and a row that another owner has or needs, are errors", as
   await nb.change("me", (verbs) => verbs.switch("web").port("vm2").remove({ ifExists: true }));
   expect(await factsOf(nb)).toEqual(before);
 });
+
+test.each(["switch", "router"] as const)("removing a %s removes both ports of connect", async (kind) => {
+  await using ovn = await startNorthbound();
+  await ovn.nb.change("me", build);
+  await ovn.nb.change("me", (verbs) => verbs[kind](kind === "switch" ? "web" : "gw").remove());
+  const ports = [...(await namesOf(ovn.nb, "Logical_Switch_Port")), ...(await namesOf(ovn.nb, "Logical_Router_Port"))];
+  expect(ports).toEqual(kind === "switch" ? [] : ["vm1"]);
+});
+
+test("verbs start from port groups, address sets and other tables too", async () => {
+  await using ovn = await startNorthbound();
+  const { nb } = ovn;
+  await nb.change("me", (verbs) => {
+    verbs.switch("web").ensure({ ports: [{ name: "a" }, { name: "b" }] });
+    verbs.portGroup("pg").ensure().add("a", "b").acl(rule).ensure({ action: "drop" });
+    verbs.addressSet("set").ensure().add("10.0.0.1", "10.0.0.2");
+    verbs.row("DNS", { $key: "zone" }).ensure({ records: { a: "10.0.0.1" } });
+  });
+  await nb.change("guest", (verbs) => verbs.addressSet("set").add("10.0.0.3"));
+  await nb.change("me", (verbs) => [verbs.portGroup("pg").delete("a"), verbs.addressSet("set").delete("10.0.0.1")]);
+  await expect(nb.change("me", (verbs) => verbs.addressSet("set").delete("10.0.0.3"))).rejects.toThrow("another");
+  expect((await factsOf(nb)).filter((fact) => / (ports|addresses|records|action) /.test(fact))).toEqual([
+    "Address_Set:set addresses 10.0.0.2",
+    "Address_Set:set addresses 10.0.0.3",
+    "DNS: records a=10.0.0.1",
+    "Port_Group:pg ports b",
+    "Port_Group:pg/acls:ip4 action drop",
+  ]);
+});

@@ -2,7 +2,7 @@
 import { ClosedError, type Lock, TimeoutError, ValueError } from "@ovnha/ovsdb";
 import { isId } from "@ovnha/ovsdb/core";
 import type { DesiredState } from "../desired.ts";
-import { checkOptionNames, type Reconciliation } from "../plan.ts";
+import { checkOptionNames, type OtherParties, type Reconciliation } from "../plan.ts";
 import type { Reconciler } from "./reconciler.ts";
 
 export type KeepStateOptions = {
@@ -11,7 +11,7 @@ export type KeepStateOptions = {
   /** Receives each failure. The loop tries again after a pause that grows to 5 s. Default: a warning of the process. */
   readonly onError?: ((error: unknown) => void) | undefined;
   /** Receives the changes of each round that has written something. */
-  readonly onChange?: ((done: Reconciliation) => void) | undefined;
+  readonly onChange?: ((done: Reconciliation & OtherParties) => void) | undefined;
   /** Limits each call of the function. After that, `onError` is called and a standby gets the lock. Default: 60 s. */
   readonly timeoutMs?: number | undefined;
   /** Ends the loop. */

@@ -2,7 +2,8 @@
 import type { Database, OpenOptions, WaitOptions } from "@ovnha/ovsdb";
 import { type OvnVerbs, recordVerbs } from "../../verbs/verbs.ts";
 import type { DesiredState } from "../desired.ts";
-import type { NorthboundPlan, ReconcileOptions, Reconciliation } from "../plan.ts";
+import type { ExportFilter } from "../export.ts";
+import type { NorthboundPlan, OtherParties, ReconcileOptions, Reconciliation } from "../plan.ts";
 import { KeepLoop, type KeepStateOptions, type KeptState } from "./keep.ts";
 import { Reconciler } from "./reconciler.ts";
 
@@ -13,7 +14,7 @@ export interface ReconcilerMethods {
    *
    * @throws DesiredStateError with the place of a mistake.
    */
-  plan(desired: DesiredState, options?: WaitOptions): Promise<NorthboundPlan>;
+  plan(desired: DesiredState, options?: WaitOptions): Promise<NorthboundPlan & OtherParties>;
   /**
    * Brings about the desired state in one transaction, and returns the changes. It plans again if another writer was
    * faster or a reply was lost, so do not modify `desired` before the call ends. The calls of one owner on this
@@ -22,11 +23,22 @@ export interface ReconcilerMethods {
    * @throws DesiredStateError; ConflictError after 30 attempts; OutcomeUnknownError if the rows cannot be read after a
    * lost reply. It is always safe to call it again.
    */
-  apply(desired: DesiredState, options?: ReconcileOptions): Promise<Reconciliation>;
+  apply(desired: DesiredState, options?: ReconcileOptions): Promise<Reconciliation & OtherParties>;
   /** Applies what `desired` returns: when this instance gets the lock, when rows change, and after `refresh`. */
   keep(desired: () => DesiredState | Promise<DesiredState>, options: KeepStateOptions): KeptState;
   /** Commits the verbs that `write` calls, as {@link apply} does. All that they do not name stays as it is. */
-  change(owner: string, write: (ovn: OvnVerbs) => unknown, options?: ReconcileOptions): Promise<Reconciliation>;
+  change(
+    owner: string,
+    write: (ovn: OvnVerbs) => unknown,
+    options?: ReconcileOptions,
+  ): Promise<Reconciliation & OtherParties>;
+  /**
+   * Returns a desired state with all that the owner has, and with the rows that have no owner and pass `filter`.
+   * Applying it adopts those rows, and changes only marks.
+   *
+   * @throws ValueError if such a row has no name, or shares its name.
+   */
+  export(owner: string, options?: WaitOptions & { readonly filter?: ExportFilter | undefined }): Promise<DesiredState>;
   /**
    * Waits until all these switch ports are up. Default limit: 60 s.
    *
@@ -43,6 +55,7 @@ export function reconcilerMethods(database: Database, clock: OpenOptions["clock"
     keep: (desired, options) => new KeepLoop(reconciler, desired, options),
     change: async (owner, write, options) =>
       reconciler.apply({ desired: recordVerbs(owner, write), isPartial: true }, options),
+    export: (owner, options) => reconciler.export(owner, options) as Promise<DesiredState>,
     untilUp: (ports, options) => reconciler.untilUp(ports, options),
   };
 }

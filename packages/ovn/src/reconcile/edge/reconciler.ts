@@ -11,8 +11,17 @@ import {
   ValueError,
   type WaitOptions,
 } from "@ovnha/ovsdb";
+import type { Lists } from "../describe.ts";
+import { type ExportFilter, exportState } from "../export.ts";
 import { Inventory, type RowUpdate } from "../inventory.ts";
-import { formatChanges, type NorthboundPlan, type PlannedChange, type Reconciliation } from "../plan.ts";
+import { checkOwner } from "../match.ts";
+import {
+  formatPlan,
+  type NorthboundPlan,
+  type OtherParties,
+  type PlannedChange,
+  type Reconciliation,
+} from "../plan.ts";
 import { checkOptionNames, type ReconcileOptions, StalePlanError } from "../plan.ts";
 import { makePlan, type Planned } from "../planner.ts";
 import { replicatedColumns } from "../shape.ts";
@@ -21,6 +30,7 @@ import { GLOBAL } from "../tables.ts";
 import { Turns } from "./turns.ts";
 
 type Replica = LiveReplica<AnySchema, Record<string, string[]>>;
+type Report = Reconciliation & OtherParties;
 type Clock = Pick<NonNullable<OpenOptions["clock"]>, "nowMs" | "after" | "seed" | "randomUuid">;
 
 const SYSTEM_CLOCK: Clock = {
@@ -40,8 +50,8 @@ const WAIT_MS = 60_000;
 /** The server refuses a transaction with these codes if another writer was faster. */
 const BEATEN: readonly string[] = ["TIMED_OUT", "CONSTRAINT", "REFERENTIAL", "CONFLICT"];
 
-/** `approved`: commits only if the plan has these changes. */
-type Task = { readonly desired: unknown; readonly isPartial: boolean; readonly approved?: readonly PlannedChange[] };
+/** `approved`: commits only if the plan has these changes, and no other effects. */
+type Task = { readonly desired: unknown; readonly isPartial: boolean; readonly approved?: Omit<Lists, "strangers"> };
 
 export class Reconciler {
   readonly database: Database;
@@ -58,14 +68,23 @@ export class Reconciler {
     this.clock = clock;
   }
 
-  async plan(desired: unknown, options: WaitOptions = {}): Promise<NorthboundPlan> {
+  async plan(desired: unknown, options: WaitOptions = {}): Promise<NorthboundPlan & OtherParties> {
     checkOptionNames(options, OPTIONS);
     const replica = await this.synced(this.#limit(options));
     return this.#offer(desired, this.#plan(replica, { desired, isPartial: false }, false));
   }
 
+  async export(
+    owner: string,
+    options: WaitOptions & { readonly filter?: ExportFilter | undefined } = {},
+  ): Promise<unknown> {
+    checkOptionNames(options, ["filter", "signal", "timeoutMs"]);
+    const inventory = this.#inventoryOf(await this.synced(this.#limit(options)));
+    return exportState(inventory, checkOwner(owner), options.filter ?? (() => true));
+  }
+
   /** Plans and commits, and plans again if another writer was faster or the reply was lost. */
-  async apply(task: Task, options: ReconcileOptions = {}): Promise<Reconciliation> {
+  async apply(task: Task, options: ReconcileOptions = {}): Promise<Report> {
     checkOptionNames(options, OPTIONS);
     const { wait, lock, dryRun = false } = options;
     if (typeof dryRun !== "boolean")
@@ -155,6 +174,10 @@ export class Reconciler {
   }
 
   #plan(replica: Replica, { desired, isPartial }: Task, isRepeat: boolean): Planned {
+    return makePlan(this.#inventoryOf(replica), desired, { isPartial, isRepeat }, () => this.clock.randomUuid());
+  }
+
+  #inventoryOf(replica: Replica): Inventory {
     if (this.#inventory === undefined || this.#missing !== replica.missing) {
       this.#missing = replica.missing;
       this.#inventory = new Inventory(this.database.server.schema);
@@ -162,25 +185,26 @@ export class Reconciler {
         Array.from(replica.table(table), (row) => ({ table, uuid: row._uuid, row }));
       this.#inventory.update([...this.#inventory.shapes.keys()].flatMap(rowsOf));
     }
-    return makePlan(this.#inventory, desired, { isPartial, isRepeat }, () => this.clock.randomUuid());
+    return this.#inventory;
   }
 
-  #offer(given: unknown, planned: Planned): NorthboundPlan {
-    const task: Task = { desired: copyOf(given), isPartial: false, approved: copyOf(planned.changes) };
-    const apply = (options?: ReconcileOptions): Promise<Reconciliation> => this.apply(task, options);
-    return Object.defineProperty(reportOf(planned), "apply", { value: apply }) as NorthboundPlan;
+  #offer(given: unknown, planned: Planned): NorthboundPlan & OtherParties {
+    const approved = copyOf({ changes: planned.changes, effects: planned.effects });
+    const task: Task = { desired: copyOf(given), isPartial: false, approved };
+    const apply = (options?: ReconcileOptions): Promise<Report> => this.apply(task, options);
+    return Object.defineProperty(reportOf(planned), "apply", { value: apply }) as NorthboundPlan & OtherParties;
   }
 
-  async #commit(task: Task, options: ReconcileOptions, left: () => WaitOptions): Promise<Reconciliation> {
-    let lost: { readonly error: OutcomeUnknownError; readonly report: Reconciliation } | undefined;
-    let refused: Reconciliation | undefined;
+  async #commit(task: Task, options: ReconcileOptions, left: () => WaitOptions): Promise<Report> {
+    let lost: { readonly error: OutcomeUnknownError; readonly report: Report } | undefined;
+    let refused: Report | undefined;
     for (let attempt = 1; ; attempt++) {
-      let report: Reconciliation | undefined;
+      let report: Report | undefined;
       try {
         const planned = this.#plan(await this.synced(left), task, lost !== undefined);
         const found = reportOf(planned);
         const isDone = lost !== undefined && found.isEmpty;
-        if (task.approved !== undefined && !isDone && !isSame(task.approved, found.changes))
+        if (task.approved !== undefined && !isDone && !isApproved(task.approved, found))
           throw new StalePlanError(this.#offer(task.desired, planned));
         report = isDone ? (lost?.report ?? found) : found;
         if (options.dryRun !== true) await this.#send(planned, options, left);
@@ -243,9 +267,14 @@ export class Reconciler {
   }
 }
 
-function reportOf({ changes, drafts }: Planned): Reconciliation {
-  const report = { changes, isEmpty: !drafts.hasWrites };
-  return Object.defineProperty(report, "toString", { value: () => formatChanges(changes) });
+function reportOf({ drafts, ...lists }: Planned): Report {
+  const report = { ...lists, isEmpty: !drafts.hasWrites };
+  return Object.defineProperty(report, "toString", { value: () => formatPlan(lists) });
+}
+
+function isApproved(approved: Omit<Lists, "strangers">, found: Lists): boolean {
+  const known = new Set(approved.effects.map((effect) => JSON.stringify(effect)));
+  return isSame(approved.changes, found.changes) && found.effects.every((effect) => known.has(JSON.stringify(effect)));
 }
 
 function isSame(a: readonly PlannedChange[], b: readonly PlannedChange[] | undefined): boolean {

@@ -1,0 +1,119 @@
+/** Writes rows of the database as a desired state, whose adoption changes only marks. */
+import { ValueError } from "@ovnha/ovsdb";
+import { contentsOf, parentsOf, isBorrowed, writersIn } from "./holders.ts";
+import type { Inventory, Stored } from "./inventory.ts";
+import { KEY_MARK } from "./marks.ts";
+import { asJson } from "./plan.ts";
+import { type Column, keyColumns, quoted } from "./shape.ts";
+import { GLOBAL } from "./tables.ts";
+
+/** Says whether a row without an owner is exported. `name` is its name or its cidr, and "" for a row of DNS. */
+export type ExportFilter = (table: string, name: string) => boolean;
+
+type Row = Record<string, unknown>;
+
+/** Returns all that the owner has, so that applying the result deletes nothing, and the chosen rows without an owner. */
+export function exportState(inventory: Inventory, owner: string, filter: ExportFilter): Row {
+  const roots = [...inventory.shapes.values()].filter(({ entry }) => entry.parents === undefined);
+  const rows = roots.map((shape) => sorted(inventory.rowsOf(shape)));
+  const isChosen = (row: Stored): boolean =>
+    row.owner === undefined && row.shape.name !== GLOBAL && filter(row.shape.name, row.key);
+  const exporter = new Exporter(inventory, owner, new Set(rows.flat().filter(isChosen)));
+  const state: Row = { owner };
+  for (const [index, { name }] of roots.entries()) {
+    const list = exporter.list(rows[index] ?? [], undefined);
+    if (list.length > 0) state[name] = name === GLOBAL ? list[0] : list;
+  }
+  return state;
+}
+
+function sorted(rows: Stored[]): Stored[] {
+  return rows.sort((a, b) => (a.key === b.key ? (a.uuid < b.uuid ? -1 : 1) : a.key < b.key ? -1 : 1));
+}
+
+class Exporter {
+  readonly #inventory: Inventory;
+  readonly #owner: string;
+  readonly #chosen: ReadonlySet<Stored>;
+
+  constructor(inventory: Inventory, owner: string, chosen: ReadonlySet<Stored>) {
+    this.#inventory = inventory;
+    this.#owner = owner;
+    this.#chosen = chosen;
+  }
+
+  /** `isInOwn` says whether the parent is the owner's in the exported state. */
+  list(rows: readonly Stored[], parent: Stored | undefined, isInOwn = false): Row[] {
+    const counts = new Map<string, number>();
+    for (const { key } of rows) counts.set(key, (counts.get(key) ?? 0) + 1);
+    return rows.flatMap<Row>((row) => {
+      const isFree = parent === undefined ? this.#chosen.has(row) : isInOwn && row.owner === undefined;
+      const isLent = row.referrers.some((link) => link.from === parent && isBorrowed(row, link));
+      // A row that several parents share cannot have an owner without a change, so it is listed as existing.
+      const isOwn = row.owner === this.#owner ? !isLent : isFree && parentsOf(row).length < 2;
+      const contents = this.#contents(row, isOwn);
+      if (!isOwn && !isFree && Object.keys(contents).length === 0) return [];
+      const flags = isOwn ? (row.owner === undefined ? { $adopt: true } : {}) : { $existing: true };
+      const key = this.#key(row, counts.get(row.key) === 1);
+      return row.shape.name === GLOBAL ? contents : { ...key, ...flags, ...this.#scalars(row, isOwn), ...contents };
+    });
+  }
+
+  /** A row that its columns do not identify gets its uuid as `$key`, by which `$adopt` finds it. */
+  #key({ shape, key, uuid, marks, owner }: Stored, isUnique: boolean): Row {
+    if (shape.name === GLOBAL) return {};
+    if (!shape.isNamed) {
+      if (marks.has(KEY_MARK) && owner === this.#owner) return { $key: key };
+      return owner === this.#owner || (isUnique && key !== "" && !marks.has(KEY_MARK)) ? {} : { $key: uuid };
+    }
+    if (key !== "" && (isUnique || owner === this.#owner)) return { name: key };
+    const fault = key === "" ? "has no name" : `is not the only one named ${quoted(key)}`;
+    throw new ValueError(
+      shape.name,
+      "name",
+      `the row ${uuid} ${fault}; rename it, or leave it out with the option filter`,
+    );
+  }
+
+  #scalars({ shape, row }: Stored, isOwn: boolean): Row {
+    const scalars: Row = {};
+    for (const { name, kind, codec, isRequired } of shape.columns.values()) {
+      const isNeeded = (isRequired || name === shape.entry.needs) && kind === "scalar";
+      if (kind !== "scalar" || (row[name] === codec.defaultValue && !isNeeded)) continue;
+      if (isOwn || keyColumns(shape, row).includes(name)) scalars[name] = asJson(row[name]);
+    }
+    return scalars;
+  }
+
+  /** Returns the children, keys and elements of a row: in an own row also those that no owner has recorded. */
+  #contents(stored: Stored, isOwn: boolean): Row {
+    const result: Row = {};
+    for (const column of stored.shape.columns.values()) {
+      const all = contentsOf(this.#inventory, stored, column);
+      const writers = writersIn(stored, column, all);
+      const isMine = (index: number): boolean =>
+        writers[index]?.includes(this.#owner) || (isOwn && writers[index]?.length === 0);
+      const elements =
+        column.kind === "children"
+          ? this.list(sorted(all as Stored[]), stored, isOwn)
+          : all.filter((_, index) => isMine(index));
+      if (elements.length > 0) result[column.name] = this.#value(stored, column, elements);
+    }
+    return result;
+  }
+
+  #value({ row }: Stored, { name, kind, type }: Column, elements: readonly unknown[]): unknown {
+    if (kind === "children") return elements;
+    const texts = (
+      kind === "reference" ? (elements as Stored[]).map((to) => this.#nameOf(to)) : (elements as string[])
+    ).toSorted();
+    if (kind === "map")
+      return Object.fromEntries(texts.map((key) => [key, asJson((row[name] as Map<string, unknown>).get(key))]));
+    return type.max === 1 ? texts[0] : texts;
+  }
+
+  #nameOf({ shape, key, uuid, marks, owner }: Stored): string {
+    const isUnique = key !== "" && this.#inventory.withKey(shape, key).length === 1 && !marks.has(KEY_MARK);
+    return owner === this.#owner || isUnique ? key : uuid;
+  }
+}

@@ -1,0 +1,30 @@
+/**
+ * Names inside texts, which the server does not know to be references. A mention is a sign and a name: `$` for an
+ * address set, `@` for a port group, `"` for a port, and `%` for a meter.
+ */
+import type { Shape } from "./shape.ts";
+
+const NONE: readonly string[] = [];
+const IN_MATCH = /[$@][\w.]+|"(?:[^"\\]|\\.)*"/g;
+
+/** Returns the mentions in a row of the database, or in a desired row. */
+export function mentionsOf({ entry: { mentions } }: Shape, row: Readonly<Record<string, unknown>>): readonly string[] {
+  let found = NONE;
+  for (const [sign, column, key] of mentions ?? []) {
+    let value = row[column];
+    if (key !== undefined) value = value instanceof Map ? value.get(key) : Object(value)[key];
+    if (value === undefined || value === "") continue;
+    const texts = value instanceof Set || value instanceof Map ? [...value.values()] : [value];
+    const names = sign === "match" ? (String(value).match(IN_MATCH) ?? []) : texts.map((text) => sign + text);
+    found = found.concat(sign === "match" ? names.map((name) => name.replace(/"$/, "")) : names);
+  }
+  return found;
+}
+
+/** Returns the mentions that mean the row with this name. */
+export function namesOf({ name: table, entry }: Shape, name: string): readonly string[] {
+  if (entry.isPort) return [`"${name}`];
+  if (table === "Port_Group") return [`@${name}`, `$${name}_ip4`, `$${name}_ip6`];
+  if (table === "Address_Set") return [`$${name}`];
+  return table === "Meter" ? [`%${name}`] : NONE;
+}

@@ -1,0 +1,2 @@
+/** The same property with many more histories. */
+import "./parties.test.ts";

@@ -1,0 +1,56 @@
+/** The Northbound database as JSON-RPC gives it. This shares no code with the client or the reconciler. */
+import { dumpRows, type RawJson, rawCall } from "@ovnha/testkit";
+
+export type RawRow = { readonly table: string; readonly uuid: string; readonly columns: Record<string, RawJson> };
+export type RawRows = ReadonlyMap<string, RawRow>;
+
+const DATABASE = "OVN_Northbound";
+const OF_SERVERS = ["_version", "up", "tag", "dynamic_addresses"];
+
+/** Returns the rows by uuid, without NB_Global and the columns that the servers write. */
+export async function readRows(remote: string): Promise<RawRows> {
+  const rows = new Map<string, RawRow>();
+  for (const [table, list] of await dumpRows(remote, DATABASE)) {
+    for (const [uuid, row] of table === "NB_Global" ? [] : list) {
+      const columns = Object.fromEntries(Object.entries(row).filter(([name]) => !OF_SERVERS.includes(name)));
+      rows.set(uuid, { table, uuid, columns });
+    }
+  }
+  return rows;
+}
+
+/** Deletes all rows but that of NB_Global. */
+export async function clearRows(remote: string): Promise<void> {
+  const tables = new Set([...(await readRows(remote)).values()].map(({ table }) => table));
+  const operations = [...tables].map((table) => ({ op: "delete", table, where: [] }));
+  await rawCall(remote, "transact", [DATABASE, ...operations]);
+}
+
+export function mapOf(row: RawRow | undefined, column: string): Map<string, string> {
+  return new Map((row?.columns[column] as ["map", [string, string][]] | undefined)?.[1]);
+}
+
+export function ownerOf(row: RawRow | undefined): string | undefined {
+  return mapOf(row, "external_ids").get("ovnha:owner");
+}
+
+export function uuidsOf(row: RawRow | undefined, column: string): string[] {
+  return JSON.stringify(row?.columns[column] ?? "").match(/[0-9a-f-]{36}/g) ?? [];
+}
+
+export function rowsIn(rows: RawRows, table: string): RawRow[] {
+  return [...rows.values()].filter((row) => row.table === table);
+}
+
+/** Returns a row as text, without the keys of `external_ids` that begin with `prefix`. */
+export function textOf(row: RawRow | undefined, prefix: string): string {
+  const external_ids = [...mapOf(row, "external_ids")].filter(([key]) => !key.startsWith(prefix));
+  return JSON.stringify({ ...row?.columns, external_ids }, (_key, value) =>
+    typeof value === "object" && !Array.isArray(value) ? Object.fromEntries(Object.entries(value).sort()) : value,
+  );
+}
+
+/** Returns all rows as text, without the marks of ownership. */
+export function withoutMarks(rows: RawRows): string[] {
+  return [...rows.values()].map((row) => textOf(row, "ovnha:")).sort();
+}
