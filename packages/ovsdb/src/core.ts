@@ -5,7 +5,6 @@ export { Datum } from "./datum/datum.ts";
 export { applyMutation, type ClauseFunction, type MutatorName, meetsClause } from "./datum/evaluate.ts";
 export { OvsdbError, SchemaError } from "./error/index.ts";
 export { OperationEncoder } from "./operation/encoder.ts";
-export { followAbort, unfollowAbort } from "./runtime/abort.ts";
 export type { AnySchema, SchemaLiteral } from "./schema/define.ts";
 export { formatSchema, parseSchema } from "./schema/parse.ts";
 export { printSchemaModule } from "./schema/print.ts";

@@ -6,7 +6,7 @@ function notifyFollowers(this: AbortSignal): void {
   followers.delete(this);
 }
 
-/** Calls `follower` when the signal aborts, unless it has aborted already. `follower` must not throw. @internal */
+/** Calls `follower` when the signal aborts, unless it has aborted already. `follower` must not throw. */
 export function followAbort(signal: AbortSignal | undefined, follower: () => void): void {
   if (signal === undefined || signal.aborted) return;
   const known = followers.get(signal);
@@ -15,7 +15,7 @@ export function followAbort(signal: AbortSignal | undefined, follower: () => voi
   signal.addEventListener("abort", notifyFollowers, { once: true });
 }
 
-/** Undoes `followAbort`. The listener is removed with the last follower. @internal */
+/** Undoes `followAbort`. The listener is removed with the last follower. */
 export function unfollowAbort(signal: AbortSignal | undefined, follower: () => void): void {
   if (signal === undefined) return;
   const known = followers.get(signal);

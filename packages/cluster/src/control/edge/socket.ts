@@ -5,7 +5,7 @@
 import { OvsdbError, openSession, type RawSession, TimeoutError, TransportError } from "@ovnha/ovsdb";
 import { socketDialer } from "@ovnha/ovsdb/transport";
 import { ownClock } from "@ovnha/runner";
-import { followAbort, unfollowAbort } from "@ovnha/ovsdb/core";
+import { followAbort, unfollowAbort } from "@ovnha/ovsdb/internal";
 import { NOT_RESPONDING, queueIsFull, refusalOf, unanswered } from "../errors.ts";
 import { Control } from "../control.ts";
 import {

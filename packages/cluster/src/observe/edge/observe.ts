@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { setMaxListeners } from "node:events";
 import type { TlsSource } from "@ovnha/ovsdb";
 import type { Dialer } from "@ovnha/ovsdb/transport";
-import { followAbort, unfollowAbort } from "@ovnha/ovsdb/core";
+import { followAbort, unfollowAbort } from "@ovnha/ovsdb/internal";
 import { ClusterError } from "../../error.ts";
 import { type MemberAccess, type Target, targetsOf } from "../../site/targets.ts";
 import type { Answer, MemberObservation, Observation } from "../types.ts";

@@ -2,7 +2,7 @@
  * A live observation. A monitor of `_Server` reports changes immediately, and a regular question shows that the server is alive.
  * Control sockets are asked regularly, and immediately when a monitor reports a change.
  */
-import { followAbort, unfollowAbort } from "@ovnha/ovsdb/core";
+import { followAbort, unfollowAbort } from "@ovnha/ovsdb/internal";
 import { ClusterError } from "../../error.ts";
 import { type ObservedChange, changesSince, hasChanged, type Known } from "../changes.ts";
 import type { Site } from "../../site/site.ts";
