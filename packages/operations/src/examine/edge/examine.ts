@@ -95,7 +95,7 @@ export class Examiner implements Disposable {
 
   /**
    * Takes one sample, for a caller that comes back soon. Each source is read at its own pace, and awaited for at most
-   * `patienceMs`; until it has answered, its last answer counts.
+   * `patienceMs`; until it has answered, its last answer counts. The members themselves have the limits of `observe`.
    */
   async sample(patienceMs: number): Promise<Examination> {
     const [observation, probes] = await Promise.all([
