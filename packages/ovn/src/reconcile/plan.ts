@@ -80,11 +80,16 @@ export type ReconcileOptions = WaitOptions & {
   readonly dryRun?: boolean | undefined;
 };
 
-/** Refuses an option that the call does not have, because it could be meant to prevent a write. */
+/**
+ * Refuses a `dryRun` that the call would not honour, because it is misspelled or the call has none. Other unknown options are
+ * ignored, since programs pass one object to several calls.
+ */
 export function checkOptionNames(options: object, known: readonly string[]): void {
-  const unknown = Object.entries(options).find(([name, value]) => value !== undefined && !known.includes(name));
-  if (unknown !== undefined)
-    throw new ValueError(undefined, undefined, `${unknown[0]} is not an option of this call; use ${known.join(", ")}`);
+  const [name] =
+    Object.entries(options).find(([name, value]) => /^dry/i.test(name) && Boolean(value) && !known.includes(name)) ??
+    [];
+  if (name !== undefined)
+    throw new ValueError(undefined, undefined, `${name} is not an option of this call; use ${known.join(", ")}`);
 }
 
 /** The rows have changed since a plan was made, and nothing was committed. */

@@ -52,7 +52,7 @@ test("the verbs of one owner do not conflict with each other", async () => {
   expect([sent, (await ovn.nb.select("ACL")).length]).toEqual([30, 30]);
 });
 
-test("dryRun writes nothing, and an unknown option is refused", async () => {
+test("dryRun writes nothing, and only a misspelled one is refused", async () => {
   await using ovn = await startNorthbound();
   const { nb } = ovn;
   await nb.apply(web());
@@ -65,6 +65,7 @@ test("dryRun writes nothing, and an unknown option is refused", async () => {
   ];
   for (const call of calls) {
     expect(String(await call({ dryRun: true, wait: "sb" }))).toBe("- Logical_Switch web");
+    expect(String(await call({ dryRun: true, comment: "shared with transact" }))).toBe("- Logical_Switch web");
     await expect(call({ dryrun: true })).rejects.toThrow("dryrun is not an option");
     await expect(call({ dryRun: "yes" })).rejects.toThrow("give true or false");
   }

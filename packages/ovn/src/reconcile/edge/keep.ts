@@ -1,6 +1,7 @@
 /** Applies a desired state again and again, while this instance holds a lock. */
 import { ClosedError, type Lock, TimeoutError, ValueError } from "@ovnha/ovsdb";
 import { isId } from "@ovnha/ovsdb/core";
+import { followAbort, unfollowAbort } from "@ovnha/ovsdb/internal";
 import type { DesiredState } from "../desired.ts";
 import { checkOptionNames, type OtherParties, type Reconciliation } from "../plan.ts";
 import type { Reconciler } from "./reconciler.ts";
@@ -63,8 +64,8 @@ export class KeepLoop implements KeptState {
     this.#source = source;
     this.#options = options;
     const stop = (): void => void this.close();
-    options.signal?.addEventListener("abort", stop);
-    this.#ended = this.#run().finally(() => options.signal?.removeEventListener("abort", stop));
+    followAbort(options.signal, stop);
+    this.#ended = this.#run().finally(() => unfollowAbort(options.signal, stop));
   }
 
   get isActive(): boolean {

@@ -11,6 +11,7 @@ import {
   ValueError,
   type WaitOptions,
 } from "@ovnha/ovsdb";
+import { followAbort, unfollowAbort } from "@ovnha/ovsdb/internal";
 import type { Lists } from "../describe.ts";
 import { type ExportFilter, exportState } from "../export.ts";
 import { Inventory, type RowUpdate } from "../inventory.ts";
@@ -69,7 +70,6 @@ export class Reconciler {
   }
 
   async plan(desired: unknown, options: WaitOptions = {}): Promise<NorthboundPlan & OtherParties> {
-    checkOptionNames(options, OPTIONS);
     const replica = await this.synced(this.#limit(options));
     return this.#offer(desired, this.#plan(replica, { desired, isPartial: false }, false));
   }
@@ -78,7 +78,6 @@ export class Reconciler {
     owner: string,
     options: WaitOptions & { readonly filter?: ExportFilter | undefined } = {},
   ): Promise<unknown> {
-    checkOptionNames(options, ["filter", "signal", "timeoutMs"]);
     const inventory = this.#inventoryOf(await this.synced(this.#limit(options)));
     return exportState(inventory, checkOwner(owner), options.filter ?? (() => true));
   }
@@ -147,11 +146,11 @@ export class Reconciler {
     return new Promise((resolve) => {
       const end = (): void => {
         disarm();
-        signal?.removeEventListener("abort", end);
+        unfollowAbort(signal, end);
         resolve();
       };
       const disarm = this.clock.after((waitMs / 2) * (1 + this.clock.seed() / 2 ** 32), end);
-      signal?.addEventListener("abort", end);
+      followAbort(signal, end);
       if (signal?.aborted) end();
     });
   }

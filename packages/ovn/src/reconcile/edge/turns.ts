@@ -1,5 +1,6 @@
 /** Lets the calls of one owner run one after the other. Side by side, each would plan without the rows of the others. */
 import { TimeoutError, ValueError, type WaitOptions } from "@ovnha/ovsdb";
+import { followAbort, unfollowAbort } from "@ovnha/ovsdb/internal";
 
 const WAITING_MAX = 100_000;
 
@@ -36,7 +37,7 @@ export class Turns {
       const leave = (settle: () => void): void => {
         waiting.delete(start);
         disarm?.();
-        own?.removeEventListener("abort", abort);
+        unfollowAbort(signal, abort);
         settle();
       };
       const start = (): void => leave(resolve);
@@ -44,9 +45,7 @@ export class Turns {
       const late = "an earlier call of this owner has not ended in time, and nothing was sent; raise timeoutMs";
       const expire = (): void => leave(() => reject(new TimeoutError(late)));
       const disarm = timeoutMs < 2 ** 31 ? this.#after(timeoutMs, expire) : undefined;
-      // Node.js warns of a leak if many calls listen to one signal.
-      const own = signal && AbortSignal.any([signal]);
-      own?.addEventListener("abort", abort);
+      followAbort(signal, abort);
       waiting.add(start);
     });
   }
