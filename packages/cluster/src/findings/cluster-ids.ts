@@ -3,6 +3,7 @@ import { arrivalsOf, isSameId, type MemberView } from "../quorum/view.ts";
 import type { FindingDefinition, Subject } from "./definition.ts";
 import { clusterIdOf, inStatus, printLinks } from "./evidence.ts";
 import { filesOf, inFile } from "./files-of.ts";
+import type { Evidence } from "./types.ts";
 
 export const clusterIdMismatch: FindingDefinition<"cluster-id-mismatch"> = {
   code: "cluster-id-mismatch",
@@ -25,15 +26,17 @@ export const clusterIdMismatch: FindingDefinition<"cluster-id-mismatch"> = {
     const known = expected.clusterId ?? context.known.clusterId;
     const isWorking = view.leader !== undefined && (quorum.state === "yes" || quorum.state === "presumed");
     const isKnown = view.clusterId !== undefined && known !== undefined && isSameId(view.clusterId, known);
+    const others = view.foreign.map(({ member }) => member);
+    const displaced = isKnown ? [] : displacedBy(own, view.foreign);
     const foreign: Subject = {
-      members: view.foreign.map(({ member }) => member),
-      evidence: [...view.foreign, ...own].map(clusterIdOf),
+      members: displaced.length > 0 ? own.map(({ member }) => member) : others,
+      evidence: [...displaced, ...[...view.foreign, ...own].map(clusterIdOf)],
       // The number of members does not tell which cluster is the old one. The operator does, or earlier observations do if
       // more than one member still belongs to it. And a cluster that does not work is not a reason to stop one that does.
       isAgreed: isKnown && isWorking && own.length >= (expected.clusterId === undefined ? 2 : 1),
     };
     const files = filesOf(context).flatMap(({ member, facts, about }): Subject[] => {
-      if (foreign.members.includes(member)) return [];
+      if (others.includes(member)) return [];
       const { clusterId, hasJoined, path } = facts;
       if (clusterId === undefined || view.clusterId?.length !== 36 || clusterId === view.clusterId) return [];
       if (hasJoined === false) return [];
@@ -144,4 +147,19 @@ function ownMembers({
   foreign: readonly MemberView[];
 }): MemberView[] {
   return members.filter((one) => one.clusterId !== undefined && !foreign.includes(one));
+}
+
+/**
+ * Returns evidence if the judged members seem to be the wiped ones, although they are the majority: the other cluster lists
+ * all their addresses, and they list none of its members. After a rebuild that is so too, but the new log begins above the old one.
+ */
+function displacedBy(own: readonly MemberView[], foreign: readonly MemberView[]): Evidence[] {
+  const lists = ({ status }: MemberView, { address }: MemberView): boolean =>
+    status?.servers?.some((line) => line.address === address) === true;
+  const hasTakenPlace = (member: MemberView, old: MemberView): boolean =>
+    lists(old, member) && !lists(member, old) && (member.status?.log?.start ?? 0) <= (old.status?.log?.end ?? 0);
+  const [first] = foreign;
+  if (first === undefined || !foreign.every((old) => own.every((member) => hasTakenPlace(member, old)))) return [];
+  const names = own.map(({ member }) => member).join(", ");
+  return [inStatus(first.member, `lists other ids at the addresses of ${names}, which may have lost their files`)];
 }
