@@ -25,6 +25,14 @@ async function wiped(strayRows: number): Promise<{ lab: Loopback; backups: strin
   return { lab, backups };
 }
 
+/** Returns the restore that `recover` advises, for these backups. */
+async function advisedRestore(lab: Loopback, backups: string): Promise<string> {
+  const said = await expectRun(lab, "recover --yes", 1);
+  const [, advised = ""] = /`ovnha (restore [^`]*)`/.exec(said) ?? [];
+  expect(advised, said).toMatch(/^restore BACKUP --site \S+$/);
+  return `restore ${backups} --yes`;
+}
+
 async function expectRealRows(lab: Loopback): Promise<void> {
   const names = await writesOn(lab.server("m1"));
   expect([names.includes("real_0"), names.includes("stray_0")]).toEqual([true, false]);
@@ -34,11 +42,11 @@ async function expectRealRows(lab: Loopback): Promise<void> {
 describe.skipIf(realOvs() === "skip")("a restore over a wiped member", { timeout: 400_000 }, () => {
   it("needs no flag while the new cluster is small", async () => {
     const { lab, backups } = await wiped(1);
-    expect(await expectRun(lab, `restore ${backups} --yes`, 0)).toContain("wiped members have created cluster");
+    expect(await expectRun(lab, await advisedRestore(lab, backups), 0)).toContain("wiped members have created cluster");
     await expectRealRows(lab);
   });
 
-  it("needs the flag that recover prints if the new cluster is large, also in a program", async () => {
+  it("asks for one flag if the new cluster is large, also in a program", async () => {
     const { lab, backups } = await wiped(1_500);
     const paths = readdirSync(backups).filter((name) => /^OVN_Northbound.*\.db(\.gz|\.zst)?$/.test(name));
     const sources = await Promise.all(paths.map((name) => readSource(join(backups, name))));
@@ -47,10 +55,9 @@ describe.skipIf(realOvs() === "skip")("a restore over a wiped member", { timeout
     // The flags that earlier releases asked for still do.
     expect(planRestore(lab.site, facts, { accept: ["SOURCE_CLUSTER", "STILL_ALIVE"] }).blockers).toEqual([]);
 
-    const said = await expectRun(lab, "recover --yes", 1);
-    const [, advised = ""] = /`ovnha (restore [^`]*)`/.exec(said) ?? [];
-    expect(advised, said).toMatch(/BACKUP .*--site /);
-    await expectRun(lab, `${advised.replace("BACKUP", backups).replace(/ --site \S+/, "")} --yes`, 0);
+    const advised = await advisedRestore(lab, backups);
+    expect(await expectRun(lab, advised, 1)).toContain("--accept second-cluster");
+    await expectRun(lab, `${advised} --accept second-cluster`, 0);
     await expectRealRows(lab);
   });
 });
