@@ -81,9 +81,11 @@ export async function executeShown(plan: Plan, terminal: Terminal, options: Show
   let sinceMs = 0;
   try {
     const onProgress = (progress: Progress): void => {
-      // The journal of a recovery has the details, and its end repeats the proof.
+      // The end of every plan prints the proofs, and the journal of a recovery has the other details.
       const isDetail =
-        plan.kind === "recovery" && progress.type === "done" && !["start", "restart"].includes(progress.step.phase);
+        progress.type === "done" &&
+        (progress.isInResult === true ||
+          (plan.kind === "recovery" && !["start", "restart"].includes(progress.step.phase)));
       if (progress.type === "step") terminal.progress.setWork?.(progress.step.title);
       if (progress.type === "undo") terminal.progress.setWork?.(`undo: ${progress.step.title}`);
       if (progress.type === "acted" || progress.type === "step") sinceMs = performance.now();
@@ -188,7 +190,8 @@ function undoCommand(workFolder: string, canUndo: CanUndo): string {
   return `ovnha restore --undo ${quoted(workFolder)}${canUndo === "lose writes" ? " --accept lose-writes" : ""}`;
 }
 
-function printDone(terminal: Terminal, { clients = [], workFolder, id }: Plan, canUndo: CanUndo, site: Site): void {
+function printDone(terminal: Terminal, plan: Plan, canUndo: CanUndo, site: Site): void {
+  const { clients = [], members = [], workFolder, id, kind } = plan;
   const say = (text: string): void => print(terminal, `${text}\n`);
   say("Done.");
   if (clients.length > 0) {
@@ -197,7 +200,11 @@ function printDone(terminal: Terminal, { clients = [], workFolder, id }: Plan, c
       terminal.out(`  ${command.map(quoted).join(" ")}   # ${who}, ${note}\n`);
   }
   if (workFolder === undefined) return;
-  say(`Keep the folders ${asideName(site, id)} on the members until a backup of the new cluster is verified.`);
+  const withOldFiles = members.flatMap(({ name, hadFiles }) => (hadFiles ? name : [])).join(", ");
+  if (kind !== "replace")
+    say(`Keep the folders ${asideName(site, id)} on the members until a backup of the new cluster is verified.`);
+  else if (withOldFiles !== "")
+    say(`The old files of ${withOldFiles} are kept in ${asideName(site, id)}/old beside the databases.`);
   if (canUndo !== false)
     terminal.out(
       `To return to the old files, without anything written from now on:\n  ${undoCommand(workFolder, canUndo)}\n`,

@@ -143,6 +143,10 @@ describe("ovnha restore", { timeout: 120_000 }, () => {
     const work = join(folder, "work member");
     const done = await run("replace", name, ...site, "--work", work, "--yes");
     expect(done.code, done.out + done.err).toBe(0);
+    expect(done.out).toContain("a write was committed");
+    expect(done.err).not.toContain("a write was committed");
+    // The cluster is the same one, and this member had no file to keep.
+    expect(done.out).not.toMatch(/new cluster|old files of \S+ are kept/);
     await lab.connected();
     const after = await serverRow(lab.remotes[victim] ?? "", DATABASE);
     expect(after?.cid).toBe(before?.cid);

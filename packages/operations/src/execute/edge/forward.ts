@@ -185,8 +185,9 @@ async function act(step: Step, attempt: number, run: Run, watch?: () => Promise<
   for (const action of step.do) if (action.kind === "move") run.placed.add(`${action.at} ${action.to}`);
   run.confirmed.push(...step.after.filter(isHostCheck).map((check) => JSON.stringify(check)));
   await record({ type: "done", step: step.id, how: "acted", facts, ...(notes.length === 0 ? {} : { notes }) });
-  if (["after", "verify", "prove"].includes(step.phase)) run.notes.push(...notes);
-  onProgress?.({ type: "done", step, how: "acted", notes });
+  const isInResult = ["after", "verify", "prove"].includes(step.phase);
+  if (isInResult) run.notes.push(...notes);
+  onProgress?.({ type: "done", step, how: "acted", notes, isInResult });
 }
 
 /** Leaves out commands whose file exists already. */

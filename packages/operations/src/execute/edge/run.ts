@@ -28,6 +28,8 @@ export type Progress =
       readonly step: Step;
       readonly how: "acted" | "found";
       readonly notes: readonly string[];
+      /** The `notes` of the result repeat these notes. */
+      readonly isInResult?: boolean;
     }
   | { readonly type: "undo"; readonly step: Step; readonly attempt: number }
   | { readonly type: "undone"; readonly step: Step; readonly notes: readonly string[] }
