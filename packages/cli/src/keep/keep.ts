@@ -16,14 +16,15 @@ import { printJsonLine } from "../terminal/json.ts";
 import { visibleLine } from "../terminal/output.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { print } from "../terminal/text.ts";
+import { Alertmanager } from "./alertmanager.ts";
 import { Webhook } from "./webhook.ts";
 
 type Flags = KubernetesFlags & { readonly site?: string; readonly interval: number; readonly json?: boolean };
 
 const HELP = `
 It only proposes, unless the site file allows more:
-  keeper: { may: [start, remove-ids, rejoin, hand-over] }
-It never rebuilds a cluster, and never stops a server that has a vote.`;
+  keeper: { may: [start, remove-ids, rejoin, hand-over, contain, rebuild] }
+Only with "rebuild" does it make a new cluster, and never from a backup.`;
 
 const INTERVAL_MS = { least: 100, most: 30_000 };
 
@@ -56,12 +57,16 @@ async function keep(first: Site, path: string, flags: Flags, terminal: Terminal)
     onDecision: async (decision, budget) => {
       const { state, text } = decision;
       log.decision(decision);
-      void log.webhook.flush(site.keeper?.webhook);
+      void log.flush(site);
       await memory
         .recordDecision({ atMs: Date.now(), state, text, ...budget })
         .catch((error: Error) =>
           log.error(`the decision cannot be stored for ovnha metrics: ${error.message}; set XDG_STATE_HOME`),
         );
+    },
+    onQuorum: (database, hasQuorum) => {
+      log.quorum(database, hasQuorum);
+      void log.flush(site);
     },
     onProgress: (progress) => {
       if (progress.type === "step") log.line("step", progress.step.title);
@@ -79,14 +84,14 @@ async function keep(first: Site, path: string, flags: Flags, terminal: Terminal)
     } catch (error) {
       if (!signal.aborted) log.error((error as Error).message);
     }
-    void log.webhook.flush(site.keeper?.webhook);
+    void log.flush(site);
     await pause(flags.interval, undefined, { signal }).catch(() => {});
   }
   // A keeper that has ended no longer sees a repair, so its last request for one must not outlive it.
   const last = await memory.lastDecision().catch(() => undefined);
   if (last !== undefined && last.state !== "idle")
     await memory.recordDecision({ ...last, state: "waiting", text: "the keeper has ended" }).catch(() => {});
-  await log.webhook.flush(site.keeper?.webhook);
+  await log.flush(site);
 }
 
 function rightsOf({ keeper }: Site): string {
@@ -97,11 +102,13 @@ function rightsOf({ keeper }: Site): string {
 /** An error that lasts is printed again after this time, in ms. */
 const REPEAT_MS = 600_000;
 
-/** Prints each event once. The webhook gets those that a person should know of. */
+/** Prints each event once. The webhook and the Alertmanager get those that a person should know of. */
 class Log {
-  readonly webhook = new Webhook((text) => {
+  readonly #onFailure = (text: string): void => {
     if (this.#isNew(text)) this.line("error", text);
-  });
+  };
+  readonly #webhook = new Webhook(this.#onFailure);
+  readonly #alertmanager = new Alertmanager(this.#onFailure);
   readonly #flags: Flags;
   readonly #terminal: Terminal;
   #decided: string | undefined;
@@ -116,6 +123,8 @@ class Log {
   decision(decision: KeeperDecision): void {
     const { state } = decision;
     const text = decision.text + nextOf(decision, siteArguments(this.#flags));
+    const needsPerson = state === "needs-person" || state === "stopped";
+    this.#alertmanager.set({ alertname: "OvnKeeperNeedsPerson" }, needsPerson ? text : undefined);
     // A reason may contain a count or an age that changes in every round.
     const gist = state + ("key" in decision ? decision.key : text.replace(/ \d+ /g, " "));
     if (this.#decided !== gist) this.line(state, text);
@@ -124,6 +133,22 @@ class Log {
     if (isQuiet || this.#posted === this.#decided) return;
     this.#posted = this.#decided;
     this.#post(state, text);
+  }
+
+  quorum(database: string, hasQuorum: boolean): void {
+    const event = hasQuorum ? "quorum" : "no-quorum";
+    const text = hasQuorum ? `${database} has a quorum again` : `${database} has no quorum, and commits no write`;
+    this.line(event, text);
+    this.#post(event, text);
+    this.#alertmanager.set({ alertname: "OvnClusterNoQuorum", database }, hasQuorum ? undefined : text);
+  }
+
+  async flush({ keeper, members }: Site): Promise<void> {
+    const names = members.map(({ name }) => name).sort();
+    await Promise.all([
+      this.#webhook.flush(keeper?.webhook),
+      this.#alertmanager.flush(keeper?.alertmanager, names.join(",")),
+    ]);
   }
 
   result(outcome: string, what: string): void {
@@ -147,7 +172,7 @@ class Log {
   }
 
   #post(event: string, text: string): void {
-    this.webhook.add({ at: new Date().toISOString(), event, text: `ovnha keep, ${event}: ${text}` });
+    this.#webhook.add({ at: new Date().toISOString(), event, text: `ovnha keep, ${event}: ${text}` });
   }
 
   #isNew(error: string): boolean {

@@ -94,6 +94,8 @@ export type DiskFacts = {
   readonly freeBytes?: number;
   /** The file system is in memory or is an overlay, so a reboot empties it. */
   readonly isVolatile?: boolean;
+  /** What tells that file system from the one below its mount point. Formatting the disk again changes none of it. */
+  readonly volume?: { readonly type: string; readonly sizeBytes: number; readonly isRoot: boolean };
   /** By how much the host's clock is at least ahead of this machine's; negative if it is behind. Absent below 1 s. */
   readonly clockOffsetMs?: number;
 };

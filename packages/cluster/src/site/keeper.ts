@@ -5,8 +5,10 @@
  * - `remove-ids`: removes the ids of servers whose hosts were wiped, replaced or retired.
  * - `rejoin`: lets a member without data join, after it has removed the member's old id.
  * - `hand-over`: makes a leader with a slow disk hand its leadership over.
+ * - `contain`: pauses ovn-northd, and stops a cluster that wiped members have created. Its files are kept.
+ * - `rebuild`: makes a new cluster from a member's whole file, if too few files are left for a majority.
  */
-export const KEEPER_RIGHTS = ["start", "remove-ids", "rejoin", "hand-over"] as const;
+export const KEEPER_RIGHTS = ["start", "remove-ids", "rejoin", "hand-over", "contain", "rebuild"] as const;
 export type KeeperRight = (typeof KEEPER_RIGHTS)[number];
 
 export interface KeeperLimits {
@@ -20,4 +22,6 @@ export interface KeeperLimits {
   readonly actionsPerDay?: number | undefined;
   /** Receives a POST with JSON for each new decision. */
   readonly webhook?: string | undefined;
+  /** The address of an Alertmanager, such as `http://10.0.0.9:9093`. It hears of a lost quorum, and of a keeper that needs a person. */
+  readonly alertmanager?: string | undefined;
 }

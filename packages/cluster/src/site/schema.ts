@@ -268,6 +268,10 @@ export const siteSchema: z.ZodType<SiteFile> = z.strictObject({
         .url({ protocol: /^https?$/, error: "must be an http or https URL, such as https://alerts.example/ovn" })
         .optional()
         .describe("receives a POST with JSON for each decision"),
+      alertmanager: z
+        .url({ protocol: /^https?$/, error: "must be an http or https URL, such as http://alerts.example:9093" })
+        .optional()
+        .describe("an Alertmanager, which is told of a lost quorum and of a keeper that needs a person"),
     })
     .optional()
     .describe("the limits of ovnha keep"),

@@ -4,12 +4,19 @@ import type { Plan } from "../plan/plan.ts";
 import { decide } from "../planners/recover/decide.ts";
 import type { RecoveryFacts } from "../planners/recover/plan.ts";
 import { summarize } from "../planners/recover/summary.ts";
+import type { Decision } from "../steps/decision.ts";
+import { unfinishedRecords } from "../plan/record.ts";
+import { CONTAIN, proposeContainment } from "./contain.ts";
+import { proposeRebuild, REBUILD } from "./rebuild.ts";
+import type { Volumes } from "./volumes.ts";
 import { reasonForPerson, retiredAddresses, stillListed, wantedRepairs } from "./wanted.ts";
 import { mayDo, type Proposal, proposeHandOvers, proposeRepair, unsurveyed } from "./proposal.ts";
 
 export const DAY_MS = 86_400_000;
 const USUALLY = { evidenceSeconds: 300, actionsPerDay: 6 } as const;
 const SIGHTINGS_MIN = 3;
+/** Each boot of a wiped member starts its accidental cluster again, so that action may be needed more than once a day. */
+const CONTAINMENTS_MAX = 3;
 /** A longer time without an observation is no evidence, in ms. */
 const GAP_MS_MAX = 60_000;
 /** A problem that outlasts its evidence by this time without a decision is one for a person, in ms. A hold of the gate ends sooner. */
@@ -17,18 +24,27 @@ const UNDECIDED_MS_MAX = 20 * 60_000;
 
 /** An action of any keeper of this cluster. `begun`: it runs, or was interrupted. `refused`: a check stopped it before any change. */
 export interface PastAction {
+  /** That of its plan. */
+  readonly id?: string | undefined;
   readonly key: string;
   readonly outcome: "begun" | "done" | "failed" | "refused";
   readonly ageMs: number;
 }
 
-export type KeeperFacts = Omit<RecoveryFacts, "hosts" | "backups"> & {
+export type KeeperFacts = Omit<RecoveryFacts, "hosts"> & {
   /** From `surveyRecovery`. Without it, the plan of a decision can be read and simulated, but not executed. */
   readonly hosts?: RecoveryFacts["hosts"] | undefined;
   readonly actions: readonly PastAction[];
   /** What holds the operation lock or the gate, in words. */
   readonly otherOperation?: string | undefined;
+  /** The keepers' plans whose claim says that they have moved files and not finished. They do not count as another operation. */
+  readonly halfDone?: readonly string[] | undefined;
+  /** Without them, an empty folder may be a disk that is not mounted yet, and the keeper does not rebuild. */
+  readonly volumes?: Volumes | undefined;
 };
+
+type Facts = RecoveryFacts & KeeperFacts;
+type Examined = { readonly proposals: readonly Proposal[]; readonly problem?: string };
 
 /** For how long each need has been seen in a row. It is not stored: a keeper that starts collects its own evidence. */
 export interface KeeperEvidence {
@@ -52,7 +68,7 @@ export function limitsOf({ keeper }: Site): Readonly<Record<keyof typeof USUALLY
 
 /**
  * Decides what a keeper does after one observation, which needs the extras `disk` and `log`. The site has the wanted members and
- * the limits. Returns the evidence for the next call too.
+ * the limits. `contain` and `rebuild` need all the facts of `surveyRecovery`. Returns the evidence for the next call too.
  */
 export function decideKeeper(
   site: Site,
@@ -60,7 +76,7 @@ export function decideKeeper(
   before?: KeeperEvidence,
 ): { readonly decision: KeeperDecision; readonly evidence: KeeperEvidence } {
   const { proposals, problem } = examine(site, { ...facts, hosts: facts.hosts ?? unsurveyed(site) });
-  const needs = problem === undefined ? proposals.map(needOf) : [PERSON];
+  const needs = [...proposals.map(needOf), ...(problem === undefined ? [] : [PERSON])];
   // What looks broken may be the work of that operation.
   const evidence = collect(before, facts.observation, needs, facts.otherOperation === undefined);
   const isProved = (key: string): boolean => {
@@ -70,7 +86,8 @@ export function decideKeeper(
   const conclude = (): KeeperDecision => {
     if (needs.length === 0) return { state: "idle", text: "nothing to repair" };
     if (facts.otherOperation !== undefined) return { state: "waiting", text: facts.otherOperation };
-    if (problem !== undefined) return { state: isProved(PERSON) ? "needs-person" : "waiting", text: problem };
+    if (problem !== undefined && proposals.length === 0)
+      return { state: isProved(PERSON) ? "needs-person" : "waiting", text: problem };
     return choose(site, proposals, facts.actions, isProved);
   };
   const decision = conclude();
@@ -87,24 +104,54 @@ const PERSON = "person";
 /** Evidence is collected for each set of databases, because the title names them. */
 const needOf = ({ key, plan }: Proposal): string => `${key}: ${plan.title}`;
 
-/** Returns what the keeper could do, or a problem that is not for a keeper. */
-function examine(
-  site: Site,
-  facts: RecoveryFacts & Pick<KeeperFacts, "actions">,
-): { readonly proposals: Proposal[]; readonly problem?: string } {
-  const { observation, history, rows, hosts } = facts;
+/** Returns what the keeper could do, the most urgent first, and a problem that is not for a keeper. */
+function examine(site: Site, facts: Facts): Examined {
+  if (!mayDo(site, CONTAIN) && !mayDo(site, REBUILD)) return examineRepairs(site, facts);
+  const { actions } = facts;
+  const decisions = decide(site, facts.observation, facts);
+  const rest = examineRebuild(site, facts, decisions) ?? examineRepairs(site, facts);
+  if (!mayDo(site, CONTAIN)) return rest;
+  const hasContained = actions.some(({ key }) => key.startsWith(CONTAIN));
+  const first = proposeContainment(site, facts, decisions, hasContained).filter(
+    ({ key }) => actions.filter((past) => past.key === key && past.ageMs < DAY_MS).length < CONTAINMENTS_MAX,
+  );
+  // An interrupted rebuild has stopped what it gives up, and resumes ovn-northd in its own time.
+  return interruptedRebuilds(facts).length > 0 ? rest : { ...rest, proposals: [...first, ...rest.proposals] };
+}
+
+function interruptedRebuilds({ actions, hosts, halfDone = [] }: Facts): string[] {
+  const open = [...halfDone, ...unfinishedRecords(hosts.records ?? []).map(({ plan }) => plan)];
+  return actions.flatMap(({ key, id = "" }) => (key === REBUILD && open.includes(id) ? id : []));
+}
+
+function examineRebuild(site: Site, facts: Facts, decisions: readonly Decision[]): Examined | undefined {
+  const interrupted = interruptedRebuilds(facts);
+  const isNeeded = interrupted.length > 0 || decisions.some(({ rebuild }) => rebuild !== undefined);
+  if (!isNeeded || !mayDo(site, REBUILD)) return undefined;
+  const ownPlans = facts.actions.flatMap(({ id }) => id ?? []);
+  const found = proposeRebuild(site, facts, decisions, { interrupted, ownPlans, volumes: facts.volumes ?? {} });
+  return typeof found === "string" ? forPerson(decisions, found) : { proposals: [found] };
+}
+
+function forPerson(decisions: readonly Decision[], reason: string): Examined {
+  const wrong = summarize(decisions).problems.join("; ");
+  return { proposals: [], problem: wrong.includes(reason) ? wrong : [wrong, reason].filter(Boolean).join("; ") };
+}
+
+function examineRepairs(site: Site, facts: Facts): Examined {
+  const { observation, history, rows, hosts, actions, volumes = {} } = facts;
   const retired = retiredAddresses(site, observation);
-  // Without the births of clusters, one with rows is never taken for an accident: only a person gives up rows.
-  const decisions = decide(site, observation, { history, rows, hosts, stopped: retired });
+  // Without the births of clusters, one with rows is never taken for an accident, so only `contain` gives up rows.
+  const evidence = mayDo(site, CONTAIN) ? facts : { history, rows, hosts };
+  const decisions = decide(site, observation, { ...evidence, stopped: retired });
   const [reason] = decisions.flatMap(
     (decision) =>
-      reasonForPerson(decision, (key) => triesOf(key, facts.actions) === "unfinished") ??
+      reasonForPerson(decision, (key) => triesOf(key, actions) === "unfinished", volumes) ??
       stillListed(decision, retired) ??
       [],
   );
+  if (reason !== undefined) return forPerson(decisions, reason);
   const wrong = summarize(decisions).problems.join("; ");
-  if (reason !== undefined)
-    return { proposals: [], problem: wrong.includes(reason) ? wrong : [wrong, reason].filter(Boolean).join("; ") };
   if (wrong === "") return { proposals: proposeHandOvers(site, facts, decisions) };
   const all = wantedRepairs(decisions).map((wanted) => proposeRepair(site, facts, decisions, wanted));
   const proposals = all.filter(({ plan }) => plan.blockers.length === 0);
@@ -137,11 +184,13 @@ function choose(
   isProved: (key: string) => boolean,
 ): KeeperDecision {
   const today = actions.filter(({ ageMs }) => ageMs < DAY_MS);
-  const inVain = proposals.find(({ key }) => triesOf(key, actions) === "tried");
-  const next = inVain ?? proposals.find(({ right }) => mayDo(site, right)) ?? proposals[0];
+  const urgent = proposals.find(({ right }) => right === CONTAIN);
+  const inVain = urgent ? undefined : proposals.find(({ key }) => triesOf(key, actions) === "tried");
+  const next = urgent ?? inVain ?? proposals.find(({ right }) => mayDo(site, right)) ?? proposals[0];
   if (next === undefined) throw new Error("unreachable: no proposal");
   const { title } = next.plan;
-  if (!isProved(needOf(next))) return { state: "waiting", text: `collecting evidence for: ${title}` };
+  if (urgent === undefined && !isProved(needOf(next)))
+    return { state: "waiting", text: `collecting evidence for: ${title}` };
   if (inVain !== undefined) return { state: "stopped", text: `this was tried today, and is needed again: ${title}` };
   if (!mayDo(site, next.right)) return { ...next, state: "proposing", text: title };
   if (today.length >= limitsOf(site).actionsPerDay && triesOf(next.key, actions) !== "unfinished")

@@ -38,7 +38,12 @@ export function proposeRepair(site: Site, facts: RecoveryFacts, whole: readonly 
   return { right, key, plan: { ...plan, id: hosts.id, workFolder: hosts.workFolder, blockers } };
 }
 
-function planOf(observation: Observation, decisions: readonly Decision[], title: string, steps: readonly Step[]): Plan {
+export function planOf(
+  observation: Observation,
+  decisions: readonly Decision[],
+  title: string,
+  steps: readonly Step[],
+): Plan {
   return makePlan(observation, {
     kind: "keeper",
     title,
@@ -51,13 +56,13 @@ function planOf(observation: Observation, decisions: readonly Decision[], title:
 /** One command may stop or start both servers of a member. A keeper never stops a server with data, or starts one unasked. */
 function overreach(site: Site, whole: readonly Decision[], { right, decisions }: Wanted, step: Step): PlanFinding[] {
   if (isByHand(step)) return [{ code: "NO_COMMANDS", text: `the site file has no command for this: ${step.title}` }];
-  const { scaleUp = [], unlabelled = [] } = site.platform ?? {};
-  // A person may have done either for maintenance, and the keeper has no right to take it back.
-  if (scaleUp.length > 0) return [{ code: "NO_COMMANDS", text: "the Deployment of the databases is scaled to 0" }];
-  return (step.effects ?? []).flatMap(({ type, database, member }): PlanFinding[] => {
-    if (type !== "start" && type !== "stop" && type !== "restart") return [];
-    if (unlabelled.includes(member))
-      return [{ code: "NO_COMMANDS", text: `${member} has no database pod, and its node may lack the label for one` }];
+  const effects = (step.effects ?? []).filter(({ type }) => type === "start" || type === "stop" || type === "restart");
+  const text = maintenanceOf(
+    site,
+    effects.map(({ member }) => member),
+  );
+  if (text !== undefined) return [{ code: "NO_COMMANDS", text }];
+  return effects.flatMap(({ type, database, member }): PlanFinding[] => {
     const repairOf = (all: readonly Decision[]): Decision["repair"] =>
       all.find((decision) => decision.database === database)?.repair;
     if (repairOf(decisions)?.renewals.some(({ server }) => server.name === member) === true) return [];
@@ -68,6 +73,13 @@ function overreach(site: Site, whole: readonly Decision[], { right, decisions }:
         : server !== undefined && type !== "stop" && (right === "start" || mayDo(site, "start"));
     return isHarmless ? [] : [{ code: "ALSO_DOWN", text: `the same command would ${type} ${database} on ${member}` }];
   });
+}
+
+/** A person may have taken pods away on purpose, and the keeper has no right to take that back. Default: all members. */
+export function maintenanceOf({ platform }: Site, members?: readonly string[]): string | undefined {
+  if ((platform?.scaleUp.length ?? 0) > 0) return "the Deployment of the databases is scaled to 0";
+  const member = platform?.unlabelled?.find((name) => members?.includes(name) !== false);
+  return member && `${member} has no database pod, and its node may lack the label for one`;
 }
 
 export function mayDo({ keeper }: Site, right: KeeperRight): boolean {

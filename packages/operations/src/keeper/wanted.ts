@@ -11,6 +11,7 @@ import {
 } from "@ovnha/cluster/core";
 import { namesOf, type Server } from "../survey/server.ts";
 import type { Renewal, ClusterRepair, Decision } from "../steps/decision.ts";
+import { changedVolume, type Volumes } from "./volumes.ts";
 
 /** One action that the cluster needs. */
 export interface Wanted {
@@ -37,10 +38,14 @@ export function retiredAddresses({ keeper }: Site, { databases }: Observation): 
  * Returns why the keeper leaves this database to a person. Undefined: it can do all that is needed. `isUnfinished`: whether an
  * action with this key was interrupted.
  */
-export function reasonForPerson(decision: Decision, isUnfinished: (key: string) => boolean): string | undefined {
+export function reasonForPerson(
+  decision: Decision,
+  isUnfinished: (key: string) => boolean,
+  volumes: Volumes,
+): string | undefined {
   const { servers, repair, rebuild, questions, works } = decision;
-  const hidden = servers.filter(({ state, disk }) => state === "unknown" || disk === undefined);
-  if (hidden.length > 0) return `the keeper cannot see the server and the disk of ${namesOf(hidden)}`;
+  const hidden = unseen(decision);
+  if (hidden !== undefined) return hidden;
   if (rebuild !== undefined) return "only a rebuild brings the quorum back";
   if (questions[0] !== undefined) return questions[0].text;
   if (repair === undefined) return undefined;
@@ -52,11 +57,25 @@ export function reasonForPerson(decision: Decision, isUnfinished: (key: string) 
   if (running.length > 0) return `${namesOf(running)} would have to be restarted`;
   // An operator may have removed that member on purpose, or its file may hold the only copy of some rows.
   const stored = repair.renewals.filter((renewal) => !hasNoDatabase(decision, renewal)).map(({ server }) => server);
-  if (stored.length > 0) return `the file of ${namesOf(stored)} would have to be replaced`;
+  const meant = stored.filter((server) => !isAccidental(decision, server));
+  if (meant.length > 0) return `the file of ${namesOf(meant)} would have to be replaced`;
+  const unmounted = changedVolume(decision, stored, volumes);
+  if (unmounted !== undefined) return unmounted;
   const added = repair.renewals
     .filter((renewal) => raisesMajority(repair, renewal) && !isUnfinished(`rejoin ${renewal.server.name}`))
     .map(({ server }) => server);
   return added.length > 0 ? `${namesOf(added)} would make the cluster larger` : undefined;
+}
+
+/** Returns a text if a host is unreachable or a disk is unread. The keeper then changes nothing. */
+export function unseen({ servers }: Decision): string | undefined {
+  const hidden = servers.filter(({ state, disk }) => state === "unknown" || disk === undefined);
+  return hidden.length === 0 ? undefined : `the keeper cannot see the server and the disk of ${namesOf(hidden)}`;
+}
+
+/** Whether the server has a cluster that a wiped member has created, and that a recovery gives up without a flag. */
+export function isAccidental({ givenUp = [], accidental = [], empty = [] }: Decision, server: Server): boolean {
+  return givenUp.includes(server) && (accidental.includes(server.clusterId ?? "") || empty.includes(server));
 }
 
 /** A retired host that is not a ghost still runs. Either it or the site file is wrong, and its next reboot would remove it. */

@@ -42,15 +42,25 @@ export function readHostReport(text: string, path: string, isPod: boolean, seesN
   const [pid] = holders(lines, stat?.id);
   const server =
     pid === undefined ? withoutFile(lines, path, isPod) : ({ process: "running", isOpenFile: true } as const);
-  const [, blocks, blockBytes, type] = /^(\d+) (\d+) (.*)$/.exec(lines("space")[0] ?? "") ?? [];
-  const space = { freeBytes: Number(blocks) * Number(blockBytes), isVolatile: VOLATILE.includes(type ?? "") };
   const clockMs = /^\d+$/.test(lines("clock")[0] ?? "") ? Number(lines("clock")[0]) * 1_000 : undefined;
   const [, named, pidFile] = /^(\d+) (.+)$/.exec(lines("pid")[0] ?? "") ?? [];
   const isStale = server.process === "stopped" && pidFile !== undefined;
   const stale = isStale ? { stalePid: { path: pidFile, pid: Number(named) } } : {};
   const [copyPath, seconds] = /^.*\.backup-(\d{10})\b.*$/.exec(lines("copy")[0] ?? "") ?? [];
   const copy = copyPath === undefined ? {} : { copy: { path: copyPath, madeMs: Number(seconds) * 1_000 } };
-  return { stat, pid, clockMs, facts: { ...server, ...stale, ...copy, ...(type === undefined ? {} : space) } };
+  return { stat, pid, clockMs, facts: { ...server, ...stale, ...copy, ...spaceOf(lines("space")) } };
+}
+
+/** The lines are about the folder of the database, if it exists, and then about the root. */
+function spaceOf(lines: readonly string[]): Pick<DiskFacts, "freeBytes" | "isVolatile" | "volume"> {
+  const [own, root] = lines.map((line) => /^(\S+) (\d+) (\d+) (\d+) (.*)$/.exec(line));
+  if (!own || root === undefined) return {};
+  const [, id, blocks, free, blockBytes, type = ""] = own;
+  return {
+    freeBytes: Number(free) * Number(blockBytes),
+    isVolatile: VOLATILE.includes(type),
+    volume: { type, sizeBytes: Number(blocks) * Number(blockBytes), isRoot: id === root?.[1] },
+  };
 }
 
 /** Reads a stamp. @throws ClusterError `INVALID_CONFIG` if it is not that of a regular file. */

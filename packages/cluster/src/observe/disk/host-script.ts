@@ -65,7 +65,7 @@ if found=$(exec stat -L -c '${STAMP}' -- "$file" 2>&1); then echo "file $found"
 else case $found in *'No such file or directory') found=none ;; *) die "$found" ;; esac; fi
 exec 2>/dev/null
 date '+clock %s'
-stat -f -c 'space %a %S %T' -- "$folder/"
+stat -f -c 'space %i %b %a %S %T' -- "$folder/" /
 # A server had the file open before and after stat(1), so the rest would add nothing.
 if [ "$found" != none ] && [ "$holder" -ef "$file" ]; then
   printf 'open %s %s\\n' "\${found%% *}" "$holder"

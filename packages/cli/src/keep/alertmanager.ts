@@ -1,0 +1,59 @@
+/** Tells an Alertmanager what is wrong now, through version 2 of its API. The names are those of the shipped Prometheus rules. */
+import { post } from "./post.ts";
+
+/** Alertmanager ends an alert that is not sent again. A rebuild can keep the keeper from that for some minutes. */
+const LIFE_MS = 15 * 60_000;
+
+type Labels = { readonly alertname: "OvnClusterNoQuorum" | "OvnKeeperNeedsPerson"; readonly database?: string };
+type Alert = { readonly labels: Labels; readonly summary: string; readonly startsAt: Date; readonly endedAt?: Date };
+
+export class Alertmanager {
+  readonly #onFailure: (text: string) => void;
+  /** Those that fire, and those whose end Alertmanager has not heard yet. */
+  readonly #alerts = new Map<string, Alert>();
+  #sending: Promise<void> | undefined;
+  #isDue = false;
+
+  constructor(onFailure: (text: string) => void) {
+    this.#onFailure = onFailure;
+  }
+
+  /** Without a summary, the alert ends. */
+  set(labels: Labels, summary: string | undefined): void {
+    const name = JSON.stringify(labels);
+    const known = this.#alerts.get(name);
+    const isFiring = known !== undefined && known.endedAt === undefined;
+    if (summary !== undefined)
+      this.#alerts.set(name, { labels, summary, startsAt: isFiring ? known.startsAt : new Date() });
+    else if (isFiring) this.#alerts.set(name, { ...known, endedAt: new Date() });
+  }
+
+  /** Sends all alerts again, as Prometheus does. `site` tells the alerts of two sites apart. Never rejects. */
+  flush(url: string | undefined, site: string): Promise<void> {
+    if (url === undefined) return Promise.resolve();
+    this.#isDue = true;
+    this.#sending ??= this.#send(url, site).finally(() => {
+      this.#sending = undefined;
+    });
+    return this.#sending;
+  }
+
+  async #send(url: string, site: string): Promise<void> {
+    const target = new URL(url);
+    target.pathname = target.pathname.replace(/(\/api\/v2\/alerts)?\/*$/, "/api/v2/alerts");
+    while (this.#isDue && this.#alerts.size > 0) {
+      this.#isDue = false;
+      const sent = [...this.#alerts];
+      const body = sent.map(([, { labels, summary, startsAt, endedAt }]) => ({
+        labels: { ...labels, severity: "critical", command: "ovnha recover", site },
+        annotations: { summary },
+        startsAt,
+        endsAt: endedAt ?? new Date(Date.now() + LIFE_MS),
+      }));
+      const failure = await post(target, body, "alertmanager");
+      if (failure !== undefined) return this.#onFailure(failure.text);
+      for (const [name, alert] of sent)
+        if (alert.endedAt && this.#alerts.get(name) === alert) this.#alerts.delete(name);
+    }
+  }
+}
