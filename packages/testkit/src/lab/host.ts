@@ -43,6 +43,15 @@ export class Host {
     await this.#inHub("bash", `${SCRIPTS}/host.sh`, "format", this.name);
   }
 
+  /** The folder of the databases is empty until {@link mountDisk}. The host must be off for both. */
+  async unmountDisk(): Promise<void> {
+    await this.#inHub("umount", "--lazy", `/run/lab/${this.name}/var/lib/ovn`);
+  }
+
+  async mountDisk(): Promise<void> {
+    await this.#inHub("mount", "-o", "loop", `/run/lab/${this.name}/disk.img`, `/run/lab/${this.name}/var/lib/ovn`);
+  }
+
   /** Starts the host and its sshd, but no service of OVN. */
   async powerOn(): Promise<void> {
     if (this.isOn) return;

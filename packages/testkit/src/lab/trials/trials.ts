@@ -8,20 +8,11 @@ import { freeze, loseQuorum, plantEntry, reinstall, settle } from "../damage.ts"
 import { INTERRUPTIONS, RECOVER, recoverInterrupted } from "../interruptions.ts";
 import { type Lab, NETWORK, pauseMs } from "../lab.ts";
 import type { Operator } from "../operator.ts";
-import type { Demand } from "../oracle/verdict.ts";
 import { KEYS } from "../server.ts";
+import { KEEPER_TRIALS } from "./keeper.ts";
+import type { Trial } from "./trial.ts";
 
-export type Trial = {
-  readonly about: string;
-  /** The user of ssh. For any other than root, root logins are off. Default: root. */
-  readonly user?: string;
-  /** The operator has run `ovnha init` and `ovnha status` on the healthy site before this. */
-  readonly damage: (lab: Lab) => Promise<void>;
-  /** Throws if ovnha does not answer as it should. Default: one `ovnha recover --yes`, with exit code 0. */
-  readonly act?: (lab: Lab) => Promise<void>;
-  /** Default: "healthy". */
-  readonly demand?: Demand;
-};
+export type { Trial };
 
 const nothing = async (): Promise<void> => {};
 
@@ -67,6 +58,7 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
       await wipeAll(lab);
     },
   },
+  ...KEEPER_TRIALS,
   frozen: {
     about: "the Northbound server of m2 is frozen",
     damage: (lab) => freeze(lab.server("m2", "nb")),

@@ -1,0 +1,14 @@
+import type { Lab } from "../lab.ts";
+import type { Demand } from "../oracle/verdict.ts";
+
+export type Trial = {
+  readonly about: string;
+  /** The user of ssh. For any other than root, root logins are off. Default: root. */
+  readonly user?: string;
+  /** The operator has run `ovnha init` and `ovnha status` on the healthy site before this. */
+  readonly damage: (lab: Lab) => Promise<void>;
+  /** Throws if ovnha does not answer as it should. Default: one `ovnha recover --yes`, with exit code 0. */
+  readonly act?: (lab: Lab) => Promise<void>;
+  /** Default: "healthy". */
+  readonly demand?: Demand;
+};
