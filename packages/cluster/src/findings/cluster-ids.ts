@@ -5,6 +5,10 @@ import { clusterIdOf, inStatus, printLinks } from "./evidence.ts";
 import { filesOf, inFile } from "./files-of.ts";
 import type { Evidence } from "./types.ts";
 
+/** ovn-controller refuses a lower log index only as long as it remembers the higher one. */
+export const TRAFFIC_AT_RISK =
+  "Traffic is at risk: a chassis that accepts a new Southbound drops its flows, so restart no ovn-controller before the repair.";
+
 export const clusterIdMismatch: FindingDefinition<"cluster-id-mismatch"> = {
   code: "cluster-id-mismatch",
   area: "identity",
@@ -14,9 +18,8 @@ export const clusterIdMismatch: FindingDefinition<"cluster-id-mismatch"> = {
     "A server that lost its file created a cluster of its own. Clients are divided between the clusters, and each accepts writes that the other does not have.",
   remedy: {
     kind: "stop",
-    text: "Run `ovnha recover`: it stops the server of the new cluster, and lets it join the old one. The contents cannot be merged.",
-    untilConfirmed:
-      "Stop no server by hand, and keep all files. Run `ovnha recover`: it compares the rows of the clusters. If both have valid data, a person must decide which one to keep.",
+    text: `Run \`ovnha recover\`: it stops the server of the new cluster, and lets it join the old one. The contents cannot be merged. ${TRAFFIC_AT_RISK}`,
+    untilConfirmed: `Stop no server by hand, and keep all files. Run \`ovnha recover\`: it compares the rows of the clusters. If both have valid data, a person must decide which one to keep. ${TRAFFIC_AT_RISK}`,
   },
   sources: ["status", "server"],
   sightings: 1,

@@ -6,6 +6,7 @@ import { advice, type Context, type FindingDefinition, type Subject } from "./de
 import { clusterIdOf } from "./evidence.ts";
 import { inFile } from "./files-of.ts";
 import { SKEW_MAX_MS } from "./log-evidence.ts";
+import { TRAFFIC_AT_RISK } from "./cluster-ids.ts";
 import type { Evidence } from "./types.ts";
 
 const CONFIRM =
@@ -20,7 +21,7 @@ export const contentLost: FindingDefinition<"content-lost"> = {
     "No member has the known cluster any more, as after all disks were wiped, or nine tenths of its rows are gone, or its log has lost committed entries. An empty cluster looks healthy, and its clients take the network down.",
   remedy: {
     kind: "inspect",
-    text: `Check that the site file names the right hosts, and that their disks are mounted. If the data is gone, run \`ovnha recover\`: it finds the newest file or backup. ${CONFIRM}`,
+    text: `Check that the site file names the right hosts, and that their disks are mounted. If the data is gone, run \`ovnha recover\`: it finds the newest file or backup. ${TRAFFIC_AT_RISK} ${CONFIRM}`,
   },
   sources: ["status", "server", "memory", "file", "history", "expected"],
   sightings: 1,

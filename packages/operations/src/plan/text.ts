@@ -211,3 +211,7 @@ export function conditionText(condition: Condition): string {
 export function folderCommand(path: string): string[] {
   return ["mkdir", "-p", "-m", path.includes("/.ovnha-") ? "0755" : "0700", path];
 }
+
+/** What every plan from a backup costs, because the chassis accept the restored rows at once. */
+export const NEWER_PORTS =
+  "the traffic of newer ports, which go offline until Neutron, Kubernetes or whatever created them has written them again";
