@@ -1,8 +1,11 @@
 /** Calls that overlap, and their options. */
 import { channel } from "node:diagnostics_channel";
+import { UnavailableError } from "@ovnha/ovsdb";
+import { startStandalone } from "@ovnha/testkit";
 import { expect, test } from "vitest";
-import type { DesiredState } from "../../src/index.ts";
-import { factsOf, namesOf, startNorthbound } from "../support/ovn.ts";
+import { type DesiredState, openNorthbound } from "../../src/index.ts";
+import { Turns } from "../../src/reconcile/edge/turns.ts";
+import { factsOf, NEWEST, namesOf, startNorthbound } from "../support/ovn.ts";
 
 const owner = "me";
 const web = (...names: string[]): DesiredState => ({
@@ -72,4 +75,31 @@ test("dryRun writes nothing, and only a misspelled one is refused", async () => 
   const options = { lock: "me", dryRun: true };
   expect(() => nb.keep(() => ({ owner }), options)).toThrow("dryRun is not an option");
   expect(await factsOf(nb)).toEqual(before);
+});
+
+test("without a server, the waiting calls do not each get the client's limit again", async () => {
+  await using server = await startStandalone({ schemas: [NEWEST] });
+  await using nb = await openNorthbound({ remote: server.remote, limits: { transactMs: 300 } });
+  await nb.apply(web());
+  await server.kill();
+  const errors = await Promise.all(Array.from({ length: 12 }, () => nb.apply(web()).catch((error: unknown) => error)));
+  expect(errors.at(-1)).toBeInstanceOf(UnavailableError);
+  // The first call can still see the connection break, and the second one can have waited less than the first.
+  expect(new Set(errors).size).toBeLessThanOrEqual(3);
+});
+
+test.each([
+  [undefined, ["rejected", "rejected", "fulfilled", "fulfilled"]],
+  [500, ["rejected", "fulfilled", "fulfilled", "fulfilled"]],
+])("a call with timeoutMs %s that finds no server ends only calls whose limit has passed", async (timeoutMs, ends) => {
+  let nowMs = 0;
+  const turns = new Turns({ nowMs: () => nowMs, after: () => () => {} });
+  const succeed = async (): Promise<void> => {};
+  const calls = [turns.run(owner, { timeoutMs }, () => Promise.reject(new UnavailableError("no server", [])))];
+  nowMs = 1;
+  const waiting = [turns.run(owner, {}, succeed), turns.run(owner, { timeoutMs: 9000 }, succeed)];
+  nowMs = 400;
+  waiting.push(turns.run(owner, {}, succeed));
+  nowMs = 500;
+  expect((await Promise.allSettled([...calls, ...waiting])).map(({ status }) => status)).toEqual(ends);
 });

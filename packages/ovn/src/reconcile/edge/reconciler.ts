@@ -57,7 +57,7 @@ type Task = { readonly desired: unknown; readonly isPartial: boolean; readonly a
 export class Reconciler {
   readonly database: Database;
   readonly clock: Clock;
-  readonly #turns = new Turns((waitMs, run) => this.clock.after(waitMs, run));
+  readonly #turns: Turns;
   #replica: Replica | undefined;
   #opening: Promise<Replica> | undefined;
   #inventory: Inventory | undefined;
@@ -67,6 +67,7 @@ export class Reconciler {
   constructor(database: Database, clock: Clock = SYSTEM_CLOCK) {
     this.database = database;
     this.clock = clock;
+    this.#turns = new Turns(clock);
   }
 
   async plan(desired: unknown, options: WaitOptions = {}): Promise<NorthboundPlan & OtherParties> {
