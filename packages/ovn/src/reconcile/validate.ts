@@ -3,6 +3,7 @@ import { ipsOfPortAddress } from "./addresses.ts";
 import type { Planning } from "./compare.ts";
 import { type Drafts, isStored, type Target, targetOf } from "./drafts.ts";
 import { elementsOf, type Stored } from "./inventory.ts";
+import { KEY_MARK } from "./marks.ts";
 import type { Matching, Wanted } from "./match.ts";
 import { canonicalKeyOf, type Column, quoted, type Shape } from "./shape.ts";
 import { type Subject, VALUE_RULES } from "./value-rules.ts";
@@ -120,16 +121,20 @@ function checkSpellings({ matching, drafts }: Planning, arrivals: readonly Wante
   const keyOf = (row: Target, changes = {}): string =>
     canonicalKeyOf(row.shape, { ...valuesOf(row), ...changes }, matching.nameOf);
   const prefixOf = (row: Target): string => keyOf(row, { nexthop: "", output_port: "" });
+  const hasKey = (row: Target): boolean =>
+    isStored(row)
+      ? row.marks.has(KEY_MARK) || matching.byStored.get(row)?.given["$key"] !== undefined
+      : row.given["$key"] !== undefined;
   const counts = new Map<string, number>();
   const count = (key: string): void => void counts.set(key, (counts.get(key) ?? 0) + 1);
   for (const row of rows) {
-    count(`key ${keyOf(row)}`);
+    if (!hasKey(row)) count(`key ${keyOf(row)}`);
     count(`prefix ${prefixOf(row)}`);
     if (drafts.valueAfter(row, "nexthop") === "discard") count(`discard ${prefixOf(row)}`);
   }
   for (const wanted of arrivals) {
     if (wanted.given["$key"] !== undefined || wanted.original !== undefined) continue;
-    if (counts.get(`key ${keyOf(wanted)}`) !== 1)
+    if ((counts.get(`key ${keyOf(wanted)}`) ?? 0) > 1)
       matching.refuse(
         wanted,
         undefined,
