@@ -18,6 +18,12 @@ export function isPortAddress(text: string): boolean {
   return LEADING_MAC.test(text) || /^(?:unknown$|router$|dynamic(?:$|\s*[0-9a-fA-F:.]))/.test(text);
 }
 
+/** Returns the MAC address in an element of `addresses`, in one spelling. */
+export function macOfPortAddress(text: string): string | undefined {
+  const bytes = LEADING_MAC.exec(text)?.[0].split(":");
+  return bytes?.map((byte) => Number.parseInt(byte, 16) % 256).join(":");
+}
+
 /** Returns the IP addresses after the MAC address in an element of `addresses`, each in one spelling. */
 export function ipsOfPortAddress(text: string): string[] {
   const mac = LEADING_MAC.exec(text)?.[0];

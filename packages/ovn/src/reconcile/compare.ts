@@ -3,7 +3,7 @@ import { type Json, ValueError } from "@ovnha/ovsdb";
 import { type Draft, type Drafts, isStored, type Target, targetOf } from "./drafts.ts";
 import { recordsOf } from "./holders.ts";
 import { elementsOf, type Reference, settle } from "./inventory.ts";
-import { KEY_MARK, MARK, OWNER_MARK, PARENT_MARK, PARENT_UUID_MARK, ROW_MARK, writeRecord } from "./marks.ts";
+import { KEY_MARK, MARK, OWNER_MARK, PARENT_MARK, PARENT_UUID_MARK, writeRecord } from "./marks.ts";
 import { describeOwner, isRecord, type Matching, mayTake, NOT_PLAIN, OWNER_NAME, type Wanted } from "./match.ts";
 import { asJson } from "./plan.ts";
 import { type Column, canonical, keyColumns, quoted, type Shape, whyRefused } from "./shape.ts";
@@ -306,12 +306,7 @@ class Comparison {
         this.#isOwn ? `is adopted: it ${describeOwner(stored)}` : "is given up, and stays without an owner",
       );
     else if (stored !== undefined && draft.shown.length === 0) draft.notes.push("only the record of ownership changes");
-    if (shape.columns.has("external_ids")) {
-      for (const [mark, value] of next) draft.mark(mark, value);
-      return;
-    }
-    if (stored === undefined) draft.uuid = this.#planning.newUuid();
-    const text = JSON.stringify(Object.fromEntries([...(stored?.marks ?? []), ...next]));
-    this.#planning.drafts.global().mark(ROW_MARK + (stored?.uuid ?? draft.uuid), text === "{}" ? undefined : text);
+    if (stored === undefined && !shape.columns.has("external_ids")) draft.uuid = this.#planning.newUuid();
+    this.#planning.drafts.setMarks(draft.target, next);
   }
 }

@@ -1,7 +1,7 @@
 /** What a plan does to each row, and the transaction that does it. */
 import type { Transaction, Uuid } from "@ovnha/ovsdb";
 import { elementsOf, type Inventory, type Link, type Stored, type Values } from "./inventory.ts";
-import { KEY_MARK, OWNER_MARK } from "./marks.ts";
+import { KEY_MARK, type Marks, OWNER_MARK, ROW_MARK, readRowMark } from "./marks.ts";
 import type { Wanted } from "./match.ts";
 import type { ColumnChange } from "./plan.ts";
 import { type Column, keyColumns, type Shape } from "./shape.ts";
@@ -35,6 +35,8 @@ export class Draft {
   listed: Map<Column, ReadonlySet<unknown>> | undefined;
   readonly shown: ColumnChange[] = [];
   readonly notes: string[] = [];
+  /** The owners whose marks in the row follow the new name of another row. */
+  readonly rewritten: Set<string> = new Set();
 
   constructor(target: Target) {
     this.target = target;
@@ -54,8 +56,12 @@ export class Draft {
   mark(key: string, value: string | undefined): void {
     const { target } = this;
     const old = isStored(target) ? target.marks.get(key) : undefined;
+    const column = target.shape.columns.get("external_ids") as Column;
+    // A later call for a key replaces an earlier one.
+    this.edits.get(column)?.added.delete(key);
+    this.edits.get(column)?.removed.delete(key);
     if (old === value) return;
-    const edit = this.edit(target.shape.columns.get("external_ids") as Column);
+    const edit = this.edit(column);
     if (old !== undefined) edit.removed.add(key);
     if (value !== undefined) edit.added.set(key, value);
   }
@@ -86,6 +92,27 @@ export class Drafts {
   global(): Draft {
     this.#global ??= bareWanted(this.#inventory.shapes.get(GLOBAL) as Shape, undefined);
     return this.of(this.#global);
+  }
+
+  /** Sets marks of a row, and removes those without a value. A new row without `external_ids` needs its uuid first. */
+  setMarks(target: Target, marks: ReadonlyMap<string, string | undefined>): void {
+    const draft = this.of(target);
+    if (target.shape.columns.has("external_ids")) {
+      for (const [mark, value] of marks) draft.mark(mark, value);
+      return;
+    }
+    const [uuid, others] = isStored(target) ? [target.uuid, this.marksAfter(target)] : [draft.uuid, []];
+    const text = JSON.stringify(Object.fromEntries([...others, ...marks]));
+    this.global().mark(ROW_MARK + uuid, text === "{}" ? undefined : text);
+  }
+
+  /** Returns the marks of a row as they are after the plan. */
+  marksAfter(row: Stored): Marks {
+    if (row.shape.columns.has("external_ids")) return this.entriesAfter(row, "external_ids") as Marks;
+    const edit = this.#global && this.#editOf(this.#global, "external_ids");
+    const key = ROW_MARK + row.uuid;
+    const text = edit?.added.get(key) as string | undefined;
+    return text !== undefined || edit?.removed.has(key) ? readRowMark(text) : row.marks;
   }
 
   /** Drafts the deletion of a row, and of the links to it from rows that stay. Returns the links. */

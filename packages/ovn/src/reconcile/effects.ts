@@ -2,14 +2,16 @@
  * Finds the rows of other parties that a plan changes, or whose meaning it can change.
  *
  * The search begins at each changed row, and follows all that depends on it: parents, references, names in texts, and
- * the ports to which a rule applies. It passes through the owner's rows, and ends at the first row of another party.
+ * the ports to which a rule applies. It passes through the rows of all parties, and ends at the ports of others.
  */
+import { macOfPortAddress } from "./addresses.ts";
 import type { Planning } from "./compare.ts";
 import { type Draft, isStored, type Target, targetOf } from "./drafts.ts";
-import { additionsOf, parentsOf, writersIn } from "./holders.ts";
-import type { Stored } from "./inventory.ts";
+import { additionsOf, contentsOf, parentsOf, writersIn } from "./holders.ts";
+import { elementsOf, type Stored } from "./inventory.ts";
 import { mentionsOf, namesOf } from "./mentions.ts";
 import type { PlannedEffect } from "./plan.ts";
+import { newNameOf } from "./renames.ts";
 import type { Shape } from "./shape.ts";
 
 export type Effect = Pick<PlannedEffect, "kind" | "owner"> & { readonly row: Stored; readonly cause: Target };
@@ -26,13 +28,16 @@ class Search {
   readonly #planning: Planning;
   readonly #visited = new Set<Target>();
   readonly #left = new Set<Target>();
+  /** By switch, the ports of others with each MAC address. */
+  readonly #macs = new Map<Stored, Map<string, Stored[]>>();
   #cause!: Target;
 
   constructor(planning: Planning) {
     this.#planning = planning;
   }
 
-  start({ target, action, shown, edits }: Draft): void {
+  start(draft: Draft): void {
+    const { target, action, shown, rewritten } = draft;
     const { matching, drafts } = this.#planning;
     this.#cause = target;
     const isChanged =
@@ -41,21 +46,19 @@ class Search {
     const left = old.filter(({ from, column }) => drafts.all.get(from)?.edits.get(column)?.removed.has(target));
     const hasJoined = now !== undefined && !old.some(({ from }) => from === now);
     if (isStored(target) && !this.#isOwn(target)) {
-      if (isChanged || shown.length + left.length > 0) this.#report(target, action === "delete" ? "delete" : "change");
+      if (isChanged || shown.length + left.length + rewritten.size > 0)
+        this.#report(target, action === "delete" ? "delete" : "change");
       // The rows of a stranger that the plan removes have dependents too.
       if (action === "delete" || left.length > 0) this.#visitUsers(target);
     } else if (isStored(target)) {
       if (target.owner !== matching.owner) this.#report(target, "adopt");
       for (const { column, element, owner } of action === "delete" ? additionsOf(matching.inventory, target) : [])
         if (column.kind !== "children" || typeof element === "string") this.#report(target, "remove", owner ?? null);
-      for (const [column, { removed }] of action === "delete" ? [] : edits) {
-        if (column.kind === "children" || target.shape.entry.whole?.includes(column.name)) continue;
-        const gone = [...removed].filter((key) => !String(key).startsWith("ovnha:")) as (string | Stored)[];
-        for (const [first = null, ...others] of writersIn(target, column, gone))
-          if (![first, ...others].includes(matching.owner)) this.#report(target, "remove", first);
-      }
     }
-    if (isChanged || (target.shape.entry.isPort && (hasJoined || left.length > 0))) this.#visit(target);
+    if (isStored(target) && action !== "delete") this.#reportWriters(target, draft);
+    const isPortChanged = target.shape.entry.isPort && (isChanged || hasJoined || left.length > 0);
+    if (isChanged || isPortChanged) this.#visit(target);
+    if (isPortChanged) this.#reportSameMacs(target);
     if (hasJoined) this.#visitParent(now, target);
     for (const { from } of left) {
       this.#visitParent(from, target);
@@ -64,6 +67,34 @@ class Search {
     const original = isStored(target) ? undefined : target.original;
     if (original !== undefined) this.#report(original, "change");
     if (isChanged && target.shape.entry.isPort) this.#reportPeers(target);
+  }
+
+  /** Reports the parties whose entries or marks in a row the plan removes or rewrites. */
+  #reportWriters(row: Stored, { edits, rewritten }: Draft): void {
+    const { matching, drafts } = this.#planning;
+    for (const [column, { removed }] of edits) {
+      if (column.kind === "children") continue;
+      const gone = [...removed].filter((key) => !String(key).startsWith("ovnha:")) as (string | Stored)[];
+      for (const writers of writersIn(row, column, gone)) {
+        for (const writer of writers.length === 0 ? [null] : writers) {
+          const isReported = !this.#isOwn(row) && writer === (row.owner ?? null);
+          if (writer !== matching.owner && !isReported) this.#report(row, "remove", writer);
+        }
+      }
+    }
+    for (const owner of rewritten) if (owner !== matching.owner) this.#report(row, "change", owner);
+    if (newNameOf(drafts, row) !== undefined) this.#reportGuests(row);
+  }
+
+  /** Reports the owners with children or records in a renamed row. Their desired states have its former name. */
+  #reportGuests(row: Stored): void {
+    const { matching, drafts } = this.#planning;
+    if (!this.#isOwn(row) && row.owner !== undefined)
+      this.#report(row, drafts.all.get(row)?.rewritten.has(row.owner) ? "change" : undefined);
+    for (const { owner } of row.claims)
+      if (owner !== matching.owner && owner !== row.owner) this.#report(row, "indirect", owner);
+    for (const column of row.shape.children)
+      for (const child of contentsOf(matching.inventory, row, column)) this.#reportGuests(child as Stored);
   }
 
   /** Returns whether the row is the owner's before or after the plan. */
@@ -94,7 +125,7 @@ class Search {
   #visit(row: Target): void {
     if (this.#visited.has(row)) return;
     this.#visited.add(row);
-    if (!this.#isOwn(row)) return this.#report(row as Stored);
+    if (!this.#isOwn(row)) return this.#visitForeign(row as Stored);
     const { matching, drafts } = this.#planning;
     this.#visitUsers(row);
     const column = row.shape.columns.get("ports");
@@ -113,6 +144,20 @@ class Search {
     }
   }
 
+  /** Each party with ports in a row of another one gets one effect, because such a row can have thousands. */
+  #visitForeign(row: Stored): void {
+    this.#report(row);
+    if (row.shape.entry.isPort) return;
+    const { drafts } = this.#planning;
+    this.#visitUsers(row);
+    const isGroupWithRules = row.shape.name === "Port_Group" && drafts.rowsAround(row, "acls").length > 0;
+    for (const port of drafts.rowsAround(row, "ports")) {
+      if (isStored(port) && !this.#isOwn(port) && port.owner !== row.owner)
+        this.#report(row, "indirect", port.owner ?? null);
+      if (isGroupWithRules) for (const parent of this.#parents(port)) this.#visit(parent);
+    }
+  }
+
   #visitUsers(row: Target): void {
     const { inventory } = this.#planning.matching;
     for (const parent of this.#parents(row)) this.#visitParent(parent, row);
@@ -123,11 +168,45 @@ class Search {
       for (const name of namesOf(row.shape, key)) for (const user of inventory.mentioning(name)) this.#visit(user);
   }
 
-  /** The port of a guest does not change how the owner's switch treats its other ports. A rule or an uplink does. */
+  /** The port of a guest does not change how a switch treats its other ports. A rule or an uplink does. */
   #visitParent(parent: Target, child: Target): void {
     const types = [this.#planning.drafts.valueAfter(child, "type"), isStored(child) ? child.row["type"] : ""];
     const isPlain = child.shape.name === "Logical_Switch_Port" && types.every((type) => !type);
-    if (!isPlain || !this.#isOwn(parent)) this.#visit(parent);
+    if (!isPlain) this.#visit(parent);
+    else if (!this.#isOwn(parent)) this.#report(parent as Stored);
+  }
+
+  /** Of two ports in a switch with one MAC address, only one gets the packets. */
+  #reportSameMacs(port: Target): void {
+    if (port.shape.name !== "Logical_Switch_Port") return;
+    for (const parent of this.#parents(port).filter(isStored)) {
+      const byMac = this.#foreignMacs(parent);
+      if (byMac.size === 0) continue;
+      const before = elementsOf(isStored(port) ? port.row["addresses"] : undefined);
+      for (const text of [...before, ...this.#planning.drafts.entriesAfter(port, "addresses").keys()])
+        for (const other of byMac.get(macOfPortAddress(text as string) ?? "") ?? []) this.#report(other);
+    }
+  }
+
+  #foreignMacs(parent: Stored): Map<string, Stored[]> {
+    const known = this.#macs.get(parent);
+    if (known !== undefined) return known;
+    const { matching, drafts } = this.#planning;
+    const byMac = new Map<string, Stored[]>();
+    this.#macs.set(parent, byMac);
+    const ports =
+      parent.owner === matching.owner
+        ? additionsOf(matching.inventory, parent).flatMap(({ column, element }) =>
+            column.name === "ports" ? [element as Stored] : [],
+          )
+        : drafts.rowsAround(parent, "ports").filter(isStored);
+    for (const port of ports) {
+      for (const text of this.#isOwn(port) ? [] : elementsOf(port.row["addresses"])) {
+        const mac = macOfPortAddress(text);
+        if (mac !== undefined) byMac.set(mac, [...(byMac.get(mac) ?? []), port]);
+      }
+    }
+    return byMac;
   }
 
   /** Reports the rules and load balancers of others in an own row whose ports change. */

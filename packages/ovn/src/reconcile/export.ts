@@ -31,6 +31,23 @@ function sorted(rows: Stored[]): Stored[] {
   return rows.sort((a, b) => (a.key === b.key ? (a.uuid < b.uuid ? -1 : 1) : a.key < b.key ? -1 : 1));
 }
 
+function isLentTo(row: Stored, parent: Stored | undefined): boolean {
+  return row.referrers.some((link) => link.from === parent && isBorrowed(row, link));
+}
+
+/** Refuses an own row that every desired state would change. `keys` has those of the own rows before it in its list. */
+function checkListable(row: Stored, keys: Set<string>): void {
+  const homes = parentsOf(row).filter((link) => !isBorrowed(row, link));
+  const names = homes.map(({ from }) => `${from.shape.name} ${quoted(from.key)}`).sort();
+  const refuse = (fault: string): never => {
+    const what = `the owner's row ${row.uuid} (${row.key}) ${fault}`;
+    throw new ValueError(row.shape.name, undefined, `${what}; remove one, or apply the owner's state first`);
+  };
+  if (homes.length > 1) refuse(`is in ${names.join(" and in ")}`);
+  if (keys.has(row.key)) refuse("has the same key as another one");
+  keys.add(row.key);
+}
+
 class Exporter {
   readonly #inventory: Inventory;
   readonly #owner: string;
@@ -46,17 +63,29 @@ class Exporter {
   list(rows: readonly Stored[], parent: Stored | undefined, isInOwn = false): Row[] {
     const counts = new Map<string, number>();
     for (const { key } of rows) counts.set(key, (counts.get(key) ?? 0) + 1);
+    const ownKeys = new Set<string>();
     return rows.flatMap<Row>((row) => {
       const isFree = parent === undefined ? this.#chosen.has(row) : isInOwn && row.owner === undefined;
-      const isLent = row.referrers.some((link) => link.from === parent && isBorrowed(row, link));
-      // A row that several parents share cannot have an owner without a change, so it is listed as existing.
-      const isOwn = row.owner === this.#owner ? !isLent : isFree && parentsOf(row).length < 2;
+      if (row.owner === this.#owner) {
+        if (isLentTo(row, parent)) return [];
+        checkListable(row, ownKeys);
+      }
+      const isOwn = row.owner === this.#owner || (isFree && this.#isAdoptable(row));
       const contents = this.#contents(row, isOwn);
       if (!isOwn && !isFree && Object.keys(contents).length === 0) return [];
       const flags = isOwn ? (row.owner === undefined ? { $adopt: true } : {}) : { $existing: true };
       const key = this.#key(row, counts.get(row.key) === 1);
       return row.shape.name === GLOBAL ? contents : { ...key, ...flags, ...this.#scalars(row, isOwn), ...contents };
     });
+  }
+
+  /** A row that cannot get an owner without a change, now or at the next apply, is listed as existing. */
+  #isAdoptable(row: Stored): boolean {
+    const { shape, claims } = row;
+    if (parentsOf(row).length > 1) return false;
+    if (claims.some(({ owner, column }) => owner !== this.#owner && shape.entry.whole?.includes(column))) return false;
+    const children = shape.children.flatMap((column) => contentsOf(this.#inventory, row, column) as Stored[]);
+    return !children.some((child) => child.owner === this.#owner && isLentTo(child, row));
   }
 
   /** A row that its columns do not identify gets its uuid as `$key`, by which `$adopt` finds it. */
@@ -91,8 +120,9 @@ class Exporter {
     for (const column of stored.shape.columns.values()) {
       const all = contentsOf(this.#inventory, stored, column);
       const writers = writersIn(stored, column, all);
+      const isWhole = stored.shape.entry.whole?.includes(column.name) === true;
       const isMine = (index: number): boolean =>
-        writers[index]?.includes(this.#owner) || (isOwn && writers[index]?.length === 0);
+        writers[index]?.includes(this.#owner) || (isOwn && (isWhole || writers[index]?.length === 0));
       const elements =
         column.kind === "children"
           ? this.list(sorted(all as Stored[]), stored, isOwn)

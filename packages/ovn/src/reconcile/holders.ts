@@ -18,7 +18,10 @@ export function isBorrowed({ shape, owner, marks }: Stored, { from, column }: Li
 }
 
 /** Returns the names that each owner has recorded for a column. */
-export function recordsOf({ claims, marks }: Stored, column: Column): Map<string, Set<string>> {
+export function recordsOf(
+  { claims, marks }: Pick<Stored, "claims" | "marks">,
+  column: Column,
+): Map<string, Set<string>> {
   const records = new Map<string, Set<string>>();
   for (const { mark, owner, column: claimed } of claims) {
     if (claimed !== column.name) continue;

@@ -1,7 +1,15 @@
 /** Walks a desired state, and finds the row of the database that each desired row means. */
 import { DesiredStateError } from "./desired.ts";
-import { parentsOf } from "./holders.ts";
-import { elementsOf, type Inventory, type Reference, type Settled, type Stored, type Values } from "./inventory.ts";
+import { isBorrowed, parentsOf } from "./holders.ts";
+import {
+  elementsOf,
+  type Inventory,
+  type Link,
+  type Reference,
+  type Settled,
+  type Stored,
+  type Values,
+} from "./inventory.ts";
 import { KEY_MARK } from "./marks.ts";
 import { type Column, canonicalKeyOf, keyOf, quoted, type Shape } from "./shape.ts";
 import { isAsBefore } from "./snapshot.ts";
@@ -107,6 +115,12 @@ export class Matching {
   isWanted(stored: Stored): boolean {
     const wanted = this.byStored.get(stored);
     return wanted === undefined ? stored.settled?.visit === this.#visit : !isRemoved(wanted);
+  }
+
+  /** As {@link isBorrowed}, but a parent that the plan adopts counts as the owner's already, as it will in the next plan. */
+  staysBorrowed(stored: Stored, link: Link): boolean {
+    const isAdopted = stored.owner === this.owner && this.byStored.get(link.from)?.mode === "own";
+    return !isAdopted && isBorrowed(stored, link);
   }
 
   refuse(wanted: Wanted, column: string | undefined, reason: string): never {

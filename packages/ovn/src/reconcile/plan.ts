@@ -24,7 +24,7 @@ export type PlannedEffect = {
   /**
    * - "adopt": the party's row becomes the owner's.
    * - "change", "delete": the plan writes the party's row, or deletes it.
-   * - "remove": the plan removes or replaces what the party has put into a row of the owner.
+   * - "remove": the plan removes or replaces what the party has put into a row that is not its own.
    * - "indirect": the party's row stays as it is, but its traffic can change, because it depends on a changed row.
    */
   readonly kind: "adopt" | "change" | "delete" | "remove" | "indirect";

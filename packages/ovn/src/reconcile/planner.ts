@@ -3,10 +3,11 @@ import { compareRow, type Planning } from "./compare.ts";
 import { DesiredStateError } from "./desired.ts";
 import { describe, type Lists } from "./describe.ts";
 import { bareWanted, Drafts, targetOf } from "./drafts.ts";
-import { additionsOf, isBorrowed, parentsOf } from "./holders.ts";
+import { additionsOf, parentsOf } from "./holders.ts";
 import { elementsOf, type Inventory, type Stored } from "./inventory.ts";
 import { isRemoved, Matching, type MatchOptions, type Wanted } from "./match.ts";
 import { prune } from "./prune.ts";
+import { followRenames } from "./renames.ts";
 import { quoted, type Shape } from "./shape.ts";
 import { findStrangers, removeStrangers } from "./strangers.ts";
 import { GLOBAL } from "./tables.ts";
@@ -30,7 +31,7 @@ export function makePlan(
   for (const wanted of matching.rows) {
     if (isRemoved(wanted)) doomed.add(wanted.stored as Stored);
     else compareRow(planning, wanted);
-    if (wanted.mode === "own") place(drafts, wanted);
+    if (wanted.mode === "own") place(planning, wanted);
   }
   if (options.isPartial) {
     addOwnChildren(matching, doomed);
@@ -45,6 +46,7 @@ export function makePlan(
   }
   const strangers = removeStrangers(planning, findStrangers(planning));
   prune(planning, doomed);
+  followRenames(planning);
   checkMoves(planning);
   validate(planning);
   return { drafts, ...describe(planning, strangers) };
@@ -80,7 +82,7 @@ function notePosition({ parent, column, stored, shape, index }: Wanted): void {
 }
 
 /** Puts an own child into its parent, and takes it from its former ones: the server accepts one row in two parents. */
-function place(drafts: Drafts, wanted: Wanted): void {
+function place({ matching, drafts }: Planning, wanted: Wanted): void {
   const { parent, column, stored, shape } = wanted;
   if (parent === undefined || column === undefined) return;
   if (wanted.original !== undefined) {
@@ -91,7 +93,7 @@ function place(drafts: Drafts, wanted: Wanted): void {
   let isThere = false;
   for (const link of stored?.referrers ?? []) {
     if (link.from === parent.stored && link.column === column) isThere = true;
-    else if (link.column.kind === "children" && !isBorrowed(stored as Stored, link)) {
+    else if (link.column.kind === "children" && !matching.staysBorrowed(stored as Stored, link)) {
       drafts.of(link.from).edit(link.column).removed.add(stored);
       moves.push(`leaves ${link.from.shape.name} ${quoted(link.from.key)}`);
     }

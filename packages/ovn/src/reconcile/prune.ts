@@ -1,9 +1,8 @@
 /** Decides which rows are deleted. A row stays if its deletion would take something from another owner. */
 import type { Planning } from "./compare.ts";
-import { isBorrowed } from "./holders.ts";
 import { elementsOf, type Link, type Stored } from "./inventory.ts";
 import { OWNER_MARK, ROW_MARK, readRecord, readRowMark, claimsOf } from "./marks.ts";
-import { isRemoved } from "./match.ts";
+import { isRemoved, type Matching } from "./match.ts";
 import { quoted } from "./shape.ts";
 
 /** Drafts the deletion of these own rows, or notes why one is kept. Call it when all other changes are drafted. */
@@ -24,10 +23,11 @@ export function prune(planning: Planning, doomed: Set<Stored>): void {
     }
   }
   // A child that another program holds stays only there, so a rule that is no longer desired ends for its owner.
-  for (const stored of unwanted.filter(isLent)) {
+  for (const stored of unwanted.filter((row) => isLent(matching, row))) {
     for (const link of stored.referrers) {
       const { from, column } = link;
-      if (isBorrowed(stored, link) || column.type.min > 0 || drafts.all.get(from)?.action === "keep") continue;
+      if (matching.staysBorrowed(stored, link) || column.type.min > 0 || drafts.all.get(from)?.action === "keep")
+        continue;
       drafts.of(from).edit(column).removed.add(stored);
       drafts.of(stored).notes.push(`leaves ${from.shape.name} ${quoted(from.key)}`);
     }
@@ -41,8 +41,8 @@ export function prune(planning: Planning, doomed: Set<Stored>): void {
   dropRowMarks(planning, doomed);
 }
 
-function isLent(stored: Stored): boolean {
-  return stored.referrers.some((link) => isBorrowed(stored, link));
+function isLent(matching: Matching, stored: Stored): boolean {
+  return stored.referrers.some((link) => matching.staysBorrowed(stored, link));
 }
 
 function whyKept({ matching, drafts }: Planning, doomed: ReadonlySet<Stored>, stored: Stored): string | undefined {
@@ -59,7 +59,7 @@ function whyKept({ matching, drafts }: Planning, doomed: ReadonlySet<Stored>, st
     for (const uuid of elementsOf(stored.row[name])) {
       const child = inventory.get(uuid);
       if (child === undefined || column === undefined) count++;
-      else if (child.owner === owner && isLent(child)) continue;
+      else if (child.owner === owner && isLent(matching, child)) continue;
       else if (!doomed.has(child) && !ends({ from: stored, column }, child)) count++;
     }
     if (count > 0) return `${count} of its ${name} must stay for another owner`;
@@ -76,7 +76,7 @@ function whyKept({ matching, drafts }: Planning, doomed: ReadonlySet<Stored>, st
       if (isNeeded) return `${name} refers to it`;
       continue;
     }
-    if (isBorrowed(stored, link)) return `${name} holds it`;
+    if (matching.staysBorrowed(stored, link)) return `${name} holds it`;
     if (!isPort && drafts.all.get(from)?.action === "keep") return `${name} stays`;
     if (column.type.min === 0 || (drafts.all.get(from)?.edits.get(column)?.added.size ?? 0) > 0) continue;
     const siblings = [...elementsOf(from.row[column.name])].map((uuid) => inventory.get(uuid) as Stored);

@@ -2,7 +2,7 @@
 import { realOvs } from "@ovnha/testkit";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { startOvn } from "../support/ovn.ts";
+import { addVms, startOvn, vm } from "../support/ovn.ts";
 import { expectExport } from "../support/parties.ts";
 import { clearRows, ownerOf, readRows, withoutMarks } from "../support/raw.ts";
 
@@ -33,6 +33,8 @@ const WORK = [
   "meter-add m drop 10 pktps 5 -- copp-add c arp m",
 ];
 
+const drop = { direction: "to-lport", priority: 2000, match: "tcp.dst == 22", action: "drop" } as const;
+
 describe.skipIf(realOvs() === "skip")("an export", () => {
   test("changes only marks when it is applied, and leaves no row without an owner but shared ones", async () => {
     await using ovn = await startOvn();
@@ -50,6 +52,50 @@ describe.skipIf(realOvs() === "skip")("an export", () => {
       }),
       { seed: 1, numRuns: 8, examples: [[WORK]], endOnFailure: true },
     );
+  });
+
+  test("leaves a port in which another owner has set a whole column, and an $adopt names that owner", async () => {
+    await using ovn = await startOvn();
+    const { nb } = ovn;
+    await ovn.nbctl(
+      "ls-add",
+      "s",
+      ...addVms("s", 1, 2),
+      ..."-- lr-add r -- lrp-add r rp 02:00:00:00:01:01 10.0.0.1/8".split(" "),
+    );
+    await ovn.nbctl("--", "lsp-add", "s", "vm3");
+    const ports = [
+      { name: "vm1", $existing: true, port_security: ["02:00:00:00:00:01 192.0.2.99"] },
+      { ...vm(3), $existing: true },
+    ] as const;
+    await nb.apply({
+      owner: "sec",
+      Logical_Switch: [{ name: "s", $existing: true, ports }],
+      Logical_Router: [
+        { name: "r", $existing: true, ports: [{ name: "rp", $existing: true, networks: ["11.0.0.1/8"] }] },
+      ],
+    });
+    const byHand = await nb.plan({ owner: "me", Logical_Switch: [{ name: "s", $adopt: true, ports: [vm(1)] }] });
+    expect(byHand.effects).toContainEqual(
+      expect.objectContaining({ kind: "remove", owner: "sec", row: "Logical_Switch s / ports vm1" }),
+    );
+    const state = await expectExport(ovn, "me");
+    expect(state.Logical_Switch?.[0]?.ports?.map((port) => "$existing" in port)).toEqual([true, false, true]);
+  });
+
+  test("leaves an own rule in a switch of the operator, and refuses one that is in two own switches", async () => {
+    await using ovn = await startOvn();
+    const { nb } = ovn;
+    const a = { name: "a", acls: [{ ...drop, external_ids: { note: "mine" } }] };
+    await nb.apply({ owner: "me", Logical_Switch: [a] });
+    const uuid = (await nb.select("ACL"))[0]?._uuid as string;
+    await ovn.nbctl(..."ls-add b -- add Logical_Switch b acls".split(" "), uuid);
+    expect((await expectExport(ovn, "me")).Logical_Switch).toEqual([a, { name: "b", $existing: true }]);
+    const adoption = { owner: "me", Logical_Switch: [a, { name: "b", $adopt: true }] } as const;
+    expect(String(await nb.apply(adoption))).toContain("leaves Logical_Switch b");
+    expect((await nb.plan(adoption)).isEmpty).toBe(true);
+    await ovn.nbctl(..."add Logical_Switch b acls".split(" "), uuid);
+    await expect(nb.export("me")).rejects.toThrow(new RegExp(`${uuid} .* in Logical_Switch a and in Logical_Switch b`));
   });
 
   test("has what the owner has put into other rows, and only the rows that pass the filter", async () => {

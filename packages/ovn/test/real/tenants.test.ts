@@ -110,13 +110,34 @@ describe.skipIf(realOvs() === "skip")("with ovn-northd", () => {
     expect(error).toBeInstanceOf(StalePlanError);
     expect(String(error.plan).split("\n").slice(3)).toEqual([
       "* another program: can affect Logical_Switch sw",
-      "    through Port_Group pg",
+      "    through Address_Set bad",
       '* the owner security: can affect Logical_Switch sw / acls direction=to-lport priority=2000 match="ip4.src == $bad"',
       "    through Address_Set bad",
       "* another program: can affect Logical_Switch sw / ports vm2",
       "    through Port_Group pg",
       "* another program: removes entries from Port_Group pg",
     ]);
+  });
+
+  test.each(["red", "host"])("a plan names a guest in a switch of %s whose packets it takes", async (host) => {
+    await using ovn = await startOvn();
+    const { nb } = ovn;
+    const state = (members: string[], ...ports: object[]) =>
+      ({
+        owner: "red",
+        Logical_Switch: [{ name: "sw", $existing: host !== "red", ports: [vm(1), ...ports] }],
+        Port_Group: [{ name: "pg", $existing: true, ports: members }],
+      }) as DesiredState;
+    const namesGuest = async (next: DesiredState): Promise<boolean> =>
+      (await nb.apply(next, SYNC)).effects.some(({ owner }) => owner === "guest");
+    await nb.apply({ owner: host, Logical_Switch: [{ name: "sw" }] });
+    await nb.apply({ owner: "guest", Logical_Switch: [{ name: "sw", $existing: true, ports: [vm(5), vm(6)] }] });
+    await nb.apply({ owner: "blue", Port_Group: [{ name: "pg", acls: [drop] }] });
+    expect([await namesGuest(state([])), await ovn.delivers("sw", 5, 6)]).toEqual([false, true]);
+    expect([await namesGuest(state(["vm1"])), await ovn.delivers("sw", 5, 6)]).toEqual([true, false]);
+    expect([await namesGuest(state([])), await ovn.delivers("sw", 5, 6)]).toEqual([true, true]);
+    expect(await namesGuest(state([], { name: "twin", addresses: ["2:0:0:0:0:6"] }))).toBe(true);
+    expect(await namesGuest(state([]))).toBe(true);
   });
 
   test("a plan lists strangers, and $exclusive removes those without an owner", async () => {

@@ -164,6 +164,7 @@ describe("ownership", () => {
       "~ Logical_Switch web / ports vm1:",
       '    addresses ["unknown"] -> ["dynamic"]',
       "    (is adopted: it belongs to old)",
+      "* the owner old: removes entries from Logical_Switch web / ports vm1",
     ]);
     expect((await ovn.nb.plan({ owner: "old" })).changes).toEqual([]);
     await ovn.nb.apply(inWeb({ $existing: true }));

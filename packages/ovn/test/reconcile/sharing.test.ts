@@ -98,3 +98,55 @@ test("a rule whose marks lack the uuid of its foreign parent only gets that mark
   const done = await nb.apply(web({ $existing: true, acls: [rule] }));
   expect(done).toMatchObject({ changes: [{ action: "update", columns: [] }], effects: [] });
 });
+
+test("a rule without $key is accepted beside one that has it, whether that is new or not", async () => {
+  await using ovn = await startNorthbound();
+  const plain = { type: "snat", logical_ip: "10.0.0.0/8", external_ip: "192.0.2.1" } as const;
+  const keyed = { ...plain, $key: "second", external_ip: "192.0.2.2" };
+  for (const nat of [[plain, keyed], [keyed], [plain, keyed]]) {
+    await ovn.nb.apply({ owner, Logical_Router: [{ name: "r", nat }] });
+    expect(await ovn.nb.select("NAT")).toHaveLength(nat.length);
+  }
+});
+
+test("the references of another owner follow renamed load balancers, also in a group", async () => {
+  await using ovn = await startNorthbound();
+  const { nb } = ovn;
+  const balancers = (suffix: string) => ["a", "b"].map((name) => ({ name: name + suffix, $renamedFrom: name }));
+  const guest = (...load_balancer: string[]): DesiredState => ({
+    ...web({ load_balancer }, "guest"),
+    Load_Balancer_Group: [{ name: "group", $existing: true, load_balancer }],
+  });
+  const mine = (suffix: string, ...load_balancer: string[]): DesiredState => ({
+    owner,
+    Load_Balancer: balancers(suffix),
+    Load_Balancer_Group: [{ name: "group", load_balancer }],
+  });
+  await nb.apply(mine("", "a"));
+  await nb.apply(guest("a", "b"));
+  const { effects } = await nb.apply(mine("2", "a2"));
+  const changed = effects.filter(({ kind }) => kind === "change").map((effect) => `${effect.owner} ${effect.row}`);
+  expect(changed).toEqual(["guest Load_Balancer_Group group", "guest Logical_Switch web"]);
+  for (const state of [mine("2", "a2"), guest("a2", "b2")]) expect(String(await nb.plan(state))).toMatch(/^no changes/);
+  expect(String(await nb.plan({ owner }))).toContain("! Load_Balancer b2 is kept");
+  await nb.apply(guest());
+  const references = (await factsOf(nb)).filter((fact) => fact.includes(" load_balancer "));
+  expect(references).toEqual(["Load_Balancer_Group:group load_balancer a2"]);
+});
+
+test("a rule with the marks of 0.1 can be revoked after its switch is renamed, and all guests are named", async () => {
+  await using ovn = await startNorthbound();
+  const { nb } = ovn;
+  await nb.apply(web({ ports: [{ name: "vm1" }] }));
+  await nb.apply(web({ $existing: true, other_config: { a: "1" } }, "keys"));
+  await nb.apply(web({ $existing: true, ports: [{ name: "vm1", $existing: true, options: { a: "1" } }] }, "nested"));
+  const external_ids = { "ovnha:owner": "sec", "ovnha:parent": "Logical_Switch web" };
+  await nb.transact((tx) => {
+    const acl = tx.insert("ACL", { ...rule, external_ids });
+    tx.where("Logical_Switch", { name: "web" }).mutate((row) => row.acls.insert([acl]));
+  });
+  const { effects } = await nb.apply(web({ name: "new", $renamedFrom: "web", ports: [{ name: "vm1" }] }));
+  expect(effects.map((effect) => effect.owner).sort()).toEqual(["keys", "nested", "sec"]);
+  await nb.apply({ owner: "sec" });
+  expect(await nb.select("ACL")).toEqual([]);
+});
