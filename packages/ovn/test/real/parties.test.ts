@@ -3,8 +3,9 @@ import { realOvs } from "@ovnha/testkit";
 import { sampleSize } from "@ovnha/testkit/sample-size";
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { histories } from "../support/histories.ts";
 import { startOvn } from "../support/ovn.ts";
-import { histories, play } from "../support/parties.ts";
+import { play } from "../support/parties.ts";
 
 test.skipIf(realOvs() === "skip")("the rows and verdicts of others change only as the plan says", async () => {
   await using ovn = await startOvn();

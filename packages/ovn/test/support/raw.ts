@@ -54,3 +54,15 @@ export function textOf(row: RawRow | undefined, prefix: string): string {
 export function withoutMarks(rows: RawRows): string[] {
   return [...rows.values()].map((row) => textOf(row, "ovnha:")).sort();
 }
+
+export function named(rows: RawRows, name: string): RawRow | undefined {
+  return [...rows.values()].find(({ columns }) => columns["name"] === name);
+}
+
+/** Returns the keys of a map, or the texts or uuids of a set. */
+export function elementsIn(row: RawRow | undefined, column: string): string[] {
+  const value = row?.columns[column] ?? ["set", []];
+  const [tag, list] = Array.isArray(value) ? (value as [string, RawJson[]]) : [];
+  if (tag === "map") return [...mapOf(row, column).keys()];
+  return (tag === "set" ? (list ?? []) : [value]).map((atom) => String(Array.isArray(atom) ? atom[1] : atom));
+}
