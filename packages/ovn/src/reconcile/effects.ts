@@ -12,7 +12,7 @@ import { elementsOf, type Stored } from "./inventory.ts";
 import { mentionsOf, namesOf } from "./mentions.ts";
 import type { PlannedEffect } from "./plan.ts";
 import { newNameOf } from "./renames.ts";
-import type { Shape } from "./shape.ts";
+import type { Column, Shape } from "./shape.ts";
 
 export type Effect = Pick<PlannedEffect, "kind" | "owner"> & { readonly row: Stored; readonly cause: Target };
 
@@ -103,6 +103,16 @@ class Search {
     return isStored(row) ? row.owner === owner || byStored.get(row)?.mode === "own" : true;
   }
 
+  /** Returns the rows of others that others have put into a column. In an adopted row, the former owner is one of them. */
+  #foreignIn(row: Stored, name: string): Stored[] {
+    const { inventory, owner } = this.#planning.matching;
+    const rows =
+      row.owner === owner
+        ? additionsOf(inventory, row).flatMap(({ column, element }) => (column.name === name ? [element] : []))
+        : contentsOf(inventory, row, row.shape.columns.get(name) as Column);
+    return (rows as Stored[]).filter((element) => !this.#isOwn(element));
+  }
+
   #wantedParent(row: Target): Target | undefined {
     const wanted = isStored(row) ? this.#planning.matching.byStored.get(row) : row;
     return wanted?.mode === "own" && wanted.parent !== undefined ? targetOf(wanted.parent) : undefined;
@@ -126,13 +136,12 @@ class Search {
     if (this.#visited.has(row)) return;
     this.#visited.add(row);
     if (!this.#isOwn(row)) return this.#visitForeign(row as Stored);
-    const { matching, drafts } = this.#planning;
+    const { drafts } = this.#planning;
     this.#visitUsers(row);
     const column = row.shape.columns.get("ports");
     if (column === undefined) return;
     if (row.shape.name === "Logical_Switch") {
-      for (const { element, column: holding } of isStored(row) ? additionsOf(matching.inventory, row) : [])
-        if (holding === column && !this.#isOwn(element as Stored)) this.#report(element as Stored);
+      for (const port of isStored(row) ? this.#foreignIn(row, "ports") : []) this.#report(port);
       return;
     }
     const [ports, acls] = ["ports", "acls"].map((name) => drafts.rowsAround(row, name)) as [Target[], Target[]];
@@ -191,17 +200,10 @@ class Search {
   #foreignMacs(parent: Stored): Map<string, Stored[]> {
     const known = this.#macs.get(parent);
     if (known !== undefined) return known;
-    const { matching, drafts } = this.#planning;
     const byMac = new Map<string, Stored[]>();
     this.#macs.set(parent, byMac);
-    const ports =
-      parent.owner === matching.owner
-        ? additionsOf(matching.inventory, parent).flatMap(({ column, element }) =>
-            column.name === "ports" ? [element as Stored] : [],
-          )
-        : drafts.rowsAround(parent, "ports").filter(isStored);
-    for (const port of ports) {
-      for (const text of this.#isOwn(port) ? [] : elementsOf(port.row["addresses"])) {
+    for (const port of this.#foreignIn(parent, "ports")) {
+      for (const text of elementsOf(port.row["addresses"])) {
         const mac = macOfPortAddress(text);
         if (mac !== undefined) byMac.set(mac, [...(byMac.get(mac) ?? []), port]);
       }
@@ -213,8 +215,8 @@ class Search {
   #reportRules(parent: Stored): void {
     if (this.#left.has(parent)) return;
     this.#left.add(parent);
-    for (const { column, element } of additionsOf(this.#planning.matching.inventory, parent))
-      if (typeof element !== "string" && column.name !== "ports" && !this.#isOwn(element)) this.#report(element);
+    for (const { name } of parent.shape.links)
+      for (const row of name === "ports" ? [] : this.#foreignIn(parent, name)) this.#report(row);
   }
 
   /** Reports the ports of others that an own port is, or was, attached to. */

@@ -150,3 +150,13 @@ test("a rule with the marks of 0.1 can be revoked after its switch is renamed, a
   await nb.apply({ owner: "sec" });
   expect(await nb.select("ACL")).toEqual([]);
 });
+
+test("a new rule in an adopted switch names the ports that its former owner keeps there", async () => {
+  await using ovn = await startNorthbound();
+  await ovn.nb.apply(web({ ports: [{ name: "vm1" }] }, "old"));
+  const { effects } = await ovn.nb.plan(web({ $adopt: true, acls: [rule] }));
+  expect(effects).toMatchObject([
+    { kind: "adopt", owner: "old" },
+    { kind: "indirect", owner: "old", row: "Logical_Switch web / ports vm1" },
+  ]);
+});
