@@ -159,8 +159,10 @@ export async function play(ovn: Ovn, steps: readonly Step[]): Promise<number> {
                 .replace(a, "")
                 .localeCompare(textOf(rows.get(b), "").replace(b, "")),
             )[0]) ?? "none";
+      // A MAC address and its IP address are one word.
+      const words = step.hand.replace(/@(\S+)/, (_all, name) => uuidOf(name)).split(/(?<!:\d\d) /);
       // ovn-nbctl refuses the work if its row does not exist at present.
-      await ovn.nbctl(...step.hand.replace(/@(\S+)/, (_all, name) => uuidOf(name)).split(" ")).catch(() => {});
+      await ovn.nbctl(...words).catch(() => {});
       view = undefined;
       continue;
     }
