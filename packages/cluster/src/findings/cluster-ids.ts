@@ -1,13 +1,9 @@
 /** Members that belong to another cluster, and servers that connect from one. */
 import { arrivalsOf, isSameId, type MemberView } from "../quorum/view.ts";
-import type { FindingDefinition, Subject } from "./definition.ts";
+import { type FindingDefinition, type Subject, TRAFFIC_AT_RISK } from "./definition.ts";
 import { clusterIdOf, inStatus, printLinks } from "./evidence.ts";
 import { filesOf, inFile } from "./files-of.ts";
 import type { Evidence } from "./types.ts";
-
-/** ovn-controller refuses a lower log index only as long as it remembers the higher one. */
-export const TRAFFIC_AT_RISK =
-  "Traffic is at risk: a chassis that accepts a new Southbound drops its flows, so restart no ovn-controller before the repair.";
 
 export const clusterIdMismatch: FindingDefinition<"cluster-id-mismatch"> = {
   code: "cluster-id-mismatch",

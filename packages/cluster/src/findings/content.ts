@@ -2,11 +2,10 @@
 import { cellsOf, cutOf, isEmptied } from "../history/known.ts";
 import { diskOf } from "../observe/types.ts";
 import { isSameId, type MemberView } from "../quorum/view.ts";
-import { advice, type Context, type FindingDefinition, type Subject } from "./definition.ts";
+import { advice, type Context, type FindingDefinition, type Subject, TRAFFIC_AT_RISK } from "./definition.ts";
 import { clusterIdOf } from "./evidence.ts";
 import { inFile } from "./files-of.ts";
 import { SKEW_MAX_MS } from "./log-evidence.ts";
-import { TRAFFIC_AT_RISK } from "./cluster-ids.ts";
 import type { Evidence } from "./types.ts";
 
 const CONFIRM =

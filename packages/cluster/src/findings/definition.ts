@@ -149,3 +149,7 @@ export function waitRemedy(text: string): NonNullable<Subject["remedy"]> {
 export function advice(kind: RemedyKind, text: string): NonNullable<Subject["remedy"]> {
   return { kind, text, isDestructive: false, isIrreversible: false };
 }
+
+/** ovn-controller refuses a lower log index only as long as it remembers the higher one. */
+export const TRAFFIC_AT_RISK =
+  "Traffic is at risk: a chassis that accepts a new Southbound drops its flows, so restart no ovn-controller before the repair.";
