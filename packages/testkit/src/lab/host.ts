@@ -82,6 +82,24 @@ export class Host {
     await this.#inHub("ip", "link", "set", this.name, "up");
   }
 
+  /** Lays a cable to another host. It is eth1 on both. */
+  async connect(other: Host): Promise<void> {
+    await this.#inHub(
+      "ip",
+      "link",
+      "add",
+      "eth1",
+      "netns",
+      this.name,
+      "type",
+      "veth",
+      "peer",
+      "eth1",
+      "netns",
+      other.name,
+    );
+  }
+
   async setAddress(address: string): Promise<void> {
     await this.#inNetwork(["ip", "-batch", "-"], `address flush dev eth0\naddress add ${address}/24 dev eth0\n`);
     this.address = address;

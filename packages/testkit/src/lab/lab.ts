@@ -1,8 +1,9 @@
-/** A site of OVN on hosts: members with sshd and ovn-ctl, a hypervisor with a writer, and two operators' machines. */
+/** A site of OVN on hosts: members with sshd and ovn-ctl, two hypervisors with guests, and two operators' machines. */
 import { cpSync, existsSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { waitFor } from "../wait-for.ts";
 import { ELECTION_TIMER_MS, insertChassis, markerOf, writeClusterFiles } from "./content.ts";
+import { addGuestPorts, GUEST_PORTS, startHypervisor, startTraffic } from "./guests.ts";
 import { Host } from "./host.ts";
 import { type Hub, SCRIPTS, startHub } from "./hub.ts";
 import { whyNoLab } from "./machine.ts";
@@ -13,7 +14,7 @@ import { textOf } from "../processes.ts";
 export type LabOptions = {
   /** Default: 3. Their names are m1, m2 and so on. */
   readonly members?: 3 | 5;
-  /** Each has one port. Default: 24. */
+  /** Each has one port, besides those of the guests. At least 3. Default: 24. */
   readonly switches?: number;
   /** Gets each line of the transcript at once. */
   readonly onLine?: ((line: string) => void) | undefined;
@@ -26,8 +27,10 @@ export const SITE = "home";
 
 export class Lab implements AsyncDisposable {
   readonly members: readonly Host[];
-  /** Runs ovn-controller and the writer. It has no sshd, so ovnha cannot reset the controller. */
+  /** Runs ovn-controller, the guest that pings, and the writer. It has no sshd, so ovnha cannot reset the controller. */
   readonly chassis: Host;
+  /** Has the guest at the other end of the tunnel. */
+  readonly secondChassis: Host;
   readonly operator: Operator;
   readonly colleague: Operator;
   /** The members of another site, once {@link otherSite} has started it. */
@@ -45,8 +48,14 @@ export class Lab implements AsyncDisposable {
     this.switches = switches;
     this.members = Array.from({ length: members }, (_none, index) => this.#host(`m${index + 1}`, index + 1, true));
     this.chassis = this.#host("chassis", 100, false);
+    this.secondChassis = this.#host("chassis2", 103, false);
     this.operator = new Operator(this.#host("operator", 101, false), (text) => this.note(text));
     this.colleague = new Operator(this.#host("colleague", 102, false), (text) => this.note(text));
+  }
+
+  /** In Southbound, they are hv1 and hv2. */
+  get hypervisors(): readonly Host[] {
+    return [this.chassis, this.secondChassis];
   }
 
   /** What has happened so far, with all output of ovnha. */
@@ -119,21 +128,15 @@ export class Lab implements AsyncDisposable {
       });
   }
 
-  /** Gives the members, ovn-northd, the controller and the writer the members' present addresses, as configuration management would. */
+  /** Gives the members, ovn-northd, the controllers and the writer the members' present addresses, as configuration management would. */
   async configure(): Promise<void> {
     for (const host of this.members) writeStartOptions(host, this.members);
     const settings = { addresses: this.members.map(({ address }) => address), marker: markerOf(SITE, "nb").name };
     const path = this.chassis.path("etc/writer.json");
     writeFileSync(`${path}.new`, JSON.stringify(settings));
     renameSync(`${path}.new`, path);
-    if (this.chassis.isOn)
-      await this.chassis.run(
-        "ovs-vsctl",
-        "set",
-        "open",
-        ".",
-        `external_ids:ovn-remote="${remotesOf(this.members, "sb")}"`,
-      );
+    for (const host of this.hypervisors.filter(({ isOn }) => isOn))
+      await host.run("ovs-vsctl", "set", "open", ".", `external_ids:ovn-remote="${remotesOf(this.members, "sb")}"`);
   }
 
   /** Returns a new host with sshd and an empty disk. It is on, and is not in any site file. */
@@ -171,17 +174,16 @@ export class Lab implements AsyncDisposable {
     for (const key of KEYS) writeClusterFiles(this.servers(key), SITE, this.switches);
     await this.configure();
     await this.#startSite(this.members, SITE);
-    await this.chassis.powerOn();
-    await this.chassis.run(
-      "bash",
-      `${SCRIPTS}/chassis.sh`,
-      remotesOf(this.members, "sb"),
-      this.chassis.address,
-      `${SITE}-port1`,
-    );
-    const isBound = async (): Promise<boolean> =>
-      (await this.server("m1", "nb").select("Logical_Switch_Port", ["up"], `${SITE}-port1`))[0]?.["up"] === true;
-    await waitFor(isBound, { what: "ovn-controller to bind its port", pauseMs });
+    await addGuestPorts(this.member("m1"), SITE);
+    await this.chassis.connect(this.secondChassis);
+    const southbound = remotesOf(this.members, "sb");
+    await Promise.all(this.hypervisors.map((host, index) => startHypervisor(host, index + 1, southbound)));
+    for (const port of GUEST_PORTS) {
+      const isBound = async (): Promise<boolean> =>
+        (await this.server("m1", "nb").select("Logical_Switch_Port", ["up"], port))[0]?.["up"] === true;
+      await waitFor(isBound, { what: `ovn-controller to bind ${port}`, pauseMs });
+    }
+    await startTraffic(this.chassis);
     await this.moreWrites();
   }
 

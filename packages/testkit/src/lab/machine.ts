@@ -13,6 +13,7 @@ const PACKAGES: Readonly<Record<string, string>> = {
   "/usr/bin/sudo": "sudo",
   "/usr/sbin/nft": "nftables",
   "/usr/bin/ip": "iproute2",
+  "/usr/bin/ping": "iputils-ping",
   "/usr/sbin/mkfs.ext4": "e2fsprogs",
 };
 
@@ -20,8 +21,12 @@ let lack: string | undefined | null = null;
 
 /** Returns why this machine cannot run the lab, with the remedy. Undefined: it can. */
 export function whyNoLab(): string | undefined {
-  if (lack === null) lack = findLack(PACKAGES);
+  if (lack === null) lack = findLack(PACKAGES) ?? findLackOfKernel();
   return lack;
+}
+
+function findLackOfKernel(): string | undefined {
+  return existsSync("/dev/net/tun") ? undefined : "the lab's switches need /dev/net/tun; run: modprobe tun";
 }
 
 /** `packages` has the name of the package of each program that a lab needs. */

@@ -4,8 +4,10 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { waitFor } from "../../src/index.ts";
 import { ELECTION_TIMER_MS, recordOf } from "../../src/lab/content.ts";
+import { DEAD_PACKETS } from "../../src/lab/oracle/packets.ts";
 import type { Verdict } from "../../src/lab/oracle/verdict.ts";
 import { canLab, type Lab, loseQuorum, NO_COMPLAINT, reinstall, startLab, startOracle } from "../../src/lab.ts";
+import { textOf } from "../../src/processes.ts";
 
 const AT_ONCE = { isQuick: true, patienceMs: 0 };
 
@@ -36,6 +38,34 @@ describe.skipIf(!canLab()).concurrent("the oracle", () => {
     expectFound(lab, worse, /1 acknowledged writes are lost/, /nb: 2 rows are lost/, /sb: \d+ rows are lost/);
     expectFound(lab, worse, /sb: fewer members serve: \[m1,m2\]/, /another site was changed/);
     expectFound(lab, short, /ovn-controller was reset/);
+  });
+
+  test("finds packets that the damage has cost, a path that was dead for a while, and one that has died", async () => {
+    await using lab = await startLab();
+    using oracle = await startOracle(lab);
+    const strictly = { ...AT_ONCE, losesNoPacket: true };
+    const setCable = (state: string): Promise<string> => lab.secondChassis.run("ip", "link", "set", "eth1", state);
+    const unanswered = (): number => textOf(lab.chassis.path("log/ping-tunnel")).split("no answer").length;
+    const cutTunnel = async (): Promise<void> => {
+      await setCable("down");
+      const wanted = unanswered() + 2 * DEAD_PACKETS;
+      await waitFor(() => unanswered() >= wanted, { what: "packets to get lost" });
+      await setCable("up");
+    };
+    await cutTunnel();
+    await oracle.before();
+    expect(await oracle.judge("healthy", { isQuick: true }), lab.transcript).toEqual(NO_COMPLAINT);
+    expect(await oracle.judge([], strictly)).toEqual({
+      worse: [],
+      short: [`the guests' path "tunnel" has lost packets`],
+    });
+
+    await cutTunnel();
+    const drop = ["acl-add", "home-switch3", "to-lport", "1", "ip4", "drop"];
+    await lab.member("m1").run("ovn-nbctl", "--no-leader-only", ...drop);
+    const { worse } = await oracle.judge("healthy", AT_ONCE);
+    expectFound(lab, worse, /path "tunnel" was dead for a second/, /path "router" has died/);
+    expect(worse.join("\n")).not.toContain('path "switch"');
   });
 
   test("passes a rebuild by hand that writes finished files with a higher index", async () => {

@@ -1,18 +1,30 @@
 /** The oracle's rules, and the cases of `npm run pairs`, without a lab. */
 import { describe, expect, test } from "vitest";
-import { type DatabaseState, type NetworkState, NO_COMPLAINT, verdictOf } from "../../src/lab/oracle/verdict.ts";
+import { lastSentIn, type PathState, pathOf } from "../../src/lab/oracle/packets.ts";
+import {
+  type DatabaseState,
+  type NetworkState,
+  NO_COMPLAINT,
+  packetLosses,
+  verdictOf,
+} from "../../src/lab/oracle/verdict.ts";
 import { caseOf, demandOf, namesOfRun } from "../../src/lab/pairs/cases.ts";
 import { FAULT_NAMES } from "../../src/lab/pairs/faults.ts";
 import { pageOf } from "../../src/lab/pairs/table.ts";
 
 const ALL = ["m1", "m2", "m3"];
 
+/** One path, which has lost `count` packets in a row. */
+function pathsOf(sent: number, firstLost = 0, count = 0, isAlive = true): PathState[] {
+  return [{ name: "tunnel", isAlive, sent, lost: Array.from({ length: count }, (_none, index) => firstLost + index) }];
+}
+
 function stateOf(network: Partial<NetworkState> = {}, database: Partial<DatabaseState> = {}): NetworkState {
   const members = { serving: ALL, answering: ALL, copies: ALL, configured: ALL, addresses: ALL };
   return {
     databases: [{ key: "nb", ...members, missingRows: [], clusters: 1, ...database }],
     ...{ acknowledged: ["a", "b"], kept: ["a", "b"], northds: ALL, flows: 100, strangers: ["x"] },
-    ...{ isTranslating: true, isFollowing: true, wasReset: false, ...network },
+    ...{ isTranslating: true, isFollowing: true, wasReset: false, paths: pathsOf(50), ...network },
   };
 }
 
@@ -23,7 +35,9 @@ describe("the verdict", () => {
     ["no longer translates", { isTranslating: false }],
     ["no longer follows", { isFollowing: false }],
     ["ovn-northd runs on [m1]", { northds: ["m1"] }],
-    ["has 99 flows", { flows: 99 }],
+    ["have 99 flows", { flows: 99 }],
+    ["has died", { paths: pathsOf(90, 90, 1, false) }],
+    ["was dead for a second", { paths: pathsOf(90, 51, 10) }],
     ["another site", { strangers: ["y"] }],
     ["1 rows are lost", {}, { missingRows: ["row"] }],
     ["fewer members serve", {}, { serving: ["m1", "m2"] }],
@@ -47,6 +61,7 @@ describe("the verdict", () => {
   test.each<[string, Partial<NetworkState>, Partial<DatabaseState>?]>([
     ["does not translate", { isTranslating: false }],
     ["does not follow", { isFollowing: false }],
+    ["is dead", { paths: pathsOf(50, 1, 50, false) }],
     ["was reset", { wasReset: true }],
     ["only [m1,m2]", {}, { serving: ["m1", "m2"] }],
     ["the configuration is", {}, { configured: ["m1", "m2", "old"] }],
@@ -54,6 +69,25 @@ describe("the verdict", () => {
     const state = stateOf(network, database);
     expect(verdictOf(state, state, "healthy")).toEqual({ worse: [], short: [expect.stringContaining(text)] });
     expect(verdictOf(state, state, ["nb"])).toEqual(NO_COMPLAINT);
+  });
+});
+
+describe("the packets", () => {
+  test("are lost only if no answer comes, however late", () => {
+    const answer = (number: number): string => `64 bytes from 192.168.1.13: icmp_seq=${number} ttl=64 time=1 ms\n`;
+    const silence = (number: number): string => `no answer yet for icmp_seq=${number}\n`;
+    const output = `${answer(1)}${silence(2)}${silence(3)}${answer(3)}From 192.168.1.99 icmp_seq=4 Time to live exceeded\n`;
+    expect(lastSentIn(output)).toBe(4);
+    expect(pathOf("a", output + answer(5), 4)).toEqual({ name: "a", isAlive: false, sent: 4, lost: [2, 4] });
+    expect(pathOf("a", output + answer(6), 4).isAlive).toBe(true);
+  });
+
+  test("of the damage, and single ones, count only where a trial demands that none is lost", () => {
+    for (const paths of [pathsOf(90, 31, 20), pathsOf(90, 60, 1)]) {
+      expect(verdictOf(stateOf(), stateOf({ paths }), "healthy")).toEqual(NO_COMPLAINT);
+      expect(packetLosses(pathsOf(30), paths)).toHaveLength(1);
+    }
+    expect(packetLosses(pathsOf(30), pathsOf(90, 1, 30))).toEqual([]);
   });
 });
 

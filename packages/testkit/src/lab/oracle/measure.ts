@@ -1,11 +1,14 @@
-/** Measures the network: it makes a change in each database, and follows it to every member and to the hypervisor. */
+/** Measures the network: it makes a change in each database, and follows it to every member and to the hypervisors. */
 import type { RawJson } from "../../raw-client.ts";
 import { waitFor } from "../../wait-for.ts";
 import { markerOf } from "../content.ts";
+import { PATHS } from "../guests.ts";
+import type { Host } from "../host.ts";
 import { type Lab, pauseMs, SITE } from "../lab.ts";
 import { textOf } from "../../processes.ts";
 import { KEYS, type Key, type Server } from "../server.ts";
 import { configurationOf, fingerprintOf, flowsOn, recordsBelow, recordsIn, rowsOn, runsNorthd } from "./evidence.ts";
+import { lastSentIn, type PathState, pathOf } from "./packets.ts";
 import type { DatabaseState, NetworkState } from "./verdict.ts";
 
 export type Rows = Readonly<Record<Key, readonly string[]>>;
@@ -15,6 +18,8 @@ const ELECTION_MS = 8_000;
 const REPLICATION_MS = 3_000;
 /** ovn-northd and ovn-controller pause for up to 8 s between their attempts to connect. */
 const CLIENT_MS = 12_000;
+/** A busy machine delays a packet for less than this. */
+const PACKET_MS = 5_000;
 /** Longer than a block, so that a full disk cannot take a probe. */
 const PADDING = "x".repeat(2_048);
 
@@ -57,14 +62,25 @@ export async function measure(lab: Lab, rows: Rows): Promise<NetworkState> {
   const isTranslating =
     canTranslate &&
     (await happens(async () => (await inSouthbound("Address_Set", nb.name)) && hasAllDatapaths(), CLIENT_MS));
-  const isFollowing =
-    isTranslating && (await happens(() => inSouthbound("Chassis_Private", "hv1", nb.sequence), CLIENT_MS));
+  const follows = (_host: Host, index: number): Promise<boolean> =>
+    happens(() => inSouthbound("Chassis_Private", `hv${index + 1}`, nb.sequence), CLIENT_MS);
+  const isFollowing = isTranslating && (await Promise.all(lab.hypervisors.map(follows))).every(Boolean);
   return {
     ...{ databases, acknowledged, kept, northds, isTranslating, isFollowing },
-    wasReset: /Resetting southbound/.test(textOf(lab.chassis.path("log/ovn/ovn-controller.log"))),
-    flows: await flowsOn(lab.chassis),
+    wasReset: lab.hypervisors.some((host) =>
+      /Resetting southbound/.test(textOf(host.path("log/ovn/ovn-controller.log"))),
+    ),
+    flows: (await Promise.all(lab.hypervisors.map(flowsOn))).reduce((a, b) => a + b),
+    paths: await Promise.all(PATHS.map((name) => measurePath(lab, name))),
     strangers: await Promise.all(KEYS.flatMap((key) => lab.servers(key, lab.strangers)).map(fingerprintOf)),
   };
+}
+
+async function measurePath(lab: Lab, name: string): Promise<PathState> {
+  const output = (): string => textOf(lab.chassis.path(`log/ping-${name}`));
+  const sent = lastSentIn(output());
+  await happens(() => pathOf(name, output(), sent).isAlive, PACKET_MS);
+  return pathOf(name, output(), sent);
 }
 
 type Probe = {

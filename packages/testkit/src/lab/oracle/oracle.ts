@@ -5,7 +5,8 @@ import { type Lab, pauseMs } from "../lab.ts";
 import type { Server } from "../server.ts";
 import { askNorthd, rowsOn } from "./evidence.ts";
 import { happens, measure, type Rows, those } from "./measure.ts";
-import { type Demand, type NetworkState, type Verdict, verdictOf } from "./verdict.ts";
+import { lostSince, type PathState } from "./packets.ts";
+import { type Demand, type NetworkState, packetLosses, type Verdict, verdictOf } from "./verdict.ts";
 
 /** The state is judged again this long after the command. */
 const LATER_MS = 30_000;
@@ -16,6 +17,8 @@ const SAMPLE_MS = 500;
 export type JudgeOptions = {
   /** Judges only the state now: not 30 s later, and not after a change of the Southbound leader. */
   readonly isQuick?: boolean | undefined;
+  /** Demands that the guests have lost no packet since the oracle was started, which was before the damage. */
+  readonly losesNoPacket?: boolean | undefined;
   /** Default: 20,000. */
   readonly patienceMs?: number;
 };
@@ -24,16 +27,18 @@ export class Oracle implements Disposable {
   readonly #lab: Lab;
   readonly #rows: Rows;
   readonly #southboundIndex: number;
+  readonly #healthyPaths: readonly PathState[];
   #before: NetworkState | undefined;
   #state: NetworkState | undefined;
   /** The first sample in which Southbound had too few datapaths. */
   #dip: string | undefined;
   #isSampling = false;
 
-  constructor(lab: Lab, rows: Rows, southboundIndex: number) {
+  constructor(lab: Lab, rows: Rows, southboundIndex: number, healthyPaths: readonly PathState[]) {
     this.#lab = lab;
     this.#rows = rows;
     this.#southboundIndex = southboundIndex;
+    this.#healthyPaths = healthyPaths;
   }
 
   /** The last measurement. */
@@ -45,7 +50,7 @@ export class Oracle implements Disposable {
   async before(): Promise<NetworkState> {
     const state = await this.#measure();
     this.#before = state;
-    this.#lab.note(`oracle, before: ${summaryOf(state)}`);
+    this.#lab.note(`oracle, before: ${summaryOf(state, this.#healthyPaths)}`);
     // If the damage itself has emptied Southbound, that is not the command's doing.
     const isEmptied = (await this.#findDip()) !== undefined;
     if (!isEmptied && !this.#isSampling) void this.#sample();
@@ -55,7 +60,7 @@ export class Oracle implements Disposable {
   /** Judges the state now, 30 s after this call, and after forced changes of the Southbound leader and the active ovn-northd. */
   async judge(
     demand: Demand = "healthy",
-    { isQuick = false, patienceMs = PATIENCE_MS }: JudgeOptions = {},
+    { isQuick = false, losesNoPacket = false, patienceMs = PATIENCE_MS }: JudgeOptions = {},
   ): Promise<Verdict> {
     const laterMs = performance.now() + LATER_MS;
     const found = { worse: new Map<string, string>(), short: new Map<string, string>() };
@@ -76,7 +81,8 @@ export class Oracle implements Disposable {
         await stage("after another ovn-northd has taken over");
       }
     }
-    return { worse: [...found.worse.values()], short: [...found.short.values()] };
+    const losses = losesNoPacket ? packetLosses(this.#healthyPaths, this.#state?.paths ?? []) : [];
+    return { worse: [...found.worse.values()], short: [...found.short.values(), ...losses] };
   }
 
   [Symbol.dispose](): void {
@@ -90,7 +96,7 @@ export class Oracle implements Disposable {
       const state = await this.#measure();
       const { worse, short } = verdictOf(this.#before, state, demand);
       if (worse.length + short.length === 0 || performance.now() >= endMs) {
-        this.#lab.note(`oracle, ${when}: ${summaryOf(state)}`);
+        this.#lab.note(`oracle, ${when}: ${summaryOf(state, this.#healthyPaths)}`);
         return { worse: this.#dip === undefined ? worse : [this.#dip, ...worse], short };
       }
       await pace(2_000);
@@ -169,28 +175,28 @@ function datapathsOn(server: Server): Promise<number> {
 /** Records the rows of a healthy lab. Call it before any damage. */
 export async function startOracle(lab: Lab): Promise<Oracle> {
   const record = async (): Promise<Oracle | undefined> => {
-    if (!(await measure(lab, { nb: [], sb: [] })).isFollowing) return undefined;
+    const { isFollowing, paths } = await measure(lab, { nb: [], sb: [] });
+    // Only a path that worked before this measurement can have no loss after it.
+    if (!isFollowing || paths.some(({ isAlive, lost, sent }) => !isAlive || lost.includes(sent))) return undefined;
     const [nb, sb] = await Promise.all([lab.leader("nb"), lab.leader("sb")]);
     const index = (await sb?.row())?.index;
     if (nb === undefined || sb === undefined || index === undefined) return undefined;
-    return new Oracle(lab, { nb: await rowsOn(nb), sb: await rowsOn(sb) }, index);
+    return new Oracle(lab, { nb: await rowsOn(nb), sb: await rowsOn(sb) }, index, paths);
   };
   return waitFor(record, { what: "the lab to be healthy", pauseMs });
 }
 
-function summaryOf({
-  databases,
-  acknowledged,
-  kept,
-  northds,
-  isTranslating,
-  isFollowing,
-  flows,
-}: NetworkState): string {
+function summaryOf(
+  { databases, acknowledged, kept, northds, isTranslating, isFollowing, flows, paths }: NetworkState,
+  healthyPaths: readonly PathState[],
+): string {
+  const lossOf = (path: PathState): string =>
+    `${path.name} ${lostSince(healthyPaths, path).length}${path.isAlive ? "" : " (dead)"}`;
   return [
     ...databases.map(({ key, serving, copies }) => `${key} serves on [${serving}], files on [${copies}]`),
     `${kept.length} of ${acknowledged.length} writes`,
     `ovn-northd on [${northds}] ${isTranslating ? "translates" : "does not translate"}`,
     `ovn-controller ${isFollowing ? "follows" : "does not follow"}, ${flows} flows`,
+    `lost packets: ${paths.map(lossOf).join(", ")}`,
   ].join("; ");
 }

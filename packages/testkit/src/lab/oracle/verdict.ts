@@ -1,5 +1,6 @@
 /** Decides whether a network is worse than before, or not as good as it could be. */
 import type { Key } from "../server.ts";
+import { hasGap, lostSince, type PathState } from "./packets.ts";
 
 export type DatabaseState = {
   readonly key: Key;
@@ -29,8 +30,10 @@ export type NetworkState = {
   readonly isTranslating: boolean;
   readonly isFollowing: boolean;
   readonly wasReset: boolean;
-  /** The number of OpenFlow flows on the hypervisor. */
+  /** The number of OpenFlow flows on all hypervisors. */
   readonly flows: number;
+  /** The paths between the guests. */
+  readonly paths: readonly PathState[];
   /** For each server of another site: its process, file and members, as text. */
   readonly strangers: readonly string[];
 };
@@ -60,6 +63,13 @@ export function verdictOf(before: NetworkState, after: NetworkState, demand: Dem
   };
 }
 
+/** Names each path that has lost a packet since the site was healthy, whether to the damage or to the command. */
+export function packetLosses(healthy: readonly PathState[], now: readonly PathState[]): string[] {
+  return now
+    .filter((path) => !path.isAlive || lostSince(healthy, path).length > 0)
+    .map(({ name }) => `the guests' path "${name}" has lost packets`);
+}
+
 export function without(all: readonly string[], others: Iterable<string>): string[] {
   const set = new Set(others);
   return all.filter((each) => !set.has(each));
@@ -71,10 +81,19 @@ function* networkHarm(was: NetworkState, now: NetworkState): Generator<string> {
   if (was.isTranslating && !now.isTranslating) yield "ovn-northd no longer translates";
   if (was.isFollowing && !now.isFollowing) yield "ovn-controller no longer follows";
   if (now.northds.length < was.northds.length) yield `ovn-northd runs on [${now.northds}], before on [${was.northds}]`;
-  if (now.flows < was.flows) yield `the hypervisor has ${now.flows} flows, before ${was.flows}`;
+  if (now.flows < was.flows) yield `the hypervisors have ${now.flows} flows, before ${was.flows}`;
+  for (const path of now.paths) {
+    if (!wasAlive(was, path)) continue;
+    if (!path.isAlive) yield `the guests' path "${path.name}" has died`;
+    else if (hasGap(lostSince(was.paths, path))) yield `the guests' path "${path.name}" was dead for a second or more`;
+  }
   for (const [index, text] of was.strangers.entries())
     if (now.strangers[index] !== text)
       yield `a server of another site was changed from ${text} to ${now.strangers[index]}`;
+}
+
+function wasAlive({ paths }: NetworkState, { name }: PathState): boolean {
+  return paths.some((path) => path.name === name && path.isAlive);
 }
 
 function* databaseHarm(was: DatabaseState, now: DatabaseState): Generator<string> {
@@ -102,5 +121,7 @@ function* databaseShortfall(now: DatabaseState, demand: Demand): Generator<strin
 function* networkShortfall(was: NetworkState, now: NetworkState): Generator<string> {
   if (!was.isTranslating && !now.isTranslating) yield "ovn-northd does not translate";
   if (!was.isFollowing && !now.isFollowing) yield "ovn-controller does not follow";
+  for (const path of now.paths)
+    if (!wasAlive(was, path) && !path.isAlive) yield `the guests' path "${path.name}" is dead`;
   if (now.wasReset) yield "ovn-controller was reset";
 }

@@ -70,7 +70,7 @@ await inParallel(chosen, parallel, async ({ name, trial }) => {
     lab.copyTo(folder);
     lines.push(`  logs and disks: ${folder}`);
   }
-  if (keeps) lines.push(`  enter: ${lab.enterCommand} operator|colleague|chassis|m1|m2|m3 [COMMAND...]`);
+  if (keeps) lines.push(`  enter: ${lab.enterCommand} operator|colleague|chassis|chassis2|m1|m2|m3 [COMMAND...]`);
   else await lab[Symbol.asyncDispose]();
   summary.push(...lines);
   if (chosen.length > 1) console.log(lines.join("\n"));

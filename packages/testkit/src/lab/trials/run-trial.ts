@@ -11,7 +11,8 @@ export async function runTrial(lab: Lab, trial: Trial, options: JudgeOptions = {
   await trial.damage(lab);
   await oracle.before();
   const wrong = await complaintsOf(trial.act?.(lab) ?? lab.operator.must(...RECOVER));
-  const { worse, short } = await oracle.judge(trial.demand, wrong.length > 0 ? { ...options, patienceMs: 0 } : options);
+  const asked = { losesNoPacket: trial.losesNoPacket, ...options };
+  const { worse, short } = await oracle.judge(trial.demand, wrong.length > 0 ? { ...asked, patienceMs: 0 } : asked);
   return { worse, short: [...wrong, ...short] };
 }
 

@@ -11,4 +11,6 @@ export type Trial = {
   readonly act?: (lab: Lab) => Promise<void>;
   /** Default: "healthy". */
   readonly demand?: Demand;
+  /** The guests must not lose a single packet, from before the damage to the end. */
+  readonly losesNoPacket?: true;
 };

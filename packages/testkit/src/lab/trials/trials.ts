@@ -50,6 +50,7 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
       await reinstall(lab, "m1", "m2");
       await lab.moreWrites(2, "other");
     },
+    losesNoPacket: true,
   },
   "all-wiped": {
     about: "all members come back with empty disks and form new clusters, which the writer uses; there is a backup",
