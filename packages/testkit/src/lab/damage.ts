@@ -36,7 +36,7 @@ export async function reinstall(lab: Lab, ...names: readonly string[]): Promise<
 /** m2 and m3 come back with empty disks, and m1 is restarted. It has the only copy, and no majority. */
 export async function loseQuorum(lab: Lab): Promise<void> {
   await reinstall(lab, "m2", "m3");
-  await lab.member("m1").run("systemctl", "restart", "ovn-central");
+  await lab.member("m1").service("restart", "ovn-central");
   await waitFor(() => lab.server("m1", "sb").row(), { what: "m1 to answer", pauseMs });
 }
 
@@ -61,7 +61,7 @@ export async function plantEntry(lab: Lab, rows: Readonly<Record<string, RawJson
     return { term, index };
   };
   const agree = (): boolean => new Set(servers.map((server) => JSON.stringify(lastOf(server)))).size === 1;
-  await Promise.all(lab.members.map((host) => host.run("systemctl", "crash", "ovn-northd")));
+  await Promise.all(lab.members.map((host) => host.service("crash", "ovn-northd")));
   await lab.moreWrites();
   await waitFor(agree, { what: "all Southbound logs to end with the same entry" });
   await Promise.all(lab.members.map((host) => host.powerOff()));

@@ -1,9 +1,13 @@
 /** One machine of the lab: its power, its cable, its disk, and commands on it. */
-import { rmSync } from "node:fs";
+import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { waitFor } from "../wait-for.ts";
 import { type Child, enter, type Hub, type Init, ready, SCRIPTS, succeeded } from "./hub.ts";
 
 const COMMAND_S = 120;
+const JOBS_MS = 300;
+
+export type Verb = "start" | "stop" | "restart" | "crash";
 
 export class Host {
   readonly name: string;
@@ -34,7 +38,7 @@ export class Host {
   }
 
   async make(): Promise<void> {
-    await this.#inHub("bash", `${SCRIPTS}/host.sh`, "make", this.name, this.address);
+    await this.#inHub("bash", `${SCRIPTS}/host.sh`, "make", this.name, this.address, this.#hasSshd ? "sshd" : "none");
   }
 
   /** Cuts the power, and gives the host a new, empty disk at /var/lib/ovn. */
@@ -52,18 +56,42 @@ export class Host {
     await this.#inHub("mount", "-o", "loop", `/run/lab/${this.name}/disk.img`, `/run/lab/${this.name}/var/lib/ovn`);
   }
 
-  /** Starts the host and its sshd, but no service of OVN. */
+  /** Starts the host, its systemd and the enabled units. Those of OVN are not enabled. */
   async powerOn(): Promise<void> {
     if (this.isOn) return;
-    const namespaces = ["nsenter", `--net=/run/netns/${this.name}`, "unshare", "--mount", "--uts", "--pid", "--fork"];
-    const boot = ["bash", `${SCRIPTS}/host.sh`, "boot", this.name, this.#hasSshd ? "sshd" : "none"];
+    const namespaces = [
+      "nsenter",
+      `--net=/run/netns/${this.name}`,
+      "unshare",
+      "--mount",
+      "--uts",
+      "--ipc",
+      "--pid",
+      "--fork",
+    ];
+    const boot = ["bash", `${SCRIPTS}/host.sh`, "boot", this.name];
     this.#init = await ready(enter(this.#hub.pid, [...namespaces, ...boot]));
+    await waitFor(() => existsSync(this.path("run/systemd/private")), { what: `systemd on ${this.name}` });
+    await this.run("systemctl", "start", "multi-user.target");
   }
 
-  /** Starts the host, and then OVN as systemd would. */
+  /** Starts the host, and then OVN. */
   async boot(): Promise<void> {
     await this.powerOn();
-    await this.run("systemctl", "start", "ovn-central");
+    await this.service("start", "ovn-central");
+  }
+
+  /**
+   * Returns when systemd has done all that follows from the verb; `systemctl` itself does not wait for the parts of ovn-central.
+   * "crash" kills the processes, and the units stay down. It takes no aliases.
+   */
+  async service(verb: Verb, ...units: readonly string[]): Promise<void> {
+    if (verb === "crash") await this.run("bash", `${SCRIPTS}/crash.sh`, ...units);
+    else await this.run("systemctl", verb, ...units);
+    await waitFor(async () => !(await this.run("systemctl", "list-jobs", "--no-legend")).includes(" ovn-"), {
+      what: `the jobs of systemd on ${this.name}`,
+      pauseMs: () => JOBS_MS,
+    });
   }
 
   /** Ends all processes at once. The host then refuses connections; {@link unplug} makes them time out. */

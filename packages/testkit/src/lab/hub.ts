@@ -1,4 +1,4 @@
-/** The namespaces that hold one lab. They end with this process, however it ends, and leave no file, mount or link behind. */
+/** The namespaces that hold one lab. They end with this process, however it ends, and leave no file, mount, link or control group behind. */
 import { type ChildProcessByStdio, spawn } from "node:child_process";
 import { once } from "node:events";
 import type { Readable, Writable } from "node:stream";
@@ -87,8 +87,7 @@ export type Hub = Init & {
 export async function startHub(): Promise<Hub> {
   const scripts = fileURLToPath(new URL("scripts", import.meta.url));
   const script = ["bash", `${scripts}/hub.sh`, scripts, process.execPath, await ovnhaProgram(), releaseFolder() ?? ""];
-  const init = await ready(
-    start(["unshare", "--mount", "--net", "--uts", "--pid", "--fork", "--kill-child", ...script]),
-  );
+  const namespaces = ["unshare", "--mount", "--net", "--uts", "--pid", "--cgroup", "--fork", "--kill-child"];
+  const init = await ready(start(["bash", `${scripts}/group.sh`, ...namespaces, ...script]));
   return { ...init, folder: `/proc/${init.pid}/root/run/lab` };
 }

@@ -1,4 +1,4 @@
-/** A site of OVN on hosts: members with sshd and ovn-ctl, two hypervisors with guests, and two operators' machines. */
+/** A site of OVN on hosts: members with sshd and Debian's units, two hypervisors with guests, and two operators' machines. */
 import { cpSync, existsSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { waitFor } from "../wait-for.ts";
@@ -195,7 +195,7 @@ export class Lab implements AsyncDisposable {
   /** The marker comes last, so a Southbound log that has it also has every datapath. */
   async #startSite(hosts: readonly Host[], site: string): Promise<void> {
     await Promise.all(hosts.map((host) => host.powerOn()));
-    await Promise.all(hosts.map((host) => host.run("systemctl", "start", "ovn-nb-ovsdb", "ovn-sb-ovsdb")));
+    await Promise.all(hosts.map((host) => host.service("start", "ovn-nb-ovsdb", "ovn-sb-ovsdb")));
     await this.connected(hosts);
     // Before the first election, ovn-northd would pause for up to 8 s between its attempts.
     await Promise.all(hosts.map((host) => host.boot()));

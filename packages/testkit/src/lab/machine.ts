@@ -1,6 +1,6 @@
 /** What the lab needs from this machine, and the release of Open vSwitch that it runs. */
 import { spawnSync } from "node:child_process";
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 
 export const PATH = "/usr/local/bin:/usr/sbin:/usr/bin";
@@ -9,6 +9,8 @@ const PACKAGES: Readonly<Record<string, string>> = {
   "/usr/sbin/ovs-vswitchd": "openvswitch-switch",
   "/usr/bin/ovn-northd": "ovn-central",
   "/usr/bin/ovn-controller": "ovn-host",
+  "/usr/lib/systemd/systemd": "systemd",
+  "/usr/bin/dbus-daemon": "dbus",
   "/usr/sbin/sshd": "openssh-server",
   "/usr/bin/sudo": "sudo",
   "/usr/sbin/nft": "nftables",
@@ -26,7 +28,10 @@ export function whyNoLab(): string | undefined {
 }
 
 function findLackOfKernel(): string | undefined {
-  return existsSync("/dev/net/tun") ? undefined : "the lab's switches need /dev/net/tun; run: modprobe tun";
+  if (!existsSync("/dev/net/tun")) return "the lab's switches need /dev/net/tun; run: modprobe tun";
+  if (!/ cgroup2 rw/.test(readFileSync("/proc/self/mounts", "utf8")))
+    return "the lab's systemd needs control groups; mount cgroup2, and not read-only";
+  return undefined;
 }
 
 /** `packages` has the name of the package of each program that a lab needs. */

@@ -42,7 +42,7 @@ export const ALARMS: readonly Alarm[] = [
     fault: "a dead ovn-northd",
     labels: 'alertname="OvnNorthdDown"',
     command: "ovnha doctor",
-    make: (lab) => Promise.all(lab.members.map((host) => host.run("systemctl", "crash", "ovn-northd"))),
+    make: (lab) => Promise.all(lab.members.map((host) => host.service("crash", "ovn-northd"))),
   },
   {
     fault: "a full disk",

@@ -1,6 +1,6 @@
 /** The server of one database on one host. The lab asks it through its Unix sockets, so a cut link hides nothing. */
 import { type RawJson, rawCall, type ServerDatabaseRow, serverRow } from "../raw-client.ts";
-import type { Host } from "./host.ts";
+import type { Host, Verb } from "./host.ts";
 import { textOf } from "../processes.ts";
 
 export const KEYS = ["nb", "sb"] as const;
@@ -49,8 +49,8 @@ export class Server {
   }
 
   /** "crash" kills the server, and it stays down. */
-  async service(verb: "start" | "stop" | "restart" | "crash"): Promise<void> {
-    await this.host.run("systemctl", verb, this.unit);
+  async service(verb: Verb): Promise<void> {
+    await this.host.service(verb, this.unit);
   }
 
   /** Undefined: no answer. A frozen server is not asked, because that would take long and fill its queue. */

@@ -32,7 +32,7 @@ describe.skipIf(!canLab()).concurrent("the oracle", () => {
     await remove(lab, "nb", "Address_Set", kept[0] ?? "");
     await remove(lab, "nb", "Logical_Switch", "home-switch2");
     await lab.server("m3", "sb").service("stop");
-    await stranger?.run("systemctl", "restart", "ovn-nb-ovsdb");
+    await stranger?.service("restart", "ovn-nb-ovsdb");
     await lab.chassis.run("ovn-appctl", "-t", "ovn-controller", "sb-cluster-state-reset");
     const { worse, short } = await oracle.judge("healthy", AT_ONCE);
     expectFound(lab, worse, /1 acknowledged writes are lost/, /nb: 2 rows are lost/, /sb: \d+ rows are lost/);
@@ -73,7 +73,7 @@ describe.skipIf(!canLab()).concurrent("the oracle", () => {
     using oracle = await startOracle(lab);
     await loseQuorum(lab);
     expect((await oracle.before()).isTranslating).toBe(false);
-    await Promise.all(lab.members.map((host) => host.run("systemctl", "stop", "ovn-nb-ovsdb", "ovn-sb-ovsdb")));
+    await Promise.all(lab.members.map((host) => host.service("stop", "ovn-nb-ovsdb", "ovn-sb-ovsdb")));
     for (const key of ["nb", "sb"] as const) {
       const { host, file, raftAddress } = lab.server("m1", key);
       await host.run("ovsdb-tool", "cluster-to-standalone", `/root/${key}.standalone`, file);
@@ -96,7 +96,7 @@ describe.skipIf(!canLab()).concurrent("the oracle", () => {
     await using lab = await startLab();
     using oracle = await startOracle(lab);
     const m1 = lab.member("m1");
-    await m1.run("systemctl", "crash", "ovn-northd", "ovn-nb-ovsdb");
+    await m1.service("crash", "ovn-northd", "ovn-ovsdb-server-nb");
     await m1.run("sh", "-c", "rm /var/lib/ovn/ovnnb_db.db; systemctl start ovn-nb-ovsdb");
     await lab.moreWrites(1, "other");
     const before = await oracle.before();
@@ -158,7 +158,7 @@ describe.skipIf(!canLab()).concurrent("the oracle", () => {
 
     const leader = await lab.leader("nb");
     await lab.members.find((host) => host !== leader?.host)?.fillDisk();
-    await Promise.all(lab.members.map((host) => host.run("systemctl", "crash", "ovn-northd")));
+    await Promise.all(lab.members.map((host) => host.service("crash", "ovn-northd")));
     const { worse } = await oracle.judge("healthy", AT_ONCE);
     expectFound(lab, worse, /ovn-northd no longer translates/, /ovn-northd runs on \[\]/, /nb: fewer members serve/);
   });

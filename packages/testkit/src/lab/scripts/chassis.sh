@@ -18,7 +18,7 @@ switch() {
   ovs-appctl -t "$PWD/vswitchd.ctl" tnl/neigh/aging 3600
   # The kernel sees the packets of eth1 too, and must not answer them.
   printf '%s\n' 'link set eth1 arp off up' "address add $3/24 dev br-phy" 'link set br-phy up' | ip -batch -
-  ovn-controller "${daemon[@]}" --log-file=/var/log/ovn/ovn-controller.log
+  systemctl start ovn-controller
 }
 
 # guest PORT MAC ADDRESS GATEWAY [NEIGHBOUR=MAC...]: plugs in a guest. It needs no ARP, so it keeps its pace while a path is dead.

@@ -5,10 +5,9 @@ set -euo pipefail
 scripts=$1 node=$2 ovnha=$3 release=${4:-}
 
 mount -t tmpfs -o mode=755 tmpfs /run
-mkdir -p /run/lab/usr/{bin,local/{bin,lib/lab}}
+mkdir -p /run/lab/{usr/local/{bin,lib/lab},units,generators,groups}
 cd /run/lab
 cp "$scripts"/* usr/local/lib/lab/
-install -m 755 "$scripts/systemctl" usr/bin/
 install -m 644 "$ovnha" usr/local/lib/lab/ovnha.mjs
 printf '#!/bin/sh\nexec node /usr/local/lib/lab/ovnha.mjs "$@"\n' >usr/local/bin/ovnha
 chmod 755 usr/local/bin/ovnha
@@ -21,6 +20,12 @@ if [ -n "$release" ]; then
 fi
 mount -t overlay -o "lowerdir=/run/lab/usr${release:+:/run/lab/release/usr}:/usr" overlay /usr
 mount --bind node /usr/local/bin/node
+# The hosts have only these units. No other service, timer or mount of the machine can start on them.
+cp -P /usr/lib/systemd/system/{*.target,ovn-*.service,ssh.service,{dbus,systemd-journald}.{service,socket}} units/
+mount --bind units /usr/lib/systemd/system
+mount --bind generators /usr/lib/systemd/system-generators
+# The top of this mount is the lab's own control group.
+mount -t cgroup2 cgroup2 groups
 mount -o remount,bind,ro /
 
 ssh-keygen -q -t ed25519 -N '' -f user-key

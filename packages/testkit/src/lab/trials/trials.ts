@@ -26,7 +26,7 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
     about: "m3 and then m2 come back with empty disks, and then m1 is restarted",
     async damage(lab) {
       for (const name of ["m3", "m2"]) await reinstall(lab, name);
-      await lab.member("m1").run("systemctl", "restart", "ovn-central");
+      await lab.member("m1").service("restart", "ovn-central");
       await settle(lab, lab.members);
     },
   },
@@ -123,7 +123,7 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
     async damage(lab) {
       await move(lab, ["m3"]);
       for (const name of ["m1", "m2"])
-        await lab.member(name).run("systemctl", "stop", "ovn-ovsdb-server-nb", "ovn-ovsdb-server-sb");
+        await lab.member(name).service("stop", "ovn-ovsdb-server-nb", "ovn-ovsdb-server-sb");
     },
   },
   "all-addresses": {
@@ -173,13 +173,13 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
   "northd-stopped": {
     about: "ovn-northd is stopped on all members, and the databases run",
     async damage(lab) {
-      await Promise.all(lab.members.map((host) => host.run("systemctl", "crash", "ovn-northd")));
+      await Promise.all(lab.members.map((host) => host.service("crash", "ovn-northd")));
     },
   },
   "northd-refused": {
     about: "ovn-northd is stopped, and one row makes all its transactions fail; recover starts it, and names the row",
     async damage(lab) {
-      await Promise.all(lab.members.map((host) => host.run("systemctl", "crash", "ovn-northd")));
+      await Promise.all(lab.members.map((host) => host.service("crash", "ovn-northd")));
       await nbctl(lab, "create", "Address_Set", "name=web_ip4", "--", "pg-add", "web");
     },
     async act(lab) {
@@ -202,7 +202,7 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
   "all-stopped": {
     about: "ovn-northd and both databases are stopped on all members",
     async damage(lab) {
-      await Promise.all(lab.members.map((host) => host.run("systemctl", "stop", "ovn-central")));
+      await Promise.all(lab.members.map((host) => host.service("stop", "ovn-central")));
     },
   },
   "foreign-backup": {
@@ -303,7 +303,7 @@ async function move(lab: Lab, names: readonly string[]): Promise<void> {
   // ovn-northd reads the addresses only at its start. With the old ones, it cannot follow the leadership to a member that has moved.
   // The stop command of Debian's unit would stop the databases too.
   for (const host of lab.members.filter((other) => !hosts.includes(other)))
-    for (const verb of ["crash", "start"]) await host.run("systemctl", verb, "ovn-northd");
+    for (const verb of ["crash", "start"] as const) await host.service(verb, "ovn-northd");
   await Promise.all(hosts.map((host) => host.boot()));
   await settle(lab, hosts);
 }
