@@ -1,6 +1,6 @@
 /** What a keeper sees in each round, and what it keeps of that for the next one. */
 import { observe } from "@ovnha/cluster";
-import { databasesOf, type History, type Observation, type Site, track } from "@ovnha/cluster/core";
+import { databasesOf, diskOf, type History, type Observation, type Site, track } from "@ovnha/cluster/core";
 import { operationsUnderWay } from "../../execute/lock/edge/under-way.ts";
 import { SiteMemory } from "../../memory/edge/site-memory.ts";
 import { surveyRecovery } from "../../planners/recover/edge/survey-recovery.ts";
@@ -50,6 +50,8 @@ export class Lookout {
       workFolder === undefined ? undefined : surveyHosts(site, { databases, workFolder, hostsOnly: true, signal }),
       this.#othersWork(site),
     ]);
+    // What was read is out of date once files have been moved, as by another keeper that has died in its plan.
+    if (clustersIn(observation) !== (this.#previous && clustersIn(this.#previous))) this.#files = undefined;
     const history = await this.#track(site, observation);
     const facts = { observation, history, ...others, volumes: this.#known?.volumes };
     // Counting reads whole files, so it is done once while a second cluster exists, and again before an action.
@@ -126,4 +128,8 @@ export class Lookout {
     this.#known = known;
     await writeRecollection(this.#options.stateFolder, known);
   }
+}
+
+function clustersIn({ databases }: Observation): string {
+  return databases.flatMap(({ members }) => members.map((seen) => diskOf(seen)?.file?.clusterId)).join();
 }

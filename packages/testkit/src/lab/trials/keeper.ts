@@ -74,6 +74,7 @@ function keeperTrial(
   const keepers = new WeakMap<Lab, RunningKeeper>();
   return {
     about,
+    losesNoPacket: true,
     async damage(lab) {
       const keeper = await new RunningKeeper(lab).install(evidenceSeconds);
       keepers.set(lab, keeper);
@@ -184,12 +185,15 @@ export const KEEPER_TRIALS: Readonly<Record<string, Trial>> = {
     SHORT_EVIDENCE_S,
     foundingWithStandby,
     async (lab, keeper) => {
-      await keeper.start();
+      const second = new RunningKeeper(lab, lab.colleague);
+      // The second keeper reads the files before the first moves them, and wants too much evidence to act first.
+      const { siteText } = lab.colleague;
+      lab.colleague.siteText = siteText.replace(/evidenceSeconds: \d+/, "evidenceSeconds: 900");
+      await Promise.all([keeper.start(), second.start()]);
       await keeper.says(/step: Put the new files/);
       await lab.operator.host.powerOff();
-      const second = new RunningKeeper(lab, lab.colleague);
-      await second.start();
-      await second.says(/done: /);
+      lab.colleague.siteText = siteText;
+      await second.says(/done: .*rebuild/);
       await second.says(/idle/);
     },
   ),
