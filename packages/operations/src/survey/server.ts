@@ -127,7 +127,7 @@ export function newestFirst({ log: a }: Server, { log: b }: Server): number {
 }
 
 export function isSameAddress(a: string | undefined, b: string | undefined): boolean {
-  return a !== undefined && b !== undefined && comparable(a) === comparable(b);
+  return a !== undefined && b !== undefined && (a === b || comparable(a) === comparable(b));
 }
 
 export function sharesAddress(some: readonly string[], others: readonly string[]): boolean {

@@ -122,6 +122,8 @@ export function isPassive(endpoint: Endpoint): endpoint is PassiveEndpoint {
 
 /** True for the text of an IPv6 address, with or without a zone (RFC 4291 §2.2, RFC 4007 §11). */
 export function isIpv6(text: string): boolean {
+  // Every comparison of two addresses comes here, mostly with IPv4, which has at most one colon.
+  if (text.indexOf(":") === text.lastIndexOf(":")) return false;
   const [address = "", zone] = text.split("%", 2);
   if (zone === "" || !/^[0-9a-fA-F:.]+$/.test(address)) return false;
   const halves = address.split("::");
