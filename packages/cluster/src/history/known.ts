@@ -47,8 +47,8 @@ export function cutOf({ clusterId, committed }: KnownCluster, view: DatabaseView
   return shorter.includes(leader) && shorter.length >= majority(configured.length) ? log.end - 1 : undefined;
 }
 
-/** A caller that observes all the time stores a new index this seldom, in ms. */
-const INDEX_EVERY_MS = 10_000;
+/** A caller that observes all the time stores a new index this seldom, in ms. A keeper must not miss one of its rounds. */
+const INDEX_EVERY_MS = 5_000;
 
 function committedAfter(before: DatabaseHistory, view: DatabaseView, atMs: number): Committed | undefined {
   const { committed, samples } = before;

@@ -48,3 +48,10 @@ test("only a copy that can have the lost entries is named", () => {
   expect(lossOf(knowing(101, 7), withCopy(AT_MS - 1_000))[1]).toContain("/db/sb.db.backup-1");
   expect(lossOf(knowing(101, 7), withCopy(AT_MS - 3_600_000))).toHaveLength(1);
 });
+
+test("a caller that observes every 10 s remembers the commit of each observation", () => {
+  const { history } = track(undefined, new SampleCluster().observation());
+  const before = { ...history.databases["OVN_Southbound"]!, committed: { index: 90, term: 7, atMs: AT_MS - 9_000 } };
+  const after = track({ version: 1, databases: { OVN_Southbound: before } }, new SampleCluster().observation()).history;
+  expect(after.databases["OVN_Southbound"]?.committed?.index).toBe(100);
+});
