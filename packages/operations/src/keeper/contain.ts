@@ -11,6 +11,7 @@ import { planOf, type Proposal } from "./proposal.ts";
 import { isAccidental, unseen } from "./wanted.ts";
 
 export const CONTAIN = "contain";
+export const RESUME = "resume ovn-northd";
 
 /** Proposes to stop the accidental clusters that a recovery would give up, or else to end a pause that is no longer needed. */
 export function proposeContainment(
@@ -58,5 +59,5 @@ function proposeResume(site: Site, facts: RecoveryFacts, decisions: readonly Dec
   const { context } = pictureOf(site, hosts, decisions, { northd: NO_NORTHD_NEEDS });
   const title = `resume ovn-northd on ${namesOf(paused)}`;
   const plan = { ...planOf(observation, decisions, title, resumeSteps(context, paused)), id: hosts.id };
-  return [{ right: CONTAIN, key: "resume ovn-northd", plan }];
+  return [{ right: CONTAIN, key: RESUME, plan }];
 }

@@ -6,7 +6,7 @@ import type { RecoveryFacts } from "../planners/recover/plan.ts";
 import { summarize } from "../planners/recover/summary.ts";
 import type { Decision } from "../steps/decision.ts";
 import { unfinishedRecords } from "../plan/record.ts";
-import { CONTAIN, proposeContainment } from "./contain.ts";
+import { CONTAIN, proposeContainment, RESUME } from "./contain.ts";
 import { proposeRebuild, REBUILD } from "./rebuild.ts";
 import type { Volumes } from "./volumes.ts";
 import { reasonForPerson, retiredAddresses, stillListed, wantedRepairs } from "./wanted.ts";
@@ -109,7 +109,7 @@ function examine(site: Site, facts: Facts): Examined {
   if (!mayDo(site, CONTAIN) && !mayDo(site, REBUILD)) return examineRepairs(site, facts);
   const { actions } = facts;
   const decisions = decide(site, facts.observation, facts);
-  const rest = examineRebuild(site, facts, decisions) ?? examineRepairs(site, facts);
+  const rest = examineRebuild(site, facts, decisions) ?? examineRepairs(site, facts, decisions);
   if (!mayDo(site, CONTAIN)) return rest;
   const hasContained = actions.some(({ key }) => key.startsWith(CONTAIN));
   const first = proposeContainment(site, facts, decisions, hasContained).filter(
@@ -138,12 +138,14 @@ function forPerson(decisions: readonly Decision[], reason: string): Examined {
   return { proposals: [], problem: wrong.includes(reason) ? wrong : [wrong, reason].filter(Boolean).join("; ") };
 }
 
-function examineRepairs(site: Site, facts: Facts): Examined {
+/** `whole`: the decisions from all facts, if they are at hand. */
+function examineRepairs(site: Site, facts: Facts, whole?: readonly Decision[]): Examined {
   const { observation, history, rows, hosts, actions, volumes = {} } = facts;
   const retired = retiredAddresses(site, observation);
   // Without the births of clusters, one with rows is never taken for an accident, so only `contain` gives up rows.
   const evidence = mayDo(site, CONTAIN) ? facts : { history, rows, hosts };
-  const decisions = decide(site, observation, { ...evidence, stopped: retired });
+  const reused = evidence === facts && retired.length === 0 ? whole : undefined;
+  const decisions = reused ?? decide(site, observation, { ...evidence, stopped: retired });
   const [reason] = decisions.flatMap(
     (decision) =>
       reasonForPerson(decision, (key) => triesOf(key, actions) === "unfinished", volumes) ??
@@ -193,7 +195,9 @@ function choose(
     return { state: "waiting", text: `collecting evidence for: ${title}` };
   if (inVain !== undefined) return { state: "stopped", text: `this was tried today, and is needed again: ${title}` };
   if (!mayDo(site, next.right)) return { ...next, state: "proposing", text: title };
-  if (today.length >= limitsOf(site).actionsPerDay && triesOf(next.key, actions) !== "unfinished")
+  // The end of the budget must not leave ovn-northd paused.
+  const isOwed = next.key === RESUME || triesOf(next.key, actions) === "unfinished";
+  if (today.length >= limitsOf(site).actionsPerDay && !isOwed)
     return { state: "stopped", text: `the ${today.length} actions of a day are used up, and this is needed: ${title}` };
   return { ...next, state: "acting", text: title };
 }

@@ -5,8 +5,9 @@ import { isRebuilt, type Rebuilt } from "../planners/recover/rebuild-steps.ts";
 import { summarize } from "../planners/recover/summary.ts";
 import type { Decision } from "../steps/decision.ts";
 import { isByHand } from "../plan/step.ts";
-import { namesOf } from "../survey/server.ts";
-import { changedVolume, type Volumes } from "./volumes.ts";
+import { hostFacts } from "../survey/facts.ts";
+import { namesOf, type Server } from "../survey/server.ts";
+import { changedVolume, unmountedId, type Volumes } from "./volumes.ts";
 import { mayDo, type Proposal, maintenanceOf } from "./proposal.ts";
 import { reasonForPerson, unseen, wantedRepairs } from "./wanted.ts";
 
@@ -38,13 +39,24 @@ export function proposeRebuild(
     maintenanceOf(site),
     ...plan.steps.filter(isByHand).map(({ title }) => `the site file has no command for this: ${title}`),
     ...decisions.filter(isRebuilt).map((decision) => doubtAboutSource(decision, facts, interrupted.length > 0)),
-    ...decisions.filter(isRebuilt).map((decision) => changedVolume(decision, decision.servers, volumes)),
+    ...decisions.map((decision) =>
+      isRebuilt(decision)
+        ? changedVolume(decision, untouched(decision, facts, interrupted), volumes)
+        : unmountedId(decision, volumes),
+    ),
     // An interrupted rebuild has stopped the servers and moved their files itself.
     interrupted.length > 0 ? undefined : beyondRights(site, decisions, volumes),
   ].filter((text) => text !== undefined);
   // Evidence is collected for a title, so this one is the same before and after a containment.
   const title = summarize(decisions).actions.join("; ") || "finish the interrupted rebuild";
   return reason ?? { right: REBUILD, key: REBUILD, plan: { ...plan, title } };
+}
+
+/** A folder with files of the first try is the one that was judged then, perhaps by another keeper. */
+function untouched({ key, servers }: Decision, { hosts }: RecoveryFacts, interrupted: readonly string[]): Server[] {
+  return servers.filter(
+    ({ name }) => !hostFacts(hosts, name, key)?.aside?.some(({ plan }) => interrupted.includes(plan)),
+  );
 }
 
 /** Returns why the source may lack writes that a disk or a backup has, or that the keeper has seen. */

@@ -1,12 +1,12 @@
 /** Tells a disk that was wiped from one that is not mounted yet. In both cases the folder is empty, but the second still has the rows. */
 import { type DiskFacts, diskOf, type History, type Observation } from "@ovnha/cluster/core";
 import type { Decision } from "../steps/decision.ts";
-import type { Server } from "../survey/server.ts";
+import { isSameAddress, type Server } from "../survey/server.ts";
 
 type Volume = NonNullable<DiskFacts["volume"]>;
 
-/** The file system on which each member last had a file of the site's own cluster, by `DATABASE MEMBER`. */
-export type Volumes = Readonly<Record<string, Volume>>;
+/** The file system on which each member last had a file of the site's own cluster, and the id in it, by `DATABASE MEMBER`. */
+export type Volumes = Readonly<Record<string, Volume & { readonly serverId?: string | undefined }>>;
 
 /** File systems that share a pool, as with ZFS, change their size a little all the time. */
 const SIZE_PART = 0.05;
@@ -19,28 +19,63 @@ function isSame(before: Volume | undefined, now: Volume | undefined): boolean {
 
 /** Returns `before` itself if the observation shows nothing new. */
 export function learnVolumes(before: Volumes, { databases }: Observation, history: History): Volumes {
-  const news = databases.flatMap(({ database, members }) =>
-    members.flatMap((seen) => {
+  const news = databases.flatMap(({ database, members }) => {
+    const { clusterId } = history.databases[database] ?? {};
+    const disks = members.map(diskOf);
+    const mayBeListed = (id: string): boolean =>
+      disks.some((disk) => disk === undefined || (isOwn(disk.file, clusterId) && id in (disk.file?.servers ?? {})));
+    return members.flatMap((seen) => {
       const { file, volume } = diskOf(seen) ?? {};
       const name = `${database} ${seen.member}`;
-      const isOwn = file?.clusterId !== undefined && file.clusterId === history.databases[database]?.clusterId;
-      return isOwn && volume !== undefined && !isSame(before[name], volume) ? [[name, volume] as const] : [];
-    }),
-  );
+      const known = before[name];
+      if (!isOwn(file, clusterId) || volume === undefined) return [];
+      // A start script also joins from the folder below a mount point, with a new id.
+      const isNews =
+        known?.serverId === file?.serverId
+          ? !isSame(known, volume)
+          : known?.serverId === undefined || !mayBeListed(known.serverId);
+      return isNews ? [[name, { ...volume, serverId: file?.serverId }] as const] : [];
+    });
+  });
   return news.length === 0 ? before : { ...before, ...Object.fromEntries(news) };
 }
 
-/** Returns why one of these servers may still have its file on a disk that the keeper does not see. */
+function isOwn(file: DiskFacts["file"], clusterId: string | undefined): boolean {
+  return file?.format === "clustered" && clusterId !== undefined && file.clusterId === clusterId;
+}
+
+/** Returns why one of these servers may still have its file on a disk that the keeper does not see. Each needs a proof. */
 export function changedVolume(
   { database, clusterId }: Decision,
   servers: readonly Server[],
   volumes: Volumes,
 ): string | undefined {
-  const doubtful = servers.find(
-    ({ name, disk, file }) => file?.clusterId !== clusterId && !isSame(volumes[`${database} ${name}`], disk?.volume),
-  );
+  const doubtful = servers.find(({ name, disk, file }) => {
+    const known = volumes[`${database} ${name}`];
+    const hasKnownFile = isOwn(file, clusterId) && (known?.serverId ?? file?.serverId) === file?.serverId;
+    return !hasKnownFile && !isSame(known, disk?.volume);
+  });
   if (doubtful === undefined) return undefined;
   return volumes[`${database} ${doubtful.name}`] === undefined
     ? `this keeper has never seen the file of ${doubtful.name}, whose disk may not be mounted`
-    : `the folder of ${doubtful.name} is on another file system than before, so its disk may not be mounted`;
+    : elsewhere(doubtful, "before");
+}
+
+/** Returns why an id that the repair removes may come back with a disk. Unlike `changedVolume`, it needs a sign of that. */
+export function unmountedId({ database, servers, repair }: Decision, volumes: Volumes): string | undefined {
+  const removed = [...(repair?.ghosts ?? []), ...(repair?.renewals ?? []).flatMap(({ ids }) => ids)];
+  const [reason] = servers.flatMap((server) => {
+    const ids = removed.filter(({ address }) => isSameAddress(address, server.address));
+    const [known, now] = [volumes[`${database} ${server.name}`], server.disk?.volume];
+    if (ids.length === 0 || now === undefined) return [];
+    if (known !== undefined && !isSame(known, now)) return elsewhere(server, "before");
+    const wasSeen = ids.some(({ id }) => known?.serverId?.startsWith(id));
+    const hasOwnDisks = servers.some((other) => other.disk?.volume?.isRoot === false);
+    return !wasSeen && now.isRoot && hasOwnDisks ? elsewhere(server, "that of other members") : [];
+  });
+  return reason;
+}
+
+function elsewhere({ name }: Server, than: string): string {
+  return `the folder of ${name} is on another file system than ${than}, so its disk may not be mounted`;
 }

@@ -11,7 +11,7 @@ import {
 } from "@ovnha/cluster/core";
 import { namesOf, type Server } from "../survey/server.ts";
 import type { Renewal, ClusterRepair, Decision } from "../steps/decision.ts";
-import { changedVolume, type Volumes } from "./volumes.ts";
+import { changedVolume, unmountedId, type Volumes } from "./volumes.ts";
 
 /** One action that the cluster needs. */
 export interface Wanted {
@@ -59,7 +59,7 @@ export function reasonForPerson(
   const stored = repair.renewals.filter((renewal) => !hasNoDatabase(decision, renewal)).map(({ server }) => server);
   const meant = stored.filter((server) => !isAccidental(decision, server));
   if (meant.length > 0) return `the file of ${namesOf(meant)} would have to be replaced`;
-  const unmounted = changedVolume(decision, stored, volumes);
+  const unmounted = changedVolume(decision, stored, volumes) ?? unmountedId(decision, volumes);
   if (unmounted !== undefined) return unmounted;
   const added = repair.renewals
     .filter((renewal) => raisesMajority(repair, renewal) && !isUnfinished(`rejoin ${renewal.server.name}`))

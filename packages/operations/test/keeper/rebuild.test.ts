@@ -3,8 +3,9 @@ import { EMPTY_DATABASE, type History, type KeeperRight } from "@ovnha/cluster/c
 import { describe, expect, test } from "vitest";
 import { decideKeeper, type KeeperDecision, type KeeperEvidence, type KeeperFacts } from "../../src/core.ts";
 import { learnVolumes } from "../../src/keeper/volumes.ts";
+import type { MemberFacts } from "../../src/survey/facts.ts";
 import type { Survey } from "../../src/survey/survey.ts";
-import { aside, type More, plan, record, rivals, site, spares, surveyOf } from "../recovery/surveys.ts";
+import { aside, both, type More, plan, record, rivals, site, spares, surveyOf } from "../recovery/surveys.ts";
 import { CLUSTER, idOf, NB, OTHER, SB, type State } from "../rehearse/states.ts";
 
 /** The simulated logs end here. */
@@ -102,6 +103,33 @@ describe("contain", () => {
     expect(stepsOf(last((state) => state, { ...PAUSED, actions: [did("contain m1")] }))).toEqual(["resume"]);
     expect(last((state) => state, PAUSED).state).toBe("idle");
   });
+
+  test("ends its pause also when the actions of the day are used up", () => {
+    const actions = [1, 2, 3, 4, 5, 6].map((n) => did(`contain m${n}`));
+    expect(last((state) => state, { ...PAUSED, actions })).toMatchObject({ state: "acting", key: "resume ovn-northd" });
+  });
+});
+
+describe("a disk that may not be mounted", () => {
+  const ROOT = { ...DISK, isRoot: true };
+  const wiped = (state: State) => state.with("wiped", 1);
+
+  test("keeps its id, also with a keeper that has never seen it", () => {
+    expect(last(wiped)).toMatchObject({ state: "acting", key: "rejoin m1" });
+    expect(last(wiped, { volumes: {} })).toMatchObject({ state: "acting", key: "rejoin m1" });
+    expect(last(wiped, { m1: ROOT }).text).toContain("than before, so its disk may not be mounted");
+    expect(last(wiped, { m1: ROOT, volumes: {} }).text).toContain("than that of other members");
+  });
+
+  test("is remembered for as long as its id is listed, whatever has joined from the empty folder", () => {
+    const name = `${NB} m1`;
+    const { observation } = onDisks(healthy, () => ROOT);
+    const after = (serverId: string | undefined) =>
+      learnVolumes({ [name]: { ...DISK, serverId } }, observation, seen());
+    expect(after(VOLUMES[`${NB} m2`]?.serverId)[name]).toMatchObject(DISK);
+    expect(after(idOf(77))[name]).toMatchObject(ROOT);
+    expect(after(VOLUMES[name]?.serverId)[name]).toMatchObject(ROOT);
+  });
 });
 
 describe("rebuild", () => {
@@ -150,5 +178,21 @@ describe("rebuild", () => {
     expect(last(moved, { ...left, actions: [first] })).toMatchObject({ state: "acting", key: "rebuild" });
     expect(last(moved, { ...left, actions: [first, did("rebuild", "begun", "0000bbbb")] }).state).toBe("stopped");
     expect(last(moved, left).state).toBe("needs-person");
+  });
+
+  test("is finished by a keeper without a memory, if each folder has files of the first try", () => {
+    const file = { plan: "0000aaaa", state: "ready", path: "/db/ready/db", sizeBytes: 1, modifiedMs: 0 } as const;
+    const withFiles = (facts: MemberFacts): MemberFacts =>
+      facts.reachable ? { ...facts, databases: both({ ...facts.databases.nb!, aside: [file] }) } : facts;
+    const moved = (state: State) => state.with("wiped", 1, 2, 3);
+    const left = {
+      hosts: { records: [record("moved")] },
+      setAside: aside("old", { index: LAST, term: 7 }),
+      actions: [did("rebuild", "begun")],
+      history: undefined,
+      volumes: {},
+    };
+    expect(last(moved, { ...left, member: withFiles })).toMatchObject({ state: "acting", key: "rebuild" });
+    expect(last(moved, left).text).toContain("may not be mounted");
   });
 });

@@ -12,7 +12,10 @@ export interface Recollection {
 const FILE = "keeper-recollection";
 const schema = z.object({
   version: z.literal(1),
-  volumes: z.record(z.string(), z.object({ type: z.string(), sizeBytes: z.number(), isRoot: z.boolean() })),
+  volumes: z.record(
+    z.string(),
+    z.object({ type: z.string(), sizeBytes: z.number(), isRoot: z.boolean(), serverId: z.string().optional() }),
+  ),
   rebuilt: z.object({ id: z.string(), atMs: z.number() }).optional(),
 });
 
