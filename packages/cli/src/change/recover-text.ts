@@ -12,6 +12,7 @@ import { quoted, siteArguments } from "../site/site.ts";
 import type { RiskFlags } from "../terminal/risk.ts";
 import { ownRemedy, type Stopped } from "./operate.ts";
 import type { RecoveryFlags } from "./recover-facts.ts";
+import type { StageFlags } from "./restore-parts.ts";
 import { count, duration, print } from "../terminal/text.ts";
 
 type Examined = Pick<Examination, "causes" | "notices">;
@@ -50,13 +51,17 @@ export function printSummary(terminal: Terminal, plan: RecoveryPlan, examined: E
   say("Takes", [`about ${duration(Math.ceil(plan.estimatedMs / 10_000 || 1) * 10_000)}; ${rehearsalText(plan)}`]);
 }
 
-type Flags = RecoveryFlags & RiskFlags;
+type Flags = RecoveryFlags & RiskFlags & StageFlags;
+
+const isAwaited = ({ code }: PlanFinding): boolean => code === "NOT_RESYNCHRONIZED";
 
 /** The command again, with the answers that were given before and those that the questions offer. */
 function commandOf(flags: Flags, questions: readonly PlanFinding[]): string {
   const given = [
     ...(flags.stopped ?? []).map((name) => ["--stopped", name]),
     ...(flags.accept ?? []).filter((risk) => risk !== "lose-writes").map((risk) => ["--accept", risk]),
+    ...(flags.resynchronized === true ? [["--resynchronized"]] : []),
+    ...(flags.northboundFirst === true && !questions.some(isAwaited) ? [["--northbound-first"]] : []),
   ];
   const answers = [...given, ...questions.flatMap((question) => (question.flags ? [question.flags] : []))];
   // An answer must not reach the other database. Without one, the whole site is the better choice.
@@ -74,7 +79,7 @@ export function printQuestions(terminal: Terminal, questions: readonly PlanFindi
   // The next recovery is for a host that is back, so it must no longer be called stopped.
   const next = questions.every(({ code }) => code === "LEFT_OUT") ? { ...flags, stopped: [] } : flags;
   const [again, agreeing] = [commandOf(next, []), commandOf(next, questions)];
-  if (again === agreeing) terminal.out(`When that is done, run:\n  ${again}\n`);
+  if (again === agreeing || questions.every(isAwaited)) terminal.out(`When that is done, run:\n  ${agreeing}\n`);
   else
     terminal.out(
       `When that is done, run:\n  ${again}\nOr, only if you agree to what is offered above:\n  ${agreeing}\n`,

@@ -19,9 +19,13 @@ import { print } from "../terminal/text.ts";
 import { type ChangeFlags, executeShown, exitOf, resultJson } from "./operate.ts";
 import { addRecoveryOptions, knownOf, type RecoveryFlags } from "./recover-facts.ts";
 import { printEnd, printQuestions, printSummary } from "./recover-text.ts";
+import { addStageOptions, type StageFlags } from "./restore-parts.ts";
 import { reachFiles } from "./workloads.ts";
 
-type Flags = ChangeFlags & RecoveryFlags & RiskFlags & { readonly resume?: boolean; readonly undo?: boolean };
+type Flags = ChangeFlags &
+  RecoveryFlags &
+  RiskFlags &
+  StageFlags & { readonly resume?: boolean; readonly undo?: boolean };
 
 const LOSSES = ["SECOND_CLUSTER", "NEWER_FILE"] as const;
 
@@ -33,7 +37,11 @@ recovery that was interrupted, on any machine.
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   const risks = [...LOSSES.map(riskName), "lose-writes"];
-  addRiskOption(addConfirmOptions(addRecoveryOptions(command)), "accept a loss that recover has named", risks)
+  addRiskOption(
+    addStageOptions(addConfirmOptions(addRecoveryOptions(command))),
+    "accept a loss that recover has named",
+    risks,
+  )
     .addOption(new Option("--resume", "continue the last recovery").conflicts("undo"))
     .option("--undo", "take back the last recovery")
     .option("--json", "print JSON")
@@ -90,6 +98,8 @@ async function prepare(site: Site, flags: Flags, terminal: Terminal): Promise<Pr
     stateFolder: memoryOf(site, terminal).folder,
     stopped: flags.stopped,
     accept: LOSSES.filter((code) => flags.accept?.includes(riskName(code))),
+    northboundFirst: flags.northboundFirst,
+    resynchronized: flags.resynchronized,
     resume: flags.resume,
     undo: flags.undo === true && (flags.accept?.includes("lose-writes") === true ? "lose writes" : true),
     variationsMax,

@@ -6,7 +6,20 @@ import { type Site, tlsOf } from "@ovnha/cluster";
 import { DATABASE_KEYS, DATABASE_NAMES } from "@ovnha/cluster/core";
 import type { FreshBackup, PlanCode } from "@ovnha/operations";
 import { ACCEPTABLE } from "@ovnha/operations/core";
+import { type Command, Option } from "commander";
 import { riskName } from "../terminal/risk.ts";
+
+export type StageFlags = { readonly northboundFirst?: boolean; readonly resynchronized?: boolean };
+
+export function addStageOptions(command: Command): Command {
+  return command
+    .addOption(
+      new Option("--northbound-first", "keep newer ports online until you confirm").conflicts(["resume", "undo"]),
+    )
+    .addOption(
+      new Option("--resynchronized", "confirm that Northbound has them again").conflicts(["northboundFirst", "undo"]),
+    );
+}
 
 /** The codes of refusals that `--accept` names. */
 export function acceptedCodes(names: readonly string[] = []): PlanCode[] {

@@ -3,7 +3,15 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { readSite, type Site } from "@ovnha/cluster";
 import { diskOf, type Observation, statusOf } from "@ovnha/cluster/core";
-import { type Plan, type PlanState, planRestore, readOperation, readSource, renderPlan } from "@ovnha/operations";
+import {
+  type Plan,
+  type PlanState,
+  planRestore,
+  readOperation,
+  readSource,
+  renderPlan,
+  type RestorePlan,
+} from "@ovnha/operations";
 import { rehearseInSurvey, surveySite } from "@ovnha/operations/site";
 import { ACCEPTABLE, PlanError } from "@ovnha/operations/core";
 import type { Command } from "commander";
@@ -11,7 +19,7 @@ import { findBackups } from "../backup/folder.ts";
 import { memoryOf } from "../site/memory.ts";
 import type { CommandContext } from "../command.ts";
 import { addConfirmOptions, confirm } from "../terminal/confirm.ts";
-import { namedSite, orKubeOvn } from "../site/site.ts";
+import { namedSite, orKubeOvn, quoted, siteArguments } from "../site/site.ts";
 import { UsageError } from "../terminal/errors.ts";
 import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
@@ -19,10 +27,11 @@ import { addRiskOption, type RiskFlags, riskName } from "../terminal/risk.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { print as printText } from "../terminal/text.ts";
 import { carryOut, type ChangeFlags, operate } from "./operate.ts";
-import { acceptedCodes, freshBackup } from "./restore-parts.ts";
+import { acceptedCodes, addStageOptions, freshBackup, type StageFlags } from "./restore-parts.ts";
 import { reachFiles } from "./workloads.ts";
 
 type Flags = ChangeFlags &
+  StageFlags &
   RiskFlags & {
     readonly rebuildSb?: boolean;
     readonly committedOnly?: boolean;
@@ -33,12 +42,11 @@ type Flags = ChangeFlags &
   };
 
 const HELP = `
-Without a site file, the copy beside the backup describes the members.
-Example: ovnha restore /var/backups/ovn`;
+Without a site file, the copy beside the backup describes the members.`;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   const risks = [...[...ACCEPTABLE].map(riskName), "lose-writes"];
-  addRiskOption(addConfirmOptions(command), "go on in spite of a refusal, by its code", risks)
+  addRiskOption(addStageOptions(addConfirmOptions(command)), "go on in spite of a refusal, by its code", risks)
     .argument("[sources...]", "backups or members' files, or a folder or archive of them")
     .option("--site <file>", "the site file, which describes the cluster")
     .option("--rebuild-sb", "let ovn-northd make a new Southbound database")
@@ -83,6 +91,8 @@ async function begin(given: readonly string[], flags: Flags, terminal: Terminal)
     accept: acceptedCodes(flags.accept),
     includeUncommitted: flags.committedOnly !== true,
     rebuildSouthbound: flags.rebuildSb,
+    northboundFirst: flags.northboundFirst,
+    resynchronized: flags.resynchronized,
     electionTimerMs: typeof timer === "number" ? timer : timerIn(survey.observation),
   });
   const plan = await rehearseInSurvey(planned, site, survey, { signal, variationsMax: terminal.variationsMax });
@@ -91,8 +101,17 @@ async function begin(given: readonly string[], flags: Flags, terminal: Terminal)
     takesBack: true,
     freshBackup: freshBackup(plan.workFolder, site),
   });
-  if (code === EXIT.good && flags.dryRun !== true) await recordClusters(site, plan.databases, terminal);
+  if (code === EXIT.good && flags.dryRun !== true) {
+    await recordClusters(site, plan.databases, terminal);
+    printNext(terminal, plan, flags);
+  }
   return code;
+}
+
+function printNext(terminal: Terminal, { next }: Partial<RestorePlan>, flags: Flags): void {
+  if (next === undefined || flags.json === true) return;
+  printText(terminal, `\n${next.text}.\nLeft for you: ${next.remedy}.\n`);
+  terminal.out(`When that is done, run:\n  ovnha ${next.flags?.map(quoted).join(" ")}${siteArguments(flags)}\n`);
 }
 
 /** The longest election timer that a member has, so that a restore never makes a cluster less patient than it was. */
@@ -165,6 +184,7 @@ async function goOn(workFolder: string, flags: Flags, terminal: Terminal): Promi
   });
   const isChanged = plan.kind === "restore" && state.closed === (isUndo ? "done" : undefined);
   if (code === EXIT.good && isChanged) await recordClusters(site, plan.databases, terminal);
+  if (code === EXIT.good && !isUndo) printNext(terminal, plan, flags);
   return code;
 }
 

@@ -5,6 +5,13 @@ import type { Leftovers, NoticeDefinition, NoticeFacts } from "./types.ts";
 const FINISH = "A recovery finishes the plan from any machine, and asks before it acts.";
 const KEEP_PODS = "Do not delete these pods: a server that starts without its file can create an empty cluster.";
 
+const HELD = "Southbound is left as it was and ovn-northd is paused, so that the chassis keep their flows.";
+const AWAITS_RESYNC = {
+  remedy:
+    "Restart no ovn-controller and no ovn-northd. When Neutron or Kubernetes has written its ports again, confirm that.",
+  command: ["ovnha", "recover", "--resynchronized"],
+};
+
 function planSentence({ name, by, atMs }: Leftovers["plans"][number]): string {
   const time = atMs === undefined ? "" : ` of ${new Date(atMs).toISOString().slice(0, 19)}Z`;
   return `The ${name}${time}${by === undefined ? "" : `, by ${JSON.stringify(by)},`} is not finished, and no process is seen to work on it.`;
@@ -35,6 +42,9 @@ export const planUnfinished: NoticeDefinition = {
     const { leftovers, verdict } = facts;
     if (leftovers === undefined) return undefined;
     const { plans, pods } = leftovers;
+    const staged = plans.find(({ awaitsResync }) => awaitsResync);
+    if (staged !== undefined)
+      return { ...AWAITS_RESYNC, text: `The ${staged.name} has restored Northbound first. ${HELD}` };
     const paused = pausedMembers(facts);
     const hasPaused = plans.some(({ isPaused }) => isPaused);
     const frozen = podSentences(leftovers, "controllers");

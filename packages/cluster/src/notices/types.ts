@@ -77,6 +77,8 @@ export type Leftovers = {
     /** The plan has paused or stopped ovn-northd, or has stopped the controllers. */
     readonly isPaused?: boolean | undefined;
     readonly isFrozen?: boolean | undefined;
+    /** It has restored Northbound first, and waits for the operator. */
+    readonly awaitsResync?: boolean | undefined;
   }[];
   readonly pods: readonly { readonly name: string; readonly keepsAway: "databases" | "controllers" }[];
   /** The members remember a plan, finished or not. */

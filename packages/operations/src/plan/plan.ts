@@ -90,6 +90,10 @@ export interface RestorePlan extends Plan {
   readonly members: readonly PlannedMember[];
   readonly sources: readonly PlannedSource[];
   readonly clients: readonly ClientReset[];
+  /** What the plan costs, in words. */
+  readonly losses?: readonly string[];
+  /** What the operator does after a first stage. Its `flags` are all arguments of the command for the second one. */
+  readonly next?: PlanFinding;
 }
 
 export type PlanCode =
@@ -145,6 +149,7 @@ export type PlanCode =
   | "OWNER_UNKNOWN"
   | "LOCK_UNKNOWN"
   | "STILL_ALIVE"
+  | "NOT_RESYNCHRONIZED"
   | "NOT_THE_MEMBER"
   | "NO_COMMANDS"
   | "TOOL_MISSING"

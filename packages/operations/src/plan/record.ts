@@ -54,6 +54,8 @@ export interface PlanRecord {
   readonly supersedes: readonly string[];
   /** It leaves a database as it is, so the work of the plans that it supersedes is not over with it. */
   readonly isPartial?: boolean | undefined;
+  /** It has restored Northbound first. Its work is not over until a later plan has brought back Southbound and ovn-northd. */
+  readonly awaitsResync?: boolean | undefined;
   readonly undoes?: string | undefined;
   /** See `Plan.accidental`. An operator who has put their files back has withdrawn that verdict. */
   readonly accidental?: readonly string[] | undefined;
@@ -95,6 +97,7 @@ export const recordSchema: z.ZodType<PlanRecord> = z.object({
   isFrozen: z.boolean(),
   supersedes: z.array(id),
   isPartial: z.boolean().optional(),
+  awaitsResync: z.boolean().optional(),
   undoes: id.optional(),
   accidental: z.array(clusterId).optional(),
 });
@@ -125,6 +128,7 @@ export function recordOf(plan: Plan, site: Site, state: PlanState): PlanRecord |
     isFrozen: hasBegun(state, "freeze") && !hasFinished(state, "thaw"),
     supersedes,
     isPartial: plan.kind === "recovery" && !undoes && databasesOf(site).some((key) => !state.steps.has(`prove.${key}`)),
+    ...(state.steps.has("await") && { awaitsResync: true }),
     undoes,
     accidental: state.undoing && hasMoved ? undefined : plan.accidental,
   };
@@ -196,7 +200,8 @@ export function follows(later: PlanRecord, earlier: PlanRecord): boolean {
 
 /** Returns the plans that have changed something and have not ended, unless a later plan has ended their work. */
 export function unfinishedRecords(records: readonly PlanRecord[]): PlanRecord[] {
-  const hasEnded = ({ stage }: PlanRecord): boolean => stage === "done" || stage === "undone";
+  const hasEnded = ({ stage, awaitsResync }: PlanRecord): boolean =>
+    stage === "undone" || (stage === "done" && awaitsResync !== true);
   return records.filter(
     (record) =>
       !hasEnded(record) &&

@@ -2,7 +2,7 @@
 import { type ClientReset, DATABASE_NAMES } from "@ovnha/cluster/core";
 import type { Plan, PlanFinding, RestorePlan } from "./plan.ts";
 import { isByHand, type Step } from "./step.ts";
-import { actionText, checkText, commandText, NEWER_PORTS, placeText, visible } from "./text.ts";
+import { actionText, checkText, commandText, placeText, visible } from "./text.ts";
 
 export type RenderFormat = "text" | "markdown" | "json";
 
@@ -90,7 +90,7 @@ function remedyLine(remedy: string | undefined): string[] {
 }
 
 function restoreFacts(plan: Plan & Partial<RestorePlan>): string[] {
-  const { members = [], sources = [], profile, workFolder } = plan;
+  const { members = [], sources = [], losses = [], profile, workFolder } = plan;
   if (workFolder === undefined || profile === undefined) return [];
   return [
     `plan ${plan.id} of ${new Date(plan.createdMs).toISOString()}, layout ${profile}, work folder ${workFolder}`,
@@ -102,7 +102,7 @@ function restoreFacts(plan: Plan & Partial<RestorePlan>): string[] {
       ({ database, path, at, what, sha256 }) =>
         `source of ${DATABASE_NAMES[database]}: ${path} ${placeText(at)}: ${what}; SHA-256 ${sha256}`,
     ),
-    ...(sources.length === 0 ? [] : [`loses the writes since the source, and ${NEWER_PORTS}`]),
+    ...losses.map((loss) => `loses ${loss}`),
   ];
 }
 

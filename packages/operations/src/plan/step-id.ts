@@ -24,6 +24,7 @@ export type SiteStepId =
   | "reset"
   | "clients"
   | "backup"
+  | "await"
   | "gate"
   | "find";
 

@@ -212,6 +212,9 @@ export function folderCommand(path: string): string[] {
   return ["mkdir", "-p", "-m", path.includes("/.ovnha-") ? "0755" : "0700", path];
 }
 
-/** What every plan from a backup costs, because the chassis accept the restored rows at once. */
-export const NEWER_PORTS =
-  "the traffic of newer ports, which go offline until Neutron, Kubernetes or whatever created them has written them again";
+/** What else an undo costs, if its plan has given up a cluster that wiped members had created. */
+export function accidentText(accidental: readonly string[] = []): string {
+  return accidental.length === 0
+    ? ""
+    : "; it also puts the accidental cluster back, and a chassis that accepts that one drops its flows, as Kube-OVN's do";
+}

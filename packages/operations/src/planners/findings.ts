@@ -49,6 +49,11 @@ export class Findings {
     this.#accept = new Set(accept);
   }
 
+  /** The flags that accept the same risks again. */
+  get accepted(): string[] {
+    return [...this.#accept].flatMap((code) => ["--accept", riskOf(code)]);
+  }
+
   refuse(code: PlanCode, text: string, remedy: string): void {
     const accepted = `${text} (accepted)`;
     if (this.blockers.some((known) => known.text === text)) return;

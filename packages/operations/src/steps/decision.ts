@@ -56,6 +56,8 @@ export interface Decision {
   readonly accidental?: readonly string[];
   /** Of Northbound: it is not settled which one is the real one, so nothing is done to Southbound or to ovn-northd. */
   readonly isOpen?: boolean;
+  /** Of Southbound: it is left as it is, and ovn-northd paused, until the operator has resynchronized Northbound. */
+  readonly isHeld?: boolean;
   /** A table of the clusters that were found, if there are several. */
   readonly comparison?: readonly string[];
   readonly repair?: ClusterRepair;

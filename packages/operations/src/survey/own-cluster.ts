@@ -93,6 +93,9 @@ function isAccident(id: string, real: string, candidates: Candidates): boolean {
 /** Whether a plan of the last day had begun to give the cluster up. Clients have gone on writing to it since. */
 function isBeingGivenUp(id: string, real: string, { evidence, nowMs }: Candidates): boolean {
   const records = evidence.hosts?.records ?? [];
+  // The first stage of a restore has left this Southbound running, however long the resynchronization takes.
+  if (unfinishedRecords(records).some(({ awaitsResync, accidental }) => awaitsResync && accidental?.includes(id)))
+    return true;
   return [...unfinishedRecords(records), ...records.filter(({ accidental }) => accidental?.includes(id))].some(
     ({ atMs, successions }) =>
       Math.abs(nowMs - atMs) < DAY_MS &&

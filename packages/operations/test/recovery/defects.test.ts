@@ -215,7 +215,10 @@ describe("a rebuild", () => {
     });
     expect(plan(none, {}, { history, backups })).toMatchObject({
       actions: ["[nb] restore nb.db"],
-      losses: [expect.stringContaining("19:59:00 UTC (the backup has 2 rows); the traffic of newer ports")],
+      losses: [
+        expect.stringContaining("19:59:00 UTC (the backup has 2 rows)"),
+        expect.stringContaining("traffic of newer ports"),
+      ],
     });
     expect(codes(plan(none, {}, { history, backups: [SOURCE] }))).toEqual(["NO_FILE"]);
     const handMade = [{ database: "nb", path: "/backups/by-hand.gz", modifiedMs: SOURCE.takenMs + 1 }] as const;

@@ -153,6 +153,22 @@ describe("ovn-northd", () => {
     expect(planned.actions).toEqual(["[nb, sb] start m3", "start ovn-northd on m3"]);
   });
 
+  it("is reset without the other clients unless the examination has seen a refusal", () => {
+    const clients = ["ovn-northd", "agents"].map((who) => ({
+      who,
+      command: ["reset"] as const,
+      note: "",
+      at: "here" as const,
+    }));
+    const resetIn = (...codes: string[]) => {
+      const notices = codes.map((code) => ({ code })) as unknown as More["notices"];
+      const survey = surveyOf((healthy) => healthy, { hosts: all("cut off"), hadNorthd: true, notices });
+      const planned = planRecovery({ ...site, profile: { ...site.profile, clients } }, survey, { resetClients: true });
+      return actionsIn(planned).flatMap((action) => (action.kind === "reset" ? action.who : []));
+    };
+    expect([resetIn(), resetIn("northd-stale")]).toEqual([["ovn-northd"], ["ovn-northd", "agents"]]);
+  });
+
   it("is not reset while a member that may have another cluster cannot be seen", () => {
     const planned = plan(
       surveyOf((state) => state.with("unreachable", 3), { hosts: all("cut off") }),

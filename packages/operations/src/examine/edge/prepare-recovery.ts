@@ -21,7 +21,7 @@ import type { Examination } from "./examination.ts";
 import { Examiner } from "./examine.ts";
 
 export type RecoveryRequest = Pick<SiteSurveyOptions, "databases" | "history" | "accepted" | "signal"> &
-  Pick<RecoveryOptions, "stopped" | "accept"> &
+  Pick<RecoveryOptions, "stopped" | "accept" | "northboundFirst" | "resynchronized"> &
   Pick<RehearsePlanOptions, "variationsMax"> & {
     /** An absolute folder on this machine for the journals and the memory of this site. `stateFolder(site)` is that of `ovnha`. */
     readonly stateFolder: string;
@@ -156,11 +156,12 @@ function newPlan(
   survey: Survey,
   others: readonly UnderWay[],
   last: LastRecovery | undefined,
-  { stopped, accept }: RecoveryRequest,
+  { stopped, accept, northboundFirst, resynchronized }: RecoveryRequest,
 ): RecoveryPlan {
   const unfinished = others.flatMap(({ state, plan }) => (state === "unfinished" && plan !== undefined ? [plan] : []));
   const hasStaleClients = last !== undefined && owesReset(last);
-  return planRecovery(site, survey, { stopped, accept, resetClients: true, unfinished, hasStaleClients });
+  const answers = { stopped, accept, northboundFirst, resynchronized };
+  return planRecovery(site, survey, { ...answers, resetClients: true, unfinished, hasStaleClients });
 }
 
 /** Whether a cluster with a low log index was put in place, and its clients were not reset. */

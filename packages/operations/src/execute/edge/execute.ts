@@ -1,6 +1,7 @@
 /** Executes a plan, or takes it back, with a journal from which any later process can continue. */
 import { isAbsolute } from "node:path";
 import { BackupError } from "@ovnha/backup/core";
+import { accidentText } from "../../plan/text.ts";
 import { PlanError } from "../../plan/error.ts";
 import { observe } from "@ovnha/cluster";
 import { ClusterError, type Command, HERE, type Observation } from "@ovnha/cluster/core";
@@ -88,7 +89,7 @@ export async function execute(plan: Plan, options: ExecuteOptions): Promise<Resu
   await members.refuseOvertaken(state);
   if (direction === "undo" && hasServed(plan, state)) {
     if (!state.undoing) await checkOldFiles(plan, places);
-    if (options.undo !== "lose writes") throw wouldLoseWrites();
+    if (options.undo !== "lose writes") throw wouldLoseWrites(plan);
   }
 
   const notes: string[] = [];
@@ -293,10 +294,10 @@ function refuse(move: Move): void {
   if (move.kind === "refused") throw new PlanError("REFUSED", move.reason, { remedy: move.remedy });
 }
 
-function wouldLoseWrites(): PlanError {
+function wouldLoseWrites({ accidental }: Plan): PlanError {
   return new PlanError(
     "REFUSED",
-    "new servers have been started, and an undo loses what clients have written to them",
+    `new servers have been started, and an undo loses what clients have written to them${accidentText(accidental)}`,
     {
       remedy: "take a backup first, then accept the loss: --accept lose-writes",
     },

@@ -9,6 +9,7 @@ import { thawStep } from "../../steps/new-cluster.ts";
 import { pauseSteps, resumeSteps, startNorthdStep } from "../../steps/northd.ts";
 import { resetSteps } from "../../steps/proof.ts";
 import { namesOf } from "../../survey/server.ts";
+import { AWAIT_STEP, isAwaited } from "../northbound-first.ts";
 import { type Picture, rebuildOf, renewalsOf, startsOf, stopAccidental } from "./picture.ts";
 import { hasNoPod, releaseStep, scaleStep } from "./pods.ts";
 
@@ -28,10 +29,18 @@ const rebuild = (isLate: boolean): RecoveryCase => ({
 
 const resume = (isLate: boolean): RecoveryCase => ({
   name: isLate ? "ovn-northd is paused, and only now the real Northbound is alone" : "ovn-northd is paused",
-  applies: ({ pause, northd, resumesLate }) => pause.length + northd.paused.length > 0 && resumesLate === isLate,
+  applies: ({ pause, northd, resumesLate, decisions }) =>
+    pause.length + northd.paused.length > 0 && resumesLate === isLate && !decisions.some(({ isHeld }) => isHeld),
   steps: ({ context, pause, northd }) => resumeSteps(context, [...pause, ...northd.paused]),
   says: () => "resume ovn-northd",
 });
+
+/** A needless reset costs ovn-northd nothing, but that of the chassis may restart them. */
+function resets({ context: { site }, decisions, northd, resetsClients }: Picture): Step[] {
+  const clients = site.profile.clients.filter(({ who }) => northd.isDoubtful !== true || who === "ovn-northd");
+  const members = decisions.flatMap(({ proved = [] }) => proved);
+  return resetSteps({ ...site, profile: { ...site.profile, clients } }, members, resetsClients);
+}
 
 export const CASES: readonly RecoveryCase[] = [
   {
@@ -68,13 +77,8 @@ export const CASES: readonly RecoveryCase[] = [
   },
   {
     name: "clients refuse the cluster, because they have seen a higher log index",
-    applies: ({ northd }) => northd.isStale,
-    steps: ({ context: { site }, decisions, resetsClients }) =>
-      resetSteps(
-        site,
-        decisions.flatMap(({ proved = [] }) => proved),
-        resetsClients,
-      ),
+    applies: (picture) => picture.northd.isStale && (picture.northd.isDoubtful !== true || resets(picture).length > 0),
+    steps: resets,
     says: ({ resetsClients }) =>
       resetsClients ? "reset the clients that refuse the cluster" : "print how to reset the clients",
   },
@@ -113,10 +117,17 @@ export const CASES: readonly RecoveryCase[] = [
     says: ({ northd }) => `start ovn-northd on ${namesOf(northd.stopped)}`,
   },
   {
+    name: "Northbound is restored first",
+    applies: ({ isFirstStage }) => isFirstStage,
+    steps: () => [AWAIT_STEP],
+    says: () => "leave Southbound and ovn-northd until you have resynchronized",
+  },
+  {
     name: "an earlier plan was interrupted",
     applies: ({ unfinished, decisions, context }) =>
       unfinished.length > 0 && decisions.filter(({ proved }) => proved).length === databasesOf(context.site).length,
     steps: () => [],
-    says: ({ unfinished }) => `finish the interrupted plan ${unfinished.join(", ")}`,
+    says: ({ unfinished, hosts }) =>
+      `finish the ${isAwaited(hosts.records) ? "" : "interrupted "}plan ${unfinished.join(", ")}`,
   },
 ];

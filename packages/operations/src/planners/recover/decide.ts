@@ -15,6 +15,7 @@ import { whyNoCluster } from "../../survey/unclustered.ts";
 import { namesOf, STANDALONE } from "../../survey/server.ts";
 import { isHeard, isInconsistent, type Situation, situationsOf } from "../../survey/situation.ts";
 import type { Evidence } from "../../survey/survey.ts";
+import { AWAITED, isAwaited, type StageOptions } from "../northbound-first.ts";
 import { isVoting, keepCluster } from "./keep-cluster.ts";
 import { guardOldRows, lostContent } from "./lost-content.ts";
 import { chooseRepair } from "./member-repair.ts";
@@ -27,23 +28,36 @@ import { type MemberRepair, withoutRecover } from "./repair.ts";
 export function decide(
   site: Site,
   observation: Observation,
-  evidence: Evidence = {},
+  evidence: Evidence & StageOptions = {},
   only?: readonly DatabaseKey[],
 ): Decision[] {
   const all = situationsOf(site, observation, evidence).map(decideDatabase);
   const north = all.find(({ key }) => key === "nb");
   const isChanged = (key: DatabaseKey): boolean => only?.includes(key) !== false;
   const isOpen = north?.isOpen === true || (!isChanged("nb") && (north?.givenUp?.length ?? 0) > 0);
+  const isHeld =
+    isAwaited(evidence.hosts?.records, evidence) ||
+    (evidence.northboundFirst === true && isChanged("nb") && north?.rebuild !== undefined);
   const decisions = all
-    .filter(({ key }) => isChanged(key))
-    .map((decision) => (decision.key === "sb" && isOpen ? leftAlone(decision, isChanged("nb")) : decision));
+    .filter(({ key }) => isChanged(key) || (key === "sb" && isHeld))
+    .map((decision) => {
+      if (decision.key !== "sb") return decision;
+      if (isOpen) return leftAlone(decision, isChanged("nb"));
+      return isHeld ? held(decision) : decision;
+    });
   return fitPods(site, decisions);
+}
+
+/** The verdict on an accidental cluster stays, because the next plan no longer sees the Northbound that was born with it. */
+function held(decision: Decision): Decision {
+  const { accidental = [] } = decision;
+  return { ...leftAlone(decision, true), isHeld: true, accidental, questions: [AWAITED] };
 }
 
 /** ovn-northd derives Southbound from whichever Northbound it reaches, so a Southbound that comes back could be erased. */
 function leftAlone(decision: Decision, isNorthAsked: boolean): Decision {
   const { repair: _repair, rebuild: _rebuild, proved: _proved, givenUp: _givenUp, ...rest } = decision;
-  const held: PlanFinding = {
+  const question: PlanFinding = {
     code: "SECOND_CLUSTER",
     text: "left as it is, because ovn-northd could erase it from the wrong Northbound",
     remedy: isNorthAsked ? "settle Northbound first" : "leave out --db",
@@ -53,7 +67,7 @@ function leftAlone(decision: Decision, isNorthAsked: boolean): Decision {
     isOpen: true,
     accidental: [],
     losses: [],
-    questions: decision.problems.length === 0 ? decision.questions : [held],
+    questions: decision.problems.length === 0 ? decision.questions : [question],
   };
 }
 

@@ -13,6 +13,8 @@ export interface NorthdNeeds {
   readonly paused: readonly SiteMember[];
   /** No instance translates, because each refuses a database as stale: it was rebuilt with a lower log index. */
   readonly isStale: boolean;
+  /** The examination has seen no such refusal, and the instances may only be looking for a new leader. */
+  readonly isDoubtful?: boolean;
   readonly problems: readonly string[];
   /** What keeps it from translating that no step can repair. */
   readonly questions: readonly PlanFinding[];
@@ -22,14 +24,14 @@ export const NO_NORTHD_NEEDS: NorthdNeeds = { stopped: [], paused: [], isStale: 
 
 export function northdNeeds(
   site: Site,
-  { hosts, hadNorthd, notices = [] }: Survey,
+  { hosts, hadNorthd, notices }: Survey,
   decisions: readonly Decision[],
 ): NorthdNeeds {
   const [north, south] = decisions;
   if (north?.proved === undefined || south?.proved === undefined || north.isOpen === true) return NO_NORTHD_NEEDS;
   const inState = (...states: readonly NorthdState[]): SiteMember[] =>
     site.members.filter(({ name }) => states.includes(hosts.northd?.[name] ?? "unknown"));
-  const excluded = notices.flatMap(({ excludes = [] }) => excludes);
+  const excluded = (notices ?? []).flatMap(({ excludes = [] }) => excludes);
   const runs = inState("active", "standby", "silent", "cut off").length > 0;
   // Even a plan that has ended may have left an instance paused. On a site that no plan has touched, an operator did it.
   const seenPaused = hosts.records?.length || !runs ? inState("paused") : [];
@@ -63,7 +65,8 @@ export function northdNeeds(
     ...(isDown && paused.length + stopped.length === 0 ? [NOT_STARTED] : []),
     ...(isCutOff && !isStale ? [hadNorthd === false ? NEVER_SERVED : NOT_RESET] : []),
   ];
-  return { stopped, paused, isStale, problems, questions };
+  const isDoubtful = !isUndone && notices?.every(({ code }) => code !== "northd-stale") === true;
+  return { stopped, paused, isStale, isDoubtful, problems, questions };
 }
 
 /** The host of such a member may have come up without its services. */

@@ -24,6 +24,8 @@ export interface Picture {
   readonly northd: NorthdNeeds;
   /** The instances of ovn-northd that are paused while another Northbound is given up. */
   readonly pause: readonly SiteMember[];
+  /** Northbound is restored first, and ovn-northd stays paused. */
+  readonly isFirstStage: boolean;
   /** The other Northbound runs until its member is renewed, or the real one comes back late. */
   readonly resumesLate: boolean;
   /** The running servers of clusters that are given up, as far as they can be stopped alone. */
@@ -71,12 +73,14 @@ export function pictureOf(
   const context = { ...contextOf(wasFrozen ? withScaledThaw(site) : site, hosts, connectMs), staysStopped: accidental };
   const north = decisions.find(({ key }) => key === "nb");
   const shared = sharedStop(site, decisions);
+  const isFirstStage = north?.rebuild !== undefined && decisions.some(({ isHeld }) => isHeld);
   return {
     context,
     hosts,
     decisions,
     northd: more.northd,
-    pause: stopsAll || !north?.givenUp?.length ? [] : pausable(context, hosts),
+    pause: stopsAll || !(north?.givenUp?.length || isFirstStage) ? [] : pausable(context, hosts),
+    isFirstStage,
     resumesLate: shared.key !== undefined || running.some((one) => one.key === "nb" && !accidental.includes(one)),
     accidental,
     shared,

@@ -8,6 +8,7 @@ import type { Decision } from "../../steps/decision.ts";
 import { standaloneFile } from "../../steps/new-files.ts";
 import { proofSteps } from "../../steps/proof.ts";
 import type { Evidence, Survey } from "../../survey/survey.ts";
+import { newerPortsLoss, type StageOptions, stageRefusals, UNTRANSLATED_PORTS } from "../northbound-first.ts";
 import { CASES } from "./cases.ts";
 import { decide } from "./decide.ts";
 import { erasedSouth } from "./lost-content.ts";
@@ -20,16 +21,17 @@ import { type RecoverySummary, summarize } from "./summary.ts";
 /** What a recovery is planned from; `surveyRecovery` collects it. */
 export type RecoveryFacts = Survey;
 
-export type RecoveryOptions = Pick<Evidence, "stopped" | "accept"> & {
-  /** Runs the commands that reset stale clients, instead of printing them. */
-  readonly resetClients?: boolean | undefined;
-  /** An earlier rebuild has stopped the controllers and was given up, so this plan starts them again. */
-  readonly thaw?: boolean | undefined;
-  /** An earlier rebuild with a low log index stopped before it reset the clients, so this plan does that. */
-  readonly hasStaleClients?: boolean | undefined;
-  /** Ids of interrupted plans that the members have no record of, such as those of the first release. This plan finishes them. */
-  readonly unfinished?: readonly string[] | undefined;
-};
+export type RecoveryOptions = Pick<Evidence, "stopped" | "accept"> &
+  StageOptions & {
+    /** Runs the commands that reset stale clients, instead of printing them. */
+    readonly resetClients?: boolean | undefined;
+    /** An earlier rebuild has stopped the controllers and was given up, so this plan starts them again. */
+    readonly thaw?: boolean | undefined;
+    /** An earlier rebuild with a low log index stopped before it reset the clients, so this plan does that. */
+    readonly hasStaleClients?: boolean | undefined;
+    /** Ids of interrupted plans that the members have no record of, such as those of the first release. This plan finishes them. */
+    readonly unfinished?: readonly string[] | undefined;
+  };
 
 export interface RecoveryPlan extends Plan, RecoverySummary {
   readonly kind: "recovery";
@@ -54,7 +56,7 @@ export function planRecovery(site: Site, facts: RecoveryFacts, options: Recovery
   const needs = northdNeeds(site, facts, decisions);
   const isSettled = decisions.every(({ proved, isOpen, rebuild }) => proved && isOpen !== true && !rebuild);
   const picture = pictureOf(site, hosts, decisions, {
-    northd: { ...needs, isStale: needs.isStale || (options.hasStaleClients === true && isSettled) },
+    northd: options.hasStaleClients === true && isSettled ? { ...needs, isStale: true, isDoubtful: false } : needs,
     unfinished: options.unfinished,
     isFrozen: options.thaw === true || site.platform?.isFrozen,
     held: site.platform?.held,
@@ -67,6 +69,7 @@ export function planRecovery(site: Site, facts: RecoveryFacts, options: Recovery
   const questions = [...own.questions, ...(isIdle ? needs.questions : [])];
   const steps = isIdle ? [] : [...stepsOf(picture), ...proofsOf(picture)];
   const refusals = [...missingCommands(site, decisions), ...startsBesideHold(site, steps), ...picture.shared.blockers];
+  const unstaged = options.northboundFirst === true ? stageRefusals(site) : [];
   const plan = makePlan(observation, {
     id: hosts.id,
     kind: "recovery",
@@ -75,7 +78,7 @@ export function planRecovery(site: Site, facts: RecoveryFacts, options: Recovery
     ...clusterFields(decisions),
     ...(picture.unfinished.length === 0 ? {} : { supersedes: picture.unfinished }),
     isDone: isIdle && questions.length === 0,
-    blockers: isIdle ? questions : refusals,
+    blockers: isIdle ? questions : unstaged.length > 0 ? unstaged : refusals,
     steps,
   });
   const firstOfDatabase = cases.findIndex(({ says }) => says === undefined);
@@ -91,11 +94,20 @@ export function planRecovery(site: Site, facts: RecoveryFacts, options: Recovery
       ...picture.shared.actions,
       ...line(cases.slice(Math.max(0, firstOfDatabase))),
     ],
-    questions,
+    losses: [...own.losses, ...trafficLoss(site, decisions)],
+    questions: isIdle || unstaged.length === 0 ? questions : [],
     kind: "recovery",
     workFolder: hosts.workFolder,
     rebuilt: decisions.filter(isRebuilt).map(({ database }) => database),
   };
+}
+
+function trafficLoss(site: Site, decisions: readonly Decision[]): string[] {
+  const [first] = decisions.filter(
+    ({ rebuild: { source } = {} }) => source && "kind" in source && source.kind === "backup",
+  );
+  if (first === undefined || decisions.some(({ isHeld }) => isHeld)) return [];
+  return [first.key === "nb" ? newerPortsLoss(site) : UNTRANSLATED_PORTS];
 }
 
 /** Returns the steps of all cases that apply. */

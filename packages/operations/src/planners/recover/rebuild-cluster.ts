@@ -1,7 +1,6 @@
 /** The way out when too few usable files are left for a majority: a new cluster from the newest content (ovsdb(7)). */
 import type { PlanFinding } from "../../plan/plan.ts";
 import { unfinishedRecords } from "../../plan/record.ts";
-import { NEWER_PORTS } from "../../plan/text.ts";
 import type { SourceFacts } from "../../survey/facts.ts";
 import { isDenied } from "./contradictions.ts";
 import { askAboutStranger } from "./keep-cluster.ts";
@@ -154,7 +153,7 @@ function mustBeKnown(situation: Situation, repair: MemberRepair): MemberRepair {
 function lossesOf(source: Server | SourceFacts, away: readonly { readonly name: string }[]): string[] {
   if ("takenMs" in source && source.kind === "backup") {
     const rows = Object.values(source.rows ?? {}).reduce((sum, count) => sum + count, 0);
-    return [`writes since ${timeText(source.takenMs)} (the backup has ${rows} rows)`, NEWER_PORTS];
+    return [`writes since ${timeText(source.takenMs)} (the backup has ${rows} rows)`];
   }
   // A server without a leader goes on writing votes, so the time of its file can be much later than that of its rows.
   const { modifiedMs = 0, lastWriteMs = modifiedMs } =

@@ -3,6 +3,7 @@ import { baseName, DATABASE_NAMES, folderOf, type Site } from "@ovnha/cluster/co
 import { makePlan, type PlanFinding } from "../../plan/plan.ts";
 import type { PlanRecord } from "../../plan/record.ts";
 import { type Action, type Step, step } from "../../plan/step.ts";
+import { accidentText } from "../../plan/text.ts";
 import {
   contextOf,
   inLane,
@@ -60,7 +61,7 @@ export function planTakeBack(site: Site, survey: Survey, record: PlanRecord, los
     ...(isPlaced && returned.length === 0 && changed.length > 0
       ? [NOTHING_OLD]
       : isPlaced && !losesWrites
-        ? [LOSES_WRITES]
+        ? [{ ...LOSES_WRITES, text: LOSES_WRITES.text + accidentText(record.accidental) }]
         : []),
   ];
   const databases = created.map(({ database }) => DATABASE_NAMES[database]);

@@ -1,6 +1,7 @@
 /** Options of restores. */
 import type { PlanCode } from "../../plan/plan.ts";
 import type { Survey } from "../../survey/survey.ts";
+import type { StageOptions } from "../northbound-first.ts";
 
 export interface ReplaceOptions {
   /** Refusals that the operator accepts, by code. */
@@ -13,7 +14,7 @@ export interface ReplaceOptions {
   readonly survey?: Partial<Survey> | undefined;
 }
 
-export interface RestoreOptions extends Omit<ReplaceOptions, "isNew" | "survey"> {
+export interface RestoreOptions extends Omit<ReplaceOptions, "isNew" | "survey">, StageOptions {
   /** The clusters that the site is known to have had, by schema name. Default: those of the survey and of the site file. */
   readonly clusterIds?: Readonly<Record<string, string | undefined>> | undefined;
   /** A source that is older is refused, in ms. Default: 24 hours. */

@@ -1,7 +1,7 @@
 /** The restore of a whole cluster: every member gets a file of a new cluster with the rows of the source. */
 import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey, type Site } from "@ovnha/cluster/core";
 import { rowsIn } from "../../plan/places.ts";
-import { PLAN_VERSION, type Plan, type RestorePlan } from "../../plan/plan.ts";
+import { PLAN_VERSION, type Plan, type PlanFinding, type RestorePlan } from "../../plan/plan.ts";
 import type { PlanRecord } from "../../plan/record.ts";
 import type { Step } from "../../plan/step.ts";
 import { contextOf, type PlanContext, serving, type Target } from "../../steps/context.ts";
@@ -13,6 +13,15 @@ import { backupStep, clientsStep, togetherStep } from "../../steps/servers.ts";
 import { hadFiles, hostFacts, type RestoreFacts, type SourceFacts } from "../../survey/facts.ts";
 import { Lineage } from "../../survey/lineage.ts";
 import { Findings, judgeMembers, judgeSources, judgeVersions } from "../findings.ts";
+import {
+  AWAITED,
+  AWAIT_STEP,
+  isAwaited,
+  newerPortsLoss,
+  type StageOptions,
+  stageRefusals,
+  UNTRANSLATED_PORTS,
+} from "../northbound-first.ts";
 import { checkBehind } from "./check-behind.ts";
 import { judgeAlive, judgeCluster, lostChecks } from "./check-cluster.ts";
 import { checkNorthbound, checkOrigin, clustersOnHosts } from "./check-origin.ts";
@@ -27,7 +36,9 @@ const DAY_MS = 24 * 3_600_000;
  * Plans the restore of a cluster that is lost, or that goes back to a backup. A pure function of the site and the survey.
  * A plan with blockers is complete and can be printed, but not executed.
  */
-export function planRestore(given: Site, facts: RestoreFacts, options: RestoreOptions = {}): RestorePlan {
+export function planRestore(given: Site, surveyed: RestoreFacts, options: RestoreOptions = {}): RestorePlan {
+  const facts = { ...surveyed, sources: surveyed.sources.filter(({ database }) => isInStage(database, options)) };
+  const isFirstStage = options.northboundFirst === true;
   const { id, atMs, workFolder } = facts;
   const {
     sourceAgeMsMax = DAY_MS,
@@ -52,6 +63,15 @@ export function planRestore(given: Site, facts: RestoreFacts, options: RestoreOp
   ]);
   const context = { ...contextOf(site, facts, connectMs), staysStopped: otherNorthbound(site, facts, replaced) };
   const findings = new Findings(accept);
+  if (sources.length === 0 && surveyed.sources.length > 0)
+    findings.refuse(
+      "SOURCE_MISMATCH",
+      `this stage needs a source of ${DATABASE_NAMES[isFirstStage ? "nb" : "sb"]}`,
+      isFirstStage ? "give both backups" : "give both backups, or run: ovnha recover --resynchronized",
+    );
+  if (isFirstStage) findings.blockers.push(...stageRefusals(site));
+  else if (isAwaited(facts.records, options))
+    findings.blockers.push({ ...AWAITED, remedy: `${AWAITED.remedy}; then add --resynchronized` });
   const judging = { nowMs: atMs, sourceAgeMsMax, accept, databases, includeUncommitted };
   judgeSources(facts.sources, findings, judging);
   judgeRows(facts, findings);
@@ -67,11 +87,14 @@ export function planRestore(given: Site, facts: RestoreFacts, options: RestoreOp
   }
   const beforeStop = others.flatMap((checks) => checks ?? []);
   checkNorthbound(facts, findings);
-  const finished = finishedPlans(site, facts, databases, findings);
+  const finished = isFirstStage ? [] : finishedPlans(site, facts, databases, findings);
   const [first] = site.members;
   const isFinished = site.profile.form === "cluster";
   if (first !== undefined) judgeVersions(facts, first.name, !isFinished, findings);
   const clusters = sources.map((source) => newCluster(facts, source, options));
+  const exchange = { clusters, cleared, freezes: options.freeze !== false, beforeStop };
+  const steps = restoreSteps(context, facts, exchange, finished);
+  const traffic = isFirstStage ? [] : [restored.includes("nb") ? newerPortsLoss(site) : UNTRANSLATED_PORTS];
   return {
     format: "ovnha-plan",
     formatVersion: PLAN_VERSION,
@@ -81,11 +104,12 @@ export function planRestore(given: Site, facts: RestoreFacts, options: RestoreOp
     title: `Restore ${restored.map((key) => DATABASE_NAMES[key]).join(" and ")} on ${site.members.length} members from ${facts.sources.map(({ path }) => path).join(" and ")}`,
     databases: databases.map((key) => DATABASE_NAMES[key]),
     ...replaced,
+    ...(isFirstStage && { accidental: facts.accidental ?? [], next: secondStage(surveyed, findings) }),
     ...(finished.length === 0 ? {} : { supersedes: finished.map(({ plan }) => plan) }),
     isDone: false,
     blockers: findings.blockers,
     warnings: findings.warnings,
-    steps: restoreSteps(context, facts, { clusters, cleared, freezes: options.freeze !== false, beforeStop }, finished),
+    steps: isFirstStage ? firstStage(steps) : steps,
     witnesses: [],
     profile: site.profile.name,
     workFolder,
@@ -104,7 +128,30 @@ export function planRestore(given: Site, facts: RestoreFacts, options: RestoreOp
       sha256: source.sha256,
     })),
     clients: isFinished ? [] : site.profile.clients,
+    losses: ["the writes since the source", ...traffic],
   };
+}
+
+/** Both stages take the same sources, so that the second one never puts the old Northbound back. */
+function isInStage(key: DatabaseKey, { northboundFirst, resynchronized }: StageOptions): boolean {
+  return northboundFirst === true ? key === "nb" : resynchronized !== true || key === "sb";
+}
+
+/** These steps would let ovn-northd translate, or prove that it does. */
+const SECOND_STAGE = /^(resume|start-northd|refill|prove\.(sb|northd|ping|pods.*))$/;
+
+function firstStage(steps: readonly Step[]): Step[] {
+  const own = steps.filter(({ id }) => !SECOND_STAGE.test(id));
+  const proofs = own.findIndex(({ phase }) => phase === "prove");
+  return own.toSpliced(proofs, 0, AWAIT_STEP);
+}
+
+/** A Southbound that has survived is better than its backup, because it has the newer ports. */
+function secondStage(facts: RestoreFacts, { accepted }: Findings): PlanFinding {
+  const source = facts.sources.find(({ database }) => database === "sb");
+  const hasSurvived = clustersOnHosts(facts, "sb").includes(source?.cid ?? "");
+  const command = source === undefined || hasSurvived ? ["recover"] : ["restore", source.path, ...accepted];
+  return { ...AWAITED, flags: [...command, "--resynchronized"] };
 }
 
 function newCluster(facts: RestoreFacts, source: SourceFacts, options: RestoreOptions): NewCluster {

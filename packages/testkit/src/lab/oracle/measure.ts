@@ -76,7 +76,7 @@ export async function measure(lab: Lab, rows: Rows): Promise<NetworkState> {
   };
 }
 
-async function measurePath(lab: Lab, name: string): Promise<PathState> {
+export async function measurePath(lab: Lab, name: string): Promise<PathState> {
   const output = (): string => textOf(lab.chassis.path(`log/ping-${name}`));
   const sent = lastSentIn(output());
   await happens(() => pathOf(name, output(), sent).isAlive, PACKET_MS);

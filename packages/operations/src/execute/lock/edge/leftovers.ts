@@ -50,7 +50,11 @@ async function glanceAtRecords(site: Site, timeoutMs: number, signal: AbortSigna
 function leftoversOf(records: readonly PlanRecord[], own: readonly OwnPod[]): Leftovers {
   const pods = own.flatMap(({ name, keepsAway }) => (keepsAway === undefined ? [] : [{ name, keepsAway }]));
   const plans = [
-    ...unfinishedRecords(records).map((record) => ({ ...record, name: `${record.kind} ${record.plan}` })),
+    ...unfinishedRecords(records).map((record) => ({
+      ...record,
+      awaitsResync: record.stage === "done" && record.awaitsResync,
+      name: `${record.kind} ${record.plan}`,
+    })),
     ...own.flatMap(({ plan, by, atMs }) => (plan === undefined ? [] : [{ name: plan, by, atMs }])),
   ];
   const once = plans.filter(({ name }, index) => plans.findIndex((other) => other.name === name) === index);

@@ -1,0 +1,61 @@
+/**
+ * A backup lacks the ports that were made since, and the chassis drop their flows as soon as Southbound says so. So a restore can
+ * have two stages: Northbound with a paused ovn-northd, and then, once the operator has had the ports written again, Southbound.
+ */
+import { databasesOf, northdFolder, type Site } from "@ovnha/cluster/core";
+import type { PlanFinding } from "../plan/plan.ts";
+import { type PlanRecord, unfinishedRecords } from "../plan/record.ts";
+import { type Step, step } from "../plan/step.ts";
+import { stoppedWith } from "../survey/facts.ts";
+
+export interface StageOptions {
+  /** Restores only Northbound, and leaves ovn-northd paused, so that the chassis keep their flows. */
+  readonly northboundFirst?: boolean | undefined;
+  /** The operator confirms that the ports are in Northbound again, so the plan may end that wait. */
+  readonly resynchronized?: boolean | undefined;
+}
+
+/** Whether an earlier plan has restored Northbound first, and the operator has not confirmed the resynchronization. */
+export function isAwaited(records: readonly PlanRecord[] = [], { resynchronized }: StageOptions = {}): boolean {
+  return resynchronized !== true && unfinishedRecords(records).some(({ awaitsResync }) => awaitsResync);
+}
+
+/** Returns why this site cannot keep a restored Northbound from its chassis. */
+export function stageRefusals(site: Site): PlanFinding[] {
+  const { profile, members } = site;
+  const refusal = (text: string): PlanFinding[] => [
+    {
+      code: "NO_COMMANDS",
+      text: `Northbound cannot be restored first, because ${text}`,
+      remedy: "leave out --northbound-first, and have the resynchronization ready",
+    },
+  ];
+  if (!databasesOf(site).includes("sb")) return refusal("the site file has no Southbound");
+  if (profile.control !== "each" || profile.pods !== undefined || stoppedWith(members, ["nb"]).length > 0)
+    return refusal("this platform starts it together with Southbound and ovn-northd");
+  const canPause = members.some((member) => (northdFolder(site, member) ?? member.northd) !== undefined);
+  return canPause ? [] : refusal("no way is known to pause ovn-northd");
+}
+
+/** What a plan from a backup of Northbound costs the guests, and how to avoid it. */
+export function newerPortsLoss(site: Site): string {
+  const offer = stageRefusals(site).length > 0 ? "" : ". To keep them online meanwhile, add --northbound-first";
+  return `the traffic of newer ports, which go offline until Neutron or Kubernetes has written them again${offer}`;
+}
+
+export const UNTRANSLATED_PORTS = "the traffic of newer ports, until ovn-northd has translated them";
+
+export const AWAITED: PlanFinding = {
+  code: "NOT_RESYNCHRONIZED",
+  text: "Southbound is left as it is and ovn-northd is paused, so that the chassis keep their flows",
+  remedy: "let Neutron or Kubernetes write its ports to Northbound again; restart no ovn-controller and no ovn-northd",
+  flags: ["--resynchronized"],
+};
+
+/** The members' record of a plan with this step stays open. */
+export const AWAIT_STEP: Step = step({
+  id: "await",
+  phase: "after",
+  title: "Leave Southbound and ovn-northd until Northbound is resynchronized",
+  acts: false,
+});

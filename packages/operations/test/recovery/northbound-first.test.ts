@@ -1,0 +1,77 @@
+/** A backup lacks newer ports, so Southbound and ovn-northd can wait until the operator has had them written again. */
+import { describe, expect, it } from "vitest";
+import { planRecovery } from "../../src/index.ts";
+import { initialState } from "../../src/plan/progress.ts";
+import { recordOf, unfinishedRecords } from "../../src/plan/record.ts";
+import { CLUSTER, hostsOf, NB, OTHER, observed, SB, State, siteOf } from "../rehearse/states.ts";
+import { acts, DAY_MS, harmOf, NEXT, plan, record, remembers, rivals, site, spares, surveyOf } from "./surveys.ts";
+
+const known = { ...rivals(), history: remembers(CLUSTER), backups: spares({}) };
+const allWiped = surveyOf((state) => state.cluster(OTHER, [1, 2, 3]), known);
+const codes = (findings: readonly { code: string }[]) => findings.map(({ code }) => code);
+
+describe("the first stage", () => {
+  it("is offered by a plan from a backup, and not by one from a member's file", () => {
+    expect(plan(allWiped).losses.join()).toContain("add --northbound-first");
+    expect(plan(surveyOf((state) => state.with("wiped", 1, 2))).losses.join()).not.toContain("newer ports");
+  });
+
+  it("restores Northbound, leaves Southbound alone, and ends with ovn-northd paused", async () => {
+    const planned = plan(allWiped, { northboundFirst: true });
+    const effects = planned.steps.flatMap((step) => step.effects ?? []);
+    expect([planned.blockers, planned.rebuilt, codes(planned.questions)]).toEqual([[], [NB], ["NOT_RESYNCHRONIZED"]]);
+    expect(effects.filter(({ database, type }) => database === SB || type === "resume northd")).toEqual([]);
+    expect(acts(planned)[0]).toBe("pause");
+    expect(planned.losses.join()).not.toContain("newer ports");
+    expect(await harmOf(planned, allWiped)).toBe("none in 12");
+    const done = recordOf(planned, site, { ...initialState(planned), closed: "done" });
+    expect(done && unfinishedRecords([done])).toMatchObject([{ awaitsResync: true, accidental: [OTHER, OTHER] }]);
+  });
+
+  it("is refused, and not offered, where one command starts both databases", () => {
+    const together = siteOf(3, true);
+    const survey = { ...allWiped, hosts: hostsOf(together, allWiped.observation) };
+    expect(planRecovery(together, survey).losses.join()).toMatch(/newer ports(?!.*--northbound-first)/);
+    expect(codes(planRecovery(together, survey, { northboundFirst: true }).blockers)).toEqual(["NO_COMMANDS"]);
+  });
+});
+
+describe("after the first stage", () => {
+  const [first] = record("done").successions;
+  const waiting = record("done", {
+    atMs: -3 * DAY_MS,
+    successions: first ? [first] : [],
+    isPaused: true,
+    awaitsResync: true,
+    accidental: [OTHER],
+  });
+  const after = (south: State) => {
+    const observation = observed(new State(3, NB).cluster(NEXT, [1, 2, 3]), south);
+    const northd = { m1: "paused", m2: "paused", m3: "paused" } as const;
+    // The chassis have filled the accidental Southbound meanwhile.
+    return {
+      ...known,
+      ...rivals(800),
+      observation,
+      hosts: { ...hostsOf(site, observation), northd, records: [waiting] },
+    };
+  };
+  const accidental = after(new State(3, SB).cluster(OTHER, [1, 2, 3]));
+
+  it("no recovery touches Southbound or ovn-northd without the confirmation", () => {
+    for (const survey of [accidental, after(new State(3, SB))]) {
+      const planned = plan(survey);
+      expect([planned.steps, planned.blockers.map(({ flags }) => flags)]).toEqual([[], [["--resynchronized"]]]);
+    }
+  });
+
+  it("the confirmation restores Southbound, also days later, and ends the wait", () => {
+    const planned = plan(accidental, { resynchronized: true });
+    expect(planned).toMatchObject({ blockers: [], questions: [], rebuilt: [SB], supersedes: [waiting.plan] });
+    expect(acts(planned)).toContain("resume");
+  });
+
+  it("a Southbound that has survived is kept", () => {
+    expect(acts(plan(after(new State(3, SB)), { resynchronized: true }))).toEqual(["resume"]);
+  });
+});
