@@ -12,6 +12,7 @@ import { DatabaseContent } from "../rows/database-content.ts";
 import { RowMap } from "../rows/row-map.ts";
 import { scanRows } from "../rows/row-scanner.ts";
 import { type TableRows, wordsText } from "../rows/table-rows.ts";
+import { readUuidText } from "../rows/uuid-bytes.ts";
 import { parseBytes } from "../scan/text.ts";
 import type { Span, Window } from "../scan/window.ts";
 import type { ClusterSurvey, StandaloneSurvey } from "../survey/survey.ts";
@@ -67,6 +68,9 @@ export function* replayInPlace(
   for (const [name, uuids] of touched) if (uuids.size > 0) yield* load(snapshot, tableOf(naive, name), uuids);
   // ovsdb-server applies no rules to the transactions of a standalone file one by one.
   const witnesses = survey.format === "clustered" ? new Witnesses(naive, budget) : undefined;
+  // A copy of the rows before the log spares the second replay a pass over most tables.
+  const checked = new DatabaseContent(schema, budget);
+  if (witnesses !== undefined) for (const rows of naive.tables.values()) yield* copy(rows, tableOf(checked, rows.name));
   yield* eachEntry(log, function* ({ transaction }, entry) {
     if (transaction === undefined) return true;
     const changes: Change[] = [];
@@ -77,9 +81,8 @@ export function* replayInPlace(
     return true;
   });
   if (witnesses !== undefined) {
-    const checked = new DatabaseContent(schema, budget);
     for (const [name, uuids] of touched)
-      if (uuids.size > 0 || witnesses.isNeeded(name)) yield* load(snapshot, tableOf(checked, name), uuids, witnesses);
+      if (witnesses.isNeeded(name, uuids.size > 0)) yield* load(snapshot, tableOf(checked, name), uuids, witnesses);
     const committer = new Committer(checked, budget);
     const isKept = yield* eachEntry(log, function* ({ transaction }, entry) {
       const reason = transaction === undefined ? undefined : yield* committer.commit(transaction, entry);
@@ -136,7 +139,18 @@ function* noteRows(
   return true;
 }
 
-/** Copies rows of the snapshot into memory: those in `uuids`, and the witnesses. */
+function* copy(from: TableRows, into: TableRows): Generator<undefined, void> {
+  const uuid = new Uint32Array(4);
+  into.begin();
+  for (const [text, row] of from.entries()) {
+    readUuidText(text, uuid);
+    const work = into.apply(uuid, row, false);
+    if (typeof work === "number") yield undefined;
+    else yield* work;
+  }
+}
+
+/** Copies rows of the snapshot into memory: those in `uuids`, or else the witnesses among the others. */
 function* load(snapshot: Snapshot, into: TableRows, uuids: RowMap, witnesses?: Witnesses): Generator<undefined, void> {
   const keep = (uuid: Uint32Array, row: Uint8Array): Generator<undefined, void> | undefined => {
     const work = into.apply(uuid, row, false);
@@ -150,7 +164,8 @@ function* load(snapshot: Snapshot, into: TableRows, uuids: RowMap, witnesses?: W
   }
   into.begin();
   yield* eachInSnapshot(snapshot, into.name, (uuid, row) => {
-    if (uuids.get(uuid) !== undefined || search?.isNamed(uuid) === true) return keep(uuid, row);
+    if (uuids.get(uuid) !== undefined) return search === undefined ? keep(uuid, row) : undefined;
+    if (search?.isNamed(uuid) === true) return keep(uuid, row);
     return search?.mayBeWitness(row) === true ? examine(uuid, row) : undefined;
   });
 }

@@ -81,10 +81,11 @@ export class Witnesses {
     if (keys.length > 0 && now !== undefined) table.sieve.add(now);
   }
 
-  /** Whether a table may have a witness although the log changes none of its rows. */
-  isNeeded(name: string): boolean {
+  /** Whether a table may have a witness. `isChanged`: the log changes some of its rows. */
+  isNeeded(name: string, isChanged: boolean): boolean {
     const table = this.#table(name);
-    return table.targets.size > 0 || this.#askedLinks(table).length > 0;
+    const isLimited = isChanged && Number.isFinite(table.counts.rows.schema.maxRows);
+    return isLimited || table.hasKeys || table.targets.size > 0 || this.#askedLinks(table).length > 0;
   }
 
   searchIn(name: string): Search {

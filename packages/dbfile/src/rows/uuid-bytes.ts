@@ -49,12 +49,15 @@ export function readUuidText(text: string, into: Uint32Array): boolean {
 const CHARS = new Uint8Array(UUID_CHARS);
 
 export function uuidText(a: number, b: number, c: number, d: number): string {
-  const [one, two, three, four] = [hex(a), hex(b), hex(c), hex(d)];
-  return `${one}-${two.slice(0, 4)}-${two.slice(4)}-${three.slice(0, 4)}-${three.slice(4)}${four}`;
+  return `${hex(a >>> 16)}${hex(a)}-${hex(b >>> 16)}-${hex(b)}-${hex(c >>> 16)}-${hex(c)}${hex(d >>> 16)}${hex(d)}`;
 }
 
+/** `toString(16)` for each word would take a fifth of the time in which rows are copied. */
+const PAIRS = Array.from({ length: 256 }, (_none, byte) => byte.toString(16).padStart(2, "0"));
+
+/** The four digits of the lower half of a word. */
 function hex(word: number): string {
-  return (word >>> 0).toString(16).padStart(8, "0");
+  return `${PAIRS[(word >>> 8) & 255]}${PAIRS[word & 255]}`;
 }
 
 /** Returns a hash of `count` words. Row uuids are random, except in a hostile file. */

@@ -1,11 +1,11 @@
 /** The quick check against its simple twin: `replay` and `checkContent`. */
 import type { Json } from "@ovnha/ovsdb/core";
 import fc from "fast-check";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { Budget } from "../../src/budget.ts";
 import { readSchema } from "../../src/content/content.ts";
 import { checkContent } from "../../src/core.ts";
-import { DbFileError, quickCheck, replay } from "../../src/index.ts";
+import { DbFile, DbFileError, quickCheck, replay } from "../../src/index.ts";
 import { KeyMarks } from "../../src/quick-check/key-marks.ts";
 import { countSoundRows } from "../../src/quick-check/quick-check.ts";
 import { hashWords } from "../../src/rows/uuid-bytes.ts";
@@ -246,4 +246,20 @@ test("keys that were made to share a shard are refused before it grows large", (
       if ((hashWords(key.fill(word), 0, 1) & 255) === 0) marks.mark(key, 1);
   };
   expect(fill).toThrow(/made to slow down readers/);
+});
+
+test("rows that were proved once are only hashed again, and the proof holds for no other bytes", async () => {
+  const body = SOUND.replace('"_comment":"a"', '"_comment":"twice"');
+  const readsOf = async (): Promise<number> => {
+    const file = memoryFile(fileOf(body));
+    const readAt = vi.spyOn(file, "readAt");
+    expect((await quickCheck(new DbFile(file)))?.rows).toEqual(COUNTS);
+    return readAt.mock.calls.length;
+  };
+  expect(await readsOf()).toBeGreaterThan(await readsOf());
+  const damaged = fileOf(body);
+  damaged.write("T", damaged.indexOf("twice"));
+  expect(await quick(damaged)).toBeUndefined();
+  const stricter = { ...SCHEMA, tables: { ...SCHEMA.tables, Switch: { ...SCHEMA.tables.Switch, maxRows: 1 } } };
+  expect(await quick(fileOf(body, stricter))).toBeUndefined();
 });

@@ -22,10 +22,14 @@ export async function digestFile(path: string, signal?: AbortSignal): Promise<Di
     const stat = await file.stat();
     if (!stat.isFile())
       throw new BackupError("IO", `${path} is not a regular file`, { path, remedy: "use the path of the backup file" });
-    const stream = file.createReadStream({ highWaterMark: PIECE_BYTES, autoClose: false, ...(signal && { signal }) });
-    for await (const chunk of stream) {
-      hash.update(chunk as Uint8Array);
-      bytes += (chunk as Uint8Array).length;
+    // A stream would allocate a buffer for each piece, which costs as much as the hash.
+    const piece = Buffer.allocUnsafe(PIECE_BYTES);
+    for (;;) {
+      signal?.throwIfAborted();
+      const { bytesRead } = await file.read(piece, 0, piece.length, bytes);
+      if (bytesRead === 0) break;
+      hash.update(piece.subarray(0, bytesRead));
+      bytes += bytesRead;
       progress.publish({ work: "hash", path, doneBytes: bytes, totalBytes: stat.size });
     }
   } catch (cause) {

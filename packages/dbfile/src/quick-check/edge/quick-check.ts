@@ -8,6 +8,14 @@ import { runPaced } from "../../file/edge/pace.ts";
 import { HEADER_LINE_BYTES_MAX, parseRecordHeader } from "../../record/record.ts";
 import { countSoundRows } from "../quick-check.ts";
 
+const PROVED_MAX = 4;
+
+/**
+ * The counts of the files that were proved last, by the lengths and hashes of their two records. A restore verifies a backup, or
+ * converts a member's file, and then creates a cluster from the same bytes.
+ */
+const proved = new Map<string, ReadonlyMap<string, number>>();
+
 /**
  * Tries to prove that a standalone file with one transaction, such as a backup, has no damage and no fault that `checkContent`
  * would report. It does not keep the rows: memory is about 30 bytes for each row, and 15 more for each index.
@@ -34,8 +42,13 @@ export async function quickCheck(
       const header = parseRecordHeader(file.bytes({ start, end: Math.min(start + HEADER_LINE_BYTES_MAX, endOffset) }));
       if (header === undefined) return undefined;
       const body = { start: start + header.headerBytes, end: endOffset };
-      const rows = await runPaced(countSoundRows(schema, file.file, body, newBudget()), options.signal);
-      return rows === undefined ? undefined : { schema, rows };
+      const name = `${file.bytes({ start: 0, end: place.bodyOffset })} ${header.bodyBytes} ${header.sha1}`;
+      const rows =
+        proved.get(name) ?? (await runPaced(countSoundRows(schema, file.file, body, newBudget()), options.signal));
+      if (rows === undefined) return undefined;
+      proved.set(name, rows);
+      for (const old of [...proved.keys()].slice(0, -PROVED_MAX)) proved.delete(old);
+      return { schema, rows: new Map(rows) };
     });
   } catch (error) {
     if (error instanceof DbFileError && !["NOT_FOUND", "IO", "ABORTED"].includes(error.code)) return undefined;

@@ -193,14 +193,19 @@ async function changeFiles(actions: readonly FileAction[], context: Context): Pr
 async function putFile(action: Of<"put">, context: Context): Promise<Outcome> {
   const { from, to, owner, mode } = action;
   const sha256 = context.fact(action.sha256);
-  const local = await digestFile(from, context.signal);
-  if (local.sha256 !== sha256)
+  try {
+    await context.host(action.at).put(from, to, sha256, owner, mode, placeOfAction(action));
+    return NOTHING;
+  } catch (cause) {
+    context.signal?.throwIfAborted();
+    // The host keeps a file only if it has this hash, so the one here is read again only to tell where it was damaged.
+    const local = await digestFile(from, context.signal);
+    if (local.sha256 === sha256) throw cause;
     throw new PlanError("DAMAGED", `${from} has the SHA-256 ${local.sha256}, and was made with ${sha256}`, {
       path: from,
       remedy: "make a new plan",
     });
-  await context.host(action.at).put(from, to, sha256, owner, mode, placeOfAction(action));
-  return NOTHING;
+  }
 }
 
 /** Reads a file of a member into one here that appears when it is whole. */

@@ -100,6 +100,8 @@ async function makeStandalone(
 ): Promise<Flattened | undefined> {
   using file = await openSource(from, copy, to, expect.contentBytes, signal);
   if (file.file.packing !== undefined) return await writeUnpacked(file, to, signal).then(() => undefined);
+  // A member's file must be surveyed in any case, and the inspection then needs no pass of its own.
+  if (expect.term !== undefined) await file.survey({ signal });
   const found = await inspect(file, { signal });
   if (found.format === "standalone" && found.damage === undefined) return link(copy, to).then(() => undefined);
   // A file that was fetched has no hash in the plan. It must be the one that was surveyed, and reach as far.

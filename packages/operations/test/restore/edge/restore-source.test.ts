@@ -137,3 +137,17 @@ test("a new file that disappeared is an error: a server started without it might
   await expect(performAll([{ ...move, required: true }], context)).rejects.toMatchObject({ code: "NOT_FOUND" });
   expect((await performAll([move], context)).moves).toEqual([{ at: "a", text: `${move.from} does not exist` }]);
 });
+
+test("a new file that was damaged here does not stay on its host, and the error names it", async () => {
+  const sha256 = createHash("sha256").update("made").digest("hex");
+  const context = { host: () => new Host("a", localRunner()), fact: () => sha256 } as unknown as Context;
+  const [from, owner] = [join(folder, "new.db"), { user: `${process.getuid?.()}`, group: `${process.getgid?.()}` }];
+  const put = { kind: "put", at: "a", from, to, sha256: { fact: "hash" }, owner, mode: 0o640 } as const;
+  const before = readdirSync(folder);
+  writeFileSync(from, "damaged");
+  await expect(performAll([put], context)).rejects.toMatchObject({ code: "DAMAGED", path: from });
+  expect(readdirSync(folder).sort()).toEqual([...before, "new.db"].sort());
+  writeFileSync(from, "made");
+  await performAll([put], context);
+  expect(readFileSync(to, "utf8")).toBe("made");
+});
