@@ -62,7 +62,7 @@ async function withServers(folder: string, megabytes: number, rounds: number): P
   await makeNorthbound(content, megabytes * ORDINARY, megabytes * (1 - ORDINARY));
   const series = new Series(folder, rounds);
   {
-    await using lab = await startLargeSite(content, ELECTION_MS);
+    await using lab = await startLargeSite({ nb: content }, ELECTION_MS);
     rmSync(content);
     const site = ["--site", lab.path];
     await series.take("backup take", site);

@@ -6,14 +6,12 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { takeBackup } from "@ovnha/backup";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
-import type { RealSite } from "@ovnha/testkit/site";
 import { RIVAL, restoreByHand } from "./restore.ts";
 import { Clients } from "./support/clients.ts";
 import {
-  checkNoRowLost,
   type Ended,
   endedText,
-  loseTwoDisks,
+  type Lab,
   memoryRow,
   numbersOf,
   runOvnha,
@@ -22,6 +20,7 @@ import {
   tidy,
 } from "./support/large-site.ts";
 import { makeNorthbound } from "./support/northbound.ts";
+import { checkNoRowLost, loseTwoDisks } from "./support/outage.ts";
 import { median, type Row, verdict } from "./support/table.ts";
 
 const SIZES = numbersOf("MEGABYTES", [100, 1_000]);
@@ -45,7 +44,7 @@ async function compareAt(megabytes: number): Promise<Row[]> {
     const [content, into] = [join(folder, "northbound.db"), join(folder, "backups")];
     mkdirSync(into);
     await makeNorthbound(content, megabytes * ORDINARY, megabytes * (1 - ORDINARY));
-    await using lab = await startLargeSite(content, ELECTION_MS);
+    await using lab = await startLargeSite({ nb: content }, ELECTION_MS);
     const [backup] = (await takeBackup({ site: lab.site, into })).backups;
     if (backup === undefined) throw new Error(`${into} has no backup`);
     const size = `${(backup.manifest.file.bytes / 1e6).toFixed(0)} MB`;
@@ -83,7 +82,7 @@ async function compareAt(megabytes: number): Promise<Row[]> {
 /** The times are those for which clients could not write. */
 type Round = Ended & { readonly oursMs: number; readonly theirsMs: number };
 
-async function restoreTwice(lab: RealSite, backup: string, work: string): Promise<Round> {
+async function restoreTwice(lab: Lab, backup: string, work: string): Promise<Round> {
   await using clients = new Clients(lab.site.members.flatMap(({ remotes }) => remotes.nb ?? []));
   tidy(lab);
   await clients.pauseMs();

@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { takeBackup } from "@ovnha/backup";
 import { removeFolder, runCommand, temporaryFolder } from "@ovnha/testkit";
-import { type RealSite, startSite } from "@ovnha/testkit/site";
+import { startSite } from "@ovnha/testkit/site";
 import { Clients } from "./support/clients.ts";
-import { runByHand } from "./support/large-site.ts";
+import { connected, type Lab, runByHand } from "./support/large-site.ts";
 import { makeNorthbound } from "./support/northbound.ts";
 import { median, type Row, verdict } from "./support/table.ts";
 
@@ -46,8 +46,8 @@ export async function run(): Promise<Row[]> {
   return comparePauses("300 rows", ours, theirs);
 }
 
-export async function restoreByHand(lab: RealSite, clients: Clients, backup: string, timerMs: number): Promise<Pause> {
-  await lab.connected();
+export async function restoreByHand(lab: Lab, clients: Clients, backup: string, timerMs: number): Promise<Pause> {
+  for (const member of lab.site.members) await connected(member, "nb");
   await clients.pauseMs();
   const startMs = performance.now();
   await runByHand(lab, backup, timerMs);

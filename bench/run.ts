@@ -29,6 +29,8 @@ const LIMITS: Readonly<Record<string, number>> = {
   backup: 240,
   restore: 180,
   recover: 9_000,
+  "recover-flows": 1_800,
+  "recover-both": 3_000,
   server: 240,
   alerts: 240,
 };

@@ -1,10 +1,13 @@
 #!/bin/sh
-# Makes a cluster of three as an operator's script does: restore-by-hand.sh SERVICE SOURCE TIMER (FOLDER REMOTE ADDRESS) for each member.
+# Makes a cluster of three as an operator's script does:
+# restore-by-hand.sh SERVICE nb|sb SOURCE TIMER NORTHD (FOLDER REMOTE ADDRESS) for each member.
 # SERVICE starts and stops the server of a folder; each FOLDER has a member's db.db, or has lost it.
 # SOURCE is a backup, or the word "survivor" for the file of the first member.
+# NORTHD is the control socket of an ovn-northd that has seen the old cluster, or empty.
 set -eu
-service=$1 source=$2 timer=$3 database=OVN_Northbound
-shift 3
+service=$1 key=$2 source=$3 timer=$4 northd=$5 database=OVN_Northbound
+[ "$key" = nb ] || database=OVN_Southbound
+shift 5
 connected() { ovsdb-client --timeout=600 wait "unix:$1/db.sock" "$database" connected; }
 each() {
   verb=$1
@@ -27,6 +30,9 @@ first=$3
 ovsdb-tool --election-timer="$timer" create-cluster "$1/db.db" "$source" "$first" 2>/dev/null
 sh "$service" start "$1" "$2"
 connected "$1"
+# It refuses the low log index of the new cluster. After the reset it can work while the others join.
+[ -z "$northd" ] || ovs-appctl -t "$northd" "$key-cluster-state-reset" &
+reset=$!
 shift 3
 while [ $# -gt 0 ]; do
   ovsdb-tool join-cluster "$1/db.db" "$database" "$3" "$first"
@@ -34,3 +40,4 @@ while [ $# -gt 0 ]; do
   connected "$1"
   shift 3
 done
+wait "$reset"

@@ -1,22 +1,27 @@
-/** Three real servers with a large Northbound, and the two ways to make their cluster again: with ovnha, and by hand. */
+/** Three real members with large databases, and the two ways to make their clusters again: with ovnha, and by hand. */
 import { randomUUID } from "node:crypto";
-import { readdirSync, readFileSync, rmSync } from "node:fs";
+import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { SiteMember } from "@ovnha/cluster";
+import { parseSite, type SiteMember } from "@ovnha/cluster";
+import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey, databasesOf } from "@ovnha/cluster/core";
 import { createClusterFiles } from "@ovnha/dbfile/stream";
-import { rawCall, runCommand, serverRow, waitFor } from "@ovnha/testkit";
-import { type RealSite, startSite } from "@ovnha/testkit/site";
+import { runCommand, serverRow, waitFor } from "@ovnha/testkit";
+import { type ServiceCluster, startServiceCluster } from "@ovnha/testkit/service-cluster";
+import { killAll, MEMBERS, overTcp, type RealSite } from "@ovnha/testkit/site";
 import { OVNHA } from "./programs.ts";
 import { median, type Row, verdict } from "./table.ts";
 
 const BY_HAND = fileURLToPath(new URL("../children/restore-by-hand.sh", import.meta.url));
-const DATABASE = "OVN_Northbound";
-const LIMIT_MS = 900_000;
-/** What a running server needs in its folder. */
-const IN_USE = ["db.db", ".db.db.~lock~", "ctl", "db.sock", "pid", "log"];
-/** The transactions that clients commit before each outage, so that the survivor has a log. */
-const WRITES = 200;
+export const NORTHD: string = fileURLToPath(new URL("../children/northd.sh", import.meta.url));
+export const LIMIT_MS = 900_000;
+/** What a running server and ovn-northd need in their folder. */
+const IN_USE = /^(db\.db|\.db\.db\.~lock~|ctl|db\.sock|pid|log|ovn-northd\..*)$/;
+
+export type Lab = Pick<RealSite, "site" | "path" | "folder">;
+
+/** The standalone file of each database that the site serves. With both, every member also runs ovn-northd. */
+export type Contents = Readonly<Partial<Record<DatabaseKey, string>>>;
 
 /** Reads a list of numbers, such as `MEGABYTES=9,89`. */
 export function numbersOf(variable: string, usual: readonly number[]): readonly number[] {
@@ -26,118 +31,107 @@ export function numbersOf(variable: string, usual: readonly number[]): readonly 
 }
 
 /** Starts the members from finished files, because two joins would take as long as a round. */
-export async function startLargeSite(content: string, electionTimerMs: number): Promise<RealSite> {
-  const lab = await startSite();
-  for (const member of lab.site.members) await wipe(lab, member);
+export async function startLargeSite(contents: Contents, electionTimerMs: number): Promise<Lab & AsyncDisposable> {
+  const clusters: Partial<Record<DatabaseKey, ServiceCluster>> = {};
+  for (const key of DATABASE_KEYS)
+    if (key in contents)
+      clusters[key] = await startServiceCluster(undefined, { key, names: MEMBERS, prepare: overTcp });
+  const all = Object.values(clusters);
+  const folder = all[0]?.folder ?? "";
+  const path = join(folder, "site.yaml");
+  const members = MEMBERS.map((name) => ({
+    name,
+    nb: clusters.nb?.servers[name] ?? false,
+    sb: clusters.sb?.servers[name] ?? false,
+    ...(all.length === 2 && { northd: northdCommands(join(folder, name), all) }),
+  }));
+  const text = JSON.stringify({ profile: "debian", members, identity: join(folder, "identity") });
+  writeFileSync(path, text, { mode: 0o600 });
+  const lab = { site: parseSite(text, path), path, folder };
+  for (const member of lab.site.members) await wipe(member);
+  await Promise.all(databasesOf(lab.site).map((key) => fill(lab, key, contents[key] ?? "", electionTimerMs)));
+  await startNorthd(lab.site.members);
+  const dispose = async (): Promise<void> => {
+    for (const cluster of all) await cluster[Symbol.asyncDispose]();
+  };
+  return { ...lab, [Symbol.asyncDispose]: dispose };
+}
+
+function northdCommands(home: string, clusters: readonly ServiceCluster[]): object {
+  // Unix sockets have no inactivity probes. With the usual 5 s of TCP, a busy server or ovn-northd is cut off again and again.
+  const remotes = clusters.map((cluster) => cluster.remotes.join(","));
+  return { start: [["sh", NORTHD, "start", home, ...remotes]], stop: [["sh", NORTHD, "pause", home]] };
+}
+
+async function startNorthd(members: readonly SiteMember[]): Promise<void> {
+  for (const { northd } of members) for (const [, ...words] of northd?.start ?? []) await runCommand("sh", words);
+}
+
+async function fill(lab: Lab, key: DatabaseKey, source: string, electionTimerMs: number): Promise<void> {
+  const database = DATABASE_NAMES[key];
   const members = lab.site.members.map(({ databases, addresses }) => ({
-    path: databases.nb.file,
-    localAddress: addresses.nb ?? "",
+    path: databases[key].file,
+    localAddress: addresses[key] ?? "",
     serverId: randomUUID(),
   }));
-  await createClusterFiles({ source: content, members });
-  const starts = lab.site.members.map(({ databases }) => databases.nb.start[0]?.slice(1) ?? []);
+  await createClusterFiles({ source, members });
+  const starts = lab.site.members.map(({ databases }) => databases[key].start[0]?.slice(1) ?? []);
   await Promise.all(starts.map((words) => runCommand("sh", words, LIMIT_MS)));
-  await lab.connected();
   // With the long timer in the files, the first election would wait for it. A server at most doubles its timer.
   for (let timerMs = 1_000; timerMs < electionTimerMs; ) {
     timerMs = Math.min(2 * timerMs, electionTimerMs);
     const change = async (): Promise<boolean> => {
-      const control = ["-t", lab.member(await lab.leader()).databases.nb.controlSocket];
-      await runCommand("ovs-appctl", [...control, "cluster/change-election-timer", DATABASE, String(timerMs)]);
-      const status = await runCommand("ovs-appctl", [...control, "cluster/status", DATABASE]);
+      const control = ["-t", (await leaderOf(lab, key)).databases[key].controlSocket];
+      await runCommand("ovs-appctl", [...control, "cluster/change-election-timer", database, String(timerMs)]);
+      const status = await runCommand("ovs-appctl", [...control, "cluster/status", database]);
       return status.includes(`Election timer: ${timerMs}\n`);
     };
-    await waitFor(change, { what: `an election timer of ${timerMs} ms` });
+    await waitFor(change, { what: `an election timer of ${timerMs} ms`, deadlineMs: LIMIT_MS });
   }
-  return lab;
+  await Promise.all(lab.site.members.map((member) => connected(member, key)));
 }
 
-async function wipe(lab: RealSite, { name, databases }: SiteMember): Promise<void> {
-  await lab.kill(name);
-  const folder = dirname(databases.nb.file);
-  for (const entry of readdirSync(folder)) rmSync(join(folder, entry), { recursive: true });
+export function leaderOf({ site }: Lab, key: DatabaseKey): Promise<SiteMember> {
+  const find = async (): Promise<SiteMember | undefined> => {
+    const rows = await Promise.all(
+      site.members.map(({ remotes }) => serverRow(remotes[key] ?? "", DATABASE_NAMES[key])),
+    );
+    return site.members[rows.findIndex((row) => row?.leader === true && row.connected === true)];
+  };
+  return waitFor(find, { what: `a leader of ${DATABASE_NAMES[key]}`, deadlineMs: LIMIT_MS });
+}
+
+/** Waits until the member is connected to a cluster other than `formerId`. */
+export async function connected({ name, remotes }: SiteMember, key: DatabaseKey, formerId?: string): Promise<void> {
+  const isBack = async (): Promise<boolean> => {
+    const row = await serverRow(remotes[key] ?? "", DATABASE_NAMES[key]);
+    return row?.connected === true && row.cid !== formerId;
+  };
+  await waitFor(isBack, { what: `${name} to be connected`, deadlineMs: LIMIT_MS });
+}
+
+function foldersOf({ serves, databases }: SiteMember): string[] {
+  return serves.map((key) => dirname(databases[key].file));
+}
+
+/** Kills all processes of a member, and removes its files. */
+export async function wipe(member: SiteMember): Promise<void> {
+  await Promise.all(foldersOf(member).map(killAll));
+  for (const folder of foldersOf(member))
+    for (const entry of readdirSync(folder)) rmSync(join(folder, entry), { recursive: true });
 }
 
 /** Removes what a round has left, so that the next one finds no old files, and ovnha remembers nothing. */
-export function tidy(lab: RealSite): void {
-  for (const folder of lab.site.members.map(({ databases }) => dirname(databases.nb.file)))
-    for (const entry of readdirSync(folder))
-      if (!IN_USE.includes(entry)) rmSync(join(folder, entry), { recursive: true });
+export function tidy(lab: Lab): void {
+  for (const folder of lab.site.members.flatMap(foldersOf))
+    for (const entry of readdirSync(folder)) if (!IN_USE.test(entry)) rmSync(join(folder, entry), { recursive: true });
   rmSync(join(lab.folder, "state"), { recursive: true, force: true });
-}
-
-export type Outage = {
-  readonly survivor: SiteMember;
-  readonly clusterId: string | undefined;
-  /** The ports that were added last. */
-  readonly group: string;
-  readonly content: string;
-};
-
-/** Commits transactions, and then kills the leader and one follower and wipes their disks. The third server keeps running. */
-export async function loseTwoDisks(lab: RealSite): Promise<Outage> {
-  tidy(lab);
-  const leader = await lab.leader();
-  const survivor = lab.site.members.find(({ name }) => name !== leader) as SiteMember;
-  const remote = survivor.remotes.nb ?? "";
-  const group = randomUUID();
-  for (let number = 0; number < WRITES; number++) await transact(remote, ...portChange(group, number));
-  const outage = { survivor, group, clusterId: (await serverRow(remote, DATABASE))?.cid };
-  const content = await contentOf(survivor, group);
-  for (const member of lab.site.members) if (member !== survivor) await wipe(lab, member);
-  return { ...outage, content };
-}
-
-/** Adds a port to a switch. Every fourth transaction deletes the switch of the one before, and so its port. */
-function portChange(group: string, number: number): object[] {
-  const table = "Logical_Switch";
-  if (number % 4 === 3) return [{ op: "delete", table, where: [["name", "==", `${group}-${number - 1}`]] }];
-  const name = `${group}-${number}`;
-  const port = { op: "insert", table: "Logical_Switch_Port", "uuid-name": "port", row: { name, type: group } };
-  const ports = ["named-uuid", "port"];
-  if (number % 4 === 2) return [port, { op: "insert", table, row: { name, ports } }];
-  return [port, { op: "mutate", table, where: [["name", "==", "switch-0"]], mutations: [["ports", "insert", ports]] }];
-}
-
-async function transact(remote: string, ...operations: readonly object[]): Promise<unknown[]> {
-  const results = (await rawCall(remote, "transact", [DATABASE, ...(operations as never[])], LIMIT_MS)) as object[];
-  if (results.some((result) => "error" in result)) throw new Error(`${remote}: ${JSON.stringify(results)}`);
-  return results;
-}
-
-/** The number of cells in all rows, as the server counts them, and the number of ports of the last transactions. */
-async function contentOf({ databases, remotes }: SiteMember, group: string): Promise<string> {
-  const select = { op: "select", table: "Logical_Switch_Port", where: [["type", "==", group]], columns: ["name"] };
-  const [{ rows }] = (await transact(remotes.nb ?? "", select)) as [{ readonly rows: readonly unknown[] }];
-  const memory = await runCommand("ovs-appctl", ["-t", databases.nb.controlSocket, "memory/show"], LIMIT_MS);
-  const cells = /cells:(\d+)/.exec(memory)?.[1];
-  if (cells === undefined) throw new Error(`memory/show does not count cells: ${memory}`);
-  return `${cells} cells and ${rows.length} new ports`;
-}
-
-export async function checkNoRowLost(lab: RealSite, { group, content }: Outage): Promise<void> {
-  for (const member of lab.site.members) {
-    const now = await contentOf(member, group);
-    if (now !== content) throw new Error(`${member.name} has ${now}, and the survivor had ${content}`);
-  }
-}
-
-/** Returns the time at which the last member was seen connected to another cluster than `clusterId`. */
-async function allConnected(lab: RealSite, clusterId: string | undefined): Promise<number> {
-  const isBack = async (remote: string): Promise<boolean> => {
-    const row = await serverRow(remote, DATABASE).catch(() => undefined);
-    return row?.connected === true && row.cid !== clusterId;
-  };
-  const wait = ({ name, remotes }: SiteMember): Promise<unknown> =>
-    waitFor(() => isBack(remotes.nb ?? ""), { what: `${name} to be connected`, deadlineMs: LIMIT_MS });
-  await Promise.all(lab.site.members.map(wait));
-  return performance.now();
 }
 
 export type Ended = { readonly wallMs: number; readonly cpuMs: number; readonly peakMB: number };
 
 /** Runs the built command under time(1). The peak is that of its largest process; servers detach, and do not count. */
-export async function runOvnha(lab: RealSite, args: readonly string[]): Promise<Ended> {
+export async function runOvnha(lab: Lab, args: readonly string[]): Promise<Ended> {
   const usage = join(lab.folder, "usage");
   const program = ["env", `XDG_STATE_HOME=${join(lab.folder, "state")}`, process.execPath, OVNHA];
   const command = [...program, ...args, "--site", lab.path, "--yes"];
@@ -146,26 +140,23 @@ export async function runOvnha(lab: RealSite, args: readonly string[]): Promise<
   return { wallMs: wall * 1_000, cpuMs: (user + system) * 1_000, peakMB: (kib * 1_024) / 1e6 };
 }
 
-/** Runs the script. `source`: a backup, or the member whose file has survived. */
-export async function runByHand(lab: RealSite, source: string | SiteMember, timerMs: number): Promise<void> {
-  const members = lab.site.members.toSorted((a, b) => Number(b === source) - Number(a === source));
-  // sh SERVICE start FOLDER REMOTE
-  const startOf = ({ databases }: SiteMember): readonly string[] => databases.nb.start[0] ?? [];
-  const words = members.flatMap((member) => [...startOf(member).slice(3), member.addresses.nb ?? ""]);
-  const [service = ""] = members.flatMap((member) => startOf(member)[1] ?? []);
-  const from = typeof source === "string" ? source : "survivor";
-  await runCommand("sh", [BY_HAND, service, from, String(timerMs), ...words], LIMIT_MS);
-}
-
-/** Runs `work`, which makes a new cluster, and returns its result and when all members were connected, in ms from its start. */
-export async function untilConnected<T>(
-  lab: RealSite,
-  { clusterId }: Outage,
-  work: () => Promise<T>,
-): Promise<{ readonly allMs: number; readonly result: T }> {
-  const startMs = performance.now();
-  const [endMs, result] = await Promise.all([allConnected(lab, clusterId), work()]);
-  return { allMs: endMs - startMs, result };
+/**
+ * Runs the script, for both databases side by side, and then starts ovn-northd where it has ended. `source`: a backup of
+ * Northbound, or the member whose files have survived.
+ */
+export async function runByHand({ site }: Lab, source: string | SiteMember, timerMs: number): Promise<void> {
+  const members = site.members.toSorted((a, b) => Number(b === source) - Number(a === source));
+  const rebuild = (key: DatabaseKey): Promise<string> => {
+    // sh SERVICE start FOLDER REMOTE
+    const startOf = ({ databases }: SiteMember): readonly string[] => databases[key].start[0] ?? [];
+    const words = members.flatMap((member) => [...startOf(member).slice(3), member.addresses[key] ?? ""]);
+    const [service = ""] = members.flatMap((member) => startOf(member)[1] ?? []);
+    const from = typeof source === "string" ? source : "survivor";
+    const northd = members[0]?.northd === undefined ? "" : join(foldersOf(members[0])[0] ?? "", "ovn-northd.ctl");
+    return runCommand("sh", [BY_HAND, service, key, from, String(timerMs), northd, ...words], LIMIT_MS);
+  };
+  await Promise.all(databasesOf(site).map(rebuild));
+  await startNorthd(members.slice(1));
 }
 
 const PEAK_MB_MAX = 300;

@@ -10,6 +10,8 @@ import { waitFor } from "./wait-for.ts";
 /** Servers with large databases need minutes to join. */
 const CONNECT_MS = 600_000;
 
+export const MEMBERS: readonly string[] = ["master1", "master2", "master3"];
+
 export class RealSite implements AsyncDisposable {
   readonly site: Site;
   /** The site file. */
@@ -54,8 +56,7 @@ export class RealSite implements AsyncDisposable {
 
   /** Kills the server of a member, as a power cut does. */
   async kill(name: string): Promise<void> {
-    for (const pid of killIn(join(this.folder, this.member(name).name)))
-      await waitFor(() => /^$|\) Z /.test(textOf(`/proc/${pid}/stat`)), { what: `${name} to end` });
+    await killAll(join(this.folder, this.member(name).name));
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -64,16 +65,24 @@ export class RealSite implements AsyncDisposable {
   }
 }
 
+/** Kills the processes that work in a folder, and waits until they have ended. */
+export async function killAll(folder: string): Promise<void> {
+  for (const pid of killIn(folder))
+    await waitFor(() => /^$|\) Z /.test(textOf(`/proc/${pid}/stat`)), { what: `process ${pid} in ${folder} to end` });
+}
+
+/** The keys of a site file for a server in `home` that also listens on a TCP port. */
+export async function overTcp(home: string): Promise<object> {
+  const port = await freePort();
+  const [start, stop, restart] = ["start", "exit", "restart"].map((verb) => [
+    ["sh", SERVICE, verb, home, `tcp:${port}`],
+  ]);
+  return { remote: `tcp:127.0.0.1:${port}`, companions: [], schema: undefined, start, stop, restart };
+}
+
 /** Starts three members on this machine, and writes their site file. `content`: a standalone file to start from. */
 export async function startSite(content?: string): Promise<RealSite> {
-  const prepare = async (home: string): Promise<object> => {
-    const port = await freePort();
-    const [start, stop, restart] = ["start", "exit", "restart"].map((verb) => [
-      ["sh", SERVICE, verb, home, `tcp:${port}`],
-    ]);
-    return { remote: `tcp:127.0.0.1:${port}`, companions: [], schema: undefined, start, stop, restart };
-  };
-  const nb = await startServiceCluster(content, { names: ["master1", "master2", "master3"], prepare });
+  const nb = await startServiceCluster(content, { names: MEMBERS, prepare: overTcp });
   const path = join(nb.folder, "site.yaml");
   const text = siteFileOf({ nb }, { identity: join(nb.folder, "identity") });
   writeFileSync(path, text, { mode: 0o600 });

@@ -1,0 +1,73 @@
+/** `ovnha recover` and the script by hand take turns on the same servers. */
+import { statSync } from "node:fs";
+import {
+  type Contents,
+  type Ended,
+  endedText,
+  memoryRow,
+  numbersOf,
+  runByHand,
+  runOvnha,
+  seconds,
+  startLargeSite,
+} from "./large-site.ts";
+import { checkNoRowLost, loseTwoDisks, type Times, untilBack } from "./outage.ts";
+import { median, type Row, verdict } from "./table.ts";
+
+const RIVAL = "script by hand: stop, cluster-to-standalone, create-cluster, start, join twice";
+const [ROUNDS = 5] = numbersOf("ROUNDS", [5]);
+
+/** `holds` receives our time and the script's, in ms. */
+export type Goal = { readonly bar: string; readonly holds: (ours: number, theirs: number) => boolean };
+
+export function ratioOf(most: number): Goal {
+  return { bar: `≤ ${most.toFixed(2)}`, holds: (ours, theirs) => ours <= most * theirs };
+}
+
+/** A server does nothing else while it reads or writes a snapshot, and the joins of the script must not depose its leader. */
+export function timerMsOf(megabytes: number): number {
+  return 1_000 * Math.ceil(megabytes / 6);
+}
+
+export async function compareRecoveries(contents: Contents, timerMs: number, goal: Goal): Promise<Row[]> {
+  const ours: (Ended & Times)[] = [];
+  const theirs: Times[] = [];
+  await using lab = await startLargeSite(contents, timerMs);
+  const { serves = [], databases, northd } = lab.site.members[0] ?? {};
+  const size = serves
+    .map((key) => `${key} ${(statSync(databases?.[key].file ?? "").size / 1e6).toFixed(0)} MB`)
+    .join(" and ");
+  const text = ({ allMs, translatedMs }: Times): string =>
+    `${seconds(allMs)}${northd === undefined ? "" : `, translated after ${seconds(translatedMs)}`}`;
+  for (let round = 1; round <= ROUNDS; round++) {
+    const first = await loseTwoDisks(lab);
+    const { result, ...mine } = await untilBack(lab, first, () => runOvnha(lab, ["recover"]));
+    await checkNoRowLost(lab, first);
+    ours.push({ ...result, ...mine });
+    const second = await loseTwoDisks(lab);
+    const byHand = await untilBack(lab, second, () => runByHand(lab, second.survivor, timerMs));
+    await checkNoRowLost(lab, second);
+    theirs.push(byHand);
+    console.error(
+      `recover, ${size}, round ${round}: ovnha ${text(mine)} (${endedText(result)}); script ${text(byHand)}`,
+    );
+  }
+  const row = (until: string, of: keyof Times | "wallMs"): Row => {
+    const mine = median(ours.map((one) => one[of]));
+    const rival = median(theirs.map((one) => one[of === "wallMs" ? "allMs" : of]));
+    return {
+      promise: `recover, two of three disks wiped, ${size}, no row lost: until ${until}`,
+      rival: RIVAL,
+      ours: seconds(mine),
+      theirs: seconds(rival),
+      ratio: (mine / rival).toFixed(2),
+      bar: of === "wallMs" ? "" : goal.bar,
+      verdict: of === "wallMs" ? "measured" : verdict(goal.holds(mine, rival)),
+    };
+  };
+  const back =
+    northd === undefined
+      ? [row("all members are connected", "allMs")]
+      : [row("a change is translated", "translatedMs"), row("all members are connected too", "allMs")];
+  return [...back, row("the command ends", "wallMs"), memoryRow("recover", size, ours)];
+}
