@@ -1,6 +1,7 @@
-/** The options of the bundler that let the one file start quickly. The build and the labs both use them. */
+/** The options of the bundler that let the one file start quickly, and give it the units. The build and the labs both use them. */
 import { readFileSync } from "node:fs";
 import type { InputOptions, Plugin } from "rolldown";
+import { builtShipped } from "./src/protect/shipped.ts";
 
 const IMPORT = /^import \{([^}]*)\} from "(@ovnha\/[^"]+)";/gm;
 const EXPORT = /^export \{([^}]*)\} from "([^"]+)";/gm;
@@ -17,8 +18,14 @@ function valuesOf(list: string): { readonly name: string; readonly alias: string
 
 /** A command runs few of the modules, so Node.js compiles each only when it runs. */
 export function quickStart(): Pick<InputOptions, "optimization" | "plugins"> {
-  return { optimization: { pifeForModuleWrappers: false }, plugins: [directImports()] };
+  return { optimization: { pifeForModuleWrappers: false }, plugins: [directImports(), shippedUnits] };
 }
+
+/** The one file carries the units of `deploy/`, so that a copy of it can install them. */
+const shippedUnits: Plugin = {
+  name: "shipped-units",
+  load: { filter: { id: /cli[\\/]src[\\/]protect[\\/]shipped\.ts$/ }, handler: builtShipped },
+};
 
 /**
  * In one file, the import of a package's entry runs all modules behind that entry which any command uses. This plugin leads each

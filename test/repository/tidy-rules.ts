@@ -46,9 +46,9 @@ export const FOLDER_ORDER: Readonly<Record<string, readonly string[]>> = {
   ],
   cli: [
     ...["terminal", "site", "report", "page", "types", "backup", "file", "change", "cluster", "drill", "keep"],
-    ...["sandbox", "sim", "reference", "deprecated"],
+    ...["protect", "sandbox", "sim", "reference", "deprecated"],
   ],
-  operations: ["plan", "survey", "memory", "steps", "planners", "rehearse", "execute", "examine", "keeper"],
+  operations: ["plan", "survey", "memory", "steps", "planners", "rehearse", "execute", "examine", "keeper", "protect"],
 };
 
 /** Files in no folder that every folder of their package may import. */

@@ -59,6 +59,13 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("./site/init.ts"),
   },
   {
+    name: "protect",
+    task: TASK.setUp,
+    work: "asking the members",
+    summary: "install keeper, backups, exporter and disk guards",
+    load: () => import("./protect/protect.ts"),
+  },
+  {
     name: "sandbox",
     task: TASK.setUp,
     summary: "start a cluster on this machine to practise on",

@@ -38,6 +38,11 @@ test("a sweep finds its scenario and its workers in the file", () => {
   expect(JSON.parse(ovnha("sim sweep s1 --seeds 40 --workers 2 --json"))).toMatchObject({ seeds: 40 });
 });
 
+test("the file has the units that protect installs", () => {
+  const unit = readFileSync(new URL("../deploy/ovnha-keep.service", import.meta.url), "utf8");
+  expect(read("ovnha.mjs")).toContain(unit.split("\n").find((line) => line.startsWith("ExecStart=")));
+});
+
 test("the file writes the same page as the sources", () => {
   expect(ovnha("sim page --write page.html")).toContain("/page.html");
   expect(read("page.html") === simulatorPage()).toBe(true);

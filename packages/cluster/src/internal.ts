@@ -14,5 +14,8 @@ export { globalRowOf } from "./observe/surroundings/global-row.ts";
 export { clientRemotesOf } from "./reach/edge/access.ts";
 export { clientCommand } from "./reach/edge/query.ts";
 export { type OwnPod, ownPodsOf, throughFilePods } from "./reach/kubernetes/edge/own-pods.ts";
+export { kubectlGet } from "./reach/kubernetes/edge/kubectl-get.ts";
 export { signHolds } from "./reach/kubernetes/holds.ts";
+export { KEEPER_RIGHTS } from "./site/keeper.ts";
+export { parseSite } from "./site/parse.ts";
 export { isSameCause, urgentRemedy } from "./verdict/causes.ts";

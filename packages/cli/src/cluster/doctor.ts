@@ -2,12 +2,14 @@
 import { type Verdict, weightOf } from "@ovnha/cluster/core";
 import { outlineRecovery, type RecoverySummary } from "@ovnha/operations/core";
 import type { Examination } from "@ovnha/operations/site";
+import { findUnprotected } from "@ovnha/operations/watch";
 import type { Command } from "commander";
 import type { CommandContext } from "../command.ts";
 import { memoryOf } from "../site/memory.ts";
 import { addSiteOptions, type SiteFlags } from "../site/options.ts";
 import { resolveSite, siteArguments } from "../site/site.ts";
 import { integer } from "../terminal/arguments.ts";
+import { EXIT, exitOfHealth } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
 import { addRiskOption, type RiskFlags } from "../terminal/risk.ts";
 import type { Terminal } from "../terminal/terminal.ts";
@@ -18,6 +20,7 @@ import { keepHistory, readHistory } from "./history.ts";
 import { typedNotices } from "../report/notices.ts";
 import { printStatus } from "../report/render.ts";
 import { examineShown } from "../report/examine.ts";
+import { printUnprotected, typedUnprotected } from "../report/unprotected.ts";
 
 type Flags = SiteFlags &
   RiskFlags & {
@@ -58,14 +61,20 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
   const notices = typedNotices(examined.notices, flags);
   const report = { health, verdict, notices, operations };
   const conclusion = conclude(report, recoveryStep(verdict, recovery, flags));
-  if (flags.json === true)
-    printJson(terminal, { health, observation, verdict, causes, recovery, probes, contents, operations, notices });
-  else {
+  // During an outage or an operation, the last lines must be about that.
+  const isCalm = exitOfHealth(verdict.health) === EXIT.good && health !== "critical" && operations.length === 0;
+  const asked = { memory: memoryOf(site, terminal), signal: terminal.signal };
+  const unprotected = isCalm ? typedUnprotected(await findUnprotected(site, asked), flags) : undefined;
+  if (flags.json === true) {
+    const found = { health, observation, verdict, causes, recovery, probes, contents, operations, notices };
+    printJson(terminal, { ...found, unprotected });
+  } else {
     printStatus(terminal, observation, withSiteOptions(verdict, flags));
     if (probes.length + contents.length > 0) terminal.out("\n");
     for (const each of probes) print(terminal, `${probeText(each)}\n`);
     for (const { database, type } of contents) print(terminal, `${database}: the content of the members is ${type}\n`);
     printConclusion(terminal, report, conclusion, `in ${samples} samples.`);
+    printUnprotected(terminal, unprotected ?? []);
   }
   return keepHistory(flags.history, examined.history, terminal, conclusion.code);
 }

@@ -2,6 +2,7 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Observation, parseSite, type Site, siteHere } from "@ovnha/cluster";
+import { findUnprotected } from "@ovnha/operations/watch";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { usePath } from "@ovnha/testkit/client-path";
 import { afterAll, beforeEach, describe, expect, it } from "vitest";
@@ -61,6 +62,16 @@ describe.skipIf(hasOwnServers).sequential("with a kubeconfig", () => {
   afterAll(() => {
     path?.[Symbol.dispose]();
     removeFolder(folder);
+  });
+
+  it("protect names the chart, and so does the list of what is unprotected, unless the chart is there or cannot be seen", async () => {
+    expect(await ovnha("protect", "--yes")).toMatchObject({ code: 1, out: expect.stringContaining("helm install") });
+    const site = await init();
+    expect(await findUnprotected(site)).toEqual([]);
+    writeFileSync(inside("workloads"), "");
+    expect(await findUnprotected(site)).toMatchObject([{ code: "no-chart" }]);
+    writeFileSync(inside("failure"), "Forbidden");
+    expect(await findUnprotected(site)).toEqual([]);
   });
 
   it("status names the members in the order of NODE_IPS, with a crashed, a pending and no pod", async () => {

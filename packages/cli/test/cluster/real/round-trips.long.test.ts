@@ -92,7 +92,8 @@ describe.skipIf(process.platform !== "linux").sequential("a round of observation
 
   it.each([
     [1, "status", []],
-    [3, "doctor", []],
+    // The last one asks what is protected.
+    [4, "doctor", []],
     [3, "gate", ["--settle", "2s", "--no-reboot"]],
   ])("happens %i times in %s, and no other command is sent", async (rounds, command, flags) => {
     const work = async (): Promise<void> => {

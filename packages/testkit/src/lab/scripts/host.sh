@@ -18,6 +18,8 @@ make() {
   rm -rf etc/{ovn,ovnha,ssh,systemd,sudoers.d,hosts,hostname,fstab,resolv.conf,machine-id} var/lib/{ovn,ovnha,systemd}
   mkdir -p etc/{ovn,ssh} var/{lib/ovn,backups}
   chmod 1777 tmp
+  # The rest of /usr is shared, and read-only.
+  cp -al ../usr/local/lib lib
   read -r id </proc/sys/kernel/random/uuid
   echo "${id//-/}" >etc/machine-id
   echo "127.0.0.1 localhost $name" >etc/hosts
@@ -74,6 +76,7 @@ boot() {
   # Lines of a mount table are mounted by one process.
   for folder in etc var root home tmp; do echo "$PWD/$folder /$folder none rbind"; done >mounts
   printf '%s\n' "$PWD/log /var/log none bind" "$PWD/backups /var/backups none bind" "$PWD/dev /dev none bind" >>mounts
+  echo "$PWD/lib /usr/local/lib none bind" >>mounts
   umount --lazy /sys /dev
   mount --all --fstab mounts
   # The programs of another release name their libraries by absolute paths.

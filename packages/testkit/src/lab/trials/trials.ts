@@ -11,6 +11,7 @@ import type { Operator } from "../operator.ts";
 import { KEYS } from "../server.ts";
 import { KEEPER_TRIALS } from "./keeper.ts";
 import { NEWER_PORT_TRIALS } from "./newer-port.ts";
+import { PROTECT_TRIALS } from "./protect.ts";
 import type { Trial } from "./trial.ts";
 
 export type { Trial };
@@ -62,6 +63,7 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
   },
   ...KEEPER_TRIALS,
   ...NEWER_PORT_TRIALS,
+  ...PROTECT_TRIALS,
   frozen: {
     about: "the Northbound server of m2 is frozen",
     damage: (lab) => freeze(lab.server("m2", "nb")),

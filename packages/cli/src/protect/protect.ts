@@ -1,0 +1,74 @@
+/** `ovnha protect`: installs the keeper, the backups and the exporter on this machine, and the disk guard on every member. */
+import { readSite } from "@ovnha/cluster";
+import { findUnprotected, planProtection, protect, type ProtectionPlan } from "@ovnha/operations/watch";
+import type { Command } from "commander";
+import type { CommandContext } from "../command.ts";
+import { completeCommands } from "../report/advice.ts";
+import { printUnprotected, typedUnprotected } from "../report/unprotected.ts";
+import { memoryOf } from "../site/memory.ts";
+import type { SiteFlags } from "../site/options.ts";
+import { resolveSite, siteArguments } from "../site/site.ts";
+import { addConfirmOptions, confirm, type ConfirmFlags } from "../terminal/confirm.ts";
+import { EXIT } from "../terminal/exit.ts";
+import { printJson } from "../terminal/json.ts";
+import type { Terminal } from "../terminal/terminal.ts";
+import { print } from "../terminal/text.ts";
+import { shipped } from "./shipped.ts";
+
+type Flags = SiteFlags & ConfirmFlags & { readonly undo?: boolean };
+
+const HELP = `
+Run it as root on a host with systemd. That host gets the keeper, nightly
+backups and the exporter. Every member needs Node.js, and gets the disk guard,
+which keeps a server with an empty disk from starting. No server is restarted.
+Run it again after an upgrade of ovnha, or after you have added a member.`;
+
+export function define(command: Command, { terminal, end }: CommandContext): void {
+  addConfirmOptions(command.option("--site <file>", "the site file, which describes the cluster"))
+    .option("--undo", "remove what protect has installed; the backups stay")
+    .option("--json", "print JSON")
+    .addHelpText("after", HELP)
+    .action(async (flags: Flags) => end(await run(flags, terminal)));
+}
+
+async function run(flags: Flags, terminal: Terminal): Promise<number> {
+  const site = await resolveSite(flags, terminal);
+  const options = { memory: memoryOf(site, terminal), signal: terminal.signal };
+  const isUndo = flags.undo === true;
+  const plan = await planProtection(site, { ...options, install: isUndo ? "undo" : shipped() });
+  const show = (to: Terminal): void => print(to, completeCommands(planText(plan), flags));
+  if (flags.json !== true) show(terminal);
+  const hasSteps = plan.steps.length > 0;
+  const question = (): Promise<number | undefined> => confirm(terminal, flags, "Carry out this plan?", show);
+  const declined = plan.blockers.length > 0 ? EXIT.warning : hasSteps ? await question() : undefined;
+  if (declined !== undefined) {
+    if (flags.json === true) printJson(terminal, { plan });
+    return declined;
+  }
+  const onStep = ({ at, title }: ProtectionPlan["steps"][number], number: number): void => {
+    terminal.progress.setWork?.(title);
+    print({ ...terminal, out: terminal.err }, `[${number}/${plan.steps.length}] ${at}: ${title}\n`);
+  };
+  if (hasSteps) await protect(site, plan, { ...options, onStep });
+  // The plan may have added a line to the site file.
+  const left = isUndo || site.path === undefined ? [] : await findUnprotected(await readSite(site.path), options);
+  const unprotected = typedUnprotected(left, flags);
+  if (flags.json === true)
+    printJson(terminal, { plan, result: { outcome: plan.isPartial ? "partial" : "done" }, unprotected });
+  else {
+    const undo = ` To take it back: ovnha protect --undo${siteArguments(flags)}`;
+    if (plan.isPartial) terminal.out("Not finished: see the warnings above.\n");
+    else if (hasSteps) terminal.out(`Done.${isUndo ? "" : undo}\n`);
+    printUnprotected(terminal, unprotected);
+  }
+  return plan.isPartial ? EXIT.unknown : EXIT.good;
+}
+
+function planText({ blockers, warnings, steps, isPartial }: ProtectionPlan): string {
+  if (blockers.length > 0)
+    return `Refused, and nothing was changed:\n${blockers.map((text) => `  ${text}\n`).join("")}`;
+  const lines = steps.map(({ at, title }, index) => `${String(index + 1).padStart(3)}. ${at}: ${title}\n`);
+  const notes = warnings.map((text) => `warning: ${text}\n`).join("");
+  if (steps.length > 0) return `${notes}Plan:\n${lines.join("")}\n`;
+  return isPartial ? notes : `${notes}Nothing is left to do.\n`;
+}

@@ -1,0 +1,171 @@
+/** `ovnha protect` for programs: plans the units of a site on hosts, or their removal, and carries that plan out. */
+import { createReadStream } from "node:fs";
+import { stat } from "node:fs/promises";
+import { userInfo } from "node:os";
+import { join } from "node:path";
+import { checkDirectories, digestFile } from "@ovnha/backup";
+import { observe } from "@ovnha/cluster";
+import { databasesOf, type Site } from "@ovnha/cluster/core";
+import { examine } from "../../examine/edge/examine.ts";
+import { operationsUnderWay } from "../../execute/lock/edge/under-way.ts";
+import type { SiteMemory } from "../../memory/edge/site-memory.ts";
+import { stateFolder } from "../../memory/edge/state-files.ts";
+import { PlanError } from "../../plan/error.ts";
+import { IDENTITY_PATH } from "../../survey/facts.ts";
+import {
+  joinPlans,
+  planInstall,
+  type ProtectedHost,
+  type ProtectionPlan,
+  type ProtectionStep,
+  serverIdsOf,
+} from "../plan.ts";
+import { planUndo } from "../undo.ts";
+import { guardOf, type Shipped } from "../units.ts";
+import { hostAt, isForPractice, readHosts } from "./hosts.ts";
+import { INSTALL_CHART } from "./unprotected.ts";
+
+const SURVEY_MS = 30_000;
+/** The unit of the backup has the longest limit, one hour. */
+const COMMAND_MS = 3_700_000;
+
+export type ProtectionOptions = {
+  /** What to install, or `undo` for the plan that removes it. */
+  readonly install: Shipped | "undo";
+  /** Default: the memory that `ovnha` has of this site. */
+  readonly memory?: SiteMemory | undefined;
+  readonly signal?: AbortSignal | undefined;
+};
+
+/** Returns the plan that installs the keeper, the backups and the exporter here, and the disk guard on every member. It changes nothing. */
+export async function planProtection(given: Site, options: ProtectionOptions): Promise<ProtectionPlan> {
+  const { install, memory, signal } = options;
+  const refusal = refusalOf(given);
+  if (refusal !== undefined || given.path === undefined)
+    return joinPlans([{ blockers: [refusal ?? "The units need a site file. Write one with `ovnha init`."] }]);
+  const site = { ...given, path: given.path };
+  const { hosts, failures } = await readHosts(install === "undo" ? site : withoutAgent(site), SURVEY_MS, signal);
+  const blockers = [...(await ownObstacles(site.path, install)), ...hosts.flatMap(obstaclesOf)];
+  if (failures.length > 0 && install !== "undo")
+    blockers.push(
+      ...failures,
+      "Root must reach every member without a question and without an ssh agent, as the units will.",
+    );
+  if (blockers.length > 0) return joinPlans([{ blockers }]);
+
+  const facts = { site, hosts, decisionFile: join(stateFolder(site, { HOME: userInfo().homedir }), "keeper.json") };
+  if (install === "undo") {
+    const warnings = failures.map((text) => `${text} Its guard stays; run the undo again when it answers.`);
+    return { ...joinPlans([{ warnings }, planUndo(facts)]), isPartial: failures.length > 0 };
+  }
+  const shipped = { ...install, sha256: (await digestFile(install.program, signal)).sha256 };
+  const { observation, verdict } = await examine(site, {
+    depth: "databases",
+    databases: databasesOf(site),
+    memory,
+    signal,
+  });
+  const plan = planInstall({ ...facts, shipped, observation, verdict });
+  if (plan.blockers.length > 0) return plan;
+  const changed = hosts.filter(({ name }) => plan.steps.some(({ at }) => at === name));
+  const refusals = await Promise.all(changed.map((host) => askGuard(site, host, signal)));
+  return { ...joinPlans([plan, { blockers: refusals.flat() }]), serverIds: serverIdsOf(observation) };
+}
+
+function refusalOf(site: Site): string | undefined {
+  if (site.members.some(({ tools }) => tools.kind === "pod"))
+    return `The servers run in Kubernetes, and protect is for hosts with systemd. For Kube-OVN, use the chart: ${INSTALL_CHART} --namespace kube-system`;
+  if (isForPractice(site))
+    return "All members run on this machine, as in a sandbox. To try the keeper, run `ovnha keep`.";
+  return databasesOf(site).length === 0 ? "No member serves Northbound or Southbound. Check the site file." : undefined;
+}
+
+/** The units do not have the agent of the operator's session. */
+function withoutAgent(site: Site): Site {
+  if (!process.env["SSH_AUTH_SOCK"]) return site;
+  const members = site.members.map(({ host, ...member }) => ({
+    ...member,
+    host: host.kind === "ssh" ? { ...host, options: { IdentityAgent: "none", ...host.options } } : host,
+  }));
+  return { ...site, members };
+}
+
+async function ownObstacles(path: string, install: ProtectionOptions["install"]): Promise<string[]> {
+  if (process.getuid?.() !== 0) return [`Only root can change units. Use: sudo ovnha protect --site ${path}`];
+  if (install === "undo" || (await stat(path)).uid === 0) return [];
+  return [
+    `The units run as root, and refuse a site file of another user. Use a copy: install -D -m 640 ${path} /etc/ovnha/site.yaml`,
+  ];
+}
+
+function obstaclesOf({ name, machine, isRoot, isHere }: ProtectedHost): string[] {
+  if (machine === undefined && isHere)
+    return ["This machine has no systemd. Run protect on a host that has, such as a member."];
+  if (machine === undefined)
+    return [`${name} has no systemd. Let your own service manager run \`ovnha backup check-dirs\` and \`ovnha keep\`.`];
+  return isRoot || isHere
+    ? []
+    : [`${name}: commands do not run as root. Add "sudo: true" to the site file, or log in as root.`];
+}
+
+/** Makes the guard's check from here, so that one that would keep a sound server off is known before the first change. */
+async function askGuard(site: Site, host: ProtectedHost, signal: AbortSignal | undefined): Promise<string[]> {
+  if (host.member === undefined || guardOf(site, host.member, host.active) === undefined) return [];
+  const identity = site.identity ?? IDENTITY_PATH;
+  const { findings } = await checkDirectories({ site: { ...site, identity }, member: host.name, signal });
+  return findings
+    .filter(({ severity, code }) => severity === "refuse" || code === "IDENTITY_INSIDE")
+    .map(({ message, remedy }) => `${host.name}: the disk guard objects: ${message}; ${remedy}.`);
+}
+
+export type ProtectOptions = {
+  /** Ends the work after the step that runs. */
+  readonly signal?: AbortSignal | undefined;
+  /** Called before each step; `number` counts from 1. */
+  readonly onStep?: ((step: ProtectionStep, number: number) => void) | undefined;
+};
+
+/**
+ * Carries out a plan of {@link planProtection}. It never stops or starts a database server. After a failure, make a new plan.
+ * @throws BackupError `REFUSED` if the plan has blockers, is out of date, or an operation is under way, `TOOL_FAILED`, `ABORTED`
+ */
+export async function protect(
+  site: Site,
+  plan: ProtectionPlan,
+  { signal, onStep }: ProtectOptions = {},
+): Promise<void> {
+  // A keeper that is stopped in the middle of a repair would leave servers stopped.
+  const busy = (await operationsUnderWay(site)).map(({ text, remedy }) => `${text}; ${remedy}`);
+  const running = plan.serverIds && serverIdsOf(await observe(site, { databases: databasesOf(site), signal }));
+  const gone = (plan.serverIds ?? []).filter((id) => !running?.includes(id));
+  const [blocker] = [
+    ...plan.blockers,
+    ...busy,
+    ...gone.map((id) => `server ${id} no longer answers; run the command again`),
+  ];
+  if (blocker !== undefined) throw new PlanError("REFUSED", `nothing was changed: ${blocker}`);
+  for (const [index, step] of plan.steps.entries()) {
+    if (signal?.aborted === true) throw new PlanError("ABORTED", "interrupted; run the command again to do the rest");
+    onStep?.(step, index + 1);
+    await carryOut(site, step);
+  }
+}
+
+async function carryOut(site: Site, { at, title, commands, input, onFailure = [] }: ProtectionStep): Promise<void> {
+  const host = hostAt(site, at);
+  const run = async (command: readonly string[]): Promise<void> => {
+    const options = { timeoutMs: COMMAND_MS, ownGroup: true, input: input && createReadStream(input) };
+    const { exitCode, stderr } = await host.exec(command, options);
+    if (exitCode !== 0) throw new Error(stderr.trim() || `${command[0]} ended with ${exitCode ?? "a signal"}`);
+  };
+  try {
+    for (const command of commands) await run(command);
+  } catch (cause) {
+    const lines = [`${at}: "${title}" failed: ${(cause as Error).message}`];
+    for (const command of onFailure)
+      await run(command).catch((error: Error) => lines.push(`Taking the step back failed too: ${error.message}`));
+    if (onFailure.length > 0 && lines.length === 1) lines.push("The units of this step were removed.");
+    lines.push("The earlier steps stay. Repair the cause, and run the command again.");
+    throw new PlanError("TOOL_FAILED", lines.join("\n"), { cause });
+  }
+}

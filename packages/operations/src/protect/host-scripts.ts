@@ -1,0 +1,125 @@
+/** The POSIX shell scripts of `protect`, and what the first of them reports. Paths and texts are arguments, never code. */
+import { PROGRAM, UNIT_FOLDER, type UnitSet } from "./units.ts";
+
+/** A unit finds Node.js only in systemd's own path. */
+const PRELUDE =
+  "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C; export PATH LC_ALL; umask 022";
+/** With the hash of the other lines, this first line shows that a file is still as `protect` wrote it. */
+const MARK = "# Written by ovnha protect. Put changes into a drop-in; an edited file is no longer updated or removed.";
+
+/** Argument: the identity file. It changes nothing, and prints lines that begin with a word. */
+export const SURVEY_SCRIPT: string = `${PRELUDE}
+tag() { sed "s|^|$1 |"; }
+exec 2>/dev/null
+echo "user $(id -u)"
+[ -d /run/systemd/system ] || exit 0
+echo machine $(uname -n; cat /etc/machine-id /proc/sys/kernel/random/boot_id)
+node --version | tag node
+sha256sum < ${PROGRAM} | cut -c-64 | tag program
+tag identity < "$1"
+systemctl list-units --state=active --plain --no-legend 'ovn*' | cut -d' ' -f1 | tag active
+grep -rlF ${PROGRAM} ${UNIT_FOLDER} | tag runs
+grep -rlF check-dirs ${UNIT_FOLDER} | tag checks
+for file in ${UNIT_FOLDER}/*.wants/ovnha-* ${UNIT_FOLDER}/*.requires/ovnha-*; do
+  [ ! -L "$file" ] || echo "enabled \${file##*/}"
+done
+for file in ${UNIT_FOLDER}/ovnha-* /usr/lib/systemd/system/ovnha-*; do
+  if [ ! -L "$file" ] && [ "$(head -n 1 "$file")" = "${MARK} $(tail -n +2 "$file" | sha256sum | cut -c-16)" ]
+  then tail -n +2 "$file" | tag "text:\${file##*/}"
+  elif [ -f "$file" ] || [ -L "$file" ]; then echo "foreign $file"; fi
+done
+`;
+
+export type HostState = {
+  readonly isRoot: boolean;
+  /** The same for two ways to one host. Undefined if the host has no systemd; nothing else is known then. */
+  readonly machine: string | undefined;
+  /** Such as `v20.19.0`. */
+  readonly node: string | undefined;
+  /** The SHA-256 of the installed program. */
+  readonly program: string | undefined;
+  /** The text of the identity file; empty without one. */
+  readonly identity: string;
+  readonly active: readonly string[];
+  readonly enabled: readonly string[];
+  /** The texts of the units that `protect` wrote, by their names. */
+  readonly own: Readonly<Record<string, string>>;
+  /** The paths of units with our names that the operator wrote, edited or masked. */
+  readonly foreign: readonly string[];
+  /** The paths of all units and drop-ins that name the installed program, and of those that name `check-dirs`. */
+  readonly usingProgram: readonly string[];
+  readonly usingIdentity: readonly string[];
+};
+
+/** Reads the output of {@link SURVEY_SCRIPT}. */
+export function readHostState(output: string): HostState {
+  const lines = (word: string): string[] =>
+    output.split("\n").flatMap((line) => (line.startsWith(`${word} `) ? [line.slice(word.length + 1)] : []));
+  const names = [...new Set(output.match(/(?<=^text:)\S+/gm))];
+  return {
+    isRoot: lines("user")[0] === "0",
+    machine: lines("machine")[0],
+    node: lines("node")[0],
+    program: lines("program")[0],
+    identity: lines("identity").join("\n"),
+    active: lines("active"),
+    enabled: lines("enabled"),
+    own: Object.fromEntries(names.map((name) => [name, `${lines(`text:${name}`).join("\n")}\n`])),
+    foreign: lines("foreign"),
+    usingProgram: lines("runs"),
+    usingIdentity: lines("checks"),
+  };
+}
+
+/** Returns the command that runs a script with arguments, and ends at its first failure. */
+export function script(text: string, ...args: readonly string[]): string[] {
+  return ["sh", "-ec", `${PRELUDE}\n${text}`, "ovnha", ...args];
+}
+
+/** Arguments: the path and the SHA-256; the input is the program. It replaces the old one only after it has run on this host. */
+export const PUT_PROGRAM = `
+mkdir -p "\${1%/*}"; new=\${1%/*}/new.mjs
+trap 'rm -f "$new"' EXIT
+cat > "$new"; chmod 755 "$new"
+echo "$2  $new" | sha256sum --check --quiet
+"$new" --version; sync "$new"; mv "$new" "$1"; sync "\${1%/*}"`;
+
+/** Arguments: the path and the text. A server does not start if a unit that it requires is empty or missing after a power cut. */
+export const PUT_UNIT: string = `
+new=\${1%/*}/.ovnha-new
+printf '%s %s\\n%s' '${MARK}' "$(printf %s "$2" | sha256sum | cut -c-16)" "$2" > "$new"
+sync "$new"; mv "$new" "$1"; sync "\${1%/*}"`;
+
+const REMOVE_UNITS = `
+systemctl disable --quiet $1; sync -f ${UNIT_FOLDER}
+systemctl reset-failed $1 2>/dev/null || :
+cd ${UNIT_FOLDER}; rm -f $2; systemctl daemon-reload`;
+
+/** Returns the command that disables units, and removes their files only when the links are gone from the disk. It stops no unit. */
+export function removeUnits({ units, files }: UnitSet): string[] {
+  return script(REMOVE_UNITS, units.join(" "), files.join(" "));
+}
+
+/** Arguments: the identity file, and texts that it must contain. */
+export const CHECK_IDENTITY = `
+file=$1; shift
+for id; do grep -qsF "$id" "$file" || { echo "$file does not name the running server $id" >&2; exit 1; }; done`;
+
+const FAIL =
+  'fail() { { echo "$1 $2:"; journalctl --quiet --boot --output=cat --lines=25 --unit="$1"; } >&2; exit 1; }';
+
+/** Arguments: units that run once. It returns when they have ended. */
+export const RUN_UNITS: string = `${FAIL}
+for unit; do systemctl start --quiet "$unit" || fail "$unit" 'did not succeed'; done`;
+
+/** Arguments: a unit, and a file that it will write. Without a file, the unit only has to outlast its start. */
+export const AWAIT_UNIT: string = `${FAIL}
+for second in $(seq 120); do
+  sleep 1
+  systemctl is-active --quiet "$1" || fail "$1" 'has ended'
+  if [ -n "$2" ]; then [ ! -e "$2" ] || exit 0; elif [ "$second" = 3 ]; then exit 0; fi
+done
+fail "$1" 'has not finished its first round in 120 s'`;
+
+/** Argument: a file. Its folder is removed too if nothing else is in it. */
+export const REMOVE = `rm -f "$1"; rmdir "\${1%/*}" 2>/dev/null || :`;

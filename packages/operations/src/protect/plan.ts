@@ -1,0 +1,234 @@
+/** Decides what `protect` installs. Each step enables its units last, so the next run repeats a step that was interrupted. */
+import { baseName, DATABASE_OF, type Observation, serverRowOf } from "@ovnha/cluster/core";
+import type { Site, SiteMember, Verdict } from "@ovnha/cluster/core";
+import { parseSite } from "@ovnha/cluster/internal";
+import { IDENTITY_PATH } from "../survey/facts.ts";
+import {
+  AWAIT_UNIT,
+  CHECK_IDENTITY,
+  type HostState,
+  PUT_PROGRAM,
+  PUT_UNIT,
+  removeUnits,
+  RUN_UNITS,
+  script,
+} from "./host-scripts.ts";
+import { BACKUP, BACKUPS, EXPORTER, guardOf, KEEPER, PROGRAM, REHEARSAL, UNIT_FOLDER } from "./units.ts";
+import { type Shipped, type UnitSet, unitText } from "./units.ts";
+
+type Command = readonly string[];
+
+export type ProtectionStep = {
+  /** The name of a member, or `here`. */
+  readonly at: string;
+  readonly title: string;
+  readonly commands: readonly Command[];
+  /** The path of a file of this machine, which the commands get as their input. */
+  readonly input?: string | undefined;
+  /** They run if a command fails, so that no unit stays that does not work. */
+  readonly onFailure?: readonly Command[] | undefined;
+};
+
+export type ProtectionPlan = {
+  /** Why the plan must not be carried out, each with its remedy. */
+  readonly blockers: readonly string[];
+  /** What the plan leaves as it is, although the operator may expect otherwise. */
+  readonly warnings: readonly string[];
+  /** The servers that were found healthy. The plan is valid only while they run. */
+  readonly serverIds?: readonly string[] | undefined;
+  /** An undo leaves out hosts that do not answer, and names them in the warnings. */
+  readonly isPartial?: boolean | undefined;
+  /** None if nothing is left to do. */
+  readonly steps: readonly ProtectionStep[];
+};
+
+/** This machine, a member, or both. */
+export type ProtectedHost = HostState & {
+  readonly name: string;
+  readonly member?: SiteMember | undefined;
+  readonly isHere: boolean;
+};
+
+export type ProtectionFacts = {
+  readonly site: Site & { readonly path: string };
+  readonly hosts: readonly ProtectedHost[];
+  /** The file in which the keeper that systemd runs notes its last decision. */
+  readonly decisionFile: string;
+};
+
+export type InstallFacts = ProtectionFacts & {
+  readonly shipped: Shipped & { readonly sha256: string };
+  readonly observation: Observation;
+  readonly verdict: Verdict;
+};
+
+export const BACKUPS_LINE: string = `backups: ${BACKUPS} # added by ovnha protect`;
+/** systemd gives spaces, quotes, `%` and `$` a meaning. */
+const PLAIN_PATH = /^\/[\w@+:,./-]+$/;
+
+/** Joins plans, and keeps their order. */
+export function joinPlans(parts: readonly Partial<ProtectionPlan>[]): ProtectionPlan {
+  return {
+    blockers: parts.flatMap((part) => part.blockers ?? []),
+    warnings: parts.flatMap((part) => part.warnings ?? []),
+    steps: parts.flatMap((part) => part.steps ?? []),
+  };
+}
+
+/** Returns the plan that installs what is missing or outdated. */
+export function planInstall(facts: InstallFacts): ProtectionPlan {
+  const { site, hosts } = facts;
+  const members = hosts.map((host) => (host.member === undefined ? {} : arm(facts, host, host.member)));
+  const services = hosts.map((host) => (host.isHere ? startServices(facts, host) : {}));
+  const programs = hosts.map((host, index) =>
+    putProgram(facts, host, joinPlans([members[index] ?? {}, services[index] ?? {}])),
+  );
+  const plan = joinPlans([...programs, ...members, ...services]);
+  const files = site.members.flatMap(({ serves, databases }) => serves.map((key) => databases[key].file));
+  const odd = [...new Set([site.path, site.backups, site.identity, ...files])]
+    .filter((path) => path !== undefined && !PLAIN_PATH.test(path))
+    .map((path) => `A unit cannot name ${JSON.stringify(path)}. Use an absolute path without spaces or special signs.`);
+  const blockers = [...odd, ...(plan.steps.length === 0 ? [] : findDoubts(facts))];
+  return joinPlans([{ blockers }, plan]);
+}
+
+/** Returns the ids of the servers that answer. */
+export function serverIdsOf({ databases }: Observation): string[] {
+  return databases.flatMap(({ members }) => members.flatMap((seen) => serverRowOf(seen)?.sid ?? []));
+}
+
+/** The guard and the keeper take what runs now for the real cluster. */
+function findDoubts({ verdict, observation }: InstallFacts): string[] {
+  return observation.databases.flatMap(({ database, members }) => {
+    const findings = verdict.databases.find((each) => each.database === database)?.findings ?? [];
+    const doubts = [
+      ...findings.filter(({ severity }) => severity === "critical").map(({ title }) => title),
+      ...members.filter((seen) => !serverRowOf(seen)?.connected).map(({ member }) => `${member} does not serve it`),
+    ];
+    if (doubts.length === 0) return [];
+    return `${database} is not healthy, so a wrong cluster could be remembered: ${doubts[0]}. First run \`ovnha doctor\`.`;
+  });
+}
+
+function putProgram({ shipped }: InstallFacts, host: ProtectedHost, work: ProtectionPlan): Partial<ProtectionPlan> {
+  if (work.steps.length + host.usingProgram.length === 0) return {};
+  const [major = 0, minor = 0] = host.node?.match(/\d+/g)?.map(Number) ?? [];
+  if (major < 20 || (major === 20 && minor < 19)) {
+    const found = host.node === undefined ? "no Node.js" : `Node.js ${host.node}`;
+    return {
+      blockers: [`${host.name}: systemd finds ${found}. Install 20.19 or newer in /usr/bin or /usr/local/bin.`],
+    };
+  }
+  if (host.program === shipped.sha256) return {};
+  const commands = [script(PUT_PROGRAM, PROGRAM, shipped.sha256)];
+  return { steps: [{ at: host.name, title: `Copy the program to ${PROGRAM}`, commands, input: shipped.program }] };
+}
+
+type Installation = UnitSet & {
+  readonly title: string;
+  readonly changes: Readonly<Record<string, string>>;
+  readonly isWorking: boolean;
+  readonly isGuard?: true;
+  readonly before?: readonly Command[];
+  /** They show that the units work, before those are enabled. */
+  readonly proof: readonly Command[];
+  readonly cleanUp: readonly Command[];
+};
+
+function install({ shipped }: InstallFacts, host: ProtectedHost, wanted: Installation): Partial<ProtectionPlan> {
+  const { files, units, title, proof } = wanted;
+  const at = host.name;
+  const isEnabled = units.every((unit) => host.enabled.includes(unit));
+  const foreign = host.foreign.filter((path) => files.includes(baseName(path)));
+  if (foreign.length > 0) {
+    const text = `${at}: ${foreign.join(" and ")} was written or edited by hand, and stays as it is.`;
+    const remedy = `Enable ${units.join(" and ")} yourself, or disable the unit and move its file away.`;
+    if (!isEnabled) return { blockers: [`${text} ${remedy}`] };
+    // A guard that is enabled protects only after its first run. The operator may have stopped a service on purpose.
+    return { warnings: [text], steps: wanted.isWorking || !wanted.isGuard ? [] : [{ at, title, commands: proof }] };
+  }
+  const textOf = (name: string): string => unitText(shipped.units[name] ?? "", shipped.sha256, wanted.changes);
+  if (isEnabled && wanted.isWorking && files.every((name) => host.own[name] === textOf(name))) return {};
+  const commands = [
+    ...(wanted.before ?? []),
+    ...files.map((name) => script(PUT_UNIT, `${UNIT_FOLDER}/${name}`, textOf(name))),
+    ["systemctl", "daemon-reload"],
+    ...proof,
+    ["systemctl", "enable", "--quiet", ...units],
+    ["sync", "-f", UNIT_FOLDER],
+  ];
+  return { steps: [{ at, title, commands, onFailure: [...wanted.cleanUp, removeUnits(wanted)] }] };
+}
+
+/** A start of the guard never affects a server that runs. A stop would, so no plan has one. */
+function arm(facts: InstallFacts, host: ProtectedHost, member: SiteMember): Partial<ProtectionPlan> {
+  const guard = guardOf(facts.site, member, host.active);
+  if (guard === undefined) {
+    const text = `${host.name} gets no disk guard: its servers do not run in the units, or with the file names, of the Debian or RPM packages.`;
+    return { warnings: [`${text} Run \`ovnha backup check-dirs\` before their start; its --help has an example.`] };
+  }
+  const identity = facts.site.identity ?? IDENTITY_PATH;
+  // A standalone server has no id.
+  const ids = member.serves.map((key) => {
+    const { members = [] } = facts.observation.databases.find(({ database }) => database === DATABASE_OF[key]) ?? {};
+    const seen = members.find((each) => each.member === member.name);
+    return (seen && serverRowOf(seen)?.sid) ?? member.databases[key].file;
+  });
+  return install(facts, host, {
+    ...guard,
+    isGuard: true,
+    title: "Arm the disk guard: run it once, and let the servers require it",
+    isWorking: ids.every((id) => host.identity.includes(id)),
+    proof: [script(RUN_UNITS, ...guard.units), script(CHECK_IDENTITY, identity, ...ids)],
+    // The member may have been wiped since the plan was made.
+    cleanUp: host.identity === "" ? [["rm", "-f", identity]] : [],
+  });
+}
+
+function startServices(facts: InstallFacts, host: ProtectedHost): ProtectionPlan {
+  const { site, decisionFile } = facts;
+  const folder = site.backups ?? BACKUPS;
+  const changes = { [BACKUPS]: folder, "[Service]\n": `[Service]\nEnvironment=OVNHA_SITE=${site.path}\n` };
+  const start = (set: UnitSet, title: string, proof: Command[], leftovers: Command[] = []): Partial<ProtectionPlan> => {
+    const isWorking = set.units.every((unit) => host.active.includes(unit));
+    const stop = ["systemctl", "stop", ...set.units];
+    return install(facts, host, {
+      ...set,
+      title,
+      changes,
+      isWorking,
+      // Otherwise an interrupted update would leave the earlier program running behind a current unit.
+      before: isWorking ? [stop, ...leftovers] : leftovers,
+      proof: [["systemctl", "restart", ...set.units], ...proof],
+      cleanUp: [stop, ...leftovers],
+    });
+  };
+  const keeperDecides = [script(AWAIT_UNIT, ...KEEPER.units, decisionFile)];
+  const firstBackup = [["mkdir", "-p", "-m", "750", folder], script(RUN_UNITS, "ovnha-backup.service")];
+  // One backup that fails must not cost a timer that has worked before.
+  const hasTimer =
+    BACKUP.units.every((unit) => host.enabled.includes(unit)) &&
+    host.own["ovnha-backup.service"]?.includes(`=${folder}\n`);
+  const backupTitle = `Back up to ${folder} ${hasTimer ? "" : "now and "}nightly; keep only 7 daily, 4 weekly and 12 monthly backups`;
+  return joinPlans([
+    site.backups === undefined ? nameBackups(site, host) : {},
+    start(KEEPER, "Start the keeper", keeperDecides, [["rm", "-f", decisionFile]]),
+    start(BACKUP, backupTitle, hasTimer ? [] : firstBackup),
+    start(REHEARSAL, "Rehearse a restore every week, on a scratch server", []),
+    start(EXPORTER, "Serve metrics on port 9476 of all addresses, without a password", [
+      script(AWAIT_UNIT, ...EXPORTER.units),
+    ]),
+  ]);
+}
+
+/** `doctor`, `recover` and the keeper find the backups only through the site file. */
+function nameBackups({ text = "", path }: InstallFacts["site"], host: ProtectedHost): Partial<ProtectionPlan> {
+  const line = `${text.endsWith("\n") ? "" : "\n"}${BACKUPS_LINE}\n`;
+  try {
+    parseSite(text + line, path);
+  } catch {
+    return { blockers: [`${path} names no folder for backups. Add the key backups, such as ${BACKUPS}.`] };
+  }
+  const commands = [["mkdir", "-p", "-m", "750", BACKUPS], script('printf %s "$2" >> "$1"; sync "$1"', path, line)];
+  return { steps: [{ at: host.name, title: `Add "backups: ${BACKUPS}" to ${path}`, commands }] };
+}

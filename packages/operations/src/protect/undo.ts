@@ -1,0 +1,57 @@
+/** Decides what `protect --undo` removes: only files that `protect` wrote, and that nothing else needs. */
+import { baseName, DATABASE_KEYS } from "@ovnha/cluster/core";
+import { IDENTITY_PATH } from "../survey/facts.ts";
+import { REMOVE, removeUnits, script } from "./host-scripts.ts";
+import { BACKUPS_LINE, joinPlans, type ProtectedHost, type ProtectionFacts, type ProtectionPlan } from "./plan.ts";
+import { BACKUP, EXPORTER, GUARD_OF_BOTH, guardOfEach, KEEPER, PROGRAM, REHEARSAL } from "./units.ts";
+import type { UnitSet } from "./units.ts";
+
+const SERVICES: readonly UnitSet[] = [KEEPER, BACKUP, REHEARSAL, EXPORTER];
+const GUARDS: readonly UnitSet[] = [guardOfEach(DATABASE_KEYS), GUARD_OF_BOTH];
+
+/** Returns the plan that removes the units. It needs no healthy cluster. */
+export function planUndo(facts: ProtectionFacts): ProtectionPlan {
+  const hereFirst = facts.hosts.toSorted((first, second) => Number(second.isHere) - Number(first.isHere));
+  return joinPlans(hereFirst.map((host) => undoOn(facts, host)));
+}
+
+function undoOn({ site, decisionFile }: ProtectionFacts, host: ProtectedHost): ProtectionPlan {
+  const at = host.name;
+  const sets = [...(host.isHere ? SERVICES : []), ...(host.member === undefined ? [] : GUARDS)];
+  const foreignOf = ({ files }: UnitSet): string[] => host.foreign.filter((path) => files.includes(baseName(path)));
+  const removed = sets.filter((set) => foreignOf(set).length === 0 && set.files.some((name) => name in host.own));
+  const isNeededBy = (paths: readonly string[]): boolean =>
+    paths.some((path) => !removed.some(({ files }) => files.includes(baseName(path))));
+  const warnings = sets.flatMap(foreignOf).map((path) => `${at}: ${path} was written or edited by hand, and stays.`);
+
+  const steps = removed.map((set) => {
+    const files = set.files.filter((name) => name in host.own);
+    const isGuard = GUARDS.includes(set);
+    const units = isGuard ? set.units : files;
+    // With the last decision, doctor would report a keeper that has fallen silent.
+    const state = set === KEEPER ? decisionFile : `/var/lib/systemd/timers/stamp-${set.units[0]}`;
+    // The servers require a guard, so its stop would stop them. It does not run between their starts anyway.
+    // An identity that no guard renews could keep the server off when the guard returns.
+    const forget = isNeededBy(host.usingIdentity) ? [] : [script(REMOVE, site.identity ?? IDENTITY_PATH)];
+    const stop = [
+      ["systemctl", "stop", ...units],
+      ["rm", "-f", state],
+    ];
+    const commands = [...(isGuard ? forget : stop), removeUnits({ units, files })];
+    const title = isGuard
+      ? "Remove the disk guard; the servers keep running"
+      : `Stop and remove ${files.join(" and ")}`;
+    return { at, title, commands };
+  });
+  if (host.isHere && foreignOf(BACKUP).length === 0 && site.text?.split("\n").includes(BACKUPS_LINE)) {
+    const commands = [["sed", "--in-place", "--follow-symlinks", `\\|^${BACKUPS_LINE}$|d`, site.path]];
+    steps.push({ at, title: `Remove "backups" from ${site.path}; the backups stay in ${site.backups}`, commands });
+  }
+  if (host.program !== undefined && isNeededBy(host.usingProgram))
+    warnings.push(`${at}: ${PROGRAM} stays, because other units run it.`);
+  else if (host.program !== undefined)
+    steps.push({ at, title: `Remove ${PROGRAM}`, commands: [script(REMOVE, PROGRAM)] });
+  if (removed.some((set) => GUARDS.includes(set)) && !host.active.some((unit) => /^ovn-(ovsdb|db@|northd)/.test(unit)))
+    warnings.push(`${at}: no server runs. If its disk is empty, its next start may create a second cluster.`);
+  return { blockers: [], warnings, steps };
+}

@@ -1,0 +1,172 @@
+/** What `protect` and its undo decide. The trials `protect*` of the lab carry such plans out, with a real systemd. */
+import { readdirSync, readFileSync } from "node:fs";
+import { assess, parseSite } from "@ovnha/cluster";
+import { changeRow, idOf, SampleCluster } from "@ovnha/testkit/sample-cluster";
+import { describe, expect, test } from "vitest";
+import { readHostState } from "../../src/protect/host-scripts.ts";
+import { type InstallFacts, planInstall, type ProtectedHost, type ProtectionPlan } from "../../src/protect/plan.ts";
+import { planUndo } from "../../src/protect/undo.ts";
+import { PROGRAM, UNIT_FOLDER } from "../../src/protect/units.ts";
+
+const DEPLOY = new URL("../../../cli/deploy/", import.meta.url);
+const names = readdirSync(DEPLOY).filter((name) => /\.(service|timer)$/.test(name));
+const units = Object.fromEntries(names.map((name) => [name, readFileSync(new URL(name, DEPLOY), "utf8")]));
+const GUARD = "ovnha-check-dirs@.service";
+const SERVERS = ["ovn-ovsdb-server-sb.service", "ovn-db@sb.service", "ovn-northd.service"];
+const MEMBERS = [1, 2, 3].map((n) => `  - { name: node${n}, address: 10.0.0.${n}, ssh: node${n}, nb: false }\n`);
+
+/** Three members that serve Southbound, and this machine. Nothing is installed. */
+function factsOf(lines = "backups: /srv/ovn\n", cluster = new SampleCluster()): InstallFacts {
+  const site = { ...parseSite(`members:\n${MEMBERS.join("")}${lines}`, "site"), path: "/etc/ovnha/other.yaml" };
+  const state = { ...readHostState("user 0\nmachine one\nnode v20.19.0\n"), active: SERVERS };
+  const members = site.members.map((member) => ({ ...state, name: member.name, member, isHere: false }));
+  const observation = cluster.observation();
+  return {
+    site,
+    hosts: [...members, { ...state, name: "here", isHere: true }],
+    decisionFile: "/root/keeper.json",
+    shipped: { program: "/opt/ovnha.mjs", sha256: "ab", units },
+    observation,
+    verdict: assess(observation),
+  };
+}
+
+function changing(facts: InstallFacts, name: string, change: Partial<ProtectedHost>): InstallFacts {
+  return { ...facts, hosts: facts.hosts.map((host) => (host.name === name ? { ...host, ...change } : host)) };
+}
+
+const commandsAt = ({ steps }: ProtectionPlan, name: string): (readonly string[])[] =>
+  steps.filter(({ at }) => at === name).flatMap(({ commands }) => commands);
+
+/** The texts of the units that a plan writes on a host. */
+function written(plan: ProtectionPlan, name: string): Record<string, string> {
+  const puts = commandsAt(plan, name).filter((command) => command[4]?.startsWith(`${UNIT_FOLDER}/`));
+  return Object.fromEntries(puts.map(([, , , , path = "", text = ""]) => [path.slice(UNIT_FOLDER.length + 1), text]));
+}
+
+/** The hosts as the plan leaves them. */
+function installed(facts: InstallFacts): InstallFacts {
+  const plan = planInstall(facts);
+  const hosts = facts.hosts.map((host, index) => {
+    const own = written(plan, host.name);
+    const enabled = commandsAt(plan, host.name).flatMap((command) => (command[1] === "enable" ? command.slice(3) : []));
+    const paths = Object.keys(own).map((name) => `${UNIT_FOLDER}/${name}`);
+    const state = { own, enabled, active: [...SERVERS, ...enabled], program: "ab", identity: idOf(index + 1) };
+    return { ...host, ...state, usingProgram: paths, usingIdentity: paths.filter((path) => path.includes("check")) };
+  });
+  return { ...facts, hosts };
+}
+
+const gist = ({ steps }: ProtectionPlan): string[] => steps.map(({ at, title }) => `${at} ${title.split(" ", 1)}`);
+
+describe("the units", () => {
+  test("get the site file, its folder of backups, and the installed program", () => {
+    const texts = written(planInstall(factsOf()), "here");
+    expect(Object.keys(texts)).toHaveLength(6);
+    for (const [, text] of Object.entries(texts).filter(([name]) => name.endsWith(".service"))) {
+      expect(text).toContain("\nEnvironment=OVNHA_SITE=/etc/ovnha/other.yaml\n");
+      expect(text).toContain(`\nExecStart=${PROGRAM} `);
+      expect(text).not.toMatch(/\/usr\/local\/bin|\/var\/backups/);
+    }
+    expect(texts["ovnha-backup.service"]).toContain("\nReadWritePaths=/srv/ovn\n");
+  });
+
+  test.each([
+    ["debian", GUARD, "ovn-ovsdb-server-%i.service", "--profile debian --db %i"],
+    ["rpm", GUARD, "ovn-db@%i.service", "--profile rpm --db %i"],
+    ["rpm-northd", "ovnha-check-dirs.service", "ovn-northd.service", "--profile rpm-northd --together --db sb"],
+  ])("guard the servers of the profile %s", (profile, file, server, flags) => {
+    const text = written(planInstall(factsOf(`profile: ${profile}\n`)), "node2")[file];
+    for (const part of [`\nBefore=${server}\n`, `\nRequiredBy=${server}\n`, `check-dirs ${flags} --identity`])
+      expect(text).toContain(part);
+    expect(text).toContain(`\nConditionFileIsExecutable=${PROGRAM}\n`);
+  });
+
+  test("follow the site's own folders", () => {
+    const text = written(planInstall(factsOf("sb: { file: /data/ovnsb_db.db }\nidentity: /id/it.json\n")), "node1");
+    expect(text[GUARD]).toContain("\nRequiresMountsFor=/data /id\n");
+    expect(text[GUARD]).toContain("--moved /var/lib/ovn=/data --db %i --identity /id/it.json --remember\n");
+  });
+
+  test.each([
+    ["another platform", factsOf("profile: upstream\n")],
+    ["another file name", factsOf("sb: { file: /data/south.db }\n")],
+    ["another unit", changing(factsOf(), "node1", { active: [] })],
+  ])("include no guard that would check nothing: %s", (_, facts) => {
+    const plan = planInstall(facts);
+    expect(commandsAt(plan, "node1")).toEqual([]);
+    expect(plan.warnings[0]).toContain("node1 gets no disk guard");
+    expect(gist(plan)).toContain("here Start");
+  });
+});
+
+describe("a plan is refused", () => {
+  test.each([
+    [/node2: systemd finds no Node/, changing(factsOf(), "node2", { node: undefined })],
+    [/here: systemd finds Node.js v20.18.9/, changing(factsOf(), "here", { node: "v20.18.9" })],
+    [/node3: \S+ was written or edited/, changing(factsOf(), "node3", { foreign: [`${UNIT_FOLDER}/${GUARD}`] })],
+    [/cannot name "\/my backups"/, factsOf("backups: /my backups\n")],
+    [/names no folder for backups/, factsOf("...\n")],
+    [/node3 does not serve it/, factsOf(undefined, new SampleCluster().kill(3))],
+  ])("with %s", (reason, facts) => {
+    expect(planInstall(facts).blockers).toEqual([expect.stringMatching(reason)]);
+  });
+
+  test("if a member belongs to another cluster", () => {
+    const cluster = new SampleCluster();
+    const cid = "22222222-aaaa-4bbb-8ccc-000000000000";
+    changeRow(cluster, 3, { cid });
+    cluster.at(3).change(() => ({ clusterId: cid }));
+    expect(planInstall(factsOf(undefined, cluster)).blockers).toEqual([expect.stringMatching(/different clusters/)]);
+  });
+});
+
+describe("a later run", () => {
+  const done = installed(factsOf());
+
+  test("changes nothing", () => {
+    expect(planInstall(done)).toEqual({ blockers: [], warnings: [], steps: [] });
+  });
+
+  test.each([
+    [["node2 Arm"], "node2", { identity: "" }],
+    [["node2 Arm"], "node2", { enabled: [] }],
+    [["node2 Copy"], "node2", { program: undefined }],
+    [["here Start"], "here", { active: ["ovnha-backup.timer", "ovnha-rehearse.timer", "ovnha-metrics.service"] }],
+  ])("does only what is missing: %s", (steps, name, change) => {
+    expect(gist(planInstall(changing(done, name, change)))).toEqual(steps);
+  });
+
+  test("runs an enabled guard of the operator once, and neither writes nor removes it", () => {
+    const plan = planInstall(changing(done, "node1", { own: {}, foreign: [`${UNIT_FOLDER}/${GUARD}`], identity: "" }));
+    expect(gist(plan)).toEqual(["node1 Arm"]);
+    expect(written(plan, "node1")).toEqual({});
+    expect(plan.steps[0]?.onFailure).toBeUndefined();
+  });
+});
+
+describe("the undo", () => {
+  const done = installed(factsOf());
+
+  test("stops the keeper first, and nothing on a member", () => {
+    const plan = planUndo(done);
+    expect(plan.steps[0]?.commands[0]).toEqual(["systemctl", "stop", "ovnha-keep.service"]);
+    expect(gist(plan).slice(5, 7)).toEqual(["node1 Remove", "node1 Remove"]);
+    for (const { steps } of [plan, planInstall(factsOf())])
+      expect(JSON.stringify(steps.filter(({ at }) => at !== "here"))).not.toMatch(/systemctl\W+(stop|restart)|--now/);
+  });
+
+  test("keeps the program and the identity for a unit of the operator", () => {
+    const paths = [`${UNIT_FOLDER}/${GUARD}`, `${UNIT_FOLDER}/mine.service`];
+    const plan = planUndo(changing(done, "node1", { usingProgram: paths, usingIdentity: paths }));
+    expect(commandsAt(plan, "node1").join()).not.toMatch(/identity\.json|ovnha\.mjs/);
+    expect(commandsAt(plan, "node2").join()).toMatch(/identity\.json.*ovnha\.mjs/s);
+    expect(plan.warnings).toEqual([`node1: ${PROGRAM} stays, because other units run it.`]);
+  });
+
+  test("warns if a guard may be keeping a server off", () => {
+    expect(planUndo(changing(done, "node3", { active: [] })).warnings).toEqual([
+      expect.stringMatching(/^node3: no server/),
+    ]);
+  });
+});

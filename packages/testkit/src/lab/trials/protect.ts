@@ -1,0 +1,200 @@
+/** Trials of `ovnha protect`: systemd runs the keeper and the disk guards. */
+import assert from "node:assert/strict";
+import { appendFileSync, existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { waitFor } from "../../wait-for.ts";
+import { reinstall } from "../damage.ts";
+import type { Host } from "../host.ts";
+import { type Lab, pauseMs } from "../lab.ts";
+import { KEYS } from "../server.ts";
+import type { Trial } from "./trial.ts";
+
+const PROTECT = ["protect", "--yes"];
+const UNDO = ["protect", "--undo", "--yes"];
+const GUARD = "etc/systemd/system/ovnha-check-dirs@.service";
+/** From the last boot to the next acknowledged write. */
+const OUTAGE_MS_MAX = 180_000;
+/** When the last member of a lab has booted. */
+const boots = new WeakMap<Lab, number>();
+
+function healing(...wiped: readonly string[]): Trial {
+  return {
+    about: `after protect, a power cut wipes ${wiped.join(" and ")}, clients write, and no command is typed`,
+    losesNoPacket: true,
+    async damage(lab) {
+      lab.operator.siteText += "keeper: { may: [contain, rebuild], evidenceSeconds: 60 }\n";
+      await lab.operator.must(...PROTECT);
+      lab.note(`the power is cut; without their files: ${wiped.join(", ")}`);
+      await Promise.all([lab.operator.host, ...lab.members].map((host) => host.powerOff()));
+      await Promise.all(wiped.map((name) => lab.member(name).wipe()));
+      await Promise.all([lab.operator.host.powerOn(), ...lab.members.map((host) => host.boot())]);
+      boots.set(lab, performance.now());
+      for (const name of wiped)
+        for (const key of KEYS)
+          assert(!existsSync(lab.member(name).path(`var/lib/ovn/ovn${key}_db.db`)), `${key} has started on ${name}`);
+    },
+    async act(lab) {
+      const keeperLog = (): Promise<string> =>
+        lab.operator.host.run("journalctl", "-b", "-o", "cat", "-u", "ovnha-keep");
+      const outageMs = (): number => performance.now() - (boots.get(lab) ?? 0);
+      const before = lab.acknowledged().length;
+      try {
+        const deadlineMs = OUTAGE_MS_MAX - outageMs();
+        await waitFor(() => lab.acknowledged().length > before, { what: "a write", deadlineMs, pauseMs });
+        lab.note(`writes are back ${Math.round(outageMs() / 1_000)} s after the last boot`);
+        const isIdle = async (): Promise<boolean> => /done: .*rebuild.* idle/s.test(await keeperLog());
+        await waitFor(isIdle, { what: "the keeper to be idle", deadlineMs: OUTAGE_MS_MAX, pauseMs: () => 2_000 });
+      } finally {
+        lab.note(await keeperLog());
+      }
+      assert.deepEqual(lab.acknowledged("other"), [], "an accidental cluster has taken writes");
+      assert.deepEqual(await unprotected(lab), [], "the guards have not learned the new servers");
+    },
+  };
+}
+
+async function unprotected(lab: Lab): Promise<string[]> {
+  const { output } = await lab.operator.ovnha(["doctor"]);
+  return [/No disk guard is armed on [\w, ]+/, /no folder in backups/, /No keeper/, /Without the rights/].flatMap(
+    (pattern) => pattern.exec(output)?.[0] ?? [],
+  );
+}
+
+/** The processes of OVN, which no run of protect may replace. */
+async function processes(lab: Lab): Promise<string[]> {
+  return Promise.all(lab.members.map((host) => host.run("sh", "-c", "grep . /run/ovn/*.pid")));
+}
+
+/** Looks in the places where protect writes, and at the units that systemd knows. */
+async function expectNothingInstalled(lab: Lab): Promise<void> {
+  const places = "/etc/systemd /usr/local/lib /var/lib/ovnha /var/lib/systemd";
+  const list = `find ${places} -path '*ovnha*' ! -path '*/lab/*' 2>/dev/null; systemctl list-units --all --no-legend 'ovnha*'`;
+  const hosts = [lab.operator.host, ...lab.members];
+  // systemd lists the keeper's unit until its shared ssh connections have timed out.
+  for (const host of hosts) {
+    let found = "";
+    const isClean = async (): Promise<boolean> => {
+      found = await host.run("sh", "-c", list);
+      return found === "";
+    };
+    await waitFor(isClean, { what: "nothing", deadlineMs: 120_000, pauseMs: () => 2_000 }).catch(() =>
+      assert.fail(`${host.name} has ${found.replace(/\s+/g, " ")}`),
+    );
+  }
+}
+
+async function ends(lab: Lab, args: readonly string[], code: number, pattern: RegExp): Promise<void> {
+  const ran = await lab.operator.ovnha(args);
+  assert.equal(ran.code, code, `ovnha ${args.join(" ")} ended with ${ran.code}`);
+  assert.match(ran.output, pattern, `ovnha ${args.join(" ")} did not print ${pattern}`);
+}
+
+/** With a drop-in, a unit fails only when systemd runs it, which no plan can foresee. */
+async function breaking(host: Host, unit: string, work: () => Promise<void>): Promise<void> {
+  const folder = `/etc/systemd/system/${unit}.d`;
+  await host.run("sh", "-c", 'mkdir "$0"; printf "[Service]\\nExecStartPre=/bin/false\\n" >"$0/fail.conf"', folder);
+  await work();
+  await host.run("rm", "-r", folder);
+}
+
+async function refusals(lab: Lab): Promise<void> {
+  const [m2, m3] = [lab.member("m2"), lab.member("m3")];
+  const nodes = ["/usr/local/bin/node", ...(existsSync("/usr/bin/node") ? ["/usr/bin/node"] : [])];
+  for (const node of nodes) await m2.run("mount", "--bind", "/dev/null", node);
+  writeFileSync(m3.path(GUARD), "[Service]\nExecStart=/bin/true\n");
+  await ends(lab, PROTECT, 1, /m2: systemd finds no Node\.js.*m3: \S+ was written or edited by hand/s);
+  await m2.run("umount", ...nodes);
+  rmSync(m3.path(GUARD));
+
+  const sudoers = readFileSync(m3.path("etc/sudoers"));
+  writeFileSync(m3.path("etc/sudoers"), "");
+  await ends(lab, PROTECT, 1, /m3 cannot be read: .*sudo/);
+  writeFileSync(m3.path("etc/sudoers"), sudoers);
+  await ends(lab, ["protect", "--dry-run"], 0, /Plan:/);
+  await expectNothingInstalled(lab);
+}
+
+async function lifeCycle(lab: Lab): Promise<void> {
+  const { operator } = lab;
+  operator.siteText = operator.siteText.replace(/^backups: .*\n/m, "");
+  const [site, before] = [operator.siteText, await processes(lab)];
+  assert.equal((await unprotected(lab)).length, 4);
+  await refusals(lab);
+
+  const m2 = lab.member("m2");
+  await breaking(m2, "ovnha-check-dirs@sb.service", () => ends(lab, PROTECT, 3, /m2: "Arm the disk guard.* failed/));
+  assert.equal(await m2.run("find", "/etc/systemd/system", "-name", "ovnha*"), "", "a guard that cannot run was left");
+  assert.equal((await unprotected(lab))[0], "No disk guard is armed on m2, m3");
+  const killed = await operator.ovnha(PROTECT, { at: ({ number }) => number === 2, make: () => operator.kill() });
+  assert(killed.isInterrupted);
+  await ends(lab, PROTECT, 0, /Done.*keeper: \{ may: .*contain, rebuild/s);
+  await ends(lab, PROTECT, 0, /^Nothing is left to do/m);
+  assert.deepEqual(await unprotected(lab), ["Without the rights"]);
+  await operator.host.run("systemctl", "start", "ovnha-rehearse.service");
+  await operator.host.run("node", "-e", 'fetch("http://127.0.0.1:9476/metrics")');
+
+  const written = readFileSync(m2.path(GUARD));
+  appendFileSync(m2.path(GUARD), "# mine\n");
+  await ends(lab, PROTECT, 0, /m2: \S+ was written or edited by hand.*Nothing is left/s);
+  await ends(lab, UNDO, 0, /m2: \S+ was written or edited by hand/);
+  await m2.run("systemctl", "start", "ovnha-check-dirs@nb");
+  assert.match(await m2.run("systemctl", "show", "-P", "ConditionResult", "ovnha-check-dirs@nb"), /yes/);
+  writeFileSync(m2.path(GUARD), written);
+  await m2.service("stop", "ssh");
+  await ends(lab, UNDO, 3, /m2 cannot be read.*Not finished/s);
+  await m2.service("start", "ssh");
+  await ends(lab, UNDO, 0, /Done/);
+  await ends(lab, UNDO, 0, /^Nothing is left to do/m);
+  await expectNothingInstalled(lab);
+  assert.equal(operator.siteText, site);
+  assert.deepEqual(await processes(lab), before, "a process of OVN was replaced");
+  await ends(lab, ["backup", "list", "/var/backups/ovn"], 0, /OVN_Northbound/);
+  await ends(lab, ["doctor"], 0, /Nothing is wrong/);
+  await lab.member("m3").service("restart", "ovn-central");
+}
+
+/** A member is also the machine that runs the keeper, and gets a newer program. */
+async function onMember(lab: Lab): Promise<void> {
+  const [m1, before] = [lab.member("m1"), await processes(lab)];
+  const run = async (...command: readonly string[]): Promise<string> => {
+    const output = await m1.run(...command);
+    lab.note(`m1$ ${command.join(" ")}\n${output}`);
+    return output;
+  };
+  await run("ovnha", "init", "/etc/ovnha/site.yaml", "--ssh", `root@${m1.address}`);
+  await run("ovnha", ...PROTECT);
+  const keeper = (): Promise<string> => m1.run("systemctl", "show", "-P", "MainPID", "ovnha-keep");
+  const first = await keeper();
+  await m1.run("sh", "-c", "{ cat /usr/local/lib/ovnha/ovnha.mjs; echo // newer; } >newer.mjs");
+  assert.equal((await run("node", "newer.mjs", ...PROTECT)).match(/^ +\d+\. .*Copy the program/gm)?.length, 3);
+  assert.notEqual(await keeper(), first);
+  await run("node", "newer.mjs", ...UNDO);
+  await expectNothingInstalled(lab);
+  assert.deepEqual(await processes(lab), before, "a process of OVN was replaced");
+}
+
+export const PROTECT_TRIALS: Readonly<Record<string, Trial>> = {
+  "protected-with-first": healing("m1", "m2"),
+  "protected-without-first": healing("m2", "m3"),
+  "protect-and-undo": {
+    about: "protect is refused, fails, is killed, and then succeeds; its undo leaves OVN running, and nothing behind",
+    user: "ops",
+    losesNoPacket: true,
+    damage: async () => {},
+    act: lifeCycle,
+  },
+  "protect-on-member": {
+    about: "protect runs on m1, again with a newer program, and is undone",
+    losesNoPacket: true,
+    damage: async () => {},
+    act: onMember,
+  },
+  "protect-too-late": {
+    about: "m1 has created a cluster of its own, and protect refuses to remember it",
+    damage: (lab) => reinstall(lab, "m1"),
+    async act(lab) {
+      await ends(lab, PROTECT, 1, /is not healthy/);
+      await expectNothingInstalled(lab);
+      await lab.operator.must("recover", "--yes");
+    },
+  },
+};
