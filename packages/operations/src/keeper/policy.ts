@@ -6,7 +6,7 @@ import type { RecoveryFacts } from "../planners/recover/plan.ts";
 import { summarize } from "../planners/recover/summary.ts";
 import type { Decision } from "../steps/decision.ts";
 import { unfinishedRecords } from "../plan/record.ts";
-import { CONTAIN, proposeContainment, RESUME } from "./contain.ts";
+import { CONTAIN, doubtAboutAccident, proposeContainment, RESUME } from "./contain.ts";
 import { proposeRebuild, REBUILD } from "./rebuild.ts";
 import type { Volumes } from "./volumes.ts";
 import { reasonForPerson, retiredAddresses, stillListed, wantedRepairs } from "./wanted.ts";
@@ -17,6 +17,8 @@ const USUALLY = { evidenceSeconds: 300, actionsPerDay: 6 } as const;
 const SIGHTINGS_MIN = 3;
 /** Each boot of a wiped member starts its accidental cluster again, so that action may be needed more than once a day. */
 const CONTAINMENTS_MAX = 3;
+/** Of an interrupted action, with those that were refused. */
+const TRIES_MAX = 4;
 /** A longer time without an observation is no evidence, in ms. */
 const GAP_MS_MAX = 60_000;
 /** A problem that outlasts its evidence by this time without a decision is one for a person, in ms. A hold of the gate ends sooner. */
@@ -75,7 +77,8 @@ export function decideKeeper(
   facts: KeeperFacts,
   before?: KeeperEvidence,
 ): { readonly decision: KeeperDecision; readonly evidence: KeeperEvidence } {
-  const { proposals, problem } = examine(site, { ...facts, hosts: facts.hosts ?? unsurveyed(site) });
+  const all = { ...facts, hosts: facts.hosts ?? unsurveyed(site) };
+  const { proposals, problem } = examine(site, all);
   const needs = [...proposals.map(needOf), ...(problem === undefined ? [] : [PERSON])];
   // What looks broken may be the work of that operation.
   const evidence = collect(before, facts.observation, needs, facts.otherOperation === undefined);
@@ -88,7 +91,7 @@ export function decideKeeper(
     if (facts.otherOperation !== undefined) return { state: "waiting", text: facts.otherOperation };
     if (problem !== undefined && proposals.length === 0)
       return { state: isProved(PERSON) ? "needs-person" : "waiting", text: problem };
-    return choose(site, proposals, facts.actions, isProved);
+    return choose(site, proposals, withOpenRebuilds(all), isProved);
   };
   const decision = conclude();
   const isOverdue = evidence.wrongMs > 1_000 * limitsOf(site).evidenceSeconds + UNDECIDED_MS_MAX;
@@ -109,6 +112,8 @@ function examine(site: Site, facts: Facts): Examined {
   if (!mayDo(site, CONTAIN) && !mayDo(site, REBUILD)) return examineRepairs(site, facts);
   const { actions } = facts;
   const decisions = decide(site, facts.observation, facts);
+  const [doubt] = decisions.flatMap((decision) => doubtAboutAccident(decision, facts) ?? []);
+  if (doubt !== undefined) return forPerson(decisions, doubt);
   const rest = examineRebuild(site, facts, decisions) ?? examineRepairs(site, facts, decisions);
   if (!mayDo(site, CONTAIN)) return rest;
   const hasContained = actions.some(({ key }) => key.startsWith(CONTAIN));
@@ -122,6 +127,14 @@ function examine(site: Site, facts: Facts): Examined {
 function interruptedRebuilds({ actions, hosts, halfDone = [] }: Facts): string[] {
   const open = [...halfDone, ...unfinishedRecords(hosts.records ?? []).map(({ plan }) => plan)];
   return actions.flatMap(({ key, id = "" }) => (key === REBUILD && open.includes(id) ? id : []));
+}
+
+/** A rebuild that a fault has stopped half-way has left no server running, so it counts as interrupted. */
+function withOpenRebuilds(facts: Facts): PastAction[] {
+  const open = interruptedRebuilds(facts);
+  return facts.actions.map((past) =>
+    past.outcome === "failed" && open.includes(past.id ?? "") ? { ...past, outcome: "begun" } : past,
+  );
 }
 
 function examineRebuild(site: Site, facts: Facts, decisions: readonly Decision[]): Examined | undefined {
@@ -205,8 +218,8 @@ function choose(
 /** An action that was interrupted gets a second try, whatever the budget, so that a restart leaves nothing half done. */
 function triesOf(key: string, actions: readonly PastAction[]): "none" | "unfinished" | "tried" {
   const tries = actions.filter((action) => action.key === key && action.ageMs < DAY_MS);
-  if (tries.every(({ outcome }) => outcome === "refused")) return "none";
-  const [youngest] = tries.sort((a, b) => a.ageMs - b.ageMs);
-  const isFirst = tries.filter(({ outcome }) => outcome !== "refused").length === 1;
-  return isFirst && youngest?.outcome === "begun" ? "unfinished" : "tried";
+  const [first, second] = tries.filter(({ outcome }) => outcome !== "refused");
+  if (first === undefined) return "none";
+  // A second try that was refused has changed nothing, and the work is still half done.
+  return second === undefined && first.outcome === "begun" && tries.length < TRIES_MAX ? "unfinished" : "tried";
 }

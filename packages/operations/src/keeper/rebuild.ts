@@ -74,6 +74,8 @@ function doubtAboutSource(decision: Rebuilt, facts: RecoveryFacts, isInterrupted
   // The files that the first try has made have a new cluster id, and their source was judged then.
   if (isInterrupted && (from !== seenId || committed === undefined)) return undefined;
   if (committed === undefined || seenId !== clusterId) return `this keeper has never seen this ${database} commit`;
+  if (committed.cutTo !== undefined)
+    return `${database} has lost committed entries before, so its last commit is not known`;
   if (index < committed.index || term < committed.term)
     return `the ${database} of ${name} ends at entry ${index} in term ${term}, but the keeper has seen entry ${committed.index} committed in term ${committed.term}`;
   const known = [clusterId, ...givenUp.map((server) => server.clusterId)];

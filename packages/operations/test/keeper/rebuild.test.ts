@@ -2,21 +2,25 @@
 import { EMPTY_DATABASE, type History, type KeeperRight } from "@ovnha/cluster/core";
 import { describe, expect, test } from "vitest";
 import { decideKeeper, type KeeperDecision, type KeeperEvidence, type KeeperFacts } from "../../src/core.ts";
+import type { PastAction } from "../../src/keeper/policy.ts";
 import { learnVolumes } from "../../src/keeper/volumes.ts";
 import type { MemberFacts } from "../../src/survey/facts.ts";
 import type { Survey } from "../../src/survey/survey.ts";
 import { aside, both, type More, plan, record, rivals, site, spares, surveyOf } from "../recovery/surveys.ts";
-import { CLUSTER, idOf, NB, OTHER, SB, type State } from "../rehearse/states.ts";
+import { CLUSTER, idOf, NB, OTHER, SB, State } from "../rehearse/states.ts";
 
 /** The simulated logs end here. */
 const LAST = 2;
 const DISK = { type: "ext4", sizeBytes: 1e9, isRoot: false };
 const ALL: readonly KeeperRight[] = ["start", "remove-ids", "rejoin", "contain", "rebuild"];
 
-const seen = (index = LAST, term = 7): History => ({
+const seen = (index = LAST, term = 7, more: { cutTo?: number } = {}): History => ({
   version: 1,
   databases: Object.fromEntries(
-    [NB, SB].map((name) => [name, { ...EMPTY_DATABASE, clusterId: CLUSTER, committed: { index, term, atMs: 0 } }]),
+    [NB, SB].map((name) => [
+      name,
+      { ...EMPTY_DATABASE, clusterId: CLUSTER, committed: { index, term, atMs: 0, ...more } },
+    ]),
   ),
 });
 
@@ -64,7 +68,7 @@ const twoWiped = (state: State) => state.with("wiped", 1, 2);
 const founding = (state: State) => state.cluster(OTHER, [1, 2]);
 const firstAlone = (state: State) => state.cluster(OTHER, [1]).set(2, { leads: true });
 const PAUSED = { hosts: { northd: { m1: "paused", m2: "paused", m3: "paused" } } } as const;
-const did = (key: string, outcome: "done" | "begun" = "done", id = "0000aaaa") => ({ id, key, outcome, ageMs: 1 });
+const did = (key: string, outcome: PastAction["outcome"] = "done", id = "0000aaaa") => ({ id, key, outcome, ageMs: 1 });
 
 describe("contain", () => {
   test("acts at the first sighting, moves no file, and leaves ovn-northd paused while Northbound is down", () => {
@@ -81,6 +85,18 @@ describe("contain", () => {
     ["was accepted by a person", { ...rivals(), accepted: [OTHER] }],
   ])("spares a second cluster that %s", (_about, more) => {
     expect(last(founding, more).state).toBe("needs-person");
+  });
+
+  test("spares a young site whose accidental cluster has outgrown it", () => {
+    const young = { totalRows: 40, bornMs: -60_000, began: "empty", lastWriteMs: 0, written: [] } as const;
+    const outgrown = {
+      rows: both({ [CLUSTER]: 40, [OTHER]: 900 }),
+      clusters: both({ [CLUSTER]: young, [OTHER]: { ...young, totalRows: 900, bornMs: 0 } }),
+    };
+    // m3 had joined the accident, until its disk was mounted.
+    const mounted = (state: State) => state.cluster(OTHER, [1, 2, 3]).set(3, new State(3, state.database).members[2]!);
+    expect(last(mounted, outgrown).text).toContain("as the site's own");
+    expect(last(mounted, { ...outgrown, history: undefined }).text).toContain("is the older one");
   });
 
   test("changes nothing while a host cannot be reached", () => {
@@ -147,6 +163,7 @@ describe("rebuild", () => {
     ["a host is unreachable", (state) => state.with("wiped", 1).with("unreachable", 2), {}, "cannot see"],
     ["the survivor is stale", twoWiped, { history: seen(LAST + 1) }, `seen entry ${LAST + 1} committed`],
     ["the survivor's entries are of an older term", twoWiped, { history: seen(LAST, 8) }, "in term 8"],
+    ["the log was cut before", twoWiped, { history: seen(LAST, 7, { cutTo: 1 }) }, "lost committed entries before"],
     ["the keeper has no memory", twoWiped, { history: undefined }, "never seen this OVN_Northbound commit"],
     ["it has never seen the disks", twoWiped, { volumes: {} }, "never seen the file of m1"],
     ["a folder is on the root now", twoWiped, { m1: { ...DISK, isRoot: true } }, "may not be mounted"],
@@ -177,7 +194,12 @@ describe("rebuild", () => {
     const first = did("rebuild", "begun");
     expect(last(moved, { ...left, actions: [first] })).toMatchObject({ state: "acting", key: "rebuild" });
     expect(last(moved, { ...left, actions: [first, did("rebuild", "begun", "0000bbbb")] }).state).toBe("stopped");
+    const refused = (count: number) => ["1", "2", "3"].slice(0, count).map((id) => did("rebuild", "refused", id));
+    expect(last(moved, { ...left, actions: [...refused(1), first] }).state).toBe("acting");
+    expect(last(moved, { ...left, actions: [...refused(3), first] }).state).toBe("stopped");
     expect(last(moved, left).state).toBe("needs-person");
+    expect(last(moved, { ...left, actions: [did("rebuild", "failed")] }).state).toBe("acting");
+    expect(last(twoWiped, { actions: [did("rebuild", "failed")] }).state).toBe("stopped");
   });
 
   test("is finished by a keeper without a memory, if each folder has files of the first try", () => {
