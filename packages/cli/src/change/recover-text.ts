@@ -53,19 +53,23 @@ export function printSummary(terminal: Terminal, plan: RecoveryPlan, examined: E
 
 type Flags = RecoveryFlags & RiskFlags & StageFlags;
 
-const isAwaited = ({ code }: PlanFinding): boolean => code === "NOT_RESYNCHRONIZED";
+export const isAwaited = ({ code }: PlanFinding): boolean => code === "NOT_RESYNCHRONIZED";
 
 /** The command again, with the answers that were given before and those that the questions offer. */
 function commandOf(flags: Flags, questions: readonly PlanFinding[]): string {
   const given = [
     ...(flags.stopped ?? []).map((name) => ["--stopped", name]),
     ...(flags.accept ?? []).filter((risk) => risk !== "lose-writes").map((risk) => ["--accept", risk]),
-    ...(flags.resynchronized === true ? [["--resynchronized"]] : []),
-    ...(flags.northboundFirst === true && !questions.some(isAwaited) ? [["--northbound-first"]] : []),
+    ...(flags.resynchronized === true && !questions.some(({ code }) => code === "NOT_FOUND")
+      ? [["--resynchronized"]]
+      : []),
+    ...(flags.northboundFirst === true && !questions.some((one) => isAwaited(one) || one.code === "NO_COMMANDS")
+      ? [["--northbound-first"]]
+      : []),
   ];
   const answers = [...given, ...questions.flatMap((question) => (question.flags ? [question.flags] : []))];
   // An answer must not reach the other database. Without one, the whole site is the better choice.
-  if (answers.length > 0 && flags.db !== undefined) answers.push(["--db", ...flags.db]);
+  if (answers.length > 0 && flags.db !== undefined && !questions.some(isAwaited)) answers.push(["--db", ...flags.db]);
   return [`ovnha recover${siteArguments(flags)}`, ...new Set(answers.map((words) => words.map(quoted).join(" ")))].join(
     " ",
   );

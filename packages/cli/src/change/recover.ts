@@ -18,7 +18,7 @@ import type { Terminal } from "../terminal/terminal.ts";
 import { print } from "../terminal/text.ts";
 import { type ChangeFlags, executeShown, exitOf, resultJson } from "./operate.ts";
 import { addRecoveryOptions, knownOf, type RecoveryFlags } from "./recover-facts.ts";
-import { printEnd, printQuestions, printSummary } from "./recover-text.ts";
+import { isAwaited, printEnd, printQuestions, printSummary } from "./recover-text.ts";
 import { addStageOptions, type StageFlags } from "./restore-parts.ts";
 import { reachFiles } from "./workloads.ts";
 
@@ -77,8 +77,13 @@ async function recover(flags: Flags, terminal: Terminal): Promise<number> {
   const code = idle ?? (await confirm(terminal, flags, question, show));
   if (code === undefined) return run(prepared, flags, terminal);
   if (flags.json === true) printJson(terminal, { plan, causes, notices });
-  else if (state === undefined) printQuestions(terminal, [...new Set([...plan.blockers, ...plan.questions])], flags);
+  else if (state === undefined) printQuestions(terminal, [...new Set([...plan.blockers, ...beforeWait(plan)])], flags);
   return code;
+}
+
+/** The confirmation is offered only once the first stage is done. */
+function beforeWait({ questions }: RecoveryPlan): PlanFinding[] {
+  return questions.filter((question) => !isAwaited(question));
 }
 
 /** Returns why a proof has failed, as far as the notices know it. The failure is reported also if they cannot be read. */
@@ -118,7 +123,7 @@ async function prepare(site: Site, flags: Flags, terminal: Terminal): Promise<Pr
 async function run({ plan, site, undo }: PreparedRecovery, flags: Flags, terminal: Terminal): Promise<number> {
   const result = await executeShown(plan, terminal, { site, undo, takesBack: true });
   if (result.outcome === "done") await memoryOf(site, terminal).recordPlan(plan);
-  const questions = result.outcome === "done" ? await stillOpen(plan, site, flags, terminal) : plan.questions;
+  const questions = result.outcome === "done" ? await stillOpen(plan, site, flags, terminal) : beforeWait(plan);
   const ended = { ...plan, questions };
   const failed = result.outcome === "stopped" ? plan.steps.find(({ id }) => id === result.step) : undefined;
   const isUnproved = failed?.id.startsWith("prove.") === true && !terminal.signal.aborted;

@@ -103,15 +103,22 @@ async function begin(given: readonly string[], flags: Flags, terminal: Terminal)
   });
   if (code === EXIT.good && flags.dryRun !== true) {
     await recordClusters(site, plan.databases, terminal);
-    printNext(terminal, plan, flags);
+    await printNext(terminal, plan, flags);
   }
   return code;
 }
 
-function printNext(terminal: Terminal, { next }: Partial<RestorePlan>, flags: Flags): void {
+async function printNext(
+  terminal: Terminal,
+  { next, sources = [] }: Partial<RestorePlan>,
+  flags: Flags,
+): Promise<void> {
   if (next === undefined || flags.json === true) return;
+  const copy = (await namedSite(flags, terminal)) === undefined ? siteCopy(sources.map(({ path }) => path)) : undefined;
   printText(terminal, `\n${next.text}.\nLeft for you: ${next.remedy}.\n`);
-  terminal.out(`When that is done, run:\n  ovnha ${next.flags?.map(quoted).join(" ")}${siteArguments(flags)}\n`);
+  terminal.out(
+    `When that is done, run:\n  ovnha ${next.flags?.map(quoted).join(" ")}${siteArguments(copy === undefined ? flags : { site: copy })}\n`,
+  );
 }
 
 /** The longest election timer that a member has, so that a restore never makes a cluster less patient than it was. */
@@ -133,12 +140,16 @@ async function recordClusters(site: Site, databases: readonly string[], terminal
 async function siteFor(paths: readonly string[], flags: Flags, terminal: Terminal): Promise<Site> {
   const found = await namedSite(flags, terminal);
   if (found !== undefined) return found;
-  const copy = paths.map((path) => `${path}.site.yaml`).find(existsSync);
+  const copy = siteCopy(paths);
   if (copy !== undefined) return readSite(copy);
   const nothing = new UsageError(
     `there is no site file, and no copy of one beside ${paths[0]}; write the members into a site file, and give it with --site`,
   );
   return (await orKubeOvn(nothing, terminal)).site;
+}
+
+function siteCopy(paths: readonly string[]): string | undefined {
+  return paths.map((path) => `${path}.site.yaml`).find(existsSync);
 }
 
 async function goOn(workFolder: string, flags: Flags, terminal: Terminal): Promise<number> {
@@ -184,7 +195,7 @@ async function goOn(workFolder: string, flags: Flags, terminal: Terminal): Promi
   });
   const isChanged = plan.kind === "restore" && state.closed === (isUndo ? "done" : undefined);
   if (code === EXIT.good && isChanged) await recordClusters(site, plan.databases, terminal);
-  if (code === EXIT.good && !isUndo) printNext(terminal, plan, flags);
+  if (code === EXIT.good && !isUndo) await printNext(terminal, plan, flags);
   return code;
 }
 

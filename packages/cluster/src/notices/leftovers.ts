@@ -1,16 +1,23 @@
 /** What a plan has left behind while no operation runs: its record, its pods, and a paused ovn-northd. */
 import { isBroken } from "./databases.ts";
-import type { Leftovers, NoticeDefinition, NoticeFacts } from "./types.ts";
+import { isRunning } from "./readings.ts";
+import type { Leftovers, NoticeDefinition, NoticeFacts, Occurrence } from "./types.ts";
 
 const FINISH = "A recovery finishes the plan from any machine, and asks before it acts.";
 const KEEP_PODS = "Do not delete these pods: a server that starts without its file can create an empty cluster.";
 
-const HELD = "Southbound is left as it was and ovn-northd is paused, so that the chassis keep their flows.";
-const AWAITS_RESYNC = {
-  remedy:
-    "Restart no ovn-controller and no ovn-northd. When Neutron or Kubernetes has written its ports again, confirm that.",
-  command: ["ovnha", "recover", "--resynchronized"],
-};
+function awaitingResync(plan: string, { readings }: NoticeFacts): Occurrence {
+  const text = `The ${plan} has restored Northbound first, and leaves Southbound as it is, so that the chassis keep their flows.`;
+  const running = (readings?.at(-1)?.members ?? []).filter(isRunning).map(({ member }) => member);
+  if (running.length > 0)
+    return { text: `${text} But ovn-northd runs on ${running.join(", ")}.`, remedy: "A recovery pauses it again." };
+  return {
+    text,
+    remedy:
+      "Restart no ovn-controller and no ovn-northd. When Neutron or Kubernetes has written its ports again, confirm that.",
+    command: ["ovnha", "recover", "--resynchronized"],
+  };
+}
 
 function planSentence({ name, by, atMs }: Leftovers["plans"][number]): string {
   const time = atMs === undefined ? "" : ` of ${new Date(atMs).toISOString().slice(0, 19)}Z`;
@@ -42,9 +49,8 @@ export const planUnfinished: NoticeDefinition = {
     const { leftovers, verdict } = facts;
     if (leftovers === undefined) return undefined;
     const { plans, pods } = leftovers;
-    const staged = plans.find(({ awaitsResync }) => awaitsResync);
-    if (staged !== undefined)
-      return { ...AWAITS_RESYNC, text: `The ${staged.name} has restored Northbound first. ${HELD}` };
+    const [staged] = plans.filter(({ awaitsResync }) => awaitsResync);
+    if (staged !== undefined && plans.length === 1) return awaitingResync(staged.name, facts);
     const paused = pausedMembers(facts);
     const hasPaused = plans.some(({ isPaused }) => isPaused);
     const frozen = podSentences(leftovers, "controllers");

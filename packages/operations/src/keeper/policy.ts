@@ -116,12 +116,23 @@ function examine(site: Site, facts: Facts): Examined {
   if (doubt !== undefined) return forPerson(decisions, doubt);
   const rest = examineRebuild(site, facts, decisions) ?? examineRepairs(site, facts, decisions);
   if (!mayDo(site, CONTAIN)) return rest;
-  const hasContained = actions.some(({ key }) => key.startsWith(CONTAIN));
-  const first = proposeContainment(site, facts, decisions, hasContained).filter(
+  const wanted = proposeContainment(site, facts, decisions, ownsPause(facts));
+  const first = wanted.filter(
     ({ key }) => actions.filter((past) => past.key === key && past.ageMs < DAY_MS).length < CONTAINMENTS_MAX,
   );
+  if (first.length === 0 && wanted[0]?.key === RESUME && rest.proposals.length === 0)
+    return forPerson(decisions, "ovn-northd is still paused after the tries of this day");
   // An interrupted rebuild has stopped what it gives up, and resumes ovn-northd in its own time.
   return interruptedRebuilds(facts).length > 0 ? rest : { ...rest, proposals: [...first, ...rest.proposals] };
+}
+
+/** Whether a paused ovn-northd is the work of a containment that nothing has ended, and not that of a person. */
+function ownsPause({ actions, hosts }: Facts): boolean {
+  const newestMs = (some: readonly PastAction[]): number => Math.min(...some.map(({ ageMs }) => ageMs));
+  const containedMs = newestMs(actions.filter(({ key }) => key.startsWith(CONTAIN)));
+  const endedMs = newestMs(actions.filter(({ key, outcome }) => [RESUME, REBUILD].includes(key) && outcome === "done"));
+  const isOthers = unfinishedRecords(hosts.records ?? []).some(({ plan }) => !actions.some(({ id }) => id === plan));
+  return containedMs < Math.min(endedMs, 7 * DAY_MS) && !isOthers;
 }
 
 function interruptedRebuilds({ actions, hosts, halfDone = [] }: Facts): string[] {

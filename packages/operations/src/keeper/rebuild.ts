@@ -31,7 +31,8 @@ export function proposeRebuild(
   const { ownPlans, interrupted, volumes } = known;
   const [hidden] = decisions.flatMap((decision) => unseen(decision) ?? []);
   if (hidden !== undefined) return hidden;
-  const plan = planRecovery(site, facts, { unfinished: interrupted, resetClients: true });
+  // Without an examination that has seen a refusal, no agent is restarted.
+  const plan = planRecovery(site, { notices: [], ...facts }, { unfinished: interrupted, resetClients: true });
   const foreign = plan.supersedes?.find((id) => !ownPlans.includes(id));
   const [reason] = [
     ...[...plan.blockers, ...plan.questions].map(({ text }) => text),

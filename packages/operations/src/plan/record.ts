@@ -124,7 +124,7 @@ export function recordOf(plan: Plan, site: Site, state: PlanState): PlanRecord |
     stage: stageOf(state),
     successions,
     ran,
-    isPaused: hasBegun(state, "pause") && !hasFinished(state, "resume"),
+    isPaused: (hasBegun(state, "pause") && !hasFinished(state, "resume")) || hasFinished(state, "await"),
     isFrozen: hasBegun(state, "freeze") && !hasFinished(state, "thaw"),
     supersedes,
     isPartial: plan.kind === "recovery" && !undoes && databasesOf(site).some((key) => !state.steps.has(`prove.${key}`)),

@@ -15,13 +15,25 @@ export interface StageOptions {
   readonly resynchronized?: boolean | undefined;
 }
 
-/** Whether an earlier plan has restored Northbound first, and the operator has not confirmed the resynchronization. */
-export function isAwaited(records: readonly PlanRecord[] = [], { resynchronized }: StageOptions = {}): boolean {
-  return resynchronized !== true && unfinishedRecords(records).some(({ awaitsResync }) => awaitsResync);
+/** Whether an earlier plan has restored Northbound first, and no later one has ended its wait. */
+export function isAwaited(records: readonly PlanRecord[] = []): boolean {
+  return unfinishedRecords(records).some(({ awaitsResync }) => awaitsResync);
+}
+
+/** Returns why the stage that the operator asks for is not possible. */
+export function stageBlockers(
+  site: Site,
+  records: readonly PlanRecord[] | undefined,
+  options: StageOptions,
+): PlanFinding[] {
+  if (options.northboundFirst === true) return stageRefusals(site);
+  if (options.resynchronized !== true || isAwaited(records)) return [];
+  const text = "no plan has restored Northbound first, so there is nothing to confirm";
+  return [{ code: "NOT_FOUND", text, remedy: "leave out --resynchronized" }];
 }
 
 /** Returns why this site cannot keep a restored Northbound from its chassis. */
-export function stageRefusals(site: Site): PlanFinding[] {
+function stageRefusals(site: Site): PlanFinding[] {
   const { profile, members } = site;
   const refusal = (text: string): PlanFinding[] => [
     {
@@ -33,6 +45,7 @@ export function stageRefusals(site: Site): PlanFinding[] {
   if (!databasesOf(site).includes("sb")) return refusal("the site file has no Southbound");
   if (profile.control !== "each" || profile.pods !== undefined || stoppedWith(members, ["nb"]).length > 0)
     return refusal("this platform starts it together with Southbound and ovn-northd");
+  if (profile.form !== "cluster") return refusal("the start script of this layout needs a reset of all clients");
   const canPause = members.some((member) => (northdFolder(site, member) ?? member.northd) !== undefined);
   return canPause ? [] : refusal("no way is known to pause ovn-northd");
 }

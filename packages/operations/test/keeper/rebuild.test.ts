@@ -118,6 +118,19 @@ describe("contain", () => {
   test("ends its own pause when the real cluster is back, and no other pause", () => {
     expect(stepsOf(last((state) => state, { ...PAUSED, actions: [did("contain m1")] }))).toEqual(["resume"]);
     expect(last((state) => state, PAUSED).state).toBe("idle");
+    const earlier = { ...did("contain m1"), ageMs: 1_000 };
+    const operators = { ...PAUSED.hosts, records: [record("prepared", { plan: "0000bbbb", isPaused: true })] };
+    for (const more of [
+      { ...PAUSED, actions: [earlier, did("resume ovn-northd")] },
+      { ...PAUSED, actions: [{ ...earlier, ageMs: 60 * 86_400_000 }] },
+      { hosts: operators, actions: [earlier] },
+    ])
+      expect(last((state) => state, more).state).toBe("idle");
+  });
+
+  test("calls a person if it cannot end its pause", () => {
+    const actions = [did("contain m1"), ...[1, 2, 3].map(() => did("resume ovn-northd", "failed"))];
+    expect(last((state) => state, { ...PAUSED, actions }).state).toBe("needs-person");
   });
 
   test("ends its pause also when the actions of the day are used up", () => {

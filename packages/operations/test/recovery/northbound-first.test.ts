@@ -71,6 +71,27 @@ describe("after the first stage", () => {
     expect(acts(planned)).toContain("resume");
   });
 
+  it("the confirmation covers both databases, whichever was asked for", () => {
+    for (const key of ["nb", "sb"] as const) {
+      const survey = { ...accidental, hosts: { ...accidental.hosts, databases: [key] } };
+      expect(acts(plan(survey, { resynchronized: true })).slice(-2)).toEqual(["start", "resume"]);
+    }
+  });
+
+  it("the confirmation does not count for a Northbound that is lost again, or without a first stage", () => {
+    const observation = observed(new State(3, NB).with("wiped", 1, 2), new State(3, SB));
+    const hosts = { ...hostsOf(site, observation), records: [{ ...waiting, successions: [] }] };
+    const again = plan({ observation, hosts }, { resynchronized: true });
+    expect([again.rebuilt, codes(again.questions)]).toEqual([[NB], ["NOT_RESYNCHRONIZED"]]);
+    expect(codes(plan(allWiped, { resynchronized: true }).blockers)).toEqual(["NOT_FOUND"]);
+  });
+
+  it("an ovn-northd that has restarted is paused again", () => {
+    const northd = { ...accidental.hosts.northd, m2: "active" } as const;
+    const planned = plan({ ...accidental, hosts: { ...accidental.hosts, northd } });
+    expect(planned.steps.filter((step) => step.acts).map(({ title }) => title)).toEqual(["Pause ovn-northd on m2"]);
+  });
+
   it("a Southbound that has survived is kept", () => {
     expect(acts(plan(after(new State(3, SB)), { resynchronized: true }))).toEqual(["resume"]);
   });

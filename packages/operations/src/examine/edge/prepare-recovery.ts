@@ -52,6 +52,7 @@ export interface PreparedRecovery {
  */
 export async function prepareRecovery(site: Site, request: RecoveryRequest): Promise<PreparedRecovery> {
   const { stateFolder, undo = false } = request;
+  const databases = request.resynchronized === true ? undefined : request.databases;
   const last = await lastRecovery(stateFolder);
   const own = last && recordOf(last.plan, last.site, last.state);
   const workFolder = await newWorkFolder(stateFolder);
@@ -63,7 +64,7 @@ export async function prepareRecovery(site: Site, request: RecoveryRequest): Pro
   };
   const look = (): Promise<[Survey, UnderWay[]]> =>
     Promise.all([
-      surveyRecovery(site, { ...request, ...remembered, workFolder, records: own && [own] }),
+      surveyRecovery(site, { ...request, ...remembered, databases, workFolder, records: own && [own] }),
       operationsUnderWay(site),
     ]);
   let [survey, others] = await look();

@@ -33,11 +33,15 @@ export function decide(
 ): Decision[] {
   const all = situationsOf(site, observation, evidence).map(decideDatabase);
   const north = all.find(({ key }) => key === "nb");
-  const isChanged = (key: DatabaseKey): boolean => only?.includes(key) !== false;
+  const isWaiting = isAwaited(evidence.hosts?.records);
+  // The end of that wait needs both databases, because it resumes ovn-northd.
+  const isChanged = (key: DatabaseKey): boolean => isWaiting || only?.includes(key) !== false;
   const isOpen = north?.isOpen === true || (!isChanged("nb") && (north?.givenUp?.length ?? 0) > 0);
-  const isHeld =
-    isAwaited(evidence.hosts?.records, evidence) ||
-    (evidence.northboundFirst === true && isChanged("nb") && north?.rebuild !== undefined);
+  const isRebuilt = isChanged("nb") && north?.rebuild !== undefined;
+  // A confirmation is about the Northbound that the operator has seen, and not about one that this plan makes.
+  const isHeld = isWaiting
+    ? evidence.resynchronized !== true || isRebuilt
+    : evidence.northboundFirst === true && isRebuilt;
   const decisions = all
     .filter(({ key }) => isChanged(key) || (key === "sb" && isHeld))
     .map((decision) => {

@@ -1,5 +1,5 @@
 /** The site as the cases of a recovery see it: the decision for each database, and what follows from both together. */
-import type { Site, SiteMember } from "@ovnha/cluster/core";
+import { northdFolder, type Site, type SiteMember } from "@ovnha/cluster/core";
 import { unfinishedRecords } from "../../plan/record.ts";
 import { alsoDown } from "../../plan/site.ts";
 import { NOTHING, type Step } from "../../plan/step.ts";
@@ -73,13 +73,17 @@ export function pictureOf(
   const context = { ...contextOf(wasFrozen ? withScaledThaw(site) : site, hosts, connectMs), staysStopped: accidental };
   const north = decisions.find(({ key }) => key === "nb");
   const shared = sharedStop(site, decisions);
-  const isFirstStage = north?.rebuild !== undefined && decisions.some(({ isHeld }) => isHeld);
+  const isHeld = decisions.some((decision) => decision.isHeld);
+  const isFirstStage = north?.rebuild !== undefined && isHeld;
+  // An instance that has started during the wait is no longer paused.
+  const pauses = (member: SiteMember): boolean =>
+    isFirstStage || (north?.givenUp?.length ?? 0) > 0 || (isHeld && northdFolder(site, member) !== undefined);
   return {
     context,
     hosts,
     decisions,
     northd: more.northd,
-    pause: stopsAll || !(north?.givenUp?.length || isFirstStage) ? [] : pausable(context, hosts),
+    pause: stopsAll ? [] : pausable(context, hosts).filter(pauses),
     isFirstStage,
     resumesLate: shared.key !== undefined || running.some((one) => one.key === "nb" && !accidental.includes(one)),
     accidental,

@@ -8,7 +8,7 @@ import type { Decision } from "../../steps/decision.ts";
 import { standaloneFile } from "../../steps/new-files.ts";
 import { proofSteps } from "../../steps/proof.ts";
 import type { Evidence, Survey } from "../../survey/survey.ts";
-import { newerPortsLoss, type StageOptions, stageRefusals, UNTRANSLATED_PORTS } from "../northbound-first.ts";
+import { newerPortsLoss, type StageOptions, stageBlockers, UNTRANSLATED_PORTS } from "../northbound-first.ts";
 import { CASES } from "./cases.ts";
 import { decide } from "./decide.ts";
 import { erasedSouth } from "./lost-content.ts";
@@ -69,7 +69,7 @@ export function planRecovery(site: Site, facts: RecoveryFacts, options: Recovery
   const questions = [...own.questions, ...(isIdle ? needs.questions : [])];
   const steps = isIdle ? [] : [...stepsOf(picture), ...proofsOf(picture)];
   const refusals = [...missingCommands(site, decisions), ...startsBesideHold(site, steps), ...picture.shared.blockers];
-  const unstaged = options.northboundFirst === true ? stageRefusals(site) : [];
+  const unstaged = stageBlockers(site, hosts.records, options);
   const plan = makePlan(observation, {
     id: hosts.id,
     kind: "recovery",

@@ -19,7 +19,7 @@ import {
   isAwaited,
   newerPortsLoss,
   type StageOptions,
-  stageRefusals,
+  stageBlockers,
   UNTRANSLATED_PORTS,
 } from "../northbound-first.ts";
 import { checkBehind } from "./check-behind.ts";
@@ -69,9 +69,7 @@ export function planRestore(given: Site, surveyed: RestoreFacts, options: Restor
       `this stage needs a source of ${DATABASE_NAMES[isFirstStage ? "nb" : "sb"]}`,
       isFirstStage ? "give both backups" : "give both backups, or run: ovnha recover --resynchronized",
     );
-  if (isFirstStage) findings.blockers.push(...stageRefusals(site));
-  else if (isAwaited(facts.records, options))
-    findings.blockers.push({ ...AWAITED, remedy: `${AWAITED.remedy}; then add --resynchronized` });
+  findings.blockers.push(...stageBlockers(site, facts.records, options));
   const judging = { nowMs: atMs, sourceAgeMsMax, accept, databases, includeUncommitted };
   judgeSources(facts.sources, findings, judging);
   judgeRows(facts, findings);
@@ -88,6 +86,17 @@ export function planRestore(given: Site, surveyed: RestoreFacts, options: Restor
   const beforeStop = others.flatMap((checks) => checks ?? []);
   checkNorthbound(facts, findings);
   const finished = isFirstStage ? [] : finishedPlans(site, facts, databases, findings);
+  if (!isFirstStage && isAwaited(facts.records) && (options.resynchronized !== true || finished.length === 0))
+    findings.blockers.push({
+      ...AWAITED,
+      remedy:
+        options.resynchronized === true
+          ? "repair Northbound first: ovnha recover"
+          : `${AWAITED.remedy}; then add --resynchronized`,
+    });
+  const own = databases.flatMap((key) => clustersOnHosts(facts, key));
+  // The second stage no longer sees the Northbound that an accidental Southbound was born with.
+  const accidental = (facts.accidental ?? []).filter((cluster) => isFirstStage || own.includes(cluster));
   const [first] = site.members;
   const isFinished = site.profile.form === "cluster";
   if (first !== undefined) judgeVersions(facts, first.name, !isFinished, findings);
@@ -104,7 +113,8 @@ export function planRestore(given: Site, surveyed: RestoreFacts, options: Restor
     title: `Restore ${restored.map((key) => DATABASE_NAMES[key]).join(" and ")} on ${site.members.length} members from ${facts.sources.map(({ path }) => path).join(" and ")}`,
     databases: databases.map((key) => DATABASE_NAMES[key]),
     ...replaced,
-    ...(isFirstStage && { accidental: facts.accidental ?? [], next: secondStage(surveyed, findings) }),
+    ...(accidental.length > 0 && { accidental }),
+    ...(isFirstStage && { next: secondStage(surveyed, findings) }),
     ...(finished.length === 0 ? {} : { supersedes: finished.map(({ plan }) => plan) }),
     isDone: false,
     blockers: findings.blockers,
@@ -149,7 +159,7 @@ function firstStage(steps: readonly Step[]): Step[] {
 /** A Southbound that has survived is better than its backup, because it has the newer ports. */
 function secondStage(facts: RestoreFacts, { accepted }: Findings): PlanFinding {
   const source = facts.sources.find(({ database }) => database === "sb");
-  const hasSurvived = clustersOnHosts(facts, "sb").includes(source?.cid ?? "");
+  const hasSurvived = clustersOnHosts(facts, "sb").some((cluster) => facts.accidental?.includes(cluster) !== true);
   const command = source === undefined || hasSurvived ? ["recover"] : ["restore", source.path, ...accepted];
   return { ...AWAITED, flags: [...command, "--resynchronized"] };
 }
