@@ -61,8 +61,9 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
   const notices = typedNotices(examined.notices, flags);
   const report = { health, verdict, notices, operations };
   const conclusion = conclude(report, recoveryStep(verdict, recovery, flags));
-  // During an outage or an operation, the last lines must be about that.
-  const isCalm = exitOfHealth(verdict.health) === EXIT.good && health !== "critical" && operations.length === 0;
+  // During a fault or an operation, the last lines must be about that. A missing backup is a lack of protection too.
+  const hasFault = notices.some(({ severity, code }) => severity !== "info" && code !== "backup-stale");
+  const isCalm = exitOfHealth(verdict.health) === EXIT.good && !hasFault && operations.length === 0;
   const asked = { memory: memoryOf(site, terminal), signal: terminal.signal };
   const unprotected = isCalm ? typedUnprotected(await findUnprotected(site, asked), flags) : undefined;
   if (flags.json === true) {

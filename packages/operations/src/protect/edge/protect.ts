@@ -113,9 +113,14 @@ async function askGuard(site: Site, host: ProtectedHost, signal: AbortSignal | u
   if (host.member === undefined || guardOf(site, host.member, host.active) === undefined) return [];
   const identity = site.identity ?? IDENTITY_PATH;
   const { findings } = await checkDirectories({ site: { ...site, identity }, member: host.name, signal });
+  // The member may not have ovnha yet, which the usual remedy needs.
+  const forget = `if the running server is the right one, delete ${identity} there`;
   return findings
     .filter(({ severity, code }) => severity === "refuse" || code === "IDENTITY_INSIDE")
-    .map(({ message, remedy }) => `${host.name}: the disk guard objects: ${message}; ${remedy}.`);
+    .map(
+      ({ code, message, remedy }) =>
+        `${host.name}: the disk guard objects: ${message}; ${code === "IDENTITY_CHANGED" ? forget : remedy}.`,
+    );
 }
 
 export type ProtectOptions = {

@@ -5,6 +5,7 @@ import { waitFor } from "../../wait-for.ts";
 import { reinstall } from "../damage.ts";
 import type { Host } from "../host.ts";
 import { type Lab, pauseMs } from "../lab.ts";
+import { SITE_FILE } from "../operator.ts";
 import { KEYS } from "../server.ts";
 import type { Trial } from "./trial.ts";
 
@@ -109,6 +110,30 @@ async function refusals(lab: Lab): Promise<void> {
   writeFileSync(m3.path("etc/sudoers"), "");
   await ends(lab, PROTECT, 1, /m3 cannot be read: .*sudo/);
   writeFileSync(m3.path("etc/sudoers"), sudoers);
+
+  // The guard would refuse a file whose member is remembered with another cluster.
+  const remember = "ovnha backup check-dirs --profile debian --remember --identity /var/lib/ovnha/identity.json";
+  await m3.run(
+    "sh",
+    "-c",
+    `${remember}; sed -i -E 's/("cid": ")[0-9a-f]{8}/\\100000000/' /var/lib/ovnha/identity.json`,
+  );
+  await ends(lab, PROTECT, 1, /m3: the disk guard objects: .*belongs to cluster/);
+  await m3.run("rm", "-r", "/var/lib/ovnha");
+
+  const shell = (script: string): Promise<string> => lab.operator.host.run("sh", "-c", `${script}; true`);
+  const onlyInAgent = "ssh-add .ssh/id_ed25519; mv .ssh/id_ed25519 key; ovnha protect --yes; mv key .ssh/id_ed25519";
+  assert.match(
+    await shell(`ssh-agent sh -c '${onlyInAgent}'`),
+    /Refused.*without an ssh agent/s,
+    "an agent was trusted",
+  );
+  const asUser = "setpriv --reuid 1500 --regid 1500 --clear-groups ovnha protect --yes --site /tmp/site.yaml";
+  assert.match(
+    await shell(`install -m 644 ${SITE_FILE} /tmp; cd /tmp; ${asUser}`),
+    /Only root/,
+    "root was not demanded",
+  );
   await ends(lab, ["protect", "--dry-run"], 0, /Plan:/);
   await expectNothingInstalled(lab);
 }
