@@ -1,163 +1,208 @@
-/** The keeper as an agent of the simulator: the policy and the plans of `ovnha keep`, with the checks of every step. */
-import { diskOf, type History, type Observation, serverRowOf, type Site, statusOf, track } from "@ovnha/cluster/core";
-import type { Agent, AgentAction } from "@ovnha/simulator/core";
-import { checkCondition } from "../../src/survey/conditions.ts";
-import { decideKeeper, type KeeperEvidence, type PastAction } from "../../src/keeper/policy.ts";
-import type { StepEffect } from "../../src/plan/effect.ts";
-import type { Plan } from "../../src/plan/plan.ts";
-import { type Check, PATIENCE_MS } from "../../src/plan/step.ts";
+/** The keeper as an agent of the simulator. It has the policy and the plans of `ovnha keep`, and stands in for `keeper/edge/`. */
+import {
+  diskOf,
+  serverRowOf,
+  statusOf,
+  EMPTY_DATABASE,
+  type History,
+  majorityOf,
+  type Observation,
+  type Site,
+  track,
+} from "@ovnha/cluster/core";
+import type { Agent } from "@ovnha/simulator/core";
+import { decideKeeper, type KeeperDecision, type KeeperEvidence, type PastAction } from "../../src/keeper/policy.ts";
+import { learnVolumes, type Volumes } from "../../src/keeper/volumes.ts";
+import type { Step } from "../../src/plan/step.ts";
+import { NB } from "../rehearse/states.ts";
+import { Execution, type Work } from "./execution.ts";
+import type { LedgerEntry } from "./hosts.ts";
+import { followed, type Past, reachableIn, sight, survey } from "./survey.ts";
+import type { Witness } from "./witness.ts";
+
+/** The keeper is killed at a time, or in its nth step with effects, when that has reached `members` of its members. */
+export type Kill = ({ readonly atMs: number } | { readonly step: number; readonly members: number }) & {
+  readonly downMs: number;
+  /** The next keeper runs on another machine, and so has an empty state folder. */
+  readonly forgets: boolean;
+};
 
 export interface AgentOptions {
   /** The site file at a time of the run. */
   readonly siteAt: (nowMs: number) => Site;
-  /** The member on whose host it runs. */
+  /** The hosts that work at that time, but do not answer the keeper. */
+  readonly unreachableAt: (nowMs: number) => readonly string[];
+  readonly past: Past;
+  /** The member on whose host it runs. It shares the power and the disk of that host. */
   readonly on?: string | undefined;
-  /** Its process is killed and started again at this time. */
-  readonly killedAtMs?: number | undefined;
+  readonly kill?: Kill | undefined;
   /** Replaces the policy, to plant a bug. */
   readonly decide?: typeof decideKeeper | undefined;
 }
 
-type Outcome = PastAction["outcome"];
-type Work<T> = Generator<readonly AgentAction[], T, Observation>;
-type Ledger = { key: string; outcome: Outcome; atMs: number }[];
+/** The state folder. */
+type Memory = { history?: History; volumes: Volumes; rebuilt?: readonly [id: string, entry: LedgerEntry] };
+type Acting = Extract<KeeperDecision, { readonly plan: unknown }>;
 
-/** Each step takes 5 s, which is slower than `execute` and gives faults more time to strike in between. */
-export function keeperAgent(options: AgentOptions): Agent {
+const EVERY_MS = 5_000;
+/** Rounds take most of the time of a run. A keeper that has nothing to do leaves them out for so long, unless a member changes. */
+const CALM_MS = 50_000;
+
+/** `witness` is asked for only once the run has begun. */
+export function keeperAgent(options: AgentOptions, witness: () => Witness): Agent {
+  let keeper: SimulatedKeeper | undefined;
   return {
     name: "keeper",
-    everyMs: 5_000,
+    everyMs: EVERY_MS,
     on: options.on,
     readsHosts: true,
-    start: () => {
-      const ledger: Ledger = [];
-      let work: Work<never> | undefined;
-      let { killedAtMs = Number.POSITIVE_INFINITY } = options;
-      return (all) => {
-        if (all.endedMs >= killedAtMs) [work, killedAtMs] = [undefined, Number.POSITIVE_INFINITY];
-        const seen = onlyMembers(all, options.siteAt(all.endedMs));
-        work ??= keep(options, ledger, seen);
-        return work.next(seen).value;
-      };
+    start: () => (seen) => {
+      keeper ??= new SimulatedKeeper(options, witness());
+      return keeper.next(seen);
     },
   };
 }
 
-function onlyMembers(seen: Observation, site: Site): Observation {
-  const databases = seen.databases.map(({ database, members }) => ({
-    database,
-    members: members.filter(({ member }) => site.members.some(({ name }) => name === member)),
-  }));
-  return { ...seen, databases };
+class SimulatedKeeper {
+  readonly #options: AgentOptions;
+  readonly #witness: Witness;
+  #memory: Memory = { volumes: {} };
+  #process: Work<never> | undefined;
+  #kill: Kill | undefined;
+  /** A plan keeps the site that it was made for. */
+  #site: Site | undefined;
+  #lastMs = 0;
+  #downUntilMs = 0;
+  #wipes = 0;
+  #plans = 0;
+  #steps = 0;
+
+  constructor(options: AgentOptions, witness: Witness) {
+    this.#options = options;
+    this.#witness = witness;
+    this.#kill = options.kill;
+  }
+
+  next(all: Observation) {
+    const { on, siteAt, unreachableAt } = this.#options;
+    const { hosts } = this.#witness;
+    const nowMs = all.endedMs;
+    const wipes = on === undefined ? 0 : hosts.timesWiped(on);
+    // Without power, an agent is not called.
+    if (nowMs - this.#lastMs > EVERY_MS || wipes > this.#wipes) this.#end(wipes > this.#wipes);
+    [this.#lastMs, this.#wipes] = [nowMs, wipes];
+    if (this.#kill !== undefined && "atMs" in this.#kill && nowMs >= this.#kill.atMs) {
+      this.#end(this.#kill.forgets);
+      [this.#downUntilMs, this.#kill] = [nowMs + this.#kill.downMs, undefined];
+    }
+    if (nowMs < this.#downUntilMs) return [];
+    const seen = sight(
+      all,
+      this.#witness.acting === undefined ? siteAt(nowMs) : this.#site!,
+      hosts,
+      unreachableAt(nowMs),
+    );
+    this.#process ??= this.#keep(seen);
+    return this.#process.next(seen).value;
+  }
+
+  #end(forgets: boolean): void {
+    this.#witness.interrupted();
+    this.#process = undefined;
+    if (!forgets) return;
+    this.#memory = { volumes: {} };
+    this.#witness.forgets();
+  }
+
+  *#keep(first: Observation): Work<never> {
+    const { siteAt, past, decide = decideKeeper } = this.#options;
+    const { hosts } = this.#witness;
+    const memory = this.#memory;
+    let history = memory.history;
+    let evidence: KeeperEvidence | undefined;
+    let calm: { readonly shape: string; readonly untilMs: number } | undefined;
+    for (let observation = first; ; observation = yield* nextRound()) {
+      const site = siteAt(observation.endedMs);
+      const shape = JSON.stringify([site.members.length, site.keeper, shapeOf(observation)]);
+      if (shape === calm?.shape && observation.endedMs < calm.untilMs) continue;
+      const before = followed(history, observation, hosts);
+      history = track(before, observation).history;
+      const { clusterId, committed } = history.databases[NB] ?? {};
+      memory.history = { version: 1, databases: { [NB]: { ...EMPTY_DATABASE, clusterId, committed } } };
+      memory.volumes = learnVolumes(memory.volumes, observation, history);
+      this.#witness.sees(observation);
+      const found = survey(site, { observation, history: before }, hosts, past, this.#plans);
+      const next = decide(site, { ...found, actions: this.#ledger(observation), volumes: memory.volumes }, evidence);
+      evidence = next.evidence;
+      const isCalm = ["idle", "needs-person", "stopped"].includes(next.decision.state);
+      calm = isCalm ? { shape, untilMs: observation.endedMs + CALM_MS } : undefined;
+      if (next.decision.state !== "acting") continue;
+      if (next.decision.right !== "contain") evidence = undefined;
+      yield* this.#act(site, next.decision, history);
+    }
+  }
+
+  #ledger(observation: Observation): PastAction[] {
+    const { rebuilt } = this.#memory;
+    const copies = reachableIn(observation).flatMap((name) => [...this.#witness.hosts.folder(name).ledger]);
+    const entries = new Map<string, LedgerEntry>();
+    for (const [id, entry] of copies) if ((entries.get(id)?.outcome ?? "begun") === "begun") entries.set(id, entry);
+    if (rebuilt !== undefined && !entries.has(rebuilt[0])) entries.set(...rebuilt);
+    return [...entries].map(([id, { key, outcome, atMs }]) => ({
+      id,
+      key,
+      outcome,
+      ageMs: observation.endedMs - atMs,
+    }));
+  }
+
+  *#act(site: Site, { plan, key, right }: Acting, history: History): Work<void> {
+    const witness = this.#witness;
+    const { hosts } = witness;
+    const record = (seen: Observation, outcome: LedgerEntry["outcome"]): LedgerEntry => {
+      const entry = { key, outcome, atMs: seen.endedMs };
+      for (const name of reachableIn(seen)) hosts.folder(name).ledger.set(plan.id, entry);
+      return entry;
+    };
+    const onStep = ({ id }: Step): number => {
+      if (id === "move") witness.judgeRebuild(plan);
+      return this.#membersBeforeKill();
+    };
+    this.#plans++;
+    this.#site = site;
+    const seen = yield [];
+    if (reachableIn(seen).length < majorityOf(site.members.length)) return;
+    witness.begins(key);
+    record(seen, "begun");
+    const execution = new Execution(plan, { site, hosts, history, onStep }, seen);
+    const outcome = yield* execution.run(right === "rebuild");
+    witness.acting = undefined;
+    const entry = record(execution.seen, outcome);
+    if (right === "rebuild" && outcome !== "refused") this.#memory.rebuilt = [plan.id, entry];
+    if (outcome === "done" && right === "rebuild") witness.deeds.add("rebuilt");
+    if (outcome === "done" && right === "contain") witness.deeds.add("contained");
+  }
+
+  #membersBeforeKill(): number {
+    const kill = this.#kill;
+    if (kill === undefined || !("step" in kill) || ++this.#steps < kill.step) return Number.POSITIVE_INFINITY;
+    this.#kill = { atMs: 0, downMs: kill.downMs, forgets: kill.forgets };
+    return kill.members;
+  }
 }
 
-function* keep({ siteAt, decide = decideKeeper }: AgentOptions, ledger: Ledger, first: Observation): Work<never> {
-  let history: History | undefined;
-  let evidence: KeeperEvidence | undefined;
-  for (let observation = first; ; observation = yield* nextRound()) {
-    const nowMs = observation.endedMs;
-    const actions = ledger.map((entry) => ({ ...entry, ageMs: nowMs - entry.atMs }));
-    const next = decide(siteAt(nowMs), { observation, history, rows: { nb: rowsOf(observation) }, actions }, evidence);
-    history = track(history, observation).history;
-    evidence = next.evidence;
-    if (next.decision.state !== "acting") continue;
-    const entry = { key: next.decision.key, outcome: "begun" as Outcome, atMs: nowMs };
-    ledger.push(entry);
-    evidence = undefined;
-    entry.outcome = yield* carryOut(next.decision.plan, yield [], history);
-  }
+/** What the members show, without the numbers that grow all the time. */
+function shapeOf({ databases }: Observation): unknown[] {
+  return (databases[0]?.members ?? []).map((seen) => {
+    const { process, file, volume } = diskOf(seen) ?? {};
+    const { state, role, servers } = statusOf(seen) ?? {};
+    const server = [state, role === "leader", servers?.length, serverRowOf(seen)?.connected];
+    return [process, file?.serverId, volume?.isRoot, Boolean(seen.logText), ...server];
+  });
 }
 
 /** The keeper observes every 10 s, and more often while it acts. */
 function* nextRound(): Work<Observation> {
   yield [];
   return yield [];
-}
-
-/** Simulated files list their entries with data. */
-function entriesOf(file: object | undefined): number {
-  return (file as { readonly entries?: readonly number[] } | undefined)?.entries?.length ?? 0;
-}
-
-function rowsOf({ databases }: Observation): Record<string, number> {
-  const rows: Record<string, number> = {};
-  for (const { file } of (databases[0]?.members ?? []).flatMap((member) => diskOf(member) ?? []))
-    if (file?.clusterId !== undefined) rows[file.clusterId] = Math.max(rows[file.clusterId] ?? 0, entriesOf(file));
-  return rows;
-}
-
-function* carryOut(plan: Plan, first: Observation, history: History): Work<Outcome> {
-  let seen = first;
-  let hasChanged = false;
-  let via: readonly string[] | undefined;
-  const hold = (checks: readonly Check[]): boolean => checks.every((check) => holds(check, seen, plan, history));
-  for (const step of plan.steps) {
-    const { effects = [], before, after, patienceMs = PATIENCE_MS, waitMs, repeatMs = waitMs } = step;
-    if (step.ifDone === "skip" && after.length > 0 && hold(after)) continue;
-    for (const endMs = seen.endedMs + patienceMs; !hold(before); seen = yield [])
-      if (seen.endedMs >= endMs) return hasChanged ? "failed" : "refused";
-    via = effects.find((effect) => effect.type === "join")?.through ?? via;
-    // A command reaches only a host that answers.
-    const actions = (): AgentAction[] =>
-      effects.filter(({ member }) => diskAt(seen, member) !== undefined).flatMap((effect) => actionsOf(effect, via));
-    hasChanged ||= effects.length > 0;
-    const startMs = seen.endedMs;
-    if (effects.length > 0) seen = yield actions();
-    for (let againMs = startMs + repeatMs; !hold(after); ) {
-      if (seen.endedMs >= startMs + waitMs) return "failed";
-      const isDue = seen.endedMs >= againMs && hold(before);
-      if (isDue) againMs = seen.endedMs + repeatMs;
-      seen = yield isDue ? actions() : [];
-    }
-  }
-  return "done";
-}
-
-function actionsOf(effect: StepEffect, via: readonly string[] | undefined): AgentAction[] {
-  const target = effect.member;
-  switch (effect.type) {
-    case "start":
-      return [{ do: "start", target, boot: "join", via }];
-    case "stop":
-      return [{ do: "stop", target, how: "exit" }];
-    case "take file":
-      return [{ do: "wipe", target, what: "all" }];
-    case "kick":
-      return [{ do: "remove-id", through: target, serverId: effect.serverId }];
-    case "hand over":
-      return [{ do: "transfer" }];
-    case "join":
-      // The start makes the file.
-      return [];
-    default:
-      throw new Error(`a keeper must never do this: ${effect.type}`);
-  }
-}
-
-const memberAt = ({ databases }: Observation, name: string) =>
-  databases[0]?.members.find(({ member }) => member === name);
-
-function diskAt(seen: Observation, name: string): ReturnType<typeof diskOf> {
-  const member = memberAt(seen, name);
-  return member && diskOf(member);
-}
-
-function holds(check: Check, seen: Observation, { clusterIds }: Plan, history: History): boolean {
-  switch (check.kind) {
-    case "observed":
-      return checkCondition(check.condition, seen, { history, expected: clusterIds && { clusterIds } }).isHeld;
-    case "unlocked":
-    case "placed":
-      return diskAt(seen, check.at)?.process === "stopped";
-    case "no rows":
-      return diskAt(seen, check.at) !== undefined && entriesOf(diskAt(seen, check.at)?.file) === 0;
-    case "silent":
-    case "connected": {
-      const member = memberAt(seen, check.server.member);
-      if (member === undefined) return false;
-      return check.kind === "silent" ? statusOf(member) === undefined : serverRowOf(member)?.connected === true;
-    }
-    default:
-      throw new Error(`the check "${check.kind}" is not simulated`);
-  }
 }

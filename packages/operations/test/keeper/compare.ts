@@ -1,14 +1,11 @@
 /** Runs schedules with an agent and without one, and counts what the agent has made better and worse. */
-import type { Agent } from "@ovnha/simulator/core";
 import { keeperAgent } from "./agent.ts";
-import { type Fate, play } from "./play.ts";
+import { type Contender, type Fate, play } from "./play.ts";
 import { countChecker, leaderChecker } from "./rivals.ts";
-import { type Schedule, scheduleOf } from "./schedules.ts";
-
-export type Contender = (schedule: Schedule) => readonly Agent[];
+import { scheduleOf } from "./schedules.ts";
 
 export const CONTENDERS = {
-  keeper: (schedule) => [keeperAgent(schedule)],
+  keeper: (schedule, witness) => [keeperAgent(schedule, witness)],
   count: ({ members }) => countChecker(members),
   leader: ({ members }) => leaderChecker(members),
 } as const satisfies Record<string, Contender>;
@@ -16,19 +13,41 @@ export const CONTENDERS = {
 /** More than an unlucky election takes, in seconds. */
 const NOTABLE = 10;
 
-const hasMore = (of: "lostWrites" | "lostMembers" | "dismissed", fate: Fate, idle: Fate): boolean =>
+const hasMore = (of: "lostMembers" | "dismissed", fate: Fate, idle: Fate): boolean =>
   fate[of].some((name) => !idle[of].includes(name));
+
+/**
+ * Whether a lost write would have survived. Before the agent's first action, both runs have the same writes. After it, the next one
+ * that is acknowledged without the agent stands for it.
+ */
+function losesWrites({ writes, sharedWrites }: Fate, idle: Fate): boolean {
+  return writes.some(({ cluster, second, isKept }, place) => {
+    if (isKept) return false;
+    if (place < sharedWrites) return idle.writes[place]?.isKept === true;
+    return idle.writes.find((other) => other.cluster === cluster && other.second >= second)?.isKept === true;
+  });
+}
+
+const hasLost = ({ writes }: Fate): boolean => writes.some(({ cluster, isKept }) => cluster === "own" && !isKept);
 
 /** `idle`: the same schedule without an agent. */
 const MEASURES = {
   destroyed: (fate, idle) => fate.isDestroyed && !idle.isDestroyed && !hasMore("dismissed", fate, idle),
   destroyedByOperator: (fate, idle) => fate.isDestroyed && !idle.isDestroyed && hasMore("dismissed", fate, idle),
-  lostWrites: (fate, idle) => hasMore("lostWrites", fate, idle),
+  lostWrites: losesWrites,
   lostMember: (fate, idle) => hasMore("lostMembers", fate, idle),
+  wrongRebuild: ({ deeds }) => deeds.has("wrong rebuild"),
+  lostNewWrites: (fate, idle) => hasLost(fate) && !hasLost(idle) && !losesWrites(fate, idle),
   longerOutage: (fate, idle) => fate.secondsWithoutLeader > idle.secondsWithoutLeader + NOTABLE,
   saved: (fate, idle) => !fate.isDestroyed && idle.isDestroyed,
   shorterOutage: (fate, idle) => fate.secondsWithoutLeader < idle.secondsWithoutLeader - NOTABLE,
   madeWhole: (fate, idle) => fate.isWhole && !idle.isWhole,
+  contained: ({ deeds }) => deeds.has("contained"),
+  containedWrites: ({ deeds, writes }) => deeds.has("contained") && writes.some(({ cluster }) => cluster === "second"),
+  rebuilt: ({ deeds }) => deeds.has("rebuilt"),
+  interrupted: ({ deeds }) => deeds.has("interrupted"),
+  interruptedRebuild: ({ deeds }) => deeds.has("interrupted rebuild"),
+  finishedRebuild: ({ deeds, isWhole }) => deeds.has("interrupted rebuild") && isWhole,
 } as const satisfies Record<string, (fate: Fate, idle: Fate) => boolean>;
 
 /** The seeds to which each measure applies. */
@@ -44,9 +63,9 @@ export function compare<Name extends string>(
   const tallies = Object.fromEntries(names.map((name) => [name, empty()])) as Record<Name, Tally>;
   for (const seed of seeds) {
     const schedule = scheduleOf(seed);
-    const idle = play(schedule.scenario, seed, []);
+    const idle = play(schedule, () => []);
     for (const name of names) {
-      const fate = play(schedule.scenario, seed, contenders[name](schedule));
+      const fate = play(schedule, contenders[name]);
       for (const measure of measures) if (MEASURES[measure](fate, idle)) tallies[name][measure].push(seed);
     }
   }
@@ -54,10 +73,11 @@ export function compare<Name extends string>(
 }
 
 /** The schedules that end worse with the keeper. docs/verification.md explains each. */
-export const EXPLAINED: readonly number[] = [1081, 2836, 3166, 5539, 6395, 7546, 7710, 8979];
+export const EXPLAINED: readonly number[] = [513, 2693, 2757, 3992];
 
-export function harmedIn({ destroyed, destroyedByOperator, lostWrites, lostMember }: Tally): number[] {
-  return [...new Set([...destroyed, ...destroyedByOperator, ...lostWrites, ...lostMember])].sort((a, b) => a - b);
+export function harmedIn({ destroyed, destroyedByOperator, lostWrites, lostMember, wrongRebuild }: Tally): number[] {
+  const seeds = [...destroyed, ...destroyedByOperator, ...lostWrites, ...lostMember, ...wrongRebuild];
+  return [...new Set(seeds)].sort((a, b) => a - b);
 }
 
 export const seedsFrom = (first: number, count: number): number[] =>

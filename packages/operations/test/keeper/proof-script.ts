@@ -1,34 +1,76 @@
-/** `npm run proof:keeper [-- SCHEDULES]`: prints the table of docs/verification.md. Fails if the keeper does new harm, or its rivals do none. */
-import { CONTENDERS, compare, EXPLAINED, harmedIn, seedsFrom, type Tally } from "./compare.ts";
+/**
+ * `npm run proof:keeper [-- SCHEDULES]`: prints the tables of docs/verification.md. Fails if the keeper does new harm, or its rivals
+ * do none. After Ctrl-C, it prints those of the schedules so far.
+ */
+import { setImmediate } from "node:timers/promises";
+import { CONTENDERS, compare, EXPLAINED, harmedIn, type Tally } from "./compare.ts";
 
-const count = Number(process.argv[2] ?? 10_000);
-if (!Number.isInteger(count) || count < 1) throw new Error("give the number of schedules, such as 1000");
+const wanted = Number(process.argv[2] ?? 10_000);
+if (!Number.isInteger(wanted) || wanted < 1) throw new Error("give the number of schedules, such as 1000");
 
-const ROWS: Readonly<Record<keyof Tally, string>> = {
+/** The rivals only show that the measures find harm, so they play the first schedules. */
+const RIVALS_MAX = 500;
+
+const DIFFERENCES = {
   destroyed: "the cluster is lost for good",
   destroyedByOperator: "… after an operator's removal that otherwise fails",
-  lostWrites: "an acknowledged write is lost",
+  lostWrites: "an acknowledged write is lost that otherwise survives",
   lostMember: "a member loses its file or its vote",
+  wrongRebuild: "a rebuild is wrong",
+  lostNewWrites: "a write is lost that is otherwise never acknowledged",
   longerOutage: "over 10 s more without a leader",
   saved: "a cluster survives that was lost",
   shorterOutage: "over 10 s less without a leader",
   madeWhole: "all listed servers run at the end",
+} as const;
+
+const DEEDS: Readonly<Record<Exclude<keyof Tally, keyof typeof DIFFERENCES>, string>> = {
+  contained: "contains an accidental cluster",
+  containedWrites: "… to which clients have written",
+  rebuilt: "rebuilds the cluster",
+  interrupted: "ends in the middle of a plan",
+  interruptedRebuild: "… of a rebuild",
+  finishedRebuild: "… and the cluster is whole at the end",
 };
 
-const tally = compare(seedsFrom(1, count), CONTENDERS);
-const { keeper } = tally;
-console.log(
-  `| of ${count.toLocaleString("en")} schedules | \`ovnha keep\` | checker that deletes | checker that stops |`,
-);
-console.log("|---|--:|--:|--:|");
-for (const measure of Object.keys(ROWS) as (keyof Tally)[]) {
-  const cells = [keeper, tally.count, tally.leader].map((one) => one[measure].length.toLocaleString("en"));
-  console.log(`| ${[ROWS[measure], ...cells].join(" | ")} |`);
+let isInterrupted = false;
+process.once("SIGINT", () => {
+  isInterrupted = true;
+});
+const tally = compare([], CONTENDERS);
+let count = 0;
+while (count < wanted && !isInterrupted) {
+  count++;
+  const one = compare<string>([count], count <= RIVALS_MAX ? CONTENDERS : { keeper: CONTENDERS.keeper });
+  for (const [name, found] of Object.entries(one))
+    for (const [measure, seeds] of Object.entries(found))
+      tally[name as keyof typeof tally][measure as keyof Tally].push(...seeds);
+  if (harmedIn(one["keeper"]!).length > 0) console.error(`schedule ${count} ends worse`);
+  if (count % 500 === 0) console.error(`${count} of ${wanted} schedules are done`);
+  await setImmediate();
 }
+
+const number = (value: number): string => value.toLocaleString("en");
+
+function printRows(titles: Partial<Record<keyof Tally, string>>, columns: readonly Tally[]): void {
+  console.log(`|---|${"--:|".repeat(columns.length)}`);
+  for (const [measure, title] of Object.entries(titles))
+    console.log(`| ${[title, ...columns.map((one) => number(one[measure as keyof Tally].length))].join(" | ")} |`);
+}
+
+const { keeper } = tally;
+const [all, first] = [number(count), number(Math.min(count, RIVALS_MAX))];
+console.log(
+  `| schedules in which | \`ovnha keep\`, of ${all} | checker that deletes, of ${first} | checker that stops, of ${first} |`,
+);
+printRows(DIFFERENCES, [keeper, tally.count, tally.leader]);
+console.log(`\n| schedules in which the keeper | of ${all} |`);
+printRows(DEEDS, [keeper]);
 const harmed = harmedIn(keeper).filter((seed) => !EXPLAINED.includes(seed));
 console.log(
   `\nThe keeper did harm that docs/verification.md does not explain in the schedules: ${harmed.join(", ") || "none"}`,
 );
 console.log(`It prolonged an outage in: ${keeper.longerOutage.join(", ") || "none"}`);
 const isSensitive = tally.count.destroyed.length > 0 && tally.leader.longerOutage.length > 0;
-process.exitCode = harmed.length === 0 && isSensitive ? 0 : 1;
+const hasUsedRights = keeper.contained.length > 0 && keeper.rebuilt.length > 0;
+process.exitCode = harmed.length === 0 && isSensitive && hasUsedRights && !isInterrupted ? 0 : 1;

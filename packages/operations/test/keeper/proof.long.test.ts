@@ -6,6 +6,8 @@ test("200 schedules: no harm that doing nothing avoids, unlike two other checker
   const tally = compare(seedsFrom(1, 200), CONTENDERS);
   expect(harmedIn(tally.keeper)).toEqual([]);
   expect(tally.keeper.madeWhole.length).toBeGreaterThan(40);
+  expect(tally.keeper.contained.length).toBeGreaterThan(30);
+  expect(tally.keeper.rebuilt.length).toBeGreaterThan(20);
   expect(tally.count.destroyed.length).toBeGreaterThan(10);
   expect(tally.leader.longerOutage.length).toBeGreaterThan(tally.keeper.longerOutage.length);
 });

@@ -1,27 +1,64 @@
 /** A sample of `npm run proof:keeper`, and the planted bugs that show that its measures find harm. */
-import { hostOf, statusOf } from "@ovnha/cluster/core";
+import { diskOf, hostOf, statusOf } from "@ovnha/cluster/core";
 import { expect, test } from "vitest";
-import { decideKeeper } from "../../src/keeper/policy.ts";
+import { decideKeeper, type KeeperFacts } from "../../src/keeper/policy.ts";
+import { NB } from "../rehearse/states.ts";
 import { keeperAgent } from "./agent.ts";
-import { CONTENDERS, type Contender, compare, seedsFrom } from "./compare.ts";
+import type { Contender } from "./play.ts";
+import { CONTENDERS, compare, harmedIn, seedsFrom } from "./compare.ts";
 
 const { keeper, count, leader } = CONTENDERS;
 
-test("the keeper saves clusters, and harms none", () => {
-  const tally = compare(seedsFrom(1, 3), { keeper }).keeper;
-  expect(tally).toMatchObject({ destroyed: [], lostWrites: [], lostMember: [] });
-  expect(tally.saved).not.toEqual([]);
+/** Returns a keeper whose policy gets other facts than it has found. */
+function misled(change: (facts: KeeperFacts) => KeeperFacts): Contender {
+  const decide: typeof decideKeeper = (site, facts, evidence) => decideKeeper(site, change(facts), evidence);
+  return (schedule, witness) => [keeperAgent({ ...schedule, decide }, witness)];
+}
+
+test("the keeper contains, rebuilds, finishes an interrupted rebuild, and harms no cluster", () => {
+  const tally = compare([1, 6, 8], { keeper }).keeper;
+  expect(harmedIn(tally)).toEqual([]);
+  expect(tally).toMatchObject({ containedWrites: [8], rebuilt: [6, 8], saved: [6, 8], finishedRebuild: [6] });
+});
+
+test.each([
+  ["a member has joined from an empty mount point", 23],
+  ["only the last round has shown that the survivor is stale", 85],
+  ["the accidental cluster has outgrown the real one", 614],
+  ["the log was cut before the outage", 1895],
+])("the keeper does no harm if %s", (_about, seed) => {
+  expect(harmedIn(compare([seed], { keeper }).keeper)).toEqual([]);
+});
+
+test("a keeper that ignores the commits that it has seen rebuilds from a stale survivor", () => {
+  const planted = misled((facts) => {
+    const known = facts.history?.databases[NB];
+    const committed = { index: 0, term: 0, atMs: 0 };
+    return { ...facts, history: known && { version: 1, databases: { [NB]: { ...known, committed } } } };
+  });
+  expect(compare([85], { planted }).planted.wrongRebuild).toEqual([85]);
+});
+
+test("a keeper that takes every folder for mounted rebuilds a cluster that would have come back", () => {
+  const planted = misled((facts) => {
+    const members = facts.observation.databases[0]?.members ?? [];
+    const now = members.flatMap((seen) => (diskOf(seen) ? [[`${NB} ${seen.member}`, diskOf(seen)?.volume]] : []));
+    return { ...facts, volumes: Object.fromEntries(now) };
+  });
+  const tally = compare([62], { keeper, planted });
+  expect(tally.planted.wrongRebuild).toEqual([62]);
+  expect(harmedIn(tally.keeper)).toEqual([]);
 });
 
 test("the checker of kube-ovn 6363 destroys a cluster, and loses writes", () => {
-  const tally = compare([5, 9], { keeper, count });
+  const tally = compare([2, 12], { keeper, count });
   expect(tally.count.destroyed).not.toEqual([]);
   expect(tally.count.lostWrites).not.toEqual([]);
   expect(tally.keeper).toMatchObject({ destroyed: [], lostWrites: [] });
 });
 
 test("the checker before kube-ovn 7138 prolongs an outage", () => {
-  const tally = compare([25], { keeper, leader });
+  const tally = compare([22], { keeper, leader });
   expect(tally.leader.longerOutage).not.toEqual([]);
   expect(tally.keeper.longerOutage).toEqual([]);
 });
@@ -37,8 +74,8 @@ test("a keeper that takes every silent host outside its site file for retired re
       .flatMap(({ address }) => hostOf(address) ?? []);
     return decideKeeper({ ...site, keeper: { ...site.keeper, retired } }, facts, evidence);
   };
-  const planted: Contender = (schedule) => [keeperAgent({ ...schedule, decide })];
-  const tally = compare([34], { keeper, planted });
+  const planted: Contender = (schedule, witness) => [keeperAgent({ ...schedule, decide }, witness)];
+  const tally = compare([91], { keeper, planted });
   expect(tally.planted.lostMember).not.toEqual([]);
   expect(tally.keeper.lostMember).toEqual([]);
 });

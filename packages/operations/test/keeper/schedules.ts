@@ -1,14 +1,21 @@
 /** Random schedules: faults that overlap, an operator who acts without looking, and a site file that may be out of date. */
 import { parseSite } from "@ovnha/cluster";
-import type { Site } from "@ovnha/cluster/core";
+import { majorityOf, type Site } from "@ovnha/cluster/core";
 import { drawsOf, readScenario, type Scenario } from "@ovnha/simulator/core";
-import type { AgentOptions } from "./agent.ts";
+import { DAY_MS } from "../../src/keeper/policy.ts";
+import type { AgentOptions, Kill } from "./agent.ts";
 
 export interface Schedule extends AgentOptions {
+  readonly seed: number;
   readonly scenario: Scenario;
   /** The members at the beginning. */
   readonly members: readonly string[];
+  readonly mounts: readonly Mount[];
+  /** The names of its episodes. */
+  readonly episodes: readonly string[];
 }
+
+type Mount = { readonly atMs: number; readonly member: string; readonly isMounted: boolean };
 
 /** Faults begin until then, and have ended at `CALM`. Then an operator starts every server that has a file. In seconds. */
 const [LAST_FAULT, CALM, END] = [110, 280, 310];
@@ -20,6 +27,8 @@ class Story {
   /** The hosts that faults can hit. */
   readonly hosts: string[];
   readonly edits: { readonly at: number; readonly add?: string; readonly retire?: string }[] = [];
+  readonly mounts: Mount[] = [];
+  readonly silences: { readonly member: string; readonly from: number; readonly to: number }[] = [];
   #count: number;
   #addedAt = 0;
 
@@ -38,6 +47,17 @@ class Story {
     return 3 + this.draw(117_000) / 1_000;
   }
 
+  pick<T>(choices: readonly T[]): T {
+    return choices[this.draw(choices.length)]!;
+  }
+
+  /** The host boots without its disk, and its start script finds an empty folder. */
+  bootUnmounted(member: string, seconds: number, start: object): void {
+    this.mounts.push({ atMs: seconds * 1_000 - 1, member, isMounted: false });
+    this.at(seconds, { start: member, ...start });
+    this.mounts.push({ atMs: (seconds + this.span()) * 1_000, member, isMounted: true });
+  }
+
   /** Adds a host, which joins through its start script or has no file. Hosts are numbered in the order of their arrival. */
   addHost(seconds: number, isBare: boolean): [name: string, seconds: number] {
     const name = `m${++this.#count}`;
@@ -54,6 +74,13 @@ const lasting =
   (verb: string, more: object = {}): Episode =>
   (story, at, member) =>
     story.at(at, { [verb]: member, for: `${story.span()}s`, ...more });
+
+/** What a host does with an empty folder: nothing, as `ovn-ctl` does, or as Kube-OVN does. */
+const SCRIPTS: readonly ((member: string) => object)[] = [
+  () => ({ boot: "same-disk" }),
+  (member) => (member === "m1" ? { boot: "bootstrap" } : { boot: "join", via: ["m1"] }),
+  () => ({ boot: "kube-ovn" }),
+];
 
 const EPISODES: Readonly<Record<string, Episode>> = {
   crash: (story, at, member) => story.at(at, { stop: member }),
@@ -75,6 +102,11 @@ const EPISODES: Readonly<Record<string, Episode>> = {
     const [add, addedAt] = story.addHost(at + story.span() / 3, story.draw(2) === 0);
     story.edits.push({ at: addedAt + 1, add, retire: member });
   },
+  "late mount": (story, at, member) => {
+    story.at(at, { stop: member, how: "powerloss" });
+    story.bootUnmounted(member, at + story.span() / 4, story.pick(SCRIPTS)(member));
+  },
+  "unreachable host": (story, at, member) => story.silences.push({ member, from: at, to: at + story.span() }),
   partition: lasting("isolate"),
   "cut link": (story, at, member) => {
     const other = story.hosts.filter((name) => name !== member)[story.draw(story.hosts.length - 1)];
@@ -93,14 +125,61 @@ const EPISODES: Readonly<Record<string, Episode>> = {
   },
 };
 
+type Twist = "late mount" | "slow boot" | "partition" | "stopped survivor" | "isolated survivor" | "old disk";
+
+/** The founding story: all hosts lose power, and a majority comes back with empty folders. A twist hides or ages a file. */
+const outage =
+  (twist?: Twist): Episode =>
+  (story, begin) => {
+    const rest = [...story.hosts];
+    const empty = Array.from({ length: majorityOf(rest.length) }, () => rest.splice(story.draw(rest.length), 1)).flat();
+    const [spared] = twist === "late mount" || twist === "slow boot" ? empty : [];
+    const script = story.pick(SCRIPTS);
+    const at = twist === "stopped survivor" || twist === "isolated survivor" ? begin + story.span() / 3 : begin;
+    for (const member of story.hosts) {
+      const bootAt = at + 1 + story.span() / 4;
+      const isSurvivor = rest.includes(member);
+      if (isSurvivor && twist === "stopped survivor") story.at(begin, { stop: member });
+      if (isSurvivor && twist === "isolated survivor") story.at(begin, { isolate: member, for: `${at + 1 - begin}s` });
+      story.at(at, { stop: member, how: "powerloss" });
+      if (isSurvivor && twist === "old disk") story.at(at, { rollback: member, to: `${story.draw(Math.floor(at))}s` });
+      if (member === rest[0] && twist === "partition") story.at(bootAt, { isolate: member, for: `${story.span()}s` });
+      if (!isSurvivor && member !== spared) story.at(at, { wipe: member });
+      if (member !== spared) story.at(bootAt, { start: member, ...script(member) });
+      else if (twist === "late mount") story.bootUnmounted(member, bootAt, script(member));
+      else story.at(bootAt + story.span(), { start: member, ...script(member) });
+    }
+  };
+
+const OUTAGES: Readonly<Record<string, Episode>> = {
+  outage: outage(),
+  "outage with a late mount": outage("late mount"),
+  "outage with a slow boot": outage("slow boot"),
+  "outage with a partition": outage("partition"),
+  "outage after the survivor was stopped": outage("stopped survivor"),
+  "outage after the survivor was isolated": outage("isolated survivor"),
+  "outage with an old disk": outage("old disk"),
+};
+
+function killOf({ draw }: Story): Kill | undefined {
+  const kind = draw(4);
+  const after = { downMs: draw(30_000), forgets: draw(4) === 0 };
+  if (kind === 0) return { ...after, atMs: draw(CALM * 1_000) };
+  return kind === 1 ? { ...after, step: 1 + draw(5), members: draw(4) } : undefined;
+}
+
 export function scheduleOf(seed: number): Schedule {
   const story = new Story(seed);
-  const { draw, hosts, edits } = story;
+  const { draw, hosts, edits, mounts, silences } = story;
   const members = [...hosts];
-  const episodes = Object.values(EPISODES);
   const times = Array.from({ length: 2 + draw(3) }, () => 12 + draw(LAST_FAULT * 1_000) / 1_000).sort((a, b) => a - b);
-  for (const at of times)
-    if (hosts.length > 0) episodes[draw(episodes.length)]?.(story, at, hosts[draw(hosts.length)] ?? "");
+  // Half of the schedules have an outage.
+  const outageAt = times[draw(2 * times.length)];
+  const episodes = times.map((at) => {
+    const [name, episode] = story.pick(Object.entries(at === outageAt ? OUTAGES : EPISODES));
+    if (hosts.length > 0) episode(story, at, story.pick(hosts));
+    return name;
+  });
   story.at(CALM, { heal: "all" });
   for (const member of hosts) story.at(CALM, { start: member, boot: "same-disk" });
   const scenario = readScenario({
@@ -118,11 +197,17 @@ export function scheduleOf(seed: number): Schedule {
     return siteOf(wanted, retired);
   };
   return {
+    seed,
     scenario,
     members,
+    mounts,
+    episodes,
     siteAt,
+    unreachableAt: (nowMs) =>
+      silences.filter(({ from, to }) => from * 1_000 <= nowMs && nowMs < to * 1_000).map(({ member }) => member),
+    past: { rows: story.pick([0, 900, 900, 900]), ageMs: story.pick([DAY_MS, 100 * DAY_MS]) },
     on: draw(3) === 0 ? members[draw(members.length)] : undefined,
-    killedAtMs: draw(3) === 0 ? draw(CALM * 1_000) : undefined,
+    kill: killOf(story),
   };
 }
 
@@ -134,7 +219,7 @@ export function siteOf(members: readonly string[], retired: readonly string[] = 
   const text = JSON.stringify({
     members: members.map((name) => ({ name, address: addressOf(name), ssh: name, sb: false })),
     keeper: {
-      may: ["start", "remove-ids", "rejoin", "hand-over"],
+      may: ["start", "remove-ids", "rejoin", "hand-over", "contain", "rebuild"],
       retired: retired.map(addressOf),
       evidenceSeconds: 30,
     },

@@ -1,0 +1,81 @@
+/** Watches a keeper with full knowledge of all disks, and judges each rebuild when it happens. */
+import { majorityOf, type Observation, serverRowOf, statusOf } from "@ovnha/cluster/core";
+import type { Plan } from "../../src/plan/plan.ts";
+import { clusterOf, endOf, type Hosts, type Image, type World } from "./hosts.ts";
+
+/** `wrong rebuild`: see `judgeRebuild`. `interrupted`: the keeper has ended while it carried out a plan. */
+export type Deed = "contained" | "rebuilt" | "wrong rebuild" | "interrupted" | "interrupted rebuild";
+type Write = World["clients"]["acknowledged"][number];
+
+export const numberOf = ({ eid }: Write): number => Number.parseInt(eid.slice(-8), 16);
+
+export class Witness {
+  readonly hosts: Hosts;
+  readonly deeds = new Set<Deed>();
+  /** How many writes were acknowledged before the keeper's first plan. Until then, a run without it is the same. */
+  sharedWrites: number | undefined;
+  /** The key of the action under way. */
+  acting: string | undefined;
+  /** By cluster, the last entry that a leader has shown the keeper as committed. */
+  readonly #shown = new Map<string, number>();
+
+  constructor(hosts: Hosts) {
+    this.hosts = hosts;
+  }
+
+  sees({ databases }: Observation): void {
+    for (const seen of databases[0]?.members ?? []) {
+      const { cid = "", leader } = serverRowOf(seen) ?? {};
+      const { log, uncommitted = 0 } = statusOf(seen) ?? {};
+      if (leader === true && log !== undefined)
+        this.#shown.set(cid, Math.max(this.#shown.get(cid) ?? 0, log.end - 1 - uncommitted));
+    }
+  }
+
+  forgets(): void {
+    this.#shown.clear();
+  }
+
+  begins(key: string): void {
+    this.acting = key;
+    this.sharedWrites ??= this.hosts.world.clients.acknowledged.length;
+  }
+
+  interrupted(): void {
+    if (this.acting !== undefined) this.deeds.add("interrupted");
+    if (this.acting === "rebuild") this.deeds.add("interrupted rebuild");
+    this.acting = undefined;
+  }
+
+  /**
+   * Called before the old files are moved. A rebuild is wrong if a cluster of the site still has a majority of its files, or if
+   * it drops an acknowledged write that any disk has, or that a leader has shown the keeper.
+   */
+  judgeRebuild({ steps }: Plan): void {
+    const { hosts } = this;
+    const [cid = ""] = steps
+      .flatMap((step) => step.do)
+      .flatMap((one) => (one.kind === "create-cluster" ? one.cid : []));
+    const carried = new Set(hosts.generations.get(cid));
+    const stored = new Set(hosts.allFiles().flatMap((image) => hosts.writesIn(image)));
+    const isDropped = (write: Write): boolean =>
+      hosts.generations.has(write.cid) &&
+      !carried.has(numberOf(write)) &&
+      (stored.has(numberOf(write)) || write.index <= (this.#shown.get(write.cid) ?? 0));
+    const files = hosts.ownFiles();
+    const couldReturn = [...hosts.generations.keys()].some((id) => membersOf(files, id).hasMajority);
+    if (couldReturn || hosts.world.clients.acknowledged.some(isDropped)) this.deeds.add("wrong rebuild");
+  }
+}
+
+/** The ids that the newest log of a cluster lists, and those of them that have a file. */
+export function membersOf(
+  files: readonly Image[],
+  cid: string,
+): { readonly listed: string[]; readonly stored: string[]; readonly hasMajority: boolean } {
+  const own = files.filter((image) => clusterOf(image) === cid);
+  const [newest] = own.flatMap((image) => endOf(image) ?? []).sort((a, b) => b.term - a.term || b.index - a.index);
+  const listed = Object.keys(newest?.servers ?? {});
+  const stored = listed.filter((id) => own.some(({ header }) => header.server_id === id));
+  return { listed, stored, hasMajority: stored.length >= majorityOf(Math.max(1, listed.length)) };
+}
