@@ -34,7 +34,7 @@ const ANNOTATIONS: readonly Member[] = [
 
 /**
  * Returns the number of rows in each table of the schema, or undefined if it gives up. `body` is the body of a standalone
- * record. Yields now and then.
+ * record. `spans` receives the place of each table in it. Yields now and then.
  *
  * @throws DbFileError `LIMIT`, `IO`
  */
@@ -44,6 +44,7 @@ export function* countSoundRows(
   body: Span,
   budget: Budget,
   windowBytes: number = WINDOW_BYTES,
+  spans?: Map<string, Span>,
 ): Generator<undefined, ReadonlyMap<string, number> | undefined> {
   if (!isUsualSchema(schema)) return undefined;
   const cursor = new Cursor(source, windowBytes);
@@ -62,8 +63,10 @@ export function* countSoundRows(
     if (member === undefined) return undefined;
     left.delete(member);
     if (member.rule !== undefined && !atoms.read(member.rule, false)) return undefined;
-    if (member.table !== undefined && !(yield* readRows(cursor, new RowReader(member.table, shared, budget))))
-      return undefined;
+    if (member.table === undefined) continue;
+    const start = cursor.offset - "{".length;
+    if (!(yield* readRows(cursor, new RowReader(member.table, shared, budget)))) return undefined;
+    spans?.set(member.table.name, { start, end: cursor.offset });
   }
   if (cursor.offset !== body.end || ![...tables.values()].every(({ isSound }) => isSound)) return undefined;
   return new Map([...tables].map(([name, { rows }]) => [name, rows]));

@@ -263,3 +263,16 @@ test("rows that were proved once are only hashed again, and the proof holds for 
   const stricter = { ...SCHEMA, tables: { ...SCHEMA.tables, Switch: { ...SCHEMA.tables.Switch, maxRows: 1 } } };
   expect(await quick(fileOf(body, stricter))).toBeUndefined();
 });
+
+test("the place of each table is right, wherever a window ends and however long a row is", () => {
+  const check = (text: string, windowBytes?: number): void => {
+    const body = Buffer.from(`${text}\n`);
+    const spans = new Map<string, { readonly start: number; readonly end: number }>();
+    const whole = { start: 0, end: body.length };
+    finish(countSoundRows(readSchema(SCHEMA), memoryFile(body), whole, new Budget(), windowBytes, spans));
+    const [first, other] = [...spans].map(([name, { start, end }]) => `"${name}":${body.toString("utf8", start, end)}`);
+    expect(`{${first},${other},"_date":1700000000000,"_comment":"a"}`).toBe(text);
+  };
+  for (let windowBytes = FIRST.length + 50; windowBytes <= SOUND.length + 2; windowBytes++) check(SOUND, windowBytes);
+  check(second(`"big":["set",[${Array.from({ length: 100_000 }, (_, at) => at).join()}]]`));
+});

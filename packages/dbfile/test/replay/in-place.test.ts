@@ -138,6 +138,15 @@ test("the files of all members have the rows of a source with a log, and are one
   expect(readdirSync(folder).filter((entry) => entry.includes("whole"))).toHaveLength(3);
 });
 
+test("the files of all members have the rows of a standalone source, also if those were proved before", async () => {
+  const source = join(folder, "standalone.db");
+  writeFileSync(source, fileBytes("JSON", [SCHEMA, { _date: 1, ...ROWS, _comment: "a" }]));
+  for (const made of [members("first"), members("again")]) {
+    await createClusterFiles({ source, members: made });
+    for (const { path } of made) expect(await rowsOf(path)).toEqual(await rowsOf(source));
+  }
+});
+
 test("rows with which a server would start empty give no file", async () => {
   const source = join(folder, "dangling.db");
   writeFileSync(source, fileBytes("JSON", [SCHEMA, { ...ROWS, Switch: table(2, [{ ports: ports(99) }]) }]));

@@ -2,7 +2,7 @@
 import { createHash, randomBytes } from "node:crypto";
 import { type FileHandle, rm } from "node:fs/promises";
 import { basename } from "node:path";
-import { type DatabaseSchema, stringifyJson } from "@ovnha/ovsdb/core";
+import { stringifyJson } from "@ovnha/ovsdb/core";
 import { type DiskImage, encodeHeader, encodeRecord } from "@ovnha/raft";
 import { type FromFile, readSchema, schemaText, withoutEphemeral } from "../../content/content.ts";
 import { DbFileError } from "../../error.ts";
@@ -10,7 +10,7 @@ import { DbFile, openDbFile } from "../../file/edge/db-file.ts";
 import { readableOf, sha1Hex, WINDOW_BYTES } from "../../file/edge/file.ts";
 import { Pace, runPaced } from "../../file/edge/pace.ts";
 import { placeNew, refuseTaken } from "../../file/edge/place.ts";
-import { quickCheck } from "../../quick-check/edge/quick-check.ts";
+import { type Proved, proveSound } from "../../quick-check/edge/quick-check.ts";
 import { writeAll } from "../../record/edge/record-writer.ts";
 import type { TransactionPlace } from "../../record/file-record.ts";
 import { formatRecord, formatRecordHeader } from "../../record/record.ts";
@@ -37,7 +37,7 @@ export type ClusterFiles = {
 };
 
 /** A standalone file with one transaction whose rows were checked. */
-type Checked = { readonly file: DbFile; readonly schema: DatabaseSchema; readonly rows: ClusterFiles["rows"] };
+type Checked = Proved & { readonly file: DbFile };
 
 /** A text, or a part of the source. */
 type Part = Buffer | Span;
@@ -58,35 +58,32 @@ export async function createClusterFiles(options: ClusterFilesOptions): Promise<
     return { clusterId, rows: new Map([...checked.rows].filter(([, size]) => size > 0)) };
   };
   using file = await openDbFile(source, { signal });
-  refuseLost(source, (await file.survey({ signal })).damage);
-  const sound = await quickCheck(file, { signal });
+  const sound = await proveSound(file, { signal });
   if (sound !== undefined) return await write({ file, ...sound });
+  refuseLost(source, (await file.survey({ signal })).damage);
   const path = `${members[0]?.path}.rows-${randomBytes(4).toString("hex")}`;
   try {
     const { rows } = await flatten(file, path, { includeUncommitted, signal });
     using flat = await openDbFile(path, { signal });
-    const { place } = await flat.survey({ signal });
-    const schema = readSchema(flat.json({ start: place.bodyOffset, end: place.endOffset }));
-    return await write({ file: flat, schema, rows: new Map(Object.entries(rows)) });
+    const survey = (await flat.survey({ signal })) as StandaloneSurvey;
+    const schema = readSchema(flat.json({ start: survey.place.bodyOffset, end: survey.place.endOffset }));
+    const base = baseOf(survey, (of) => flat.reread(of));
+    const { tables } = ((await runPaced(base, signal)) as Step).transaction as TransactionPlace;
+    const spans = new Map(tables.map(({ name, span }) => [name, span]));
+    return await write({ file: flat, schema, rows: new Map(Object.entries(rows)), spans });
   } finally {
     await rm(path, { force: true });
   }
 }
 
 async function writeMembers(
-  { file, schema }: Checked,
+  { file, schema, spans }: Checked,
   images: readonly DiskImage[],
   { source, members, comment = `created from ${basename(source)}`, dateMs = Date.now(), signal }: ClusterFilesOptions,
 ): Promise<void> {
-  const survey = (await file.survey({ signal })) as StandaloneSurvey;
-  const base = await runPaced(
-    baseOf(survey, (of) => file.reread(of)),
-    signal,
-  );
-  const { tables } = (base as Step).transaction as TransactionPlace;
   const shared: Part[] = [
     Buffer.from(`[${schemaText(withoutEphemeral(schema))},{`),
-    ...tables.flatMap(({ name, span }) => [Buffer.from(`${JSON.stringify(name)}:`), span, Buffer.from(",")]),
+    ...[...spans].flatMap(([name, span]) => [Buffer.from(`${JSON.stringify(name)}:`), span, Buffer.from(",")]),
     Buffer.from(`${JSON.stringify({ ...(comment !== "" && { _comment: comment }), _date: dateMs }).slice(1)}]`),
   ];
   const sharedBytes = shared.reduce((sum, part) => sum + ("start" in part ? part.end - part.start : part.length), 0);

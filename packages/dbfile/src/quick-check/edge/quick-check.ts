@@ -6,15 +6,21 @@ import { type DbFileOrPath, type OpenFileOptions, withDbFile } from "../../file/
 import { newBudget } from "../../file/edge/memory.ts";
 import { runPaced } from "../../file/edge/pace.ts";
 import { HEADER_LINE_BYTES_MAX, parseRecordHeader } from "../../record/record.ts";
+import type { Span } from "../../scan/window.ts";
 import { countSoundRows } from "../quick-check.ts";
+
+/** The number of rows in each table, and the places of the tables that the transaction names. */
+type Tables = { readonly rows: ReadonlyMap<string, number>; readonly spans: ReadonlyMap<string, Span> };
+
+export type Proved = Tables & { readonly schema: DatabaseSchema };
 
 const PROVED_MAX = 4;
 
 /**
- * The counts of the files that were proved last, by the lengths and hashes of their two records. A restore verifies a backup, or
+ * The tables of the files that were proved last, by the lengths and hashes of their two records. A restore verifies a backup, or
  * converts a member's file, and then creates a cluster from the same bytes.
  */
-const proved = new Map<string, ReadonlyMap<string, number>>();
+const proved = new Map<string, Tables>();
 
 /**
  * Tries to prove that a standalone file with one transaction, such as a backup, has no damage and no fault that `checkContent`
@@ -30,6 +36,12 @@ export async function quickCheck(
   target: DbFileOrPath,
   options: OpenFileOptions = {},
 ): Promise<{ readonly schema: DatabaseSchema; readonly rows: ReadonlyMap<string, number> } | undefined> {
+  const found = await proveSound(target, options);
+  return found && { schema: found.schema, rows: new Map(found.rows) };
+}
+
+/** As `quickCheck`, with the places of the tables. */
+export async function proveSound(target: DbFileOrPath, options: OpenFileOptions): Promise<Proved | undefined> {
   try {
     return await withDbFile(target, async (file) => {
       // This checks the hashes. The syntax of the rows is checked with their values.
@@ -42,13 +54,16 @@ export async function quickCheck(
       const header = parseRecordHeader(file.bytes({ start, end: Math.min(start + HEADER_LINE_BYTES_MAX, endOffset) }));
       if (header === undefined) return undefined;
       const body = { start: start + header.headerBytes, end: endOffset };
-      const name = `${file.bytes({ start: 0, end: place.bodyOffset })} ${header.bodyBytes} ${header.sha1}`;
-      const rows =
-        proved.get(name) ?? (await runPaced(countSoundRows(schema, file.file, body, newBudget()), options.signal));
+      const name = `${file.bytes({ start: 0, end: place.bodyOffset })} ${body.start} ${body.end} ${header.sha1}`;
+      const known = proved.get(name);
+      if (known !== undefined) return { schema, ...known };
+      const spans = new Map<string, Span>();
+      const work = countSoundRows(schema, file.file, body, newBudget(), undefined, spans);
+      const rows = await runPaced(work, options.signal);
       if (rows === undefined) return undefined;
-      proved.set(name, rows);
+      proved.set(name, { rows, spans });
       for (const old of [...proved.keys()].slice(0, -PROVED_MAX)) proved.delete(old);
-      return { schema, rows: new Map(rows) };
+      return { schema, rows, spans };
     });
   } catch (error) {
     if (error instanceof DbFileError && !["NOT_FOUND", "IO", "ABORTED"].includes(error.code)) return undefined;
