@@ -55,6 +55,7 @@ export function prepare(version) {
   const cli = JSON.parse(read("packages/cli/package.json"));
   replace(`"version": "${cli.version}"`, `"version": "${version}"`, "*package.json");
   replace(`VERSION = "${cli.version}"`, `VERSION = "${version}"`, "packages/*/src/version.ts");
+  replace(`version: "${cli.version}"`, `version: "${version}"`, "*/Chart.yaml");
   const withImage = ["packages/cli/deploy", "packages/testkit/src", "docs/operate/install.md"];
   replace(`/ovnha:${cli.version}`, `/ovnha:${version}`, ...withImage);
   replace(cli.bugs.replace(/\/issues$/, ""), repository, ".", ":!package.json");

@@ -4,7 +4,7 @@
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 # The number changes with the content, so that an older folder is never taken for complete.
-folder=${XDG_CACHE_HOME:-$HOME/.cache}/ovnha-ci/kubernetes-2
+folder=${XDG_CACHE_HOME:-$HOME/.cache}/ovnha-ci/kubernetes-3
 echo "$folder"
 [ "${1:-}" != --where ] || exit 0
 mkdir -p "$folder"
@@ -12,16 +12,16 @@ cd "$folder"
 exec 9>lock
 flock 9
 [ ! -e complete ] || exit 0
-command -v micromamba >/dev/null || { echo "micromamba is not on PATH; it gets Kubernetes from conda-forge" >&2; exit 1; }
+command -v micromamba >/dev/null || { echo "micromamba is not on PATH; it gets Kubernetes and Helm from conda-forge" >&2; exit 1; }
 rm -rf conda debian trixie bin lib
 
 # The kubelets of later releases refuse version 1 of cgroups.
 micromamba create --yes --quiet --prefix "$PWD/conda" --override-channels --channel conda-forge \
-  kubernetes-server=1.34.3 kubernetes-client=1.34.3 >&2
+  kubernetes-server=1.34.3 kubernetes-client=1.34.3 kubernetes-helm=4.2.0 >&2
 mkdir debian bin lib
 (cd debian && apt-get -qq -o APT::Sandbox::User=root download containerd crun libyajl2 etcd-server busybox-static)
 for package in debian/*.deb; do dpkg-deb --extract "$package" debian; done
-mv conda/bin/{kube-apiserver,kube-controller-manager,kube-scheduler,kubelet,kubectl} bin/
+mv conda/bin/{kube-apiserver,kube-controller-manager,kube-scheduler,kubelet,kubectl,helm} bin/
 mv debian/usr/bin/{containerd,containerd-shim-runc-v2,ctr,etcd} bin/
 mv debian/usr/bin/crun debian/bin/busybox debian/usr/lib/*-linux-gnu/libyajl* lib/
 

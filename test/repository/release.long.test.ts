@@ -46,6 +46,7 @@ describe.sequential("npm run release", { timeout: 120_000 }, () => {
       "packages/cli/dist/ovnha.mjs": "",
       "packages/cli/dist/bundled.json": [{ name: "@a/b", version: "1.0.0", license: "MIT" }],
       "packages/cli/src/version.ts": 'import "@old/runner"; export const VERSION = "0.1.0";',
+      "packages/cli/deploy/chart/Chart.yaml": 'version: "0.1.0"',
       "packages/cli/deploy/pod.yaml": "image: registry.example/ovnha:0.1.0 # 10.1.0.1",
     };
     for (const [path, content] of Object.entries(files)) {
@@ -71,6 +72,7 @@ describe.sequential("npm run release", { timeout: 120_000 }, () => {
     expect(sh("git status --porcelain && git describe")).toBe("0 v0.2.0\n");
     expect(read("packages/cli/src/version.ts")).toBe('import "@acme/runner"; export const VERSION = "0.2.0";');
     expect(read("packages/cli/deploy/pod.yaml")).toBe("image: registry.example/ovnha:0.2.0 # 10.1.0.1");
+    expect(read("packages/cli/deploy/chart/Chart.yaml")).toBe('version: "0.2.0"');
     expect(read("packages/cli/package.json")).toContain("https://github.com/acme/watch/issues");
     const sums = read("release/SHA256SUMS").match(/(?<=^[\da-f]{64} {2}).*/gm) ?? [];
     expect([...sums, "SHA256SUMS"].sort()).toEqual(readdirSync(join(top, "release")).sort());

@@ -118,7 +118,7 @@ describe("examples of deployment", () => {
   test("docs/operate/install.md names commands, files and units that exist", async () => {
     const guide = text("../../../docs/operate/install.md");
     const lines = [...guide.matchAll(/^```sh\n(.*?)^```/gms)].flatMap(([, block = ""]) => block.split("\n"));
-    expect(lines.flatMap(commandLines).map(([name]) => name)).toEqual(["init", "protect", "init", "status"]);
+    expect(lines.flatMap(commandLines).map(([name]) => name)).toEqual(["init", "protect", "status", "init"]);
     await check(lines.flatMap(commandLines));
     const files = [...guide.matchAll(/deploy\/([\w/.@-]+\w)/g)].map(([, name = ""]) => name);
     const units = lines

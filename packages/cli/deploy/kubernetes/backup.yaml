@@ -1,13 +1,17 @@
-# A backup of both databases every night. It uses the client ports, and needs no rights in Kubernetes.
+# Generated from ../chart.
+# Choose a storage class whose volumes work without the network of the pods.
 apiVersion: v1
 kind: PersistentVolumeClaim
-metadata: { name: ovn-backups, namespace: kube-system }
+metadata:
+  name: ovn-backups
+  namespace: kube-system
+  annotations: { helm.sh/resource-policy: keep }
 spec:
-  # Choose a storageClassName whose volumes work without the network of the pods.
   accessModes: [ReadWriteOnce]
   resources:
     requests: { storage: 20Gi }
 ---
+# A backup of both databases every night. It uses the client ports.
 apiVersion: batch/v1
 kind: CronJob
 metadata: { name: ovnha-backup, namespace: kube-system }
@@ -26,7 +30,16 @@ spec:
         spec:
           restartPolicy: Never
           automountServiceAccountToken: false
+          # It must start and work while the network of the pods is down.
           hostNetwork: true
+          securityContext:
+            runAsNonRoot: true
+            runAsUser: 1000
+            runAsGroup: 1000
+            fsGroup: 1000
+            # Otherwise each mount lets the group write to every file.
+            fsGroupChangePolicy: OnRootMismatch
+            seccompProfile: { type: RuntimeDefault }
           tolerations:
             - { operator: Exists, effect: NoSchedule, key: node-role.kubernetes.io/control-plane }
           affinity:
@@ -36,21 +49,15 @@ spec:
                 - topologyKey: kubernetes.io/hostname
                   labelSelector:
                     matchLabels: { app: ovnha }
-          securityContext:
-            runAsNonRoot: true
-            runAsUser: 1000
-            runAsGroup: 1000
-            fsGroup: 1000
-            seccompProfile: { type: RuntimeDefault }
           # The containers run one after the other; rotation begins when a new backup is whole, and only then.
           initContainers:
             - name: take
-              image: registry.example/ovnha:0.2.0
               args: [backup, take, --gzip]
-              resources: &resources
+              image: registry.example/ovnha:0.2.0
+              resources:
                 requests: { cpu: 100m, memory: 256Mi }
                 limits: { memory: 1Gi }
-              securityContext: &locked
+              securityContext:
                 readOnlyRootFilesystem: true
                 allowPrivilegeEscalation: false
                 capabilities: { drop: [ALL] }
@@ -61,10 +68,15 @@ spec:
                 - { name: scratch, mountPath: /tmp }
           containers:
             - name: rotate
-              image: registry.example/ovnha:0.2.0
               args: [backup, rotate, --keep, "daily=7,weekly=4,monthly=12", --yes]
-              resources: *resources
-              securityContext: *locked
+              image: registry.example/ovnha:0.2.0
+              resources:
+                requests: { cpu: 100m, memory: 256Mi }
+                limits: { memory: 1Gi }
+              securityContext:
+                readOnlyRootFilesystem: true
+                allowPrivilegeEscalation: false
+                capabilities: { drop: [ALL] }
               volumeMounts: *mounts
           volumes:
             - { name: site, configMap: { name: ovnha } }

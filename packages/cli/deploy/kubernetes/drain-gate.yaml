@@ -1,3 +1,4 @@
+# Generated from ../chart.
 # kubectl apply --filename drain-gate.yaml: drains wait for the gate.
 # Kubernetes has no hook before a drain, but kubectl drain, kured and Cluster API all respect disruption budgets. This budget counts
 # the database pods and one more pod, which is ready only while the gate is open. A ready member is evicted only if all are ready.
@@ -10,6 +11,19 @@ spec:
   unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchExpressions: [{ key: app, operator: In, values: [ovn-central, ovnha-gate] }]
+---
+# The gate stays shut until all pods are ready on the node that restarted last.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata: { name: ovnha-gate }
+rules:
+  - { apiGroups: [""], resources: [pods], verbs: [list] }
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata: { name: ovnha-gate }
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: ovnha-gate }
+subjects: [{ kind: ServiceAccount, name: ovnha, namespace: kube-system }]
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -25,19 +39,21 @@ spec:
       labels: { app: ovnha-gate }
     spec:
       serviceAccountName: ovnha
+      # It must start and work while the network of the pods is down.
       hostNetwork: true
-      priorityClassName: system-cluster-critical
-      tolerations:
-        - { operator: Exists, effect: NoSchedule, key: node-role.kubernetes.io/control-plane }
       securityContext:
         runAsNonRoot: true
         runAsUser: 1000
         runAsGroup: 1000
         fsGroup: 1000
+        # Otherwise each mount lets the group write to every file.
+        fsGroupChangePolicy: OnRootMismatch
         seccompProfile: { type: RuntimeDefault }
+      priorityClassName: system-cluster-critical
+      tolerations:
+        - { operator: Exists, effect: NoSchedule, key: node-role.kubernetes.io/control-plane }
       containers:
         - name: gate
-          image: registry.example/ovnha:0.2.0
           command: [tini, --, sleep, infinity]
           readinessProbe:
             exec:
@@ -45,8 +61,9 @@ spec:
             periodSeconds: 30
             timeoutSeconds: 120
             failureThreshold: 1
+          image: registry.example/ovnha:0.2.0
           resources:
-            requests: { cpu: 100m, memory: 128Mi }
+            requests: { cpu: 100m, memory: 256Mi }
             limits: { memory: 1Gi }
           securityContext:
             readOnlyRootFilesystem: true
@@ -62,16 +79,3 @@ spec:
         - { name: tls, secret: { secretName: kube-ovn-tls, optional: true } }
         - { name: ssh, secret: { secretName: ovnha-ssh, optional: true } }
         - { name: scratch, emptyDir: { sizeLimit: 1Gi } }
----
-# The gate stays shut until all pods are ready on the node that restarted last.
-apiVersion: rbac.authorization.k8s.io/v1
-kind: ClusterRole
-metadata: { name: ovnha-gate }
-rules:
-  - { apiGroups: [""], resources: [pods], verbs: [list] }
----
-apiVersion: rbac.authorization.k8s.io/v1
-kind: ClusterRoleBinding
-metadata: { name: ovnha-gate }
-roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: ovnha-gate }
-subjects: [{ kind: ServiceAccount, name: ovnha, namespace: kube-system }]

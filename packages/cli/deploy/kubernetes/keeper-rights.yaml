@@ -1,5 +1,6 @@
+# Generated from ../chart.
 # kubectl apply --filename keeper-rights.yaml: only for a keeper that may "start" or "rejoin".
-# It restarts a member by deleting its pod, keeps one off with a pod of its own, and reaches the files through a Job.
+# The keeper restarts a member by deleting its pod, keeps one off with a pod of its own, and reaches the files through a Job.
 # Whoever can create such a Job can become root on any node; see SECURITY.md.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role

@@ -1,8 +1,9 @@
-# What the exporter, the gate and a keeper that only proposes need: to find the database pods, and to run commands in them.
+# Generated from ../chart.
 apiVersion: v1
 kind: ServiceAccount
 metadata: { name: ovnha, namespace: kube-system }
 ---
+# What the exporter, the gate and a keeper that only proposes need: to find the database pods, and to run commands in them.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: { name: ovnha, namespace: kube-system }

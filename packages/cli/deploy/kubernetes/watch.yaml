@@ -1,3 +1,15 @@
+# Generated from ../chart.
+apiVersion: v1
+kind: Service
+metadata:
+  name: ovnha
+  namespace: kube-system
+  labels: { app: ovnha }
+spec:
+  clusterIP: None
+  selector: { app: ovnha }
+  ports: [{ name: metrics, port: 9476, targetPort: metrics }]
+---
 # The exporter and the keeper. They share a folder, so that the exporter can report the keeper's decisions.
 apiVersion: apps/v1
 kind: Deployment
@@ -11,11 +23,22 @@ spec:
   template:
     metadata:
       labels: { app: ovnha }
-      annotations: { prometheus.io/scrape: "true", prometheus.io/port: "9476" }
+      annotations:
+        prometheus.io/scrape: "true"
+        prometheus.io/port: "9476"
+        kubectl.kubernetes.io/default-container: keeper
     spec:
       serviceAccountName: ovnha
       # It must start and work while the network of the pods is down.
       hostNetwork: true
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1000
+        runAsGroup: 1000
+        fsGroup: 1000
+        # Otherwise each mount lets the group write to every file.
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: { type: RuntimeDefault }
       priorityClassName: system-cluster-critical
       tolerations:
         - { operator: Exists, effect: NoSchedule, key: node-role.kubernetes.io/control-plane }
@@ -29,21 +52,28 @@ spec:
                 matchExpressions: [{ key: kube-ovn/role, operator: DoesNotExist }]
       # The keeper first finishes a command that runs on a member.
       terminationGracePeriodSeconds: 300
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 1000
-        runAsGroup: 1000
-        fsGroup: 1000
-        seccompProfile: { type: RuntimeDefault }
-      containers:
-        - name: keeper
+      initContainers:
+        # The keeper refuses a folder that others can write to, as they often can to the top of a volume.
+        - name: private-folder
+          command: [sh, -c, "mkdir -p /volume/keeper && find /volume/keeper ! -type l -perm /022 -exec chmod go-w {} +"]
           image: registry.example/ovnha:0.2.0
-          # Each round runs kubectl several times for each member.
-          args: [keep, --interval, 20s]
-          resources: &resources
+          resources:
             requests: { cpu: 100m, memory: 256Mi }
             limits: { memory: 1Gi }
-          securityContext: &locked
+          securityContext:
+            readOnlyRootFilesystem: true
+            allowPrivilegeEscalation: false
+            capabilities: { drop: [ALL] }
+          volumeMounts: [{ name: state, mountPath: /volume }]
+      containers:
+        - name: keeper
+          # Each round runs kubectl several times for each member.
+          args: [keep, --interval, 20s]
+          image: registry.example/ovnha:0.2.0
+          resources:
+            requests: { cpu: 100m, memory: 256Mi }
+            limits: { memory: 1Gi }
+          securityContext:
             readOnlyRootFilesystem: true
             allowPrivilegeEscalation: false
             capabilities: { drop: [ALL] }
@@ -52,35 +82,28 @@ spec:
             - { name: tls, mountPath: /var/run/tls, readOnly: true }
             - { name: ssh, mountPath: /home/node/.ssh, readOnly: true }
             - { name: backups, mountPath: /var/backups/ovn, readOnly: true }
-            - { name: state, mountPath: /var/lib/ovnha }
+            - { name: state, mountPath: /var/lib/ovnha, subPath: keeper }
             - { name: scratch, mountPath: /tmp }
         - name: exporter
-          image: registry.example/ovnha:0.2.0
           args: [metrics, --listen, "0.0.0.0:9476"]
           ports: [{ name: metrics, containerPort: 9476 }]
           livenessProbe:
             httpGet: { path: /healthz, port: metrics }
             timeoutSeconds: 10
             failureThreshold: 6
-          resources: *resources
-          securityContext: *locked
+          image: registry.example/ovnha:0.2.0
+          resources:
+            requests: { cpu: 100m, memory: 256Mi }
+            limits: { memory: 1Gi }
+          securityContext:
+            readOnlyRootFilesystem: true
+            allowPrivilegeEscalation: false
+            capabilities: { drop: [ALL] }
           volumeMounts: *mounts
       volumes:
         - { name: site, configMap: { name: ovnha } }
         - { name: tls, secret: { secretName: kube-ovn-tls, optional: true } }
         - { name: ssh, secret: { secretName: ovnha-ssh, optional: true } }
         - { name: backups, persistentVolumeClaim: { claimName: ovn-backups } }
-        # On a disk, every user could rename what is in such a folder, and the keeper would refuse to work there.
-        - { name: state, emptyDir: { medium: Memory, sizeLimit: 64Mi } }
+        - { name: state, emptyDir: { sizeLimit: 10Gi } }
         - { name: scratch, emptyDir: { sizeLimit: 4Gi } }
----
-apiVersion: v1
-kind: Service
-metadata:
-  name: ovnha
-  namespace: kube-system
-  labels: { app: ovnha }
-spec:
-  clusterIP: None
-  selector: { app: ovnha }
-  ports: [{ name: metrics, port: 9476, targetPort: metrics }]

@@ -1,5 +1,6 @@
 /** The files of `deploy/`, and the command lines in them. */
 import { readdirSync, readFileSync } from "node:fs";
+import { createRequire } from "node:module";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { IContainer, IPodSpec } from "kubernetes-models/v1";
@@ -22,6 +23,13 @@ export function documents(...names: readonly string[]): any[] {
       return document.toJS();
     }),
   );
+}
+
+const load = createRequire(import.meta.url);
+
+export function checkSchema(document: { readonly apiVersion: string; readonly kind: string }): void {
+  const { [document.kind]: Model } = load(`kubernetes-models/${document.apiVersion}/${document.kind}`);
+  new Model(document).validate();
 }
 
 export function podsOf(...names: readonly string[]): IPodSpec[] {

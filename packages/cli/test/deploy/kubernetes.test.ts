@@ -1,20 +1,13 @@
 /** The image and the manifests, as far as they can be checked without Docker and Kubernetes. */
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { createRequire } from "node:module";
 import { join } from "node:path";
 import { findProfile } from "@ovnha/cluster/core";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { validate } from "dockerfile-utils";
 import { expect, test } from "vitest";
 import { VERSION } from "../../src/version.ts";
-import { containersOf, DEPLOY, documents, MANIFESTS, PATCH, podsOf, text } from "./files.ts";
-
-const load = createRequire(import.meta.url);
-function checkSchema(document: { readonly apiVersion: string; readonly kind: string }): void {
-  const { [document.kind]: Model } = load(`kubernetes-models/${document.apiVersion}/${document.kind}`);
-  new Model(document).validate();
-}
+import { checkSchema, containersOf, DEPLOY, documents, MANIFESTS, PATCH, podsOf, text } from "./files.ts";
 
 test("the Dockerfile passes the linter, copies files of the package, and has the user of the pods", () => {
   const dockerfile = text("Dockerfile");
@@ -28,7 +21,7 @@ test("the Dockerfile passes the linter, copies files of the package, and has the
 
 test("the manifests fit the schemas of Kubernetes", () => {
   for (const document of documents(...MANIFESTS)) checkSchema(document);
-  const [deployment] = documents("watch.yaml");
+  const deployment = documents("watch.yaml").find(({ kind }) => kind === "Deployment");
   const [{ spec }] = documents(PATCH);
   Object.assign(deployment.spec.template.spec, spec.template.spec);
   checkSchema(deployment);

@@ -1,6 +1,7 @@
 /** The agents of a node, read from its processes. After a power cut, the API server still shows the old containers for a while. */
 import { readdirSync } from "node:fs";
 import { textOf } from "../processes.ts";
+import { rawCall } from "../raw-client.ts";
 import type { Machine } from "./machine.ts";
 
 export const AGENTS: readonly (readonly [name: string, commandLine: RegExp])[] = [
@@ -24,4 +25,13 @@ export function agentsOn(node: Machine): string[] {
     const pid = pidOf(node, commandLine);
     return pid === undefined ? [] : [`${name} on ${node.name} (process ${pid})`];
   });
+}
+
+/** Returns the table and priority of each flow of a node. The rest has numbers of ports and zones, which a boot may change. */
+export async function flowsOn(node: Machine): Promise<string[]> {
+  const pid = textOf(node.livePath("/run/openvswitch/ovs-vswitchd.pid")).trim();
+  const socket = `unix:${node.livePath(`/run/openvswitch/ovs-vswitchd.${pid}.ctl`)}`;
+  const dump = String(await rawCall(socket, "bridge/dump-flows", ["br-int"]));
+  const flows = [...dump.matchAll(/^(?:table_id=(\d+), )?duration=.*? priority=(\d+)/gm)];
+  return [...new Set(flows.map(([, table = "0", priority]) => `table ${table} priority ${priority}`))];
 }

@@ -1,10 +1,10 @@
 /** Trials of the manifests in deploy/kubernetes, each installed with the commands that it documents. */
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import { RECOVER } from "../lab/interruptions.ts";
-import { textOf } from "../processes.ts";
 import { KEYS } from "../lab/server.ts";
 import { Hopeless } from "../wait-for.ts";
 import { type Item, isReady } from "./api.ts";
+import { mustUseExactly } from "./audit.ts";
 import { reinstall } from "./damage.ts";
 import { fetchPackage, installKeeper } from "./keeper.ts";
 import type { KubernetesLab } from "./lab.ts";
@@ -54,7 +54,7 @@ export const DEPLOYED: Readonly<Record<string, Trial>> = {
     about: "with drain-gate.yaml, a drain waits while an old id votes, although all database pods are Ready",
     async install(lab) {
       await installKeeper(lab, "master2", false);
-      await lab.kubectl("apply", "--filename", `${lab.operator.home}/deploy/drain-gate.yaml`);
+      await lab.kubectl("apply", "--filename", `${lab.operator.home}/deploy/kubernetes/drain-gate.yaml`);
       await lab.until("a drain to be allowed", () => mayDrain(lab, "master2"));
     },
     async damage(lab) {
@@ -116,29 +116,4 @@ function mayDrain(lab: KubernetesLab, node: string): Promise<boolean> {
       throw error;
     },
   );
-}
-
-type Rule = { readonly verbs: readonly string[]; readonly resources: readonly string[] };
-type Request = {
-  readonly verb: string;
-  readonly objectRef?: { readonly resource: string };
-  readonly responseStatus?: { readonly code: number };
-};
-
-/** Compares a role with the API server's record of the requests from the pods of ovnha. */
-async function mustUseExactly(lab: KubernetesLab, role: string): Promise<void> {
-  const rules: readonly Rule[] = JSON.parse(await lab.kubectl("get", "role", role, "--output=json")).rules;
-  const lines = textOf(`${lab.folder}/log/audit.log`).split("\n").slice(0, -1);
-  const requests = lines.map((line): Request => JSON.parse(line));
-  const rightOf = ({ verb, objectRef }: Request): string => `${verb} ${objectRef?.resource}`;
-  const refused = new Set(requests.filter(({ responseStatus }) => responseStatus?.code === 403).map(rightOf));
-  // kubectl asks for the namespace after it has not found an object, and does not need the answer.
-  refused.delete("get namespaces");
-  if (refused.size > 0) throw new Error(`the role ${role} lacks: ${[...refused].join(", ")}`);
-  const used = new Set(requests.map(rightOf));
-  const granted = rules.flatMap(({ verbs, resources }) =>
-    verbs.flatMap((verb) => resources.map((of) => `${verb} ${of}`)),
-  );
-  const unused = granted.filter((right) => !used.has(right));
-  if (unused.length > 0) throw new Error(`the role ${role} allows more than a repair needs: ${unused.join(", ")}`);
 }

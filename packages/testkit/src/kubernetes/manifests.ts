@@ -189,7 +189,15 @@ function workloads(settings: Settings, addresses: readonly string[]): Workload[]
       ],
       mounts: [TLS],
       env: { OVN_DB_IPS: list },
-      container: { name: "openvswitch", command: ["/kube-ovn/start-ovs.sh"] },
+      container: {
+        name: "openvswitch",
+        command: ["/kube-ovn/start-ovs.sh"],
+        readinessProbe: {
+          exec: { command: ["bash", "/kube-ovn/ovs-healthcheck.sh"] },
+          periodSeconds: 5,
+          timeoutSeconds: 45,
+        },
+      },
       pod: { hostPID: true },
     },
     {

@@ -3,7 +3,7 @@ import { textOf } from "../processes.ts";
 import { configurationOf, recordsBelow, rowsOn } from "../lab/oracle/evidence.ts";
 import { DATABASES, KEYS, type Key } from "../lab/server.ts";
 import { waitFor } from "../wait-for.ts";
-import { agentsOn } from "./agents.ts";
+import { agentsOn, flowsOn } from "./agents.ts";
 import type { KubernetesLab } from "./lab.ts";
 import type { PodServer } from "./server.ts";
 import { shapeOf } from "./shape.ts";
@@ -28,13 +28,21 @@ export class Oracle {
   readonly #lab: KubernetesLab;
   readonly #rows: Readonly<Record<Key, readonly string[]>>;
   readonly #shape: readonly string[];
+  /** Every node has the same kinds of flows. */
+  readonly #flows: readonly string[];
   readonly #forgiven = new Set<string>();
   #agents: readonly string[] = [];
 
-  constructor(lab: KubernetesLab, rows: Readonly<Record<Key, readonly string[]>>, shape: readonly string[]) {
+  constructor(
+    lab: KubernetesLab,
+    rows: Readonly<Record<Key, readonly string[]>>,
+    shape: readonly string[],
+    flows: readonly string[],
+  ) {
     this.#lab = lab;
     this.#rows = rows;
     this.#shape = shape;
+    this.#flows = flows;
   }
 
   /** Call it after the damage. From now on no agent may restart, and a write that any file still has may not be lost. */
@@ -125,7 +133,10 @@ export class Oracle {
     const late = await Promise.all(
       servers.map(async ({ node }) => ((await isCurrent("Chassis_Private", node.name)) ? [] : [node.name])),
     );
-    return about("ovn-controller does not follow on", late.flat());
+    const lacking = await Promise.all(
+      servers.map(async ({ node }) => about(`${node.name} lacks flows`, without(this.#flows, await flowsOn(node)))),
+    );
+    return [...about("ovn-controller does not follow on", late.flat()), ...lacking.flat()];
   }
 
   async #kubernetes(): Promise<string[]> {
@@ -148,10 +159,10 @@ export class Oracle {
   }
 }
 
-/** Records the rows and the objects of a healthy site. */
+/** Records the rows, the objects and the flows of a healthy site. */
 export async function startOracle(lab: KubernetesLab): Promise<Oracle> {
   const [nb = [], sb = []] = await Promise.all(KEYS.map((key) => stableRowsOn(lab.server("master3", key))));
-  const oracle = new Oracle(lab, { nb, sb }, await shapeOf(lab));
+  const oracle = new Oracle(lab, { nb, sb }, await shapeOf(lab), await flowsOn(lab.node("master3")));
   // An earlier trial may have restored a backup.
   oracle.forgive(lab.acknowledged());
   return oracle;

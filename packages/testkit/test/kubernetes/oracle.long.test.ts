@@ -63,6 +63,21 @@ describe.skipIf(!canKubernetes())("the Kubernetes lab", () => {
       /agents were restarted: ovs-ovn on master1/,
     ],
     [
+      "lost flows",
+      () =>
+        lab.kubectl(
+          "exec",
+          "daemonset/ovs-ovn",
+          "--",
+          "ovs-ofctl",
+          "--protocols=OpenFlow15",
+          "del-flows",
+          "br-int",
+          "table=8",
+        ),
+      /lacks flows: table 8 /,
+    ],
+    [
       "ovn-northd at rest",
       () => Promise.all(lab.nodes.map((node) => node.run("sh", "-c", `kill -STOP ${pidOf(node, /^ovn-northd\0/)}`))),
       /ovn-northd does not translate/,

@@ -1,0 +1,126 @@
+{{- define "ovnha.image" -}}
+{{ required "name the image that you have built from deploy/Dockerfile: --set image=REGISTRY/ovnha:TAG" .Values.image }}
+{{- end }}
+
+{{- /* Not empty if the keeper carries out steps of "ovnha recover" that stop the controllers. */}}
+{{- define "ovnha.recovers" -}}
+{{ if or (has "contain" .Values.keeper.may) (has "rebuild" .Values.keeper.may) }}true{{ end }}
+{{- end }}
+
+{{- /* Not empty if the keeper stops pods or reaches files. */}}
+{{- define "ovnha.repairs" -}}
+{{ if or (has "start" .Values.keeper.may) (has "rejoin" .Values.keeper.may) (include "ovnha.recovers" .) }}true{{ end }}
+{{- end }}
+
+{{- define "ovnha.workloads" -}}
+- apiGroups: [apps]
+  resources: [deployments, statefulsets, daemonsets]
+  resourceNames: [ovn-central, kube-ovn-controller, kube-ovn-monitor, kube-ovn-cni, kube-ovn-pinger]
+  verbs: [get]
+{{- end }}
+
+{{- /* The fields that the pods have in common. */}}
+{{- define "ovnha.pod" -}}
+# It must start and work while the network of the pods is down.
+hostNetwork: true
+{{- with .Values.imagePullSecrets }}
+imagePullSecrets: {{ toJson . }}
+{{- end }}
+securityContext:
+  runAsNonRoot: true
+  runAsUser: 1000
+  runAsGroup: 1000
+  fsGroup: 1000
+  # Otherwise each mount lets the group write to every file.
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: { type: RuntimeDefault }
+{{- end }}
+
+{{- /* The fields that the containers have in common. */}}
+{{- define "ovnha.container" -}}
+image: {{ include "ovnha.image" . }}
+resources:
+  requests: { cpu: 100m, memory: 256Mi }
+  limits: { memory: 1Gi }
+securityContext:
+  readOnlyRootFilesystem: true
+  allowPrivilegeEscalation: false
+  capabilities: { drop: [ALL] }
+{{- end }}
+
+{{- define "ovnha.siteVolume" -}}
+{{ if .Values.siteConfigMap -}}
+- { name: site, configMap: { name: {{ .Values.siteConfigMap }} } }
+{{- else -}}
+- { name: site, emptyDir: { sizeLimit: 1Mi } }
+{{- end }}
+{{- end }}
+
+{{- define "ovnha.backupClaim" -}}
+{{ .Values.backups.existingClaim | default "ovn-backups" }}
+{{- end }}
+
+{{- /* The init container that writes the site file. Its last field is the list of mounts, so that a pod can add one. */}}
+{{- define "ovnha.findSite" -}}
+- name: find-site
+  {{- include "ovnha.container" . | nindent 2 }}
+  command: [sh, -c, {{ .Files.Get "find-site.sh" | toJson }}, find-site, {{ quote .Release.Namespace }}, /etc/ovnha]
+  volumeMounts:
+    - { name: site, mountPath: /etc/ovnha }
+    - { name: scratch, mountPath: /tmp }
+{{- end }}
+
+{{- /* The spec of a Job that takes a backup. */}}
+{{- define "ovnha.backupJob" -}}
+backoffLimit: 2
+activeDeadlineSeconds: 3600
+template:
+  spec:
+    restartPolicy: Never
+    automountServiceAccountToken: false
+    {{- if not .Values.siteConfigMap }}
+    serviceAccountName: ovnha
+    {{- end }}
+    {{- include "ovnha.pod" . | nindent 4 }}
+    tolerations:
+      - { operator: Exists, effect: NoSchedule, key: node-role.kubernetes.io/control-plane }
+    affinity:
+      # The exporter has mounted the volume, to report the age of the last backup.
+      podAffinity:
+        requiredDuringSchedulingIgnoredDuringExecution:
+          - topologyKey: kubernetes.io/hostname
+            labelSelector:
+              matchLabels: { app: ovnha }
+    # The containers run one after the other; rotation begins when a new backup is whole, and only then.
+    initContainers:
+      {{- if not .Values.siteConfigMap }}
+      {{- include "ovnha.findSite" . | nindent 6 }}
+          - { name: token, mountPath: /var/run/secrets/kubernetes.io/serviceaccount, readOnly: true }
+      {{- end }}
+      - name: take
+        args: [backup, take, --gzip]
+        {{- include "ovnha.container" . | nindent 8 }}
+        volumeMounts: &mounts
+          - { name: site, mountPath: /etc/ovnha, readOnly: true }
+          - { name: tls, mountPath: /var/run/tls, readOnly: true }
+          - { name: backups, mountPath: /var/backups/ovn }
+          - { name: scratch, mountPath: /tmp }
+    containers:
+      - name: rotate
+        args: [backup, rotate, --keep, {{ quote .Values.backups.keep }}, --yes]
+        {{- include "ovnha.container" . | nindent 8 }}
+        volumeMounts: *mounts
+    volumes:
+      {{- include "ovnha.siteVolume" . | nindent 6 }}
+      - { name: tls, secret: { secretName: kube-ovn-tls, optional: true } }
+      - { name: backups, persistentVolumeClaim: { claimName: {{ include "ovnha.backupClaim" . }} } }
+      - { name: scratch, emptyDir: { sizeLimit: 4Gi } }
+      {{- if not .Values.siteConfigMap }}
+      # Only the container that finds the site has the token.
+      - name: token
+        projected:
+          sources:
+            - serviceAccountToken: { path: token }
+            - configMap: { name: kube-root-ca.crt }
+      {{- end }}
+{{- end }}

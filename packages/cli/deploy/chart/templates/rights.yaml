@@ -1,0 +1,49 @@
+apiVersion: v1
+kind: ServiceAccount
+metadata: { name: ovnha, namespace: {{ .Release.Namespace }} }
+---
+# What the exporter, the gate and a keeper that only proposes need: to find the database pods, and to run commands in them.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata: { name: ovnha, namespace: {{ .Release.Namespace }} }
+rules:
+  - { apiGroups: [""], resources: [pods], verbs: [get, list] }
+  # "get" is for kubectl exec over WebSockets.
+  - { apiGroups: [""], resources: [pods/exec], verbs: [get, create] }
+  {{- if not .Values.siteConfigMap }}
+  {{- include "ovnha.workloads" . | nindent 2 }}
+  {{- end }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata: { name: ovnha, namespace: {{ .Release.Namespace }} }
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: ovnha }
+subjects: [{ kind: ServiceAccount, name: ovnha, namespace: {{ .Release.Namespace }} }]
+---
+# A role cannot select pods by a part of their name, and kube-system also has etcd and the API server. Needs Kubernetes 1.30.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata: { name: ovnha-pods }
+spec:
+  matchConstraints:
+    resourceRules:
+      - { apiGroups: [""], apiVersions: [v1], operations: [CONNECT, DELETE], resources: [pods, pods/exec] }
+  matchConditions:
+    - { name: ovnha, expression: "request.userInfo.username == 'system:serviceaccount:{{ .Release.Namespace }}:ovnha'" }
+  validations:
+    {{- if include "ovnha.recovers" . }}
+    # A recovery stops the controller and the monitor, may reset the agents, and pings from a pod.
+    - expression: >-
+        (['ovn-central-', 'ovnha-files-', 'ovnha-hold-'] + (request.operation == 'DELETE'
+        ? ['ovnha-freeze-', 'kube-ovn-controller-', 'kube-ovn-monitor-']
+        : ['ovs-ovn-', 'kube-ovn-pinger-'])).exists(prefix, request.name.startsWith(prefix))
+      message: ovnha may use only the pods of Kube-OVN that a recovery needs, and those that it starts
+    {{- else }}
+    - expression: "['ovn-central-', 'ovnha-files-', 'ovnha-hold-'].exists(prefix, request.name.startsWith(prefix))"
+      message: ovnha may use only the pods of ovn-central, and those that it starts
+    {{- end }}
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata: { name: ovnha-pods }
+spec: { policyName: ovnha-pods, validationActions: [Deny] }

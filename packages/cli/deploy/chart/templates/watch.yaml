@@ -1,0 +1,106 @@
+# The exporter and the keeper. They share a folder, so that the exporter can report the keeper's decisions.
+apiVersion: apps/v1
+kind: Deployment
+metadata: { name: ovnha, namespace: {{ .Release.Namespace }} }
+spec:
+  replicas: 1
+  # The port and the volume of the backups can be used by only one pod.
+  strategy: { type: Recreate }
+  selector:
+    matchLabels: { app: ovnha }
+  template:
+    metadata:
+      labels: { app: ovnha }
+      annotations:
+        prometheus.io/scrape: "true"
+        prometheus.io/port: "9476"
+        kubectl.kubernetes.io/default-container: keeper
+        {{- if not .Values.siteConfigMap }}
+        # Other settings make a new pod, which writes a new site file.
+        ovnha/settings: {{ toJson .Values.keeper | sha256sum | quote }}
+        {{- end }}
+    spec:
+      serviceAccountName: ovnha
+      {{- include "ovnha.pod" . | nindent 6 }}
+      priorityClassName: system-cluster-critical
+      tolerations:
+        - { operator: Exists, effect: NoSchedule, key: node-role.kubernetes.io/control-plane }
+        - { operator: Exists, effect: NoSchedule, key: node.kubernetes.io/not-ready }
+      affinity:
+        # If possible, it does not go down together with a member.
+        nodeAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              preference:
+                matchExpressions: [{ key: kube-ovn/role, operator: DoesNotExist }]
+      # The keeper first finishes a command that runs on a member.
+      terminationGracePeriodSeconds: 300
+      initContainers:
+        # The keeper refuses a folder that others can write to, as they often can to the top of a volume.
+        - name: private-folder
+          command: [sh, -c, "mkdir -p /volume/keeper && find /volume/keeper ! -type l -perm /022 -exec chmod go-w {} +"]
+          {{- include "ovnha.container" . | nindent 10 }}
+          volumeMounts: [{ name: state, mountPath: /volume }]
+        {{- if not .Values.siteConfigMap }}
+        {{- include "ovnha.findSite" . | nindent 8 }}
+            - { name: settings, mountPath: /run/settings, readOnly: true }
+        {{- end }}
+      containers:
+        - name: keeper
+          # Each round runs kubectl several times for each member.
+          args: [keep, --interval, {{ if include "ovnha.recovers" . }}10s{{ else }}20s{{ end }}]
+          {{- include "ovnha.container" . | nindent 10 }}
+          volumeMounts: &mounts
+            - { name: site, mountPath: /etc/ovnha, readOnly: true }
+            - { name: tls, mountPath: /var/run/tls, readOnly: true }
+            - { name: ssh, mountPath: /home/node/.ssh, readOnly: true }
+            - { name: backups, mountPath: /var/backups/ovn, readOnly: true }
+            - { name: state, mountPath: /var/lib/ovnha, subPath: keeper }
+            - { name: scratch, mountPath: /tmp }
+        - name: exporter
+          args: [metrics, --listen, "0.0.0.0:9476"]
+          ports: [{ name: metrics, containerPort: 9476 }]
+          livenessProbe:
+            httpGet: { path: /healthz, port: metrics }
+            timeoutSeconds: 10
+            failureThreshold: 6
+          {{- include "ovnha.container" . | nindent 10 }}
+          volumeMounts: *mounts
+      volumes:
+        {{- include "ovnha.siteVolume" . | nindent 8 }}
+        {{- if not .Values.siteConfigMap }}
+        - { name: settings, secret: { secretName: ovnha-settings } }
+        {{- end }}
+        - { name: tls, secret: { secretName: kube-ovn-tls, optional: true } }
+        - { name: ssh, secret: { secretName: ovnha-ssh, optional: true } }
+        - { name: backups, persistentVolumeClaim: { claimName: {{ include "ovnha.backupClaim" . }} } }
+        {{- if .Values.state.claim }}
+        - { name: state, persistentVolumeClaim: { claimName: ovnha-state } }
+        {{- else }}
+        - { name: state, emptyDir: { sizeLimit: {{ .Values.state.size }} } }
+        {{- end }}
+        - { name: scratch, emptyDir: { sizeLimit: 4Gi } }
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: ovnha
+  namespace: {{ .Release.Namespace }}
+  labels: { app: ovnha }
+spec:
+  clusterIP: None
+  selector: { app: ovnha }
+  ports: [{ name: metrics, port: 9476, targetPort: metrics }]
+{{- if .Values.state.claim }}
+---
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: { name: ovnha-state, namespace: {{ .Release.Namespace }} }
+spec:
+  {{- with .Values.state.storageClass }}
+  storageClassName: {{ quote . }}
+  {{- end }}
+  accessModes: [ReadWriteOnce]
+  resources:
+    requests: { storage: {{ .Values.state.size }} }
+{{- end }}

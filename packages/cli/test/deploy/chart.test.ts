@@ -1,0 +1,118 @@
+/** The chart, as Helm renders it. With OVNHA_UPDATE=1, this writes the manifests, and the chart's schema of the key `keeper`. */
+import { execFileSync, spawnSync } from "node:child_process";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { parseSite } from "@ovnha/cluster";
+import { removeFolder, temporaryFolder } from "@ovnha/testkit";
+import { fetchPrograms, isFetched } from "@ovnha/testkit/kubernetes/programs";
+import { describe, expect, test } from "vitest";
+import { parse, parseAllDocuments } from "yaml";
+import { VERSION } from "../../src/version.ts";
+import { checkSchema, DEPLOY, MANIFESTS, text } from "./files.ts";
+
+const UPDATES = process.env["OVNHA_UPDATE"] === "1";
+const HAS_HELM = process.platform === "linux" && isFetched();
+const RULES = "../../cluster/alerts/ovn-cluster.rules.yaml";
+
+/** The manifests bring their own site file, and need no more volumes than earlier releases did. */
+const OF_MANIFESTS = [
+  "siteConfigMap=ovnha",
+  "state.claim=false",
+  "backups.atInstall=false",
+  "gate.enabled=true",
+  "keeper.may={start,rejoin}",
+];
+const TITLES: Readonly<Record<string, string>> = {
+  "drain-gate.yaml": "# kubectl apply --filename drain-gate.yaml: drains wait for the gate.\n",
+  "keeper-rights.yaml":
+    '# kubectl apply --filename keeper-rights.yaml: only for a keeper that may "start" or "rejoin".\n',
+};
+
+function render(values: readonly string[], ...options: readonly string[]): string {
+  const set = [`image=registry.example/ovnha:${VERSION}`, ...values].map((value) => `--set=${value}`);
+  const args = ["template", "ovnha", "chart", "--namespace=kube-system", ...set, ...options];
+  return execFileSync(join(fetchPrograms(), "bin/helm"), args, { cwd: DEPLOY, encoding: "utf8", stdio: "pipe" });
+}
+
+// biome-ignore lint/suspicious/noExplicitAny: a document of Kubernetes
+const objectsOf = (yaml: string): any[] => parseAllDocuments(yaml).flatMap((document) => document.toJS() ?? []);
+
+test("the chart has the version of the program, and the site file's schema for the keeper", () => {
+  expect(parse(text("chart/Chart.yaml")).version).toBe(VERSION);
+  const { keeper } = JSON.parse(text("../../cluster/site.schema.json")).properties;
+  const schema = JSON.parse(text("chart/values.schema.json"));
+  const made = { ...schema, properties: { ...schema.properties, keeper } };
+  if (UPDATES) writeFileSync(join(DEPLOY, "chart/values.schema.json"), `${JSON.stringify(made, undefined, 2)}\n`);
+  else expect(schema, "run this test with OVNHA_UPDATE=1").toEqual(made);
+});
+
+describe.skipIf(!HAS_HELM)("with Helm", { timeout: 60_000 }, () => {
+  test("the manifests are generated from the chart", () => {
+    const parts = render(OF_MANIFESTS)
+      .split(/^---\n# Source: ovnha\/templates\//m)
+      .slice(1);
+    expect(new Set(parts.map((part) => part.split("\n", 1)[0]))).toEqual(new Set(MANIFESTS));
+    for (const name of MANIFESTS) {
+      const own = parts.flatMap((part) => (part.startsWith(`${name}\n`) ? `${part.slice(name.length).trim()}\n` : []));
+      const made = `# Generated from ../chart.\n${TITLES[name] ?? ""}${own.join("---\n")}`;
+      if (UPDATES) writeFileSync(join(DEPLOY, "kubernetes", name), made);
+      expect(text(`kubernetes/${name}`), "run this test with OVNHA_UPDATE=1").toBe(made);
+    }
+  });
+
+  test("with every option, the objects fit their schemas, and Prometheus gets the shipped rules", () => {
+    const values = [
+      ...["keeper.may={rebuild}", "gate.enabled=true", "prometheus.serviceMonitor=true", "prometheus.labels.release=a"],
+      ...["imagePullSecrets[0].name=mine", "backups.storageClass=one", "state.storageClass=two"],
+    ];
+    const objects = objectsOf(render(values, `--set-file=prometheus.rules=${RULES}`, "--namespace=ovn"));
+    for (const each of objects) if (!each.apiVersion.startsWith("monitoring.")) checkSchema(each);
+    const { metadata, spec } = objects.find(({ kind }) => kind === "PrometheusRule");
+    expect([metadata.labels, spec]).toEqual([{ release: "a" }, parse(text(RULES))]);
+    expect(JSON.stringify(objects)).not.toContain("kube-system");
+  });
+
+  test.each([
+    [["remove-ids", "hand-over"], false, false],
+    [["rejoin"], true, false],
+    [["contain"], true, true],
+    [["rebuild"], true, true],
+  ])("a keeper that may %j: creates pods %s; stops the controllers %s", (may, creates, recovers) => {
+    const all = JSON.stringify(objectsOf(render([`keeper.may={${may}}`])));
+    expect(all.includes('"verbs":["create","delete"')).toBe(creates);
+    for (const word of ["ovnha-freeze-", "kube-ovn-controller-", "ovs-ovn-", '"--interval","10s"'])
+      expect(all.includes(word), word).toBe(recovers);
+  });
+
+  test.each([
+    ["image=", /--set image=REGISTRY/],
+    ["keeper.may={rebild}", /keeper\/may\/0.*'rejoin'/],
+    ["keeper.evidence=60", /'evidence' not allowed/],
+    ["gate.enable=true", /'enable' not allowed/],
+    ["prometheus.rules=true", /prometheus\/rules/],
+    [`prometheus.rules=${RULES}`, /--set-file/],
+  ])("%s is refused", (value, message) => {
+    expect(() => render([value])).toThrow(message);
+  });
+});
+
+test("a start writes the site file, and keeps the earlier one if it finds less", ({ onTestFinished }) => {
+  const folder = temporaryFolder();
+  onTestFinished(() => removeFolder(folder));
+  const path = join(folder, "site.yaml");
+  const start = (found: string, code: number = 0): number | null => {
+    writeFileSync(join(folder, "ovnha"), `#!/bin/sh\nprintf %s "$FOUND"; exit ${code}\n`, { mode: 0o755 });
+    const env = { PATH: `${folder}:${process.env["PATH"]}`, FOUND: found };
+    return spawnSync("sh", [join(DEPLOY, "chart/find-site.sh"), "kube-system", folder], { env }).status;
+  };
+  const site = (name: string): string =>
+    `profile: kube-ovn\nmembers: [{ name: ${name}, address: 10.0.0.1 }]\ntls: {}\n`;
+  const partial = `# To be completed:\n${site("unknown")}`;
+  expect([start("", 3), start(partial), existsSync(path)]).toEqual([1, 1, false]);
+  expect([start(site("first")), start(site("second")), start("", 3), start(partial)]).toEqual([0, 0, 0, 0]);
+  expect(parseSite(readFileSync(path, "utf8"), path)).toMatchObject({
+    members: [{ name: "second" }],
+    tls: { key: "/var/run/tls/key" },
+    backups: "/var/backups/ovn",
+  });
+});
