@@ -1,11 +1,11 @@
 # find-site.sh NAMESPACE FOLDER: writes FOLDER/site.yaml from the workloads of Kube-OVN and from /run/settings/keeper.
-# It runs again after a reboot, which may be in an outage. If it then finds less than the whole site, the earlier file stays.
 set -eu
 cd "$2"
+# This runs again after a reboot, which may be in an outage. The keeper must then not wait for a search that can fail.
+[ ! -s site.yaml ] || exec echo "The site file of this pod's first start stays."
 if ! ovnha init --print --namespace "$1" >found.yaml || grep -A 9 '^# To be completed' found.yaml; then
-  [ -s site.yaml ] || { echo "Kube-OVN was not found completely in the namespace $1, for the reason above." >&2; exit 1; }
-  echo "The site file of the last start stays."
-  exit
+  echo "Kube-OVN was not found completely in the namespace $1, for the reason above." >&2
+  exit 1
 fi
 # The backups cannot enter the pods, so they need the keys.
 keys='ca: /var/run/tls/cacert, certificate: /var/run/tls/cert, key: /var/run/tls/key, verifyHost: false'

@@ -42,6 +42,10 @@ spec:
             seccompProfile: { type: RuntimeDefault }
           tolerations:
             - { operator: Exists, effect: NoSchedule, key: node-role.kubernetes.io/control-plane }
+            - { operator: Exists, effect: NoSchedule, key: node-role.kubernetes.io/master }
+            # Nodes get these taints while OVN is down. By default, the first one would evict the pod after five minutes.
+            - { operator: Exists, key: node.kubernetes.io/not-ready }
+            - { operator: Exists, key: node.kubernetes.io/network-unavailable }
           affinity:
             # The exporter has mounted the volume, to report the age of the last backup.
             podAffinity:
@@ -54,6 +58,7 @@ spec:
             - name: take
               args: [backup, take, --gzip]
               image: registry.example/ovnha:0.2.0
+              imagePullPolicy: IfNotPresent
               resources:
                 requests: { cpu: 100m, memory: 256Mi }
                 limits: { memory: 1Gi }
@@ -70,6 +75,7 @@ spec:
             - name: rotate
               args: [backup, rotate, --keep, "daily=7,weekly=4,monthly=12", --yes]
               image: registry.example/ovnha:0.2.0
+              imagePullPolicy: IfNotPresent
               resources:
                 requests: { cpu: 100m, memory: 256Mi }
                 limits: { memory: 1Gi }

@@ -62,6 +62,7 @@ spec:
             timeoutSeconds: 120
             failureThreshold: 1
           image: registry.example/ovnha:0.2.0
+          imagePullPolicy: IfNotPresent
           resources:
             requests: { cpu: 100m, memory: 256Mi }
             limits: { memory: 1Gi }

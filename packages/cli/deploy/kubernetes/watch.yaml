@@ -42,7 +42,10 @@ spec:
       priorityClassName: system-cluster-critical
       tolerations:
         - { operator: Exists, effect: NoSchedule, key: node-role.kubernetes.io/control-plane }
-        - { operator: Exists, effect: NoSchedule, key: node.kubernetes.io/not-ready }
+        - { operator: Exists, effect: NoSchedule, key: node-role.kubernetes.io/master }
+        # Nodes get these taints while OVN is down. By default, the first one would evict the pod after five minutes.
+        - { operator: Exists, key: node.kubernetes.io/not-ready }
+        - { operator: Exists, key: node.kubernetes.io/network-unavailable }
       affinity:
         # If possible, it does not go down together with a member.
         nodeAffinity:
@@ -55,8 +58,13 @@ spec:
       initContainers:
         # The keeper refuses a folder that others can write to, as they often can to the top of a volume.
         - name: private-folder
-          command: [sh, -c, "mkdir -p /volume/keeper && find /volume/keeper ! -type l -perm /022 -exec chmod go-w {} +"]
+          command:
+            - sh
+            - -ec
+            # One file that cannot be changed must not keep the keeper off. Under older profiles of seccomp, chmod -R fails for all.
+            - mkdir -p /volume/keeper; find /volume/keeper ! -type l -perm /022 -exec chmod go-w {} + || true
           image: registry.example/ovnha:0.2.0
+          imagePullPolicy: IfNotPresent
           resources:
             requests: { cpu: 100m, memory: 256Mi }
             limits: { memory: 1Gi }
@@ -70,6 +78,7 @@ spec:
           # Each round runs kubectl several times for each member.
           args: [keep, --interval, 20s]
           image: registry.example/ovnha:0.2.0
+          imagePullPolicy: IfNotPresent
           resources:
             requests: { cpu: 100m, memory: 256Mi }
             limits: { memory: 1Gi }
@@ -92,6 +101,7 @@ spec:
             timeoutSeconds: 10
             failureThreshold: 6
           image: registry.example/ovnha:0.2.0
+          imagePullPolicy: IfNotPresent
           resources:
             requests: { cpu: 100m, memory: 256Mi }
             limits: { memory: 1Gi }

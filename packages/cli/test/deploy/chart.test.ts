@@ -72,6 +72,13 @@ describe.skipIf(!HAS_HELM)("with Helm", { timeout: 60_000 }, () => {
     expect(JSON.stringify(objects)).not.toContain("kube-system");
   });
 
+  test("the keeper starts and stays on a node without a network, from the image that is there", () => {
+    const { spec } = objectsOf(render([])).find(({ kind }) => kind === "Deployment").spec.template;
+    for (const taint of ["not-ready", "network-unavailable"])
+      expect(spec.tolerations).toContainEqual({ operator: "Exists", key: `node.kubernetes.io/${taint}` });
+    for (const each of [...spec.initContainers, ...spec.containers]) expect(each.imagePullPolicy).toBe("IfNotPresent");
+  });
+
   test.each([
     [["remove-ids", "hand-over"], false, false],
     [["rejoin"], true, false],
@@ -96,7 +103,7 @@ describe.skipIf(!HAS_HELM)("with Helm", { timeout: 60_000 }, () => {
   });
 });
 
-test("a start writes the site file, and keeps the earlier one if it finds less", ({ onTestFinished }) => {
+test("a start writes the site file, but only of the whole site, and a reboot keeps it", ({ onTestFinished }) => {
   const folder = temporaryFolder();
   onTestFinished(() => removeFolder(folder));
   const path = join(folder, "site.yaml");
@@ -111,7 +118,7 @@ test("a start writes the site file, and keeps the earlier one if it finds less",
   expect([start("", 3), start(partial), existsSync(path)]).toEqual([1, 1, false]);
   expect([start(site("first")), start(site("second")), start("", 3), start(partial)]).toEqual([0, 0, 0, 0]);
   expect(parseSite(readFileSync(path, "utf8"), path)).toMatchObject({
-    members: [{ name: "second" }],
+    members: [{ name: "first" }],
     tls: { key: "/var/run/tls/key" },
     backups: "/var/backups/ovn",
   });

@@ -1,4 +1,4 @@
-/** The founding story with nobody at the keyboard. The chart is installed and removed as docs/operate/install.md says. */
+/** Outages with nobody at the keyboard. The chart is installed and removed as docs/operate/install.md says. */
 import { readdirSync } from "node:fs";
 import { recordsBelow } from "../lab/oracle/evidence.ts";
 import { succeeded } from "../lab/hub.ts";
@@ -8,6 +8,7 @@ import { Hopeless } from "../wait-for.ts";
 import { AGENTS, agentsOn, pidOf } from "./agents.ts";
 import { NAMESPACE } from "./api.ts";
 import { mustLackNothing } from "./audit.ts";
+import { emptyCniFolders } from "./damage.ts";
 import { addVolume, BACKUPS, fetchPackage, IMAGE } from "./keeper.ts";
 import type { KubernetesLab } from "./lab.ts";
 import { type Oracle, startOracle } from "./oracle.ts";
@@ -19,65 +20,117 @@ const KEEPER = /ovnha\.mjs\0keep\0/;
 const HELM_S = 330;
 /** The keeper removes its pods a minute after their last use. */
 const TIDY_MS = 240_000;
+const WRITES_BACK_S = 180;
 
-export const KEEPER_REBUILDS: Trial = {
-  about: "helm installs a keeper with all rights; it heals the founding story alone; helm uninstall leaves OVN working",
-  async install(lab) {
-    await fetchPackage(lab);
-    await addVolume(lab, NODE, BACKUPS, "20Gi");
-    await addVolume(lab, NODE, "/var/lib/ovnha-state", "10Gi");
-  },
-  // The stage's oracle knows the site without the chart, so it judges what the removal leaves.
-  async act(lab, withoutChart) {
-    const may = "keeper.may={start,remove-ids,rejoin,hand-over,contain,rebuild}";
-    const values = [`image=${IMAGE}`, may, "keeper.evidenceSeconds=60"].flatMap((value) => ["--set", value]);
-    await helm(lab, "install", "ovnha", "deploy/chart", ...values);
-    lab.note(await lab.kubectl("exec", "deployment/ovnha", "--", "ovnha", "status"));
-    await lab.until("the keeper to be idle", () => lastEvent(lab) === "idle");
-    const withChart = await startOracle(lab);
-    try {
-      await heal(lab, withChart, withoutChart);
-    } finally {
-      lab.note(keeperLog(lab));
-    }
-    mustLackNothing(lab);
-    await mustBeLimited(lab);
-
-    await helm(lab, "uninstall", "ovnha");
-    const left = async (): Promise<string> => lab.kubectl("get", "pods,persistentvolumeclaims", "--output=name");
-    await lab.until("the keeper and its claim to go", async () => !/\/ovnha-/.test(await left()));
-    const hasBackup = recordsBelow(lab.node(NODE).path(BACKUPS), DATABASES.nb.name).includes("home-switch1");
-    if (!hasBackup || !(await left()).includes("/ovn-backups")) throw new Error("the backups are gone");
-    await lab.moreWrites();
-  },
+type Outage = {
+  /** The keeper gets its rights from a helm upgrade. */
+  readonly isUpgraded?: boolean;
+  readonly wiped: readonly string[];
+  /** Happens while all nodes are off. */
+  readonly meanwhile?: (lab: KubernetesLab) => Promise<unknown>;
+  /** Happens when their agents run again. */
+  readonly afterBoot?: (lab: KubernetesLab) => Promise<unknown>;
+  readonly afterWrite?: (lab: KubernetesLab) => Promise<unknown>;
 };
 
-async function heal(lab: KubernetesLab, oracle: Oracle, other: Oracle): Promise<void> {
+export const CHART: Readonly<Record<string, Trial>> = {
+  "keeper-rebuilds": trialOf("the founding story", { wiped: ["master1", "master2"], afterBoot: emptyCniFolders }),
+  "keeper-evicted": trialOf("a power cut that wipes master2 and master3, and evicts the keeper's pod", {
+    isUpgraded: true,
+    wiped: ["master2", "master3"],
+    async meanwhile(lab) {
+      await reportNetwork(lab, false);
+      // Kubernetes does this to the pods of a node that is off for five minutes. The next pod has only the volumes of the first.
+      await lab.kubectl("delete", "pod", "--selector=app=ovnha", "--wait=false");
+    },
+    afterWrite: (lab) => reportNetwork(lab, true),
+  }),
+};
+
+/** Kube-OVN's agent reports whether its node reaches the gateway, and Kubernetes taints a node that does not. */
+async function reportNetwork(lab: KubernetesLab, works: boolean): Promise<void> {
+  const patch = { status: { conditions: [{ type: "NetworkUnavailable", status: works ? "False" : "True" }] } };
+  const names = lab.nodes.map(({ name }) => name);
+  await lab.kubectl("patch", "node", ...names, "--subresource=status", `--patch=${JSON.stringify(patch)}`);
+  await lab.until("the taints to follow", async () =>
+    (await lab.api.list("nodes")).every(
+      ({ spec }) => (spec?.taints ?? []).some(({ key }) => key.endsWith("/network-unavailable")) !== works,
+    ),
+  );
+}
+
+function trialOf(story: string, outage: Outage): Trial {
+  return {
+    about: `the chart's keeper heals this alone, and helm uninstall leaves OVN working: ${story}`,
+    async install(lab) {
+      await fetchPackage(lab);
+      await addVolume(lab, NODE, BACKUPS, "20Gi");
+      await addVolume(lab, NODE, "/var/lib/ovnha-state", "10Gi");
+    },
+    // The stage's oracle knows the site without the chart, so it judges what the removal leaves.
+    async act(lab, withoutChart) {
+      await install(lab, outage);
+      const withChart = await startOracle(lab);
+      const seconds = await heal(lab, outage, withChart, withoutChart).finally(() => lab.note(keeperLog(lab)));
+      mustLackNothing(lab);
+      await mustBeLimited(lab);
+      await uninstall(lab);
+      if (seconds > WRITES_BACK_S)
+        throw new Error(`writes returned ${seconds} s after the last boot, and must within ${WRITES_BACK_S} s`);
+    },
+  };
+}
+
+async function install(lab: KubernetesLab, { isUpgraded }: Outage): Promise<void> {
+  const may = "keeper.may={start,remove-ids,rejoin,hand-over,contain,rebuild}";
+  const rights = ["--set", may, "--set", "keeper.evidenceSeconds=60"];
+  await helm(lab, "install", "ovnha", "deploy/chart", "--set", `image=${IMAGE}`, ...(isUpgraded ? [] : rights));
+  if (isUpgraded) await helm(lab, "upgrade", "ovnha", "deploy/chart", "--reuse-values", ...rights);
+  await lab.until("the keeper to be idle", () => / limits: .*rebuild\n\S+ idle: /.test(keeperLog(lab)));
+  await lab.kubectl("exec", "deployment/ovnha", "--", "ovnha", "status");
+}
+
+async function uninstall(lab: KubernetesLab): Promise<void> {
+  await helm(lab, "uninstall", "ovnha");
+  const left = async (): Promise<string> => lab.kubectl("get", "pods,persistentvolumeclaims", "--output=name");
+  await lab.until("the keeper and its claim to go", async () => !/\/ovnha-/.test(await left()));
+  const hasBackup = recordsBelow(lab.node(NODE).path(BACKUPS), DATABASES.nb.name).includes("home-switch1");
+  if (!hasBackup || !(await left()).includes("/ovn-backups")) throw new Error("the backups are gone");
+  await lab.moreWrites();
+}
+
+/** Returns the seconds from the last boot to the first acknowledged write. A keeper that has lost its memory never gets there. */
+async function heal(lab: KubernetesLab, outage: Outage, oracle: Oracle, other: Oracle): Promise<number> {
   await Promise.all(lab.nodes.map((node) => node.powerOff()));
-  for (const name of ["master1", "master2"]) await lab.wipe(name);
-  const acknowledged = lab.acknowledged().length;
+  for (const name of outage.wiped) await lab.wipe(name);
+  await outage.meanwhile?.(lab);
+  const [real, accidental] = [lab.acknowledged().length, lab.acknowledged("other").length];
   await Promise.all(lab.nodes.map((node) => node.powerOn()));
   const bootMs = performance.now();
-  const since = (): string => `${Math.round((performance.now() - bootMs) / 1_000)} s after the last boot`;
-  lab.note("the power was cut, master1 and master2 are wiped, and all have booted");
+  const sinceBoot = (): number => Math.ceil((performance.now() - bootMs) / 1_000);
+  lab.note(`the power was cut, ${outage.wiped.join(" and ")} are wiped, and all have booted`);
   await lab.until("the agents", () => lab.nodes.every((node) => agentsOn(node).length === AGENTS.length));
   for (const each of [oracle, other]) each.before();
   const keeper = await lab.until("the keeper", () => pidOf(lab.node(NODE), KEEPER));
-  lab.note(`the keeper runs, ${since()}`);
+  lab.note(`the keeper runs, ${sinceBoot()} s after the last boot`);
+  await outage.afterBoot?.(lab);
 
   await lab.until("a write to the real cluster", () => {
-    if (lab.acknowledged().length > acknowledged) return true;
-    if (/ (failed|stopped): /.test(keeperLog(lab))) throw new Hopeless("the keeper has given up");
+    if (lab.acknowledged().length > real) return true;
+    if (/ (failed|stopped|needs-person): /.test(keeperLog(lab))) throw new Hopeless("the keeper has given up");
     return false;
   });
-  lab.note(`the real cluster has acknowledged a write, ${since()} (goal: 180 s)`);
-  lab.note(`the accidental cluster had acknowledged ${lab.acknowledged("other").length} writes`);
+  const seconds = sinceBoot();
+  lab.note(`writes have returned, ${seconds} s after the last boot (at most ${WRITES_BACK_S} s)`);
+  lab.note(`an accidental cluster had acknowledged ${lab.acknowledged("other").length - accidental} writes`);
+  await outage.afterWrite?.(lab);
 
   const complaints = await oracle.judge(TIDY_MS);
   if (complaints.length > 0) throw new Error(complaints.join("; "));
   await lab.until("the keeper to be idle again", () => lastEvent(lab) === "idle");
   if (pidOf(lab.node(NODE), KEEPER) !== keeper) throw new Error("the keeper was restarted");
   if (!/ done: .*rebuild/.test(keeperLog(lab))) throw new Error("the keeper reports no rebuild");
+  return seconds;
 }
 
 /** The admission policies of a keeper that rebuilds still refuse what a recovery does not need. */
@@ -106,10 +159,9 @@ function keeperLog(lab: KubernetesLab): string {
   const files = readdirSync(pods, { recursive: true, encoding: "utf8" }).filter((path) =>
     /\/keeper\/\d+\.log$/.test(path),
   );
-  return files
-    .sort()
-    .map((path) => textOf(`${pods}/${path}`).replace(/^\S+ \S+ \S /gm, ""))
-    .join("");
+  // Each file begins with a time.
+  const texts = files.map((path) => textOf(`${pods}/${path}`)).sort();
+  return texts.join("").replace(/^\S+ \S+ \S /gm, "");
 }
 
 function lastEvent(lab: KubernetesLab): string | undefined {

@@ -5,7 +5,7 @@ import { recordsBelow } from "../lab/oracle/evidence.ts";
 import { hashOf } from "../lab/pairs/cases.ts";
 import { DATABASES } from "../lab/server.ts";
 import { pace } from "../pace.ts";
-import { KEEPER_REBUILDS } from "./chart.ts";
+import { CHART } from "./chart.ts";
 import { foundingStory, powerCut, reinstall } from "./damage.ts";
 import { DEPLOYED } from "./deployed.ts";
 import { HELD } from "./held.ts";
@@ -130,7 +130,7 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
     },
   },
   ...DEPLOYED,
-  "keeper-rebuilds": KEEPER_REBUILDS,
+  ...CHART,
   runbook: RUNBOOK,
   ...Object.fromEntries(
     (Object.keys(VARIANTS) as Variant[]).map((name): [string, Trial] => [

@@ -36,9 +36,20 @@ securityContext:
   seccompProfile: { type: RuntimeDefault }
 {{- end }}
 
-{{- /* The fields that the containers have in common. */}}
+{{- /* Those of the keeper, and of the backups, which run on its node. */}}
+{{- define "ovnha.tolerations" -}}
+tolerations:
+  - { operator: Exists, effect: NoSchedule, key: node-role.kubernetes.io/control-plane }
+  - { operator: Exists, effect: NoSchedule, key: node-role.kubernetes.io/master }
+  # Nodes get these taints while OVN is down. By default, the first one would evict the pod after five minutes.
+  - { operator: Exists, key: node.kubernetes.io/not-ready }
+  - { operator: Exists, key: node.kubernetes.io/network-unavailable }
+{{- end }}
+
+{{- /* The fields that the containers have in common. With the tag "latest", the default would need the registry after each reboot. */}}
 {{- define "ovnha.container" -}}
 image: {{ include "ovnha.image" . }}
+imagePullPolicy: IfNotPresent
 resources:
   requests: { cpu: 100m, memory: 256Mi }
   limits: { memory: 1Gi }
@@ -82,8 +93,7 @@ template:
     serviceAccountName: ovnha
     {{- end }}
     {{- include "ovnha.pod" . | nindent 4 }}
-    tolerations:
-      - { operator: Exists, effect: NoSchedule, key: node-role.kubernetes.io/control-plane }
+    {{- include "ovnha.tolerations" . | nindent 4 }}
     affinity:
       # The exporter has mounted the volume, to report the age of the last backup.
       podAffinity:

@@ -23,9 +23,7 @@ spec:
       serviceAccountName: ovnha
       {{- include "ovnha.pod" . | nindent 6 }}
       priorityClassName: system-cluster-critical
-      tolerations:
-        - { operator: Exists, effect: NoSchedule, key: node-role.kubernetes.io/control-plane }
-        - { operator: Exists, effect: NoSchedule, key: node.kubernetes.io/not-ready }
+      {{- include "ovnha.tolerations" . | nindent 6 }}
       affinity:
         # If possible, it does not go down together with a member.
         nodeAffinity:
@@ -38,7 +36,11 @@ spec:
       initContainers:
         # The keeper refuses a folder that others can write to, as they often can to the top of a volume.
         - name: private-folder
-          command: [sh, -c, "mkdir -p /volume/keeper && find /volume/keeper ! -type l -perm /022 -exec chmod go-w {} +"]
+          command:
+            - sh
+            - -ec
+            # One file that cannot be changed must not keep the keeper off. Under older profiles of seccomp, chmod -R fails for all.
+            - mkdir -p /volume/keeper; find /volume/keeper ! -type l -perm /022 -exec chmod go-w {} + || true
           {{- include "ovnha.container" . | nindent 10 }}
           volumeMounts: [{ name: state, mountPath: /volume }]
         {{- if not .Values.siteConfigMap }}
