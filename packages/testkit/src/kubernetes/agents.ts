@@ -5,7 +5,7 @@ import { rawCall } from "../raw-client.ts";
 import type { Machine } from "./machine.ts";
 
 export const AGENTS: readonly (readonly [name: string, commandLine: RegExp])[] = [
-  ["ovs-ovn", /^ovn-controller\0/],
+  ["ovs-ovn", /^ovn-controller: monitoring/],
   ["kube-ovn-cni", /^bash\0\/kube-ovn\/start-cniserver/],
   ["kube-ovn-pinger", /common\.sh; pause/],
 ];

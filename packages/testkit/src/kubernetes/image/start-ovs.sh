@@ -12,7 +12,8 @@ ovs-vsctl --no-wait init -- set open . other_config:n-{handler,revalidator}-thre
   "external_ids:ovn-remote=\"$(remotes "$OVN_DB_IPS" 6642)\"" -- add-br br-int -- set bridge br-int fail-mode=secure \
   -- add-port br-int ovn0 -- set interface ovn0 "external_ids:iface-id=node-$KUBE_NODE_NAME"
 ovs-vswitchd --enable-dummy=override --disable-system "${daemon[@]}"
-ovn-controller "${keys[@]}" "${daemon[@]}" --log-file=/var/log/ovn/ovn-controller.log
+# Kube-OVN uses ovn-ctl, which adds the monitor. Version 25.03 sometimes crashes when it starts with a new Southbound.
+ovn-controller "${keys[@]}" "${daemon[@]}" --monitor --log-file=/var/log/ovn/ovn-controller.log
 # The pod has the node's processes, so they would outlive its first one.
 trap 'kill $(cat ./*.pid /var/run/ovn/ovn-controller.pid)' EXIT
 pause infinity
