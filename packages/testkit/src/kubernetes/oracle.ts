@@ -129,12 +129,12 @@ export class Oracle {
     if (sequence === undefined || servers[0] === undefined) return ["Northbound accepts no write"];
     const isCurrent = async (table: string, name?: string): Promise<boolean> =>
       Number((await servers[0]?.select(table, ["nb_cfg"], name))?.[0]?.["nb_cfg"]) >= sequence;
-    if (!(await isCurrent("SB_Global"))) return ["ovn-northd does not translate"];
-    const late = await Promise.all(
-      servers.map(async ({ node }) => ((await isCurrent("Chassis_Private", node.name)) ? [] : [node.name])),
-    );
     const lacking = await Promise.all(
       servers.map(async ({ node }) => about(`${node.name} lacks flows`, without(this.#flows, await flowsOn(node)))),
+    );
+    if (!(await isCurrent("SB_Global"))) return ["ovn-northd does not translate", ...lacking.flat()];
+    const late = await Promise.all(
+      servers.map(async ({ node }) => ((await isCurrent("Chassis_Private", node.name)) ? [] : [node.name])),
     );
     return [...about("ovn-controller does not follow on", late.flat()), ...lacking.flat()];
   }

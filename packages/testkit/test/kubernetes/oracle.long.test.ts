@@ -5,6 +5,9 @@ import { pidOf } from "../../src/kubernetes/agents.ts";
 import { canKubernetes, type KubernetesLab, startKubernetes, startOracle } from "../../src/kubernetes.ts";
 import { recordOf } from "../../src/lab/content.ts";
 
+/** Without any patience, the oracle would also complain of a healthy ovn-northd. */
+const TRANSLATION_MS = 2_000;
+
 describe.skipIf(!canKubernetes())("the Kubernetes lab", () => {
   let lab: KubernetesLab;
   beforeAll(async () => {
@@ -87,7 +90,8 @@ describe.skipIf(!canKubernetes())("the Kubernetes lab", () => {
     const oracle = await startOracle(lab);
     oracle.before();
     await harm();
-    await lab.until(`a complaint like ${complaint}`, async () => complaint.test((await oracle.judge(0)).join("\n")));
+    const judge = async (): Promise<string> => (await oracle.judge(TRANSLATION_MS)).join("\n");
+    await lab.until(`a complaint like ${complaint}`, async () => complaint.test(await judge()));
   });
 
   test("a join file in a wiped folder keeps the server from starting", async () => {
