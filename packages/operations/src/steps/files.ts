@@ -109,16 +109,18 @@ export function moveStep(
 /**
  * Moves away what a host remembers of its member. The restored servers have new ids, which the check before a start
  * (`check-dirs --remember`) would refuse. No step where nothing is remembered.
+ * One plan can rebuild a database and let a member join the other. The check writes the file again between them, so each of
+ * the two steps needs a `suffix` of its own.
  */
-export function forgetSteps(context: PlanContext, members: readonly SiteMember[]): Step[] {
+export function forgetSteps(context: PlanContext, members: readonly SiteMember[], suffix = ""): Step[] {
   const remembered = members.flatMap(({ name }) => {
     const facts = context.members.find((member) => member.name === name);
     const path = facts?.reachable === true ? facts.identity : undefined;
     return path === undefined ? [] : [{ at: name, path }];
   });
   if (remembered.length === 0) return [];
-  const old = (path: string): string => `${path}.before-${context.id}`;
-  const newer = (path: string): string => `${path}.of-${context.id}`;
+  const old = (path: string): string => `${path}.before-${context.id}${suffix}`;
+  const newer = (path: string): string => `${path}.of-${context.id}${suffix}`;
   return [
     step({
       id: "forget",

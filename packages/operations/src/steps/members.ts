@@ -192,6 +192,7 @@ export function renewSteps(
     ...forgetSteps(
       context,
       context.site.members.filter((member) => member.name === name),
+      "-join",
     ),
     placeStep(context, `place.${name}`, parts, ({ decision }) => ({
       type: "join",
