@@ -84,6 +84,7 @@ describe("examples of deployment", () => {
       "RefuseManualStop=true",
       "StartLimitIntervalSec=0",
       "ConditionFileIsExecutable=/usr/local/bin/ovnha",
+      "ExecCondition=/bin/sh -c '/usr/local/bin/ovnha --version || exit 1'",
       "SuccessExitStatus=127",
     ])
       for (const unit of required) expect(unit.split("\n")).toContain(line);

@@ -3,7 +3,7 @@ export { Keeper, type KeeperBudget, type KeeperOptions, type KeeperResult } from
 export { drill, type DrillOptions } from "./execute/drill/edge/drill.ts";
 export { type DrillPlan, planDrill, type PlanDrillOptions } from "./planners/drill.ts";
 export type { DrillPause, DrillRecord } from "./memory/drill-record.ts";
-export { planProtection, protect, type ProtectionOptions, type ProtectOptions } from "./protect/edge/protect.ts";
+export { planProtection, protect, type PlanProtectionOptions, type ProtectOptions } from "./protect/edge/protect.ts";
 export { findUnprotected, type Unprotected, type UnprotectedOptions } from "./protect/edge/unprotected.ts";
 export type { ProtectionPlan, ProtectionStep } from "./protect/plan.ts";
-export type { Shipped } from "./protect/units.ts";
+export type { ProtectionFiles } from "./protect/units.ts";

@@ -100,23 +100,28 @@ export interface IdentityFinding {
 
 const REJOIN =
   "do not start the server on it; run ovnha recover, which gives this member a new file, or rebuilds from the newest one";
-const RESTORED = `if a restore has written it, run ovnha backup check-dirs --remember --accept new-identity; otherwise ${REJOIN}`;
 const REJOINED =
   "none is needed if this member has joined its cluster again; ovnha doctor shows whether the old id remains";
 const MADE = `none is needed if a start script such as ovn-ctl has converted it to a cluster; otherwise ${REJOIN}`;
 
 /**
  * Compares a file with what was remembered about it. `now` is undefined if the file does not exist. Returns nothing for the file of
- * the same member with the same or a newer state.
+ * the same member with the same or a newer state. `identityPath` is for the remedies.
  */
-export function compareIdentity(before: RememberedFile, now: RememberedFile | undefined): IdentityFinding[] {
+export function compareIdentity(
+  before: RememberedFile,
+  now: RememberedFile | undefined,
+  identityPath = "the identity file",
+): IdentityFinding[] {
   if (now === undefined) {
     const server = before.sid === undefined ? "" : ` of server ${before.sid}`;
     const message = `${before.path} does not exist, but was remembered as the ${before.database} file${server}; this disk was wiped on boot, or another folder is mounted there`;
     return [{ change: "wiped", message, remedy: REJOIN, fatal: true }];
   }
+  // A member that got its check from `protect` has no command `ovnha`.
+  const restored = `if a restore has written it, delete ${identityPath}, or repeat the check with --remember --accept new-identity; otherwise ${REJOIN}`;
   const findings: IdentityFinding[] = [];
-  const find = (change: IdentityChange, message: string, remedy: string = RESTORED, fatal = true): unknown =>
+  const find = (change: IdentityChange, message: string, remedy: string = restored, fatal = true): unknown =>
     findings.push({ change, message: `${before.path} ${message}`, remedy, fatal });
   if (now.database !== before.database) {
     find(
@@ -129,7 +134,7 @@ export function compareIdentity(before: RememberedFile, now: RememberedFile | un
   if (now.model !== before.model) {
     // Start scripts convert standalone files to clustered ones, but never the other way round.
     const isMade = now.model === "clustered";
-    find("other-model", `is ${now.model}, and was ${before.model}`, isMade ? MADE : RESTORED, !isMade);
+    find("other-model", `is ${now.model}, and was ${before.model}`, isMade ? MADE : restored, !isMade);
   }
   if (before.cid !== undefined && now.cid !== before.cid)
     find("other-cluster", `belongs to cluster ${now.cid ?? "(none yet)"}, and belonged to ${before.cid}`);
@@ -137,7 +142,7 @@ export function compareIdentity(before: RememberedFile, now: RememberedFile | un
     // A start script can let the member join again after the check. It then serves for months before the next check sees its id.
     const hasRejoined = now.cid !== undefined && now.cid === before.cid && now.address === before.address;
     const message = `belongs to server ${now.sid ?? "(none)"}, and belonged to ${before.sid}`;
-    find("other-server", message, hasRejoined ? REJOINED : RESTORED, !hasRejoined);
+    find("other-server", message, hasRejoined ? REJOINED : restored, !hasRejoined);
   }
   if (before.address !== undefined && now.address !== undefined && now.address !== before.address)
     find("other-address", `has the address ${now.address}, and had ${before.address}`);

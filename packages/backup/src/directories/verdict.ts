@@ -268,7 +268,7 @@ function checkFiles(facts: CheckFacts, fine: string[]): CheckFinding[] {
       findings.push(...unknown(file, path, identityPath));
       continue;
     }
-    const changes = compareIdentity(before, file.state === "present" ? file.file : undefined);
+    const changes = compareIdentity(before, file.state === "present" ? file.file : undefined, identityPath);
     for (const { change, message, remedy, fatal } of changes)
       findings.push({
         code: change === "wiped" ? "WIPED" : change === "went-back" ? "WENT_BACK" : "IDENTITY_CHANGED",

@@ -83,6 +83,7 @@ describe("a check of the folders of a member", () => {
       false,
       ["IDENTITY_CHANGED", "IDENTITY_CHANGED"],
     ]);
+    expect((await check({ site }))[2].findings[0]?.remedy).toContain(`delete ${site.identity},`);
     expect((await check({ site, remember: true, replace: true }))[2].remembered).toBe(true);
     expect((await check({ site })).slice(0, 2)).toEqual([true, []]);
   });

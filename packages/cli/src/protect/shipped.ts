@@ -1,10 +1,10 @@
 /** What `protect` installs. Every build replaces this module with `builtShipped`, because a bundle has no files beside it. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Shipped } from "@ovnha/operations/watch";
+import type { ProtectionFiles } from "@ovnha/operations/watch";
 
 /** From the sources, the program is that of the last `npm run build`. */
-export function shipped(): Shipped {
+export function shipped(): ProtectionFiles {
   const top = join(import.meta.dirname, "../..");
   const names = readdirSync(join(top, "deploy")).filter((name) => /\.(service|timer)$/.test(name));
   const units = Object.fromEntries(names.map((name) => [name, readFileSync(join(top, "deploy", name), "utf8")]));

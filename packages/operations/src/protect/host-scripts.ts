@@ -71,6 +71,12 @@ export function readHostState(output: string): HostState {
   };
 }
 
+/** Returns whether systemd finds a Node.js that can run the program. */
+export function hasNode({ node }: HostState): boolean {
+  const [major = 0, minor = 0] = node?.match(/\d+/g)?.map(Number) ?? [];
+  return major > 20 || (major === 20 && minor >= 19);
+}
+
 /** Returns the command that runs a script with arguments, and ends at its first failure. */
 export function script(text: string, ...args: readonly string[]): string[] {
   return ["sh", "-ec", `${PRELUDE}\n${text}`, "ovnha", ...args];
@@ -90,7 +96,12 @@ new=\${1%/*}/.ovnha-new
 printf '%s %s\\n%s' '${MARK}' "$(printf %s "$2" | sha256sum | cut -c-16)" "$2" > "$new"
 sync "$new"; mv "$new" "$1"; sync "\${1%/*}"`;
 
+/** A server does not start if its drop-in requires a unit whose file is gone. */
 const REMOVE_UNITS = `
+for file in $2; do
+  if grep -rE "^(Requires|Requisite|BindsTo)=.*\${file%.*}" ${UNIT_FOLDER} >&2
+  then echo "That line needs $file. Remove the line first." >&2; exit 1; fi
+done
 systemctl disable --quiet $1; sync -f ${UNIT_FOLDER}
 systemctl reset-failed $1 2>/dev/null || :
 cd ${UNIT_FOLDER}; rm -f $2; systemctl daemon-reload`;

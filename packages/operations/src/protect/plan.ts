@@ -6,6 +6,7 @@ import { IDENTITY_PATH } from "../survey/facts.ts";
 import {
   AWAIT_UNIT,
   CHECK_IDENTITY,
+  hasNode,
   type HostState,
   PUT_PROGRAM,
   PUT_UNIT,
@@ -14,7 +15,7 @@ import {
   script,
 } from "./host-scripts.ts";
 import { BACKUP, BACKUPS, EXPORTER, guardOf, KEEPER, PROGRAM, REHEARSAL, UNIT_FOLDER } from "./units.ts";
-import { type Shipped, type UnitSet, unitText } from "./units.ts";
+import { type ProtectionFiles, type UnitSet, unitText } from "./units.ts";
 
 type Command = readonly string[];
 
@@ -57,7 +58,7 @@ export type ProtectionFacts = {
 };
 
 export type InstallFacts = ProtectionFacts & {
-  readonly shipped: Shipped & { readonly sha256: string };
+  readonly shipped: ProtectionFiles & { readonly sha256: string };
   readonly observation: Observation;
   readonly verdict: Verdict;
 };
@@ -112,8 +113,7 @@ function findDoubts({ verdict, observation }: InstallFacts): string[] {
 
 function putProgram({ shipped }: InstallFacts, host: ProtectedHost, work: ProtectionPlan): Partial<ProtectionPlan> {
   if (work.steps.length + host.usingProgram.length === 0) return {};
-  const [major = 0, minor = 0] = host.node?.match(/\d+/g)?.map(Number) ?? [];
-  if (major < 20 || (major === 20 && minor < 19)) {
+  if (!hasNode(host)) {
     const found = host.node === undefined ? "no Node.js" : `Node.js ${host.node}`;
     return {
       blockers: [`${host.name}: systemd finds ${found}. Install 20.19 or newer in /usr/bin or /usr/local/bin.`],
@@ -163,6 +163,8 @@ function install({ shipped }: InstallFacts, host: ProtectedHost, wanted: Install
 /** A start of the guard never affects a server that runs. A stop would, so no plan has one. */
 function arm(facts: InstallFacts, host: ProtectedHost, member: SiteMember): Partial<ProtectionPlan> {
   const guard = guardOf(facts.site, member, host.active);
+  if (guard === undefined && host.enabled.some((unit) => unit.startsWith("ovnha-check-dirs")))
+    return { warnings: [`${host.name}: a server does not run in its unit, so the disk guard was not checked.`] };
   if (guard === undefined) {
     const text = `${host.name} gets no disk guard: its servers do not run in the units, or with the file names, of the Debian or RPM packages.`;
     return { warnings: [`${text} Run \`ovnha backup check-dirs\` before their start; its --help has an example.`] };

@@ -3,7 +3,7 @@ import { baseName, DATABASE_KEYS } from "@ovnha/cluster/core";
 import { IDENTITY_PATH } from "../survey/facts.ts";
 import { REMOVE, removeUnits, script } from "./host-scripts.ts";
 import { BACKUPS_LINE, joinPlans, type ProtectedHost, type ProtectionFacts, type ProtectionPlan } from "./plan.ts";
-import { BACKUP, EXPORTER, GUARD_OF_BOTH, guardOfEach, KEEPER, PROGRAM, REHEARSAL } from "./units.ts";
+import { BACKUP, EXPORTER, GUARD_OF_BOTH, guardOf, guardOfEach, KEEPER, PROGRAM, REHEARSAL } from "./units.ts";
 import type { UnitSet } from "./units.ts";
 
 const SERVICES: readonly UnitSet[] = [KEEPER, BACKUP, REHEARSAL, EXPORTER];
@@ -51,7 +51,8 @@ function undoOn({ site, decisionFile }: ProtectionFacts, host: ProtectedHost): P
     warnings.push(`${at}: ${PROGRAM} stays, because other units run it.`);
   else if (host.program !== undefined)
     steps.push({ at, title: `Remove ${PROGRAM}`, commands: [script(REMOVE, PROGRAM)] });
-  if (removed.some((set) => GUARDS.includes(set)) && !host.active.some((unit) => /^ovn-(ovsdb|db@|northd)/.test(unit)))
-    warnings.push(`${at}: no server runs. If its disk is empty, its next start may create a second cluster.`);
+  const isDown = host.member !== undefined && guardOf(site, host.member, host.active) === undefined;
+  if (isDown && removed.some((set) => GUARDS.includes(set)))
+    warnings.push(`${at}: a server does not run. If its disk is empty, its next start may create a second cluster.`);
   return { blockers: [], warnings, steps };
 }

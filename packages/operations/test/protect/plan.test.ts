@@ -137,6 +137,12 @@ describe("a later run", () => {
     expect(gist(planInstall(changing(done, name, change)))).toEqual(steps);
   });
 
+  test("does not deny the guard of a member whose server is down", () => {
+    expect(planInstall(changing(done, "node3", { active: [] })).warnings).toEqual([
+      expect.stringMatching(/^node3: .* was not checked/),
+    ]);
+  });
+
   test("runs an enabled guard of the operator once, and neither writes nor removes it", () => {
     const plan = planInstall(changing(done, "node1", { own: {}, foreign: [`${UNIT_FOLDER}/${GUARD}`], identity: "" }));
     expect(gist(plan)).toEqual(["node1 Arm"]);
@@ -164,9 +170,9 @@ describe("the undo", () => {
     expect(plan.warnings).toEqual([`node1: ${PROGRAM} stays, because other units run it.`]);
   });
 
-  test("warns if a guard may be keeping a server off", () => {
-    expect(planUndo(changing(done, "node3", { active: [] })).warnings).toEqual([
-      expect.stringMatching(/^node3: no server/),
+  test("warns if a guard may be keeping a server off, although ovn-northd runs", () => {
+    expect(planUndo(changing(done, "node3", { active: ["ovn-northd.service"] })).warnings).toEqual([
+      expect.stringMatching(/^node3: a server does not run/),
     ]);
   });
 });

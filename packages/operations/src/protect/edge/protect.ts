@@ -11,6 +11,7 @@ import { operationsUnderWay } from "../../execute/lock/edge/under-way.ts";
 import type { SiteMemory } from "../../memory/edge/site-memory.ts";
 import { stateFolder } from "../../memory/edge/state-files.ts";
 import { PlanError } from "../../plan/error.ts";
+import { commandText } from "../../plan/text.ts";
 import { IDENTITY_PATH } from "../../survey/facts.ts";
 import {
   joinPlans,
@@ -21,7 +22,7 @@ import {
   serverIdsOf,
 } from "../plan.ts";
 import { planUndo } from "../undo.ts";
-import { guardOf, type Shipped } from "../units.ts";
+import { guardOf, type ProtectionFiles } from "../units.ts";
 import { hostAt, isForPractice, readHosts } from "./hosts.ts";
 import { INSTALL_CHART } from "./unprotected.ts";
 
@@ -29,23 +30,25 @@ const SURVEY_MS = 30_000;
 /** The unit of the backup has the longest limit, one hour. */
 const COMMAND_MS = 3_700_000;
 
-export type ProtectionOptions = {
+export type PlanProtectionOptions = {
   /** What to install, or `undo` for the plan that removes it. */
-  readonly install: Shipped | "undo";
+  readonly install: ProtectionFiles | "undo";
   /** Default: the memory that `ovnha` has of this site. */
   readonly memory?: SiteMemory | undefined;
   readonly signal?: AbortSignal | undefined;
 };
 
 /** Returns the plan that installs the keeper, the backups and the exporter here, and the disk guard on every member. It changes nothing. */
-export async function planProtection(given: Site, options: ProtectionOptions): Promise<ProtectionPlan> {
+export async function planProtection(given: Site, options: PlanProtectionOptions): Promise<ProtectionPlan> {
   const { install, memory, signal } = options;
   const refusal = refusalOf(given);
   if (refusal !== undefined || given.path === undefined)
     return joinPlans([{ blockers: [refusal ?? "The units need a site file. Write one with `ovnha init`."] }]);
   const site = { ...given, path: given.path };
+  const own = await ownObstacle(site.path, install);
+  if (own !== undefined) return joinPlans([{ blockers: [own] }]);
   const { hosts, failures } = await readHosts(install === "undo" ? site : withoutAgent(site), SURVEY_MS, signal);
-  const blockers = [...(await ownObstacles(site.path, install)), ...hosts.flatMap(obstaclesOf)];
+  const blockers = hosts.flatMap(obstaclesOf);
   if (failures.length > 0 && install !== "undo")
     blockers.push(
       ...failures,
@@ -90,12 +93,12 @@ function withoutAgent(site: Site): Site {
   return { ...site, members };
 }
 
-async function ownObstacles(path: string, install: ProtectionOptions["install"]): Promise<string[]> {
-  if (process.getuid?.() !== 0) return [`Only root can change units. Use: sudo ovnha protect --site ${path}`];
-  if (install === "undo" || (await stat(path)).uid === 0) return [];
-  return [
-    `The units run as root, and refuse a site file of another user. Use a copy: install -D -m 640 ${path} /etc/ovnha/site.yaml`,
-  ];
+async function ownObstacle(path: string, install: PlanProtectionOptions["install"]): Promise<string | undefined> {
+  const command = ["sudo", "ovnha", "protect", ...(install === "undo" ? ["--undo"] : []), "--site", path];
+  if (process.getuid?.() !== 0) return `Only root can change units. Use: ${commandText(command)}`;
+  if (install === "undo" || (await stat(path)).uid === 0) return undefined;
+  const chown = commandText(["sudo", "chown", "root:", path]);
+  return `The units run as root, and refuse a site file of another user. Copy it to /etc/ovnha, or use: ${chown}`;
 }
 
 function obstaclesOf({ name, machine, isRoot, isHere }: ProtectedHost): string[] {

@@ -5,6 +5,7 @@ import { SiteMemory } from "../../memory/edge/site-memory.ts";
 import { CONTAIN } from "../../keeper/contain.ts";
 import { mayDo } from "../../keeper/proposal.ts";
 import { REBUILD } from "../../keeper/rebuild.ts";
+import { hasNode } from "../host-scripts.ts";
 import type { ProtectedHost } from "../plan.ts";
 import { GUARD_OF_BOTH, guardOf, KEEPER } from "../units.ts";
 import { isForPractice, readHosts } from "./hosts.ts";
@@ -61,12 +62,16 @@ export async function findUnprotected(site: Site, options: UnprotectedOptions = 
   return [...found, ...missingRights(site, ` To give it all rights, set this key in ${site.path}:\n${line}`, "")];
 }
 
-/** Only root can read the identity. */
-function isUnarmed(site: Site, { member, active, enabled, identity, isRoot }: ProtectedHost): boolean {
+/** Only root can read the identity, and sees the Node.js that systemd finds. */
+function isUnarmed(site: Site, host: ProtectedHost): boolean {
+  const { member, active, enabled, identity, isRoot, own, program } = host;
   const guard = member && guardOf(site, member, active);
   if (member === undefined || guard === undefined) return false;
   const isEnabled = [guard, GUARD_OF_BOTH].some(({ units }) => units.every((unit) => enabled.includes(unit)));
-  return !isEnabled || (isRoot && !member.serves.every((key) => identity.includes(member.databases[key].file)));
+  const isRemembered = member.serves.every((key) => identity.includes(member.databases[key].file));
+  // A guard that cannot run lets its server start unchecked.
+  const isSkipped = guard.files.some((name) => name in own) && (program === undefined || !hasNode(host));
+  return !isEnabled || (isRoot && (!isRemembered || isSkipped));
 }
 
 function missingRights(site: Site, remedy: string, command: string): Unprotected[] {

@@ -138,6 +138,15 @@ async function refusals(lab: Lab): Promise<void> {
   await expectNothingInstalled(lab);
 }
 
+/** Node.js 18 ends with 1 before the program begins, as the stand-in does. A healthy server must start all the same. */
+async function withOldNode(lab: Lab, host: Host): Promise<void> {
+  writeFileSync(host.path("root/node"), '#!/bin/sh\n[ "$1" = --version ] && echo v18.20.5\n', { mode: 0o755 });
+  await host.run("mount", "--bind", "/root/node", "/usr/local/bin/node");
+  await host.run("systemctl", "start", "ovn-ovsdb-server-nb");
+  assert.equal((await unprotected(lab))[0], `No disk guard is armed on ${host.name}`);
+  await host.run("umount", "/usr/local/bin/node");
+}
+
 async function lifeCycle(lab: Lab): Promise<void> {
   const { operator } = lab;
   operator.siteText = operator.siteText.replace(/^backups: .*\n/m, "");
@@ -157,6 +166,8 @@ async function lifeCycle(lab: Lab): Promise<void> {
   await operator.host.run("systemctl", "start", "ovnha-rehearse.service");
   await operator.host.run("node", "-e", 'fetch("http://127.0.0.1:9476/metrics")');
 
+  await withOldNode(lab, m2);
+
   const written = readFileSync(m2.path(GUARD));
   appendFileSync(m2.path(GUARD), "# mine\n");
   await ends(lab, PROTECT, 0, /m2: \S+ was written or edited by hand.*Nothing is left/s);
@@ -164,6 +175,11 @@ async function lifeCycle(lab: Lab): Promise<void> {
   await m2.run("systemctl", "start", "ovnha-check-dirs@nb");
   assert.match(await m2.run("systemctl", "show", "-P", "ConditionResult", "ovnha-check-dirs@nb"), /yes/);
   writeFileSync(m2.path(GUARD), written);
+  const mine = m2.path("etc/systemd/system/mine.service");
+  writeFileSync(mine, "[Unit]\nRequires=ovnha-check-dirs@nb.service\n");
+  await ends(lab, UNDO, 3, /mine\.service:Requires=.*Remove the line first/s);
+  assert(existsSync(m2.path(GUARD)), "a guard that a unit of the operator requires was removed");
+  rmSync(mine);
   await m2.service("stop", "ssh");
   await ends(lab, UNDO, 3, /m2 cannot be read.*Not finished/s);
   await m2.service("start", "ssh");
@@ -200,6 +216,20 @@ async function onMember(lab: Lab): Promise<void> {
 export const PROTECT_TRIALS: Readonly<Record<string, Trial>> = {
   "protected-with-first": healing("m1", "m2"),
   "protected-without-first": healing("m2", "m3"),
+  "protected-unequal": {
+    about: "after protect, m1 loses both files and m2 its Southbound, so one plan gives m1 a new identity twice",
+    async damage(lab) {
+      await lab.operator.must(...PROTECT);
+      await lab.server("m2", "sb").service("stop");
+      rmSync(lab.member("m2").path("var/lib/ovn/ovnsb_db.db"));
+      await lab.member("m1").wipe();
+      await lab.member("m1").boot();
+    },
+    async act(lab) {
+      await lab.operator.must("recover", "--yes");
+      assert.deepEqual(await unprotected(lab), ["Without the rights"], "the guards have not learned the new servers");
+    },
+  },
   "protect-and-undo": {
     about: "protect is refused, fails, is killed, and then succeeds; its undo leaves OVN running, and nothing behind",
     user: "ops",

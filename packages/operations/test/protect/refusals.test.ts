@@ -1,0 +1,104 @@
+/** What keeps `protect` from changing anything, and what `doctor` says of a guard. The hosts' answers are given, so no unit is read. */
+import { chownSync, existsSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { observe, parseSite, type Site } from "@ovnha/cluster";
+import { removeFolder, temporaryFolder } from "@ovnha/testkit";
+import { startSite } from "@ovnha/testkit/site";
+import { afterAll, afterEach, describe, expect, test, vi } from "vitest";
+import { SiteMemory } from "../../src/memory/edge/site-memory.ts";
+import { readHosts } from "../../src/protect/edge/hosts.ts";
+import { readHostState } from "../../src/protect/host-scripts.ts";
+import { serverIdsOf } from "../../src/protect/plan.ts";
+import { findUnprotected, planProtection, protect } from "../../src/watch.ts";
+
+vi.mock("../../src/protect/edge/hosts.ts", { spy: true });
+
+const folder = temporaryFolder();
+afterAll(() => removeFolder(folder));
+
+describe.sequential("on hosts that answer as given", () => {
+  const path = join(folder, "my site.yaml");
+  const text = "members: [{ name: m1, address: 192.0.2.1, ssh: m1, nb: false }]\n";
+  writeFileSync(path, text);
+  const site: Site = { ...parseSite(text, path), path };
+  const SYSTEMD = "user 0\nmachine one\n";
+  afterEach(() => void vi.restoreAllMocks());
+
+  function answer(member: string, here = SYSTEMD): void {
+    const hosts = [
+      { ...readHostState(member), name: "m1", member: site.members[0], isHere: false },
+      { ...readHostState(here), name: "here", isHere: true },
+    ];
+    vi.mocked(readHosts).mockResolvedValue({ hosts, failures: [] });
+  }
+
+  const runAs = (uid: number): unknown => vi.spyOn(process, "getuid").mockReturnValue(uid);
+
+  test.each([
+    [/^m1 has no systemd/, "user 0\n", SYSTEMD],
+    [/^This machine has no systemd/, SYSTEMD, "user 0\n"],
+    [/^m1: commands do not run as root/, "user 1000\nmachine two\n", SYSTEMD],
+  ])("a plan is refused with %s", async (reason, member, here) => {
+    runAs(0);
+    answer(member, here);
+    const plan = await planProtection(site, { install: "undo" });
+    expect(plan).toMatchObject({ blockers: [expect.stringMatching(reason)], steps: [] });
+  });
+
+  test("another user than root is told the command for the undo, and not that for an installation", async () => {
+    runAs(1000);
+    answer(SYSTEMD);
+    const { blockers } = await planProtection(site, { install: "undo" });
+    expect(blockers).toEqual([`Only root can change units. Use: sudo ovnha protect --undo --site '${path}'`]);
+  });
+
+  test("a site file of another user is refused with a command that works wherever the file is", async () => {
+    if (process.getuid?.() === 0) chownSync(path, 1000, 1000);
+    runAs(0);
+    answer(SYSTEMD);
+    const { blockers } = await planProtection(site, { install: { program: "", units: {} } });
+    expect(blockers).toEqual([expect.stringContaining(`use: sudo chown root: '${path}'`)]);
+  });
+
+  test.each([
+    ["node v20.19.0\nprogram ab\n", false],
+    ["node v18.20.5\nprogram ab\n", true],
+    ["program ab\n", true],
+    ["node v22.0.0\n", true],
+  ])("with %j, a guard counts as missing: %s", async (state, isMissing) => {
+    const server = "active ovn-ovsdb-server-sb.service\nidentity /var/lib/ovn/ovnsb_db.db\n";
+    answer(`${SYSTEMD}${server}enabled ovnha-check-dirs@sb.service\ntext:ovnha-check-dirs@.service [Unit]\n${state}`);
+    const found = await findUnprotected(site, { memory: new SiteMemory(site, join(folder, "state")) });
+    expect(found.some(({ code }) => code === "no-guard")).toBe(isMissing);
+  });
+});
+
+test.skipIf(process.platform !== "linux")(
+  "no step runs while an operation is under way, or after a server got another id",
+  async () => {
+    await using real = await startSite();
+    const { site } = real;
+    const mark = join(folder, "ran");
+    const serverIds = serverIdsOf(await observe(site));
+    const plan = {
+      blockers: [],
+      warnings: [],
+      serverIds,
+      steps: [{ at: "here", title: "Mark", commands: [["touch", mark]] }],
+    };
+
+    const claim = join(dirname(site.members[0]?.databases.nb.file ?? ""), "ovnha-claim.f-1-1-f");
+    writeFileSync(claim, "");
+    await expect(protect(site, plan)).rejects.toThrow(/^nothing was changed: another operation is under way/);
+    rmSync(claim);
+
+    const earlier = "00000000-aaaa-4bbb-8ccc-000000000000";
+    await expect(protect(site, { ...plan, serverIds: serverIds.with(2, earlier) })).rejects.toThrow(
+      `nothing was changed: server ${earlier} no longer answers`,
+    );
+    expect(existsSync(mark)).toBe(false);
+
+    await protect(site, plan);
+    expect(existsSync(mark)).toBe(true);
+  },
+);
