@@ -88,8 +88,9 @@ export class CentralHolds {
     return [...this.#hold([node]), this.#delete(node, false)];
   }
 
+  /** A start script that waits for a quorum does not end at a signal. The usual 30 s of grace would only prolong the outage. */
   stopAll(nodes: readonly string[]): Command[] {
-    return [...this.#hold(nodes), this.#delete(undefined, true)];
+    return [...this.#hold(nodes), this.#delete(undefined, true, "--grace-period=5")];
   }
 
   /** Default: on all nodes. */
@@ -106,8 +107,8 @@ export class CentralHolds {
     );
   }
 
-  #delete(node: string | undefined, waits: boolean): Command {
-    return deletePods(this.#at, selectorOf(this.#central), node, `--wait=${waits}`);
+  #delete(node: string | undefined, waits: boolean, ...options: readonly string[]): Command {
+    return deletePods(this.#at, selectorOf(this.#central), node, `--wait=${waits}`, ...options);
   }
 }
 

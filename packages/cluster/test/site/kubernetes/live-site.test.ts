@@ -60,6 +60,11 @@ function fitted(workloads: Partial<Workloads> = {}, pods = RUNNING, file: object
   return { ...live, commands: [...stopAll, ...startAll, ...freeze, ...thaw, ...own].map((words) => words.join(" ")) };
 }
 
+test("only a stop of all members shortens the time that their pods get to end", () => {
+  const { commands, profile } = fitted();
+  expect(commands.filter((line) => line.includes("--grace-period=5"))).toEqual([profile.stopAll.at(-1)?.join(" ")]);
+});
+
 test("no command changes a label or a replica count, and each goes to the same cluster", () => {
   const { commands } = fitted();
   expect(commands.filter((line) => / (label|scale|patch) /.test(line))).toEqual([]);
