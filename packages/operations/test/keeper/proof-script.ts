@@ -1,8 +1,4 @@
-/**
- * `npm run proof:keeper [-- SCHEDULES]`: prints the tables of docs/verification.md. Fails if the keeper does new harm, or its rivals
- * do none. After Ctrl-C, it prints those of the schedules so far.
- */
-import { setImmediate } from "node:timers/promises";
+/** `npm run proof:keeper [-- SCHEDULES]`: prints the tables of docs/verification.md. Fails if the keeper does new harm, or its rivals do none. */
 import { CONTENDERS, compare, EXPLAINED, harmedIn, type Tally } from "./compare.ts";
 
 const wanted = Number(process.argv[2] ?? 10_000);
@@ -33,21 +29,14 @@ const DEEDS: Readonly<Record<Exclude<keyof Tally, keyof typeof DIFFERENCES>, str
   finishedRebuild: "… and the cluster is whole at the end",
 };
 
-let isInterrupted = false;
-process.once("SIGINT", () => {
-  isInterrupted = true;
-});
 const tally = compare([], CONTENDERS);
-let count = 0;
-while (count < wanted && !isInterrupted) {
-  count++;
+for (let count = 1; count <= wanted; count++) {
   const one = compare<string>([count], count <= RIVALS_MAX ? CONTENDERS : { keeper: CONTENDERS.keeper });
   for (const [name, found] of Object.entries(one))
     for (const [measure, seeds] of Object.entries(found))
       tally[name as keyof typeof tally][measure as keyof Tally].push(...seeds);
   if (harmedIn(one["keeper"]!).length > 0) console.error(`schedule ${count} ends worse`);
   if (count % 500 === 0) console.error(`${count} of ${wanted} schedules are done`);
-  await setImmediate();
 }
 
 const number = (value: number): string => value.toLocaleString("en");
@@ -59,7 +48,7 @@ function printRows(titles: Partial<Record<keyof Tally, string>>, columns: readon
 }
 
 const { keeper } = tally;
-const [all, first] = [number(count), number(Math.min(count, RIVALS_MAX))];
+const [all, first] = [number(wanted), number(Math.min(wanted, RIVALS_MAX))];
 console.log(
   `| schedules in which | \`ovnha keep\`, of ${all} | checker that deletes, of ${first} | checker that stops, of ${first} |`,
 );
@@ -73,4 +62,4 @@ console.log(
 console.log(`It prolonged an outage in: ${keeper.longerOutage.join(", ") || "none"}`);
 const isSensitive = tally.count.destroyed.length > 0 && tally.leader.longerOutage.length > 0;
 const hasUsedRights = keeper.contained.length > 0 && keeper.rebuilt.length > 0;
-process.exitCode = harmed.length === 0 && isSensitive && hasUsedRights && !isInterrupted ? 0 : 1;
+process.exitCode = harmed.length === 0 && isSensitive && hasUsedRights ? 0 : 1;
