@@ -32,6 +32,6 @@ export async function flowsOn(node: Machine): Promise<string[]> {
   const pid = textOf(node.livePath("/run/openvswitch/ovs-vswitchd.pid")).trim();
   const socket = `unix:${node.livePath(`/run/openvswitch/ovs-vswitchd.${pid}.ctl`)}`;
   const dump = String(await rawCall(socket, "bridge/dump-flows", ["br-int"]));
-  const flows = [...dump.matchAll(/^(?:table_id=(\d+), )?duration=.*? priority=(\d+)/gm)];
+  const flows = [...dump.matchAll(/(?:table_id=(\d+), )?duration=.*? priority=(\d+)/g)];
   return [...new Set(flows.map(([, table = "0", priority]) => `table ${table} priority ${priority}`))];
 }
