@@ -20,7 +20,7 @@ export type Alarm = {
   readonly make: (lab: Lab) => unknown;
 };
 
-/** They can be made together: each database keeps its quorum. */
+/** They can be made together: only m2 loses its servers, so each database keeps its quorum. */
 export const ALARMS: readonly Alarm[] = [
   {
     fault: "a killed member",
@@ -33,7 +33,7 @@ export const ALARMS: readonly Alarm[] = [
     labels: 'alertname="OvnClusterFileMissing", database="OVN_Southbound"',
     command: "ovnha recover",
     async make(lab) {
-      const server = lab.server("m3", "sb");
+      const server = lab.server("m2", "sb");
       await server.service("crash");
       rmSync(server.host.path(server.file));
     },
@@ -46,7 +46,7 @@ export const ALARMS: readonly Alarm[] = [
   },
   {
     fault: "a full disk",
-    labels: 'alertname="OvnClusterDiskFull", severity="critical", database="OVN_Southbound"',
+    labels: 'alertname="OvnClusterDiskFull", severity="critical", database="OVN_Northbound"',
     command: "ovnha doctor",
     make: (lab) => lab.member("m2").fillDisk(),
   },
