@@ -1,4 +1,4 @@
-/** Outages with nobody at the keyboard. The chart is installed and removed as docs/operate/install.md says. */
+/** Outages in which nobody types a command. The chart is installed and removed as docs/operate/install.md says. */
 import { readdirSync } from "node:fs";
 import { recordsBelow } from "../lab/oracle/evidence.ts";
 import { succeeded } from "../lab/hub.ts";
