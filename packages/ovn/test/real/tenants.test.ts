@@ -178,10 +178,12 @@ describe.skipIf(realOvs() === "skip")("with ovn-northd", () => {
     for (const tag_request of [100, undefined, 200, 0]) {
       const ports = [{ name: "uplink", type: "localnet", options: { network_name: "phys" }, tag_request }];
       await ovn.nb.apply({ owner: "me", Logical_Switch: [{ name: "sw", ports }] }, SYNC);
-      await waitFor(async () => (await ovn.nb.select("Logical_Switch_Port"))[0]?.tag === (tag_request || undefined), {
-        what: "the tag",
+      // ovn-northd tags a new port in its second pass, which writes `sb_cfg` and Northbound's tag before Southbound's.
+      await waitFor(async () => (await sb.select("Port_Binding"))[0]?.tag === (tag_request || undefined), {
+        what: "the tag in Southbound",
       });
-      expect((await sb.select("Port_Binding"))[0]?.tag).toBe(tag_request || undefined);
+      await ovn.nbctl("--wait=sb", "sync");
+      expect((await ovn.nb.select("Logical_Switch_Port"))[0]?.tag).toBe(tag_request || undefined);
     }
   });
 
