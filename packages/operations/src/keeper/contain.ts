@@ -25,14 +25,10 @@ export function proposeContainment(
   return hasContained ? proposeResume(site, facts, decisions) : [];
 }
 
-/** A recovery goes by sizes, and shows its plan to a person. A young site can be smaller than an accident that clients have filled. */
-export function doubtAboutAccident(decision: Decision, { history, clusters, rows }: RecoveryFacts): string | undefined {
-  const { key, database, clusterId = "", accidental = [] } = decision;
-  const remembered = accidental.find((id) => id === history?.databases[database]?.clusterId);
-  if (remembered !== undefined) return `this keeper knows cluster ${remembered.slice(0, 8)} as the site's own`;
-  const bornMs = (id: string): number => clusters?.nb?.[id]?.bornMs ?? Number.NaN;
-  const older = accidental.find((id) => key === "nb" && rows?.nb?.[id] !== 0 && bornMs(id) < bornMs(clusterId));
-  return older && `the smaller cluster, ${older.slice(0, 8)}, is the older one, and may be the site's own`;
+/** A person who reads the plan of a recovery may overrule what this machine remembers. A keeper may not. */
+export function doubtAboutAccident({ database, accidental }: Decision, { history }: RecoveryFacts): string | undefined {
+  const remembered = accidental?.find((id) => id === history?.databases[database]?.clusterId);
+  return remembered && `this keeper knows cluster ${remembered.slice(0, 8)} as the site's own`;
 }
 
 function running({ givenUp = [] }: Decision): Server[] {

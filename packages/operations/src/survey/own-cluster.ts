@@ -80,14 +80,23 @@ function isAccident(id: string, real: string, candidates: Candidates): boolean {
   if (!isYoung || !hasTakenPlaces(id, real, candidates)) return false;
   // An old backup may be of an earlier installation on the same hosts.
   if (!clustersOf(servers).has(real) && facts.bornMs - lastSeenMs(real, candidates) > YOUNG_MS) return false;
+  if (isBeingGivenUp(id, real, candidates)) return true;
+  if (isOlder(id, real, candidates)) return false;
   // Every chassis registers with a new Southbound, and ovn-northd fills it, so its size says little. One that an undo has
   // put back is not new.
   if (key === "sb" && (realWorks || isDerivedFromAccident) && !lineage.wasPutBack(id, real)) return true;
-  if (isBeingGivenUp(id, real, candidates)) return true;
   const size = (of: string): number | undefined =>
     key === "nb" ? evidence.rows?.nb?.[of] : familyRows(of, candidates);
   const [own, others] = [size(id), size(real) ?? familyRows(real, candidates)];
   return own !== undefined && others !== undefined && others > 0 && own <= others * SMALL_PART;
+}
+
+/** A young site can be smaller than an accident that clients have filled. Only a rebuild makes the real cluster the newer one. */
+function isOlder(id: string, real: string, { key, lineage, evidence }: Candidates): boolean {
+  const [own, other] = [evidence.clusters?.[key]?.[id], evidence.clusters?.[key]?.[real]];
+  const rows = key === "nb" ? evidence.rows?.nb?.[id] : own?.totalRows;
+  if (rows === 0 || other?.began === "with rows" || lineage.wasChosen(real)) return false;
+  return own?.bornMs !== undefined && other?.bornMs !== undefined && own.bornMs < other.bornMs;
 }
 
 /** Whether a plan of the last day had begun to give the cluster up. Clients have gone on writing to it since. */

@@ -95,8 +95,10 @@ describe("contain", () => {
     };
     // m3 had joined the accident, until its disk was mounted.
     const mounted = (state: State) => state.cluster(OTHER, [1, 2, 3]).set(3, new State(3, state.database).members[2]!);
-    expect(last(mounted, outgrown).text).toContain("as the site's own");
-    expect(last(mounted, { ...outgrown, history: undefined }).text).toContain("is the older one");
+    const unborn = both({ ...outgrown.clusters.nb, [OTHER]: { ...young, totalRows: 900, bornMs: undefined } });
+    expect(last(mounted, { ...outgrown, clusters: unborn }).text).toContain("as the site's own");
+    for (const more of [outgrown, { ...outgrown, history: undefined }])
+      expect(last(mounted, more).state).toBe("needs-person");
   });
 
   test("changes nothing while a host cannot be reached", () => {

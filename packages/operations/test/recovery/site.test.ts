@@ -54,6 +54,18 @@ describe("a cluster that was born from wiped disks", () => {
     expect(planned.questions[0]?.flags).toEqual(["--accept", "second-cluster"]);
   });
 
+  it.each([CLUSTER, OTHER, undefined])("does not replace a young site that it has outgrown (known: %s)", (known) => {
+    const young = { totalRows: 40, bornMs: -60_000, began: "empty", lastWriteMs: 0, written: [] } as const;
+    const rows = { [CLUSTER]: 40, [OTHER]: 900 };
+    const clusters = { [CLUSTER]: young, [OTHER]: { ...young, totalRows: 900, bornMs: 0 } };
+    // m3 had joined the accident, until its disk was mounted.
+    const mounted = (state: State) => state.cluster(OTHER, [1, 2, 3]).set(3, new State(3, state.database).members[2]!);
+    const more = { rows: { nb: rows, sb: rows }, clusters: { nb: clusters, sb: clusters } };
+    const planned = plan(surveyOf(mounted, { ...more, history: known && remembers(known) }));
+    expect([planned.accidental, planned.losses]).toEqual([undefined, []]);
+    expect(planned.questions[0]?.code).toBe("SECOND_CLUSTER");
+  });
+
   it("keeps Southbound as it is while Northbound is open, also if only Southbound is asked for", () => {
     const observation = observed(new State(3, NB).cluster(OTHER, [1]), new State(3, SB).with("wiped", 1, 2));
     const hosts = { ...hostsOf(site, observation), northd: RUNNING };
