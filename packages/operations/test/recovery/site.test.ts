@@ -61,7 +61,7 @@ describe("a cluster that was born from wiped disks", () => {
     // m3 had joined the accident, until its disk was mounted.
     const mounted = (state: State) => state.cluster(OTHER, [1, 2, 3]).set(3, new State(3, state.database).members[2]!);
     const more = { rows: { nb: rows, sb: rows }, clusters: { nb: clusters, sb: clusters } };
-    const planned = plan(surveyOf(mounted, { ...more, history: known && remembers(known) }));
+    const planned = plan(surveyOf(mounted, { ...more, history: known === undefined ? undefined : remembers(known) }));
     expect([planned.accidental, planned.losses]).toEqual([undefined, []]);
     expect(planned.questions[0]?.code).toBe("SECOND_CLUSTER");
   });
