@@ -1,9 +1,10 @@
-# find-site.sh NAMESPACE FOLDER: writes FOLDER/site.yaml from the workloads of Kube-OVN and from /run/settings/keeper.
+# find-site.sh NAMESPACE FOLDER [addresses]: writes FOLDER/site.yaml from the workloads of Kube-OVN and from /run/settings/keeper.
+# With "addresses", a member's node may be unknown: backups must go on after the node of a dead member was deleted.
 set -eu
 cd "$2"
 # This runs again after a reboot, which may be in an outage. The keeper must then not wait for a search that can fail.
 [ ! -s site.yaml ] || exec echo "The site file of this pod's first start stays."
-if ! ovnha init --print --namespace "$1" >found.yaml || grep -A 9 '^# To be completed' found.yaml; then
+if ! ovnha init --print --namespace "$1" >found.yaml || { grep -A 9 '^# To be completed' found.yaml && [ "${3-}" != addresses ]; }; then
   echo "Kube-OVN was not found completely in the namespace $1, for the reason above." >&2
   exit 1
 fi

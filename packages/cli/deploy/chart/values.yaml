@@ -35,7 +35,12 @@ state:
 # Drains of the masters wait until the databases can spare a member.
 gate:
   enabled: false
+  # The replicas of ovn-central.
   members: 3
+
+exporter:
+  # Needed if the first address of the nodes is one of IPv6. It then listens on both families.
+  ipv6: false
 
 # Objects for the Prometheus Operator.
 prometheus:

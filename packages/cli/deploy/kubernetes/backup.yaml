@@ -4,7 +4,7 @@ apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
   name: ovn-backups
-  namespace: kube-system
+  namespace: "kube-system"
   annotations: { helm.sh/resource-policy: keep }
 spec:
   accessModes: [ReadWriteOnce]
@@ -14,7 +14,7 @@ spec:
 # A backup of both databases every night. It uses the client ports.
 apiVersion: batch/v1
 kind: CronJob
-metadata: { name: ovnha-backup, namespace: kube-system }
+metadata: { name: ovnha-backup, namespace: "kube-system" }
 spec:
   schedule: "17 2 * * *"
   # Two at a time would only compete for the disk.
@@ -57,7 +57,7 @@ spec:
           initContainers:
             - name: take
               args: [backup, take, --gzip]
-              image: registry.example/ovnha:0.2.0
+              image: "registry.example/ovnha:0.2.0"
               imagePullPolicy: IfNotPresent
               resources:
                 requests: { cpu: 100m, memory: 256Mi }
@@ -74,7 +74,7 @@ spec:
           containers:
             - name: rotate
               args: [backup, rotate, --keep, "daily=7,weekly=4,monthly=12", --yes]
-              image: registry.example/ovnha:0.2.0
+              image: "registry.example/ovnha:0.2.0"
               imagePullPolicy: IfNotPresent
               resources:
                 requests: { cpu: 100m, memory: 256Mi }
@@ -85,7 +85,7 @@ spec:
                 capabilities: { drop: [ALL] }
               volumeMounts: *mounts
           volumes:
-            - { name: site, configMap: { name: ovnha } }
+            - { name: site, configMap: { name: "ovnha" } }
             - { name: tls, secret: { secretName: kube-ovn-tls, optional: true } }
-            - { name: backups, persistentVolumeClaim: { claimName: ovn-backups } }
+            - { name: backups, persistentVolumeClaim: { claimName: "ovn-backups" } }
             - { name: scratch, emptyDir: { sizeLimit: 4Gi } }

@@ -4,7 +4,7 @@
 # the database pods and one more pod, which is ready only while the gate is open. A ready member is evicted only if all are ready.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
-metadata: { name: ovnha-gate, namespace: kube-system }
+metadata: { name: ovnha-gate, namespace: "kube-system" }
 spec:
   # The number of members.
   minAvailable: 3
@@ -23,11 +23,11 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata: { name: ovnha-gate }
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: ovnha-gate }
-subjects: [{ kind: ServiceAccount, name: ovnha, namespace: kube-system }]
+subjects: [{ kind: ServiceAccount, name: ovnha, namespace: "kube-system" }]
 ---
 apiVersion: apps/v1
 kind: Deployment
-metadata: { name: ovnha-gate, namespace: kube-system }
+metadata: { name: ovnha-gate, namespace: "kube-system" }
 spec:
   # A second pod would count as a member.
   replicas: 1
@@ -61,7 +61,7 @@ spec:
             periodSeconds: 30
             timeoutSeconds: 120
             failureThreshold: 1
-          image: registry.example/ovnha:0.2.0
+          image: "registry.example/ovnha:0.2.0"
           imagePullPolicy: IfNotPresent
           resources:
             requests: { cpu: 100m, memory: 256Mi }
@@ -76,7 +76,7 @@ spec:
             - { name: ssh, mountPath: /home/node/.ssh, readOnly: true }
             - { name: scratch, mountPath: /tmp }
       volumes:
-        - { name: site, configMap: { name: ovnha } }
+        - { name: site, configMap: { name: "ovnha" } }
         - { name: tls, secret: { secretName: kube-ovn-tls, optional: true } }
         - { name: ssh, secret: { secretName: ovnha-ssh, optional: true } }
         - { name: scratch, emptyDir: { sizeLimit: 1Gi } }

@@ -1,22 +1,24 @@
 # Generated from ../chart.
 apiVersion: v1
 kind: ServiceAccount
-metadata: { name: ovnha, namespace: kube-system }
+metadata: { name: ovnha, namespace: "kube-system" }
 ---
 # What the exporter, the gate and a keeper that only proposes need: to find the database pods, and to run commands in them.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
-metadata: { name: ovnha, namespace: kube-system }
+metadata: { name: ovnha, namespace: "kube-system" }
 rules:
   - { apiGroups: [""], resources: [pods], verbs: [get, list] }
   # "get" is for kubectl exec over WebSockets.
   - { apiGroups: [""], resources: [pods/exec], verbs: [get, create] }
+  # The last lines of a database container that is down say why it is. No admission policy can limit this to those pods.
+  - { apiGroups: [""], resources: [pods/log], verbs: [get] }
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
-metadata: { name: ovnha, namespace: kube-system }
+metadata: { name: ovnha, namespace: "kube-system" }
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: ovnha }
-subjects: [{ kind: ServiceAccount, name: ovnha, namespace: kube-system }]
+subjects: [{ kind: ServiceAccount, name: ovnha, namespace: "kube-system" }]
 ---
 # A role cannot select pods by a part of their name, and kube-system also has etcd and the API server. Needs Kubernetes 1.30.
 apiVersion: admissionregistration.k8s.io/v1

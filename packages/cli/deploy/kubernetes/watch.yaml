@@ -3,7 +3,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: ovnha
-  namespace: kube-system
+  namespace: "kube-system"
   labels: { app: ovnha }
 spec:
   clusterIP: None
@@ -13,7 +13,7 @@ spec:
 # The exporter and the keeper. They share a folder, so that the exporter can report the keeper's decisions.
 apiVersion: apps/v1
 kind: Deployment
-metadata: { name: ovnha, namespace: kube-system }
+metadata: { name: ovnha, namespace: "kube-system" }
 spec:
   replicas: 1
   # The port and the volume of the backups can be used by only one pod.
@@ -63,7 +63,7 @@ spec:
             - -ec
             # One file that cannot be changed must not keep the keeper off. Under older profiles of seccomp, chmod -R fails for all.
             - mkdir -p /volume/keeper; find /volume/keeper ! -type l -perm /022 -exec chmod go-w {} + || true
-          image: registry.example/ovnha:0.2.0
+          image: "registry.example/ovnha:0.2.0"
           imagePullPolicy: IfNotPresent
           resources:
             requests: { cpu: 100m, memory: 256Mi }
@@ -77,7 +77,7 @@ spec:
         - name: keeper
           # Each round runs kubectl several times for each member.
           args: [keep, --interval, 20s]
-          image: registry.example/ovnha:0.2.0
+          image: "registry.example/ovnha:0.2.0"
           imagePullPolicy: IfNotPresent
           resources:
             requests: { cpu: 100m, memory: 256Mi }
@@ -100,7 +100,7 @@ spec:
             httpGet: { path: /healthz, port: metrics }
             timeoutSeconds: 10
             failureThreshold: 6
-          image: registry.example/ovnha:0.2.0
+          image: "registry.example/ovnha:0.2.0"
           imagePullPolicy: IfNotPresent
           resources:
             requests: { cpu: 100m, memory: 256Mi }
@@ -111,9 +111,9 @@ spec:
             capabilities: { drop: [ALL] }
           volumeMounts: *mounts
       volumes:
-        - { name: site, configMap: { name: ovnha } }
+        - { name: site, configMap: { name: "ovnha" } }
         - { name: tls, secret: { secretName: kube-ovn-tls, optional: true } }
         - { name: ssh, secret: { secretName: ovnha-ssh, optional: true } }
-        - { name: backups, persistentVolumeClaim: { claimName: ovn-backups } }
+        - { name: backups, persistentVolumeClaim: { claimName: "ovn-backups" } }
         - { name: state, emptyDir: { sizeLimit: 10Gi } }
         - { name: scratch, emptyDir: { sizeLimit: 4Gi } }

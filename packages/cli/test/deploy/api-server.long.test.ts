@@ -1,4 +1,4 @@
-/** The manifests on a real API server, without nodes. Needs etcd, kube-apiserver, kube-controller-manager and kubectl on `PATH`. */
+/** The manifests on a real API server, without nodes. Needs the `PROGRAMS` on `PATH`. */
 import { type ChildProcess, spawnSync } from "node:child_process";
 import { generateKeyPairSync } from "node:crypto";
 import { once } from "node:events";
@@ -8,7 +8,7 @@ import { freePort, removeFolder, startProcess, temporaryFolder, waitFor } from "
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { DEPLOY, PATCH, text } from "./files.ts";
 
-const PROGRAMS = ["etcd", "kube-apiserver", "kube-controller-manager", "kubectl"];
+const PROGRAMS = ["etcd", "kube-apiserver", "kube-controller-manager", "kubectl", "helm"];
 const isInstalled = PROGRAMS.every((name) => spawnSync("sh", ["-c", `command -v ${name}`]).status === 0);
 const AS_OVNHA = "--as=system:serviceaccount:kube-system:ovnha";
 
@@ -115,6 +115,7 @@ describe.skipIf(!isInstalled).sequential("on an API server", { timeout: 120_000 
     // The request was allowed, and went as far as it can without a kubelet.
     expect(kubectl(`${AS_OVNHA} exec ovn-central-master-1 -- true`)).toMatch(/no preferred addresses/);
     must(`${AS_OVNHA} get pods --selector=app=ovn-central --field-selector=spec.nodeName=master-1`);
+    must(`${AS_OVNHA} auth can-i --quiet get pods --subresource=log`);
     for (const right of ["delete pods", "create pods", "get secrets", "patch nodes", "list pods --all-namespaces"])
       expect(kubectl(`${AS_OVNHA} auth can-i --quiet ${right}`), right).toMatch(/^1 /);
   });
@@ -157,6 +158,22 @@ describe.skipIf(!isInstalled).sequential("on an API server", { timeout: 120_000 
     // The pod of the gate must not block the drain of its own node.
     setReady("ovnha-gate-worker", false);
     expect(evict("ovnha-gate-worker")).toMatch(/^0 /);
+  });
+
+  test("helm refuses a namespace without ovn-central, and a gate for another number of members", () => {
+    const install = (values: string): string => {
+      const options = ["--namespace=ovn", "--dry-run=server", "--take-ownership", `--set=image=none,${values}`];
+      const args = ["install", "ovnha", join(DEPLOY, "chart"), `--kubeconfig=${inside("config")}`, ...options];
+      const { status, stderr } = spawnSync("helm", args, { env: { ...process.env, HOME: folder }, timeout: 60_000 });
+      return `${status} ${stderr}`;
+    };
+    must("create namespace ovn");
+    expect(install("gate.enabled=false")).toMatch(/^1 .*the namespace ovn has no Deployment ovn-central/s);
+    expect(install("gate.enabled=true,backups.atInstall=false")).toMatch(/^0 /);
+    must("create deployment ovn-central --namespace=ovn --image=none --replicas=5");
+    expect(install("gate.enabled=false")).toMatch(/^0 /);
+    expect(install("gate.enabled=true")).toMatch(/^1 .*--set gate.members=5/s);
+    expect(install("gate.enabled=true,gate.members=5")).toMatch(/^0 /);
   });
 
   test("the patch fits a Deployment with the volumes of ovn-central", () => {

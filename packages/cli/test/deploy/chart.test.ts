@@ -1,6 +1,6 @@
 /** The chart, as Helm renders it. With OVNHA_UPDATE=1, this writes the manifests, and the chart's schema of the key `keeper`. */
 import { execFileSync, spawnSync } from "node:child_process";
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseSite } from "@ovnha/cluster";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
@@ -68,8 +68,29 @@ describe.skipIf(!HAS_HELM)("with Helm", { timeout: 60_000 }, () => {
     const objects = objectsOf(render(values, `--set-file=prometheus.rules=${RULES}`, "--namespace=ovn"));
     for (const each of objects) if (!each.apiVersion.startsWith("monitoring.")) checkSchema(each);
     const { metadata, spec } = objects.find(({ kind }) => kind === "PrometheusRule");
+    const absent = spec.groups.pop();
     expect([metadata.labels, spec]).toEqual([{ release: "a" }, parse(text(RULES))]);
+    expect(absent.rules).toMatchObject([{ expr: 'absent(up{job="ovnha", namespace="ovn"})' }]);
     expect(JSON.stringify(objects)).not.toContain("kube-system");
+  });
+
+  test("names that look like numbers or truth values stay text", () => {
+    const names = "--set-string=backups.existingClaim=2026,siteConfigMap=true";
+    for (const each of objectsOf(render(["keeper.may={rebuild}", "gate.enabled=true"], names, "--namespace=1")))
+      checkSchema(each);
+  });
+
+  test("values that the program accepts are not refused", () => {
+    const retired = "keeper.retired={10.0.0.3,fd00::3,m-3.example}";
+    const keep = "backups.keep=last=1\\, within=30d\\,size=5G";
+    const all = render([retired, keep, "keeper.webhook=https://a:b@c.example/d", "exporter.ipv6=true"]);
+    expect(all).toContain('--listen, "[::]:9476"');
+  });
+
+  test("only the backups go on without the name of a member's node", () => {
+    const objects = objectsOf(render(["gate.enabled=true"]));
+    const lenient = objects.filter((each) => JSON.stringify(each).includes('"/etc/ovnha","addresses"]'));
+    expect(lenient.map(({ kind }) => kind)).toEqual(["CronJob", "Job"]);
   });
 
   test("the keeper starts and stays on a node without a network, from the image that is there", () => {
@@ -95,6 +116,10 @@ describe.skipIf(!HAS_HELM)("with Helm", { timeout: 60_000 }, () => {
     ["image=", /--set image=REGISTRY/],
     ["keeper.may={rebild}", /keeper\/may\/0.*'rejoin'/],
     ["keeper.evidence=60", /'evidence' not allowed/],
+    ["keeper.alertmanager=alertmanager:9093", /keeper.alertmanager must begin with http/],
+    ["keeper.retired={10.0.0.3:6643}", /keeper.retired has "10.0.0.3:6643"/],
+    ["keeper=null", /missing property 'keeper'/],
+    ["backups.keep=dayly=7", /backups.keep has "dayly=7"/],
     ["gate.enable=true", /'enable' not allowed/],
     ["prometheus.rules=true", /prometheus\/rules/],
     [`prometheus.rules=${RULES}`, /--set-file/],
@@ -107,15 +132,17 @@ test("a start writes the site file, but only of the whole site, and a reboot kee
   const folder = temporaryFolder();
   onTestFinished(() => removeFolder(folder));
   const path = join(folder, "site.yaml");
-  const start = (found: string, code: number = 0): number | null => {
+  const start = (found: string, code: number = 0, ...mode: readonly string[]): number | null => {
     writeFileSync(join(folder, "ovnha"), `#!/bin/sh\nprintf %s "$FOUND"; exit ${code}\n`, { mode: 0o755 });
     const env = { PATH: `${folder}:${process.env["PATH"]}`, FOUND: found };
-    return spawnSync("sh", [join(DEPLOY, "chart/find-site.sh"), "kube-system", folder], { env }).status;
+    return spawnSync("sh", [join(DEPLOY, "chart/find-site.sh"), "kube-system", folder, ...mode], { env }).status;
   };
   const site = (name: string): string =>
     `profile: kube-ovn\nmembers: [{ name: ${name}, address: 10.0.0.1 }]\ntls: {}\n`;
   const partial = `# To be completed:\n${site("unknown")}`;
   expect([start("", 3), start(partial), existsSync(path)]).toEqual([1, 1, false]);
+  expect([start("", 3, "addresses"), start(partial, 0, "addresses"), existsSync(path)]).toEqual([1, 0, true]);
+  rmSync(path);
   expect([start(site("first")), start(site("second")), start("", 3), start(partial)]).toEqual([0, 0, 0, 0]);
   expect(parseSite(readFileSync(path, "utf8"), path)).toMatchObject({
     members: [{ name: "first" }],

@@ -17,6 +17,9 @@ import { runOvnha } from "../../src/program.ts";
 import { fakeTerminal } from "../support/terminal.ts";
 import { containersOf, linesOf, PATCH, rightsIn, SERVICES } from "./files.ts";
 
+/** The output of a container is read only while it is down. */
+const FOR_A_CRASH = "get pods/log";
+
 /** What kubectl needs for a call. `api-server.long.test.ts` compares the roles with a real API server. */
 function needsOf(call: string): string[] {
   if (/^get pods --all-namespaces /.test(call)) return ["list pods everywhere"];
@@ -125,12 +128,12 @@ describe.skipIf(realOvs() === "skip").sequential("the command lines of deploy/",
 
   test("exporter and keeper need exactly the rights of rights.yaml", async () => {
     await runFile("watch.yaml");
-    expect(needed()).toEqual(new Set(rightsIn("rights.yaml")));
+    expect(needed().add(FOR_A_CRASH)).toEqual(new Set(rightsIn("rights.yaml")));
   });
 
   test("the gate needs exactly those of drain-gate.yaml too", async () => {
     await runFile("drain-gate.yaml");
-    expect(needed()).toEqual(new Set(rightsIn("rights.yaml", "drain-gate.yaml")));
+    expect(needed().add(FOR_A_CRASH)).toEqual(new Set(rightsIn("rights.yaml", "drain-gate.yaml")));
   });
 
   test.for([

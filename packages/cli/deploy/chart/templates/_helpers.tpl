@@ -48,7 +48,7 @@ tolerations:
 
 {{- /* The fields that the containers have in common. With the tag "latest", the default would need the registry after each reboot. */}}
 {{- define "ovnha.container" -}}
-image: {{ include "ovnha.image" . }}
+image: {{ include "ovnha.image" . | quote }}
 imagePullPolicy: IfNotPresent
 resources:
   requests: { cpu: 100m, memory: 256Mi }
@@ -61,7 +61,7 @@ securityContext:
 
 {{- define "ovnha.siteVolume" -}}
 {{ if .Values.siteConfigMap -}}
-- { name: site, configMap: { name: {{ .Values.siteConfigMap }} } }
+- { name: site, configMap: { name: {{ quote .Values.siteConfigMap }} } }
 {{- else -}}
 - { name: site, emptyDir: { sizeLimit: 1Mi } }
 {{- end }}
@@ -75,7 +75,7 @@ securityContext:
 {{- define "ovnha.findSite" -}}
 - name: find-site
   {{- include "ovnha.container" . | nindent 2 }}
-  command: [sh, -c, {{ .Files.Get "find-site.sh" | toJson }}, find-site, {{ quote .Release.Namespace }}, /etc/ovnha]
+  command: [sh, -c, {{ .Files.Get "find-site.sh" | toJson }}, find-site, {{ quote .Release.Namespace }}, /etc/ovnha{{ if .isForBackups }}, addresses{{ end }}]
   volumeMounts:
     - { name: site, mountPath: /etc/ovnha }
     - { name: scratch, mountPath: /tmp }
@@ -104,7 +104,7 @@ template:
     # The containers run one after the other; rotation begins when a new backup is whole, and only then.
     initContainers:
       {{- if not .Values.siteConfigMap }}
-      {{- include "ovnha.findSite" . | nindent 6 }}
+      {{- include "ovnha.findSite" (dict "Values" .Values "Files" .Files "Release" .Release "isForBackups" true) | nindent 6 }}
           - { name: token, mountPath: /var/run/secrets/kubernetes.io/serviceaccount, readOnly: true }
       {{- end }}
       - name: take
@@ -123,7 +123,7 @@ template:
     volumes:
       {{- include "ovnha.siteVolume" . | nindent 6 }}
       - { name: tls, secret: { secretName: kube-ovn-tls, optional: true } }
-      - { name: backups, persistentVolumeClaim: { claimName: {{ include "ovnha.backupClaim" . }} } }
+      - { name: backups, persistentVolumeClaim: { claimName: {{ include "ovnha.backupClaim" . | quote }} } }
       - { name: scratch, emptyDir: { sizeLimit: 4Gi } }
       {{- if not .Values.siteConfigMap }}
       # Only the container that finds the site has the token.

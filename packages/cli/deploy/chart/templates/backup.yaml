@@ -4,7 +4,7 @@ apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
   name: ovn-backups
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ quote .Release.Namespace }}
   annotations: { helm.sh/resource-policy: keep }
 spec:
   {{- with .Values.backups.storageClass }}
@@ -18,7 +18,7 @@ spec:
 # A backup of both databases every night. It uses the client ports.
 apiVersion: batch/v1
 kind: CronJob
-metadata: { name: ovnha-backup, namespace: {{ .Release.Namespace }} }
+metadata: { name: ovnha-backup, namespace: {{ quote .Release.Namespace }} }
 spec:
   schedule: {{ quote .Values.backups.schedule }}
   # Two at a time would only compete for the disk.
@@ -35,7 +35,7 @@ apiVersion: batch/v1
 kind: Job
 metadata:
   name: ovnha-first-backup
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ quote .Release.Namespace }}
   annotations: { helm.sh/hook: post-install, helm.sh/hook-delete-policy: "before-hook-creation,hook-succeeded" }
 spec:
   # Helm leaves a Job that has failed, so that its log can be read.

@@ -3,7 +3,7 @@
 # the database pods and one more pod, which is ready only while the gate is open. A ready member is evicted only if all are ready.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
-metadata: { name: ovnha-gate, namespace: {{ .Release.Namespace }} }
+metadata: { name: ovnha-gate, namespace: {{ quote .Release.Namespace }} }
 spec:
   # The number of members.
   minAvailable: {{ .Values.gate.members }}
@@ -13,7 +13,7 @@ spec:
 ---
 apiVersion: apps/v1
 kind: Deployment
-metadata: { name: ovnha-gate, namespace: {{ .Release.Namespace }} }
+metadata: { name: ovnha-gate, namespace: {{ quote .Release.Namespace }} }
 spec:
   # A second pod would count as a member.
   replicas: 1
@@ -65,5 +65,5 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata: { name: ovnha-gate }
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: ovnha-gate }
-subjects: [{ kind: ServiceAccount, name: ovnha, namespace: {{ .Release.Namespace }} }]
+subjects: [{ kind: ServiceAccount, name: ovnha, namespace: {{ quote .Release.Namespace }} }]
 {{- end }}

@@ -2,7 +2,7 @@
 # The addresses of receivers often contain a password.
 apiVersion: v1
 kind: Secret
-metadata: { name: ovnha-settings, namespace: {{ .Release.Namespace }} }
+metadata: { name: ovnha-settings, namespace: {{ quote .Release.Namespace }} }
 data:
   keeper: {{ printf "keeper: %s\n" (toJson .Values.keeper) | b64enc }}
 ---
@@ -17,5 +17,5 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata: { name: ovnha-find-site }
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: ovnha-find-site }
-subjects: [{ kind: ServiceAccount, name: ovnha, namespace: {{ .Release.Namespace }} }]
+subjects: [{ kind: ServiceAccount, name: ovnha, namespace: {{ quote .Release.Namespace }} }]
 {{- end }}

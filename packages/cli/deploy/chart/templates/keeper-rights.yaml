@@ -3,7 +3,7 @@
 # Whoever can create such a Job can become root on any node; see SECURITY.md.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
-metadata: { name: ovnha-keeper, namespace: {{ .Release.Namespace }} }
+metadata: { name: ovnha-keeper, namespace: {{ quote .Release.Namespace }} }
 rules:
   # kubectl delete watches until the pod is gone. The policy in rights.yaml limits deletions by the name of the pod.
   - { apiGroups: [""], resources: [pods], verbs: [create, delete, watch] }
@@ -12,9 +12,9 @@ rules:
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
-metadata: { name: ovnha-keeper, namespace: {{ .Release.Namespace }} }
+metadata: { name: ovnha-keeper, namespace: {{ quote .Release.Namespace }} }
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: ovnha-keeper }
-subjects: [{ kind: ServiceAccount, name: ovnha, namespace: {{ .Release.Namespace }} }]
+subjects: [{ kind: ServiceAccount, name: ovnha, namespace: {{ quote .Release.Namespace }} }]
 ---
 # This guards against mistakes. It does not limit what those pods can do.
 apiVersion: admissionregistration.k8s.io/v1

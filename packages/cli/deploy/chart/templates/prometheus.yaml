@@ -1,18 +1,33 @@
 {{- if .Values.prometheus.serviceMonitor }}
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
-metadata: { name: ovnha, namespace: {{ .Release.Namespace }}, labels: {{ toJson .Values.prometheus.labels }} }
+metadata: { name: ovnha, namespace: {{ quote .Release.Namespace }}, labels: {{ toJson .Values.prometheus.labels }} }
 spec:
   selector:
     matchLabels: { app: ovnha }
   endpoints: [{ port: metrics, interval: 10s }]
 {{- end }}
 {{- if .Values.prometheus.rules }}
-{{- $groups := (fromYaml .Values.prometheus.rules).groups }}
+{{- $groups := (fromYaml .Values.prometheus.rules).groups | required "prometheus.rules must be the text of a rule file; give it with --set-file" }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
-metadata: { name: ovnha, namespace: {{ .Release.Namespace }}, labels: {{ toJson .Values.prometheus.labels }} }
+metadata: { name: ovnha, namespace: {{ quote .Release.Namespace }}, labels: {{ toJson .Values.prometheus.labels }} }
 spec:
-  groups: {{ required "prometheus.rules must be the text of a rule file; give it with --set-file" $groups | toJson }}
+  groups:
+    {{- range $groups }}
+    - {{ toJson . }}
+    {{- end }}
+    {{- if .Values.prometheus.serviceMonitor }}
+    # A pod that waits for a node is no target of Prometheus, so the rule for a target that is down says nothing.
+    - name: ovnha-pod
+      rules:
+        - alert: OvnExporterDown
+          expr: absent(up{job="ovnha", namespace="{{ .Release.Namespace }}"})
+          for: 2m
+          labels: { severity: warning, command: "kubectl describe pods --namespace {{ .Release.Namespace }} --selector app=ovnha" }
+          annotations:
+            summary: The pod of the exporter and the keeper does not run
+            description: No other alert of ovnha can fire, and no backup is taken.
+    {{- end }}
 {{- end }}

@@ -1,24 +1,26 @@
 apiVersion: v1
 kind: ServiceAccount
-metadata: { name: ovnha, namespace: {{ .Release.Namespace }} }
+metadata: { name: ovnha, namespace: {{ quote .Release.Namespace }} }
 ---
 # What the exporter, the gate and a keeper that only proposes need: to find the database pods, and to run commands in them.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
-metadata: { name: ovnha, namespace: {{ .Release.Namespace }} }
+metadata: { name: ovnha, namespace: {{ quote .Release.Namespace }} }
 rules:
   - { apiGroups: [""], resources: [pods], verbs: [get, list] }
   # "get" is for kubectl exec over WebSockets.
   - { apiGroups: [""], resources: [pods/exec], verbs: [get, create] }
+  # The last lines of a database container that is down say why it is. No admission policy can limit this to those pods.
+  - { apiGroups: [""], resources: [pods/log], verbs: [get] }
   {{- if not .Values.siteConfigMap }}
   {{- include "ovnha.workloads" . | nindent 2 }}
   {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
-metadata: { name: ovnha, namespace: {{ .Release.Namespace }} }
+metadata: { name: ovnha, namespace: {{ quote .Release.Namespace }} }
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: ovnha }
-subjects: [{ kind: ServiceAccount, name: ovnha, namespace: {{ .Release.Namespace }} }]
+subjects: [{ kind: ServiceAccount, name: ovnha, namespace: {{ quote .Release.Namespace }} }]
 ---
 # A role cannot select pods by a part of their name, and kube-system also has etcd and the API server. Needs Kubernetes 1.30.
 apiVersion: admissionregistration.k8s.io/v1

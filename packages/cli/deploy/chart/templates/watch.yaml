@@ -1,7 +1,7 @@
 # The exporter and the keeper. They share a folder, so that the exporter can report the keeper's decisions.
 apiVersion: apps/v1
 kind: Deployment
-metadata: { name: ovnha, namespace: {{ .Release.Namespace }} }
+metadata: { name: ovnha, namespace: {{ quote .Release.Namespace }} }
 spec:
   replicas: 1
   # The port and the volume of the backups can be used by only one pod.
@@ -60,7 +60,7 @@ spec:
             - { name: state, mountPath: /var/lib/ovnha, subPath: keeper }
             - { name: scratch, mountPath: /tmp }
         - name: exporter
-          args: [metrics, --listen, "0.0.0.0:9476"]
+          args: [metrics, --listen, "{{ if .Values.exporter.ipv6 }}[::]{{ else }}0.0.0.0{{ end }}:9476"]
           ports: [{ name: metrics, containerPort: 9476 }]
           livenessProbe:
             httpGet: { path: /healthz, port: metrics }
@@ -75,7 +75,7 @@ spec:
         {{- end }}
         - { name: tls, secret: { secretName: kube-ovn-tls, optional: true } }
         - { name: ssh, secret: { secretName: ovnha-ssh, optional: true } }
-        - { name: backups, persistentVolumeClaim: { claimName: {{ include "ovnha.backupClaim" . }} } }
+        - { name: backups, persistentVolumeClaim: { claimName: {{ include "ovnha.backupClaim" . | quote }} } }
         {{- if .Values.state.claim }}
         - { name: state, persistentVolumeClaim: { claimName: ovnha-state } }
         {{- else }}
@@ -87,7 +87,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: ovnha
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ quote .Release.Namespace }}
   labels: { app: ovnha }
 spec:
   clusterIP: None
@@ -97,7 +97,7 @@ spec:
 ---
 apiVersion: v1
 kind: PersistentVolumeClaim
-metadata: { name: ovnha-state, namespace: {{ .Release.Namespace }} }
+metadata: { name: ovnha-state, namespace: {{ quote .Release.Namespace }} }
 spec:
   {{- with .Values.state.storageClass }}
   storageClassName: {{ quote . }}

@@ -1,0 +1,33 @@
+{{- /* This makes no object. It refuses what Kubernetes would accept, and what would then fail in a pod or protect nothing. */}}
+
+{{- /* With a site file that is not valid, neither the keeper nor the exporter starts. */}}
+{{- range $key, $url := pick .Values.keeper "webhook" "alertmanager" }}
+{{- if not (regexMatch "(?i)^https?://[^/ ]" $url) }}
+{{- fail (printf "keeper.%s must begin with http:// or https:// and a host" $key) }}
+{{- end }}
+{{- end }}
+{{- range .Values.keeper.retired }}
+{{- if not (regexMatch "(?i)^(unix:.+|[\\w.-]+|[0-9a-f]*:[0-9a-f]*:[0-9a-f:.]*(%.+)?)$" .) }}
+{{- fail (printf "keeper.retired has %q; write a host name or an IP address alone, such as 10.0.0.3" .) }}
+{{- end }}
+{{- end }}
+
+{{- /* Otherwise no backup would be removed, until the volume is full. */}}
+{{- range splitList "," .Values.backups.keep }}
+{{- if not (regexMatch "^((last|hourly|daily|weekly|monthly|yearly)=\\d+|(within|size)=\\d.*)$" (nospace .)) }}
+{{- fail (printf "backups.keep has %q; write rules of \"ovnha backup rotate\", such as daily=7,weekly=4" .) }}
+{{- end }}
+{{- end }}
+
+{{- /* Without a connection, as in "helm template", there is no list, not even an empty one. */}}
+{{- if lookup "apps/v1" "Deployment" .Release.Namespace "" }}
+{{- $central := lookup "apps/v1" "Deployment" .Release.Namespace "ovn-central" }}
+{{- if and (not $central) .Release.IsInstall .Values.backups.atInstall (not .Values.siteConfigMap) }}
+{{- fail (printf "the namespace %s has no Deployment ovn-central; name that of Kube-OVN with --namespace" .Release.Namespace) }}
+{{- end }}
+{{- /* A budget that is too large lets no member go, and one that is too small lets them go while the gate is shut. */}}
+{{- $members := dig "spec" "replicas" 0 $central | int }}
+{{- if and .Values.gate.enabled $members (ne $members (int .Values.gate.members)) }}
+{{- fail (printf "gate.members differs from the replicas of ovn-central; add --set gate.members=%d" $members) }}
+{{- end }}
+{{- end }}
