@@ -15,7 +15,7 @@ import {
   script,
 } from "./host-scripts.ts";
 import { BACKUP, BACKUPS, EXPORTER, guardOf, KEEPER, PROGRAM, REHEARSAL, UNIT_FOLDER } from "./units.ts";
-import { type ProtectionFiles, type UnitSet, unitText } from "./units.ts";
+import { type ProtectionFiles, siteLine, type UnitSet, unitText } from "./units.ts";
 
 type Command = readonly string[];
 
@@ -190,7 +190,7 @@ function arm(facts: InstallFacts, host: ProtectedHost, member: SiteMember): Part
 function startServices(facts: InstallFacts, host: ProtectedHost): ProtectionPlan {
   const { site, decisionFile } = facts;
   const folder = site.backups ?? BACKUPS;
-  const changes = { [BACKUPS]: folder, "[Service]\n": `[Service]\nEnvironment=OVNHA_SITE=${site.path}\n` };
+  const changes = { [BACKUPS]: folder, "[Service]\n": `[Service]\n${siteLine(site.path)}` };
   const start = (set: UnitSet, title: string, proof: Command[], leftovers: Command[] = []): Partial<ProtectionPlan> => {
     const isWorking = set.units.every((unit) => host.active.includes(unit));
     const stop = ["systemctl", "stop", ...set.units];
@@ -214,7 +214,7 @@ function startServices(facts: InstallFacts, host: ProtectedHost): ProtectionPlan
   const backupTitle = `Back up to ${folder} ${hasTimer ? "" : "now and "}nightly; keep only 7 daily, 4 weekly and 12 monthly backups`;
   return joinPlans([
     site.backups === undefined ? nameBackups(site, host) : {},
-    start(KEEPER, "Start the keeper", keeperDecides, [["rm", "-f", decisionFile]]),
+    start(KEEPER, `Start the keeper, which reads ${site.path}`, keeperDecides, [["rm", "-f", decisionFile]]),
     start(BACKUP, backupTitle, hasTimer ? [] : firstBackup),
     start(REHEARSAL, "Rehearse a restore every week, on a scratch server", []),
     start(EXPORTER, "Serve metrics on port 9476 of all addresses, without a password", [

@@ -64,6 +64,11 @@ export function guardOf(site: Site, member: SiteMember, active: readonly string[
 /** The program as one file, and the texts of the files in `deploy/` by their names. */
 export type ProtectionFiles = { readonly program: string; readonly units: Readonly<Record<string, string>> };
 
+/** Returns the line that gives a unit its site file. */
+export function siteLine(path: string): string {
+  return `Environment=OVNHA_SITE=${path}\n`;
+}
+
 /** Returns the text of a unit for a host. It names the program's hash, so a unit of an earlier program is seen to differ. */
 export function unitText(shipped: string, sha256: string, changes: Readonly<Record<string, string>>): string {
   // The header explains an installation by hand.

@@ -71,6 +71,11 @@ describe("the units", () => {
     expect(texts["ovnha-backup.service"]).toContain("\nReadWritePaths=/srv/ovn\n");
   });
 
+  test("read a site file that the plan names, because a machine can have two", () => {
+    const titles = planInstall(factsOf()).steps.map(({ title }) => title);
+    expect(titles).toContain("Start the keeper, which reads /etc/ovnha/other.yaml");
+  });
+
   test.each([
     ["debian", GUARD, "ovn-ovsdb-server-%i.service", "--profile debian --db %i"],
     ["rpm", GUARD, "ovn-db@%i.service", "--profile rpm --db %i"],

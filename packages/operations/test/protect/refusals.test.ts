@@ -71,6 +71,39 @@ describe.sequential("on hosts that answer as given", () => {
     const found = await findUnprotected(site, { memory: new SiteMemory(site, join(folder, "state")) });
     expect(found.some(({ code }) => code === "no-guard")).toBe(isMissing);
   });
+
+  const KEEPER = "active ovnha-keep.service\n";
+  const TIMER = "active ovnha-backup.timer\n";
+  const unitsFor = (file: string): string =>
+    `text:ovnha-keep.service Environment=OVNHA_SITE=${file}\ntext:ovnha-backup.service .\ntext:ovnha-backup.timer .\n`;
+
+  async function unprotected(member: string, here: string, backups?: string): Promise<Record<string, string>> {
+    answer(SYSTEMD + member, SYSTEMD + here);
+    const memory = new SiteMemory(site, join(folder, "state"));
+    // A keeper that was stopped leaves its last decision behind.
+    vi.spyOn(memory, "lastDecision").mockResolvedValue({} as never);
+    const found = await findUnprotected({ ...site, ...(backups && { backups }) }, { memory });
+    return Object.fromEntries(found.map(({ code, text }) => [code, text]));
+  }
+
+  test("a keeper and a timer that were stopped are named with their host", async () => {
+    expect(await unprotected("", unitsFor(path), "/srv")).toMatchObject({
+      "no-keeper": expect.stringMatching(/on this machine\..*\nsystemctl enable --now ovnha-keep.service$/),
+      "no-backups": expect.stringMatching(/\nsystemctl enable --now ovnha-backup.timer$/),
+    });
+    expect((await unprotected(unitsFor(path), "", "/srv"))["no-keeper"]).toContain("does not run on m1");
+  });
+
+  test.each([
+    ["here", ["keeper-rights"], "", unitsFor(path) + KEEPER + TIMER, "/srv"],
+    ["here, written by hand", ["keeper-rights"], "", KEEPER + TIMER, "/srv"],
+    ["here, without a folder", ["no-backups", "keeper-rights"], "", unitsFor(path) + KEEPER + TIMER, undefined],
+    ["here, with another site file", [], "", unitsFor("/etc/other.yaml") + KEEPER + TIMER, "/srv"],
+    ["on a member", [], unitsFor(path) + KEEPER + TIMER, "", undefined],
+    ["on a member, and are stopped here", [], KEEPER + TIMER, unitsFor(path), "/srv"],
+  ])("if the units run %s, this is not protected: %j", async (_, codes, member, here, backups) => {
+    expect(Object.keys(await unprotected(member, here, backups))).toEqual(codes);
+  });
 });
 
 test.skipIf(process.platform !== "linux")(

@@ -1,5 +1,6 @@
 /** What is not protected yet, as far as this machine can know. It is information, and no part of the health. */
-import { databasesOf, type Site } from "@ovnha/cluster/core";
+import { resolve } from "node:path";
+import { databasesOf, HERE, type Site } from "@ovnha/cluster/core";
 import { KEEPER_RIGHTS, kubectlGet } from "@ovnha/cluster/internal";
 import { SiteMemory } from "../../memory/edge/site-memory.ts";
 import { CONTAIN } from "../../keeper/contain.ts";
@@ -7,7 +8,7 @@ import { mayDo } from "../../keeper/proposal.ts";
 import { REBUILD } from "../../keeper/rebuild.ts";
 import { hasNode } from "../host-scripts.ts";
 import type { ProtectedHost } from "../plan.ts";
-import { GUARD_OF_BOTH, guardOf, KEEPER } from "../units.ts";
+import { BACKUP, GUARD_OF_BOTH, guardOf, KEEPER, siteLine, type UnitSet } from "../units.ts";
 import { isForPractice, readHosts } from "./hosts.ts";
 
 export type Unprotected = {
@@ -49,17 +50,45 @@ export async function findUnprotected(site: Site, options: UnprotectedOptions = 
 
   const { hosts } = await readHosts(site, ASK_MS, signal);
   const unarmed = hosts.filter((host) => isUnarmed(site, host)).map(({ name }) => name);
-  const hasKeeper = hasDecided || hosts.some(({ active }) => KEEPER.units.some((unit) => active.includes(unit)));
+  const keepers = hosts.filter((host) => runs(host, KEEPER));
+  const backsUpElsewhere = hosts.some((host) => !host.isHere && runs(host, BACKUP));
+  const stoppedKeeper = findStopped(hosts, KEEPER, "no-keeper");
   const canProtect = hosts.some(({ member, machine }) => member !== undefined && machine !== undefined);
   const found: Unprotected[] = [];
   const add = (code: Unprotected["code"], text: string, without: string): unknown =>
     found.push({ code, text, command: canProtect ? PROTECT : without });
   if (unarmed.length > 0)
     add("no-guard", `No disk guard is armed on ${unarmed.join(", ")}. An empty disk can start a second cluster.`, "");
-  if (site.backups === undefined) add("no-backups", "The site file names no folder in backups.", "");
-  if (!hasKeeper) add("no-keeper", "No keeper was found on this machine or on a member.", "ovnha keep");
+  if (site.backups === undefined && !backsUpElsewhere)
+    add("no-backups", 'The site file has no key "backups", which names the folder for them.', "");
+  else found.push(...findStopped(hosts, BACKUP, "no-backups"));
+  found.push(...stoppedKeeper);
+  if (!hasDecided && keepers.length + stoppedKeeper.length === 0)
+    add("no-keeper", "No keeper was found on this machine or on a member.", "ovnha keep");
+  // This file says nothing about the rights of a keeper that reads another one.
+  const path = resolve(site.path);
+  if (keepers.length > 0 && !keepers.some((host) => keeperReads(host, path))) return found;
   const line = `keeper: { may: [${KEEPER_RIGHTS.join(", ")}] }`;
   return [...found, ...missingRights(site, ` To give it all rights, set this key in ${site.path}:\n${line}`, "")];
+}
+
+function runs({ active }: ProtectedHost, { units }: UnitSet): boolean {
+  return units.every((unit) => active.includes(unit));
+}
+
+/** Names a unit that `protect` has installed, if it runs on no host. */
+function findStopped(hosts: readonly ProtectedHost[], set: UnitSet, code: Unprotected["code"]): Unprotected[] {
+  const host = hosts.find(({ own }) => set.files.every((name) => name in own));
+  if (host === undefined || hosts.some((each) => runs(each, set))) return [];
+  const units = set.units.join(" ");
+  const place = host.name === HERE ? "this machine" : host.name;
+  const text = `${units} does not run on ${place}. To start it, run as root on that host:\nsystemctl enable --now ${units}`;
+  return [{ code, text, command: "" }];
+}
+
+/** A unit that the operator wrote on this machine is taken to read the same file. */
+function keeperReads({ isHere, own }: ProtectedHost, path: string): boolean {
+  return isHere && KEEPER.files.every((name) => own[name]?.includes(siteLine(path)) ?? true);
 }
 
 /** Only root can read the identity, and sees the Node.js that systemd finds. */
