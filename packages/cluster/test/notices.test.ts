@@ -153,6 +153,13 @@ test.each(FAULTS)("%s is the only notice of its fault", (name, more) => {
   expect(found(factsOf(more))).toEqual([name]);
 });
 
+test("a standby is no fault where the other members were not asked", () => {
+  const facts = factsOf(watched(() => [{}]));
+  const databases = facts.verdict.databases.map((each) => ({ ...each, asked: 1, answered: 1 }));
+  expect(found(facts)).toEqual(["warning northd-standby"]);
+  expect(found({ ...facts, verdict: { ...facts.verdict, databases } })).toEqual([]);
+});
+
 test("a healthy site outweighs the last words of a keeper that was killed", () => {
   for (const state of ["needs-person", "proposing"]) expect(found(factsOf(keeper(state, 90_000)))).toEqual([]);
 });

@@ -51,7 +51,10 @@ export function headline({ quorum, leader, answered, asked, layout }: DatabaseVe
   const who = leader === undefined ? none : `${leader.member ?? leader.short ?? "an unknown member"} leads`;
   if (quorum.configured === 0) return who;
   const spare = quorum.state === "no" ? `${quorum.needed} needed` : `${quorum.toleranceLeft || "no"} more may fail`;
-  return `${who}, ${quorum.live} of ${count(quorum.configured, "member")} live, ${spare}`;
+  const members = `${quorum.live} of ${count(quorum.configured, "member")}`;
+  // A follower does not hear the other followers.
+  if (quorum.toleranceLeft > Math.max(0, quorum.live - quorum.needed)) return `${who}, ${members} seen`;
+  return `${who}, ${members} live, ${spare}`;
 }
 
 function layoutWords(layout: DatabaseVerdict["layout"]): string[] {

@@ -60,6 +60,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
         print(terminal, `Not known yet; please add:\n${missing.map((line) => `  - ${line}\n`).join("")}`);
       const site = given === undefined ? "" : ` --site ${quoted(path)}`;
       terminal.out(`\nWhat to do next:\n  ovnha status${site}\n`);
+      terminal.out(`To see what is not protected yet:\n  ovnha doctor${site}\n`);
     });
 }
 

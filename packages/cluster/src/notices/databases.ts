@@ -32,6 +32,11 @@ export function bothWork(facts: Judged): boolean {
   return both.length === 2 && canCommit(facts) && !isUnsteady && !both.some(isBroken);
 }
 
+/** Returns whether a cluster has members that were not asked, as when the command runs on one member without a site file. */
+export function hasUnaskedMembers(facts: Judged): boolean {
+  return ofOvn(facts).some(({ asked, quorum }) => asked < quorum.configured - quorum.ghosts);
+}
+
 /** Returns the time since the last election of either database, in ms; Infinity if that is not known. */
 export function leaderAgeMs({ observation }: Judged): number {
   const leaders = observation.databases.flatMap(({ members }) => members.map(statusOf));

@@ -11,7 +11,7 @@ import {
   REPEATS_MS,
   transactionError,
 } from "./client-logs.ts";
-import { bothWork, canCommit, hasNewLeader, leaderAgeMs } from "./databases.ts";
+import { bothWork, canCommit, hasNewLeader, hasUnaskedMembers, leaderAgeMs } from "./databases.ts";
 import {
   hasAdvanced,
   hasNoWorker,
@@ -268,8 +268,11 @@ const standby: NoticeDefinition = {
     const idle = idleInstances(facts);
     if (idle.length === 0 || idle.some(({ state }) => state !== "standby")) return undefined;
     const text = `No ovn-northd of the members has the lock (${statesOf(membersOf(facts))}).`;
+    const isStalled = stalled(facts.readings ?? []) !== undefined;
+    // The instance of a member that was not asked has the lock, and does its work.
+    if (!isStalled && hasUnaskedMembers(facts)) return undefined;
     if (hasNewLeader(facts)) return waitForLeader(text);
-    if (stalled(facts.readings ?? []) === undefined) return { text };
+    if (!isStalled) return { text };
     return { text: `${text} A change waits, and does not reach Southbound.`, severity: "critical" };
   },
 };
