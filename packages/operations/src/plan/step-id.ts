@@ -13,6 +13,7 @@ export type SiteStepId =
   | "stop"
   | "move"
   | "forget"
+  | "guard"
   | "place"
   | "return"
   | "start"

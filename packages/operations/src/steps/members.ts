@@ -6,6 +6,7 @@ import { type Action, type Check, observed, type Step, step } from "../plan/step
 import { removeIdStep } from "./remove-id.ts";
 import { memberFile } from "./new-files.ts";
 import { forgetSteps, moveStep, placeStep, stageStep } from "./files.ts";
+import { guardSteps } from "./guard.ts";
 import { type PlanContext, placed, type Target, unlocked } from "./context.ts";
 import { startStep, stopStep } from "./servers.ts";
 import { isInPod, podActions } from "./pods.ts";
@@ -178,6 +179,8 @@ export function renewSteps(
     }),
   );
   const clusterOf = (key: string): string | undefined => decisions.find((decision) => decision.key === key)?.clusterId;
+  const own = context.site.members.filter((member) => member.name === name);
+  const keys = parts.map(({ key }) => key);
   return [
     step({ id: `join.${name}`, phase: "prepare", title: `Make the new files of ${name}`, do: join, acts: false }),
     stageStep(context, `send.${name}`, files),
@@ -189,11 +192,8 @@ export function renewSteps(
       parts,
       parts.flatMap(({ decision, server }) => stillDispensable(decision, server)),
     ),
-    ...forgetSteps(
-      context,
-      context.site.members.filter((member) => member.name === name),
-      "-join",
-    ),
+    ...forgetSteps(context, own, "-join"),
+    ...guardSteps(context, own, keys),
     placeStep(context, `place.${name}`, parts, ({ decision }) => ({
       type: "join",
       database: decision.database,

@@ -20,6 +20,7 @@ import {
 } from "./context.ts";
 import { diskNeeds } from "./disk-needs.ts";
 import { forgetSteps, moveStep, placeStep, stageStep } from "./files.ts";
+import { guardSteps } from "./guard.ts";
 import { memberFile, type NewCluster, prepareSteps, standaloneFile } from "./new-files.ts";
 import { rowsSteps } from "./proof.ts";
 import { hasRoom, preflightStep, stopStep } from "./servers.ts";
@@ -73,6 +74,7 @@ export function newClusterSteps(context: PlanContext, hosts: RestoreFacts, excha
     patient(stopAllStep(context, all, [...lost, ...beforeStop])),
     moveStep(context, "move", all, [...lost, ...beforeMove]),
     ...forgetSteps(context, site.members),
+    ...guardSteps(context, site.members, databases),
     placeStep<Target>(context, "place", files, (target) => fileEffect(context, target, clusters), left),
     { ...startAllStep(context, withFile, exchange.resetsOnUndo === true), before: files.map(placed) },
     ...(isFinished ? [] : withFile.flatMap((target) => countSteps(context, target))),
