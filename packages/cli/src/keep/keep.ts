@@ -76,7 +76,9 @@ async function keep(first: Site, path: string, flags: Flags, terminal: Terminal)
   while (!signal.aborted) {
     try {
       // The wanted members may have changed. While the file is not valid, nothing is decided.
-      site = await readSiteFor(path, flags);
+      site = await readSiteFor(path, flags).catch((error: Error) => {
+        throw new Error(log.blind(error.message), { cause: error });
+      });
       if (rights !== rightsOf(site)) log.line("limits", rightsOf(site));
       rights = rightsOf(site);
       const result = await keeper.round(site);
@@ -133,6 +135,14 @@ class Log {
     if (isQuiet || this.#posted === this.#decided) return;
     this.#posted = this.#decided;
     this.#post(state, text);
+  }
+
+  /** Without its site file the keeper sees no outage, so this is an alert too. The next decision ends it. Returns its text. */
+  blind(reason: string): string {
+    const text = `the keeper watches and repairs nothing until you correct the site file: ${reason}`;
+    this.#alertmanager.set({ alertname: "OvnKeeperNeedsPerson" }, text);
+    this.#decided = undefined;
+    return text;
   }
 
   quorum(database: string, hasQuorum: boolean): void {
