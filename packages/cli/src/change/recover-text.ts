@@ -55,21 +55,27 @@ type Flags = RecoveryFlags & RiskFlags & StageFlags;
 
 export const isAwaited = ({ code }: PlanFinding): boolean => code === "NOT_RESYNCHRONIZED";
 
+/** The flag of a stage is what was refused, so the same command would be refused again. */
+function isWrongStage(flags: Flags, questions: readonly PlanFinding[]): boolean {
+  const code = flags.resynchronized === true ? "NOT_FOUND" : flags.northboundFirst === true && "SOURCE_MISMATCH";
+  return questions.length === 1 && questions[0]?.code === code;
+}
+
 /** The command again, with the answers that were given before and those that the questions offer. */
 function commandOf(flags: Flags, questions: readonly PlanFinding[]): string {
+  const isRefused = (code: PlanFinding["code"]): boolean => questions.some((question) => question.code === code);
   const given = [
     ...(flags.stopped ?? []).map((name) => ["--stopped", name]),
     ...(flags.accept ?? []).filter((risk) => risk !== "lose-writes").map((risk) => ["--accept", risk]),
-    ...(flags.resynchronized === true && !questions.some(({ code }) => code === "NOT_FOUND")
-      ? [["--resynchronized"]]
-      : []),
-    ...(flags.northboundFirst === true && !questions.some((one) => isAwaited(one) || one.code === "NO_COMMANDS")
+    ...(flags.resynchronized === true && !isRefused("NOT_FOUND") ? [["--resynchronized"]] : []),
+    ...(flags.northboundFirst === true && !isRefused("NOT_RESYNCHRONIZED") && !isRefused("NO_COMMANDS")
       ? [["--northbound-first"]]
       : []),
   ];
   const answers = [...given, ...questions.flatMap((question) => (question.flags ? [question.flags] : []))];
   // An answer must not reach the other database. Without one, the whole site is the better choice.
-  if (answers.length > 0 && flags.db !== undefined && !questions.some(isAwaited)) answers.push(["--db", ...flags.db]);
+  const needsBoth = questions.some(isAwaited) || isWrongStage(flags, questions);
+  if (answers.length > 0 && flags.db !== undefined && !needsBoth) answers.push(["--db", ...flags.db]);
   return [`ovnha recover${siteArguments(flags)}`, ...new Set(answers.map((words) => words.map(quoted).join(" ")))].join(
     " ",
   );
@@ -83,7 +89,8 @@ export function printQuestions(terminal: Terminal, questions: readonly PlanFindi
   // The next recovery is for a host that is back, so it must no longer be called stopped.
   const next = questions.every(({ code }) => code === "LEFT_OUT") ? { ...flags, stopped: [] } : flags;
   const [again, agreeing] = [commandOf(next, []), commandOf(next, questions)];
-  if (again === agreeing || questions.every(isAwaited)) terminal.out(`When that is done, run:\n  ${agreeing}\n`);
+  if (isWrongStage(flags, questions)) terminal.out(`Run instead:\n  ${agreeing}\n`);
+  else if (again === agreeing || questions.every(isAwaited)) terminal.out(`When that is done, run:\n  ${agreeing}\n`);
   else
     terminal.out(
       `When that is done, run:\n  ${again}\nOr, only if you agree to what is offered above:\n  ${agreeing}\n`,
@@ -131,7 +138,7 @@ function printStopped(
   if (isHalfDone(plan, result.state))
     say(`The rebuild is half done, and no file is lost. The next recovery finishes it, from any machine.`);
   printNotices(terminal, causes);
-  if (plan.questions.length === 0 && result.reason.endsWith("the plan did not know")) {
+  if (plan.questions.length === 0 && /(the plan did not know|changed since the plan was made)$/.test(result.reason)) {
     terminal.out(`A member has changed since the plan was made. Make a new plan now:\n  ${commandOf(flags, [])}\n`);
     return;
   }

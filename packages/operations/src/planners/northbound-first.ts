@@ -2,7 +2,7 @@
  * A backup lacks the ports that were made since, and the chassis drop their flows as soon as Southbound says so. So a restore can
  * have two stages: Northbound with a paused ovn-northd, and then, once the operator has had the ports written again, Southbound.
  */
-import { databasesOf, northdFolder, type Site } from "@ovnha/cluster/core";
+import { type DatabaseKey, databasesOf, northdFolder, type Site } from "@ovnha/cluster/core";
 import type { PlanFinding } from "../plan/plan.ts";
 import { type PlanRecord, unfinishedRecords } from "../plan/record.ts";
 import { type Step, step } from "../plan/step.ts";
@@ -20,17 +20,32 @@ export function isAwaited(records: readonly PlanRecord[] = []): boolean {
   return unfinishedRecords(records).some(({ awaitsResync }) => awaitsResync);
 }
 
+/** What the plan would be about without the operator's stage. */
+type Scope = { readonly databases?: readonly DatabaseKey[] | undefined; readonly restoresNorthbound: boolean };
+
 /** Returns why the stage that the operator asks for is not possible. */
 export function stageBlockers(
   site: Site,
   records: readonly PlanRecord[] | undefined,
   options: StageOptions,
+  { databases, restoresNorthbound }: Scope,
 ): PlanFinding[] {
-  if (options.northboundFirst === true) return stageRefusals(site);
+  if (options.northboundFirst === true)
+    return databases?.includes("nb") === false && !isAwaited(records) ? [WITHOUT_NORTHBOUND] : stageRefusals(site);
   if (options.resynchronized !== true || isAwaited(records)) return [];
-  const text = "no plan has restored Northbound first, so there is nothing to confirm";
-  return [{ code: "NOT_FOUND", text, remedy: "leave out --resynchronized" }];
+  const text = "no restore of Northbound waits for a confirmation";
+  if (!restoresNorthbound || stageRefusals(site).length > 0)
+    return [{ code: "NOT_FOUND", text, remedy: "leave out --resynchronized" }];
+  // An operator who has mixed up the order wants to keep the newer ports, which a plan without either flag would cut off.
+  const remedy = "give --northbound-first instead; --resynchronized comes after that";
+  return [{ code: "NOT_FOUND", text, remedy, flags: ["--northbound-first"] }];
 }
+
+const WITHOUT_NORTHBOUND: PlanFinding = {
+  code: "SOURCE_MISMATCH",
+  text: "--northbound-first leaves Southbound as it is, and --db asks for Southbound alone",
+  remedy: "leave out --db",
+};
 
 /** Returns why this site cannot keep a restored Northbound from its chassis. */
 function stageRefusals(site: Site): PlanFinding[] {

@@ -38,6 +38,12 @@ export function expectedBy<T extends JudgeOptions>({ expected }: Pick<Site, "exp
   return options.expected === undefined && expected !== undefined ? { ...options, expected } : options;
 }
 
+/** The election timer that the site file gives for a database, in ms. A backup does not have it. */
+export function expectedTimerMs({ expected }: Pick<JudgeOptions, "expected">, database: string): number | undefined {
+  const timer = expected?.electionTimerMs;
+  return typeof timer === "number" ? timer : timer?.[database];
+}
+
 export function judge(observation: Observation, options: JudgeOptions = {}): Map<string, Judged> {
   const verdict = assess(observation, options);
   const judged = new Map<string, Judged>();

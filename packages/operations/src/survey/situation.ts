@@ -8,7 +8,7 @@ import {
   viewDatabase,
   type Voter,
 } from "@ovnha/cluster/core";
-import { expectedBy, judge, type Judged } from "./conditions.ts";
+import { expectedBy, expectedTimerMs, judge, type Judged } from "./conditions.ts";
 import { memberOf } from "../plan/site.ts";
 import { Lineage } from "./lineage.ts";
 import { type Identity, identify } from "./own-cluster.ts";
@@ -83,7 +83,7 @@ function situationOf(
       },
   );
   // If no file of the cluster is left, one that a start script has created shows which timer the site is set up with.
-  const [timerMs = judged.view.timerMs] = [authority ?? [], found]
+  const [timerMs = expectedTimerMs(options, database) ?? judged.view.timerMs] = [authority ?? [], found]
     .flat()
     .flatMap(({ view, file }) => view.status?.electionTimer?.ms ?? file?.electionTimerMs ?? []);
   const servers = withOwnAddresses(found, key);

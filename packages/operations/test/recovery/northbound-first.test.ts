@@ -28,6 +28,18 @@ describe("the first stage", () => {
     expect(done && unfinishedRecords([done])).toMatchObject([{ awaitsResync: true, accidental: [OTHER, OTHER] }]);
   });
 
+  it("is refused for Southbound alone, whose backup would cut the newer ports off", () => {
+    const survey = { ...allWiped, hosts: { ...allWiped.hosts, databases: ["sb"] as const } };
+    expect(plan(survey, { northboundFirst: true }).blockers).toMatchObject([{ remedy: "leave out --db" }]);
+  });
+
+  it("is named to an operator who confirms too early, but only if Northbound comes from a backup", () => {
+    const offered = (survey: typeof allWiped) =>
+      plan(survey, { resynchronized: true }).blockers.map(({ flags }) => flags);
+    expect(offered(allWiped)).toEqual([["--northbound-first"]]);
+    expect(offered(surveyOf((state) => state.with("wiped", 1, 2)))).toEqual([undefined]);
+  });
+
   it("is refused, and not offered, where one command starts both databases", () => {
     const together = siteOf(3, true);
     const survey = { ...allWiped, hosts: hostsOf(together, allWiped.observation) };
@@ -84,6 +96,13 @@ describe("after the first stage", () => {
     const again = plan({ observation, hosts }, { resynchronized: true });
     expect([again.rebuilt, codes(again.questions)]).toEqual([[NB], ["NOT_RESYNCHRONIZED"]]);
     expect(codes(plan(allWiped, { resynchronized: true }).blockers)).toEqual(["NOT_FOUND"]);
+  });
+
+  it("the confirmation does not count for a Northbound that is down, because nobody could write to it", () => {
+    const observation = observed(new State(3, NB).with("dead", 2, 3), new State(3, SB));
+    const hosts = { ...hostsOf(site, observation), records: [{ ...waiting, successions: [] }] };
+    const planned = plan({ observation, hosts }, { resynchronized: true });
+    expect([acts(planned).length, codes(planned.questions)]).toEqual([2, ["NOT_RESYNCHRONIZED"]]);
   });
 
   it("an ovn-northd that has restarted is paused again", () => {

@@ -38,9 +38,9 @@ export function decide(
   const isChanged = (key: DatabaseKey): boolean => isWaiting || only?.includes(key) !== false;
   const isOpen = north?.isOpen === true || (!isChanged("nb") && (north?.givenUp?.length ?? 0) > 0);
   const isRebuilt = isChanged("nb") && north?.rebuild !== undefined;
-  // A confirmation is about the Northbound that the operator has seen, and not about one that this plan makes.
+  // A confirmation is about the Northbound that the operator has seen, and not about one that this plan makes or starts.
   const isHeld = isWaiting
-    ? evidence.resynchronized !== true || isRebuilt
+    ? evidence.resynchronized !== true || isRebuilt || north?.works === false
     : evidence.northboundFirst === true && isRebuilt;
   const decisions = all
     .filter(({ key }) => isChanged(key) || (key === "sb" && isHeld))

@@ -69,7 +69,8 @@ export function planRecovery(site: Site, facts: RecoveryFacts, options: Recovery
   const questions = [...own.questions, ...(isIdle ? needs.questions : [])];
   const steps = isIdle ? [] : [...stepsOf(picture), ...proofsOf(picture)];
   const refusals = [...missingCommands(site, decisions), ...startsBesideHold(site, steps), ...picture.shared.blockers];
-  const unstaged = stageBlockers(site, hosts.records, options);
+  const restoresNorthbound = decisions.some((decision) => decision.key === "nb" && isFromBackup(decision));
+  const unstaged = stageBlockers(site, hosts.records, options, { databases: only, restoresNorthbound });
   const plan = makePlan(observation, {
     id: hosts.id,
     kind: "recovery",
@@ -102,10 +103,12 @@ export function planRecovery(site: Site, facts: RecoveryFacts, options: Recovery
   };
 }
 
+function isFromBackup({ rebuild }: Decision): boolean {
+  return rebuild !== undefined && "kind" in rebuild.source && rebuild.source.kind === "backup";
+}
+
 function trafficLoss(site: Site, decisions: readonly Decision[]): string[] {
-  const [first] = decisions.filter(
-    ({ rebuild: { source } = {} }) => source && "kind" in source && source.kind === "backup",
-  );
+  const first = decisions.find(isFromBackup);
   if (first === undefined || decisions.some(({ isHeld }) => isHeld)) return [];
   return [first.key === "nb" ? newerPortsLoss(site) : UNTRANSLATED_PORTS];
 }

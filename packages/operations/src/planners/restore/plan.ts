@@ -10,6 +10,7 @@ import { type NewCluster, standaloneFile } from "../../steps/new-files.ts";
 import { pausable, pauseSteps, resumeSteps, startNorthdStep, stoppedBy } from "../../steps/northd.ts";
 import { proofSteps } from "../../steps/proof.ts";
 import { backupStep, clientsStep, togetherStep } from "../../steps/servers.ts";
+import { expectedTimerMs } from "../../survey/conditions.ts";
 import { hadFiles, hostFacts, type RestoreFacts, type SourceFacts } from "../../survey/facts.ts";
 import { Lineage } from "../../survey/lineage.ts";
 import { Findings, judgeMembers, judgeSources, judgeVersions } from "../findings.ts";
@@ -47,10 +48,11 @@ export function planRestore(given: Site, surveyed: RestoreFacts, options: Restor
     clusterIds = { ...given.expected?.clusterIds, ...facts.clusterIds },
   } = options;
   const megabytes = Math.floor(facts.sources.reduce((sum, { contentBytes }) => sum + contentBytes, 0) / 1e6);
-  // The first election may need a whole timer, and a second one if the votes are split.
-  const timerMs = options.electionTimerMs ?? Math.max(0, ...facts.sources.map((one) => one.electionTimerMs ?? 0));
-  const { connectMs = Math.max(180_000, 3 * timerMs) + megabytes * 1_000 } = options;
   const sources = DATABASE_KEYS.flatMap((key) => facts.sources.find(({ database }) => database === key) ?? []);
+  const clusters = sources.map((source) => newCluster(given, facts, source, options));
+  // The first election may need a whole timer, and a second one if the votes are split.
+  const timerMs = Math.max(0, ...clusters.map(({ source }) => source.electionTimerMs ?? 0));
+  const { connectMs = Math.max(180_000, 3 * timerMs) + megabytes * 1_000 } = options;
   const restored = sources.map(({ database }) => database);
   const cleared: DatabaseKey[] = options.rebuildSouthbound === true && !restored.includes("sb") ? ["sb"] : [];
   const databases = [...restored, ...cleared];
@@ -69,7 +71,10 @@ export function planRestore(given: Site, surveyed: RestoreFacts, options: Restor
       `this stage needs a source of ${DATABASE_NAMES[isFirstStage ? "nb" : "sb"]}`,
       isFirstStage ? "give both backups" : "give both backups, or run: ovnha recover --resynchronized",
     );
-  findings.blockers.push(...stageBlockers(site, facts.records, options));
+  // A confirmation that is given twice must not lead to another restore of Northbound.
+  const isRepeated = facts.records?.some(({ awaitsResync }) => awaitsResync) === true;
+  const restoresNorthbound = !isRepeated && surveyed.sources.some(({ database }) => database === "nb");
+  findings.blockers.push(...stageBlockers(site, facts.records, options, { restoresNorthbound }));
   const judging = { nowMs: atMs, sourceAgeMsMax, accept, databases, includeUncommitted };
   judgeSources(facts.sources, findings, judging);
   judgeRows(facts, findings);
@@ -100,7 +105,6 @@ export function planRestore(given: Site, surveyed: RestoreFacts, options: Restor
   const [first] = site.members;
   const isFinished = site.profile.form === "cluster";
   if (first !== undefined) judgeVersions(facts, first.name, !isFinished, findings);
-  const clusters = sources.map((source) => newCluster(facts, source, options));
   const exchange = { clusters, cleared, freezes: options.freeze !== false, beforeStop };
   const steps = restoreSteps(context, facts, exchange, finished);
   const traffic = isFirstStage ? [] : [restored.includes("nb") ? newerPortsLoss(site) : UNTRANSLATED_PORTS];
@@ -164,7 +168,7 @@ function secondStage(facts: RestoreFacts, { accepted }: Findings): PlanFinding {
   return { ...AWAITED, flags: [...command, "--resynchronized"] };
 }
 
-function newCluster(facts: RestoreFacts, source: SourceFacts, options: RestoreOptions): NewCluster {
+function newCluster(site: Site, facts: RestoreFacts, source: SourceFacts, options: RestoreOptions): NewCluster {
   const { database: key } = source;
   const indexes = [
     source.index,
@@ -172,7 +176,8 @@ function newCluster(facts: RestoreFacts, source: SourceFacts, options: RestoreOp
     ...facts.members.map(({ name }) => hostFacts(facts, name, key)?.server?.index),
     ...(facts.references ?? []).map(({ database, index }) => (database === key ? index : 0)),
   ];
-  const electionTimerMs = options.electionTimerMs ?? source.electionTimerMs;
+  const electionTimerMs =
+    options.electionTimerMs ?? source.electionTimerMs ?? expectedTimerMs(site, DATABASE_NAMES[key]);
   return {
     source: { ...source, ...(electionTimerMs === undefined ? {} : { electionTimerMs }) },
     includeUncommitted: options.includeUncommitted !== false,

@@ -1,0 +1,32 @@
+/** The command that `ovnha recover` offers next is one that is not refused for the same reason. */
+import type { PlanFinding, RecoveryPlan, Result } from "@ovnha/operations";
+import type { Site } from "@ovnha/cluster";
+import { expect, test } from "vitest";
+import { printEnd, printQuestions } from "../../src/change/recover-text.ts";
+import { fakeTerminal } from "../support/terminal.ts";
+
+function offered(question: PlanFinding, flags: Parameters<typeof printQuestions>[2]): string[] {
+  const terminal = fakeTerminal();
+  printQuestions(terminal, [question], flags);
+  return terminal.text().match(/ovnha recover.*/g) ?? [];
+}
+
+test("a confirmation that comes too early leads to the first stage alone", () => {
+  const early = { code: "NOT_FOUND", text: "early", flags: ["--northbound-first"] } as const;
+  expect(offered(early, { resynchronized: true })).toEqual(["ovnha recover --northbound-first"]);
+  expect(offered({ code: "NOT_FOUND", text: "needless" }, { resynchronized: true })).toEqual(["ovnha recover"]);
+});
+
+test("a first stage for Southbound alone leads to one for the site", () => {
+  const flags = { northboundFirst: true, db: ["sb"] } as const;
+  expect(offered({ code: "SOURCE_MISMATCH", text: "alone" }, flags)).toEqual(["ovnha recover --northbound-first"]);
+});
+
+test("a plan that a keeper has overtaken at the prompt leaves no task besides a new plan", () => {
+  const terminal = fakeTerminal();
+  const plan = { steps: [], questions: [] } as unknown as RecoveryPlan;
+  const reason = "nb.source.db cannot be read up to entry 5: it has changed since the plan was made";
+  const result = { outcome: "stopped", reason, remedy: "make a new plan", notes: [], state: { steps: new Map() } };
+  printEnd(terminal, plan, {} as Site, result as unknown as Result, {});
+  expect(terminal.text()).toMatch(/Make a new plan now:\n {2}ovnha recover\n$/);
+});
