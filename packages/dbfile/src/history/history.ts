@@ -60,6 +60,10 @@ export function* history(survey: Survey, reread: Reread, place: RowPlace): Gener
   follower.finish();
 }
 
+export function unknownTable(table: string, tables: readonly string[]): DbFileError {
+  return new DbFileError("NOT_FOUND", `the schema has no table ${JSON.stringify(table)}; it has ${tables.join(", ")}`);
+}
+
 class RowFollower {
   readonly #place: RowPlace;
   readonly #uuid = new Uint32Array(4);
@@ -112,12 +116,7 @@ class RowFollower {
   }
 
   finish(): void {
-    if (this.#wasThere) return;
-    const { table } = this.#place;
-    throw new DbFileError(
-      "NOT_FOUND",
-      `the schema has no table ${JSON.stringify(table)}; it has ${this.#tables.join(", ")}`,
-    );
+    if (!this.#wasThere) throw unknownTable(this.#place.table, this.#tables);
   }
 
   #setSchema(step: Step, reader: RecordReader): void {

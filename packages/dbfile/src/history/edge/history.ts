@@ -1,8 +1,16 @@
 /** Reads the changes of one row, and compares two files. */
 import { compared, counted, differences, type RowDifference, type TableDifference } from "../difference.ts";
+import { type FindOptions, findRows as findRowsCore, type FoundRow, type RowName } from "../find-rows.ts";
 import { history as historyCore, type RowChange, type RowPlace } from "../history.ts";
 import type { Replayed, ReplayOptions } from "../../replay/replay.ts";
-import { DbFile, type DbFileOrPath, openDbFile, type OpenFileOptions, placed } from "../../file/edge/db-file.ts";
+import {
+  DbFile,
+  type DbFileOrPath,
+  openDbFile,
+  type OpenFileOptions,
+  placed,
+  withDbFile,
+} from "../../file/edge/db-file.ts";
 import { Pace, runPaced } from "../../file/edge/pace.ts";
 import { replay } from "../../replay/edge/replay.ts";
 
@@ -31,6 +39,25 @@ export async function* history(
     if (value !== undefined) yield value;
     if (pace.isDue) await pace.rest();
   }
+}
+
+/**
+ * Returns the rows of a table that have a name, or else those whose uuids begin so. A row that the log has deleted counts with
+ * its last name. At most 1,000 rows are returned.
+ *
+ * @throws DbFileError `NOT_FOUND` for an unknown table, `JOINING`.
+ */
+export async function findRows(
+  target: DbFileOrPath,
+  wanted: RowName,
+  options: FindOptions & OpenFileOptions = {},
+): Promise<FoundRow[]> {
+  const { signal } = options;
+  const find = async (file: DbFile): Promise<FoundRow[]> => {
+    const work = findRowsCore(await file.survey({ signal }), (of) => file.reread(of), wanted, options);
+    return await runPaced(work, signal);
+  };
+  return await withDbFile(target, find, { signal });
 }
 
 export type DiffOptions = OpenFileOptions & {
