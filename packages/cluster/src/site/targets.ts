@@ -20,6 +20,8 @@ export type DatabaseAccess = {
    * shows nothing about the server.
    */
   readonly inside?: string | undefined;
+  /** Its `unix:` address where the runner runs. It is asked if the certificate at `remote` has another name, which OVN's clients ignore. */
+  readonly socket?: string | undefined;
   /** The Raft address that it should have, such as `tcp:10.0.0.1:6643`. Another one is reported. */
   readonly address?: string | undefined;
   /** Its control socket, such as `/run/ovn/ovnnb_db.ctl`, where the runner runs. */
@@ -67,6 +69,7 @@ export type Target = {
   readonly database: string;
   readonly remotes: readonly string[];
   readonly inside?: string | undefined;
+  readonly socket?: string | undefined;
   readonly address?: string | undefined;
   readonly control: string | undefined;
   readonly logFile: string | undefined;
@@ -128,7 +131,7 @@ function accessesOf(member: MemberAccess): Map<string, DatabaseAccess> {
 }
 
 function targetOf(member: MemberAccess, database: string, access: DatabaseAccess): Target {
-  const { remote, inside, address, control, logFile, file, toolPrefix } = access;
+  const { remote, inside, socket, address, control, logFile, file, toolPrefix } = access;
   const remotes = remote === undefined ? [] : typeof remote === "string" ? [remote] : [...remote];
   if (remotes.length === 0 && control === undefined) {
     throw invalid(
@@ -141,6 +144,7 @@ function targetOf(member: MemberAccess, database: string, access: DatabaseAccess
     database,
     remotes,
     inside,
+    socket,
     address,
     control,
     logFile,

@@ -22,7 +22,7 @@ export type Servers =
   /** `transport` opens the connections, in place of sockets and `tls`. */
   | { readonly remote: string; readonly tls?: TlsSource | undefined; readonly transport?: Dialer | undefined };
 
-/** More time for a connection that may have to go through kubectl, in ms. */
+/** More time for a connection that may have to go through kubectl or ssh, in ms. */
 const WAY_MS = 10_000;
 
 export type AskOptions = {

@@ -240,7 +240,7 @@ function sourcesOf({ site, databases, tls }: TakeOptions): Source[] {
     databases ?? (site === undefined ? [] : databasesOf(site).map((key) => ({ database: DATABASE_NAMES[key] })));
   if (given.length === 0) throw invalid("no database to back up", "pass a site, or databases");
   if (new Set(given.map(({ database }) => database)).size < given.length) throw invalid("a database is given twice");
-  // Remotes that are those of the site may be reachable only through their pods.
+  // Remotes that are those of the site may be reachable only through their pods or hosts.
   const transport = site && dialerOf(site, { tls });
   return given.map(({ database, remote, file }) => {
     const files = [file ?? []].flat();

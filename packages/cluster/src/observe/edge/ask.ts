@@ -6,6 +6,7 @@ import {
   openSession,
   OutcomeUnknownError,
   type RawSessionOptions,
+  TlsError,
   type TlsSource,
 } from "@ovnha/ovsdb";
 import type { Dialer } from "@ovnha/ovsdb/transport";
@@ -138,10 +139,22 @@ const ABOUT_SERVER: readonly (NoAnswerReason | undefined)[] = ["NOT_LISTENING", 
 type Question<T> = { readonly params: Json[]; readonly read: (results: Json) => T };
 
 function askHere<T>(target: Target, { params, read }: Question<T>, options: AskOptions): Promise<Answer<T>> {
-  return timed(target.remotes.join(","), async () => {
-    await using session = openSession([...target.remotes], sessionOptions(options));
-    return read(await session.call("transact", params, { timeoutMs: options.timeoutMs }));
+  const { remotes, runner, socket, toolPrefix } = target;
+  return timed(remotes.join(","), async () => {
+    try {
+      await using session = openSession([...remotes], sessionOptions(options));
+      return read(await session.call("transact", params, { timeoutMs: options.timeoutMs }));
+    } catch (error) {
+      if (runner === undefined || socket === undefined || !isForAnotherName(error)) throw error;
+      return read(await queryThere(runner, socket, params, { ...options, toolPrefix }));
+    }
   });
+}
+
+function isForAnotherName(error: unknown): boolean {
+  return error instanceof TlsError
+    ? error.reason === "wrong-host"
+    : error instanceof Error && isForAnotherName(error.cause);
 }
 
 /** Asks a server that does not have one database of OVN whether it has the other one, or one of the interconnection. */

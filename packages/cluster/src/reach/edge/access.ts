@@ -2,7 +2,7 @@
 import { filesTls, type TlsSource } from "@ovnha/ovsdb";
 import { type DatabaseAccess, type HostAccess, type MemberAccess, targetsOf } from "../../site/targets.ts";
 import { hostOf } from "../../address.ts";
-import { besidePod, remotesForClients, socketInPod } from "../../site/client-remote.ts";
+import { portOf, remotesForClients, socketOf } from "../../site/client-remote.ts";
 import type { DatabaseKey, DatabaseLayout } from "../../site/profile.ts";
 import type { RunnerSpec, Site, SiteMember } from "../../site/site.ts";
 import { lastOutputOf } from "./pod-runner.ts";
@@ -67,10 +67,10 @@ function sightOf(host: RunnerSpec): Omit<HostAccess, "runner"> {
 }
 
 function accessOf(site: Site, member: SiteMember, key: DatabaseKey): DatabaseAccess {
-  const { databases, remotes, addresses, tools } = member;
-  const { controlSocket, clientSocket, logFile, file } = databases[key];
+  const { databases, addresses, tools } = member;
+  const { controlSocket, logFile, file } = databases[key];
   return {
-    ...(tools.kind === "pod" ? waysToPod(site, member, key) : { remote: remotes[key] ?? `unix:${clientSocket}` }),
+    ...(tools.kind === "pod" ? waysToPod : waysToHost)(site, member, key),
     address: addresses[key],
     control: controlSocket,
     logFile,
@@ -79,13 +79,25 @@ function accessOf(site: Site, member: SiteMember, key: DatabaseKey): DatabaseAcc
   };
 }
 
+/** A port that this machine lacks the certificate for says nothing about its server. One that is closed does, so it is reported. */
+function waysToHost(
+  site: Site,
+  member: SiteMember,
+  key: DatabaseKey,
+): Pick<DatabaseAccess, "remote" | "inside" | "socket"> {
+  const socket = `unix:${socketOf(member, key)}`;
+  const remote = member.remotes[key] ?? socket;
+  if (member.tools.kind !== "ssh" || !remote.startsWith("ssl:")) return { remote };
+  return portOf(site, member, key) === undefined ? { remote, inside: socket } : { remote, socket };
+}
+
 /** Many operators reach only the API server. The port is asked from its own pod, where no firewall is in the way. */
 function waysToPod(site: Site, member: SiteMember, key: DatabaseKey): Pick<DatabaseAccess, "remote" | "inside"> {
-  const socket = `unix:${socketInPod(member, key)}`;
+  const socket = `unix:${socketOf(member, key)}`;
   const [remote = "", address = ""] = [member.remotes[key], member.addresses[key]];
   // Another host is a forwarded port or a service, and a port with TLS needs a certificate.
   const isOwnPort = /^tcp:[\d.:a-f[\]]+$/i.test(remote) && hostOf(remote) === hostOf(address);
-  return { remote: besidePod(site, member, key) ?? socket, inside: isOwnPort ? remote : socket };
+  return { remote: portOf(site, member, key) ?? socket, inside: isOwnPort ? remote : socket };
 }
 
 function prefixOf({ toolPrefix }: DatabaseLayout): Pick<DatabaseAccess, "toolPrefix"> {

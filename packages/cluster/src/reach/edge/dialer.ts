@@ -1,35 +1,67 @@
-/** Connects clients to the servers of a site, also where this machine reaches nothing but the API server of Kubernetes. */
+/** Connects clients to the servers of a site, also where this machine reaches nothing but ssh or the API server of Kubernetes. */
 import { type OvsdbError, TransportError } from "@ovnha/ovsdb";
 import { formatEndpoint, parseRemotes } from "@ovnha/ovsdb/core";
-import { type Connection, type Dialer, type SocketOptions, socketDialer, streamDialer } from "@ovnha/ovsdb/transport";
-import { besidePod, clientRemote, socketInPod } from "../../site/client-remote.ts";
-import type { Site } from "../../site/site.ts";
+import {
+  type Connection,
+  type Dialer,
+  request,
+  type SocketOptions,
+  socketDialer,
+  streamDialer,
+} from "@ovnha/ovsdb/transport";
+import { clientRemote, portOf, socketOf } from "../../site/client-remote.ts";
+import type { DatabaseKey } from "../../site/profile.ts";
+import type { Site, SiteMember } from "../../site/site.ts";
 import { tlsOf } from "./access.ts";
-import { runnerOf } from "./runners.ts";
+import { isDirect, runnerOf } from "./runners.ts";
+import { placeOf } from "./this-machine.ts";
 import { openTunnel } from "./tunnel.ts";
 
 /** A port that has not accepted a connection after this time, in ms, is probably behind a firewall. */
 const PORT_MS = 1_000;
 
 /**
- * Returns the `transport` for sessions with the servers of a site; undefined if none of them is in a pod. A server in a pod is
- * reached at its address if that answers, and otherwise through `kubectl exec`, which may take some seconds.
+ * Returns the `transport` for sessions with the servers of a site; undefined if sockets of this machine are the only way. A server is
+ * reached at its address if that works, and otherwise at its Unix socket, through ssh or `kubectl exec`. That may take some seconds.
  *
  *     await using session = openSession(clientRemote(member, "nb"), { transport: dialerOf(site), tls: tlsOf(site) });
  */
 export function dialerOf(site: Site, { tls = tlsOf(site), limits }: SocketOptions = {}): Dialer | undefined {
-  const inPods = site.members.filter(({ tools }) => tools.kind === "pod");
-  if (inPods.length === 0) return undefined;
+  const ways = site.members.flatMap((member) =>
+    member.serves.filter((key) => hasTunnel(site, member, key)).map((key) => ({ member, key })),
+  );
+  if (ways.length === 0) return undefined;
   const direct = socketDialer({ tls, limits });
   const dialers = new Map<string, Dialer>();
-  for (const member of inPods)
-    for (const key of member.serves) {
-      const socket = socketInPod(member, key);
-      const pod = streamDialer((_to, signal) => openTunnel(runnerOf(member.tools), socket, signal), limits);
-      const dialer = besidePod(site, member, key) === undefined ? pod : eitherWay(direct, pod);
-      for (const name of namesOf(clientRemote(member, key))) dialers.set(name, dialer);
-    }
+  for (const { member, key } of ways) {
+    const { kind } = member.tools;
+    const socket = { path: socketOf(member, key), prefix: kind === "pod" ? [] : member.databases[key].toolPrefix };
+    const tunnel = streamDialer(
+      (_to, signal) => openTunnel(runnerOf(member.tools), socket, signal).catch(asIs),
+      limits,
+    );
+    // The caller may have a certificate that the site does not name.
+    const hasOwnTls = kind !== "pod" && site.tls === undefined && tls !== undefined;
+    const hasPort = portOf(site, member, key) !== undefined || (hasOwnTls && member.remotes[key]?.startsWith("ssl:"));
+    const dialer = hasPort ? eitherWay(direct, tunnel, kind === "pod" ? "kubectl" : "its socket") : tunnel;
+    for (const name of namesOf(clientRemote(member, key))) dialers.set(name, dialer);
+  }
   return (endpoint, events, sink) => (dialers.get(formatEndpoint(endpoint)) ?? direct)(endpoint, events, sink);
+}
+
+/** Whether a command reaches the socket of this server and no other, and can do more than this process itself. */
+function hasTunnel({ members }: Site, member: SiteMember, key: DatabaseKey): boolean {
+  const place = placeOf(member, "tools");
+  if (place.kind !== "local") return place.kind !== "none";
+  if (clientRemote(member, key).startsWith("unix:")) return !isDirect(place);
+  // A port of this machine may be forwarded from another cluster, and several members here cannot all own the usual socket.
+  const here = members.filter((each) => placeOf(each, "tools").kind === "local");
+  return here.length === 1 && member.addresses[key] !== undefined;
+}
+
+/** Any other kind of error would be explained as one of the port, such as a failed handshake. */
+function asIs(cause: Error): never {
+  throw new TransportError(cause.message, { cause });
 }
 
 /** A remote that is not valid is reported by the session that uses it. */
@@ -41,20 +73,28 @@ function namesOf(remote: string): string[] {
   }
 }
 
-/** Tries the port for a short time, then the pod. If that fails too, a port that was only slow gets the rest of the time. */
-function eitherWay(direct: Dialer, pod: Dialer): Dialer {
+/** Tries the port for a short time, then the tunnel. If that fails too, a port that was only slow gets the rest of the time. */
+function eitherWay(direct: Dialer, tunnel: Dialer, way: string): Dialer {
   return (endpoint, events, sink) => {
     let isSettled = false;
     let current: Connection;
     const attempt = (dial: Dialer, next?: (error: OvsdbError) => void): void => {
+      let settle: (() => void) | undefined;
       const own: typeof events = {
         opened(info) {
-          isSettled = true;
-          clearTimeout(timer);
-          events.opened(info);
+          settle = () => {
+            isSettled = true;
+            settle = undefined;
+            clearTimeout(timer);
+            events.opened(info);
+          };
+          // With TLS 1.3, a server rejects our certificate only after the handshake, so only an answer shows that the port works.
+          if (dial === direct && endpoint.kind === "ssl" && next !== undefined && !isSettled)
+            current.send(request("port", "echo", []));
+          else settle();
         },
-        bytes: (count) => events.bytes(count),
-        message: (message, bytes) => events.message(message, bytes),
+        bytes: (count) => settle ?? events.bytes(count),
+        message: (message, bytes) => (settle === undefined ? events.message(message, bytes) : settle()),
         closed(error) {
           clearTimeout(timer);
           if (isSettled || error === undefined || next === undefined) events.closed(error);
@@ -66,9 +106,9 @@ function eitherWay(direct: Dialer, pod: Dialer): Dialer {
     const slow = new TransportError(`${formatEndpoint(endpoint)}: no connection within ${PORT_MS} ms`);
     const timer = setTimeout(() => current.close(slow), PORT_MS);
     attempt(direct, (first) =>
-      attempt(pod, (second) => {
+      attempt(tunnel, (second) => {
         if (first === slow) return attempt(direct);
-        events.closed(new TransportError(`${first.message}; through kubectl: ${second.message}`, { cause: first }));
+        events.closed(new TransportError(`${first.message}; through ${way}: ${second.message}`, { cause: first }));
       }),
     );
     return {

@@ -1,4 +1,4 @@
-/** A stream to a Unix socket in a pod, through the input and output of a command. The socket needs no certificate. */
+/** A stream to a Unix socket in a pod or on a host, through the input and output of a command. The socket needs no certificate. */
 import { Duplex, PassThrough } from "node:stream";
 import type { Runner } from "@ovnha/runner";
 import { lastWords } from "../../control/tool-failure.ts";
@@ -34,17 +34,20 @@ while part:
     sys.stdout.buffer.flush()
     part = server.recv(65536)`;
 
-/** Images from Debian and Ubuntu have Perl, and those from Fedora and RHEL have Python. */
+/** Debian and Ubuntu always have Perl. Fedora and RHEL have Python for dnf, which RHEL 8 keeps out of the path. */
 const RELAY = `command -v perl >/dev/null && exec perl -e "$1" "$3"
-command -v python3 >/dev/null && exec python3 -c "$2" "$3"
-echo "the image has neither perl nor python3; give an address that this machine reaches in the site file" >&2
+for python in python3 /usr/libexec/platform-python; do command -v $python >/dev/null && exec $python -c "$2" "$3"; done
+echo "there is neither perl nor python3; install one, or give an address that this machine reaches in the site file" >&2
 exit 127`;
 
 /** The longest life of a tunnel, in ms. Its users have shorter limits of their own. */
 const LIFE_MS = 24 * 3_600_000;
 
+/** `prefix` leads into the container that has the socket. */
+export type SocketPlace = { readonly path: string; readonly prefix: readonly string[] };
+
 /** Resolves when the server has accepted the connection. @throws the runner's error, or one with the words of the command */
-export function openTunnel(runner: Runner, socket: string, signal: AbortSignal): Promise<Duplex> {
+export function openTunnel(runner: Runner, { path, prefix }: SocketPlace, signal: AbortSignal): Promise<Duplex> {
   return new Promise((resolve, reject) => {
     const input = new PassThrough();
     const end = new AbortController();
@@ -79,8 +82,9 @@ export function openTunnel(runner: Runner, socket: string, signal: AbortSignal):
     input.on("error", () => {});
     stream.on("error", () => {});
     const options = { input, timeoutMs: LIFE_MS, signal: end.signal, onStdout, holdStdout };
+    const [program = "", ...args] = [...prefix, "sh", "-c", RELAY, "ovnha", PERL, PYTHON, path];
     runner
-      .run("sh", ["-c", RELAY, "ovnha", PERL, PYTHON, socket], options)
+      .run(program, args, options)
       .then(({ stderr }) => reject(new Error(`${runner.name}: ${lastWords(stderr)}`)), reject)
       .finally(() => {
         signal.removeEventListener("abort", giveUp);

@@ -64,6 +64,20 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
   ...KEEPER_TRIALS,
   ...NEWER_PORT_TRIALS,
   ...PROTECT_TRIALS,
+  "ports-closed": {
+    about:
+      "a firewall drops the operator's packets to the client ports; backups and a restart work through ssh and sudo",
+    user: "ops",
+    async damage(lab) {
+      for (const host of lab.members)
+        await host.filter(`ip saddr ${lab.operator.host.address} tcp dport { 6641, 6642 } drop`);
+    },
+    async act(lab) {
+      await lab.operator.must("backup", "take");
+      await lab.operator.must("backup", "verify", "--live");
+      await lab.operator.must("restart", "--yes", "--accept", "client-port-silent");
+    },
+  },
   frozen: {
     about: "the Northbound server of m2 is frozen",
     damage: (lab) => freeze(lab.server("m2", "nb")),
