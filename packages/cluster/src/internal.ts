@@ -18,4 +18,5 @@ export { kubectlGet } from "./reach/kubernetes/edge/kubectl-get.ts";
 export { signHolds } from "./reach/kubernetes/holds.ts";
 export { KEEPER_RIGHTS } from "./site/keeper.ts";
 export { parseSite } from "./site/parse.ts";
+export { withoutSecrets } from "./site/without-secrets.ts";
 export { isSameCause, urgentRemedy } from "./verdict/causes.ts";

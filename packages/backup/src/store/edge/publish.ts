@@ -62,11 +62,11 @@ export async function syncFolder(folder: string): Promise<void> {
 }
 
 /** Writes a small file with a temporary name, and syncs it. */
-export async function writePartial(partial: string, text: string): Promise<void> {
+export async function writePartial(partial: string, text: string, mode = 0o640): Promise<void> {
   try {
-    const handle = await open(partial, "wx", 0o640);
+    const handle = await open(partial, "wx", mode);
     try {
-      await handle.chmod(0o640);
+      await handle.chmod(mode);
       await handle.writeFile(text);
       await handle.sync();
     } finally {

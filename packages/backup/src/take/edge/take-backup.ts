@@ -3,6 +3,7 @@ import { randomBytes } from "node:crypto";
 import { mkdir, rm, stat } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { Site } from "@ovnha/cluster";
+import { withoutSecrets } from "@ovnha/cluster/internal";
 import { dialerOf } from "@ovnha/cluster/kubernetes";
 import { DATABASE_NAMES, databasesOf } from "@ovnha/cluster/core";
 import type { TlsSource } from "@ovnha/ovsdb";
@@ -31,7 +32,7 @@ export type DatabaseSource = {
 };
 
 export type TakeOptions = {
-  /** The cluster to back up. A copy of its site file is stored beside each backup, for a restore on an empty machine. */
+  /** The cluster to back up. A copy of its site file, without secrets, is stored beside each backup, for a restore on an empty machine. */
   readonly site?: Site | undefined;
   /** Default: the databases that the members of the site serve. */
   readonly databases?: readonly DatabaseSource[] | undefined;
@@ -83,12 +84,14 @@ export type TakenSet = {
 
 const BYTES_MAX = 16 * 2 ** 30;
 const CATCH_UP_MS = 5_000;
+const NO_COPY =
+  "the site file is not copied, because a command or value in it has a URL of the keeper or one with a password; a restore needs --site";
 
 type Source = { readonly database: string; readonly servers: Servers | undefined; readonly files: readonly string[] };
 
 /**
  * Reads databases at the same time, and writes each into a standalone file that ovsdb-server can open, with a manifest beside it.
- * Files get their names when the whole set is written, hashed and synced. They have mode 0640, and no file is overwritten.
+ * Files get their names when the whole set is written, hashed and synced. They have mode 0640 at most, and no file is overwritten.
  *
  * @throws BackupError; then no file is left behind.
  */
@@ -137,12 +140,13 @@ export async function takeBackup(options: TakeOptions): Promise<TakenSet> {
     // The first failure stopped the other databases, so it is the one to report.
     if (giveUp.signal.aborted) throw giveUp.signal.reason;
     const finished = outcomes.flatMap((outcome) => (outcome.status === "fulfilled" ? [outcome.value] : []));
+    const copy = await copyOf(site);
     const texts = finished.flatMap(({ name, manifest }) => [
-      ...(site?.text === undefined ? [] : [{ name: siteName(name), text: site.text }]),
-      { name: manifestName(name), text: formatManifest(manifest) },
+      ...(copy === undefined ? [] : [{ name: siteName(name), ...copy }]),
+      { name: manifestName(name), text: formatManifest(manifest), mode: undefined },
     ]);
-    const beside = texts.map(({ name, text }) => ({ name, text, draft: partial(name) }));
-    for (const { draft, text } of beside) await writePartial(draft, text);
+    const beside = texts.map((file) => ({ ...file, draft: partial(file.name) }));
+    for (const { draft, text, mode } of beside) await writePartial(draft, text, mode);
     aborted(options.signal);
     await publish([...finished, ...beside].map(({ draft, name }) => ({ partial: draft, path: join(into, name) })));
     return {
@@ -154,12 +158,22 @@ export async function takeBackup(options: TakeOptions): Promise<TakenSet> {
       })),
       warnings: [
         ...(isNew ? [`created the folder ${into}; if it belongs on another disk, check that this is mounted`] : []),
+        ...(site?.text !== undefined && copy === undefined ? [NO_COPY] : []),
         ...finished.flatMap(({ manifest }) => manifest.source.warnings.map((text) => `${manifest.database}: ${text}`)),
       ],
     };
   } finally {
     await Promise.all(partials.map((path) => rm(path, { force: true })));
   }
+}
+
+/** A command can have a password in a form that nobody recognizes, so the copy is as private as the site file. */
+async function copyOf(site: Site | undefined): Promise<{ text: string; mode: number } | undefined> {
+  const text = site?.text === undefined ? undefined : withoutSecrets(site.text);
+  const found = site?.path === undefined ? undefined : await stat(site.path).catch(() => ({ mode: 0 }));
+  return text === undefined
+    ? undefined
+    : { text, mode: found !== undefined && (found.mode & 0o044) === 0 ? 0o600 : 0o640 };
 }
 
 async function takeOne(
