@@ -193,7 +193,8 @@ export const KEEPER_TRIALS: Readonly<Record<string, Trial>> = {
       await keeper.says(/step: Put the new files/);
       await lab.operator.host.powerOff();
       lab.colleague.siteText = siteText;
-      await second.says(/done: .*rebuild/);
+      // If the new files were in place before the power went, only their servers are left to start.
+      await second.says(/done: .*(rebuild|start m)/);
       await second.says(/idle/);
     },
   ),
