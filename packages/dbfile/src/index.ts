@@ -5,14 +5,13 @@ export { DbFile, type DbFileOrPath, openDbFile, type OpenFileOptions, readRecord
 export { inspect, inspectAppended } from "./inspect/edge/inspect.ts";
 export { replay } from "./replay/edge/replay.ts";
 export { quickCheck } from "./quick-check/edge/quick-check.ts";
-export { findRows, history } from "./history/edge/history.ts";
+export { history } from "./history/edge/history.ts";
 export { diff, type DiffOptions, type FileDifference } from "./history/edge/history.ts";
 export { lockFileOf, lockState } from "./file/edge/lock.ts";
 export type { FileRecord } from "./record/file-record.ts";
 export type { ClusterInspection, Inspection, JoiningInspection, StandaloneInspection } from "./inspect/inspect.ts";
 export type { Replayed, ReplayOptions } from "./replay/replay.ts";
 export type { ColumnChange, RowChange, RowPlace } from "./history/history.ts";
-export type { FoundRow } from "./history/find-rows.ts";
 export type { RowDifference, TableDifference } from "./history/difference.ts";
 export { DatabaseContent } from "./rows/database-content.ts";
 export { TableRows } from "./rows/table-rows.ts";
