@@ -48,7 +48,19 @@ export const FOLDER_ORDER: Readonly<Record<string, readonly string[]>> = {
     ...["terminal", "site", "report", "page", "types", "backup", "file", "change", "cluster", "drill", "keep"],
     ...["protect", "sandbox", "sim", "reference", "deprecated"],
   ],
-  operations: ["plan", "survey", "memory", "steps", "planners", "rehearse", "execute", "examine", "keeper", "protect"],
+  operations: [
+    "plan",
+    "survey",
+    "memory",
+    "steps",
+    "planners",
+    "rehearse",
+    "execute",
+    "examine",
+    "keeper",
+    "protect",
+    "undelete",
+  ],
 };
 
 /** Files in no folder that every folder of their package may import. */

@@ -9,3 +9,5 @@ export { stateFolder, writeHistory } from "./memory/edge/state-files.ts";
 export { parseHistory } from "./memory/formats.ts";
 export { examine, Examiner } from "./examine/edge/examine.ts";
 export type { Examination, ExamineOptions } from "./examine/edge/examination.ts";
+export { readSourceAt, type SourceAt, type SourceAtOptions } from "./planners/restore/edge/source-at.ts";
+export { planUndelete, undelete, type UndeletePlan, type UndeleteRequest } from "./undelete/edge/undelete.ts";

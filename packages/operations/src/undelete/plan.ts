@@ -1,0 +1,237 @@
+/** Plans the one transaction that brings a deleted row back, with its children and the references to them. */
+import { columnCodec, type DatabaseSchema, encodeAtom, type Json, type JsonObject } from "@ovnha/ovsdb/core";
+import { elementsOf, isChild, labelOf, type LostRows, nameOf, type Reference, referencesOf } from "./lost-rows.ts";
+import type { TableRow } from "./lost-rows.ts";
+import { addressRivals, type LiveRows, nameRivals, rivalColumns } from "./rivals.ts";
+
+export type UndeleteRisk = "MISSING_TARGET" | "ADDRESS_TAKEN";
+
+export type UndeleteBlocker = {
+  readonly code: UndeleteRisk | "NOT_FOUND" | "AMBIGUOUS" | "EXISTS" | "NAME_TAKEN";
+  readonly text: string;
+  readonly remedy: string;
+};
+
+export type NamedRow = { readonly table: string; readonly uuid: string; readonly name: string | undefined };
+
+export type UndeleteChanges = {
+  /** The rows that come back; the first is the one that was asked for. */
+  readonly rows: readonly NamedRow[];
+  /** The present rows that get a reference back, and the uuid to which it leads. */
+  readonly references: readonly (NamedRow & { readonly column: string; readonly to: string })[];
+  /** Why the plan must not be carried out. */
+  readonly blockers: readonly UndeleteBlocker[];
+  /** What will differ from the time before the deletion. */
+  readonly warnings: readonly string[];
+  /** The transaction, as in RFC 7047 §5.2. It fails if a row on which the plan depends has changed. */
+  readonly operations: readonly JsonObject[];
+};
+
+export const byUuid = (uuid: string): Json => [["_uuid", "==", ["uuid", uuid]]];
+const named = ({ table, row }: TableRow): NamedRow => ({ table, uuid: row._uuid, name: nameOf(row) });
+const isLimited = ({ column: { type } }: Reference): boolean => type.value !== undefined || Number.isFinite(type.max);
+
+/** Returns the columns of the present database that {@link planChanges} needs, by table. */
+export function neededColumns({ content, rows, incoming }: LostRows, schema: DatabaseSchema): Map<string, string[]> {
+  const lost = [...rows.values()];
+  const parts = [
+    ...[...new Set(lost.map(({ table }) => table))].flatMap((table) => rivalColumns(schema, table)),
+    ...lost.flatMap((one) => referencesOf(content, one).map(({ table }) => [table, []] as const)),
+    ...incoming.map((one) => [one.from.table, isLimited(one) ? [one.column.name] : []] as const),
+  ];
+  const needed = new Map<string, string[]>();
+  for (const [table, columns] of parts) {
+    const known = schema.tables.get(table)?.columns;
+    const all = new Set([...(needed.get(table) ?? []), ...columns]);
+    if (known !== undefined)
+      needed.set(
+        table,
+        [...all].filter((column) => known.has(column)),
+      );
+  }
+  return needed;
+}
+
+/** `isByUuid`: the operator has named this very row, so another one may keep a name that both had. */
+export function planChanges(
+  lost: LostRows,
+  live: LiveRows,
+  accept: readonly UndeleteRisk[],
+  isByUuid: boolean,
+): UndeleteChanges {
+  const draft = new Draft(lost, live, accept);
+  const returning = [...draft.returning.values()];
+  const inserts = returning.map((one) => draft.insert(one));
+  const restored = lost.incoming.filter((reference) => draft.keeps(reference));
+  const { first, content } = lost;
+  if (content.tables.get(first.table)?.schema.isRoot === false)
+    draft.requireParent(restored.some((one) => one.isStrong && one.uuid === first.row._uuid));
+  draft.refuseNames(isByUuid);
+  for (const { lost: own, rival, what } of addressRivals(lost, returning, live))
+    draft.risk("ADDRESS_TAKEN", `${labelOf(rival)} now has ${what}, the address of ${labelOf(own)}`, "change that one");
+  return {
+    rows: returning.map(named),
+    references: restored.map(({ from, column, uuid }) => ({ ...named(from), column: column.name, to: uuid })),
+    blockers: [...draft.blockers.values()],
+    warnings: [...draft.warnings],
+    operations: [...draft.guards.values(), ...inserts, ...mutationsOf(restored)],
+  };
+}
+
+/** A port group may get thousands of ports back, and the server copies the whole set for each mutation. */
+function mutationsOf(references: readonly Reference[]): JsonObject[] {
+  const cells = new Map<string, { readonly first: Reference; readonly elements: Json[] }>();
+  for (const one of references) {
+    const { from, column, key, value } = one;
+    const cell = cells.get(`${from.row._uuid} ${column.name}`) ?? { first: one, elements: [] };
+    cells.set(`${from.row._uuid} ${column.name}`, cell);
+    const element = encodeAtom(column.type.key.type, key);
+    cell.elements.push(
+      column.type.value && value !== undefined ? [element, encodeAtom(column.type.value.type, value)] : element,
+    );
+  }
+  return [...cells.values()].map(({ first: { from, column }, elements }) => ({
+    op: "mutate",
+    table: from.table,
+    where: byUuid(from.row._uuid),
+    mutations: [[column.name, "insert", [column.type.value ? "map" : "set", elements]]],
+  }));
+}
+
+class Draft {
+  readonly returning = new Map<string, TableRow>();
+  readonly blockers = new Map<string, UndeleteBlocker>();
+  readonly warnings = new Set<string>();
+  readonly guards = new Map<string, JsonObject>();
+  readonly #lost: LostRows;
+  readonly #live: LiveRows;
+  readonly #accept: readonly UndeleteRisk[];
+  /** The children that another row held too, so that the deletion has not taken them. */
+  readonly #shared: ReadonlySet<string>;
+
+  constructor(lost: LostRows, live: LiveRows, accept: readonly UndeleteRisk[]) {
+    this.#lost = lost;
+    this.#live = live;
+    this.#accept = accept;
+    const { first, content, rows, incoming } = lost;
+    this.#shared = new Set(
+      incoming.flatMap(({ isStrong, uuid }) => (isStrong && uuid !== first.row._uuid ? uuid : [])),
+    );
+    this.returning.set(first.row._uuid, first);
+    for (const parent of this.returning.values())
+      for (const { table, uuid } of referencesOf(content, parent).filter((one) => isChild(content, one))) {
+        const child = rows.get(uuid);
+        if (child !== undefined && !this.#exists(table, uuid)) this.returning.set(uuid, child);
+      }
+  }
+
+  /** Returns the operation that inserts a row as it was, without what it can no longer have. */
+  insert(one: TableRow): JsonObject {
+    const { table, row } = one;
+    const dropped = referencesOf(this.#lost.content, one).filter((reference) => !this.#mayStay(reference));
+    const columns: Record<string, Json> = {};
+    for (const [name, old] of this.#lost.content.schema.tables.get(table)?.columns ?? []) {
+      const codec = columnCodec(table, old, "auto");
+      if (codec.equal(row[name], codec.defaultValue)) continue;
+      const column = this.#live.schema.tables.get(table)?.columns.get(name);
+      const kept = elementsOf(row[name]).filter(([key]) => !dropped.some((it) => it.column === old && it.key === key));
+      const value = old.type.value === undefined ? kept.map(([key]) => key) : new Map(kept);
+      if (column === undefined) this.warnings.add(`${labelOf(one)} loses ${name}, which the schema no longer has`);
+      else if (kept.length > 0)
+        columns[name] = columnCodec(table, column, "auto").encode(
+          column.type.max > 1 || column.type.value ? value : kept[0]?.[0],
+        );
+    }
+    return { op: "insert", table, uuid: row._uuid, row: columns };
+  }
+
+  /** Returns whether a reference of another row comes back. A value that was written since is never replaced. */
+  keeps(reference: Reference): boolean {
+    const { from, column, key, uuid } = reference;
+    const target = this.returning.get(uuid);
+    if (target === undefined || this.#shared.has(uuid)) return false;
+    const now = this.#live.tables.get(from.table)?.get(from.row._uuid);
+    const present = this.#live.schema.tables.get(from.table)?.columns.get(column.name);
+    const elements = isLimited(reference) ? elementsOf(now?.[column.name]) : [];
+    if (now === undefined || present === undefined)
+      this.warnings.add(`${labelOf(from)} referred to ${labelOf(target)} in ${column.name}, and is gone`);
+    else if (elements.length >= present.type.max || elements.some(([other]) => other === key))
+      this.warnings.add(`${labelOf(from)} keeps its newer ${column.name}, in place of ${labelOf(target)}`);
+    else {
+      const encoded = (): Json => columnCodec(from.table, present, "auto").encode(now[column.name]);
+      this.#guard(from.table, from.row._uuid, isLimited(reference) ? { [column.name]: encoded() } : {});
+      return true;
+    }
+    return false;
+  }
+
+  /** The server would drop a row that nothing holds, and report a success. */
+  requireParent(hasParent: boolean): void {
+    if (hasParent) return;
+    const { first, incoming } = this.#lost;
+    const parent = incoming.find(({ isStrong, uuid }) => isStrong && uuid === first.row._uuid)?.from;
+    const text = `${labelOf(first)} cannot exist without ${parent === undefined ? "a parent" : labelOf(parent)}`;
+    const remedy = parent === undefined ? "make it again by hand" : `first run ${undeleteCommand(parent)}`;
+    this.blockers.set(text, { code: "MISSING_TARGET", text, remedy });
+  }
+
+  refuseNames(isByUuid: boolean): void {
+    const { first, content } = this.#lost;
+    const name = nameOf(first.row);
+    const namesakes = new Set<string>();
+    for (const { lost, rival } of nameRivals(this.#lost, [...this.returning.values()], this.#live)) {
+      const wasNamesake = lost === first && content.tables.get(first.table)?.get(rival.row._uuid)?.["name"] === name;
+      const text = `${labelOf(rival)} (${rival.row._uuid.slice(0, 8)}) has taken the place of ${labelOf(lost)}`;
+      const remedy = wasNamesake
+        ? `both had this name; run ${undeleteCommand(first)}`
+        : "rename or delete the newer row";
+      if (wasNamesake && isByUuid) namesakes.add(rival.row._uuid);
+      else this.blockers.set(text, { code: "NAME_TAKEN", text, remedy });
+    }
+    if (name === undefined) return;
+    const rows = [...namesakes].map((uuid) => ({ _uuid: ["uuid", uuid] }));
+    this.guards.set("name", wait(first.table, [["name", "==", name]], ["_uuid"], rows));
+  }
+
+  risk(code: UndeleteRisk, text: string, remedy: string): void {
+    const flag = `--accept ${code.toLowerCase().replace("_", "-")}`;
+    if (this.#accept.includes(code)) this.warnings.add(`${text} (accepted)`);
+    else this.blockers.set(text, { code, text, remedy: `${remedy}; or accept it: ${flag}` });
+  }
+
+  #mayStay(reference: Reference): boolean {
+    const { from, column, table, uuid } = reference;
+    if (this.returning.has(uuid)) return true;
+    const row = this.#lost.content.tables.get(table)?.get(uuid);
+    if (row === undefined) return false;
+    const target = { table, row };
+    if (!this.#exists(table, uuid)) {
+      const text = `${labelOf(from)} referred to ${labelOf(target)} in ${column.name}, which is gone`;
+      this.risk("MISSING_TARGET", text, `first run ${undeleteCommand(target)}`);
+    } else if (this.#lost.rows.has(uuid) && !this.#shared.has(uuid))
+      this.warnings.add(`${labelOf(target)} has moved to another row, and stays there`);
+    else {
+      this.#guard(table, uuid, {});
+      return true;
+    }
+    return false;
+  }
+
+  #exists(table: string, uuid: string): boolean {
+    return this.#live.tables.get(table)?.has(uuid) === true;
+  }
+
+  /** The server drops a weak reference to a missing row silently, and a mutation of a missing row is no error either. */
+  #guard(table: string, uuid: string, columns: JsonObject): void {
+    const row = { _uuid: ["uuid", uuid], ...columns };
+    this.guards.set(`${uuid} ${Object.keys(row)}`, wait(table, byUuid(uuid), Object.keys(row), [row]));
+  }
+}
+
+function wait(table: string, where: Json, columns: readonly string[], rows: readonly JsonObject[]): JsonObject {
+  return { op: "wait", timeout: 0, table, where, columns, until: "==", rows };
+}
+
+function undeleteCommand({ table, row }: TableRow): string {
+  return `\`ovnha undelete ${table} ${row._uuid.slice(0, 8)}\``;
+}

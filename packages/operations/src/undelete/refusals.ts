@@ -1,0 +1,40 @@
+/** Why no row was chosen to be brought back. */
+import type { FoundRow } from "@ovnha/dbfile/stream";
+import type { AnyRow } from "@ovnha/ovsdb/core";
+import { timeText } from "../planners/recover/time-text.ts";
+import type { UndeleteBlocker, UndeleteChanges } from "./plan.ts";
+
+const LISTED_MAX = 10;
+
+export function refusal(blocker: UndeleteBlocker): UndeleteChanges {
+  return { rows: [], references: [], blockers: [blocker], warnings: [], operations: [] };
+}
+
+export function stillThere(table: string, wanted: string, present: readonly AnyRow[]): UndeleteBlocker | undefined {
+  const start = wanted.length < 8 ? undefined : wanted.toLowerCase();
+  const row = present.find(({ _uuid, name }) => name === wanted || (start !== undefined && _uuid.startsWith(start)));
+  if (row === undefined) return undefined;
+  const remedy = "to see how it has changed, use ovnha file history";
+  return { code: "EXISTS", text: `${table} ${wanted} exists`, remedy };
+}
+
+export function ambiguous(table: string, wanted: string, rows: readonly FoundRow[]): UndeleteBlocker {
+  const lines = rows
+    .toSorted((a, b) => (b.deleted?.index ?? 0) - (a.deleted?.index ?? 0))
+    .slice(0, LISTED_MAX)
+    .map(({ uuid, deleted }) => uuid.slice(0, 8) + (deleted?.dateMs ? ` (deleted ${timeText(deleted.dateMs)})` : ""));
+  const text = `${rows.length} deleted rows of ${table} match ${wanted}: ${lines.join(", ")}`;
+  return { code: "AMBIGUOUS", text, remedy: "give one of these ids in place of the name" };
+}
+
+export function notFound(
+  table: string,
+  wanted: string,
+  searched: readonly { readonly place: string; readonly beginsMs: number | undefined }[],
+): UndeleteBlocker {
+  const places = searched.map(({ place, beginsMs }) => place + (beginsMs ? ` (from ${timeText(beginsMs)})` : ""));
+  const shown =
+    places.length > LISTED_MAX ? [...places.slice(0, 5), `${places.length - 6} more`, places.at(-1)] : places;
+  const text = `no deleted ${table} ${wanted} is in ${shown.join(", ") || "any file that could be read"}`;
+  return { code: "NOT_FOUND", text, remedy: "check the name, or give an older backup or a member's file with --from" };
+}
