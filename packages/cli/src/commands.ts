@@ -187,6 +187,13 @@ export const COMMANDS: readonly CommandEntry[] = [
     commands: BACKUP,
   },
   {
+    name: "undelete",
+    task: TASK.data,
+    work: "searching the logs and backups",
+    summary: "bring back a deleted router, switch, port or other row",
+    load: () => import("./change/undelete.ts"),
+  },
+  {
     name: "restore",
     task: TASK.data,
     work: "preparing the restore",

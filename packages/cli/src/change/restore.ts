@@ -14,12 +14,13 @@ import {
 } from "@ovnha/operations";
 import { rehearseInSurvey, surveySite } from "@ovnha/operations/site";
 import { ACCEPTABLE, PlanError } from "@ovnha/operations/core";
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
 import { findBackups } from "../backup/folder.ts";
 import { memoryOf } from "../site/memory.ts";
 import type { CommandContext } from "../command.ts";
+import { moment } from "../terminal/arguments.ts";
 import { addConfirmOptions, confirm } from "../terminal/confirm.ts";
-import { namedSite, orKubeOvn, quoted, siteArguments } from "../site/site.ts";
+import { namedSite, orKubeOvn, quoted, resolveSite, siteArguments } from "../site/site.ts";
 import { UsageError } from "../terminal/errors.ts";
 import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
@@ -28,6 +29,7 @@ import type { Terminal } from "../terminal/terminal.ts";
 import { print as printText } from "../terminal/text.ts";
 import { carryOut, type ChangeFlags, operate } from "./operate.ts";
 import { acceptedCodes, addStageOptions, freshBackup, type StageFlags } from "./restore-parts.ts";
+import { SourcesAt } from "./restore-at.ts";
 import { reachFiles } from "./workloads.ts";
 
 type Flags = ChangeFlags &
@@ -37,18 +39,21 @@ type Flags = ChangeFlags &
     readonly committedOnly?: boolean;
     readonly work?: string;
     readonly resume?: string;
+    readonly at?: number;
     readonly undo?: string;
     readonly status?: string;
   };
-
-const HELP = `
-Without a site file, the copy beside the backup describes the members.`;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   const risks = [...[...ACCEPTABLE].map(riskName), "lose-writes"];
   addRiskOption(addStageOptions(addConfirmOptions(command)), "go on in spite of a refusal, by its code", risks)
     .argument("[sources...]", "backups or members' files, or a folder or archive of them")
-    .option("--site <file>", "the site file, which describes the cluster")
+    .option("--site <file>", "the site file (default: yours, or the backup's copy)")
+    .addOption(
+      new Option("--at <time>", 'Northbound as the logs had it then, such as "10m ago"')
+        .argParser(moment)
+        .conflicts(["committedOnly", "resume", "undo", "status"]),
+    )
     .option("--rebuild-sb", "let ovn-northd make a new Southbound database")
     .option("--committed-only", "of a member's file, only what is marked as committed")
     .option("--work <folder>", "for the journal (default: a new folder here)")
@@ -56,7 +61,6 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .option("--undo <folder>", "take back what was begun")
     .option("--status <folder>", "show how far it has come")
     .option("--json", "print JSON")
-    .addHelpText("after", HELP)
     .action(async (sources: readonly string[], flags: Flags) => {
       const begun = [flags.resume, flags.undo, flags.status].filter((folder) => folder !== undefined);
       if (begun.length > 1 || (begun.length > 0 && sources.length > 0))
@@ -68,17 +72,21 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
 
 async function begin(given: readonly string[], flags: Flags, terminal: Terminal): Promise<number> {
   const { signal } = terminal;
-  const paths = await findBackups(given, "certain", terminal, flags.site);
-  const written = await siteFor(paths, flags, terminal);
-  const sources = [];
+  const usesLogs = flags.at !== undefined && given.length === 0;
+  const paths = usesLogs ? [] : await findBackups(given, "certain", terminal, flags.site);
+  const written = usesLogs
+    ? await reachFiles(await resolveSite(flags, terminal), terminal)
+    : await siteFor(paths, flags, terminal);
+  using past = flags.at === undefined ? undefined : new SourcesAt(written, flags.at, terminal);
+  const sources = usesLogs && past !== undefined ? [await past.read()] : [];
   for (const path of paths) {
     terminal.progress.show(`checking ${path} …`);
-    sources.push(await readSource(path, { signal }));
+    sources.push(await (past?.read(path) ?? readSource(path, { signal })));
   }
   const databases = sources.map(({ database }) => database);
   if (new Set(databases).size < databases.length)
     throw new UsageError(`two sources hold the same database: ${paths.join(", ")}; give one for each database`);
-  const site = await reachFiles(written, terminal);
+  const site = usesLogs ? written : await reachFiles(written, terminal);
   terminal.progress.show("asking the members …");
   const workFolder = flags.work === undefined ? undefined : resolve(flags.work);
   const all = flags.rebuildSb === true ? (["nb", "sb"] as const) : databases;

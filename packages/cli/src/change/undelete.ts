@@ -1,0 +1,94 @@
+/** `ovnha undelete`: brings a deleted row of Northbound back, on the running cluster. */
+import { planUndelete, undelete, type UndeletePlan } from "@ovnha/operations/site";
+import type { Command } from "commander";
+import { findBackups } from "../backup/folder.ts";
+import type { CommandContext } from "../command.ts";
+import { dateText } from "../file/text.ts";
+import { completeCommands } from "../report/advice.ts";
+import { memoryOf } from "../site/memory.ts";
+import type { SiteFlags } from "../site/options.ts";
+import { resolveSite } from "../site/site.ts";
+import { addConfirmOptions, confirm, type ConfirmFlags } from "../terminal/confirm.ts";
+import { EXIT } from "../terminal/exit.ts";
+import { printJson } from "../terminal/json.ts";
+import { visibleLine } from "../terminal/output.ts";
+import { addRiskOption, type RiskFlags, riskName } from "../terminal/risk.ts";
+import type { Terminal } from "../terminal/terminal.ts";
+import { count, print } from "../terminal/text.ts";
+
+type Flags = SiteFlags & ConfirmFlags & RiskFlags & { readonly from?: readonly string[] };
+
+const RISKS = ["MISSING_TARGET", "ADDRESS_TAKEN"] as const;
+const NAMES_MAX = 8;
+
+const HELP = `
+The row comes back with its children, the references to them, and the old uuids,
+in one transaction. Later writes stay.
+Example: ovnha undelete Logical_Router edge`;
+
+export function define(command: Command, { terminal, end }: CommandContext): void {
+  addRiskOption(addConfirmOptions(command), RISKS.map(riskName).join(" or "), RISKS.map(riskName))
+    .argument("<table>", "of Northbound, such as Logical_Router")
+    .argument("<row>", "its name, or the beginning of its uuid")
+    .option("--site <file>", "the site file, which describes the cluster")
+    .option("--from <files...>", "search these, not the members' logs and the backups")
+    .option("--json", "print JSON")
+    .addHelpText("after", HELP)
+    .action(async (table: string, row: string, flags: Flags) => end(await run(table, row, flags, terminal)));
+}
+
+async function run(table: string, row: string, flags: Flags, terminal: Terminal): Promise<number> {
+  const { signal, progress } = terminal;
+  const site = await resolveSite(flags, terminal);
+  const from = flags.from && (await findBackups(flags.from, "all", terminal));
+  const accept = RISKS.filter((risk) => flags.accept?.includes(riskName(risk)));
+  const known = await memoryOf(site, terminal).recall();
+  const plan = await planUndelete(site, { ...known, table, row, from, accept, signal }).finally(progress.clear);
+  const show = (to: Terminal): void => print(to, completeCommands(planText(plan), flags));
+  if (flags.json !== true) show(terminal);
+  const declined = plan.blockers.length > 0 ? EXIT.warning : await confirm(terminal, flags, "Bring it back?", show);
+  if (declined === undefined) await undelete(site, plan, { signal });
+  if (flags.json === true)
+    printJson(terminal, { plan, result: declined === undefined ? { outcome: "done" } : undefined });
+  else if (declined === undefined) print(terminal, `Done: ${count(plan.rows.length, "row")} written, and read back.\n`);
+  return declined ?? EXIT.good;
+}
+
+function planText({ found, rows, references, blockers, warnings }: UndeletePlan): string {
+  const [first] = rows;
+  const lines: string[] = [];
+  if (found !== undefined && first !== undefined) {
+    const { place, deleted, stateMs } = found;
+    lines.push(`${first.table} ${first.name ?? ""} (${first.uuid})`.replace("  ", " "));
+    if (deleted === undefined) lines.push(`  was deleted after ${dateText(stateMs)}; no log shows when, or by what`);
+    else
+      lines.push(
+        `  was deleted at ${dateText(deleted.dateMs)}`,
+        `  by ${deleted.comment ?? "a client that left no comment"}`,
+      );
+    lines.push(`  Its last state is in ${place}.`, "Rows that come back:", ...grouped(rows, ({ table }) => table));
+    if (references.length > 0)
+      lines.push(
+        "Rows that refer to them again:",
+        ...grouped(references, ({ table, column }) => `${table} (${column})`),
+      );
+  }
+  lines.push(...warnings.map((text) => `warning: ${text}`));
+  for (const { code, text, remedy } of blockers) lines.push(`REFUSED ${code}: ${text}`, `  remedy: ${remedy}`);
+  if (blockers.length > 0) lines.push("Nothing was written.");
+  return lines.map((line) => `${visibleLine(line)}\n`).join("");
+}
+
+/** Returns a line for each kind of rows, with their first names. */
+function grouped<Row extends UndeletePlan["rows"][number]>(
+  rows: readonly Row[],
+  kindOf: (row: Row) => string,
+): string[] {
+  return [...new Set(rows.map(kindOf))].map((kind) => {
+    const own = new Map(
+      rows.filter((row) => kindOf(row) === kind).map(({ uuid, name }) => [uuid, name ?? uuid.slice(0, 8)]),
+    );
+    const more = own.size > NAMES_MAX ? `, and ${own.size - NAMES_MAX} more` : "";
+    return `  ${kind}: ${[...own.values()].slice(0, NAMES_MAX).join(", ")}${more}`;
+  });
+}

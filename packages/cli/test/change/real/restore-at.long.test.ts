@@ -1,0 +1,62 @@
+/** `restore --at` makes the cluster that the members' logs had at a moment. */
+import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { inspect } from "@ovnha/dbfile";
+import { rawCall, realOvs, waitFor } from "@ovnha/testkit";
+import { type Loopback, ovnha, startLoopback, writesOn } from "@ovnha/testkit/loopback";
+import { describe, expect, test } from "vitest";
+
+const flat = (text: string) => text.replace(/\s+/g, " ");
+const compact = (lab: Loopback, member: string) =>
+  rawCall(`unix:${lab.server(member).run}.ctl`, "ovsdb-server/compact", []);
+
+/** Returns a moment after all writes so far, and before all that follow. */
+async function now(): Promise<string> {
+  const ms = Date.now();
+  await waitFor(() => Date.now() > ms, { what: "the next millisecond" });
+  return new Date(ms).toISOString();
+}
+
+describe.skipIf(realOvs() === "skip")("restore --at", { timeout: 240_000 }, () => {
+  test("uses the one log that reaches back, and leaves Southbound alone", async () => {
+    await using lab = await startLoopback();
+    const [wanted, at] = [[...lab.acknowledged.nb], await now()];
+    for (const key of lab.keys) await lab.writeToAll(key);
+    for (const member of ["m1", "m2"]) await compact(lab, member);
+    const southbound = lab.servers("sb").map((server) => server.pid());
+
+    const refused = await ovnha(lab, ["restore", "--at", at, "--yes"]);
+    expect([refused.code, refused.output]).toEqual([1, expect.stringContaining("STILL_ALIVE")]);
+    const { code, output } = await ovnha(lab, ["restore", "--at", at, "--accept", "still-alive", "--yes"]);
+    expect(code, output).toBe(0);
+    expect(flat(output)).toContain(`OVN_Northbound as of ${at}, from the log of m3`);
+    for (const server of lab.servers("nb")) expect((await writesOn(server)).sort()).toEqual(wanted.sort());
+    expect(lab.servers("sb").map((server) => server.pid())).toEqual(southbound);
+  });
+
+  test("says where the logs begin and which backup is earlier, and reads a collected file", async () => {
+    await using lab = await startLoopback({ databases: ["nb"] });
+    const [backups, copy] = [join(lab.folder, "m1", "log"), join(lab.folder, "collected.db")];
+    writeFileSync(lab.path, JSON.stringify({ ...JSON.parse(readFileSync(lab.path, "utf8")), backups }));
+    const [backup] = JSON.parse((await ovnha(lab, ["backup", "take", "--json"])).output).backups;
+    await lab.writeToAll();
+    const [wanted, at] = [[...lab.acknowledged.nb], await now()];
+    await lab.writeToAll();
+    copyFileSync(lab.server("m2").file, copy);
+    for (const member of lab.members) await compact(lab, member);
+
+    const { code, output } = await ovnha(lab, ["restore", "--at", at, "--yes"]);
+    const about = await inspect(lab.server("m1").file);
+    const begins = new Date(about.format === "clustered" ? about.snapshot.dateMs! : 0).toISOString();
+    expect(code).toBe(3);
+    expect(flat(output)).toContain(`the log of m1 begins at ${begins.slice(0, 19).replace("T", " ")}`);
+    expect(flat(output)).toContain(`the last backup before it is ${backup.path}`);
+    expect(await ovnha(lab, ["restore", "--at", "2999-01-01 00:00"])).toMatchObject({ code: 64 });
+
+    const unborn = await ovnha(lab, ["restore", copy, "--at", "2020-01-01 00:00", "--dry-run"]);
+    expect([unborn.code, unborn.output]).toEqual([3, expect.stringContaining("no log reaches back")]);
+    const restored = await ovnha(lab, ["restore", copy, "--at", at, "--accept", "still-alive", "--yes"]);
+    expect(restored.code, restored.output).toBe(0);
+    expect((await writesOn(await lab.leader())).sort()).toEqual(wanted.sort());
+  });
+});
