@@ -4,6 +4,7 @@ export type { HostFile } from "./host/host-file.ts";
 export { type FileOperation, HOST_SCRIPT, IN_THE_WAY } from "./host/host-script.ts";
 export { followLink, checkPath, type PathPart, pathParts, type Trusted } from "./host/path-owner.ts";
 export { mayBeOld, type Manifest, parseManifest, totalRows } from "./store/manifest.ts";
+export { brokenSince, type Choice, type Wanted } from "./store/choice.ts";
 export { parseMark } from "./store/mark.ts";
 export { backupOfCompanion, manifestName, siteName, verifiedName } from "./store/names.ts";
 export type { RotationPolicy } from "./store/rotation.ts";

@@ -11,9 +11,10 @@ export {
 export type { Manifest } from "./store/manifest.ts";
 export { type BackupFolder, type ListedBackup, listBackups } from "./store/edge/list.ts";
 export { listHandMade } from "./store/edge/hand-made.ts";
+export { chooseBackups, type FoundBackups, searchBackups } from "./store/edge/search.ts";
 export { rotate, type Rotated, type RotateOptions } from "./store/edge/rotate.ts";
 export type { RotationPolicy } from "./store/rotation.ts";
-export { verifyBackup, type VerifyOptions, type VerifyReport } from "./verify/edge/verify-backup.ts";
+export { verifyBackup, verifyBackups, type VerifyOptions, type VerifyReport } from "./verify/edge/verify-backup.ts";
 export type { LiveComparison } from "./verify/edge/compare-live.ts";
 export type { Problem, ProblemCode } from "./verify/problem.ts";
 export { rehearse, type Rehearsal, type RehearsalStep, type RehearseOptions } from "./rehearse/edge/rehearse.ts";

@@ -7,3 +7,6 @@ export type { NewMemberFile } from "./create/member-images.ts";
 export { flatten, type Flattened, type FlattenOptions } from "./create/edge/flatten.ts";
 export { findRows } from "./history/edge/history.ts";
 export type { FoundRow } from "./history/find-rows.ts";
+
+// For the other packages of this project, which read what lies beside a backup.
+export { type Archive, archiveOf } from "./form/edge/archive.ts";

@@ -31,7 +31,7 @@ export type ProblemCode =
   | "LOSS"
   /** A real ovsdb-server does not start on the file, or serves other rows. */
   | "SERVED"
-  /** The backup is damaged, and its mark could not be replaced. A warning. */
+  /** The mark with the result could not be written. A warning. */
   | "MARK";
 
 export type Problem = {

@@ -1,12 +1,10 @@
 /** `ovnha backup list`: the backups of a folder, by their manifests, and those without one. */
-import { stat } from "node:fs/promises";
-import { type BackupFolder, listBackups, listHandMade } from "@ovnha/backup";
+import { relative } from "node:path";
+import { searchBackups } from "@ovnha/backup";
 import { totalRows } from "@ovnha/backup/core";
-import { DbFile } from "@ovnha/dbfile";
 import type { FoundDatabase } from "@ovnha/dbfile/core";
 import type { Command } from "commander";
 import type { CommandContext } from "../command.ts";
-import { onFile } from "./on-file.ts";
 import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
 import type { Terminal } from "../terminal/terminal.ts";
@@ -28,11 +26,11 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .addHelpText("after", HELP)
     .action(async (given: string | undefined, { json, site }: { readonly json?: boolean; readonly site?: string }) => {
       const folder = await backupFolder(given, terminal, site);
-      const found = await readFolder(folder, terminal);
+      const found = await searchBackups(folder, { signal: terminal.signal });
       const isGood = found.broken.length === 0 && found.backups.every(({ damagedAt }) => damagedAt === undefined);
       end(isGood ? EXIT.good : EXIT.warning);
       if (json === true) return printJson(terminal, { folder, ...found });
-      const rows = found.backups.map(({ manifest, verified, damagedAt }) => [
+      const rows = found.backups.map(({ path, manifest, verified, damagedAt }) => [
         manifest.createdAt.slice(0, 19).replace("T", " "),
         manifest.database,
         String(totalRows(manifest)),
@@ -40,7 +38,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
         manifest.cluster?.cid.slice(0, 8) ?? "-",
         String(manifest.cluster?.index ?? "-"),
         damagedAt === undefined ? (verified?.level ?? "no") : "DAMAGED",
-        manifest.file.name,
+        relative(folder, path),
       ]);
       if (rows.length > 0) terminal.out(table(terminal, HEAD, rows, { dispensable: DISPENSABLE }));
       if (found.handMade.length > 0) printHandMade(terminal, found.handMade);
@@ -48,15 +46,6 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       for (const { path, problem } of found.broken) terminal.err(`broken: ${path}: ${problem}\n`);
       for (const { path } of found.debris) terminal.err(`left by an interrupted backup: ${path}\n`);
     });
-}
-
-async function readFolder(
-  path: string,
-  { signal }: Terminal,
-): Promise<BackupFolder & { readonly handMade: readonly FoundDatabase[] }> {
-  const about = await stat(path).catch(() => undefined);
-  if (about?.isFile() !== true) return { ...(await listBackups(path)), handMade: await listHandMade(path, { signal }) };
-  return { backups: [], broken: [], debris: [], handMade: await onFile(path, () => DbFile.find(path, { signal })) };
 }
 
 function printHandMade(terminal: Terminal, files: readonly FoundDatabase[]): void {

@@ -6,7 +6,7 @@ import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { duration, print, table } from "../terminal/text.ts";
-import { findBackups } from "./folder.ts";
+import { chosenBackups } from "./folder.ts";
 import { exitOfReports, printReport } from "./report.ts";
 
 type Flags = { readonly site?: string; readonly json?: boolean };
@@ -26,13 +26,14 @@ const STEPS: { readonly [name in RehearsalStep["name"]]: string } = {
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   command
-    .argument("[backups...]", "files, or of a folder or archive the newest of each database")
+    .argument("[backups...]", "files, or of a folder or archive the newest whole set")
     .option("--site <file>", "the site file, whose backups are the default")
     .option("--json", "print JSON")
     .addHelpText("after", HELP)
     .action(async (paths: readonly string[], { json, site }: Flags) => {
       const rehearsals: Rehearsal[] = [];
-      for (const path of await findBackups(paths, "newest", terminal, site)) {
+      const { paths: chosen, passedOver } = await chosenBackups(paths, "newest", terminal, site);
+      for (const path of chosen) {
         terminal.progress.show(`${path}: verify the backup`);
         const rehearsal = await rehearse(path, {
           record: true,
@@ -44,11 +45,12 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
         rehearsals.push(rehearsal);
         if (json !== true) printRehearsal(terminal, rehearsal);
       }
-      const ok = rehearsals.every((rehearsal) => rehearsal.ok);
+      const ok = passedOver.length === 0 && rehearsals.every((rehearsal) => rehearsal.ok);
       const isRestored = rehearsals.every(({ server }) => server !== undefined);
       if (!isRestored) terminal.onOutcome?.("only-verified");
-      end(ok ? (isRestored ? EXIT.good : EXIT.unknown) : exitOfReports(rehearsals.map(({ report }) => report)));
-      if (json === true) printJson(terminal, { ok, rehearsals });
+      const failure = passedOver.length > 0 ? EXIT.warning : exitOfReports(rehearsals.map(({ report }) => report));
+      end(ok ? (isRestored ? EXIT.good : EXIT.unknown) : failure);
+      if (json === true) printJson(terminal, { ok, rehearsals, passedOver });
     });
 }
 

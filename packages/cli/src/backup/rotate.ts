@@ -13,7 +13,8 @@ import type { Terminal } from "../terminal/terminal.ts";
 import { print, size, table } from "../terminal/text.ts";
 import { backupFolder } from "./folder.ts";
 
-type Flags = ConfirmFlags & RiskFlags & { readonly keep?: RotationPolicy; readonly json?: boolean };
+type Flags = ConfirmFlags &
+  RiskFlags & { readonly site?: string; readonly keep?: RotationPolicy; readonly json?: boolean };
 
 const HELP = `
 Rules: last, hourly, daily, weekly, monthly, yearly (numbers), within (a time),
@@ -25,6 +26,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
   addConfirmOptions(
     addRiskOption(command, "unverified: also if no backup is verified", ["unverified"])
       .argument("[folder]", "default: backups of the site file")
+      .option("--site <file>", "the site file")
       .option("--keep <rules>", "rules with commas between them", readRules),
   )
     .option("--json", "print JSON")
@@ -32,7 +34,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .action(async (given: string | undefined, flags: Flags) => {
       if (flags.keep === undefined)
         throw new UsageError("--keep is missing; give at least one rule, such as --keep daily=7,weekly=4");
-      const folder = await backupFolder(given, terminal);
+      const folder = await backupFolder(given, terminal, flags.site);
       const allowUnverified = flags.accept?.includes("unverified") === true;
       const options = { folder, policy: { ...flags.keep, allowUnverified }, signal: terminal.signal };
       const plan = await rotate({ ...options, dryRun: true });

@@ -1,12 +1,12 @@
 /** `ovnha backup verify`: checks backups from end to end, and records the result beside each. */
-import { verifyBackup, type VerifyReport } from "@ovnha/backup";
+import { verifyBackups, type VerifyReport } from "@ovnha/backup";
 import type { Command } from "commander";
 import type { CommandContext } from "../command.ts";
 import { resolveSite } from "../site/site.ts";
 import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
 import { addRiskOption, type RiskFlags } from "../terminal/risk.ts";
-import { findBackups } from "./folder.ts";
+import { chosenBackups } from "./folder.ts";
 import { exitOfReports, printReport } from "./report.ts";
 
 type Flags = RiskFlags & { readonly live?: boolean; readonly site?: string; readonly json?: boolean };
@@ -28,10 +28,10 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       const live = flags.live === true ? await resolveSite(flags, terminal) : undefined;
       const acceptLoss = flags.accept?.includes("rows-lost") === true;
       const reports: VerifyReport[] = [];
-      for (const path of await findBackups(paths, "all", terminal, flags.site)) {
-        terminal.progress.show(`checking ${path} …`);
-        reports.push(await verifyBackup(path, { record: true, acceptLoss, live, signal }));
-      }
+      const chosen = (await chosenBackups(paths, "all", terminal, flags.site)).paths;
+      terminal.progress.show(`checking ${chosen[0]} …`);
+      for await (const report of verifyBackups(chosen, { record: true, acceptLoss, live, signal }))
+        if (reports.push(report) < chosen.length) terminal.progress.show(`checking ${chosen[reports.length]} …`);
       terminal.progress.clear();
       const ok = reports.every((report) => report.ok);
       const isCompared = live === undefined || reports.some((report) => report.live !== undefined);

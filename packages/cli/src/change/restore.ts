@@ -1,6 +1,6 @@
 /** `ovnha restore`: builds the cluster again from backups or database files; resumes or takes back what was begun. */
-import { existsSync } from "node:fs";
 import { resolve } from "node:path";
+import { aboutFile } from "@ovnha/backup/internal";
 import { readSite, type Site } from "@ovnha/cluster";
 import { diskOf, type Observation, statusOf } from "@ovnha/cluster/core";
 import {
@@ -15,7 +15,7 @@ import {
 import { rehearseInSurvey, surveySite } from "@ovnha/operations/site";
 import { ACCEPTABLE, PlanError } from "@ovnha/operations/core";
 import { type Command, Option } from "commander";
-import { findBackups } from "../backup/folder.ts";
+import { chosenBackups } from "../backup/folder.ts";
 import { memoryOf } from "../site/memory.ts";
 import type { CommandContext } from "../command.ts";
 import { moment } from "../terminal/arguments.ts";
@@ -73,7 +73,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
 async function begin(given: readonly string[], flags: Flags, terminal: Terminal): Promise<number> {
   const { signal } = terminal;
   const usesLogs = flags.at !== undefined && given.length === 0;
-  const paths = usesLogs ? [] : await findBackups(given, "certain", terminal, flags.site);
+  const { paths = [], passedOver = [] } = usesLogs ? {} : await chosenBackups(given, "certain", terminal, flags.site);
   const written = usesLogs
     ? await reachFiles(await resolveSite(flags, terminal), terminal)
     : await siteFor(paths, flags, terminal);
@@ -81,7 +81,8 @@ async function begin(given: readonly string[], flags: Flags, terminal: Terminal)
   const sources = usesLogs && past !== undefined ? [await past.read()] : [];
   for (const path of paths) {
     terminal.progress.show(`checking ${path} …`);
-    sources.push(await (past?.read(path) ?? readSource(path, { signal })));
+    const source = await (past?.read(path) ?? readSource(path, { signal }));
+    sources.push(path === paths[0] ? { ...source, passedOver } : source);
   }
   const databases = sources.map(({ database }) => database);
   if (new Set(databases).size < databases.length)
@@ -122,7 +123,8 @@ async function printNext(
   flags: Flags,
 ): Promise<void> {
   if (next === undefined || flags.json === true) return;
-  const copy = (await namedSite(flags, terminal)) === undefined ? siteCopy(sources.map(({ path }) => path)) : undefined;
+  const copy =
+    (await namedSite(flags, terminal)) === undefined ? await siteCopy(sources.map(({ path }) => path)) : undefined;
   printText(terminal, `\n${next.text}.\nLeft for you: ${next.remedy}.\n`);
   terminal.out(
     `When that is done, run:\n  ovnha ${next.flags?.map(quoted).join(" ")}${siteArguments(copy === undefined ? flags : { site: copy })}\n`,
@@ -148,7 +150,7 @@ async function recordClusters(site: Site, databases: readonly string[], terminal
 async function siteFor(paths: readonly string[], flags: Flags, terminal: Terminal): Promise<Site> {
   const found = await namedSite(flags, terminal);
   if (found !== undefined) return found;
-  const copy = siteCopy(paths);
+  const copy = await siteCopy(paths);
   if (copy !== undefined) return readSite(copy);
   const nothing = new UsageError(
     `there is no site file, and no copy of one beside ${paths[0]}; write the members into a site file, and give it with --site`,
@@ -156,8 +158,9 @@ async function siteFor(paths: readonly string[], flags: Flags, terminal: Termina
   return (await orKubeOvn(nothing, terminal)).site;
 }
 
-function siteCopy(paths: readonly string[]): string | undefined {
-  return paths.map((path) => `${path}.site.yaml`).find(existsSync);
+async function siteCopy(paths: readonly string[]): Promise<string | undefined> {
+  for (const path of paths) if ((await aboutFile(`${path}.site.yaml`)) !== undefined) return `${path}.site.yaml`;
+  return undefined;
 }
 
 async function goOn(workFolder: string, flags: Flags, terminal: Terminal): Promise<number> {

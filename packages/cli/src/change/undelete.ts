@@ -1,7 +1,7 @@
 /** `ovnha undelete`: brings a deleted row of Northbound back, on the running cluster. */
 import { planUndelete, undelete, type UndeletePlan } from "@ovnha/operations/site";
 import type { Command } from "commander";
-import { findBackups } from "../backup/folder.ts";
+import { chosenBackups } from "../backup/folder.ts";
 import type { CommandContext } from "../command.ts";
 import { dateText } from "../file/text.ts";
 import { completeCommands } from "../report/advice.ts";
@@ -40,7 +40,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
 async function run(table: string, row: string, flags: Flags, terminal: Terminal): Promise<number> {
   const { signal, progress } = terminal;
   const site = await resolveSite(flags, terminal);
-  const from = flags.from && (await findBackups(flags.from, "all", terminal));
+  const from = flags.from && (await chosenBackups(flags.from, "all", terminal)).paths;
   const accept = RISKS.filter((risk) => flags.accept?.includes(riskName(risk)));
   const known = await memoryOf(site, terminal).recall();
   const plan = await planUndelete(site, { ...known, table, row, from, accept, signal }).finally(progress.clear);

@@ -2,7 +2,11 @@
 
 export const BLOCK_BYTES = 512;
 
+/** The owner and the mode that an entry would have if root unpacked it. */
+export type Access = { readonly mode: number; readonly uid: number; readonly gid: number };
+
 export type TarHeader = {
+  readonly access: Access;
   readonly name: string;
   /** `0` is a file. `x` and `L` describe the next entry. */
   readonly type: string;
@@ -38,7 +42,9 @@ export function parseTarHeader(block: Uint8Array): TarHeader | undefined {
   if (!isTarHeader(block) || !Number.isSafeInteger(sizeBytes)) return undefined;
   const name = fieldText(block.subarray(0, 100));
   const prefix = fieldText(block.subarray(257, 263)) === "ustar" ? fieldText(block.subarray(345, 500)) : "";
+  const [mode = 0, uid = 0, gid = 0] = [100, 108, 116].map((at) => fieldNumber(block.subarray(at, at + 8)));
   return {
+    access: { mode, uid, gid },
     name: prefix === "" ? name : `${prefix}/${name}`,
     type: fieldText(block.subarray(156, 157)) || "0",
     sizeBytes,

@@ -126,6 +126,8 @@ function judgeSource(source: SourceFacts, findings: Findings, options: FindingOp
       `${path} was taken ${hours(-ageMs)} in the future of this machine's clock`,
       "compare the clocks of the two machines",
     );
+  for (const newer of source.passedOver ?? [])
+    findings.warn("SOURCE_OLD", `a newer backup is passed over: ${newer}`, "if you have a whole copy, restore that");
   if (source.left)
     findings.refuse(
       "SOURCE_LEFT",

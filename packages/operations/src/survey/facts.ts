@@ -111,6 +111,8 @@ export interface SourceFacts {
   readonly left: boolean;
   /** The Raft addresses of its cluster: from a member's file, or from the copy of the site file beside a backup. */
   readonly addresses?: readonly string[] | undefined;
+  /** The newer backups that cannot be used, each with the reason. */
+  readonly passedOver?: readonly string[] | undefined;
   /** The pair that it was taken in. */
   readonly setId: string | undefined;
 }

@@ -1,11 +1,11 @@
 /** Lists the backups of a folder that have no manifest. Rotation does not know them, so it never removes one. */
-import { readdir, stat } from "node:fs/promises";
+import { stat } from "node:fs/promises";
 import { join } from "node:path";
 import { DbFile, DbFileError } from "@ovnha/dbfile";
 import type { FoundDatabase } from "@ovnha/dbfile/core";
 import { BackupError } from "../../error.ts";
 import { backupOfCompanion, manifestName } from "../names.ts";
-import { ioError } from "./io-error.ts";
+import { aboutFile, archiveAround, namesIn } from "./stored.ts";
 
 /** Each file is opened, so a folder with more is not searched. */
 const FILES_MAX = 10_000;
@@ -20,14 +20,7 @@ export async function listHandMade(
   folder: string,
   { signal }: { readonly signal?: AbortSignal | undefined } = {},
 ): Promise<FoundDatabase[]> {
-  const all = new Set(
-    await readdir(folder).catch((cause: unknown) => {
-      throw ioError(cause, folder, "use the folder that the backups were written to");
-    }),
-  );
-  const names = [...all].filter(
-    (name) => !name.startsWith(".") && backupOfCompanion(name) === undefined && !all.has(manifestName(name)),
-  );
+  const names = await looseNames(folder, signal);
   if (names.length > FILES_MAX)
     throw new BackupError(
       "LIMIT",
@@ -38,17 +31,25 @@ export async function listHandMade(
       },
     );
   const found: FoundDatabase[][] = [];
-  for (const name of names.sort().reverse()) found.push(await databasesIn(join(folder, name), signal));
+  for (const name of names) found.push(await databasesIn(join(folder, name), signal));
   return found.flat().sort((a, b) => b.modifiedMs - a.modifiedMs);
 }
 
-async function databasesIn(path: string, signal: AbortSignal | undefined): Promise<FoundDatabase[]> {
-  const about = await stat(path).catch(() => undefined);
-  if (about?.isFile() !== true) return [];
-  const unread = (problem: string): FoundDatabase[] => [
-    { path, packing: [], modifiedMs: about.mtimeMs, database: undefined, format: undefined, problem, isDamaged: false },
-  ];
-  if (about.size === 0) return unread(`${path} is empty; the command that wrote it has probably failed`);
+/** Returns the names that are neither hidden nor part of a backup with a manifest. */
+export async function looseNames(folder: string, signal: AbortSignal | undefined): Promise<string[]> {
+  const all = new Set(await namesIn(folder, signal));
+  return [...all]
+    .sort()
+    .reverse()
+    .filter((name) => !name.startsWith(".") && backupOfCompanion(name) === undefined && !all.has(manifestName(name)));
+}
+
+export async function databasesIn(path: string, signal: AbortSignal | undefined): Promise<FoundDatabase[]> {
+  const about = await aboutFile(path).catch(() => undefined);
+  const isFile = about !== undefined && (await stat(path).catch(() => undefined))?.isFile() !== false;
+  if (!isFile && (await archiveAround(path, signal))?.inner.has(path) !== true) return [];
+  const unread = (problem: string): FoundDatabase[] => [unreadFile(path, about?.modifiedMs ?? 0, problem)];
+  if (about?.sizeBytes === 0) return unread(`${path} is empty; the command that wrote it has probably failed`);
   try {
     return await DbFile.find(path, { signal });
   } catch (cause) {
@@ -56,4 +57,8 @@ async function databasesIn(path: string, signal: AbortSignal | undefined): Promi
     if (cause.code === "ABORTED") throw new BackupError("ABORTED", "the search for backups was canceled", { cause });
     return unread(cause.message);
   }
+}
+
+export function unreadFile(path: string, modifiedMs: number, problem: string): FoundDatabase {
+  return { path, packing: [], modifiedMs, database: undefined, format: undefined, problem, isDamaged: false };
 }

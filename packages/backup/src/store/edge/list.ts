@@ -1,5 +1,4 @@
 /** Lists the backups of a folder. It reads only manifests and marks, so it is fast. */
-import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { BackupError } from "../../error.ts";
 import { type Manifest, parseManifest } from "../manifest.ts";
@@ -15,8 +14,8 @@ import {
 } from "../names.ts";
 import { type DamagedMark, parseMark, type VerifiedMark } from "../mark.ts";
 import { type Moment, newestFirst } from "../order.ts";
-import { ioError } from "./io-error.ts";
 import { readSmallFile } from "./read-small.ts";
+import { aboutFile, archiveAround, namesIn } from "./stored.ts";
 
 export type ListedBackup = {
   readonly path: string;
@@ -32,7 +31,7 @@ export type ListedBackup = {
 export type BackupFolder = {
   /** Ordered by database; of each database, the newest cluster first, and its highest log index first. Time decides only without an index. */
   readonly backups: readonly ListedBackup[];
-  /** Manifests that cannot be read, and manifests whose backup is missing or has another size. */
+  /** Manifests that cannot be read, and manifests whose backup is missing or has another size. Also an archive that is damaged. */
   readonly broken: readonly { readonly path: string; readonly problem: string }[];
   /** What a killed process left: hidden drafts, and files that belong to a backup which does not exist. */
   readonly debris: readonly { readonly path: string; readonly modifiedMs: number }[];
@@ -42,13 +41,11 @@ export type BackupFolder = {
 const ENTRIES_MAX = 100_000;
 
 /**
- * Lists the backups of a folder, and what is wrong in it. `nowMs`: the present, in ms since 1970.
+ * Lists the backups of a folder or an archive, and what is wrong in it. `nowMs`: the present, in ms since 1970.
  * @throws BackupError `NOT_FOUND`, `IO`, `LIMIT`
  */
 export async function listBackups(folder: string, nowMs: number = Date.now()): Promise<BackupFolder> {
-  const names = await readdir(folder).catch((cause: unknown) => {
-    throw ioError(cause, folder, "use the folder that the backups were written to");
-  });
+  const names = await namesIn(folder);
   if (names.length > ENTRIES_MAX)
     throw new BackupError("LIMIT", `${folder} has ${names.length} entries, and the limit is ${ENTRIES_MAX}`, {
       path: folder,
@@ -76,10 +73,12 @@ export async function listBackups(folder: string, nowMs: number = Date.now()): P
       broken.push({ path, problem: (error as Error).message });
     }
   }
+  const archive = await archiveAround(`${folder}/`);
+  if (archive?.damage !== undefined) broken.push({ path: archive.path, problem: archive.damage.message });
   return { backups: newestFirst(backups, momentOf, nowMs), broken, debris };
 }
 
-function momentOf({ manifest: { database, createdAt, cluster } }: ListedBackup): Moment {
+export function momentOf({ manifest: { database, createdAt, cluster } }: ListedBackup): Moment {
   return { database, createdMs: Date.parse(createdAt), cid: cluster?.cid, index: cluster?.index };
 }
 
@@ -97,13 +96,7 @@ async function readOne(folder: string, name: string, names: ReadonlySet<string>)
   if (manifestName(file.name) !== name)
     throw new BackupError("MANIFEST", `${name} describes ${file.name}, which must have a manifest of its own name`);
   const path = join(folder, file.name);
-  const bytes = await stat(path).then(
-    ({ size }) => size,
-    (error: { code?: unknown }) => {
-      if (error.code === "ENOENT") return undefined;
-      throw ioError(error, path);
-    },
-  );
+  const bytes = (await aboutFile(path))?.sizeBytes;
   if (bytes === undefined) return undefined;
   if (bytes !== file.bytes)
     throw new BackupError("DAMAGED", `${file.name} has ${bytes} bytes, and its manifest says ${file.bytes}`, { path });
@@ -126,8 +119,5 @@ async function readMark(path: string, manifest: Manifest): Promise<VerifiedMark 
 }
 
 async function modified(path: string): Promise<number | undefined> {
-  return stat(path).then(
-    ({ mtimeMs }) => mtimeMs,
-    () => undefined,
-  );
+  return (await aboutFile(path).catch(() => undefined))?.modifiedMs;
 }

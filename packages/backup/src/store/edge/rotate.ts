@@ -8,6 +8,7 @@ import { planRotation, type RotationPlan, type RotationPolicy, type RotationSet 
 import { digestFile } from "./digest.ts";
 import { syncFolder } from "./publish.ts";
 import { type BackupFolder, type ListedBackup, listBackups } from "./list.ts";
+import { archiveAround } from "./stored.ts";
 
 export type RotateOptions = {
   readonly folder: string;
@@ -38,6 +39,8 @@ const DAY_MS = 86_400_000;
  */
 export async function rotate(options: RotateOptions): Promise<Rotated> {
   const { folder, policy, dryRun = true, nowMs = Date.now(), signal } = options;
+  if ((await archiveAround(`${folder}/`, signal)) !== undefined)
+    throw new BackupError("ARGUMENT", `no file can be removed from the archive ${folder}`, { remedy: "name a folder" });
   const { backups, broken, debris } = await listBackups(folder, nowMs);
   const bySet = new Map<string, ListedBackup[]>();
   for (const backup of backups) {

@@ -10,8 +10,7 @@ import {
 } from "@ovnha/dbfile";
 import { checkContent, type ContentFault } from "@ovnha/dbfile/core";
 import type { DatabaseSchema } from "@ovnha/ovsdb/core";
-import { existsSync } from "node:fs";
-import { rename, stat } from "node:fs/promises";
+import { rename, rm, stat } from "node:fs/promises";
 import { randomBytes } from "node:crypto";
 import { basename, dirname, join } from "node:path";
 import { BackupError } from "../../error.ts";
@@ -23,7 +22,7 @@ import { type Problem, Problems } from "../problem.ts";
 import { runPaced } from "./pace.ts";
 import { listBackups, readManifest } from "../../store/edge/list.ts";
 import { type Digest, digestFile } from "../../store/edge/digest.ts";
-import { ioError } from "../../store/edge/io-error.ts";
+import { aboutFile, archiveAround } from "../../store/edge/stored.ts";
 import { syncFolder, writePartial } from "../../store/edge/publish.ts";
 import type { Servers } from "../../take/edge/ask.ts";
 import { compareLive, type LiveComparison } from "./compare-live.ts";
@@ -81,6 +80,18 @@ export async function verifyBackup(path: string, options: VerifyOptions = {}): P
   return (await examineBackup(path, options, undefined)).report;
 }
 
+/** Does {@link verifyBackup} for each path, and reads each folder only once. */
+export async function* verifyBackups(
+  paths: Iterable<string>,
+  options: VerifyOptions = {},
+): AsyncGenerator<VerifyReport, void> {
+  const folders: VerifiedByFolder = new Map();
+  for (const path of paths) yield (await examineBackup(path, options, undefined, folders)).report;
+}
+
+/** The manifests of the verified backups in each folder, by the names of their files. */
+type VerifiedByFolder = Map<string, Map<string, Manifest>>;
+
 /** A backup whose check found no error. */
 export type Examined = {
   readonly content: DatabaseContent;
@@ -95,25 +106,31 @@ export async function examineBackup(
   path: string,
   options: VerifyOptions,
   further: ((examined: Examined) => Promise<VerifiedMark["level"]>) | undefined,
+  folders: VerifiedByFolder = new Map(),
 ): Promise<{ readonly report: VerifyReport }> {
   if (path.endsWith(MANIFEST_SUFFIX)) path = path.slice(0, -MANIFEST_SUFFIX.length);
   const { bytesMax = BYTES_MAX, signal, scratch } = options;
   const startMs = performance.now();
   const problems = new Problems(options.problemsMax ?? 100);
   const before = await stateOf(path);
-  if (before !== undefined && before.size > bytesMax)
-    throw new BackupError("LIMIT", `${path} has ${before.size} bytes, and the limit is ${bytesMax}`, {
+  const about = await aboutFile(path);
+  if (about !== undefined && about.sizeBytes > bytesMax)
+    throw new BackupError("LIMIT", `${path} has ${about.sizeBytes} bytes, and the limit is ${bytesMax}`, {
       path,
       remedy: "raise bytesMax",
     });
-  let digest = before === undefined ? undefined : await digestFile(path, signal);
-  const manifest = await manifestOf(path, before === undefined, problems);
+  const manifest = await manifestOf(path, problems);
+  const isLost = about === undefined && (manifest !== undefined || !problems.ok);
+  if (isLost) problems.add("MANIFEST", "the file does not exist, although its manifest does");
+  // What lies deeper in an archive than its list of entries goes has only the hash of the unpacked database.
+  const isHashed = !isLost && (about !== undefined || (await archiveAround(path, signal)) === undefined);
+  let digest = isHashed ? await digestFile(path, signal).catch(unlessDamage) : undefined;
   if (manifest !== undefined && digest !== undefined) checkFile(manifest, digest, problems);
   let summary: Summary | undefined;
   let live: LiveComparison | undefined;
   let liveSkipped: string | undefined;
   let level: VerifiedMark["level"] = "verified";
-  using file = await openBackup(path, manifest, problems, { bytesMax, scratch, signal });
+  using file = isLost ? undefined : await openBackup(path, manifest, problems, { bytesMax, scratch, signal });
   if (file !== undefined) {
     const fail = (error: unknown): never => {
       throw failureOf(error, path) ?? error;
@@ -131,20 +148,24 @@ export async function examineBackup(
     }
   }
   digest ??= { bytes: 0, sha256: "" };
-  if ((await stateOf(path))?.text !== before?.text)
+  if ((await stateOf(path)) !== before)
     throw new BackupError("INCONSISTENT", `${path} changed during the check`, {
       path,
       remedy: "check it again when no process writes to it",
     });
   if (manifest !== undefined && problems.ok) {
     const isAccepted = options.acceptLoss ?? options.record !== true;
-    await compareWithPrevious(path, manifest, problems, isAccepted ? "warning" : "error");
-  }
-  // No mark is written beside a file that is not a backup of ours. Its folder may be read-only, and no command reads such a mark.
-  if (options.record === true && (manifest !== undefined || existsSync(verifiedName(path)))) {
-    if (problems.ok) await leaveMark(path, digest.sha256, level);
-    else if (isDamaged(problems)) await withdrawMark(path, digest.sha256, problems);
-  }
+    const verified = await verifiedIn(dirname(path), folders);
+    // A backup with a mark was compared before it got the mark.
+    const previous = verified.has(manifest.file.name) ? undefined : previousOf(manifest, [...verified.values()]);
+    for (const { table, message } of previous === undefined ? [] : lossesSince(previous, manifest))
+      problems.add("LOSS", message, { table }, isAccepted ? "warning" : "error");
+    if (problems.ok && options.record === true) verified.set(manifest.file.name, manifest);
+  } else if (options.record === true) folders.get(dirname(path))?.delete(basename(path));
+  // No command reads a mark beside a file that is not a backup of ours. An archive is never changed.
+  const mayMark = options.record === true && before !== undefined && (problems.ok || isDamaged(problems));
+  if (mayMark && (manifest !== undefined || (await aboutFile(verifiedName(path))) !== undefined))
+    await leaveMark(path, digest.sha256, problems.ok ? level : "damaged", problems);
   const report: VerifyReport = {
     path,
     ok: problems.ok,
@@ -163,30 +184,24 @@ export async function examineBackup(
   return { report };
 }
 
-/** `text` changes if the file is written or replaced. Undefined for an entry of an archive, which is read as a private copy. */
-async function stateOf(path: string): Promise<{ readonly size: bigint; readonly text: string } | undefined> {
-  try {
-    const { dev, ino, size, ctimeNs } = await stat(path, { bigint: true });
-    return { size, text: [dev, ino, size, ctimeNs].join() };
-  } catch (cause) {
-    if ((cause as NodeJS.ErrnoException).code === "ENOTDIR") return undefined;
-    throw ioError(cause, path);
-  }
+/** The text changes if the file is written or replaced. Undefined for an entry of an archive, which is read as a private copy. */
+async function stateOf(path: string): Promise<string | undefined> {
+  const found = await stat(path, { bigint: true }).catch(() => undefined);
+  return found && [found.dev, found.ino, found.size, found.ctimeNs].join();
 }
 
-/** A backup with a mark was compared before it got the mark. */
-async function compareWithPrevious(
-  path: string,
-  manifest: Manifest,
-  problems: Problems,
-  severity: Problem["severity"],
-): Promise<void> {
-  const { backups } = await listBackups(dirname(path));
-  const verified = backups.filter((backup) => backup.verified !== undefined).map((backup) => backup.manifest);
-  if (verified.some(({ file }) => file.name === manifest.file.name)) return;
-  const previous = previousOf(manifest, verified);
-  if (previous === undefined) return;
-  for (const { table, message } of lossesSince(previous, manifest)) problems.add("LOSS", message, { table }, severity);
+/** Opening the backup reports what is wrong with an entry of an archive. */
+function unlessDamage(error: unknown): undefined {
+  if (!(error instanceof BackupError) || !["DAMAGED", "UNSUPPORTED"].includes(error.code)) throw error;
+}
+
+async function verifiedIn(folder: string, folders: VerifiedByFolder): Promise<Map<string, Manifest>> {
+  const known = folders.get(folder);
+  if (known !== undefined) return known;
+  const marked = (await listBackups(folder)).backups.filter(({ verified }) => verified !== undefined);
+  const found = new Map(marked.map(({ manifest }) => [manifest.file.name, manifest]));
+  folders.set(folder, found);
+  return found;
 }
 
 async function compareIfServed(
@@ -202,19 +217,19 @@ async function compareIfServed(
   }
 }
 
-async function manifestOf(path: string, isInArchive: boolean, problems: Problems): Promise<Manifest | undefined> {
+async function manifestOf(path: string, problems: Problems): Promise<Manifest | undefined> {
   const manifestPath = manifestName(path);
-  if (!existsSync(manifestPath)) {
+  if ((await aboutFile(manifestPath)) === undefined) {
     problems.add(
       "NO_MANIFEST",
-      `${isInArchive ? "no manifest is read in an archive" : `${basename(manifestPath)} does not exist`}, so size, hash and row counts cannot be compared`,
+      `${basename(manifestPath)} does not exist, so size, hash and row counts cannot be compared`,
     );
     return undefined;
   }
   try {
     return await readManifest(manifestPath);
   } catch (error) {
-    if (!(error instanceof BackupError) || error.code !== "MANIFEST") throw error;
+    if (!(error instanceof BackupError) || !["MANIFEST", "DAMAGED", "UNSUPPORTED"].includes(error.code)) throw error;
     problems.add("MANIFEST", error.message);
     return undefined;
   }
@@ -313,20 +328,23 @@ async function replayFile(file: DbFile, signal: AbortSignal | undefined): Promis
 const isDamaged = ({ list }: Problems): boolean =>
   list.some(({ severity, code }) => severity === "error" && code !== "SERVED" && code !== "LOSS");
 
-/** Replaces the mark of a damaged backup. If that fails, the report still has the damage. */
-async function withdrawMark(path: string, sha256: string, problems: Problems): Promise<void> {
-  try {
-    await leaveMark(path, sha256, "damaged");
-  } catch (error) {
-    problems.add("MARK", `its mark could not be replaced: ${(error as Error).message}`);
-  }
-}
-
-async function leaveMark(path: string, sha256: string, level: (VerifiedMark | DamagedMark)["level"]): Promise<void> {
+/** The verdict does not depend on the mark, so a disk that is read-only or full is only a warning. */
+async function leaveMark(
+  path: string,
+  sha256: string,
+  level: (VerifiedMark | DamagedMark)["level"],
+  problems: Problems,
+): Promise<void> {
   const folder = dirname(path);
   const partial = join(folder, partialName(verifiedName(basename(path)), randomBytes(4).toString("hex")));
   const verifiedAt = new Date().toISOString();
-  await writePartial(partial, formatMark({ format: "ovnha-verified", formatVersion: 1, sha256, verifiedAt, level }));
-  await rename(partial, verifiedName(path));
-  await syncFolder(folder);
+  try {
+    await writePartial(partial, formatMark({ format: "ovnha-verified", formatVersion: 1, sha256, verifiedAt, level }));
+    await rename(partial, verifiedName(path));
+    await syncFolder(folder);
+  } catch (error) {
+    await rm(partial, { force: true }).catch(() => {});
+    const { message } = ((error as Error).cause ?? error) as Error;
+    problems.add("MARK", `no mark was written, so list and rotate do not know this result (${message.split(",")[0]})`);
+  }
 }

@@ -41,7 +41,9 @@ describe("ovnha restore", { timeout: 120_000 }, () => {
     const wanted = await names(lab.remotes[0] ?? "");
     expect(wanted).toEqual(["first", "second"]);
 
-    const copy = join(into, readdirSync(into).find((name) => name.endsWith(".site.yaml")) ?? "");
+    const archive = join(folder, "backups.tgz");
+    await promisify(execFile)("tar", ["-czf", archive, "-C", folder, "backups"]);
+    const copy = join(archive, "backups", readdirSync(into).find((name) => name.endsWith(".site.yaml")) ?? "");
     await memoryOf(await readSite(copy), { environment: process.env }).recordCluster(DATABASE, randomUUID());
     const alive = await run("restore", into, ...site, "--yes");
     expect(alive.code).toBe(1);
@@ -60,8 +62,8 @@ describe("ovnha restore", { timeout: 120_000 }, () => {
 
     const isReplaced = async (): Promise<boolean> =>
       /content-lost|unexpected-cluster-id/.test((await run("status", "--site", copy)).out);
-    // Without a site file: the copy beside the backup is enough.
-    const done = await run("restore", into, "--work", work, "--yes");
+    // Without a site file: the copy beside the backup is enough, also in an archive.
+    const done = await run("restore", archive, "--work", work, "--yes");
     expect(done.code, done.out + done.err).toBe(0);
     expect(done.out).toContain("Done.");
     await lab.connected();

@@ -2,7 +2,8 @@
 import { constants, type Stats } from "node:fs";
 import { open } from "node:fs/promises";
 import { homedir } from "node:os";
-import { join, resolve } from "node:path";
+import { join, normalize, resolve } from "node:path";
+import { archiveOf } from "@ovnha/dbfile/stream";
 import { ClusterError } from "../../error.ts";
 import { textOfBytes } from "../../input/text.ts";
 import { parseSite } from "../parse.ts";
@@ -54,14 +55,8 @@ async function readTrusted(path: string, isOptional = false): Promise<string | u
   const chunks: Uint8Array[] = [];
   let bytes = 0;
   try {
-    // Without O_NONBLOCK, a named pipe with no writer would hold the process for ever.
-    await using file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK);
-    const stats = await file.stat();
-    if (stats.isDirectory()) throw invalid("is a folder; name a file");
-    const writer = otherWriter(stats);
-    if (writer !== undefined)
-      throw invalid(`${writer}, and it can name commands; make it writable for its owner alone: chmod go-w ${path}`);
-    for await (const chunk of file.createReadStream({ end: SITE_BYTES_MAX }) as AsyncIterable<Uint8Array>) {
+    for await (const chunk of trustedPieces(path, invalid)) {
+      if (bytes > SITE_BYTES_MAX) break;
       chunks.push(chunk);
       bytes += chunk.length;
     }
@@ -78,10 +73,30 @@ async function readTrusted(path: string, isOptional = false): Promise<string | u
   });
 }
 
+async function* trustedPieces(path: string, invalid: (what: string) => Error): AsyncGenerator<Uint8Array, void> {
+  const archive = await archiveOf(path);
+  const entry = archive?.entries.get(normalize(path));
+  if (archive !== undefined && entry?.access !== undefined) {
+    // Whoever can write the archive can write all that it has, owners and modes too.
+    const [outer, inner] = [otherWriter(archive.stats), otherWriter(entry.access)];
+    const writer = outer === undefined ? inner : `is in an archive that ${outer}`;
+    if (writer === undefined) return yield* archive.pieces(entry);
+    throw invalid(`${writer}, and it can name commands; unpack it, read it, and give it with --site`);
+  }
+  // Without O_NONBLOCK, a named pipe with no writer would hold the process for ever.
+  await using file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK);
+  const stats = await file.stat();
+  if (stats.isDirectory()) throw invalid("is a folder; name a file");
+  const writer = stats.isFile() ? otherWriter(stats) : undefined;
+  if (writer !== undefined)
+    throw invalid(`${writer}, and it can name commands; make it writable for its owner alone: chmod go-w ${path}`);
+  yield* file.createReadStream({ end: SITE_BYTES_MAX });
+}
+
 /** How a user other than root, this user and the user of sudo could have written a file; ssh has the same rule. */
-function otherWriter(stats: Stats): string | undefined {
+function otherWriter(stats: Pick<Stats, "mode" | "uid" | "gid">): string | undefined {
   const own = process.getuid?.();
-  if (own === undefined || !stats.isFile()) return undefined;
+  if (own === undefined) return undefined;
   const { SUDO_UID, SUDO_GID } = process.env;
   const isSudo = own === 0 && SUDO_UID !== undefined;
   if (![0, own, ...(isSudo ? [Number(SUDO_UID)] : [])].includes(stats.uid)) return `belongs to user ${stats.uid}`;

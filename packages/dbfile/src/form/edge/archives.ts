@@ -1,12 +1,13 @@
 /** Yields the regular files of tar and zip archives. Nothing is written, and links are not followed. */
 import { crc32, createInflateRaw } from "node:zlib";
 import type { ReadableFile } from "../../file/edge/file.ts";
-import { BLOCK_BYTES, fieldText, parsePax, parseTarHeader } from "../tar-header.ts";
+import { type Access, BLOCK_BYTES, fieldText, parsePax, parseTarHeader } from "../tar-header.ts";
 import { type ByteStream, cannotUnpack, decompress } from "./byte-stream.ts";
 
 export type Entry = {
   readonly name: string;
   readonly modifiedMs: number;
+  readonly access?: Access | undefined;
   /** Valid until the next entry is asked for. A text says why the entry cannot be read. */
   readonly content: AsyncIterable<Uint8Array> | string;
 };
@@ -48,7 +49,7 @@ export async function* tarEntries(path: string, bytes: ByteStream, count: () => 
       const body = await bytes.peek(Math.min(sizeBytes, DESCRIPTION_BYTES_MAX));
       described = { ...described, ...(header.type === "x" ? parsePax(body) : { name: fieldText(body) }) };
     } else described = {};
-    if (isFile) yield { name, modifiedMs, content: content() };
+    if (isFile) yield { name, modifiedMs, access: header.access, content: content() };
     while (left > 0) await next();
     await bytes.take((BLOCK_BYTES - (sizeBytes % BLOCK_BYTES)) % BLOCK_BYTES);
   }
@@ -100,8 +101,9 @@ export function* zipEntries(file: ReadableFile, range: Range, count: () => void)
       if (sum !== header.readUInt32LE(16)) throw cannotUnpack(path, "the checksum of an entry is wrong");
     };
     const modifiedMs = zipTime(header, extraField(extra, 0x5455));
+    const access = { mode: header.readUInt16LE(40), uid: 0, gid: 0 };
     if ((header.readUInt16LE(8) & 1) === 1) yield { name, modifiedMs, content: "is encrypted" };
-    else if (method === STORED || method === DEFLATED) yield { name, modifiedMs, content: content() };
+    else if (method === STORED || method === DEFLATED) yield { name, modifiedMs, access, content: content() };
     else yield { name, modifiedMs, content: `is compressed with method ${method} of zip` };
   }
 }

@@ -2,14 +2,15 @@
 import { DbFileError } from "../../error.ts";
 import { describeHead, HEAD_BYTES } from "../form.ts";
 import type { FoundDatabase } from "../found.ts";
-import { type Inside, isWithin, openOuterFile, walk, type FormOptions } from "./walk.ts";
+import { walkTo } from "./archive.ts";
+import { type Inside, isWithin, openOuterFile, type FormOptions } from "./walk.ts";
 
 /** Does the work of `DbFile.find`. */
 export async function findDatabases(path: string, options: FormOptions = {}): Promise<FoundDatabase[]> {
   using outer = openOuterFile(path);
   const found = new Map<string, FoundDatabase>();
   try {
-    for await (const inside of walk(outer, path, options)) {
+    for await (const inside of walkTo(outer, path, options)) {
       const isOther = inside.bytes instanceof DbFileError && inside.bytes.found === "other";
       if (isWithin(inside.path, path) && !isOther) found.set(inside.path, await describe(inside));
     }

@@ -1,23 +1,17 @@
 /** Opens a database in whatever form it is stored. The stored file is never changed. */
-import { randomUUID } from "node:crypto";
-import { closeSync, openSync, statfsSync, unlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { DbFileError } from "../../error.ts";
-import { type ReadableFile, readableOf } from "../../file/edge/file.ts";
+import type { ReadableFile } from "../../file/edge/file.ts";
 import { HEAD_BYTES, isPlainDatabase, recognize } from "../form.ts";
-import type { ByteStream } from "./byte-stream.ts";
-import { type Inside, isWithin, openOuterFile, walk, type FormOptions } from "./walk.ts";
+import { walkTo } from "./archive.ts";
+import { copyOf, type ScratchOptions } from "./scratch.ts";
+import { isWithin, openOuterFile } from "./walk.ts";
 
-export type UnpackOptions = FormOptions & {
-  /** The folder for the unpacked copy. Default: the system's temporary folder. */
-  readonly scratch?: string | undefined;
+export type UnpackOptions = ScratchOptions & {
   /** False for a file that a server uses, because a server reads only plain files. Default: true. */
   readonly unpack?: boolean | undefined;
 };
 
-/** The part of the free space that is kept for other programs. */
-const ROOM_KEPT = 0.1;
 const NAMES_SHOWN_MAX = 20;
 
 /**
@@ -57,7 +51,7 @@ async function unpack(outer: ReadableFile, path: string, options: UnpackOptions)
   let refusal: DbFileError | undefined;
   let isEmpty = true;
   try {
-    for await (const inside of walk(outer, path, options)) {
+    for await (const inside of walkTo(outer, path, options)) {
       const { bytes } = inside;
       if (!isWithin(inside.path, path)) continue;
       isEmpty = false;
@@ -90,33 +84,4 @@ async function unpack(outer: ReadableFile, path: string, options: UnpackOptions)
 function several(path: string, names: readonly string[]): DbFileError {
   const shown = names.slice(0, NAMES_SHOWN_MAX).map((name) => `\n  ${name}`);
   return new DbFileError("ARGUMENT", `${path} has ${names.length} databases; name one:${shown.join("")}`, { path });
-}
-
-/** The copy loses its name before it gets any content, so nothing is left behind, not even after SIGKILL. */
-async function copyOf(path: string, inside: Inside, bytes: ByteStream, scratch: string): Promise<ReadableFile> {
-  const noRoom = (reason: string, cause?: unknown): DbFileError =>
-    new DbFileError(
-      "IO",
-      `cannot unpack ${path} into ${scratch}: ${reason}; free space there, or set TMPDIR to another folder`,
-      { path, cause },
-    );
-  let fd: number | undefined;
-  try {
-    const { bavail, bsize } = statfsSync(scratch);
-    const roomBytes = Math.floor(bavail * bsize * (1 - ROOM_KEPT));
-    const name = join(scratch, `.ovnha-${randomUUID()}`);
-    fd = openSync(name, "wx+", 0o600);
-    unlinkSync(name);
-    let sizeBytes = 0;
-    for await (const piece of bytes) {
-      sizeBytes += piece.length;
-      if (sizeBytes > roomBytes) throw noRoom(`it needs more than the ${roomBytes} bytes that are free`);
-      writeFileSync(fd, piece);
-    }
-    const packing = inside.layers.map(({ form }) => form);
-    return readableOf(fd, { path, sizeBytes, modifiedMs: inside.modifiedMs, packing });
-  } catch (cause) {
-    if (fd !== undefined) closeSync(fd);
-    throw cause instanceof DbFileError ? cause : noRoom((cause as Error).message, cause);
-  }
 }

@@ -8,6 +8,7 @@ import { DbFileError } from "../../error.ts";
 import { openReadableFile, type ReadableFile } from "../../file/edge/file.ts";
 import { type Compression, type Form, HEAD_BYTES, recognize, ZSTD_FRAMES, ZSTD_UNOPENED } from "../form.ts";
 import { entryName, type Layer, unpackCommand } from "../layers.ts";
+import { isTarHeader } from "../tar-header.ts";
 import { type Entry, tarEntries, zipEntries } from "./archives.ts";
 import { ByteStream, decompress } from "./byte-stream.ts";
 
@@ -17,8 +18,17 @@ export type FormOptions = {
   readonly signal?: AbortSignal | undefined;
 };
 
-/** `path` is that of the file, followed by the names within archives. */
-type Place = { readonly path: string; readonly layers: readonly Layer[]; readonly modifiedMs: number };
+/** `isStored`: yields the entries of archives as they are stored, whatever they hold. */
+type WalkOptions = FormOptions & { readonly isStored?: boolean };
+
+/** `path` is that of the file, followed by the names within archives. `ordinal` tells entries of the same name apart. */
+export type Place = Pick<Entry, "modifiedMs" | "access"> & {
+  readonly path: string;
+  readonly layers: readonly Layer[];
+  readonly ordinal?: number;
+  /** The innermost archive around it. */
+  readonly archive?: string;
+};
 
 /** `bytes` is a database, and is valid until the next result is asked for. */
 export type Inside = Place & { readonly bytes: ByteStream | DbFileError };
@@ -27,6 +37,7 @@ const BYTES_MAX = 16 * 2 ** 30;
 const LAYERS_MAX = 6;
 const ENTRIES_MAX = 100_000;
 const PIECE_BYTES = 1 << 18;
+const TAR_HEAD_BYTES = 1024;
 
 type Engine = Transform & zlib.Zlib;
 
@@ -40,9 +51,11 @@ const ENGINES: { readonly [method in Compression]: (() => Engine) | undefined } 
 
 /** Opens the file on the disk, which is a part of `path` if that leads into an archive. @throws DbFileError `NOT_FOUND`, `IO` */
 export function openOuterFile(path: string): ReadableFile {
-  let outer = path;
-  while (leadsThroughFile(outer)) outer = dirname(outer);
-  return openReadableFile(outer);
+  return openReadableFile(outerPath(path));
+}
+
+export function outerPath(path: string): string {
+  return leadsThroughFile(path) ? outerPath(dirname(`${path}_`)) : path;
 }
 
 function leadsThroughFile(path: string): boolean {
@@ -81,10 +94,14 @@ function stopIfAborted({ path }: ReadableFile, signal: AbortSignal | undefined):
  * Yields what `file` has at or below `wanted`, in the order of the archive.
  * @throws DbFileError `DAMAGED` if the outermost layer is damaged, `LIMIT`, `IO`, `ABORTED`
  */
-export async function* walk(file: ReadableFile, wanted: string, options: FormOptions): AsyncGenerator<Inside, void> {
-  const { path, sizeBytes, modifiedMs } = file;
-  const content = piecesOf(file, 0, sizeBytes, options.signal);
-  yield* new Walk(file, wanted, options).open({ path, layers: [], modifiedMs }, content);
+export function walk(
+  file: ReadableFile,
+  wanted: string,
+  options: WalkOptions,
+  from: Place = { path: file.path, layers: [], modifiedMs: file.modifiedMs },
+  content: AsyncIterable<Uint8Array> = piecesOf(file, 0, file.sizeBytes, options.signal),
+): AsyncGenerator<Inside, void> {
+  return new Walk(file, wanted, options).open(from, content);
 }
 
 export function isWithin(path: string, folder: string): boolean {
@@ -94,11 +111,11 @@ export function isWithin(path: string, folder: string): boolean {
 class Walk {
   readonly #file: ReadableFile;
   readonly #wanted: string;
-  readonly #options: FormOptions;
+  readonly #options: WalkOptions;
   #bytes = 0;
   #entries = 0;
 
-  constructor(file: ReadableFile, wanted: string, options: FormOptions) {
+  constructor(file: ReadableFile, wanted: string, options: WalkOptions) {
     this.#file = file;
     this.#wanted = wanted;
     this.#options = options;
@@ -108,6 +125,9 @@ class Walk {
     const { path, layers } = place;
     if (layers.length > LAYERS_MAX) throw this.#limit(`has more than ${LAYERS_MAX} layers of archives and compression`);
     await using bytes = new ByteStream(content);
+    const isEntry = this.#options.isStored === true && "entry" in (layers.at(-1) ?? {});
+    if (isEntry && !holdsTar(await bytes.peek(TAR_HEAD_BYTES).catch(() => new Uint8Array())))
+      return yield { ...place, bytes };
     const form = await formOf(await bytes.peek(HEAD_BYTES));
     const count = (): void => {
       if (++this.#entries > ENTRIES_MAX) throw this.#limit(`has more than ${ENTRIES_MAX} entries`);
@@ -132,12 +152,13 @@ class Walk {
   async *#enter(
     archive: Place,
     form: "tar" | "zip",
-    { name, modifiedMs, content }: Entry,
+    { name, modifiedMs, access, content }: Entry,
   ): AsyncGenerator<Inside, void> {
     const path = `${archive.path}/${entryName(name)}`;
     if (!isWithin(path, this.#wanted) && !isWithin(this.#wanted, path)) return;
     const layers = [...archive.layers, { form, entry: name }];
-    const place = { path, layers, modifiedMs: Number.isFinite(modifiedMs) ? modifiedMs : archive.modifiedMs };
+    if (!Number.isFinite(modifiedMs)) modifiedMs = archive.modifiedMs;
+    const place = { path, layers, modifiedMs, access, ordinal: this.#entries, archive: archive.path };
     try {
       if (typeof content === "string")
         yield this.#refused(place, { kind: "unopened", what: content, filter: undefined });
@@ -190,6 +211,15 @@ class Walk {
     const message = command === undefined ? what : `${what}; use the file that this command writes:\n  ${command}`;
     const found = form.kind === "unopened" || form.kind === "damaged" ? form.kind : "other";
     return { ...place, bytes: new DbFileError("FORMAT", message, { path, offset: 0, found, command }) };
+  }
+}
+
+/** Whether an entry is a tar archive itself, plain or compressed with gzip. */
+function holdsTar(head: Uint8Array): boolean {
+  try {
+    return isTarHeader(head) || isTarHeader(zlib.gunzipSync(head, { finishFlush: zlib.constants.Z_SYNC_FLUSH }));
+  } catch {
+    return false;
   }
 }
 

@@ -1,6 +1,5 @@
 /** Database files made and compared on the operator's machine, without ovsdb-tool. */
 import { createHash } from "node:crypto";
-import { createReadStream } from "node:fs";
 import { link, open, rm } from "node:fs/promises";
 import { basename, dirname } from "node:path";
 import { createCluster, type DbFile, DbFileError, inspect, joinCluster, openDbFile } from "@ovnha/dbfile";
@@ -10,16 +9,14 @@ import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/core";
 import { hashOf, rowsIn } from "../../plan/places.ts";
 import type { Action, ExpectedContent } from "../../plan/step.ts";
 import type { Facts } from "../../plan/journal.ts";
-import { digestFile } from "@ovnha/backup";
-import { ioError } from "@ovnha/backup";
+import { storedPieces } from "@ovnha/backup/internal";
+import { digestFile, ioError } from "@ovnha/backup";
 import { unreadable } from "../../survey/edge/source.ts";
 import { isThere, removeDrafts } from "./local.ts";
 
 type Of<K extends Action["kind"]> = Extract<Action, { readonly kind: K }>;
 type Outcome = { readonly facts: Facts; readonly notes: readonly string[]; readonly warnings?: readonly string[] };
 type Made = Pick<Flattened, "rows" | "skipped" | "schemaVersion">;
-
-const PIECE_BYTES = 1 << 20;
 
 /**
  * Copies the source, and makes the standalone file that is restored. Only the copy is read: another user may be able to
@@ -76,10 +73,10 @@ async function copySource(
   using file = isBackup ? undefined : await openSource(from, from, to, undefined, signal);
   let bytes = 0;
   await writeNew(to, signal, async (write) => {
-    for await (const chunk of file?.pieces() ?? createReadStream(from, { highWaterMark: PIECE_BYTES })) {
-      hash.update((chunk as Uint8Array).subarray(0, Math.max(0, sizeBytes - bytes)));
-      bytes += (chunk as Uint8Array).length;
-      await write(chunk as Uint8Array);
+    for await (const chunk of file?.pieces() ?? storedPieces(from, signal)) {
+      hash.update(chunk.subarray(0, Math.max(0, sizeBytes - bytes)));
+      bytes += chunk.length;
+      await write(chunk);
     }
   });
   const now = hash.digest("hex");

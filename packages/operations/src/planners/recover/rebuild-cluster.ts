@@ -51,6 +51,9 @@ export function rebuildCluster(situation: Situation, given: readonly MemberRepai
     losses: [
       ...(restore === undefined ? lossesOf(source, unread) : [restoreLoss(restore)]),
       ...missed.map((file) => `any newer writes in ${file}`),
+      ...("takenMs" in source ? (source.passedOver ?? []) : []).map(
+        (newer) => `a newer backup is passed over: ${newer}`,
+      ),
       ...newerHandMade(situation, source),
       ...behindDamage(members),
       ...new Set(repairs.flatMap(({ loss }) => loss ?? [])),
@@ -87,8 +90,10 @@ function noContent(situation: Situation): PlanFinding {
   const other = options.backups?.find(({ database }) => database === key);
   const handMade = handMadeNames(situation, 0);
   const remedies = [
-    other &&
-      `the newest backup has another cluster id, as after an earlier rebuild; if it is yours, run: ovnha restore ${other.path}`,
+    other?.problems[0] !== undefined
+      ? `${other.path} is damaged: ${other.problems[0]}; look for a whole one with: ovnha backup verify`
+      : other &&
+        `the newest backup has another cluster id, as after an earlier rebuild; if it is yours, run: ovnha restore ${other.path}`,
     handMade &&
       `these files have no manifest, so their age and origin are not known: ${handMade}; choose one, and run: ovnha restore FILE`,
   ].filter((remedy) => remedy !== undefined);

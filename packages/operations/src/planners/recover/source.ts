@@ -26,7 +26,8 @@ interface Ranked {
 
 export function chooseSource(situation: Situation): Chosen {
   const { key, clusterId, servers, lineage, options } = situation;
-  const spares = sparesOf(key, options);
+  // A damaged backup shows which cluster the site had, but nothing is made from it.
+  const spares = sparesOf(key, options).filter(({ problems }) => problems.length === 0);
   // With nothing else to go by, the survey offers only backups that all belong together.
   const family = lineage.generations(clusterId ?? spares[0]?.cid ?? "");
   const own = family.indexOf(clusterId ?? "");

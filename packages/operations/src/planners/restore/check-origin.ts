@@ -38,6 +38,12 @@ export function checkOrigin(
     );
   else if (cid !== undefined && known !== undefined)
     findings.refuse("SOURCE_CLUSTER", `${path} is from cluster ${cid}, but this site has had cluster ${known}`, remedy);
+  else if (addresses === undefined)
+    findings.warn(
+      "SOURCE_CLUSTER",
+      `the origin of ${path} is unknown: nothing shows that it is from this site`,
+      "make sure that it is not the backup of another site",
+    );
 }
 
 /** Of fewer datapaths than this, a loss of most says nothing. */

@@ -1,19 +1,16 @@
 /** Reads what is known about the file from which a database will be restored. */
 import { createHash } from "node:crypto";
-import { readFile, stat } from "node:fs/promises";
+import { stat } from "node:fs/promises";
 import { resolve } from "node:path";
 import { DbFileError, inspect, type Inspection, openDbFile } from "@ovnha/dbfile";
-import { type CountedRows, countRows } from "@ovnha/dbfile/stream";
+import { archiveOf, type CountedRows, countRows } from "@ovnha/dbfile/stream";
 import { PlanError } from "../../plan/error.ts";
 import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey, HERE } from "@ovnha/cluster/core";
-import { type Manifest, parseManifest } from "@ovnha/backup/core";
-import { manifestName, siteName, verifiedName } from "@ovnha/backup/core";
+import { type Manifest, manifestName, parseManifest, parseMark, siteName, verifiedName } from "@ovnha/backup/core";
 import { parseSite } from "@ovnha/cluster";
 import type { SourceFacts } from "../facts.ts";
-import { parseMark } from "@ovnha/backup/core";
-import { digestFile } from "@ovnha/backup";
-import { type BackupError, fromDbFile, ioError } from "@ovnha/backup";
-import { verifyBackup } from "@ovnha/backup";
+import { aboutFile, readSmallFile } from "@ovnha/backup/internal";
+import { type BackupError, digestFile, fromDbFile, verifyBackup } from "@ovnha/backup";
 
 export interface SourceOptions {
   /**
@@ -37,15 +34,12 @@ type TimedOptions = SourceOptions & { readonly nowMs: number };
 export async function readSource(path: string, given: SourceOptions = {}): Promise<SourceFacts> {
   const options = { ...given, nowMs: given.nowMs ?? Date.now() };
   const full = resolve(path);
-  // ENOTDIR is left to the reader, because the path can lead into an archive.
-  await stat(full).catch((error: NodeJS.ErrnoException) => {
-    if (error.code !== "ENOENT") return;
+  // What is missing in an archive is left to the reader, which also opens the forms that have no list of entries.
+  if ((await aboutFile(full)) === undefined && (await archiveOf(full, options.signal)) === undefined)
     throw new PlanError("NOT_FOUND", `${full} does not exist`, {
       path: full,
-      cause: error,
       remedy: "check the path; ovnha backup list FOLDER shows the backups in a folder",
     });
-  });
   const manifest = await readManifest(full);
   if (manifest === undefined) return bareFile(full, options);
   return backup(full, manifest, await digestFile(full, options.signal), options);
@@ -53,12 +47,7 @@ export async function readSource(path: string, given: SourceOptions = {}): Promi
 
 async function readManifest(path: string): Promise<Manifest | undefined> {
   const beside = manifestName(path);
-  try {
-    return parseManifest(await readFile(beside, "utf8"), beside);
-  } catch (error) {
-    if (["ENOENT", "ENOTDIR"].includes((error as NodeJS.ErrnoException).code ?? "")) return undefined;
-    throw ioError(error, beside);
-  }
+  return (await aboutFile(beside)) === undefined ? undefined : parseManifest(await readSmallFile(beside), beside);
 }
 
 function keyOf(database: string, path: string): DatabaseKey {
@@ -111,9 +100,7 @@ async function backup(
 export async function addressesBeside(path: string, key: DatabaseKey): Promise<string[] | undefined> {
   const copy = siteName(path);
   try {
-    const found = await stat(copy);
-    if (!found.isFile() || found.size > SITE_BYTES_MAX) return undefined;
-    const addresses = parseSite(await readFile(copy, "utf8"), copy).members.flatMap(
+    const addresses = parseSite(await readSmallFile(copy), copy).members.flatMap(
       (member) => member.addresses[key] ?? [],
     );
     return addresses.length === 0 ? undefined : addresses;
@@ -123,8 +110,6 @@ export async function addressesBeside(path: string, key: DatabaseKey): Promise<s
   }
 }
 
-const SITE_BYTES_MAX = 1 << 20;
-
 /** When it was found whole, in ms since 1970. What is wrong with it goes to `problems`. */
 async function verifiedAt(
   path: string,
@@ -133,7 +118,7 @@ async function verifiedAt(
   problems: string[],
 ): Promise<number | undefined> {
   if (verify === false) {
-    const text = await readFile(verifiedName(path), "utf8").catch(() => undefined);
+    const text = await readSmallFile(verifiedName(path)).catch(() => undefined);
     const mark = text === undefined ? undefined : parseMark(text);
     return mark?.sha256 === sha256 && mark.level !== "damaged" ? Date.parse(mark.verifiedAt) : undefined;
   }

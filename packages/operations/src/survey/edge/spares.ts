@@ -1,5 +1,7 @@
 /** The files that no server uses, and that may have a database's rows: those that plans have set aside, and backups. */
+import { basename, dirname } from "node:path";
 import { type ListedBackup, listBackups, listHandMade } from "@ovnha/backup";
+import { brokenSince } from "@ovnha/backup/core";
 import type { Site } from "@ovnha/cluster/core";
 import { type Inspection, inspect } from "@ovnha/dbfile";
 import { type AsideFile, hostFacts, type RestoreFacts, type SourceFacts } from "../facts.ts";
@@ -85,9 +87,15 @@ export async function ownBackup(
       const later = family.indexOf(cidOf(backup)) - family.indexOf(clusterId ?? "");
       return usable.every(({ log }) => (later || (backup.manifest.cluster?.index ?? 0) - log.index) > 0);
     });
+  const failed: string[] = [];
   for (const backup of newer.slice(0, BACKUPS_MAX)) {
     const source = await readBackup(backup, signal);
-    if (source?.problems.length === 0) return source;
+    if (source?.problems.length === 0) {
+      const { broken } = await listBackups(dirname(backup.path));
+      const own = broken.filter(({ path }) => basename(path).startsWith(situation.database));
+      return { ...source, passedOver: [...brokenSince(own, [backup]), ...failed] };
+    }
+    failed.push(`${backup.path}: ${source?.problems[0] ?? "it cannot be read"}`);
   }
   return undefined;
 }

@@ -1,0 +1,4 @@
+/** `@ovnha/backup/internal`: for the other packages of this project. It is not kept compatible. */
+export { readSmallFile } from "./store/edge/read-small.ts";
+export { backupOf } from "./store/edge/search.ts";
+export { aboutFile, isFolder, storedPieces } from "./store/edge/stored.ts";

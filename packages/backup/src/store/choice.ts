@@ -1,0 +1,88 @@
+/** Chooses among the backups that were found in one place. */
+import type { FoundDatabase } from "@ovnha/dbfile/core";
+import { type Manifest, mayBeOld } from "./manifest.ts";
+import { backupOfCompanion } from "./names.ts";
+
+/**
+ * `newest`: one of each database, from the newest whole set. `certain`: the same, but a time of modification never decides,
+ * because every copy changes it.
+ */
+export type Wanted = "all" | "newest" | "certain";
+
+export type Choice = {
+  readonly paths: readonly string[];
+  /** Newer backups that are broken, damaged or without the rest of their set, each as its path and the reason. */
+  readonly passedOver: readonly string[];
+  /** Those of `paths` that were read from a standby, a relay or a member that was cut off. */
+  readonly mayBeOld: readonly string[];
+  /** Files without a manifest that were not chosen. */
+  readonly leftOut: readonly FoundDatabase[];
+  /** Files without a manifest among which only a person can choose. */
+  readonly undecided: readonly FoundDatabase[];
+};
+
+type Backup = { readonly path: string; readonly manifest: Manifest; readonly damagedAt: string | undefined };
+type Broken = { readonly path: string; readonly problem: string };
+type Found = { backups: readonly Backup[]; broken: readonly Broken[]; handMade: readonly FoundDatabase[] };
+
+export const NOTHING: Choice = { paths: [], passedOver: [], mayBeOld: [], leftOut: [], undecided: [] };
+
+/** The lists have the newest first. `isNamed`: the operator has named the place, and so accepts files without a manifest. */
+export function choose({ backups, broken, handMade }: Found, wanted: Wanted, isNamed: boolean): Choice {
+  const usable = handMade.filter(({ problem }) => problem === undefined);
+  const taking = (own: readonly { path: string }[], files: readonly FoundDatabase[]): Choice => {
+    const taken = new Set(files);
+    const paths = [...own, ...files].map(({ path }) => backupOfCompanion(path) ?? path);
+    return { ...NOTHING, paths, leftOut: handMade.filter((file) => !taken.has(file)) };
+  };
+  if (wanted === "all") {
+    const own = [...backups, ...broken];
+    // Encrypted copies and packed logs beside good backups must not make every nightly check fail.
+    return taking(
+      own,
+      handMade.filter((file) => own.length === 0 || file.problem === undefined || file.isDamaged),
+    );
+  }
+  if (backups.length > 0) {
+    const { chosen, passedOver } = newestWhole(backups);
+    const old = chosen.filter(({ manifest }) => mayBeOld(manifest.source)).map(({ path }) => path);
+    return { ...taking(chosen, []), passedOver: [...brokenSince(broken, chosen), ...passedOver], mayBeOld: old };
+  }
+  const newest = firstOfEach(usable, ({ database }) => database);
+  const passedOver = brokenSince(broken, []);
+  // Older files must not take the place of a broken backup unless the operator names them.
+  if (wanted === "certain" && (!isNamed || broken.length > 0 || newest.length < handMade.length))
+    return { ...NOTHING, passedOver, undecided: handMade };
+  return { ...taking([], usable.length === 0 ? handMade : newest), passedOver };
+}
+
+/** A database that is in no whole set gets its newest backup without damage, or else its newest. */
+function newestWhole(backups: readonly Backup[]): { chosen: Backup[]; passedOver: string[] } {
+  const sound = backups.filter(({ damagedAt }) => damagedAt === undefined);
+  const present = new Set(sound.map(({ manifest }) => `${manifest.set.id} ${manifest.database}`));
+  const flawOf = ({ manifest: { set }, damagedAt }: Backup): string | undefined => {
+    if (damagedAt !== undefined) return `the check of ${damagedAt} found damage`;
+    const lacking = set.databases.find((database) => !present.has(`${set.id} ${database}`));
+    return lacking && `its set has no usable ${lacking}`;
+  };
+  const whole = backups.filter((backup) => flawOf(backup) === undefined);
+  const chosen = firstOfEach([...whole, ...sound, ...backups], ({ manifest }) => manifest.database);
+  const newer = chosen.flatMap((one) =>
+    backups.slice(0, backups.indexOf(one)).filter(({ manifest }) => manifest.database === one.manifest.database),
+  );
+  return { chosen, passedOver: newer.map((backup) => `${backup.path}: ${flawOf(backup)}`) };
+}
+
+/** Names what is broken, unless its name shows that it is older than all of `chosen`. */
+export function brokenSince(broken: readonly Broken[], chosen: readonly { readonly path: string }[]): string[] {
+  const stampOf = (path: string): string | undefined => /\d{8}T\d{6}\.\d{3}Z(?=[^/]*$)/.exec(path)?.[0];
+  const [since = ""] = chosen.map(({ path }) => stampOf(path) ?? "").sort();
+  return broken
+    .filter(({ path }) => (stampOf(path) ?? since) >= since)
+    .map(({ path, problem }) => `${backupOfCompanion(path) ?? path}: ${problem}`);
+}
+
+function firstOfEach<T>(items: readonly T[], keyOf: (item: T) => string | undefined): T[] {
+  const seen = new Set<string | undefined>();
+  return items.filter((item) => !seen.has(keyOf(item)) && seen.add(keyOf(item)));
+}

@@ -1,0 +1,96 @@
+/** Finds the backups that paths stand for: files, folders and archives, with or without manifests. */
+import { lstat } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import type { FoundDatabase } from "@ovnha/dbfile/core";
+import { BackupError } from "../../error.ts";
+import { type Choice, choose, NOTHING, type Wanted } from "../choice.ts";
+import { backupOfCompanion, manifestName } from "../names.ts";
+import { newestFirst } from "../order.ts";
+import { databasesIn, listHandMade, looseNames, unreadFile } from "./hand-made.ts";
+import { type BackupFolder, listBackups, momentOf } from "./list.ts";
+import { aboutFile, isFolder } from "./stored.ts";
+
+export type FoundBackups = BackupFolder & { readonly handMade: readonly FoundDatabase[] };
+type SearchOptions = { readonly signal?: AbortSignal | undefined };
+
+const NAMES_MAX = 100_000;
+/** Plans keep their work and the members' old files in such folders. */
+const OF_A_PLAN = /^ovnha-(restore-|[0-9a-f]{8}$)/;
+
+/**
+ * Lists all backups of a folder or an archive, with and without manifests. Folders without manifests are searched below.
+ * @throws BackupError `NOT_FOUND`, `IO`, `LIMIT`, `ABORTED`
+ */
+export async function searchBackups(place: string, { signal }: SearchOptions = {}): Promise<FoundBackups> {
+  const parts: Partial<FoundBackups>[] = [];
+  let names = 0;
+  const visit = async (path: string): Promise<void> => {
+    signal?.throwIfAborted();
+    if (++names > NAMES_MAX) throw new BackupError("LIMIT", `${place} has more than ${NAMES_MAX} files; name a part`);
+    // A link to a folder can lead in a circle.
+    const isLink = path !== place && (await lstat(path).catch(() => undefined))?.isSymbolicLink() === true;
+    const isFile = isLink || !(await isFolder(path, signal).catch(() => false));
+    if (isFile && (path !== place || (await aboutFile(path)) !== undefined))
+      return void parts.push({ handMade: await databasesIn(path, signal) });
+    const own = await listBackups(path).catch((error: BackupError) => {
+      if (path === place) throw error;
+      parts.push({ handMade: [unreadFile(path, 0, error.message)] });
+    });
+    if (own === undefined) return;
+    parts.push(own);
+    if (own.backups.length > 0) parts.push({ handMade: await listHandMade(path, { signal }) });
+    else for (const name of await looseNames(path, signal)) if (!OF_A_PLAN.test(name)) await visit(join(path, name));
+  };
+  await visit(place);
+  const broken = new Map(parts.flatMap((part) => part.broken ?? []).map((one) => [one.path, one]));
+  return {
+    backups: newestFirst(
+      parts.flatMap((part) => part.backups ?? []),
+      momentOf,
+      Date.now(),
+    ),
+    broken: [...broken.values()],
+    debris: parts.flatMap((part) => part.debris ?? []),
+    handMade: parts.flatMap((part) => part.handMade ?? []).sort((a, b) => b.modifiedMs - a.modifiedMs),
+  };
+}
+
+/**
+ * Replaces each folder and archive by the backups that are `wanted` of it. `isNamed`: false for a default folder, whose files
+ * without a manifest are never `certain`. @throws BackupError like {@link searchBackups}; `ARGUMENT` if no folder is certain
+ */
+export async function chooseBackups(
+  places: readonly string[],
+  options: SearchOptions & { readonly wanted?: Wanted | undefined; readonly isNamed?: boolean | undefined } = {},
+): Promise<Choice> {
+  const { wanted = "certain", isNamed = true, signal } = options;
+  const choices: Choice[] = [];
+  for (const given of places) {
+    const path = await backupOf(given);
+    const found = (await isFolder(path, signal)) ? await searchBackups(path, options) : undefined;
+    const folders = [...new Set(found?.backups.map((backup) => dirname(backup.path)))];
+    // They may be of different sites.
+    if (wanted === "certain" && folders.length > 1)
+      throw new BackupError(
+        "ARGUMENT",
+        `${path} has backups in ${folders.length} folders; name one, such as ${folders[0]}`,
+      );
+    choices.push(found === undefined ? { ...NOTHING, paths: [path] } : choose(found, wanted, isNamed));
+  }
+  const all = <T>(of: (choice: Choice) => readonly T[]): T[] => [...new Set(choices.flatMap(of))];
+  return {
+    paths: all(({ paths }) => paths),
+    passedOver: all(({ passedOver }) => passedOver),
+    mayBeOld: all(({ mayBeOld }) => mayBeOld),
+    leftOut: all(({ leftOut }) => leftOut),
+    undecided: all(({ undecided }) => undecided),
+  };
+}
+
+/** Returns the backup of a manifest, a mark or a copy of the site file, and any other path as it is. */
+export async function backupOf(path: string): Promise<string> {
+  const backup = backupOfCompanion(path);
+  if (backup === undefined || (await aboutFile(path)) === undefined) return path;
+  // A manifest without its backup is a loss, so that backup is named even if it is missing.
+  return path === manifestName(backup) || (await aboutFile(backup)) !== undefined ? backup : path;
+}
