@@ -51,6 +51,24 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
     },
   },
   backup: { about: "a backup is taken on a machine that reaches only the API server", act: backUp },
+  undelete: {
+    about: "a deleted row comes back from a pod's log, and then Northbound goes back to a moment before another write",
+    async act(lab, oracle) {
+      const server = lab.server("master1", "nb");
+      const has = async (name: string): Promise<boolean> =>
+        (await server.select("Address_Set", ["name"], name)).length > 0;
+      await server.transact([{ op: "insert", table: "Address_Set", row: { name: "mistake" } }]);
+      await server.transact([{ op: "delete", table: "Address_Set", where: [["name", "==", "mistake"]] }]);
+      await lab.operator.must("undelete", "Address_Set", "mistake", "--yes");
+      const [saved, at] = [new Set(lab.acknowledged()), new Date().toISOString()];
+      await lab.moreWrites();
+      await server.transact([{ op: "insert", table: "Address_Set", row: { name: "later" } }]);
+      await lab.operator.must("restore", "--at", at, "--work", "at", "--yes", "--accept", "still-alive");
+      oracle.forgive(lab.acknowledged().filter((each) => !saved.has(each)));
+      if (!(await has("mistake")) || (await has("later")))
+        throw new Error("Northbound is not as it was at that moment");
+    },
+  },
   "first-wiped": { about: "master1 comes back with an empty folder", damage: (lab) => reinstall(lab, "master1") },
   "last-wiped": { about: "master3 comes back with an empty folder", damage: (lab) => reinstall(lab, "master3") },
   replace: {

@@ -64,6 +64,14 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
   ...KEEPER_TRIALS,
   ...NEWER_PORT_TRIALS,
   ...PROTECT_TRIALS,
+  undelete: {
+    about: "the guests' router is deleted, and clients go on writing; undelete brings its path back",
+    async damage(lab) {
+      await lab.member("m1").run("ovn-nbctl", "--no-leader-only", "--wait=sb", "lr-del", "router");
+      await lab.moreWrites(2);
+    },
+    act: async (lab) => void (await lab.operator.must("undelete", "Logical_Router", "router", "--yes")),
+  },
   "ports-closed": {
     about:
       "a firewall drops the operator's packets to the client ports; backups and a restart work through ssh and sudo",
