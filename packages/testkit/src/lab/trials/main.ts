@@ -42,6 +42,7 @@ const summary: string[] = [];
 
 async function judge(lab: Lab, trial: Trial): Promise<Verdict> {
   if (!values["by-hand"]) return runTrial(lab, trial, { isQuick: values.quick });
+  await trial.setUp?.(lab);
   await prepare(lab, trial);
   await trial.damage(lab);
   return { worse: [], short: [] };

@@ -32,10 +32,11 @@ function staged(about: string, lose: Trial["damage"], command: readonly string[]
   return {
     about,
     losesNoPacket: true,
+    // A new interface can cost the switch in user space a packet of another guest.
+    setUp: (lab) => startLateGuests(lab.chassis),
     async damage(lab) {
       await lab.operator.must("backup", "take");
       await addLatePorts(lab.member("m1"));
-      await startLateGuests(lab.chassis);
       await aliveLatePath(lab);
       await lose(lab);
     },

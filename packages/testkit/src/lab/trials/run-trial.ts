@@ -6,6 +6,7 @@ import type { Verdict } from "../oracle/verdict.ts";
 import { prepare, type Trial } from "./trials.ts";
 
 export async function runTrial(lab: Lab, trial: Trial, options: JudgeOptions = {}): Promise<Verdict> {
+  await trial.setUp?.(lab);
   using oracle = await startOracle(lab);
   await prepare(lab, trial);
   await trial.damage(lab);

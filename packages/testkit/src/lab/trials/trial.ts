@@ -5,6 +5,8 @@ export type Trial = {
   readonly about: string;
   /** The user of ssh. For any other than root, root logins are off. Default: root. */
   readonly user?: string;
+  /** Runs before the oracle watches. */
+  readonly setUp?: (lab: Lab) => Promise<void>;
   /** The operator has run `ovnha init` and `ovnha status` on the healthy site before this. */
   readonly damage: (lab: Lab) => Promise<void>;
   /** Throws if ovnha does not answer as it should. Default: one `ovnha recover --yes`, with exit code 0. */
