@@ -27,6 +27,7 @@ const LIMITS: Readonly<Record<string, number>> = {
   sync: 540,
   updates: 840,
   backup: 240,
+  verify: 120,
   restore: 180,
   recover: 9_000,
   "recover-flows": 1_800,

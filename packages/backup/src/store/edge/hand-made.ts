@@ -22,14 +22,10 @@ export async function listHandMade(
 ): Promise<FoundDatabase[]> {
   const names = await looseNames(folder, signal);
   if (names.length > FILES_MAX)
-    throw new BackupError(
-      "LIMIT",
-      `${folder} has ${names.length} files without a manifest, and the limit is ${FILES_MAX}`,
-      {
-        path: folder,
-        remedy: "name the files",
-      },
-    );
+    throw new BackupError("LIMIT", `${folder} has more than ${FILES_MAX} files without a manifest`, {
+      path: folder,
+      remedy: "name the files",
+    });
   const found: FoundDatabase[][] = [];
   for (const name of names) found.push(await databasesIn(join(folder, name), signal));
   return found.flat().sort((a, b) => b.modifiedMs - a.modifiedMs);

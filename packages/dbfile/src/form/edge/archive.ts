@@ -1,5 +1,6 @@
 /** An archive as a folder: the names of its entries, and their bytes as they are stored. */
 import { type Stats, statfsSync, statSync } from "node:fs";
+import { stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, normalize } from "node:path";
 import { DbFileError } from "../../error.ts";
@@ -24,8 +25,9 @@ let last: { readonly archive: Archive; readonly timer: NodeJS.Timeout } | undefi
  * unless it changes. @throws DbFileError `IO`, `LIMIT`, `ABORTED`
  */
 export async function archiveOf(path: string, signal?: AbortSignal): Promise<Archive | undefined> {
+  // Most paths lead into no archive, and for those a file server that hangs must not stop the whole process.
+  if ((await stat(path).catch(({ code }: NodeJS.ErrnoException) => code)) !== "ENOTDIR") return undefined;
   const outer = normalize(outerPath(path));
-  if (outer === normalize(path)) return undefined;
   if (last?.archive.path !== outer || !last.archive.isCurrent()) {
     const archive = new Archive(outer);
     await archive.index(signal);
@@ -94,7 +96,7 @@ export class Archive {
   }
 
   /** Yields the bytes of an entry as they are stored. @throws DbFileError `DAMAGED`, `FORMAT`, `IO`, `ABORTED` */
-  async *pieces(entry: Entry, { signal, scratch = tmpdir() }: ScratchOptions = {}): AsyncGenerator<Uint8Array, void> {
+  async *pieces(entry: Entry, { signal, scratch }: ScratchOptions = {}): AsyncGenerator<Uint8Array, void> {
     const { held, offset, sizeBytes, ordinal } = entry;
     if (held instanceof DbFileError) throw held;
     if (held !== undefined) return yield held;
