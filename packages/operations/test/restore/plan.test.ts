@@ -121,6 +121,7 @@ describe("the plan for a lost cluster", () => {
       ["refuse SOURCE_MISMATCH"],
     ],
     ["of a kicked server", makeFacts(undefined, changed({ left: true })), ["refuse SOURCE_LEFT"]],
+    ["of unknown origin", makeFacts(undefined, changed({ addresses: undefined })), ["warn SOURCE_CLUSTER"]],
     [
       "of another cluster than the members' files",
       makeFacts(() => ({ ...DOWN, fileCid: sidOf("n1") })),

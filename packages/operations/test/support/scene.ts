@@ -72,6 +72,7 @@ export const SOURCE: SourceFacts = {
   term: 3,
   uncommitted: 0,
   left: false,
+  addresses: ["tcp:10.0.0.1:6643", "tcp:10.0.0.1:6644"],
   setId: "set",
 };
 
