@@ -22,13 +22,18 @@ export class SourcesAt implements Disposable {
   }
 
   /** Without a path, it reads the members' logs. */
-  async read(path?: string): Promise<Omit<SourceAt, "place" | "lastWriteMs">> {
+  async read(path?: string): Promise<Omit<SourceAt, "place" | "lastWriteMs" | "warnings">> {
     const terminal = this.#terminal;
     const known = await memoryOf(this.#site, terminal).recall();
     const options = { ...known, atMs: this.#atMs, folder: this.#folder, path, signal: terminal.signal };
-    const { place, lastWriteMs, ...source } = await readSourceAt(this.#site, options).finally(terminal.progress.clear);
+    const { place, lastWriteMs, warnings, ...source } = await readSourceAt(this.#site, options).finally(
+      terminal.progress.clear,
+    );
     const text = `${source.databaseName} as of ${dateText(this.#atMs)}, from ${place}; its last write is of ${dateText(lastWriteMs)}`;
-    print({ ...terminal, out: terminal.err }, `${text}.\n`);
+    print(
+      { ...terminal, out: terminal.err },
+      `${text}.\n${warnings.map((warning) => `warning: ${warning}\n`).join("")}`,
+    );
     return source;
   }
 

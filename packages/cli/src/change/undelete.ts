@@ -8,6 +8,7 @@ import { completeCommands } from "../report/advice.ts";
 import { memoryOf } from "../site/memory.ts";
 import type { SiteFlags } from "../site/options.ts";
 import { resolveSite } from "../site/site.ts";
+import { moment } from "../terminal/arguments.ts";
 import { addConfirmOptions, confirm, type ConfirmFlags } from "../terminal/confirm.ts";
 import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
@@ -16,7 +17,7 @@ import { addRiskOption, type RiskFlags, riskName } from "../terminal/risk.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { count, print } from "../terminal/text.ts";
 
-type Flags = SiteFlags & ConfirmFlags & RiskFlags & { readonly from?: readonly string[] };
+type Flags = SiteFlags & ConfirmFlags & RiskFlags & { readonly from?: readonly string[]; readonly at?: number };
 
 const RISKS = ["MISSING_TARGET", "ADDRESS_TAKEN"] as const;
 const NAMES_MAX = 8;
@@ -29,9 +30,10 @@ Example: ovnha undelete Logical_Router edge`;
 export function define(command: Command, { terminal, end }: CommandContext): void {
   addRiskOption(addConfirmOptions(command), RISKS.map(riskName).join(" or "), RISKS.map(riskName))
     .argument("<table>", "of Northbound, such as Logical_Router")
-    .argument("<row>", "its name, or the beginning of its uuid")
+    .argument("<row>", "its name, or the first 8 characters of its uuid")
     .option("--site <file>", "the site file, which describes the cluster")
     .option("--from <files...>", "search these, not the members' logs and the backups")
+    .option("--at <time>", 'as it was then, such as "10m ago"', moment)
     .option("--json", "print JSON")
     .addHelpText("after", HELP)
     .action(async (table: string, row: string, flags: Flags) => end(await run(table, row, flags, terminal)));
@@ -43,7 +45,9 @@ async function run(table: string, row: string, flags: Flags, terminal: Terminal)
   const from = flags.from && (await chosenBackups(flags.from, "all", terminal)).paths;
   const accept = RISKS.filter((risk) => flags.accept?.includes(riskName(risk)));
   const known = await memoryOf(site, terminal).recall();
-  const plan = await planUndelete(site, { ...known, table, row, from, accept, signal }).finally(progress.clear);
+  const plan = await planUndelete(site, { ...known, table, row, from, atMs: flags.at, accept, signal }).finally(
+    progress.clear,
+  );
   const show = (to: Terminal): void => print(to, completeCommands(planText(plan), flags));
   if (flags.json !== true) show(terminal);
   const declined = plan.blockers.length > 0 ? EXIT.warning : await confirm(terminal, flags, "Bring it back?", show);
@@ -66,7 +70,11 @@ function planText({ found, rows, references, blockers, warnings }: UndeletePlan)
         `  was deleted at ${dateText(deleted.dateMs)}`,
         `  by ${deleted.comment ?? "a client that left no comment"}`,
       );
-    lines.push(`  Its last state is in ${place}.`, "Rows that come back:", ...grouped(rows, ({ table }) => table));
+    lines.push(
+      `  Its state of ${dateText(stateMs)} is in ${place}.`,
+      "Rows that come back:",
+      ...grouped(rows, ({ table }) => table),
+    );
     if (references.length > 0)
       lines.push(
         "Rows that refer to them again:",

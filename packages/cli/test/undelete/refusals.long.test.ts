@@ -1,6 +1,6 @@
 /** What `undelete` refuses, on a real server with ovn-northd. A refusal writes nothing. */
 import { readFileSync, writeFileSync } from "node:fs";
-import { realOvs } from "@ovnha/testkit";
+import { realOvs, waitFor } from "@ovnha/testkit";
 import { describe, expect, test } from "vitest";
 import type { OvnSite } from "../monitor/ovn-site.ts";
 import { runWith } from "../support/terminal.ts";
@@ -138,6 +138,92 @@ describe.skipIf(realOvs() === "skip")("undelete", { timeout: 60_000 }, () => {
     await compact(site);
     await refused(site, `Logical_Router edge --from ${newer}`, "was not searched: it is damaged");
     const text = await undeleted(site, "Logical_Router edge");
-    for (const part of [`${newer} was not searched`, `Its last state is in ${older}`]) expect(text).toContain(part);
+    for (const part of [`${newer} was not searched`, `is in ${older}`]) expect(text).toContain(part);
+  });
+
+  test("sees an address in any table, but not on the switch of another tenant", async () => {
+    const site = await startSite(1);
+    const attach = (router: string, to: string, mac: number) => [
+      `lrp-add ${router} ${router}-in 02:00:00:00:01:0${mac} 10.0.0.1/24`,
+      `lsp-add ${to} ${router}-peer`,
+      `lsp-set-options ${router}-peer router-port=${router}-in`,
+    ];
+    await write(site, "lr-add a", "lr-nat-add a dnat_and_snat 172.24.4.10 10.0.0.5", ...attach("a", "first", 1));
+    await write(site, "lr-del a");
+    await write(site, "ls-add tenant", "lr-add t", ...attach("t", "tenant", 2));
+    expect(await site.ovnha("undelete", "Logical_Router", "a", "--dry-run")).toMatchObject({ code: 0 });
+    await write(site, "lr-add b", "lrp-add b gateway 02:00:00:00:00:02 172.24.4.10/24", ...attach("b", "first", 3));
+    await write(site, "lb-add floating 172.24.4.10:80 10.0.0.9:80");
+    const text = await refused(site, "Logical_Router a", "Logical_Router_Port gateway now has 172.24.4.10");
+    for (const part of ["b-in now has 10.0.0.1", "Load_Balancer floating now has 172.24.4.10"])
+      expect(text).toContain(part);
+  });
+
+  test("names the other steps of a deletion, and its --at brings them back", async () => {
+    const site = await startSite(1);
+    await write(
+      site,
+      "lsp-add first vm",
+      "pg-add drop vm",
+      "lr-add r",
+      "lr-nat-add r snat 1.1.1.1 10.0.0.0/24",
+      "ls-add peer",
+    );
+    for (const command of ["clear Port_Group drop ports", "lsp-del vm", "lr-nat-del r"]) await write(site, command);
+    await write(site, "lr-del r", "ls-del peer");
+    for (const [row, expected] of [
+      ["Logical_Switch_Port vm", /parted from Port_Group drop/],
+      ["Logical_Router r", /same transaction deleted Logical_Switch peer.* parted from NAT/],
+    ] as const) {
+      const text = flat((await site.ovnha("undelete", ...row.split(" "), "--dry-run")).out);
+      expect(text).toMatch(expected);
+      expect(await undeleted(site, `${row} ${/--at \S+/.exec(text)![0]}`)).not.toContain("parted");
+    }
+    expect(await site.nbctl("lr-nat-list", "r")).toContain("1.1.1.1");
+    expect(await site.nbctl("get", "Port_Group", "drop", "ports")).not.toContain("[]");
+  });
+
+  test("gives a shared rule back to both groups, and counts many missing ports in one line", async () => {
+    const site = await startSite(1);
+    await write(site, "pg-add a", "pg-add b", "acl-add a to-lport 1001 ip drop");
+    const acl = (await site.nbctl("--bare", "--columns=_uuid", "list", "ACL")).trim();
+    for (const command of [`add Port_Group b acls ${acl}`, "pg-del a", "pg-del b"]) await write(site, command);
+    for (const name of ["a", "b"]) await undeleted(site, `Port_Group ${name}`);
+    expect(await site.nbctl("acl-list", "b")).toContain("drop");
+    await write(site, ...["x", "y", "z"].map((port) => `lsp-add first ${port}`), "pg-set-ports b x y z");
+    for (const command of ["pg-del b", "ls-del first"]) await write(site, command);
+    await refused(site, "Port_Group b", "which is gone; and 2 more like it");
+  });
+
+  test("takes no row from Southbound, and writes to none of two standalone servers", async () => {
+    const [site, other] = [await startSite(1), await startSite(1)];
+    await write(site, "create Address_Set name=web");
+    const [south] = JSON.parse((await site.ovnha("backup", "take", "--db", "sb", "--json")).out).backups;
+    await write(site, "destroy Address_Set web");
+    await refused(site, `Address_Set web --from ${south.path}`, "NOT_FOUND");
+    const member = (one: OvnSite, name: string) => ({ ...JSON.parse(readFileSync(one.path, "utf8")).members[0], name });
+    writeFileSync(site.path, JSON.stringify({ members: [member(other, "m2"), member(site, "m1")] }));
+    expect(await site.ovnha("undelete", "Address_Set", "web", "--yes")).toMatchObject({ code: 3 });
+  });
+
+  test("does not take the log of a member that is down for the last state, and nor does restore --at", async () => {
+    const site = await startSite(3);
+    await write(site, "lr-add edge", "lr-add twice");
+    await write(site, "lr-del twice");
+    await waitFor(() => readFileSync(site.at("m3", "nb.db"), "utf8").includes("lr-del twice"), { what: "m3" });
+    await site.stop("m3 nb");
+    await undeleted(site, "Logical_Router twice");
+    await write(site, "lrp-add edge new 02:00:00:00:00:01 10.0.0.1/24");
+    expect(await site.ovnha("backup", "take", "--db", "nb")).toMatchObject({ code: 0 });
+    const at = new Date().toISOString();
+    await write(site, "lr-del edge", "lr-del twice");
+    await compact(site, ["m2", "m1"]);
+    expect(await undeleted(site, "Logical_Router edge")).toContain("Logical_Router_Port: new");
+    expect(await undeleted(site, "Logical_Router twice")).toContain("the log of m3 lacks the newest writes");
+    const { code, err } = await site.ovnha("restore", "--at", at, "--dry-run");
+    expect([code, flat(err)]).toEqual([
+      3,
+      expect.stringMatching(/m3 begins .* lacks the writes after .* last backup before it/),
+    ]);
   });
 });

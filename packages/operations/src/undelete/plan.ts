@@ -2,7 +2,7 @@
 import { columnCodec, type DatabaseSchema, encodeAtom, type Json, type JsonObject } from "@ovnha/ovsdb/core";
 import { elementsOf, isChild, labelOf, type LostRows, nameOf, type Reference, referencesOf } from "./lost-rows.ts";
 import type { TableRow } from "./lost-rows.ts";
-import { addressRivals, type LiveRows, nameRivals, rivalColumns } from "./rivals.ts";
+import { addressRivals, type LiveRows, nameRivals, PORTS, rivalColumns } from "./rivals.ts";
 
 export type UndeleteRisk = "MISSING_TARGET" | "ADDRESS_TAKEN";
 
@@ -26,6 +26,10 @@ export type UndeleteChanges = {
   /** The transaction, as in RFC 7047 §5.2. It fails if a row on which the plan depends has changed. */
   readonly operations: readonly JsonObject[];
 };
+
+/** ovsdb-server needs about 0.7 s to insert 10,000 ports, and its election timer may be 1 s. */
+const LARGE_ROWS = 5_000;
+const LARGE = "so large a transaction keeps each server busy for a second or more, so an election may follow";
 
 export const byUuid = (uuid: string): Json => [["_uuid", "==", ["uuid", uuid]]];
 const named = ({ table, row }: TableRow): NamedRow => ({ table, uuid: row._uuid, name: nameOf(row) });
@@ -67,13 +71,20 @@ export function planChanges(
   if (content.tables.get(first.table)?.schema.isRoot === false)
     draft.requireParent(restored.some((one) => one.isStrong && one.uuid === first.row._uuid));
   draft.refuseNames(isByUuid);
-  for (const { lost: own, rival, what } of addressRivals(lost, returning, live))
-    draft.risk("ADDRESS_TAKEN", `${labelOf(rival)} now has ${what}, the address of ${labelOf(own)}`, "change that one");
+  for (const { lost: own, rival, what } of addressRivals(lost, returning, live)) {
+    const text = `${labelOf(rival)} now has ${what}, the address of ${labelOf(own)}`;
+    draft.risk(
+      "ADDRESS_TAKEN",
+      `${own.table} ${rival.table}`,
+      text,
+      "both could lose traffic; find out which needs it",
+    );
+  }
   return {
     rows: returning.map(named),
     references: restored.map(({ from, column, uuid }) => ({ ...named(from), column: column.name, to: uuid })),
-    blockers: [...draft.blockers.values()],
-    warnings: [...draft.warnings],
+    blockers: draft.blockers.all(),
+    warnings: [...draft.warnings.all().map(({ text }) => text), ...(returning.length > LARGE_ROWS ? [LARGE] : [])],
     operations: [...draft.guards.values(), ...inserts, ...mutationsOf(restored)],
   };
 }
@@ -98,10 +109,27 @@ function mutationsOf(references: readonly Reference[]): JsonObject[] {
   }));
 }
 
+/** Keeps the first remark of each kind, and counts the others: a port group may have lost 100,000 ports. */
+class Remarks<Remark extends { readonly text: string }> {
+  readonly #kinds = new Map<string, { readonly first: Remark; others: number }>();
+
+  add(kind: string, remark: Remark): void {
+    const known = this.#kinds.get(kind);
+    if (known === undefined) this.#kinds.set(kind, { first: remark, others: 0 });
+    else known.others++;
+  }
+
+  all(): Remark[] {
+    return [...this.#kinds.values()].map(({ first, others }) =>
+      others === 0 ? first : { ...first, text: `${first.text}; and ${others} more like it` },
+    );
+  }
+}
+
 class Draft {
   readonly returning = new Map<string, TableRow>();
-  readonly blockers = new Map<string, UndeleteBlocker>();
-  readonly warnings = new Set<string>();
+  readonly blockers = new Remarks<UndeleteBlocker>();
+  readonly warnings = new Remarks<{ readonly text: string }>();
   readonly guards = new Map<string, JsonObject>();
   readonly #lost: LostRows;
   readonly #live: LiveRows;
@@ -128,15 +156,19 @@ class Draft {
   /** Returns the operation that inserts a row as it was, without what it can no longer have. */
   insert(one: TableRow): JsonObject {
     const { table, row } = one;
-    const dropped = referencesOf(this.#lost.content, one).filter((reference) => !this.#mayStay(reference));
+    const gone = referencesOf(this.#lost.content, one).filter((reference) => !this.#mayStay(reference));
+    const dropped = new Set(gone.map(({ column, key }) => `${column.name} ${key}`));
     const columns: Record<string, Json> = {};
     for (const [name, old] of this.#lost.content.schema.tables.get(table)?.columns ?? []) {
       const codec = columnCodec(table, old, "auto");
       if (codec.equal(row[name], codec.defaultValue)) continue;
       const column = this.#live.schema.tables.get(table)?.columns.get(name);
-      const kept = elementsOf(row[name]).filter(([key]) => !dropped.some((it) => it.column === old && it.key === key));
+      const kept = elementsOf(row[name]).filter(([key]) => !dropped.has(`${name} ${key}`));
       const value = old.type.value === undefined ? kept.map(([key]) => key) : new Map(kept);
-      if (column === undefined) this.warnings.add(`${labelOf(one)} loses ${name}, which the schema no longer has`);
+      if (column === undefined)
+        this.warnings.add(`${table} ${name}`, {
+          text: `${labelOf(one)} loses ${name}, which the schema no longer has`,
+        });
       else if (kept.length > 0)
         columns[name] = columnCodec(table, column, "auto").encode(
           column.type.max > 1 || column.type.value ? value : kept[0]?.[0],
@@ -153,10 +185,12 @@ class Draft {
     const now = this.#live.tables.get(from.table)?.get(from.row._uuid);
     const present = this.#live.schema.tables.get(from.table)?.columns.get(column.name);
     const elements = isLimited(reference) ? elementsOf(now?.[column.name]) : [];
+    const warn = (kind: string, text: string): void =>
+      this.warnings.add(`${kind} ${from.table} ${column.name}`, { text: `${labelOf(from)} ${text}` });
     if (now === undefined || present === undefined)
-      this.warnings.add(`${labelOf(from)} referred to ${labelOf(target)} in ${column.name}, and is gone`);
+      warn("gone", `referred to ${labelOf(target)} in ${column.name}, and is gone`);
     else if (elements.length >= present.type.max || elements.some(([other]) => other === key))
-      this.warnings.add(`${labelOf(from)} keeps its newer ${column.name}, in place of ${labelOf(target)}`);
+      warn("newer", `keeps its newer ${column.name}, in place of ${labelOf(target)}`);
     else {
       const encoded = (): Json => columnCodec(from.table, present, "auto").encode(now[column.name]);
       this.#guard(from.table, from.row._uuid, isLimited(reference) ? { [column.name]: encoded() } : {});
@@ -172,7 +206,7 @@ class Draft {
     const parent = incoming.find(({ isStrong, uuid }) => isStrong && uuid === first.row._uuid)?.from;
     const text = `${labelOf(first)} cannot exist without ${parent === undefined ? "a parent" : labelOf(parent)}`;
     const remedy = parent === undefined ? "make it again by hand" : `first run ${undeleteCommand(parent)}`;
-    this.blockers.set(text, { code: "MISSING_TARGET", text, remedy });
+    this.blockers.add("parent", { code: "MISSING_TARGET", text, remedy });
   }
 
   refuseNames(isByUuid: boolean): void {
@@ -184,19 +218,19 @@ class Draft {
       const text = `${labelOf(rival)} (${rival.row._uuid.slice(0, 8)}) has taken the place of ${labelOf(lost)}`;
       const remedy = wasNamesake
         ? `both had this name; run ${undeleteCommand(first)}`
-        : "rename or delete the newer row";
+        : "if the newer row is in use, it has replaced the old one; only otherwise rename it, and try again";
       if (wasNamesake && isByUuid) namesakes.add(rival.row._uuid);
-      else this.blockers.set(text, { code: "NAME_TAKEN", text, remedy });
+      else this.blockers.add(`name ${lost.table}`, { code: "NAME_TAKEN", text, remedy });
     }
     if (name === undefined) return;
     const rows = [...namesakes].map((uuid) => ({ _uuid: ["uuid", uuid] }));
     this.guards.set("name", wait(first.table, [["name", "==", name]], ["_uuid"], rows));
   }
 
-  risk(code: UndeleteRisk, text: string, remedy: string): void {
+  risk(code: UndeleteRisk, kind: string, text: string, remedy: string): void {
     const flag = `--accept ${code.toLowerCase().replace("_", "-")}`;
-    if (this.#accept.includes(code)) this.warnings.add(`${text} (accepted)`);
-    else this.blockers.set(text, { code, text, remedy: `${remedy}; or accept it: ${flag}` });
+    if (this.#accept.includes(code)) this.warnings.add(`${code} ${kind}`, { text: `${text} (accepted)` });
+    else this.blockers.add(`${code} ${kind}`, { code, text, remedy: `${remedy}; or accept it: ${flag}` });
   }
 
   #mayStay(reference: Reference): boolean {
@@ -207,9 +241,9 @@ class Draft {
     const target = { table, row };
     if (!this.#exists(table, uuid)) {
       const text = `${labelOf(from)} referred to ${labelOf(target)} in ${column.name}, which is gone`;
-      this.risk("MISSING_TARGET", text, `first run ${undeleteCommand(target)}`);
-    } else if (this.#lost.rows.has(uuid) && !this.#shared.has(uuid))
-      this.warnings.add(`${labelOf(target)} has moved to another row, and stays there`);
+      this.risk("MISSING_TARGET", `${from.table} ${column.name}`, text, `first run ${undeleteCommand(target)}`);
+    } else if (PORTS.includes(table) && this.#lost.rows.has(uuid) && !this.#shared.has(uuid))
+      this.warnings.add("moved", { text: `${labelOf(target)} has moved to another parent, and stays there` });
     else {
       this.#guard(table, uuid, {});
       return true;

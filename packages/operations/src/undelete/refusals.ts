@@ -2,16 +2,20 @@
 import type { FoundRow } from "@ovnha/dbfile/stream";
 import type { AnyRow } from "@ovnha/ovsdb/core";
 import { timeText } from "../planners/recover/time-text.ts";
+import type { Searched } from "../survey/edge/member-logs.ts";
 import type { UndeleteBlocker, UndeleteChanges } from "./plan.ts";
 
 const LISTED_MAX = 10;
+
+/** A shorter word may be a name that only looks like the beginning of a uuid. */
+export const UUID_START_MIN = 8;
 
 export function refusal(blocker: UndeleteBlocker): UndeleteChanges {
   return { rows: [], references: [], blockers: [blocker], warnings: [], operations: [] };
 }
 
 export function stillThere(table: string, wanted: string, present: readonly AnyRow[]): UndeleteBlocker | undefined {
-  const start = wanted.length < 8 ? undefined : wanted.toLowerCase();
+  const start = wanted.length < UUID_START_MIN ? undefined : wanted.toLowerCase();
   const row = present.find(({ _uuid, name }) => name === wanted || (start !== undefined && _uuid.startsWith(start)));
   if (row === undefined) return undefined;
   const remedy = "to see how it has changed, use ovnha file history";
@@ -27,11 +31,7 @@ export function ambiguous(table: string, wanted: string, rows: readonly FoundRow
   return { code: "AMBIGUOUS", text, remedy: "give one of these ids in place of the name" };
 }
 
-export function notFound(
-  table: string,
-  wanted: string,
-  searched: readonly { readonly place: string; readonly beginsMs: number | undefined }[],
-): UndeleteBlocker {
+export function notFound(table: string, wanted: string, searched: readonly Searched[]): UndeleteBlocker {
   const places = searched.map(({ place, beginsMs }) => place + (beginsMs ? ` (from ${timeText(beginsMs)})` : ""));
   const shown =
     places.length > LISTED_MAX ? [...places.slice(0, 5), `${places.length - 6} more`, places.at(-1)] : places;

@@ -10,67 +10,105 @@ export type LiveRows = {
 
 export type Rival = { readonly lost: TableRow; readonly rival: TableRow; readonly what: string };
 
-const SWITCH_PORT = "Logical_Switch_Port";
+const [SWITCH, SWITCH_PORT, ROUTER_PORT] = ["Logical_Switch", "Logical_Switch_Port", "Logical_Router_Port"];
 /** ovn-northd binds both kinds of ports in one table, by their names. */
-const PORTS = [SWITCH_PORT, "Logical_Router_Port"];
+export const PORTS: readonly string[] = [SWITCH_PORT, ROUTER_PORT];
+/** Neutron takes the addresses of gateways, floating addresses and those of guests from one pool. */
 const ADDRESS_COLUMNS: Readonly<Record<string, readonly string[]>> = {
   [SWITCH_PORT]: ["addresses", "dynamic_addresses"],
-  Logical_Router_Port: ["mac", "networks"],
-  NAT: ["external_ip"],
+  [ROUTER_PORT]: ["mac", "networks"],
+  NAT: ["external_ip", "external_mac"],
   Load_Balancer: ["vips"],
 };
 const MAC = /^[0-9a-f]{1,2}(:[0-9a-f]{1,2}){5}$/;
+const WITH_PORT = /^(?:([\d.]+)|\[(.+)\]):\d+$/;
 
 /** Returns the tables and columns that must be read to find the rivals of a row of this table. */
 export function rivalColumns(schema: DatabaseSchema, table: string): (readonly [string, readonly string[]])[] {
-  const indexed = schema.tables.get(table)?.indexes.flat() ?? [];
-  return [
-    [table, ["name", ...indexed, ...(ADDRESS_COLUMNS[table] ?? [])]],
-    ...(PORTS.includes(table) ? PORTS.map((port) => [port, ["name"]] as const) : []),
-    ...(table === SWITCH_PORT ? [["Logical_Switch", ["ports"]] as const] : []),
-  ];
+  const own = [table, ["name", ...(schema.tables.get(table)?.indexes.flat() ?? [])]] as const;
+  if (!(table in ADDRESS_COLUMNS)) return [own];
+  const holders = Object.entries(ADDRESS_COLUMNS).map(([other, columns]) => [other, ["name", ...columns]] as const);
+  return [own, ...holders, [SWITCH, ["ports"]], [SWITCH_PORT, ["options"]]];
 }
 
 /** A name need not be unique for the server, but ovn-nbctl and the clients find a switch or a router by it. */
 export function nameRivals({ first }: LostRows, returning: readonly TableRow[], live: LiveRows): Rival[] {
   return rivalsBy(returning, live, ({ table, row }) => {
     const indexes = live.schema.tables.get(table)?.indexes ?? [];
-    const keys = indexes.map((columns) => `${table} ${JSON.stringify(columns.map((name) => `${row[name]}`))}`);
+    // The name has a key of its own, which must not be counted twice.
+    const others = indexes.filter((columns) => `${columns}` !== "name");
+    const keys = others.map((columns) => `${table} ${JSON.stringify(columns.map((name) => `${row[name]}`))}`);
     const name = nameOf(row);
-    const group = PORTS.includes(table) ? "port" : table === first.table ? table : undefined;
+    const group = PORTS.includes(table)
+      ? "port"
+      : table === first.table || others.length < indexes.length
+        ? table
+        : undefined;
     return name === undefined || group === undefined ? keys : [...keys, `${group} ${name}`];
   });
 }
 
-/** Rows that had the same address at that time are no rivals. Nor are IP addresses of ports on other switches. */
-export function addressRivals(
-  { content, incoming }: LostRows,
+/** Rows that had the same address at that time are no rivals. Nor are ports on two switches, unless it is a MAC address. */
+export function addressRivals(lost: LostRows, returning: readonly TableRow[], live: LiveRows): Rival[] {
+  const switchOf = switchesOf(lost, returning, live);
+  return rivalsBy(returning, live, addressesOf).filter(({ lost: own, rival, what }) => {
+    const { table, row } = rival;
+    const earlier = lost.content.tables.get(table)?.get(row._uuid);
+    if (earlier !== undefined && addressesOf({ table, row: earlier }).includes(`address ${what}`)) return false;
+    // Load balancers can share an address, each with its own port.
+    if (table === "Load_Balancer" && own.table === table)
+      return [own, rival].every((one) => wordsOf(one).includes(what));
+    const isOnOneSwitch = switchOf(own) !== undefined && switchOf(own) === switchOf(rival);
+    return MAC.test(what) || !PORTS.includes(table) || !PORTS.includes(own.table) || isOnOneSwitch;
+  });
+}
+
+function wordsOf({ table, row }: TableRow): string[] {
+  return (ADDRESS_COLUMNS[table] ?? [])
+    .flatMap((column) => elementsOf(row[column]).flatMap(([text]) => String(text).toLowerCase().split(" ")))
+    .filter((word) => /[.:]/.test(word))
+    .map((word) => word.replace(/\/\d+$/, ""));
+}
+
+function addressesOf(one: TableRow): string[] {
+  const words = wordsOf(one).flatMap((word) => [word, word.replace(WITH_PORT, "$1$2")]);
+  return [...new Set(words)].map((word) => `address ${word}`);
+}
+
+/** Returns a function for the switch that a port will be on. A router's port is on that of its peer. */
+function switchesOf(
+  { incoming }: LostRows,
   returning: readonly TableRow[],
   live: LiveRows,
-): Rival[] {
-  const addressesOf = ({ table, row }: TableRow): string[] =>
-    (ADDRESS_COLUMNS[table] ?? [])
-      .flatMap((column) => elementsOf(row[column]).flatMap(([text]) => String(text).toLowerCase().split(" ")))
-      .filter((word) => /[.:]/.test(word))
-      .map((word) => `${table} ${word.replace(/\/\d+$/, "")}`);
-  const switches = incoming.flatMap(({ from }) => live.tables.get("Logical_Switch")?.get(from.row._uuid) ?? []);
-  const neighbours = new Set(switches.flatMap((row) => elementsOf(row["ports"]).map(([uuid]) => uuid)));
-  return rivalsBy(returning, live, addressesOf).filter(({ rival: { table, row }, what }) => {
-    const earlier = content.tables.get(table)?.get(row._uuid);
-    if (earlier !== undefined && addressesOf({ table, row: earlier }).includes(`${table} ${what}`)) return false;
-    return table !== SWITCH_PORT || MAC.test(what) || neighbours.has(row._uuid);
-  });
+): (port: TableRow) => string | undefined {
+  const rowsOf = (table: string): AnyRow[] => [
+    ...(live.tables.get(table)?.values() ?? []),
+    ...returning.flatMap((one) => (one.table === table ? one.row : [])),
+  ];
+  const byUuid = new Map<unknown, string>();
+  for (const { from, uuid } of incoming) if (from.table === SWITCH) byUuid.set(uuid, from.row._uuid);
+  for (const row of rowsOf(SWITCH)) for (const [uuid] of elementsOf(row["ports"])) byUuid.set(uuid, row._uuid);
+  const byPeer = new Map<unknown, string | undefined>();
+  for (const row of rowsOf(SWITCH_PORT))
+    for (const [key, peer] of elementsOf(row["options"]))
+      if (key === "router-port") byPeer.set(peer, byUuid.get(row._uuid));
+  return ({ table, row }) => (table === ROUTER_PORT ? byPeer.get(row["name"]) : byUuid.get(row._uuid));
 }
 
 /** `keysOf` returns texts that begin with a word for their kind. */
 function rivalsBy(returning: readonly TableRow[], live: LiveRows, keysOf: (row: TableRow) => string[]): Rival[] {
-  const wanted = new Map(returning.flatMap((lost) => keysOf(lost).map((key) => [key, lost] as const)));
+  const wanted = new Map<string, TableRow[]>();
+  for (const lost of returning)
+    for (const key of keysOf(lost)) {
+      const others = wanted.get(key) ?? [];
+      // Thousands of NAT rules may share one address, and one of them is enough.
+      if (!others.some(({ table }) => table === lost.table)) wanted.set(key, [...others, lost]);
+    }
   const rivals: Rival[] = [];
   for (const [table, rows] of live.tables)
     for (const row of rows.values())
-      for (const key of keysOf({ table, row })) {
-        const lost = wanted.get(key);
-        if (lost !== undefined) rivals.push({ lost, rival: { table, row }, what: key.slice(key.indexOf(" ") + 1) });
-      }
+      for (const key of keysOf({ table, row }))
+        for (const lost of wanted.get(key) ?? [])
+          rivals.push({ lost, rival: { table, row }, what: key.slice(key.indexOf(" ") + 1) });
   return rivals;
 }

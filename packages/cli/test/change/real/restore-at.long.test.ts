@@ -1,7 +1,9 @@
 /** `restore --at` makes the cluster that the members' logs had at a moment. */
-import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
+import { createHash, randomUUID } from "node:crypto";
+import { appendFileSync, copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { inspect } from "@ovnha/dbfile";
+import { readSourceAt } from "@ovnha/operations/site";
 import { rawCall, realOvs, waitFor } from "@ovnha/testkit";
 import { type Loopback, ovnha, startLoopback, writesOn } from "@ovnha/testkit/loopback";
 import { describe, expect, test } from "vitest";
@@ -58,5 +60,23 @@ describe.skipIf(realOvs() === "skip")("restore --at", { timeout: 240_000 }, () =
     const restored = await ovnha(lab, ["restore", copy, "--at", at, "--accept", "still-alive", "--yes"]);
     expect(restored.code, restored.output).toBe(0);
     expect((await writesOn(await lab.leader())).sort()).toEqual(wanted.sort());
+  });
+
+  test("keeps the guards of a backup, and warns of a clock that has gone back", async () => {
+    await using lab = await startLoopback({ databases: ["nb"], members: 1 });
+    const taken = await ovnha(lab, ["backup", "take", "--into", join(lab.folder, "backups"), "--json"]);
+    const [{ path, manifest }] = JSON.parse(taken.output).backups;
+    const [atMs, file] = [Date.now(), join(lab.folder, "copy.db")];
+    const read = (path: string) => readSourceAt(lab.site, { atMs, path, folder: lab.folder });
+    expect(await read(path)).toMatchObject({ cid: manifest.cluster.cid, problems: [] });
+    copyFileSync(path, file);
+    for (const [number, _date] of [atMs + 3_600_000, atMs - 1].entries()) {
+      const body = `${JSON.stringify({ Address_Set: { [randomUUID()]: { name: `set${number}` } }, _date })}\n`;
+      appendFileSync(file, `OVSDB JSON ${body.length} ${createHash("sha1").update(body).digest("hex")}\n${body}`);
+    }
+    appendFileSync(file, `OVSDB JSON 99 ${"0".repeat(40)}\n{`);
+    expect((await read(file)).warnings).toEqual([expect.stringContaining("1 of the lost writes are dated before")]);
+    copyFileSync(file, path);
+    expect((await read(path)).problems).not.toEqual([]);
   });
 });

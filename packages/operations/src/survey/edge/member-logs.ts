@@ -1,27 +1,83 @@
 /** Searches the members' files for a state of the past. Each member compacts its log at its own time, so any may reach back furthest. */
-import { type DbFile, DbFileError, inspect, openDbFile } from "@ovnha/dbfile";
+import {
+  type DbFile,
+  DbFileError,
+  type FileRecord,
+  inspect,
+  type Inspection,
+  openDbFile,
+  readRecords,
+  replay,
+  type Replayed,
+} from "@ovnha/dbfile";
 import { BackupError } from "@ovnha/backup/core";
 import { newestFirst, type Server, STANDALONE } from "../server.ts";
 import type { Situation } from "../situation.ts";
 import { withMemberFile } from "./member-file.ts";
 import type { Places } from "./places.ts";
 
-/** Returns undefined if the file does not have what is wanted. `place` is for people. */
-export type Look<T> = (file: DbFile, place: string, server?: Server) => Promise<T | undefined>;
+export type OpenedFile = {
+  readonly file: DbFile;
+  readonly about: Inspection;
+  /** For people, such as `the log of m1`. */
+  readonly place: string;
+  /** It is a member's log that lacks entries which its cluster has committed. */
+  readonly isBehind: boolean;
+};
+
+/** Returns undefined if the file does not have what is wanted. */
+export type Look<T> = (opened: OpenedFile) => Promise<T | undefined>;
+
+type Transaction = Extract<FileRecord, { readonly type: "transaction" }>["transaction"];
+
+/** Yields the transactions behind the snapshot of a file with their indexes, also those that a later leader has overwritten. */
+export async function* transactionsOf(
+  file: DbFile,
+  signal: AbortSignal | undefined,
+): AsyncGenerator<Transaction & { readonly index: number }> {
+  for await (const read of readRecords(file, { signal })) {
+    if (read.type === "transaction") yield { ...read.transaction, index: read.place.ordinal };
+    if (read.type === "log" && read.record.type === "entry" && read.data?.transaction !== undefined)
+      yield { ...read.data.transaction, index: read.record.index };
+  }
+}
+
+/** Returns the rows at an entry or a moment, whichever is earlier. Undefined if the file begins later. */
+export function stateAt(
+  file: DbFile,
+  options: {
+    readonly index?: number | undefined;
+    readonly dateMs: number | undefined;
+    readonly signal: AbortSignal | undefined;
+  },
+): Promise<Replayed | undefined> {
+  // A file marks an entry as committed only some time after its client was told so.
+  return replay(file, { ...options, includeUncommitted: true, rowsInFile: true }).catch((error: unknown) => {
+    if (error instanceof DbFileError && error.code === "NOT_FOUND") return undefined;
+    throw error;
+  });
+}
 
 /** Returns the servers with the site's own rows. There are none while it is open which cluster is the real one. */
 export function ownServers({ servers, clusterId }: Situation): Server[] {
   const filled = servers.filter((server) => server.clusterId !== undefined && !server.isJoining);
   if (clusterId !== undefined) return filled.filter((server) => server.clusterId === clusterId);
-  return filled.every((server) => server.clusterId?.startsWith(STANDALONE)) ? filled : [];
+  return filled.length === 1 && filled[0]?.clusterId?.startsWith(STANDALONE) === true ? filled : [];
 }
+
+/** The time of the first state in a file, and of the last one if the file is behind its cluster. */
+export type Searched = {
+  readonly place: string;
+  readonly beginsMs: number | undefined;
+  readonly endsMs: number | undefined;
+};
 
 /** One search over several files. It remembers why each had no answer. */
 export class FileSearch<T> {
   /** The files that could not be read, each with the reason. */
   readonly unread: string[] = [];
-  /** The files that were read in vain, and the time of the first state in each. */
-  readonly searched: { readonly place: string; readonly beginsMs: number | undefined }[] = [];
+  /** The files that were read in vain. */
+  readonly searched: Searched[] = [];
   readonly #look: Look<T>;
   readonly #signal: AbortSignal | undefined;
 
@@ -32,14 +88,16 @@ export class FileSearch<T> {
 
   /** Tries the files of the site's own cluster, the longest log first. */
   async inLogs(places: Places, situation: Situation): Promise<T | undefined> {
-    for (const server of ownServers(situation).toSorted(newestFirst)) {
+    const own = ownServers(situation).toSorted(newestFirst);
+    const committed = Math.max(...own.map((server) => server.committed));
+    for (const server of own) {
       const place = `the log of ${server.name}`;
       const found = await this.#noting(place, async () => {
         const [host, path] = [places.host(server.name), server.member.databases[situation.key].file];
         const file = await host.find(path);
         if (file === undefined) throw new BackupError("NOT_FOUND", `${path} does not exist`);
         const read = await withMemberFile(host, path, file.sizeBytes, async (copy) => ({
-          found: await this.#read(copy, place, server),
+          found: await this.#read(copy, place, committed),
         }));
         if (read === undefined) throw new BackupError("IO", "there is no room for a copy in $TMPDIR");
         return read.found;
@@ -58,22 +116,20 @@ export class FileSearch<T> {
     return undefined;
   }
 
-  async #read(path: string, place: string, server?: Server): Promise<T | undefined> {
+  async #read(path: string, place: string, committed = 0): Promise<T | undefined> {
     const signal = this.#signal;
     using file = await openDbFile(path, { signal });
     await file.survey({ signal });
     const about = await inspect(file, { signal });
-    // The copy of a running server's file can end within a record.
-    if (about.damage !== undefined && !(about.damage.isTorn && server !== undefined))
+    if (about.format === "joining") throw new BackupError("NO_SOURCE", "its server has not joined, so it has no rows");
+    const isCluster = about.format === "clustered";
+    // The copy of a running server's file can end within a record. That of a backup then has no rows at all.
+    if (about.damage !== undefined && !(about.damage.isTorn && (isCluster || about.transactions > 0)))
       throw new BackupError("DAMAGED", `it is damaged at offset ${about.damage.offset}`);
-    const found = await this.#look(file, place, server);
-    const beginsMs =
-      about.format === "clustered"
-        ? about.snapshot.dateMs
-        : about.format === "standalone"
-          ? about.firstDateMs
-          : undefined;
-    if (found === undefined) this.searched.push({ place, beginsMs });
+    const isBehind = isCluster && about.logEnd <= committed;
+    const found = await this.#look({ file, about, place, isBehind });
+    const beginsMs = isCluster ? about.snapshot.dateMs : about.firstDateMs;
+    if (found === undefined) this.searched.push({ place, beginsMs, endsMs: isBehind ? about.lastDateMs : undefined });
     return found;
   }
 

@@ -3,28 +3,31 @@ import { DATABASE_NAMES, nearestWord, type Site } from "@ovnha/cluster/core";
 import { clientRemotesOf } from "@ovnha/cluster/internal";
 import { dialerOf } from "@ovnha/cluster/kubernetes";
 import { tlsOf } from "@ovnha/cluster";
-import { type DbFile, replay } from "@ovnha/dbfile";
 import { findRows, type FoundRow } from "@ovnha/dbfile/stream";
 import { type Database, openDatabase, OutcomeUnknownError } from "@ovnha/ovsdb";
 import { type AnyRow, isUuid, type JsonObject } from "@ovnha/ovsdb/core";
 import { refusalIn } from "../../execute/probe/edge/write.ts";
 import { PlanError } from "../../plan/error.ts";
-import { FileSearch, ownServers } from "../../survey/edge/member-logs.ts";
+import { FileSearch, type OpenedFile, ownServers, stateAt } from "../../survey/edge/member-logs.ts";
 import { placesOf } from "../../survey/edge/places.ts";
+import { readSource } from "../../survey/edge/source.ts";
 import { backupsOf } from "../../survey/edge/spares.ts";
 import { type SiteSurveyOptions, surveySite } from "../../survey/edge/survey-site.ts";
 import { situationsOf } from "../../survey/situation.ts";
 import { lostRows } from "../lost-rows.ts";
 import { byUuid, neededColumns, planChanges, type UndeleteChanges, type UndeleteRisk } from "../plan.ts";
-import { ambiguous, notFound, refusal, stillThere } from "../refusals.ts";
+import { ambiguous, notFound, refusal, stillThere, UUID_START_MIN } from "../refusals.ts";
 import type { LiveRows } from "../rivals.ts";
+import { otherLosses } from "./other-losses.ts";
 
 export type UndeleteRequest = Pick<SiteSurveyOptions, "history" | "accepted" | "records" | "signal"> & {
   readonly table: string;
-  /** Its name, its uuid, or at least four characters with which that begins. */
+  /** Its name, its uuid, or at least eight characters with which that begins. */
   readonly row: string;
   /** The files to search, in this order, in place of the members' logs and the site's backups. */
   readonly from?: readonly string[] | undefined;
+  /** Takes the state of this moment, in ms since 1970, if that is before the deletion. */
+  readonly atMs?: number | undefined;
   readonly accept?: readonly UndeleteRisk[] | undefined;
 };
 
@@ -40,6 +43,8 @@ export type UndeletePlan = UndeleteChanges & {
     readonly stateMs: number | undefined;
   };
 };
+
+type Planned = Omit<UndeletePlan, "clusterId">;
 
 const DATABASE = DATABASE_NAMES.nb;
 /** Whole tables are read, and a switch may come back with thousands of ports. In ms. */
@@ -70,38 +75,57 @@ export async function planUndelete(site: Site, request: UndeleteRequest): Promis
   const columns = tables.get(table)?.columns.has("name") === true ? ["name"] : [];
   const present = (await readLive(db, new Map([[table, columns]]))).tables.get(table) ?? new Map<string, AnyRow>();
   const exists = stillThere(table, row, [...present.values()]);
-  const search = new FileSearch((file, place) => planFrom(file, place, db, present, request), signal);
+  const partial: Planned[] = [];
+  const search = new FileSearch(async (opened) => {
+    const planned = await planFrom(opened, db, present, request);
+    if (!opened.isBehind || planned?.found === undefined || planned.found.deleted !== undefined) return planned;
+    // A backup may be newer than the log of a member that is down.
+    partial.push(planned);
+    return undefined;
+  }, signal);
   const backups = async (): Promise<string[]> => (await backupsOf(site, situation)).map(({ path }) => path);
-  const planned =
+  const whole =
     from !== undefined
       ? await search.inFiles(from)
       : ((await search.inLogs(placesOf(site, undefined, signal), situation)) ??
         (exists === undefined ? await search.inFiles(await backups()) : undefined));
-  const plan = planned ?? refusal(exists ?? notFound(table, row, search.searched));
-  return { ...plan, clusterId, warnings: [...search.unread, ...plan.warnings] };
+  const stateMs = ({ found }: Planned): number => (found === undefined ? Number.MAX_VALUE : (found.stateMs ?? 0));
+  const [planned] = [...(whole === undefined ? [] : [whole]), ...partial].sort((a, b) => stateMs(b) - stateMs(a));
+  const plan: Planned = planned ?? refusal(exists ?? notFound(table, row, search.searched));
+  const origin = from && plan.found && (await readSource(plan.found.place, { verify: false, signal })).cid;
+  const isForeign = origin !== undefined && !situation.lineage.generations(situation.clusterId ?? "").includes(origin);
+  const foreign = isForeign ? [`that file is of cluster ${origin}, which may be another site's`] : [];
+  return { ...plan, clusterId, warnings: [...search.unread, ...foreign, ...plan.warnings] };
 }
 
 async function planFrom(
-  file: DbFile,
-  place: string,
+  { file, about, place, isBehind }: OpenedFile,
   db: Database,
   present: ReadonlyMap<string, AnyRow>,
-  { table, row: wanted, accept = [], signal }: UndeleteRequest,
-): Promise<Omit<UndeletePlan, "clusterId"> | undefined> {
-  // A file marks an entry as committed only later. That the row is gone from the cluster shows that its deletion counts.
-  const options = { includeUncommitted: true, signal };
-  const gone = (await findRows(file, { table, row: wanted }, options)).filter(({ uuid }) => !present.has(uuid));
+  { table, row: wanted, atMs, accept = [], signal }: UndeleteRequest,
+): Promise<Planned | undefined> {
+  if (about.name !== DATABASE) return undefined;
+  // That the row is gone from the cluster shows that its deletion was committed.
+  const gone = (await findRows(file, { table, row: wanted }, { includeUncommitted: true, signal })).filter(
+    ({ uuid, name }) => !present.has(uuid) && (name === wanted || wanted.length >= UUID_START_MIN),
+  );
   if (gone.length > 1) return refusal(ambiguous(table, wanted, gone));
   if (gone[0] === undefined) return undefined;
   const { uuid, name, deleted } = gone[0];
-  const { content, dateMs } = await replay(file, { ...options, index: deleted && deleted.index - 1, rowsInFile: true });
-  const row = content.tables.get(table)?.get(uuid);
-  if (row === undefined) return undefined;
-  const lost = lostRows(content, { table, row });
+  const state = await stateAt(file, { index: deleted && deleted.index - 1, dateMs: atMs, signal });
+  const row = state?.content.tables.get(table)?.get(uuid);
+  if (state === undefined || row === undefined) return undefined;
+  const lost = lostRows(state.content, { table, row });
   const live = await readLive(db, neededColumns(lost, db.server.schema));
   const changes = planChanges(lost, live, accept, name !== wanted);
-  const since = deleted === undefined ? ["what was changed in these rows after this copy does not come back"] : [];
-  return { ...changes, warnings: [...since, ...changes.warnings], found: { place, deleted, stateMs: dateMs } };
+  const warnings = [
+    ...(isBehind ? [`${place} lacks the newest writes, so the row may have had a later state`] : []),
+    ...(deleted === undefined
+      ? ["what was changed in these rows after this copy does not come back"]
+      : await otherLosses(file, lost, state, deleted, signal)),
+    ...changes.warnings,
+  ];
+  return { ...changes, warnings, found: { place, deleted, stateMs: state.dateMs } };
 }
 
 /**

@@ -1,10 +1,16 @@
 /** Makes the source of a restore from the state that a log had at an earlier moment. */
-import { join } from "node:path";
+import { dirname, join } from "node:path";
+import { type ListedBackup, listBackups } from "@ovnha/backup";
 import { DATABASE_NAMES, type Site } from "@ovnha/cluster/core";
-import { type DbFile, DbFileError, inspect, replay } from "@ovnha/dbfile";
 import { flatten } from "@ovnha/dbfile/stream";
 import { PlanError } from "../../../plan/error.ts";
-import { FileSearch } from "../../../survey/edge/member-logs.ts";
+import {
+  FileSearch,
+  type OpenedFile,
+  type Searched,
+  stateAt,
+  transactionsOf,
+} from "../../../survey/edge/member-logs.ts";
 import { placesOf } from "../../../survey/edge/places.ts";
 import { readSource } from "../../../survey/edge/source.ts";
 import { backupsOf } from "../../../survey/edge/spares.ts";
@@ -14,7 +20,7 @@ import { situationsOf } from "../../../survey/situation.ts";
 import { timeText } from "../../recover/time-text.ts";
 
 export type SourceAtOptions = Pick<SiteSurveyOptions, "history" | "accepted" | "records" | "signal"> & {
-  /** The moment, in ms since 1970, by the clock of the leader of that time. */
+  /** The moment, in ms since 1970, by the clocks of the members that took the writes. */
   readonly atMs: number;
   /** An existing folder for the new file, which is needed until the restore has read its rows. */
   readonly folder: string;
@@ -27,10 +33,13 @@ export type SourceAt = SourceFacts & {
   readonly place: string;
   /** The time of the last write that it has, in ms since 1970. */
   readonly lastWriteMs: number;
+  /** Why it may not be the state of that moment. */
+  readonly warnings: readonly string[];
 };
 
 /**
- * Writes the rows of a moment into a standalone file, and returns it as a source for `planRestore`.
+ * Writes the rows of a moment into a standalone file, and returns it as a source for `planRestore`. A backup from before
+ * the moment is returned as it is.
  *
  * @throws PlanError `NOT_FOUND`, with the beginning of each log, if none reaches back so far; `ARGUMENT` for a moment to come.
  */
@@ -38,41 +47,69 @@ export async function readSourceAt(site: Site, options: SourceAtOptions): Promis
   const { atMs, path, signal, history, accepted, records } = options;
   if (atMs > Date.now())
     throw new PlanError("ARGUMENT", `${timeText(atMs)} is in the future`, { remedy: "add your zone, such as +01:00" });
-  const search = new FileSearch((file, place) => cut(file, place, options), signal);
-  const survey = path === undefined ? await surveySite(site, { history, accepted, records, signal }) : undefined;
-  const north = survey && situationsOf(site, survey.observation, survey).find(({ key }) => key === "nb");
-  const source =
-    north === undefined
-      ? await search.inFiles(path === undefined ? [] : [path])
-      : await search.inLogs(placesOf(site, undefined, signal), north);
-  if (source !== undefined) return source;
-  const begins = search.searched.map(
-    ({ place, beginsMs }) => `${place} begins ${beginsMs === undefined ? "later" : `at ${timeText(beginsMs)}`}`,
-  );
-  const reasons = [...begins, ...search.unread].join("; ") || `no member has a file of ${DATABASE_NAMES.nb}`;
-  const backups = north === undefined ? [] : await backupsOf(site, north);
-  const earlier = backups.find(({ manifest }) => Date.parse(manifest.createdAt) <= atMs);
-  const remedy = earlier === undefined ? "restore an earlier backup" : `the last backup before it is ${earlier.path}`;
-  throw new PlanError("NOT_FOUND", `no log reaches back to ${timeText(atMs)}: ${reasons}`, { remedy });
+  const search = new FileSearch((opened) => cut(opened, options), signal);
+  const unreached = (reasons: readonly string[], backups: readonly ListedBackup[]): PlanError => {
+    const earlier = backups.find(({ manifest }) => Date.parse(manifest.createdAt) <= atMs);
+    const remedy = earlier === undefined ? "restore an earlier backup" : `the last backup before it is ${earlier.path}`;
+    const why = [...reasons, ...search.searched.map(reachText), ...search.unread].join("; ");
+    const text = `no log reaches back to ${timeText(atMs)}: ${why || `no member has a file of ${DATABASE_NAMES.nb}`}`;
+    return new PlanError("NOT_FOUND", text, { remedy });
+  };
+  if (path === undefined) {
+    const survey = await surveySite(site, { history, accepted, records, signal });
+    const north = situationsOf(site, survey.observation, survey).find(({ key }) => key === "nb");
+    const source = north && (await search.inLogs(placesOf(site, undefined, signal), north));
+    if (source !== undefined) return source;
+    throw unreached([], north === undefined ? [] : await backupsOf(site, north));
+  }
+  const whole = await readSource(path, { signal });
+  if (whole.kind !== "backup") {
+    const source = await search.inFiles([path]);
+    if (source !== undefined) return { ...source, left: whole.left };
+    throw unreached([], []);
+  }
+  const warnings = ["a backup has no log, so the writes between it and that moment are lost too"];
+  if (whole.takenMs <= atMs) return { ...whole, place: path, lastWriteMs: whole.takenMs, warnings };
+  const beside = (await listBackups(dirname(path)).catch(() => undefined))?.backups ?? [];
+  const others = beside.filter(({ manifest }) => manifest.database === whole.databaseName);
+  throw unreached([`${path} is a backup of ${timeText(whole.takenMs)}`], others);
+}
+
+function reachText({ place, beginsMs, endsMs }: Searched): string {
+  const begins = `${place} begins ${beginsMs === undefined ? "with its first write" : `at ${timeText(beginsMs)}`}`;
+  return endsMs === undefined ? begins : `${begins}, and lacks the writes after ${timeText(endsMs)}`;
 }
 
 async function cut(
-  file: DbFile,
-  place: string,
-  { atMs, folder, signal }: SourceAtOptions,
+  opened: OpenedFile,
+  { atMs, folder, path: named, signal }: SourceAtOptions,
 ): Promise<SourceAt | undefined> {
-  const options = { includeUncommitted: true, signal };
-  const state = await replay(file, { ...options, dateMs: atMs, rowsInFile: true }).catch((error: unknown) => {
-    if (!(error instanceof DbFileError) || error.code !== "NOT_FOUND") throw error;
-  });
+  const { file, about, place, isBehind } = opened;
+  const state = await stateAt(file, { dateMs: atMs, signal });
   // Before the first dated write, a file has only its schema. Nobody wants that back.
   if (state?.dateMs === undefined) return undefined;
-  const about = await inspect(file, { signal });
+  let [later, misdated] = [0, 0];
+  for await (const { index, dateMs = Number.POSITIVE_INFINITY } of transactionsOf(file, signal)) {
+    if (index > state.index) later++;
+    if (index > state.index && dateMs <= atMs) misdated++;
+  }
+  if (later === 0 && isBehind) return undefined;
+  const mayEndEarly = later === 0 && named !== undefined;
+  const warnings = [
+    ...(mayEndEarly ? ["the file has no later write, so it may have been copied before that moment"] : []),
+    ...(misdated > 0
+      ? [`${misdated} of the lost writes are dated before that moment; compare the members' clocks`]
+      : []),
+  ];
   const path = join(folder, `${about.name}-at-${new Date(atMs).toISOString().replace(/[-:]/g, "")}.db`);
-  await flatten(file, path, { ...options, index: state.index, comment: `as of ${timeText(atMs)}` });
-  // A file that ends before the moment says nothing about the time in between.
-  const takenMs = Math.min(atMs, about.modifiedMs);
-  const source = { ...(await readSource(path, { signal })), takenMs, place, lastWriteMs: state.dateMs };
+  await flatten(file, path, {
+    includeUncommitted: true,
+    index: state.index,
+    comment: `as of ${timeText(atMs)}`,
+    signal,
+  });
+  const takenMs = mayEndEarly ? Math.min(atMs, about.modifiedMs) : atMs;
+  const source = { ...(await readSource(path, { signal })), takenMs, place, lastWriteMs: state.dateMs, warnings };
   if (about.format !== "clustered") return source;
   const { clusterId: cid, electionTimerMs, members } = about;
   return { ...source, cid, index: state.index, electionTimerMs, addresses: Object.values(members) };

@@ -1,0 +1,62 @@
+/** Clients often delete an object in several steps. This finds what the steps around the deletion of a row have taken. */
+import type { DbFile, Replayed } from "@ovnha/dbfile";
+import type { FoundRow } from "@ovnha/dbfile/stream";
+import { type JsonObject, stringifyJson } from "@ovnha/ovsdb/core";
+import { transactionsOf } from "../../survey/edge/member-logs.ts";
+import { labelOf, type LostRows, referencesOf } from "../lost-rows.ts";
+
+/** Earlier writes are taken for other work. In ms. */
+const STEPS_MS = 60_000;
+/** A larger part of a transaction is a snapshot or an import. */
+const BYTES_MAX = 16 << 20;
+const NAMED_MAX = 5;
+const REFERENCE = /\["uuid","([0-9a-f-]{36})"\]/g;
+
+/** Returns warnings about the other rows that the same transaction has deleted, and about references that went shortly before. */
+export async function otherLosses(
+  file: DbFile,
+  { content, first, rows, incoming }: LostRows,
+  state: Pick<Replayed, "index" | "dateMs">,
+  deleted: NonNullable<FoundRow["deleted"]>,
+  signal: AbortSignal | undefined,
+): Promise<string[]> {
+  const own: string = first.row._uuid;
+  const linked = new Set([
+    ...referencesOf(content, first).map(({ uuid }) => uuid),
+    ...incoming.flatMap(({ from, uuid }) => (uuid === own ? from.row._uuid : [])),
+  ]);
+  // An operator who has chosen an earlier state knows of the steps.
+  const sinceMs = deleted.index === state.index + 1 ? (deleted.dateMs ?? 0) - STEPS_MS : Number.POSITIVE_INFINITY;
+  const together = new Set<string>();
+  const removedMs = new Map<string, number>();
+  const deletedFrom = new Map<string, string>();
+  for await (const { index, dateMs = 0, isDiff, tables } of transactionsOf(file, signal)) {
+    const isStep = index < deleted.index && isDiff && dateMs >= sinceMs;
+    if (!isStep && index !== deleted.index) continue;
+    for (const { name: table, span } of tables.filter(({ span }) => span.end - span.start <= BYTES_MAX))
+      for (const [uuid, change] of Object.entries(file.json(span) as JsonObject)) {
+        if (change === null) deletedFrom.set(uuid, table);
+        if (change === null && !isStep && !rows.has(uuid)) together.add(uuid);
+        // A record has the differences of sets. So the last one that names a reference which is gone has removed it.
+        const targets = isStep ? [...stringifyJson(change).matchAll(REFERENCE)].map(([, target = ""]) => target) : [];
+        for (const other of uuid === own ? targets : targets.includes(own) ? [uuid] : [])
+          if (!linked.has(other)) removedMs.set(other, dateMs);
+      }
+  }
+  const listed = (uuids: readonly string[]): string => {
+    const labels = uuids.slice(0, NAMED_MAX).map((uuid) => {
+      const table = [...content.tables.values()].find((one) => one.has(uuid));
+      const row = table?.get(uuid);
+      return table && row
+        ? labelOf({ table: table.name, row })
+        : `${deletedFrom.get(uuid) ?? "row"} ${uuid.slice(0, 8)}`;
+    });
+    return labels.join(", ") + (uuids.length > NAMED_MAX ? `, and ${uuids.length - NAMED_MAX} more` : "");
+  };
+  const warnings: string[] = [];
+  if (together.size > 0) warnings.push(`the same transaction deleted ${listed([...together])}; undelete that too`);
+  if (removedMs.size === 0) return warnings;
+  const before = new Date([...removedMs.values()].reduce((a, b) => Math.min(a, b)) - 1).toISOString();
+  const lost = `in the minute before, it was parted from ${listed([...removedMs.keys()])}`;
+  return [...warnings, `${lost}; to bring that back too, add --at ${before}`];
+}
