@@ -17,6 +17,8 @@ const BACKUP: readonly CommandEntry[] = [
 const FILE: readonly CommandEntry[] = [
   { name: "inspect", summary: "show what a database file holds", load: () => import("./file/inspect.ts") },
   { name: "rank", summary: "choose the file that a recovery starts from", load: () => import("./file/rank.ts") },
+  { name: "show", summary: "print the tables or rows of a file", load: () => import("./file/show.ts") },
+  { name: "diff", summary: "compare the rows of files or the cluster", load: () => import("./file/diff.ts") },
   { name: "history", summary: "show every change of one row", load: () => import("./file/history.ts") },
 ];
 

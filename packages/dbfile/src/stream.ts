@@ -1,6 +1,8 @@
-/** `@ovnha/dbfile/stream`: counts, compares and copies the rows of large files without keeping them. */
+/** `@ovnha/dbfile/stream`: lists, counts, compares and copies the rows of large files without keeping them. */
 export { type CountedRows, countRows, type CountRowsOptions } from "./replay/edge/read-rows.ts";
 export { compareRows } from "./history/edge/compare-rows.ts";
+export { changedRows, listRows } from "./history/edge/stream-rows.ts";
+export type { ChangedRow, ListedRow, RowSelection } from "./history/list-rows.ts";
 export type { TableChanges } from "./history/compare-rows.ts";
 export { type ClusterFiles, type ClusterFilesOptions, createClusterFiles } from "./create/edge/cluster-files.ts";
 export type { NewMemberFile } from "./create/member-images.ts";

@@ -2,40 +2,52 @@
 import { history, type RowChange } from "@ovnha/dbfile";
 import type { Command } from "commander";
 import type { CommandContext } from "../command.ts";
+import { printEach } from "../terminal/each.ts";
 import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
 import { visibleLine } from "../terminal/output.ts";
-import { print } from "../terminal/text.ts";
-import { dateText, plainValue, valueText } from "./text.ts";
-import { onFile } from "../backup/on-file.ts";
+import { count, print } from "../terminal/text.ts";
+import { wrap } from "../terminal/wrap.ts";
+import { chooseRow, missingText, withFile } from "./find.ts";
+import { dateText, listText, plainValue, UUID } from "./text.ts";
 
-/** No person reads more changes of one row. */
+/** No person reads more changes of one row. The newest ones are kept. */
 const CHANGES_MAX = 100_000;
 
 const HELP = `
 A compaction of the file joins the older changes into one.
-Example: ovnha file history /var/lib/ovn/ovnnb_db.db Logical_Switch_Port UUID`;
+Example: ovnha file history /var/lib/ovn/ovnnb_db.db Logical_Router edge`;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   command
     .argument("<file>", "a standalone or clustered database file")
     .argument("<table>", "such as Logical_Switch_Port")
-    .argument("<uuid>", "of the row")
+    .argument("<row>", "its name, or the beginning of its uuid; it may be deleted")
     .option("--json", "print JSON")
     .addHelpText("after", HELP)
-    .action(async (path: string, table: string, uuid: string, { json }: { readonly json?: boolean }) => {
-      const changes: RowChange[] = [];
-      await onFile(path, async () => {
-        for await (const change of history(path, { table, uuid }, { signal: terminal.signal })) {
-          changes.push(change);
-          if (changes.length >= CHANGES_MAX) break;
-        }
-      });
-      end(changes.length > 0 ? EXIT.good : EXIT.warning);
-      if (json === true) return printJson(terminal, { path, table, uuid, changes: changes.map(toJson) });
-      if (changes.length === 0) print(terminal, `${path} has no change of ${table} ${uuid}\n`);
-      for (const change of changes) print(terminal, changeText(change));
-    });
+    .action((path: string, table: string, row: string, { json }: { readonly json?: boolean }) =>
+      withFile(path, table, terminal, async (open) => {
+        const { file, beginsMs } = open;
+        const options = { includeUncommitted: true, signal: terminal.signal };
+        const uuid = UUID.test(row) ? row : (await chooseRow(terminal, file, { table, row }, options))?.uuid;
+        const { changes, leftOut } = await newest(uuid === undefined ? [] : history(file, { table, uuid }, options));
+        end(changes.length > 0 ? EXIT.good : EXIT.warning);
+        if (json === true)
+          return printJson(terminal, { path, table, uuid, changes: changes.map(toJson), leftOut, beginsMs });
+        if (changes.length === 0) print(terminal, missingText(open, table, row));
+        if (leftOut > 0) print(terminal, `Left out: the oldest ${count(leftOut, "change")}.\n`);
+        if (changes[0]?.kind === "snapshot") print(terminal, `The log begins at ${dateText(beginsMs)}.\n`);
+        await printEach(terminal, changes, (change) => wrap(terminal, changeText(change)));
+      }),
+    );
+}
+
+async function newest(all: AsyncIterable<RowChange> | []): Promise<{ changes: RowChange[]; leftOut: number }> {
+  const ring: RowChange[] = [];
+  let total = 0;
+  for await (const change of all) ring[total++ % CHANGES_MAX] = change;
+  const oldest = total % CHANGES_MAX;
+  return { changes: [...ring.slice(oldest), ...ring.slice(0, oldest)], leftOut: total - ring.length };
 }
 
 function toJson({ columns, ...change }: RowChange): object {
@@ -50,9 +62,9 @@ function changeText({ kind, index, dateMs, comment, isCommitted, columns }: RowC
   const note = isCommitted ? "" : "  (perhaps not committed)";
   const head = `${dateText(dateMs)}  ${kind}  entry ${index}${note}${comment === undefined ? "" : `  ${visibleLine(comment)}`}\n`;
   const isNew = kind === "insert" || kind === "snapshot";
-  const lines = Object.entries(columns).map(
-    ([name, { before, after }]) =>
-      `    ${name}: ${isNew ? valueText(after) : `${valueText(before)} → ${valueText(after)}`}\n`,
-  );
+  const lines = Object.entries(columns).map(([name, { before, after }]) => {
+    const values = isNew ? [after] : kind === "delete" ? [before] : [before, after];
+    return `    ${name}: ${values.map((value) => listText(value)).join(" → ")}\n`;
+  });
   return head + lines.join("");
 }

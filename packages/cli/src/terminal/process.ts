@@ -1,6 +1,6 @@
 /** The terminal of this process. */
 import { subscribe } from "node:diagnostics_channel";
-import { setMaxListeners } from "node:events";
+import { once, setMaxListeners } from "node:events";
 import { stripVTControlCharacters } from "node:util";
 import { EXIT } from "./exit.ts";
 import { type Advance, Meter, type ProgressLine, TICK_MS } from "./meter.ts";
@@ -69,6 +69,11 @@ export function processTerminal(isQuietInPipe = false): Terminal {
     },
     signal: abort.signal,
     outputClosed: closed.signal,
+    drained: async () => {
+      if (!stdout.writableNeedDrain) return;
+      // An error of the stream is reported above.
+      await once(stdout, "drain", { signal: AbortSignal.any([abort.signal, closed.signal]) }).catch(() => {});
+    },
     environment: process.env,
     ask:
       stdin.isTTY === true && stderr.isTTY === true

@@ -15,6 +15,8 @@ export type Terminal = {
   readonly signal: AbortSignal;
   /** Aborted when the reader of standard output has gone, as `head` does. Commands that print until they are stopped end then. */
   readonly outputClosed: AbortSignal;
+  /** Resolves when the reader of standard output has caught up, or has gone. */
+  readonly drained?: () => Promise<void>;
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Asks a question with the answers yes and no. Undefined without a terminal. An aborted signal means no. */
   readonly ask: ((question: string, signal: AbortSignal) => Promise<boolean>) | undefined;

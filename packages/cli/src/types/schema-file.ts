@@ -1,6 +1,9 @@
-/** An `.ovsschema` file that the command line names. */
+/** An `.ovsschema` file or a database file that the command line names. */
+import { stat } from "node:fs/promises";
 import { cleanDocument } from "@ovnha/cluster/core";
+import { DbFile, schemaOf } from "@ovnha/dbfile";
 import { type Json, parseJsonExact, parseSchema } from "@ovnha/ovsdb/core";
+import { onFile } from "../backup/on-file.ts";
 import { UsageError } from "../terminal/errors.ts";
 import { readText } from "../terminal/read.ts";
 
@@ -8,9 +11,10 @@ const SCHEMA_BYTES_MAX = 16 * 2 ** 20;
 
 /** Returns the schema as JSON. @throws UsageError if the file cannot be read or is not a valid schema. */
 export async function readSchemaFile(path: string, remedy = "name an .ovsschema file"): Promise<Json> {
+  if (await isDatabase(path)) return await onFile(path, () => schemaOf(path));
   const text = (await readText(path, { bytesMax: SCHEMA_BYTES_MAX, remedy })) ?? "";
   if (text.startsWith("OVSDB "))
-    throw new UsageError(`${path} is a database, not a schema; print its schema with: ovsdb-tool db-schema ${path}`);
+    throw new UsageError(`${path} begins like a database, but cannot be read as one; name a whole file, not a pipe`);
   let json: Json | undefined;
   try {
     json = parseJsonExact(cleanDocument(text));
@@ -21,4 +25,10 @@ export async function readSchemaFile(path: string, remedy = "name an .ovsschema 
       `${path} is not ${json === undefined ? "valid JSON" : "a valid schema"}: ${(error as Error).message}`,
     );
   }
+}
+
+async function isDatabase(path: string): Promise<boolean> {
+  // A pipe can be read only once. An entry of an archive has no file of its own.
+  if ((await stat(path).catch(() => undefined))?.isFile() === false) return false;
+  return (await DbFile.find(path).catch(() => [])).length > 0;
 }

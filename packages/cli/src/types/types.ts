@@ -23,11 +23,12 @@ const HELP = `
 Examples:
   ovnha types tcp:127.0.0.1:6641 --db OVN_Northbound > ovn-northbound.ts
   ovnha types /usr/share/ovn/ovn-sb.ovsschema
+  ovnha types /var/lib/ovn/ovnnb_db.db
   ovnha types vswitch.ovsschema --integers bigint`;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   command
-    .argument("<source>", "a server such as tcp:HOST:PORT or unix:PATH, or an .ovsschema file")
+    .argument("<source>", "a server such as tcp:HOST:PORT or unix:PATH, an .ovsschema file, or a database file")
     .option("--db <name>", "the database, if the server has several")
     .option("--docs", "add comments with types and constraints")
     .option("--import-from <module>", "the module that has defineSchema", "@ovnha/ovsdb")

@@ -2,7 +2,7 @@
  * Compares the rows of two files in little memory. Each table is divided into buckets by UUID, and a bucket has the sum of the
  * hashes of its rows. Only the rows of buckets with different sums are read into memory and compared value by value.
  */
-import type { Json, JsonObject, TableSchema } from "@ovnha/ovsdb/core";
+import type { AnyRow, Json, JsonObject, TableSchema, Value } from "@ovnha/ovsdb/core";
 import type { Budget } from "../budget.ts";
 import type { FileRows } from "../replay/file-rows.ts";
 import { TableRows } from "../rows/table-rows.ts";
@@ -26,16 +26,29 @@ const ROW_BYTES = 80;
 
 const bucketOf = (uuid: Uint32Array): number => hashWords(uuid, 0, 4) & (BUCKETS - 1);
 
-/** Returns an element for each table of `before`. Columns that only one schema has are ignored. */
+type Values = { readonly [column: string]: Value };
+
+export type RowChanges = {
+  readonly table: string;
+  readonly uuid: string;
+  readonly kind: "removed" | "added" | "changed";
+  /** What only the first file has: of a set or a map, the elements that differ; of a removed row, all but the defaults. */
+  readonly removed: Values;
+  /** The same for the second file. */
+  readonly added: Values;
+};
+
+/** Returns an element for each table of `before`; with `visit`, of either file. Columns that only one schema has are ignored. */
 export function* compareFileRows(
   before: FileRows,
   after: FileRows,
   newBudget: () => Budget,
   batchBytes: number = BATCH_BYTES,
+  visit?: (row: RowChanges, old: TableRows, now: TableRows) => Generator<undefined, void>,
 ): Generator<undefined, TableChanges[]> {
   const found: TableChanges[] = [];
   const sums = new Sums();
-  for (const [table, schema] of before.schema.tables) {
+  for (const [table, schema] of new Map([...(visit ? after.schema.tables : []), ...before.schema.tables])) {
     const other = after.schema.tables.get(table) ?? schema;
     const columns = [...schema.columns.keys()].filter((name) => other.columns.has(name));
     sums.clear();
@@ -45,15 +58,17 @@ export function* compareFileRows(
     for (const batch of total === 0 ? [] : sums.differing(batchBytes)) {
       const budget = newBudget();
       const [old, now] = [yield* load(before, schema, batch, budget), yield* load(after, other, batch, budget)];
-      let kept = 0;
-      for (const uuid of old.uuids()) {
+      for (const uuid of new Set([...old.uuids(), ...now.uuids()])) {
         yield undefined;
-        if (!now.has(uuid)) continue;
-        kept++;
-        if (isChanged(old, now, uuid, columns)) changes.changed++;
+        const [first, second] = [old.get(uuid), now.get(uuid)];
+        // A row that the other file lacks is compared with the defaults.
+        const removed = first === undefined ? {} : onlyIn(first, second ?? old.decode(uuid, {}));
+        const added = second === undefined ? {} : onlyIn(second, first ?? now.decode(uuid, {}));
+        const kind = second === undefined ? "removed" : first === undefined ? "added" : "changed";
+        if (kind === "changed" && Object.keys({ ...removed, ...added }).length === 0) continue;
+        changes[kind === "removed" ? "missing" : kind]++;
+        if (visit !== undefined) yield* visit({ table, uuid, kind, removed, added }, old, now);
       }
-      changes.missing += old.size - kept;
-      changes.added += now.size - kept;
     }
     found.push(changes);
   }
@@ -74,13 +89,25 @@ function* load(
   return rows;
 }
 
-function isChanged(old: TableRows, now: TableRows, uuid: string, columns: readonly string[]): boolean {
-  const read = (rows: TableRows) =>
-    old.decode(
-      uuid,
-      Object.fromEntries(Object.entries(rows.json(uuid) ?? {}).filter(([name]) => columns.includes(name))),
-    );
-  return old.codec.changedColumns(read(old), read(now)).length > 0;
+/** Returns what `row` has and `other` lacks, in the columns that both have. */
+function onlyIn(row: AnyRow, other: AnyRow): Values {
+  const values: Record<string, Value> = {};
+  for (const column in row) {
+    const rest = column in other ? without(row[column], other[column]) : undefined;
+    if (rest !== undefined) values[column] = rest;
+  }
+  return values;
+}
+
+/** Returns undefined if nothing is left. The types may differ, because a later schema can turn an atom into a set. */
+function without(value: Value, other: Value): Value {
+  const isKept = (atom: Value): boolean => (other instanceof Set ? other.has(atom) : other === atom);
+  if (typeof value !== "object") return isKept(value) ? undefined : value;
+  const rest =
+    value instanceof Map
+      ? new Map([...value].filter(([key, atom]) => !(other instanceof Map) || other.get(key) !== atom))
+      : new Set([...value.keys()].filter((atom) => !isKept(atom)));
+  return rest.size === 0 ? undefined : rest;
 }
 
 /** Equal values may have different hashes, which costs only time. Different values have the same one with a chance of 2^-64. */

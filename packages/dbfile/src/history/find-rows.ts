@@ -1,11 +1,12 @@
 /** Finds rows by their names or by the beginning of their uuids, also those that the log has deleted. */
 import { readSchema } from "../content/content.ts";
-import { limitOf, refuseJoining, type ReplayOptions, type Reread, type Step, steps } from "../replay/replay.ts";
+import { indexAt, refuseJoining, type ReplayOptions, type Reread, type Step, steps } from "../replay/replay.ts";
 import { scanRows } from "../rows/row-scanner.ts";
 import { wordsText } from "../rows/table-rows.ts";
 import { decodeText, isJsonObject, parseBytes, parseText } from "../scan/text.ts";
 import type { Survey } from "../survey/survey.ts";
 import { unknownTable } from "./history.ts";
+import { textIn } from "./row-names.ts";
 
 /** `row` is a name, a uuid, or at least four characters with which a uuid begins. */
 export type RowName = { readonly table: string; readonly row: string };
@@ -38,7 +39,7 @@ export function* findRows(
   options: FindOptions,
 ): Generator<undefined, FoundRow[]> {
   refuseJoining(survey);
-  const last = limitOf(survey, options);
+  const last = yield* indexAt(survey, reread, options);
   const search = new Search(row);
   const tables = new Set<string>();
   for (const item of steps(survey, reread)) {
@@ -47,7 +48,7 @@ export function* findRows(
     const { step, reader } = item;
     if (step.schema !== undefined)
       for (const name of readSchema(parseBytes(reader.window.view(step.schema))).tables.keys()) tables.add(name);
-    if (step.index > last || (step.transaction?.dateMs ?? 0) > (options.dateMs ?? Number.POSITIVE_INFINITY)) break;
+    if (step.index > last) break;
     for (const { name, span } of step.transaction?.tables ?? [])
       if (name === table)
         yield* scanRows(reader.window, name, span, { take: (uuid, bytes) => search.take(uuid, bytes, step) });
@@ -73,12 +74,12 @@ class Search {
     const known = this.#found.get(uuid);
     const hasUuid = this.#start !== undefined && uuid.startsWith(this.#start);
     // Escapes can spell a name in several ways.
-    const mayHaveName = text.includes(this.#wanted) || text.includes("\\");
+    const mayHaveName = text.includes('"name"') && (text.includes(this.#wanted) || text.includes("\\"));
     if (known === undefined && (!(hasUuid || mayHaveName) || this.#found.size >= FOUND_MAX)) return bytes.length;
     const change = parseText(text);
     if (isJsonObject(change)) {
       const isKept = change["name"] === undefined && known?.deleted === undefined;
-      const name = isKept ? known?.name : nameIn(change["name"]);
+      const name = isKept ? known?.name : textIn(change["name"]);
       if (hasUuid || name === this.#wanted) this.#found.set(uuid, { uuid, name, deleted: undefined });
       else this.#found.delete(uuid);
     } else if (known !== undefined) {
@@ -93,10 +94,4 @@ class Search {
     const named = all.filter(({ name }) => name === this.#wanted);
     return named.length > 0 ? named : all;
   }
-}
-
-/** An optional name may be written as a set of one. */
-function nameIn(value: unknown): string | undefined {
-  const name = Array.isArray(value) && Array.isArray(value[1]) ? value[1][0] : value;
-  return typeof name === "string" && name !== "" ? name : undefined;
 }

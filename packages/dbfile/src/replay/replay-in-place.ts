@@ -21,7 +21,7 @@ import { eachInSnapshot, FileRows, type Snapshot } from "./file-rows.ts";
 import { firstStep, limitOf, type Replayed, type ReplayOptions, type Reread, type Step, steps } from "./replay.ts";
 import { type Change, MARK, Witnesses } from "./witnesses.ts";
 
-export type RowsOptions = Pick<ReplayOptions, "index" | "includeUncommitted" | "untilBad">;
+export type RowsOptions = Pick<ReplayOptions, "index" | "dateMs" | "includeUncommitted" | "untilBad">;
 
 export type ReplayedRows = Pick<Replayed, "index" | "dateMs" | "skipped" | "stoppedBy"> & { readonly rows: FileRows };
 

@@ -245,6 +245,25 @@ function* run(
   };
 }
 
+/** Returns the index of the last entry that counts, also by `dateMs`. @throws DbFileError `NOT_FOUND` */
+export function* indexAt(
+  survey: ClusterSurvey | StandaloneSurvey,
+  reread: Reread,
+  options: ReplayOptions,
+): Generator<undefined, number> {
+  const { dateMs } = options;
+  const limit = limitOf(survey, options);
+  if (dateMs === undefined) return limit;
+  if (survey.firstDateMs === undefined) throw new DbFileError("NOT_FOUND", "no transaction of the file has a time");
+  if (dateMs < survey.firstDateMs) throw tooEarly(survey.firstDateMs);
+  for (const item of steps(survey, reread)) {
+    if (item !== undefined && (item.step.transaction?.dateMs ?? 0) > dateMs)
+      return Math.min(item.step.index - 1, limit);
+    yield undefined;
+  }
+  return limit;
+}
+
 /** The moment that was asked for is before the first state that the file holds. */
 export function tooEarly(date: number): DbFileError {
   const since = new Date(date).toISOString();

@@ -1,4 +1,7 @@
 /** Describes a file without reading its rows. */
+import type { Json } from "@ovnha/ovsdb/core";
+import { DbFileError } from "../../error.ts";
+import { refuseJoining } from "../../replay/replay.ts";
 import { describe, type Inspection } from "../inspect.ts";
 import { isJsonObject } from "../../scan/text.ts";
 import type { Span } from "../../scan/window.ts";
@@ -66,6 +69,18 @@ export async function inspectAppended(
   const inspection = describe(survey, { path, sizeBytes, modifiedMs }, { name, schemaVersion, schemaCksum });
   surveys.set(inspection, survey);
   return inspection;
+}
+
+/** Returns the schema of a file as JSON, without reading its rows. @throws DbFileError as `inspect` does; `JOINING` */
+export async function schemaOf(target: DbFileOrPath, options: UnpackOptions = {}): Promise<Json> {
+  const read = async (file: DbFile): Promise<Json> => {
+    const survey = await file.skim(options);
+    refuseJoining(survey);
+    const span = schemaSpan(survey);
+    if (span === undefined) throw new DbFileError("BAD_RECORD", "the file has no schema");
+    return file.json(span);
+  };
+  return await withDbFile(target, read, options);
 }
 
 function schemaFacts(

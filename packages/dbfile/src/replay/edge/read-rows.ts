@@ -6,12 +6,12 @@ import { newBudget } from "../../file/edge/memory.ts";
 import { runPaced } from "../../file/edge/pace.ts";
 import { wordsText } from "../../rows/table-rows.ts";
 import { FileRows } from "../file-rows.ts";
-import { refuseJoining, type Replayed } from "../replay.ts";
+import { indexAt, refuseJoining, type Replayed, type Reread } from "../replay.ts";
 import { replayInPlace, type ReplayedRows, type RowsOptions } from "../replay-in-place.ts";
 import { replay } from "./replay.ts";
 
 /**
- * Calls `use` with the rows at the end of a file. If it throws `BAD_TRANSACTION` for a snapshot that was not read, it is called
+ * Calls `use` with the rows of a file. If it throws `BAD_TRANSACTION` for a snapshot that was not read, it is called
  * again with those of `replay`, which names the fault or stops before it.
  */
 export async function withRows<T>(
@@ -19,11 +19,13 @@ export async function withRows<T>(
   options: RowsOptions & OpenFileOptions,
   use: (replayed: ReplayedRows) => Promise<T>,
 ): Promise<T> {
-  const { index, includeUncommitted, untilBad, signal } = options;
+  const { includeUncommitted, untilBad, signal } = options;
   const survey = await file.survey({ signal });
   refuseJoining(survey);
+  const reread: Reread = (of) => file.reread(of);
+  const index = await runPaced(indexAt(survey, reread, options), signal);
   try {
-    const work = replayInPlace(survey, (of) => file.reread(of), options, newBudget());
+    const work = replayInPlace(survey, reread, { index, includeUncommitted }, newBudget());
     const replayed = await runPaced(work, signal);
     if (replayed !== undefined) return await use(replayed);
   } catch (error) {

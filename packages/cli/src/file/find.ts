@@ -1,0 +1,73 @@
+/** The file, table and row that a command line names. */
+import { nearestWord } from "@ovnha/cluster/core";
+import { type DbFile, DbFileError, findRows, type FoundRow, openDbFile, schemaOf } from "@ovnha/dbfile";
+import { type DatabaseSchema, parseSchema } from "@ovnha/ovsdb/core";
+import { onFile } from "../backup/on-file.ts";
+import { UsageError } from "../terminal/errors.ts";
+import { visibleLine } from "../terminal/output.ts";
+import type { Terminal } from "../terminal/terminal.ts";
+import { dateText } from "./text.ts";
+
+const CANDIDATES_MAX = 20;
+
+/** `beginsMs` is the time of the oldest state in the file. */
+export type OpenFile = {
+  readonly file: DbFile;
+  readonly schema: DatabaseSchema;
+  readonly beginsMs: number | undefined;
+};
+
+/** Opens a file for `work`, and warns of what is not read. The error about a misspelt `table` gets a suggestion. */
+export function withFile<T>(
+  path: string,
+  table: string | undefined,
+  { signal, err }: Terminal,
+  work: (open: OpenFile) => Promise<T>,
+): Promise<T> {
+  return onFile(path, async () => {
+    using file = await openDbFile(path, { signal });
+    const survey = await file.survey({ signal });
+    const schema = parseSchema(await schemaOf(file));
+    if (survey.damage !== undefined) err(`warning: the end of ${path} is left out: ${survey.damage.message}\n`);
+    if (survey.format === "clustered" && survey.commitIndex < survey.logEnd - 1)
+      err(`warning: the last entries of ${path} may not be committed; only file history shows them\n`);
+    const beginsMs = survey.format === "joining" ? undefined : survey.firstDateMs;
+    return await work({ file, schema, beginsMs }).catch((error: unknown) => {
+      const meant = table === undefined ? undefined : nearestWord(table, [...schema.tables.keys()]);
+      if (meant === undefined || meant === table || !(error instanceof DbFileError)) throw error;
+      throw new DbFileError("NOT_FOUND", `${path} has no table ${JSON.stringify(table)}; did you mean ${meant}?`);
+    });
+  });
+}
+
+/** Returns the row that a name or a short uuid means: the one that exists, or else the deleted one. @throws UsageError */
+export async function chooseRow(
+  terminal: Terminal,
+  ...[file, wanted, options]: Parameters<typeof findRows>
+): Promise<FoundRow | undefined> {
+  const found = await findRows(file, wanted, options);
+  const existing = found.filter(({ deleted }) => deleted === undefined);
+  const [chosen, second] = existing.length > 0 ? existing : found;
+  const row = JSON.stringify(wanted.row);
+  if (second !== undefined)
+    throw new UsageError(`${row} means several rows of ${wanted.table}; name one by its uuid:${listed(found)}`);
+  const others = found.filter((other) => other !== chosen);
+  if (others.length > 0) terminal.err(`note: ${row} also means deleted rows:${listed(others)}\n`);
+  return chosen;
+}
+
+function listed(rows: readonly FoundRow[]): string {
+  const lines = rows.slice(0, CANDIDATES_MAX).map(({ uuid, name = "", deleted }) => {
+    return `\n  ${uuid}  ${visibleLine(name)}${deleted === undefined ? "" : `  deleted ${dateText(deleted.dateMs)}`}`;
+  });
+  return lines.join("") + (rows.length > lines.length ? "\n  and more" : "");
+}
+
+/** Says that a row is not in a file, and how far back the file knows. */
+export function missingText({ file, schema, beginsMs }: OpenFile, table: string, row: string): string {
+  if (schema.tables.get(table)?.columns.has("name") === false && !/^[0-9a-f-]{4,36}$/i.test(row))
+    return `${table} has no column "name"; give the beginning of the row's uuid.\n`;
+  const since =
+    beginsMs === undefined ? "" : `Its log begins at ${dateText(beginsMs)}; for earlier rows, use a backup.\n`;
+  return `${file.path} has no ${table} ${JSON.stringify(row)}.\n${since}`;
+}

@@ -1,0 +1,80 @@
+/** `ovnha file show`: the tables of a database file, or its rows. */
+import { countRows, type ListedRow, listRows } from "@ovnha/dbfile/stream";
+import type { Command } from "commander";
+import type { CommandContext } from "../command.ts";
+import { moment } from "../terminal/arguments.ts";
+import { printEach } from "../terminal/each.ts";
+import { EXIT } from "../terminal/exit.ts";
+import { printJson, printJsonRows } from "../terminal/json.ts";
+import { visibleLine } from "../terminal/output.ts";
+import type { Terminal } from "../terminal/terminal.ts";
+import { print, table as tableText } from "../terminal/text.ts";
+import { chooseRow, missingText, type OpenFile, withFile } from "./find.ts";
+import { dateText, listText, plainColumns } from "./text.ts";
+
+type Flags = { readonly at?: number; readonly json?: boolean };
+
+const HELP = `
+A row that the log has deleted is shown as it was last.
+Example: ovnha file show ovnnb_db.db Logical_Router edge --at "10m ago"`;
+
+export function define(command: Command, { terminal, end }: CommandContext): void {
+  command
+    .argument("<file>", "a database file or a backup")
+    .argument("[table]", "such as Logical_Router (default: count the rows of all)")
+    .argument("[row]", "its name, or the beginning of its uuid (default: all rows)")
+    .option("--at <time>", 'as it was then, such as "2026-12-27 09:00" (UTC)', moment)
+    .option("--json", "print JSON")
+    .addHelpText("after", HELP)
+    .action((path: string, table: string | undefined, row: string | undefined, flags: Flags) =>
+      withFile(path, table, terminal, (open) =>
+        table === undefined ? showTables(open, flags, terminal) : showRows(open, table, row, flags, terminal),
+      ).then(end),
+    );
+}
+
+async function showTables({ file, beginsMs }: OpenFile, { at, json }: Flags, terminal: Terminal): Promise<number> {
+  const { rows: tables, index, dateMs } = await countRows(file, { dateMs: at, signal: terminal.signal });
+  if (json === true) printJson(terminal, { path: file.path, tables, index, dateMs, beginsMs });
+  else {
+    const lines = Object.entries(tables).map(([name, rows]) => [name, String(rows)]);
+    terminal.out(lines.length === 0 ? "No table has a row.\n" : tableText(terminal, ["table", "rows"], lines.sort()));
+    if (dateMs !== undefined) print(terminal, `As of ${dateText(dateMs)}. The log begins at ${dateText(beginsMs)}.\n`);
+  }
+  return EXIT.good;
+}
+
+async function showRows(
+  open: OpenFile,
+  table: string,
+  row: string | undefined,
+  { at, json }: Flags,
+  terminal: Terminal,
+): Promise<number> {
+  const { file, beginsMs } = open;
+  const options = { dateMs: at, signal: terminal.signal };
+  const found = row === undefined ? undefined : await chooseRow(terminal, file, { table, row }, options);
+  const deleted = found?.deleted;
+  const about = { path: file.path, table, deleted, beginsMs };
+  if (row !== undefined && found === undefined) {
+    if (json === true) printJson(terminal, { rows: [], ...about });
+    else print(terminal, missingText(open, table, row));
+    return EXIT.warning;
+  }
+  const when = deleted === undefined ? options : { index: deleted.index - 1, signal: terminal.signal };
+  const rows = listRows(file, { table, uuid: found?.uuid }, when);
+  if (deleted !== undefined && json !== true) {
+    const by = deleted.comment === undefined ? "" : `, by:\n  ${visibleLine(deleted.comment)}`;
+    terminal.out(`Deleted at ${dateText(deleted.dateMs)} in entry ${deleted.index}${by}\n\n`);
+  }
+  const plain = ({ uuid, name, columns }: ListedRow): object => ({ uuid, name, columns: plainColumns(columns) });
+  if (json === true) await printJsonRows(terminal, rows, plain, about);
+  else await printEach(terminal, rows, (listed, at) => (at === 0 ? "" : "\n") + listedText(listed));
+  return EXIT.good;
+}
+
+function listedText({ uuid, columns, names }: ListedRow): string {
+  let text = `${"_uuid".padEnd(20)}: ${uuid}\n`;
+  for (const name of Object.keys(columns).sort()) text += `${name.padEnd(20)}: ${listText(columns[name], names)}\n`;
+  return text;
+}
