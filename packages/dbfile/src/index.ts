@@ -2,7 +2,7 @@
 
 // Reading.
 export { DbFile, type DbFileOrPath, openDbFile, type OpenFileOptions, readRecords } from "./file/edge/db-file.ts";
-export { inspect, inspectAppended, schemaOf } from "./inspect/edge/inspect.ts";
+export { inspect, inspectAppended } from "./inspect/edge/inspect.ts";
 export { replay } from "./replay/edge/replay.ts";
 export { quickCheck } from "./quick-check/edge/quick-check.ts";
 export { history } from "./history/edge/history.ts";

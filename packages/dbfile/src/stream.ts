@@ -7,6 +7,7 @@ export type { TableChanges } from "./history/compare-rows.ts";
 export { type ClusterFiles, type ClusterFilesOptions, createClusterFiles } from "./create/edge/cluster-files.ts";
 export type { NewMemberFile } from "./create/member-images.ts";
 export { flatten, type Flattened, type FlattenOptions } from "./create/edge/flatten.ts";
+export { schemaOf } from "./inspect/edge/inspect.ts";
 export { findRows } from "./history/edge/history.ts";
 export type { FoundRow } from "./history/find-rows.ts";
 

@@ -1,6 +1,7 @@
 /** The file, table and row that a command line names. */
 import { nearestWord } from "@ovnha/cluster/core";
-import { type DbFile, DbFileError, findRows, type FoundRow, openDbFile, schemaOf } from "@ovnha/dbfile";
+import { type DbFile, DbFileError, openDbFile } from "@ovnha/dbfile";
+import { findRows, type FoundRow, schemaOf } from "@ovnha/dbfile/stream";
 import { type DatabaseSchema, parseSchema } from "@ovnha/ovsdb/core";
 import { onFile } from "../backup/on-file.ts";
 import { UsageError } from "../terminal/errors.ts";

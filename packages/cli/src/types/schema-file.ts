@@ -1,9 +1,9 @@
 /** An `.ovsschema` file or a database file that the command line names. */
 import { stat } from "node:fs/promises";
 import { cleanDocument } from "@ovnha/cluster/core";
-import { DbFile, schemaOf } from "@ovnha/dbfile";
+import { DbFile } from "@ovnha/dbfile";
+import { schemaOf } from "@ovnha/dbfile/stream";
 import { type Json, parseJsonExact, parseSchema } from "@ovnha/ovsdb/core";
-import { onFile } from "../backup/on-file.ts";
 import { UsageError } from "../terminal/errors.ts";
 import { readText } from "../terminal/read.ts";
 
@@ -11,7 +11,7 @@ const SCHEMA_BYTES_MAX = 16 * 2 ** 20;
 
 /** Returns the schema as JSON. @throws UsageError if the file cannot be read or is not a valid schema. */
 export async function readSchemaFile(path: string, remedy = "name an .ovsschema file"): Promise<Json> {
-  if (await isDatabase(path)) return await onFile(path, () => schemaOf(path));
+  if (await isDatabase(path)) return await schemaOf(path);
   const text = (await readText(path, { bytesMax: SCHEMA_BYTES_MAX, remedy })) ?? "";
   if (text.startsWith("OVSDB "))
     throw new UsageError(`${path} begins like a database, but cannot be read as one; name a whole file, not a pipe`);
