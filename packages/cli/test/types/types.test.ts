@@ -106,7 +106,7 @@ describe("ovnha types", () => {
     ["unknown policy", [lab, "--integers", "big"], 64, /bigint, auto, checked/],
     ["unknown option", [lab, "--dbs"], 64, /unknown option/],
     ["another schema in the file", [lab, "--db", "Other"], 64, /holds the schema Lab, not Other/],
-    ["a damaged database file", [put("x.db", "OVSDB JSON 5 abc\n{}")], 1, /x\.db/],
+    ["a damaged database file", [put("x.db", "OVSDB JSON 5 abc\n{}")], 64, /x\.db/],
     ["missing file", ["nope"], 64, /nope does not exist; give a file, or a server that begins with tcp:/],
     ["broken JSON", [put("broken", "{")], 64, /broken is not valid JSON: JSON text is not valid at character 1/],
     ["bad schema", [put("bad", "{}")], 64, /schema, name: /],
