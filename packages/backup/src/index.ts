@@ -8,6 +8,7 @@ export {
   type TakeOptions,
   type TakeProgress,
 } from "./take/edge/take-backup.ts";
+export { takeArchive } from "./take/edge/archive.ts";
 export type { Manifest } from "./store/manifest.ts";
 export { type BackupFolder, type ListedBackup, listBackups } from "./store/edge/list.ts";
 export { listHandMade } from "./store/edge/hand-made.ts";

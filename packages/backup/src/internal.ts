@@ -2,3 +2,4 @@
 export { readSmallFile } from "./store/edge/read-small.ts";
 export { backupOf } from "./store/edge/search.ts";
 export { aboutFile, isFolder, storedPieces } from "./store/edge/stored.ts";
+export { receiveArchive, removedAtExit, type Scratch, scratchFolder } from "./take/edge/archive.ts";

@@ -7,6 +7,7 @@ import { printJson } from "../terminal/json.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { duration, print, table } from "../terminal/text.ts";
 import { chosenBackups } from "./folder.ts";
+import { withInput } from "./input.ts";
 import { exitOfReports, printReport } from "./report.ts";
 
 type Flags = { readonly site?: string; readonly json?: boolean };
@@ -26,13 +27,14 @@ const STEPS: { readonly [name in RehearsalStep["name"]]: string } = {
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   command
-    .argument("[backups...]", "files, or of a folder or archive the newest whole set")
+    .argument("[backups...]", "files, or of a folder, archive or - the newest whole set")
     .option("--site <file>", "the site file, whose backups are the default")
     .option("--json", "print JSON")
     .addHelpText("after", HELP)
     .action(async (paths: readonly string[], { json, site }: Flags) => {
       const rehearsals: Rehearsal[] = [];
-      const { paths: chosen, passedOver } = await chosenBackups(paths, "newest", terminal, site);
+      using input = await withInput(paths, terminal);
+      const { paths: chosen, passedOver } = await chosenBackups(input.paths, "newest", terminal, site);
       for (const path of chosen) {
         terminal.progress.show(`${path}: verify the backup`);
         const rehearsal = await rehearse(path, {

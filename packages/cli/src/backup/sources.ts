@@ -32,6 +32,11 @@ export async function findSources(flags: TakeFlags, terminal: Terminal): Promise
   const into = flags.into ?? site?.backups;
   if (into === undefined)
     throw new UsageError("--into is missing; name the folder, or write it as backups: into the site file");
+  // scp, rsync, rclone and restic write places on other machines in this way. A time of day, as in daily-02:30, is none.
+  if (/^[^/:]*:(?!\d\d)/.test(into))
+    throw new UsageError(
+      `${into} is no folder of this machine; for another place, pipe --into - to ssh, restic or rclone; for a folder here, write ./${into}`,
+    );
   const databases = sourcesOf(site, files, flags, terminal.isDeprecated === true);
   return { databases, into, site, tls: site === undefined ? undefined : tlsOf(site) };
 }

@@ -1,9 +1,17 @@
 /** `ovnha backup take`: backs up the databases of the site, all at once or none. */
-import { takeBackup, type TakenSet, verifyBackup, type VerifyReport } from "@ovnha/backup";
+import {
+  takeArchive,
+  takeBackup,
+  type TakenSet,
+  type TakeOptions,
+  verifyBackup,
+  type VerifyReport,
+} from "@ovnha/backup";
 import { totalRows, mayBeOld } from "@ovnha/backup/core";
 import type { Command } from "commander";
 import type { CommandContext } from "../command.ts";
 import { addSiteOptions } from "../site/options.ts";
+import { UsageError } from "../terminal/errors.ts";
 import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
 import { addRiskOption } from "../terminal/risk.ts";
@@ -14,6 +22,8 @@ import { findSources, type TakeFlags } from "./sources.ts";
 
 const HELP = `
 Each backup is checked at once, and gets a manifest and a copy of the site file.
+With --into -, the set goes to standard output as one tar archive, once it is
+verified; verify, rehearse and restore read that from standard input with -.
 Risks: rows-lost (they were deleted on purpose), disconnected (read a member
 that is cut off, a standby or a relay), uncommitted (include perhaps uncommitted
 entries of a file).`;
@@ -23,19 +33,19 @@ const HEAD = ["backup", "rows", "size", "took", "from", "checked"];
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   addRiskOption(addSiteOptions(command), "go on in spite of a risk, see below", RISKS)
-    .option("--into <folder>", "the folder (default: backups of the site file)")
+    .option("--into <folder>", "the folder, or - (default: backups of the site file)")
     .option("--file <files...>", "members' database files, if no server can be used")
     .option("--gzip", "compress")
     .option("--json", "print JSON")
     .addHelpText("after", HELP)
-    .action(async (flags: TakeFlags) => end(await take(flags, terminal)));
+    .action(async (flags: TakeFlags) => end(await (flags.into === "-" ? takeToOutput : take)(flags, terminal)));
 }
 
-async function take(flags: TakeFlags, terminal: Terminal): Promise<number> {
+async function optionsOf(flags: TakeFlags, terminal: Terminal): Promise<TakeOptions> {
   const { accept = [] } = flags;
   const { signal } = terminal;
   terminal.progress.setWork?.("backing up");
-  const taken = await takeBackup({
+  return {
     ...(await findSources(flags, terminal)),
     // The folder of the site file has been there before; if it is missing, so is its disk.
     createFolder: flags.into !== undefined && terminal.isDeprecated !== true,
@@ -47,7 +57,23 @@ async function take(flags: TakeFlags, terminal: Terminal): Promise<number> {
       // A server does not say how much it will send.
       if (phase === "reading") terminal.progress.advance?.({ work: "save", path: database, doneBytes: bytes });
     },
-  });
+  };
+}
+
+async function takeToOutput(flags: TakeFlags, terminal: Terminal): Promise<number> {
+  const output = terminal.pipeOut?.();
+  if (output === undefined)
+    throw new UsageError("--into - writes an archive, which a terminal cannot show; add > FILE, or a pipe");
+  if (flags.json === true) throw new UsageError("--into - and --json both need standard output; leave out --json");
+  const aside = { ...terminal, out: terminal.err };
+  printTaken(aside, await takeArchive(output, await optionsOf(flags, aside)));
+  return EXIT.good;
+}
+
+async function take(flags: TakeFlags, terminal: Terminal): Promise<number> {
+  const { accept = [] } = flags;
+  const { signal } = terminal;
+  const taken = await takeBackup(await optionsOf(flags, terminal));
   terminal.progress.setWork?.("checking the backups");
   const reports: VerifyReport[] = [];
   const acceptLoss = accept.includes("rows-lost");
@@ -60,7 +86,8 @@ async function take(flags: TakeFlags, terminal: Terminal): Promise<number> {
   return reports.every(({ ok }) => ok) ? EXIT.good : EXIT.warning;
 }
 
-function printTaken(terminal: Terminal, { backups, warnings }: TakenSet, reports: readonly VerifyReport[]): void {
+/** Without reports, all backups are known to be whole. */
+function printTaken(terminal: Terminal, { backups, warnings }: TakenSet, reports: readonly VerifyReport[] = []): void {
   const rows = backups.map(({ path, manifest }, index) => {
     const report = reports[index];
     return [
@@ -69,7 +96,7 @@ function printTaken(terminal: Terminal, { backups, warnings }: TakenSet, reports
       size(manifest.file.bytes),
       duration(manifest.durationMs),
       `${manifest.source.role ?? manifest.source.kind} ${manifest.source.place}`,
-      report === undefined ? "" : report.ok && mayBeOld(manifest.source) ? "readable, may be old" : verdictOf(report),
+      report?.ok === false ? verdictOf(report) : mayBeOld(manifest.source) ? "readable, may be old" : "whole",
     ];
   });
   terminal.out(table(terminal, HEAD, rows, { dispensable: ["from", "took", "size"] }));

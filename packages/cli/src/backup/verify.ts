@@ -7,6 +7,7 @@ import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
 import { addRiskOption, type RiskFlags } from "../terminal/risk.ts";
 import { chosenBackups } from "./folder.ts";
+import { withInput } from "./input.ts";
 import { exitOfReports, printReport } from "./report.ts";
 
 type Flags = RiskFlags & { readonly live?: boolean; readonly site?: string; readonly json?: boolean };
@@ -18,7 +19,7 @@ before it gets no mark, so that rotate removes nothing because of it.`;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   addRiskOption(command, "rows-lost: the rows were deleted on purpose", ["rows-lost"])
-    .argument("[backups...]", "files, folders or archives (default: backups of the site file)")
+    .argument("[backups...]", "files, folders, archives or - (default: backups of the site file)")
     .option("--live", "also compare with the databases of the site as they are now")
     .option("--site <file>", "the site file, for its backups and for --live")
     .option("--json", "print JSON")
@@ -28,7 +29,8 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       const live = flags.live === true ? await resolveSite(flags, terminal) : undefined;
       const acceptLoss = flags.accept?.includes("rows-lost") === true;
       const reports: VerifyReport[] = [];
-      const chosen = (await chosenBackups(paths, "all", terminal, flags.site)).paths;
+      using input = await withInput(paths, terminal);
+      const chosen = (await chosenBackups(input.paths, "all", terminal, flags.site)).paths;
       terminal.progress.show(`checking ${chosen[0]} …`);
       for await (const report of verifyBackups(chosen, { record: true, acceptLoss, live, signal }))
         if (reports.push(report) < chosen.length) terminal.progress.show(`checking ${chosen[reports.length]} …`);

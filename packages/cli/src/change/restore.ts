@@ -16,6 +16,7 @@ import { rehearseInSurvey, surveySite } from "@ovnha/operations/site";
 import { ACCEPTABLE, PlanError } from "@ovnha/operations/core";
 import { type Command, Option } from "commander";
 import { chosenBackups } from "../backup/folder.ts";
+import { withInput } from "../backup/input.ts";
 import { memoryOf } from "../site/memory.ts";
 import type { CommandContext } from "../command.ts";
 import { moment } from "../terminal/arguments.ts";
@@ -30,6 +31,7 @@ import { print as printText } from "../terminal/text.ts";
 import { carryOut, type ChangeFlags, operate } from "./operate.ts";
 import { acceptedCodes, addStageOptions, freshBackup, type StageFlags } from "./restore-parts.ts";
 import { SourcesAt } from "./restore-at.ts";
+import { inputFolder, releaseInput } from "./restore-input.ts";
 import { reachFiles } from "./workloads.ts";
 
 type Flags = ChangeFlags &
@@ -37,7 +39,7 @@ type Flags = ChangeFlags &
   RiskFlags & {
     readonly rebuildSb?: boolean;
     readonly committedOnly?: boolean;
-    readonly work?: string;
+    readonly work?: string | undefined;
     readonly resume?: string;
     readonly at?: number;
     readonly undo?: string;
@@ -47,7 +49,7 @@ type Flags = ChangeFlags &
 export function define(command: Command, { terminal, end }: CommandContext): void {
   const risks = [...[...ACCEPTABLE].map(riskName), "lose-writes"];
   addRiskOption(addStageOptions(addConfirmOptions(command)), "go on in spite of a refusal, by its code", risks)
-    .argument("[sources...]", "backups or members' files, or a folder or archive of them")
+    .argument("[sources...]", "backups or members' files, a folder, an archive, or -")
     .option("--site <file>", "the site file (default: yours, or the backup's copy)")
     .addOption(
       new Option("--at <time>", 'Northbound as the logs had it then, such as "10m ago"')
@@ -66,7 +68,10 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       if (begun.length > 1 || (begun.length > 0 && sources.length > 0))
         throw new UsageError("give either sources, or one of --resume, --undo and --status");
       const [folder] = begun;
-      end(await (folder === undefined ? begin(sources, flags, terminal) : goOn(resolve(folder), flags, terminal)));
+      using input = await withInput(sources, terminal, () => inputFolder(flags.work));
+      if (folder === undefined) end(await begin(input.paths, { ...flags, work: input.path ?? flags.work }, terminal));
+      else end(await goOn(resolve(folder), flags, terminal));
+      if (flags.status === undefined) await releaseInput(folder ?? input.path);
     });
 }
 

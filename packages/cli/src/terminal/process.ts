@@ -59,6 +59,8 @@ export function processTerminal(isQuietInPipe = false): Terminal {
   return {
     out: above(stdout),
     err,
+    pipeIn: () => (stdin.isTTY === true ? undefined : stdin),
+    pipeOut: () => (stdout.isTTY === true ? undefined : stdout),
     isTerminal: stdout.isTTY === true,
     get columns() {
       // A terminal that does not know its size reports 0.

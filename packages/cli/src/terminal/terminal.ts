@@ -1,4 +1,5 @@
 /** What a command reads from and prints to. Tests pass their own. */
+import type { Readable, Writable } from "node:stream";
 import pc from "picocolors";
 import type { ProgressLine } from "./meter.ts";
 
@@ -7,6 +8,9 @@ export type Terminal = {
   readonly out: (text: string) => void;
   /** Standard error: progress, warnings, errors. */
   readonly err: (text: string) => void;
+  /** Standard input and output for bytes that are no text. Each returns undefined for a terminal. */
+  readonly pipeIn?: () => Readable | undefined;
+  readonly pipeOut?: () => Writable | undefined;
   /** Standard output is a terminal: it gets colours, a live screen and lines that fit. */
   readonly isTerminal: boolean;
   readonly columns: number;

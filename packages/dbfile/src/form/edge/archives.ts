@@ -27,8 +27,9 @@ export async function* tarEntries(path: string, bytes: ByteStream, count: () => 
     if (block.length < BLOCK_BYTES) throw cannotUnpack(path, CUT_OFF);
     if (isZero(block)) {
       // Two such blocks end an archive. One alone is a header that was erased, and it would hide all later entries.
-      if (isZero(await bytes.peek(BLOCK_BYTES))) break;
-      throw cannotUnpack(path, HEADER_DAMAGED);
+      const second = await bytes.peek(BLOCK_BYTES);
+      if (second.length === BLOCK_BYTES && isZero(second)) break;
+      throw cannotUnpack(path, isZero(second) ? CUT_OFF : HEADER_DAMAGED);
     }
     count();
     const header = parseTarHeader(block);
