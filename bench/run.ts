@@ -23,7 +23,7 @@ const LIMITS: Readonly<Record<string, number>> = {
   ssh: 180,
   inspect: 90,
   convert: 300,
-  rows: 720,
+  rows: 1_800,
   check: 420,
   sync: 540,
   updates: 840,
