@@ -2,7 +2,6 @@
 import type { FoundRow } from "@ovnha/dbfile/stream";
 import type { AnyRow } from "@ovnha/ovsdb/core";
 import { timeText } from "../planners/recover/time-text.ts";
-import type { Searched } from "../survey/edge/member-logs.ts";
 import type { UndeleteBlocker, UndeleteChanges } from "./plan.ts";
 
 const LISTED_MAX = 10;
@@ -31,7 +30,11 @@ export function ambiguous(table: string, wanted: string, rows: readonly FoundRow
   return { code: "AMBIGUOUS", text, remedy: "give one of these ids in place of the name" };
 }
 
-export function notFound(table: string, wanted: string, searched: readonly Searched[]): UndeleteBlocker {
+export function notFound(
+  table: string,
+  wanted: string,
+  searched: readonly { readonly place: string; readonly beginsMs: number | undefined }[],
+): UndeleteBlocker {
   const places = searched.map(({ place, beginsMs }) => place + (beginsMs ? ` (from ${timeText(beginsMs)})` : ""));
   const shown =
     places.length > LISTED_MAX ? [...places.slice(0, 5), `${places.length - 6} more`, places.at(-1)] : places;
