@@ -92,11 +92,15 @@ function isAccident(id: string, real: string, candidates: Candidates): boolean {
 }
 
 /** A young site can be smaller than an accident that clients have filled. Only a rebuild makes the real cluster the newer one. */
-function isOlder(id: string, real: string, { key, lineage, evidence }: Candidates): boolean {
+function isOlder(id: string, real: string, { key, servers, lineage, evidence }: Candidates): boolean {
   const [own, other] = [evidence.clusters?.[key]?.[id], evidence.clusters?.[key]?.[real]];
   const rows = key === "nb" ? evidence.rows?.nb?.[id] : own?.totalRows;
   if (rows === 0 || other?.began === "with rows" || lineage.wasChosen(real)) return false;
-  return own?.bornMs !== undefined && other?.bornMs !== undefined && own.bornMs < other.bornMs;
+  // A cluster that has all the members cannot have replaced one that was backed up after its birth.
+  const backups = clustersOf(servers).has(real) ? [] : (evidence.backups ?? []);
+  const takenMs = backups.flatMap(({ database, cid, takenMs }) => (database === key && cid === real ? takenMs : []));
+  const bornMs = own?.bornMs ?? Number.NaN;
+  return bornMs < (other?.bornMs ?? Number.NaN) || (own?.began === "empty" && takenMs.some((ms) => bornMs < ms));
 }
 
 /** Whether a plan of the last day had begun to give the cluster up. Clients have gone on writing to it since. */

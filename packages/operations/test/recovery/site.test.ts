@@ -66,6 +66,13 @@ describe("a cluster that was born from wiped disks", () => {
     expect(planned.questions[0]?.code).toBe("SECOND_CLUSTER");
   });
 
+  it("is not assumed where the other cluster was backed up after its birth", () => {
+    const all = (takenMs: number) =>
+      plan(surveyOf((state) => state.cluster(OTHER, [1, 2, 3]), { ...rivals(), backups: spares({ takenMs }) }));
+    expect(all(-60_000).accidental).toContain(OTHER);
+    expect([all(60_000).accidental, all(60_000).steps]).toEqual([undefined, []]);
+  });
+
   it("keeps Southbound as it is while Northbound is open, also if only Southbound is asked for", () => {
     const observation = observed(new State(3, NB).cluster(OTHER, [1]), new State(3, SB).with("wiped", 1, 2));
     const hosts = { ...hostsOf(site, observation), northd: RUNNING };

@@ -63,7 +63,16 @@ export function spares(more: Partial<SourceFacts>): SourceFacts[] {
   return (["nb", "sb"] as const).map((database) => {
     const databaseName = database === "nb" ? NB : SB;
     const addresses = [1, 2, 3].map((n) => addressOf(n, databaseName));
-    return { ...SOURCE, database, databaseName, path: `/backup/${database}.db`, cid: CLUSTER, addresses, ...more };
+    return {
+      ...SOURCE,
+      database,
+      databaseName,
+      path: `/backup/${database}.db`,
+      cid: CLUSTER,
+      addresses,
+      takenMs: -60_000,
+      ...more,
+    };
   });
 }
 
