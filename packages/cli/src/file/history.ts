@@ -33,7 +33,14 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
         const { changes, leftOut } = await newest(uuid === undefined ? [] : history(file, { table, uuid }, options));
         end(changes.length > 0 ? EXIT.good : EXIT.warning);
         if (json === true)
-          return printJson(terminal, { path, table, uuid, changes: changes.map(toJson), leftOut, beginsMs });
+          return printJson(terminal, {
+            path,
+            table,
+            uuid: uuid ?? "",
+            changes: changes.map(toJson),
+            leftOut,
+            beginsMs,
+          });
         if (changes.length === 0) print(terminal, missingText(open, table, row));
         if (leftOut > 0) print(terminal, `Left out: the oldest ${count(leftOut, "change")}.\n`);
         if (changes[0]?.kind === "snapshot") print(terminal, `The log begins at ${dateText(beginsMs)}.\n`);
