@@ -43,7 +43,10 @@ export function dialerOf(site: Site, { tls = tlsOf(site), limits }: SocketOption
     // The caller may have a certificate that the site does not name.
     const hasOwnTls = kind !== "pod" && site.tls === undefined && tls !== undefined;
     const hasPort = portOf(site, member, key) !== undefined || (hasOwnTls && member.remotes[key]?.startsWith("ssl:"));
-    const dialer = hasPort ? eitherWay(direct, tunnel, kind === "pod" ? "kubectl" : "its socket") : tunnel;
+    // The group of a socket may be enough, also where sudo allows only certain commands.
+    const isHere = kind === "local" && clientRemote(member, key).startsWith("unix:");
+    const way = kind === "pod" ? "kubectl" : isHere ? "sudo" : "its socket";
+    const dialer = hasPort || isHere ? eitherWay(direct, tunnel, way) : tunnel;
     for (const name of namesOf(clientRemote(member, key))) dialers.set(name, dialer);
   }
   return (endpoint, events, sink) => (dialers.get(formatEndpoint(endpoint)) ?? direct)(endpoint, events, sink);
