@@ -1,8 +1,6 @@
 /** `ovnha file diff`: the rows that differ between files, backups or the running cluster. */
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { takeBackup } from "@ovnha/backup";
+import { scratchFolder } from "@ovnha/backup/internal";
 import { type ChangedRow, changedRows } from "@ovnha/dbfile/stream";
 import type { Command } from "commander";
 import { findSources } from "../backup/sources.ts";
@@ -51,15 +49,11 @@ async function withBackup<T>(
   terminal: Terminal,
   use: (path: string) => Promise<T>,
 ): Promise<T> {
-  const into = await mkdtemp(join(tmpdir(), "ovnha-diff-"));
-  try {
-    const sources = await findSources({ ...flags, db: [name], into }, terminal);
-    const [backup] = (await takeBackup({ ...sources, signal: terminal.signal })).backups;
-    if (backup === undefined) throw new UsageError(`the site has no database ${name}`);
-    return await use(backup.path);
-  } finally {
-    await rm(into, { recursive: true, force: true });
-  }
+  using folder = scratchFolder();
+  const sources = await findSources({ ...flags, db: [name], into: folder.path }, terminal);
+  const [backup] = (await takeBackup({ ...sources, signal: terminal.signal })).backups;
+  if (backup === undefined) throw new UsageError(`the site has no database ${name}`);
+  return await use(backup.path);
 }
 
 /** Returns the number of rows that differ. */
