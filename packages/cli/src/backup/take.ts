@@ -1,4 +1,5 @@
 /** `ovnha backup take`: backs up the databases of the site, all at once or none. */
+import { basename } from "node:path";
 import {
   takeArchive,
   takeBackup,
@@ -78,11 +79,15 @@ async function take(flags: TakeFlags, terminal: Terminal): Promise<number> {
   const reports: VerifyReport[] = [];
   const acceptLoss = accept.includes("rows-lost");
   for (const { path } of taken.backups) reports.push(await verifyBackup(path, { record: true, acceptLoss, signal }));
+  const unmarked = reports.flatMap(({ path, problems }) =>
+    problems.filter(({ code }) => code === "MARK").map(({ message }) => `${basename(path)}: ${message}`),
+  );
+  const warnings = [...taken.warnings, ...unmarked];
   if (flags.json === true) {
     const backups = taken.backups.map((backup, index) => ({ ...backup, verified: reports[index]?.ok === true }));
     const problems = reports.flatMap((report) => (report.ok ? [] : report.problems));
-    printJson(terminal, { set: taken.id, backups, warnings: taken.warnings, problems });
-  } else printTaken(terminal, taken, reports);
+    printJson(terminal, { set: taken.id, backups, warnings, problems });
+  } else printTaken(terminal, { ...taken, warnings }, reports);
   return reports.every(({ ok }) => ok) ? EXIT.good : EXIT.warning;
 }
 

@@ -1,6 +1,7 @@
 /** Every command gives the same answer for a folder of backups and for its archives, and names what it passes over. */
 import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
+import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { chmodSync, cpSync, mkdirSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { chooseBackups, listBackups, takeBackup, verifyBackup, verifyBackups } from "@ovnha/backup";
@@ -8,7 +9,7 @@ import { readSite } from "@ovnha/cluster";
 import { createCluster, createStandalone } from "@ovnha/dbfile";
 import { temporaryFolder } from "@ovnha/testkit";
 import { writeMember } from "@ovnha/testkit/member-files";
-import { beforeAll, describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { run } from "../support/terminal.ts";
 
 const NAMES = { nb: "OVN_Northbound", sb: "OVN_Southbound" } as const;
@@ -169,6 +170,20 @@ test.for(FORMS)("the site file in a %s is used only if no other user could write
   for (const place of [folder, packed(folder, form)]) expect(await answer(place, args)).toEqual(refusal);
 });
 
+test("a site file is refused if another user could write an archive between it and the disk", async () => {
+  const folder = temporaryFolder();
+  cpSync(packed(own.backups, "tar"), join(folder, "inner"));
+  chmodSync(join(folder, "inner"), 0o646);
+  const refusal = { code: 64, text: expect.stringMatching(/is in an archive that.*written by other users/s) };
+  for (const place of [folder, packed(folder, "tar")]) expect(await answer(place, RESTORE)).toEqual(refusal);
+});
+
+test("of archives that were appended to one file, the newest set is chosen", async () => {
+  const all = join(temporaryFolder(), "all.tar");
+  for (const set of own.sets) shell(`tar -cf - ${set.map((name) => `${name}*`).join(" ")} >>${all}`, own.backups);
+  expect((await chooseBackups([all])).paths).toEqual([0, 1].map((index) => join(all, newest(index))));
+});
+
 test("a source of unknown origin gets a warning, and backups in two folders are not mixed", async () => {
   const folder = temporaryFolder();
   await createStandalone({ path: join(folder, "nb.db"), schema: schemaOf(NAMES.nb) });
@@ -196,6 +211,20 @@ test("a mark that cannot be written is a warning, and leaves no draft", async ()
   const { code, out } = await run("backup", "verify", join(folder, newest(0)));
   expect([code, out]).toEqual([0, expect.stringMatching(/^whole.*no mark was written/s)]);
   expect(readdirSync(folder).filter((name) => name.startsWith("."))).toEqual([]);
+});
+
+test("take warns of a mark that cannot be written", async () => {
+  const into = temporaryFolder();
+  const block = (message: unknown): void => {
+    const { path } = message as { path: string };
+    if (/^OVN.*\.db$/.test(basename(path))) mkdirSync(`${path}.verified.json`, { recursive: true });
+  };
+  // The name of a backup is not known before its check reports progress.
+  subscribe("ovnha:progress", block);
+  onTestFinished(() => void unsubscribe("ovnha:progress", block));
+  const args = ["backup", "take", "--site", own.site, "--file", join(own.home, "nb.file"), "--into", into];
+  expect(await run(...args)).toMatchObject({ code: 0, err: expect.stringMatching(/no\s+mark\s+was\s+written/) });
+  expect(JSON.parse((await run(...args, "--json")).out).warnings.join()).toContain("no mark was written");
 });
 
 test("many large entries are verified, also from the copy of the archive", async () => {

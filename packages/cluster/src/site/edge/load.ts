@@ -76,9 +76,11 @@ async function readTrusted(path: string, isOptional = false): Promise<string | u
 async function* trustedPieces(path: string, invalid: (what: string) => Error): AsyncGenerator<Uint8Array, void> {
   const archive = await archiveOf(path);
   const entry = archive?.entries.get(normalize(path));
-  if (archive !== undefined && entry?.access !== undefined) {
+  if (archive !== undefined && entry?.accesses !== undefined) {
     // Whoever can write the archive can write all that it has, owners and modes too.
-    const [outer, inner] = [otherWriter(archive.stats), otherWriter(entry.access)];
+    const writers = [archive.stats, ...entry.accesses].map(otherWriter);
+    const inner = writers.pop();
+    const outer = writers.find((found) => found !== undefined);
     const writer = outer === undefined ? inner : `is in an archive that ${outer}`;
     if (writer === undefined) return yield* archive.pieces(entry);
     throw invalid(`${writer}, and it can name commands; unpack it, read it, and give it with --site`);

@@ -28,8 +28,10 @@ export async function* tarEntries(path: string, bytes: ByteStream, count: () => 
     if (isZero(block)) {
       // Two such blocks end an archive. One alone is a header that was erased, and it would hide all later entries.
       const second = await bytes.peek(BLOCK_BYTES);
-      if (second.length === BLOCK_BYTES && isZero(second)) break;
-      throw cannotUnpack(path, isZero(second) ? CUT_OFF : HEADER_DAMAGED);
+      if (second.length < BLOCK_BYTES || !isZero(second))
+        throw cannotUnpack(path, isZero(second) ? CUT_OFF : HEADER_DAMAGED);
+      if (await skipToNextArchive(bytes)) continue;
+      break;
     }
     count();
     const header = parseTarHeader(block);
@@ -56,6 +58,16 @@ export async function* tarEntries(path: string, bytes: ByteStream, count: () => 
   }
   // The checksum of a compressed archive is at its very end.
   while ((await bytes.some()).length > 0);
+}
+
+/** An archive that was appended with `>>` has the newer backups, so it is read too, as by `tar --ignore-zeros`. */
+async function skipToNextArchive(bytes: ByteStream): Promise<boolean> {
+  for (;;) {
+    const block = await bytes.peek(BLOCK_BYTES);
+    if (block.length < BLOCK_BYTES) return false;
+    if (!isZero(block)) return parseTarHeader(block) !== undefined;
+    await bytes.take(BLOCK_BYTES);
+  }
 }
 
 /** Returns the bytes `[from, to)` of a file. */

@@ -8,7 +8,7 @@ import { DbFileError } from "../../error.ts";
 import { openReadableFile, type ReadableFile } from "../../file/edge/file.ts";
 import { type Compression, type Form, HEAD_BYTES, recognize, ZSTD_FRAMES, ZSTD_UNOPENED } from "../form.ts";
 import { entryName, type Layer, unpackCommand } from "../layers.ts";
-import { isTarHeader } from "../tar-header.ts";
+import { type Access, isTarHeader } from "../tar-header.ts";
 import { type Entry, tarEntries, zipEntries } from "./archives.ts";
 import { ByteStream, decompress } from "./byte-stream.ts";
 
@@ -22,8 +22,11 @@ export type FormOptions = {
 type WalkOptions = FormOptions & { readonly isStored?: boolean };
 
 /** `path` is that of the file, followed by the names within archives. `ordinal` tells entries of the same name apart. */
-export type Place = Pick<Entry, "modifiedMs" | "access"> & {
+export type Place = {
   readonly path: string;
+  readonly modifiedMs: number;
+  /** Of the entries around it, and of itself. */
+  readonly accesses?: readonly Access[];
   readonly layers: readonly Layer[];
   readonly ordinal?: number;
   /** The innermost archive around it. */
@@ -158,7 +161,8 @@ class Walk {
     if (!isWithin(path, this.#wanted) && !isWithin(this.#wanted, path)) return;
     const layers = [...archive.layers, { form, entry: name }];
     if (!Number.isFinite(modifiedMs)) modifiedMs = archive.modifiedMs;
-    const place = { path, layers, modifiedMs, access, ordinal: this.#entries, archive: archive.path };
+    const accesses = [...(archive.accesses ?? []), ...(access === undefined ? [] : [access])];
+    const place = { path, layers, modifiedMs, accesses, ordinal: this.#entries, archive: archive.path };
     try {
       if (typeof content === "string")
         yield this.#refused(place, { kind: "unopened", what: content, filter: undefined });
