@@ -10,6 +10,7 @@ import type { SiteFlags } from "../site/options.ts";
 import { resolveSite } from "../site/site.ts";
 import { moment } from "../terminal/arguments.ts";
 import { addConfirmOptions, confirm, type ConfirmFlags } from "../terminal/confirm.ts";
+import { UsageError } from "../terminal/errors.ts";
 import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
 import { visibleLine } from "../terminal/output.ts";
@@ -25,6 +26,7 @@ const NAMES_MAX = 8;
 const HELP = `
 The row comes back with its children, the references to them, and the old uuids,
 in one transaction. Later writes stay.
+To find out what is gone: ovnha file diff BACKUP live
 Example: ovnha undelete Logical_Router edge`;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
@@ -41,6 +43,8 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
 
 async function run(table: string, row: string, flags: Flags, terminal: Terminal): Promise<number> {
   const { signal, progress } = terminal;
+  if (flags.from?.includes("-") === true)
+    throw new UsageError("--from does not read standard input; save the archive as a file, and name that");
   const site = await resolveSite(flags, terminal);
   const from = flags.from && (await chosenBackups(flags.from, "all", terminal)).paths;
   const accept = RISKS.filter((risk) => flags.accept?.includes(riskName(risk)));

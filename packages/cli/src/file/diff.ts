@@ -11,12 +11,11 @@ import { EXIT } from "../terminal/exit.ts";
 import { printJsonRows } from "../terminal/json.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { count } from "../terminal/text.ts";
-import { type OpenFile, withFile } from "./find.ts";
+import { LIVE, type OpenFile, withFile } from "./find.ts";
 import { elementTexts, plainColumns, rowText } from "./text.ts";
 
 type Flags = { readonly site?: string; readonly json?: boolean };
 
-const LIVE = "live";
 const SIGNS = { removed: "-", added: "+", changed: "~" } as const;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {

@@ -1,4 +1,5 @@
 /** The file, table and row that a command line names. */
+import { isFolder } from "@ovnha/backup/internal";
 import { nearestWord } from "@ovnha/cluster/core";
 import { type DbFile, DbFileError, openDbFile } from "@ovnha/dbfile";
 import { findRows, type FoundRow, schemaOf } from "@ovnha/dbfile/stream";
@@ -7,9 +8,17 @@ import { onFile } from "../backup/on-file.ts";
 import { UsageError } from "../terminal/errors.ts";
 import { visibleLine } from "../terminal/output.ts";
 import type { Terminal } from "../terminal/terminal.ts";
+import { databaseFiles } from "./paths.ts";
 import { dateText } from "./text.ts";
 
+/** The word for the running cluster. */
+export const LIVE = "live";
+
 const CANDIDATES_MAX = 20;
+const FILES_MAX = 3;
+const NO_LIVE = `there is no file "${LIVE}", and only file diff reads the cluster.
+Copy the database file of a member, or ask the members' logs for a deleted row:
+  ovnha undelete TABLE ROW --dry-run`;
 
 /** `beginsMs` is the time of the oldest state in the file. */
 export type OpenFile = {
@@ -22,11 +31,12 @@ export type OpenFile = {
 export function withFile<T>(
   path: string,
   table: string | undefined,
-  { signal, err }: Terminal,
+  terminal: Terminal,
   work: (open: OpenFile) => Promise<T>,
 ): Promise<T> {
+  const { signal, err } = terminal;
   return onFile(path, async () => {
-    using file = await openDbFile(path, { signal });
+    using file = await openDbFile(path, { signal }).catch((error: unknown) => explain(error, path, terminal));
     const survey = await file.survey({ signal });
     const schema = parseSchema(await schemaOf(file));
     if (survey.damage !== undefined) err(`warning: the end of ${path} is left out: ${survey.damage.message}\n`);
@@ -39,6 +49,27 @@ export function withFile<T>(
       throw new DbFileError("NOT_FOUND", `${path} has no table ${JSON.stringify(table)}; did you mean ${meant}?`);
     });
   });
+}
+
+/** Throws `error`, or a better one for the two wrong guesses that other commands suggest: a folder, and the cluster. */
+async function explain(error: unknown, path: string, terminal: Terminal): Promise<never> {
+  if (!(error instanceof DbFileError)) throw error;
+  if (error.code === "NOT_FOUND" && path === LIVE) throw new DbFileError(error.code, NO_LIVE);
+  if (error.code !== "IO" || !(await isFolder(path, terminal.signal))) throw error;
+  const files = await databaseFiles([path], terminal);
+  // The names of backups sort by time, so the last ones of each database are the newest.
+  const lines = [...new Set(files.map(({ database }) => database))].flatMap((name) => {
+    const own = files.filter(({ database }) => database === name);
+    const more = own.length > FILES_MAX ? [`and ${own.length - FILES_MAX} more`] : [];
+    return [
+      ...own
+        .slice(-FILES_MAX)
+        .map((file) => visibleLine(file.path))
+        .reverse(),
+      ...more,
+    ];
+  });
+  throw new DbFileError(error.code, `${path} is a folder; name one of its files:\n  ${lines.join("\n  ")}`);
 }
 
 /** Returns the row that a name or a short uuid means: the one that exists, or else the deleted one. @throws UsageError */

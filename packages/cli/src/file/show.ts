@@ -69,7 +69,8 @@ async function showRows(
   }
   const plain = ({ uuid, name, columns }: ListedRow): object => ({ uuid, name, columns: plainColumns(columns) });
   if (json === true) await printJsonRows(terminal, rows, plain, about);
-  else await printEach(terminal, rows, (listed, at) => (at === 0 ? "" : "\n") + listedText(listed));
+  else if ((await printEach(terminal, rows, (listed, at) => (at === 0 ? "" : "\n") + listedText(listed))) === 0)
+    terminal.err(`note: ${table} has no rows; to see deleted ones, name one, or add --at TIME\n`);
   return EXIT.good;
 }
 

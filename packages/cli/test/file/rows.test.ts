@@ -96,6 +96,28 @@ test.each(["show", "history"])("%s explains a name that does not fit", async (co
   expect((await ask("NAT", "snat")).out).toContain('NAT has no column "name"');
 });
 
+test("an empty table is said to be empty", async () => {
+  expect(await run("file", "show", late, "Logical_Router")).toEqual({
+    code: 0,
+    out: "",
+    err: expect.stringContaining("Logical_Router has no rows"),
+  });
+  expect((await run("file", "show", early, "Logical_Router")).err).toBe("");
+});
+
+test("a folder is answered with its last files, and live with the command that reads the members' logs", async () => {
+  const backups = temporaryFolder();
+  for (const day of [1, 2, 3, 4]) writeFileSync(join(backups, `${day}.db`), readFileSync(late));
+  expect(await run("file", "diff", backups, "live")).toMatchObject({
+    code: 3,
+    err: expect.stringMatching(/name one of its files:\n.*4\.db\n.*3\.db\n.*2\.db\n {2}and 1 more/),
+  });
+  expect(await run("file", "history", "live", "Logical_Router", "edge")).toMatchObject({
+    code: 3,
+    err: expect.stringContaining("\n  ovnha undelete TABLE ROW --dry-run"),
+  });
+});
+
 test("a new row is preferred to a deleted one of its name, which is mentioned", async () => {
   const again = put("again.db", [made, changed, { Logical_Router: { [id("e2")]: { name: "edge" } } }]);
   const { out, err } = await run("file", "show", again, "Logical_Router", "edge");

@@ -30,8 +30,10 @@ describe.skipIf(realOvs() === "skip")("undelete", { timeout: 60_000 }, () => {
     const site = await startSite(1);
     await write(site, "lr-add edge", "lrp-add edge uplink 02:00:00:00:00:01 10.0.0.1/24");
     const uuid = (await site.nbctl("get", "Logical_Router", "edge", "_uuid")).trim();
-    await refused(site, "Logical_Router edge", "EXISTS");
+    expect(await refused(site, "Logical_Router edge", "EXISTS")).toContain("nothing needs to come back");
     await write(site, "lr-del edge");
+    await refused(site, "Logical_Router edge --at 2020-01-01T09:00", "was found, but no file has its state of 2020");
+    await refused(site, `Logical_Router edge --from ${site.at("m1", "none.db")}`, "no file could be searched");
     await write(site, "lr-add edge");
     expect(await refused(site, "Logical_Router edge", "NAME_TAKEN")).toMatch(
       /deleted at 20.* by ovn-nbctl.*lr-del edge/,
@@ -48,6 +50,8 @@ describe.skipIf(realOvs() === "skip")("undelete", { timeout: 60_000 }, () => {
       "Logical_Router egde",
       "NOT_FOUND: no deleted Logical_Router egde is in the log of m1 (from 20",
     );
+    const piped = await site.ovnha("undelete", "Logical_Router", "edge", "--from", "-");
+    expect([piped.code, flat(piped.err)]).toEqual([64, expect.stringContaining("save the archive as a file")]);
     const misspelled = await site.ovnha("undelete", "Logical_Ruter", "edge");
     expect([misspelled.code, misspelled.err]).toEqual([64, expect.stringContaining("did you mean Logical_Router?")]);
   });

@@ -17,7 +17,7 @@ export function stillThere(table: string, wanted: string, present: readonly AnyR
   const start = wanted.length < UUID_START_MIN ? undefined : wanted.toLowerCase();
   const row = present.find(({ _uuid, name }) => name === wanted || (start !== undefined && _uuid.startsWith(start)));
   if (row === undefined) return undefined;
-  const remedy = "to see how it has changed, use ovnha file history";
+  const remedy = "nothing needs to come back; to see what has changed, run `ovnha file diff BACKUP live`";
   return { code: "EXISTS", text: `${table} ${wanted} exists`, remedy };
 }
 
@@ -30,6 +30,13 @@ export function ambiguous(table: string, wanted: string, rows: readonly FoundRow
   return { code: "AMBIGUOUS", text, remedy: "give one of these ids in place of the name" };
 }
 
+/** The row was deleted, but no file has it at the moment that was asked for. */
+export function notAtThatTime(table: string, wanted: string, atMs: number): UndeleteBlocker {
+  const text = `${table} ${wanted} was found, but no file has its state of ${timeText(atMs)}`;
+  const remedy = "leave out --at for its last state, or give a later time; a time without a zone is UTC";
+  return { code: "NOT_FOUND", text, remedy };
+}
+
 export function notFound(
   table: string,
   wanted: string,
@@ -38,6 +45,9 @@ export function notFound(
   const places = searched.map(({ place, beginsMs }) => place + (beginsMs ? ` (from ${timeText(beginsMs)})` : ""));
   const shown =
     places.length > LISTED_MAX ? [...places.slice(0, 5), `${places.length - 6} more`, places.at(-1)] : places;
-  const text = `no deleted ${table} ${wanted} is in ${shown.join(", ") || "any file that could be read"}`;
-  return { code: "NOT_FOUND", text, remedy: "check the name, or give an older backup or a member's file with --from" };
+  const other = "give another backup or a member's file with --from";
+  if (shown.length === 0)
+    return { code: "NOT_FOUND", text: `no file could be searched for ${table} ${wanted}`, remedy: other };
+  const text = `no deleted ${table} ${wanted} is in ${shown.join(", ")}`;
+  return { code: "NOT_FOUND", text, remedy: `check table and name with \`ovnha file diff BACKUP live\`, or ${other}` };
 }

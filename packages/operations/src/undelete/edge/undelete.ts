@@ -15,8 +15,15 @@ import { backupsOf } from "../../survey/edge/spares.ts";
 import { type SiteSurveyOptions, surveySite } from "../../survey/edge/survey-site.ts";
 import { situationsOf } from "../../survey/situation.ts";
 import { lostRows } from "../lost-rows.ts";
-import { byUuid, neededColumns, planChanges, type UndeleteChanges, type UndeleteRisk } from "../plan.ts";
-import { ambiguous, notFound, refusal, stillThere, UUID_START_MIN } from "../refusals.ts";
+import {
+  byUuid,
+  neededColumns,
+  planChanges,
+  type UndeleteBlocker,
+  type UndeleteChanges,
+  type UndeleteRisk,
+} from "../plan.ts";
+import { ambiguous, notAtThatTime, notFound, refusal, stillThere, UUID_START_MIN } from "../refusals.ts";
 import type { LiveRows } from "../rivals.ts";
 import { otherLosses } from "./other-losses.ts";
 
@@ -57,7 +64,7 @@ const TRANSACTION_MS = 120_000;
  * no server of that cluster can be used.
  */
 export async function planUndelete(site: Site, request: UndeleteRequest): Promise<UndeletePlan> {
-  const { table, row, from, signal, history, accepted, records } = request;
+  const { table, row, from, atMs, signal, history, accepted, records } = request;
   const survey = await surveySite(site, { databases: ["nb"], history, accepted, records, signal });
   const situation = situationsOf(site, survey.observation, survey).find(({ key }) => key === "nb");
   if (situation === undefined || ownServers(situation).length === 0)
@@ -76,8 +83,14 @@ export async function planUndelete(site: Site, request: UndeleteRequest): Promis
   const present = (await readLive(db, new Map([[table, columns]]))).tables.get(table) ?? new Map<string, AnyRow>();
   const exists = stillThere(table, row, [...present.values()]);
   const partial: Planned[] = [];
+  let untimely: UndeleteBlocker | undefined;
   const search = new FileSearch(async (opened) => {
     const planned = await planFrom(opened, db, present, request);
+    if (planned === "not then") {
+      // An older file may still have that moment.
+      if (atMs !== undefined) untimely = notAtThatTime(table, row, atMs);
+      return undefined;
+    }
     if (!opened.isBehind || planned?.found === undefined || planned.found.deleted !== undefined) return planned;
     // A backup may be newer than the log of a member that is down.
     partial.push(planned);
@@ -91,7 +104,7 @@ export async function planUndelete(site: Site, request: UndeleteRequest): Promis
         (exists === undefined ? await search.inFiles(await backups()) : undefined));
   const stateMs = ({ found }: Planned): number => (found === undefined ? Number.MAX_VALUE : (found.stateMs ?? 0));
   const [planned] = [...(whole === undefined ? [] : [whole]), ...partial].sort((a, b) => stateMs(b) - stateMs(a));
-  const plan: Planned = planned ?? refusal(exists ?? notFound(table, row, search.searched));
+  const plan: Planned = planned ?? refusal(exists ?? untimely ?? notFound(table, row, search.searched));
   const origin = from && plan.found && (await readSource(plan.found.place, { verify: false, signal })).cid;
   const isForeign = origin !== undefined && !situation.lineage.generations(situation.clusterId ?? "").includes(origin);
   const foreign = isForeign ? [`that file is of cluster ${origin}, which may be another site's`] : [];
@@ -103,7 +116,7 @@ async function planFrom(
   db: Database,
   present: ReadonlyMap<string, AnyRow>,
   { table, row: wanted, atMs, accept = [], signal }: UndeleteRequest,
-): Promise<Planned | undefined> {
+): Promise<Planned | "not then" | undefined> {
   if (about.name !== DATABASE) return undefined;
   // That the row is gone from the cluster shows that its deletion was committed.
   const gone = (await findRows(file, { table, row: wanted }, { includeUncommitted: true, signal })).filter(
@@ -114,7 +127,7 @@ async function planFrom(
   const { uuid, name, deleted } = gone[0];
   const state = await stateAt(file, { index: deleted && deleted.index - 1, dateMs: atMs, signal });
   const row = state?.content.tables.get(table)?.get(uuid);
-  if (state === undefined || row === undefined) return undefined;
+  if (state === undefined || row === undefined) return "not then";
   const lost = lostRows(state.content, { table, row });
   const live = await readLive(db, neededColumns(lost, db.server.schema));
   const changes = planChanges(lost, live, accept, name !== wanted);
