@@ -32,7 +32,7 @@ export class SourcesAt implements Disposable {
     const text = `${source.databaseName} as of ${dateText(this.#atMs)}, from ${place}; its last write is of ${dateText(lastWriteMs)}`;
     print(
       { ...terminal, out: terminal.err },
-      `${text}.\n${warnings.map((warning) => `warning: ${warning}\n`).join("")}`,
+      `${text}. Every later write is lost; for single rows, use ovnha undelete.\n${warnings.map((warning) => `warning: ${warning}\n`).join("")}`,
     );
     return source;
   }

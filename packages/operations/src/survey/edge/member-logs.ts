@@ -119,7 +119,7 @@ export class FileSearch<T> {
   async #read(path: string, place: string, committed = 0): Promise<T | undefined> {
     const signal = this.#signal;
     using file = await openDbFile(path, { signal });
-    await file.survey({ signal });
+    const survey = await file.survey({ signal });
     const about = await inspect(file, { signal });
     if (about.format === "joining") throw new BackupError("NO_SOURCE", "its server has not joined, so it has no rows");
     const isCluster = about.format === "clustered";
@@ -128,7 +128,7 @@ export class FileSearch<T> {
       throw new BackupError("DAMAGED", `it is damaged at offset ${about.damage.offset}`);
     const isBehind = isCluster && about.logEnd <= committed;
     const found = await this.#look({ file, about, place, isBehind });
-    const beginsMs = isCluster ? about.snapshot.dateMs : about.firstDateMs;
+    const beginsMs = survey.format === "joining" ? undefined : survey.firstDateMs;
     if (found === undefined) this.searched.push({ place, beginsMs, endsMs: isBehind ? about.lastDateMs : undefined });
     return found;
   }
