@@ -24,7 +24,8 @@ const BATCH_BYTES = 32 << 20;
 /** What a row in memory needs besides its bytes. */
 const ROW_BYTES = 80;
 
-const bucketOf = (uuid: Uint32Array): number => hashWords(uuid, 0, 4) & (BUCKETS - 1);
+/** The upper half of the hash. A `RowMap` uses the lower bits, so rows with similar ones would crowd one part of it. */
+const bucketOf = (uuid: Uint32Array): number => hashWords(uuid, 0, 4) >>> 16;
 
 type Values = { readonly [column: string]: Value };
 

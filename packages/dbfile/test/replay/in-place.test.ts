@@ -167,6 +167,14 @@ test("a comparison ignores how values are written, and finds every other differe
   expect(finish(compareFileRows(await held(before), await held(after), () => new Budget(), 1))).toContainEqual(wanted);
 });
 
+test("a batch of a large table is not taken for a file with forged uuids", async () => {
+  const uuidOf = (number: number): string => `${number.toString(16).padStart(8, "0")}-0000-4000-8000-000000000000`;
+  const rows = Object.fromEntries(Array.from({ length: 90_000 }, (_none, number) => [uuidOf(number), {}]));
+  const held = async (content: Json): Promise<FileRows> => new FileRows((await replay(member([], content))).content);
+  const work = compareFileRows(await held({ Switch: rows }), await held({}), () => new Budget(), 2_000_000);
+  expect(finish(work)).toContainEqual({ table: "Switch", rows: 90_000, missing: 90_000, changed: 0, added: 0 });
+});
+
 test("a comparison accepts columns whose default breaks their constraint, as OVN's schemas have them", async () => {
   const action = { type: { key: { type: "string", enum: "drop" } } };
   const rate = { type: { key: { type: "integer", minInteger: 1 } } };
