@@ -59,7 +59,10 @@ export function advise(question: TimerQuestion): TimerAdvice {
     throw new ScenarioError("members: a whole number from 1 to 99");
   if (currentMs < LEAST_MS || currentMs > MOST_MS) throw new ScenarioError("an election timer is 100ms to 600s");
   const rate = (timerMs: number): number => falseElectionsPerDay(timerMs, members, rttMs / 2, stalls);
-  const isEnough = (timerMs: number): boolean => timerMs >= longestJobMs && rate(timerMs) <= falsePerDay;
+  // The last heartbeat may be a third of the timer old when the job begins.
+  const forJobMs = 1.5 * longestJobMs;
+  if (forJobMs > MOST_MS) throw new ScenarioError("no election timer outlasts a job of over 400 s; shorten the job");
+  const isEnough = (timerMs: number): boolean => timerMs >= forJobMs && rate(timerMs) <= falsePerDay;
   if (!isEnough(MOST_MS))
     throw new ScenarioError(
       `even an election timer of 600 s means ${rate(MOST_MS).toPrecision(2)} needless elections per day; shorten the stalls`,
@@ -79,6 +82,8 @@ export function advise(question: TimerQuestion): TimerAdvice {
     notes.push(
       `one vote in ${Math.round(1 / split)} splits: the random part of a timeout is one second whatever the timer is, and does not grow with it`,
     );
+  if (currentMs < forJobMs)
+    notes.push("with the present timer, each run of the longest job can cause an election too");
   if (timerMs > 16_000)
     notes.push("a timer above 16 s makes every fail-over slow; look for the cause of the stalls first");
   if (timerMs <= 2 * rttMs)

@@ -88,7 +88,12 @@ describe("advise", () => {
       expect(timer(2 * p50Ms, 0.01)).toBeGreaterThanOrEqual(timer(p50Ms, 0.01));
       expect(timer(p50Ms, 0.001)).toBeGreaterThanOrEqual(timer(p50Ms, 0.01));
     }
-    expect(advise({ stalls, longestJobMs: 12_000 }).electionTimerMs).toBeGreaterThanOrEqual(12_000);
+  });
+
+  test("the timer outlasts the longest job and the age of the last heartbeat", () => {
+    const found = advise({ stalls, rttMs: 30, longestJobMs: 8000, currentMs: 8000 });
+    expect(found).toMatchObject({ electionTimerMs: 12_000, notes: [expect.stringContaining("longest job")] });
+    expect(() => advise({ stalls, longestJobMs: 401_000 })).toThrow("shorten the job");
   });
 
   test("its rate is what chance says", async () => {
