@@ -85,6 +85,11 @@ function printTimer(terminal: Terminal, found: TimerAdvice, options: Options, is
   );
   if (stallP99 === undefined)
     say(dim(`If no stall is longer than ${exact(stall)}, ${ask(options, stall).electionTimerMs} ms is enough.`));
+  if (stallP99 === undefined) {
+    say("\nThe size of a site does not tell its stalls. The logs have those over 1 s:");
+    terminal.out("  grep -E 'Unreasonably long|compaction took' /var/log/ovn/ovsdb-server-*.log\n");
+    say("Give their median as --stall, the longest as --stall-p99, and their number as --stalls-per-day.");
+  }
   const rows = [
     ["needless elections", often(found.falsePerDay)],
     [`  with the present timer, ${exact(now)}`, often(found.falsePerDayNow)],

@@ -211,6 +211,7 @@ test("timer names its assumptions, keeps a timer that is long enough, and bounds
   const guessed = (await sim("timer", "--rtt", "8ms", "--stall", "2s")).out;
   expect(guessed).toMatch(/^67200 ms is the smallest election timer that is long enough\n/);
   expect(guessed).toContain("one in 100 longer than 20s (10 × --stall; measure it and give --stall-p99)");
+  expect(guessed).toContain("grep -E 'Unreasonably long|compaction took' ");
   expect(guessed).toContain("Assumed: 24 stalls a day");
   expect(guessed).toContain("Acceptable needless elections: one in 100 days");
   expect(guessed).toContain("If no stall is longer than 2s, 3000 ms is enough");
