@@ -82,8 +82,7 @@ export function advise(question: TimerQuestion): TimerAdvice {
     notes.push(
       `one vote in ${Math.round(1 / split)} splits: the random part of a timeout is one second whatever the timer is, and does not grow with it`,
     );
-  if (currentMs < forJobMs)
-    notes.push("with the present timer, each run of the longest job can cause an election too");
+  if (currentMs < forJobMs) notes.push("with the present timer, each run of the longest job can cause an election too");
   if (timerMs > 16_000)
     notes.push("a timer above 16 s makes every fail-over slow; look for the cause of the stalls first");
   if (timerMs <= 2 * rttMs)
