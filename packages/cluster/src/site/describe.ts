@@ -1,6 +1,7 @@
 /** The content of a site file for the servers that were found. */
 import { hostOf } from "../address.ts";
 import { DATABASE_KEYS, type DatabaseKey, type LayoutProfile } from "./profile.ts";
+import { PROFILES } from "./profiles.ts";
 import { resolveSite } from "./resolve.ts";
 import type { MemberFile, OtherFile, ServerFile, ServerPaths, SiteFile } from "./site-file.ts";
 
@@ -24,7 +25,10 @@ export interface FoundServer {
 export type FoundOther = { readonly database: string; readonly paths: OtherFile; readonly server: FoundServer };
 
 export interface FoundSite {
+  /** It may have other files and tools than the profile of its name. */
   readonly profile: LayoutProfile;
+  /** Nothing proves the platform, so the file names no profile and has no commands. */
+  readonly isUnknown?: boolean | undefined;
   readonly values?: Readonly<Record<string, string>> | undefined;
   /** The member whose servers were asked: its name, and how it is reached. */
   readonly first: MemberFile;
@@ -51,9 +55,9 @@ export function describeSite(found: FoundSite): SiteFile {
   const isShared = drafts.some(({ isFirst, host }) => !isFirst && host === drafts[0]?.host);
   // Unusual paths are the same on all hosts, as a rule. Servers that share a host cannot share them.
   const file: SiteFile = {
-    profile: profile.name,
+    ...(found.isUnknown === true ? {} : { profile: profile.name }),
     ...(values === undefined ? {} : { values }),
-    ...(isShared ? {} : pathsOf(found)),
+    ...commonOf(found, isShared ? {} : pathsOf(found)),
     ...(isTls ? { tls: {} } : {}),
     members: [],
   };
@@ -95,6 +99,23 @@ function nameOf({ host, addresses }: Draft, drafts: readonly Draft[]): string {
 function serverOf({ servers }: FoundSite, key: DatabaseKey): FoundServer | undefined {
   const server = servers[key];
   return server === "silent" ? undefined : server;
+}
+
+/** The keys `nb` and `sb` of the whole site: `paths`, and what differs from the profile that the file names. */
+function commonOf(
+  { profile, isUnknown }: FoundSite,
+  paths: Partial<Record<DatabaseKey, ServerPaths>>,
+): Partial<Record<DatabaseKey, ServerPaths>> {
+  const entries = DATABASE_KEYS.map((key): [DatabaseKey, ServerPaths] => {
+    const { file, toolPrefix } = profile.databases[key];
+    const usual = (PROFILES.find(({ name }) => name === profile.name) ?? profile).databases[key];
+    const own = {
+      ...(file === usual.file ? {} : { file }),
+      ...(toolPrefix.join() === usual.toolPrefix.join() ? {} : { toolPrefix }),
+    };
+    return [key, { ...own, ...paths[key], ...(isUnknown === true ? { stop: [], start: [] } : {}) }];
+  });
+  return Object.fromEntries(entries.filter(([, given]) => Object.keys(given).length > 0));
 }
 
 function pathsOf(found: FoundSite): Partial<Record<DatabaseKey, ServerPaths>> {

@@ -19,26 +19,32 @@ export interface RecognizedProfile {
   readonly profile: LayoutProfile;
   /** The databases whose servers were found. */
   readonly serves: readonly DatabaseKey[];
+  /** A unit exists, or a file that no other profile has. Sockets prove nothing: containers share them with their host. */
+  readonly isCertain: boolean;
 }
 
 /**
- * Returns the profile with the most paths that exist. Undefined if no profile has a control socket there.
- * `usesTools`: servers are asked through the tool prefix, so their sockets can be in containers, and their files count too.
+ * Returns the profile with the most paths that exist, a certain one first. Undefined if no profile has a control socket there.
+ * `usesTools`: servers are asked through the tool prefix, so their sockets can be in containers, and their files and units count too.
  */
 export function recognizeProfile(
   profiles: readonly LayoutProfile[],
   existing: ReadonlySet<string>,
   usesTools = false,
 ): RecognizedProfile | undefined {
-  let best: (RecognizedProfile & { readonly matches: number }) | undefined;
-  for (const profile of profiles) {
+  const found = profiles.flatMap((profile) => {
+    const marks = (profile.marks ?? []).filter((mark) => existing.has(mark));
     const serves = DATABASE_KEYS.filter((key) => {
       const { controlSocket, file, toolPrefix } = profile.databases[key];
-      return existing.has(controlSocket) || (usesTools && toolPrefix.length > 0 && existing.has(file));
+      const container = usesTools ? toolPrefix.at(-1) : undefined;
+      if (existing.has(controlSocket)) return true;
+      return container !== undefined && (existing.has(file) || marks.some((unit) => unit.includes(container)));
     });
-    if (serves.length === 0) continue;
+    const ofOthers = pathsOf(profiles.filter((other) => other !== profile));
+    const files = serves.map((key) => profile.databases[key].file).filter((file) => !ofOthers.includes(file));
+    const isCertain = marks.length > 0 || files.some((file) => existing.has(file));
     const matches = pathsOf([profile]).filter((path) => existing.has(path)).length;
-    if (best === undefined || matches > best.matches) best = { profile, serves, matches };
-  }
-  return best;
+    return serves.length === 0 ? [] : [{ profile, serves, isCertain, matches }];
+  });
+  return found.sort((a, b) => Number(b.isCertain) - Number(a.isCertain) || b.matches - a.matches)[0];
 }

@@ -2,7 +2,7 @@
 import { chmodSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
-import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { afterAll, beforeAll, beforeEach, expect, test, vi } from "vitest";
 import { discoverSite, parseSite } from "../../src/index.ts";
 
 const status = (name: string, port: number): string => `a508
@@ -30,7 +30,10 @@ case "$host $3" in
   "10.0.0.3 "*) echo "root@10.0.0.3: Permission denied (publickey)." >&2; exit 255 ;;
   *" hostname;"*) echo "ovn\${host##*.}" ;;
   *"is-active ovn-northd.service ovn-db@nb.service ovn-db@sb.service;"*) printf "%s\\n" $UNITS ;;
-  *" ls "*) echo /var/run/ovn/ovnnb_db.ctl; echo /var/run/ovn/ovnsb_db.ctl; echo /lib/systemd/system/ovn-db@.service; exit 2 ;;
+  *" ls "*) printf "%s\\n" $EXISTING; exit 2 ;;
+  *" cat /etc/systemd/system/kolla-"*) echo "ExecStart=/usr/bin/$ENGINE start -a ovn_nb_db" ;;
+  *" $ENGINE volume inspect "*" ovn_nb_db;"*) [ -z "$VOLUMES" ] || echo "$VOLUMES/ovn_nb_db/_data" ;;
+  *" $ENGINE volume inspect "*" ovn_sb_db;"*) [ -z "$VOLUMES" ] || echo "$VOLUMES/ovn_sb_db/_data" ;;
   *"cluster/status OVN_Northbound;"*) echo '${status("OVN_Northbound", 6643)}' ;;
   *"cluster/status OVN_Southbound;"*) echo '${status("OVN_Southbound", 6644)}' ;;
   *"ovsdb-client"*OVN_Northbound*) echo '[{"rows":[{"target":"ptcp:6641:0.0.0.0"}]}]' ;;
@@ -45,6 +48,11 @@ beforeAll(() => {
   writeFileSync(join(folder, "ssh"), SSH);
   chmodSync(join(folder, "ssh"), 0o700);
   vi.stubEnv("PATH", `${folder}:${process.env["PATH"]}`);
+});
+const socketsIn = (...folders: readonly string[]): string =>
+  folders.flatMap((run) => [`${run}/ovnnb_db.ctl`, `${run}/ovnsb_db.ctl`]).join(" ");
+beforeEach(() => {
+  vi.stubEnv("EXISTING", `${socketsIn("/var/run/ovn")} /lib/systemd/system/ovn-db@.service`);
 });
 afterAll(() => {
   vi.unstubAllEnvs();
@@ -76,4 +84,52 @@ test.each([
   const { text, missing } = await discoverSite({ ssh: "root@10.0.0.1" });
   expect(parseSite(text, "site.yaml").profile.name).toBe(profile);
   expect(missing.some((line) => line.startsWith("stop and start"))).toBe(isMissing);
+});
+
+test.each([
+  ["the sockets of a container", socketsIn("/var/run/ovn", "/run/ovn"), "/var/run/ovn"],
+  ["the sockets of openstack-helm", socketsIn("/var/run/openvswitch"), "/var/run/openvswitch"],
+  ["a file that several packages use", `${socketsIn("/var/run/ovn")} /var/lib/ovn/ovnnb_db.db`, "/var/run/ovn"],
+])("with only %s, the platform is unknown, and the site has no commands", async (_, existing, run) => {
+  vi.stubEnv("EXISTING", existing);
+  const { text, missing } = await discoverSite({ ssh: "root@10.0.0.1" });
+  expect(missing[0]).toMatch(/^the platform, which is unknown/);
+  expect(text).not.toMatch(/^profile:/m);
+  const { members } = parseSite(text, "site.yaml");
+  expect(members).toHaveLength(3);
+  for (const { databases, northd } of members) {
+    expect(databases.sb).toMatchObject({ controlSocket: `${run}/ovnsb_db.ctl`, stop: [], start: [] });
+    expect([databases.nb.restart, northd]).toEqual([undefined, undefined]);
+  }
+});
+
+const KOLLA_UNITS = ["nb", "sb"].map((key) => `/etc/systemd/system/kolla-ovn_${key}_db-container.service`).join(" ");
+
+test.each([
+  ["docker", "/var/lib/docker/volumes", socketsIn("/var/run/ovn", "/run/ovn")],
+  ["docker", "/srv/docker/volumes", socketsIn("/var/run/ovn", "/run/ovn")],
+  ["podman", "/srv/containers/volumes", socketsIn("/var/run/ovn", "/run/ovn")],
+  ["podman", "/var/lib/containers/storage/volumes", ""],
+])("kolla is known by its units, with %s and its volumes in %s", async (engine, volumes, sockets) => {
+  vi.stubEnv("EXISTING", `${sockets} ${KOLLA_UNITS}`);
+  vi.stubEnv("ENGINE", engine);
+  vi.stubEnv("VOLUMES", volumes);
+  const { text, missing } = await discoverSite({ ssh: "root@10.0.0.1" });
+  expect(missing).toEqual([expect.stringMatching(/^ssh for 10\.0\.0\.3/)]);
+  expect(text.includes("file:")).toBe(volumes !== "/var/lib/docker/volumes");
+  const { profile, members } = parseSite(text, "site.yaml");
+  expect([profile.name, profile.clients.at(-1)?.command[0]]).toEqual(["kolla", engine]);
+  expect(members[1]?.databases.sb).toMatchObject({
+    file: `${volumes}/ovn_sb_db/_data/ovnsb.db`,
+    toolPrefix: [engine, "exec", "--interactive", "ovn_sb_db"],
+  });
+});
+
+test("a volume of kolla that its engine does not name is said to be assumed", async () => {
+  vi.stubEnv("EXISTING", KOLLA_UNITS);
+  vi.stubEnv("ENGINE", "podman");
+  vi.stubEnv("VOLUMES", "");
+  const { text, missing } = await discoverSite({ ssh: "root@10.0.0.1" });
+  expect(missing[0]).toMatch(/^file under nb, which is assumed/);
+  expect(text).toContain("/var/lib/containers/storage/volumes/ovn_nb_db/_data/ovnnb.db");
 });

@@ -9,6 +9,7 @@ import { aimFile, type KubernetesPlace } from "../../site/aim.ts";
 import { describeSite, type FoundOther, type FoundServer, type FoundSite } from "../../site/describe.ts";
 import { formatSite } from "../../site/format.ts";
 import { describeNamespace, textOf } from "../kubernetes/edge/find-kube-ovn.ts";
+import { DEBIAN } from "../../site/layouts/hosts.ts";
 import { KUBE_OVN } from "../../site/layouts/kubernetes.ts";
 import { withOtherLayouts } from "../../site/other-layouts.ts";
 import { parseSite } from "../../site/parse.ts";
@@ -132,7 +133,11 @@ async function fromHost(start: SiteStart, options: DiscoverOptions, missing: Mis
       "UNREACHABLE",
       `${runner.name}: there is no OVN database server: no control socket ${socketsOf(profiles)}; name the socket if it is elsewhere${refusal === undefined ? "" : `. This user cannot look into all of these folders, and ${refusal}`}`,
     );
-  const ofUnits = await profileOfUnits(runner, found, recognized?.serves ?? [], signal);
+  const isUnknown = recognized?.isCertain !== true;
+  if (isUnknown) missing.push(UNKNOWN_PLATFORM);
+  for (const key of recognized?.assumed ?? [])
+    missing.push(`file under ${key}, which is assumed: the container engine does not name the volume ovn_${key}_db`);
+  const ofUnits = isUnknown ? found : await profileOfUnits(runner, found, recognized.serves, signal);
   if (ofUnits === undefined)
     missing.push("stop and start under nb and sb: neither ovn-db@.service nor ovn-northd.service is active");
   const profile = ofUnits ?? found;
@@ -141,7 +146,7 @@ async function fromHost(start: SiteStart, options: DiscoverOptions, missing: Mis
     askServers(
       place,
       await socketsAt(place, start.control, recognized?.serves ?? []),
-      start.control !== undefined,
+      start.control !== undefined || isUnknown,
       missing,
     );
   const servers = await ask().catch((cause: unknown) => {
@@ -152,8 +157,14 @@ async function fromHost(start: SiteStart, options: DiscoverOptions, missing: Mis
   const paths = start.control === undefined ? pathsToUse([profile]) : [start.control];
   const others = await askOthers(place, start.control, recognized?.others ?? {}, missing);
   const known = [...Object.values(servers), ...others.map(({ server }) => server)];
-  return { profile, servers, others, hosts: await otherHosts(start, known, paths, signal, missing), first };
+  const hosts = await otherHosts(start, known, paths, signal, missing);
+  // A file without a profile has the paths and ports of Debian, so it must say what differs from those.
+  if (isUnknown) return { profile: DEBIAN, isUnknown, servers, others, hosts, first };
+  return { profile, values: profile.values["engine"] === "podman" ? profile.values : undefined, servers, others, hosts, first };
 }
+
+const UNKNOWN_PLATFORM =
+  "the platform, which is unknown: no unit or file of a profile was found. Check the paths under nb and sb, and fill in their stop and start, or replace those by a profile";
 
 const INTERCONNECT = /^OVN_IC_(North|South)bound$/;
 

@@ -6,6 +6,7 @@ import { unixctl } from "../../control/edge/socket.ts";
 import type { Control } from "../../control/control.ts";
 import { readSyncState } from "../../control/answers.ts";
 import { interconnectOf } from "../../site/interconnect.ts";
+import { KOLLA } from "../../site/layouts/hosts.ts";
 import { DATABASE_NAMES, type DatabaseKey, type LayoutProfile } from "../../site/profile.ts";
 import { siteOfRemotes } from "../../site/remotes.ts";
 import type { OtherFile } from "../../site/site-file.ts";
@@ -13,6 +14,7 @@ import { PROFILES } from "../../site/profiles.ts";
 import { resolveSite } from "../../site/resolve.ts";
 import type { Site, SiteMember } from "../../site/site.ts";
 import { onHosts, pathsOf, type RecognizedProfile, recognizeProfile } from "../../site/which-profile.ts";
+import { type KollaHost, kollaHost } from "./kolla.ts";
 
 const PROBE_MS = 10_000;
 /** A server that hangs is reported by the observation, so it must not delay that for long. In ms. */
@@ -62,7 +64,7 @@ export async function sourceOf(control: Control, database: string): Promise<stri
 }
 
 /** `others`: the databases of the interconnection whose control sockets exist. */
-type Recognized = RecognizedProfile & { readonly others: Readonly<Record<string, OtherFile>> };
+type Recognized = RecognizedProfile & Partial<KollaHost> & { readonly others: Readonly<Record<string, OtherFile>> };
 
 /** Kubernetes mounts the sockets and files of the pods from the host, so nothing has to go through kubectl. */
 function onHost(member: SiteMember, { databases }: LayoutProfile): SiteMember {
@@ -90,7 +92,10 @@ export async function recognizeServers(
     interconnectOf(of).filter(([, { control }]) => existing.has(control));
   const recognized = recognizeProfile(possible, existing, runner.name !== "local");
   const profile = recognized?.profile ?? possible.find((each) => othersOf(each).length > 0);
-  return profile && { profile, serves: recognized?.serves ?? [], others: Object.fromEntries(othersOf(profile)) };
+  if (profile === undefined) return undefined;
+  const { serves = [], isCertain = false } = recognized ?? {};
+  const found = { profile, serves, isCertain, others: Object.fromEntries(othersOf(profile)) };
+  return profile === KOLLA && isCertain ? { ...found, ...(await kollaHost(runner, serves, signal)) } : found;
 }
 
 /** The control sockets that were searched, for messages. */

@@ -195,6 +195,7 @@ export const MICROOVN: LayoutProfile = {
 };
 
 const container = (key: DatabaseKey): string => `ovn_${key}_db`;
+export const kollaUnit = (key: DatabaseKey): string => `/etc/systemd/system/kolla-${container(key)}-container.service`;
 /** Each container has a unit with `Restart=always`, which undoes `docker stop` after 11 s. */
 const unit = (verb: string, name: string): Command => ["systemctl", verb, `kolla-${name}-container.service`];
 
@@ -202,8 +203,8 @@ const unit = (verb: string, name: string): Command => ["systemctl", verb, `kolla
 export const KOLLA: LayoutProfile = {
   ...DEBIAN,
   name: "kolla",
-  title: "OpenStack kolla-ansible, files in Docker volumes",
-  marks: [],
+  title: "OpenStack kolla-ansible, files in volumes of Docker or Podman",
+  marks: DATABASE_KEYS.map(kollaUnit),
   databases: databases({
     database: (key) => `/var/lib/docker/volumes/${container(key)}/_data/ovn${key}.db`,
     run: "/run/ovn",
@@ -223,7 +224,7 @@ export const KOLLA: LayoutProfile = {
       command: unit("restart", "ovn_sb_db_relay_1"),
       note: "where relays are enabled: each of them, by its number, on every host, before the chassis",
     },
-    { ...CONTROLLER, command: reset(["docker", "exec", "ovn_controller"], "ovn-controller", "sb") },
+    { ...CONTROLLER, command: reset(["{engine}", "exec", "ovn_controller"], "ovn-controller", "sb") },
   ],
   directories: [
     databaseDirectory("/var/lib/docker/volumes/ovn_nb_db/_data"),
@@ -232,4 +233,5 @@ export const KOLLA: LayoutProfile = {
     runDirectory("/run/ovn"),
     runDirectory("/run/openvswitch"),
   ],
+  values: { engine: "docker" },
 };

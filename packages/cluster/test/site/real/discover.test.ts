@@ -71,7 +71,7 @@ describe.sequential("finding the members of real clusters", () => {
   it("finds all members from the control socket of one", async () => {
     const control = join(both.nb.member(1).dir, "ctl");
     const { text, missing } = await discoverSite({ control });
-    expect(missing).toEqual([]);
+    expect(missing).toEqual([expect.stringMatching(/^the platform, which is unknown/)]);
     const site = parseSite(text, "site.yaml");
     const addresses = site.members.map(({ addresses: { nb } }) => nb);
     expect(addresses).toHaveLength(3);
