@@ -56,7 +56,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
         .argParser(moment)
         .conflicts(["committedOnly", "resume", "undo", "status"]),
     )
-    .option("--rebuild-sb", "let ovn-northd make a new Southbound database")
+    .option("--rebuild-sb", "on Kube-OVN: let ovn-northd make a new Southbound")
     .option("--committed-only", "of a member's file, only what is marked as committed")
     .option("--work <folder>", "for the journal (default: a new folder here)")
     .option("--resume <folder>", "continue what was begun, by its work folder")
