@@ -37,7 +37,7 @@ case "$host $3" in
   *"cluster/status OVN_Northbound;"*) echo '${status("OVN_Northbound", 6643)}' ;;
   *"cluster/status OVN_Southbound;"*) echo '${status("OVN_Southbound", 6644)}' ;;
   *"ovsdb-client"*OVN_Northbound*) echo '[{"rows":[{"target":"ptcp:6641:0.0.0.0"}]}]' ;;
-  *"ovsdb-client"*) echo '[{"rows":[{"target":"ptcp:6642"}]}]' ;;
+  *"ovsdb-client"*) echo "[{\\"rows\\":$SB_ROWS}]" ;;
   *"list-remotes;"*) echo "db:OVN_Northbound,NB_Global,connections"; echo "punix:/var/run/ovn/ovnnb_db.sock" ;;
 esac
 `;
@@ -52,6 +52,7 @@ beforeAll(() => {
 const socketsIn = (...folders: readonly string[]): string =>
   folders.flatMap((run) => [`${run}/ovnnb_db.ctl`, `${run}/ovnsb_db.ctl`]).join(" ");
 beforeEach(() => {
+  vi.stubEnv("SB_ROWS", JSON.stringify([{ target: "ptcp:6642" }]));
   vi.stubEnv("EXISTING", `${socketsIn("/var/run/ovn")} /lib/systemd/system/ovn-db@.service`);
 });
 afterAll(() => {
@@ -132,4 +133,18 @@ test("a volume of kolla that its engine does not name is said to be assumed", as
   const { text, missing } = await discoverSite({ ssh: "root@10.0.0.1" });
   expect(missing[0]).toMatch(/^file under nb, which is assumed/);
   expect(text).toContain("/var/lib/containers/storage/volumes/ovn_nb_db/_data/ovnnb.db");
+});
+
+const FOR_CHASSIS = { target: "pssl:6642", role: "ovn-controller", read_only: false };
+
+test.each([
+  ["one without a role", { target: "pssl:16642", role: "", read_only: false }, FOR_CHASSIS, "ssl:10.0.0.2:16642"],
+  ["one that takes writes", { target: "ptcp:6642" }, { target: "ptcp:7642", read_only: true }, "tcp:10.0.0.2:6642"],
+  ["one that other hosts reach", FOR_CHASSIS, { target: "ptcp:16642:127.0.0.1", role: "" }, "ssl:10.0.0.2:6642"],
+])("of two listeners, %s is chosen in either order", async (_, better, worse, remote) => {
+  for (const rows of [[better, worse], [worse, better]]) {
+    vi.stubEnv("SB_ROWS", JSON.stringify(rows));
+    const { text } = await discoverSite({ ssh: "root@10.0.0.1" });
+    expect(parseSite(text, "site.yaml").members[1]?.remotes.sb).toBe(remote);
+  }
 });

@@ -1,16 +1,18 @@
 /** Finds the members of a cluster from one of them, for `ovnha init`. */
 import { localRunner, type Runner, RunnerError } from "@ovnha/runner";
+import { z } from "zod";
 import type { Control } from "../../control/control.ts";
 import { unixctl } from "../../control/edge/socket.ts";
 import { unixctlThrough } from "../../control/edge/through-runner.ts";
 import { ClusterError } from "../../error.ts";
-import { hostOf, listenerOf } from "../../address.ts";
+import { hostOf } from "../../address.ts";
 import { aimFile, type KubernetesPlace } from "../../site/aim.ts";
 import { describeSite, type FoundOther, type FoundServer, type FoundSite } from "../../site/describe.ts";
 import { formatSite } from "../../site/format.ts";
 import { describeNamespace, textOf } from "../kubernetes/edge/find-kube-ovn.ts";
 import { DEBIAN } from "../../site/layouts/hosts.ts";
 import { KUBE_OVN } from "../../site/layouts/kubernetes.ts";
+import { bestListener } from "../../site/listeners.ts";
 import { withOtherLayouts } from "../../site/other-layouts.ts";
 import { parseSite } from "../../site/parse.ts";
 import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey, type LayoutProfile } from "../../site/profile.ts";
@@ -288,6 +290,8 @@ async function askServer(
   };
 }
 
+const CONNECTIONS = z.tuple([z.object({ rows: z.array(z.looseObject({ target: z.string() })) })]);
+
 /** Where the server listens for clients: on its command line, or in the rows that `db:` remotes refer to. */
 async function clientPort(
   { runner, profile, signal }: Place,
@@ -297,13 +301,14 @@ async function clientPort(
 ): Promise<FoundServer["client"]> {
   const socket = remotes.find((remote) => remote.startsWith("punix:"))?.slice(1);
   const rows = remotes.some((remote) => remote.startsWith("db:")) && socket !== undefined;
-  const select = { op: "select", table: "Connection", where: [], columns: ["target"] };
+  // Only Southbound has the columns for roles, so none is named.
+  const select = { op: "select", table: "Connection", where: [] };
   const options = { timeoutMs: 5_000, toolPrefix: profile.databases[key].toolPrefix, signal };
   // Without the tool, the ports on the command line are all that is known.
   const answer = rows ? await queryThere(runner, socket, [database, select], options).catch(() => []) : [];
   signal?.throwIfAborted();
-  const targets = [...remotes, ...(JSON.stringify(answer).match(/p(?:tcp|ssl):[^"]*/g) ?? [])];
-  return targets.map(listenerOf).find((listener) => listener !== undefined);
+  const connections = CONNECTIONS.safeParse(answer).data?.[0].rows ?? [];
+  return bestListener([...remotes.map((target) => ({ target })), ...connections]);
 }
 
 /** The paths of a server whose control socket is not at a usual place, from its command line. */
