@@ -121,6 +121,14 @@ describe.each(PLATFORMS)("$profile", (platform) => {
       expect(await ask()).toEqual({ isStopped: false });
     });
 
+  if (profile === "kolla")
+    test.each(["start", "restart"] as const)("can %s a server whose unit has used up its starts", async (verb) => {
+      await act("stop");
+      writeFileSync(join(folder, `at/${first}/start-limit`), "");
+      await act(verb);
+      expect(await ask()).toEqual({ isStopped: false });
+    });
+
   if (isOnVolumes) {
     test("keeps a member whose pod is missing when the site file is written", async () => {
       mark(`gone.${platform.pod?.("nb", 2)}`);

@@ -34,10 +34,18 @@ inside() {
     shift 4
     inside "$container" "$@"
     ;;
+  "sh -c systemctl "*)
+    systemctl() { (inside "$place" systemctl "$@"); }
+    script=$3
+    shift 4
+    eval "$script"
+    ;;
+  "systemctl reset-failed kolla-"*) rm -f "$at/start-limit" ;;
   "systemctl "*" kolla-"*-container.service)
     name=${3#kolla-}
     container=$at.${name%-container.service}
     [ -d "$container" ] || fail "Failed to $2 $3: Unit $3 not found." 5
+    [ "$2" = stop ] || [ ! -e "$at/start-limit" ] || fail "Job for $3 failed because start of the service was attempted too often."
     if [ "$2" = stop ]; then : >"$container/down"; else rm -f "$container/down"; fi
     ;;
   "snap "*" microovn.ovn-ovsdb-server-"[ns]b)

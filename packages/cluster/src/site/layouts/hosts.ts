@@ -87,7 +87,8 @@ const asNorthdService = (verb: string): Command => [
   "-c",
   'own=$(systemctl show --value -p Environment ovn-northd.service) && exec systemd-run -p "Environment=$own" "$@"',
   "sh",
-  ...["--quiet", "--collect", "--service-type=forking"],
+  // systemd would kill a server that needs more than 90 s to load its file. The unit of the package has no limit either.
+  ...["--quiet", "--collect", "--service-type=forking", "-p", "TimeoutStartSec=infinity"],
   ...["-p", "EnvironmentFile=-/etc/sysconfig/ovn", "-p", "EnvironmentFile=-/etc/sysconfig/ovn-northd"],
   // biome-ignore lint/suspicious/noTemplateCurlyInString: This is a variable of systemd.
   ...[OVN_CTL, "--ovn-user=${OVN_USER_ID}", verb, "$OVN_NORTHD_OPTS", "--ovn-manage-ovsdb=no"],
@@ -196,8 +197,13 @@ export const MICROOVN: LayoutProfile = {
 
 const container = (key: DatabaseKey): string => `ovn_${key}_db`;
 export const kollaUnit = (key: DatabaseKey): string => `/etc/systemd/system/kolla-${container(key)}-container.service`;
+/** After ten starts in 120 s, as in a crash loop, systemd refuses the next one. The reset fails for a unit that is not loaded. */
+const PAST_START_LIMIT = 'systemctl reset-failed "$2" 2>/dev/null; systemctl "$1" "$2"';
 /** Each container has a unit with `Restart=always`, which undoes `docker stop` after 11 s. */
-const unit = (verb: string, name: string): Command => ["systemctl", verb, `kolla-${name}-container.service`];
+function unit(verb: "start" | "stop" | "restart", name: string): Command {
+  const words = [verb, `kolla-${name}-container.service`];
+  return verb === "stop" ? ["systemctl", ...words] : ["sh", "-c", PAST_START_LIMIT, "sh", ...words];
+}
 
 /** Source: openstack/kolla-ansible 1a681814: ansible/roles/ovn-db/, ansible/module_utils/kolla_systemd_worker.py. */
 export const KOLLA: LayoutProfile = {
