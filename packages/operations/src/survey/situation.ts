@@ -5,6 +5,7 @@ import {
   majorityOf,
   type Observation,
   type Site,
+  type SiteMember,
   viewDatabase,
   type Voter,
 } from "@ovnha/cluster/core";
@@ -59,10 +60,11 @@ function situationOf(
   if (seen === undefined) return undefined;
   const past = history?.databases[database];
   const known = expected?.clusterIds?.[database] ?? past?.clusterId;
-  const found = viewDatabase(seen, { ...past, clusterId: known }).members.flatMap((view) => {
+  const asWritten = viewDatabase(seen, { ...past, clusterId: known }).members.flatMap((view) => {
     const member = memberOf(site, view.member);
     return member === undefined ? [] : [serverOf(member, key, view, hosts)];
   });
+  const found = asWritten.map(({ member, view }) => serverOf(withSchemeOf(asWritten, member, key), key, view, hosts));
   const lineage = new Lineage(hosts?.records, key);
   const nowMs = observation.endedMs;
   const identity = identify({ key, servers: found, lineage, evidence: options, nowMs, isDerivedFromAccident });
@@ -88,6 +90,14 @@ function situationOf(
     .flatMap(({ view, file }) => view.status?.electionTimer?.ms ?? file?.electionTimerMs ?? []);
   const servers = withOwnAddresses(found, key);
   return { ...identity, key, database, options, judged, servers, lineage, leader, listed, timerMs };
+}
+
+/** `tls` in a site file makes the Raft addresses `ssl:` too, but some sites have TLS only for clients. The servers know. */
+function withSchemeOf(servers: readonly Server[], member: SiteMember, key: DatabaseKey): SiteMember {
+  const schemes = servers.flatMap(({ listed }) => listed.map(({ address }) => address.split(":", 1)[0]));
+  const written = member.addresses[key];
+  if (!written?.startsWith("ssl:") || schemes.length === 0 || schemes.some((scheme) => scheme !== "tcp")) return member;
+  return { ...member, addresses: { ...member.addresses, [key]: written.replace("ssl:", "tcp:") } };
 }
 
 /** A copy of another member's file says nothing about the address of this one. */
