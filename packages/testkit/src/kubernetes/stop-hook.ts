@@ -44,6 +44,7 @@ export const STOP_HOOK: Trial = {
   },
   async act(lab) {
     const kubectl = (...args: readonly string[]): Promise<string> => lab.kubectl(`--namespace=${NAMESPACE}`, ...args);
+    await kubectl("label", "namespace", NAMESPACE, "pod-security.kubernetes.io/enforce=baseline");
     await kubectl("scale", "statefulset", NAME, "--replicas=1");
     await lab.until("the pod to crash", async () => /CrashLoopBackOff|Error/.test(await kubectl("get", "pods")));
     writeSite(lab, `profile: openstack-k8s-operators\nmembers: [{ name: ${NAME}-0 }]\n`);

@@ -54,6 +54,24 @@ export function filePodOf(central: Workload, node: string, cniFolder: string | u
   };
 }
 
+/**
+ * Returns the spec of a pod that only reads the volume of `pod`. It has the account and the rights of that pod, and nothing of the
+ * node, so that OpenShift and Pod Security admit it. It cannot see whether a server runs.
+ */
+export function readerPodOf(set: Workload, node: string, pod: string): Manifest {
+  const volumes = (set.podSpec.volumes ?? []).filter(({ hostPath }) => hostPath === undefined);
+  const spec = filePodOf({ ...set, podSpec: { ...set.podSpec, volumes } }, node, undefined, pod);
+  const [container] = spec["containers"] as readonly Manifest[];
+  return {
+    ...spec,
+    hostPID: false,
+    hostNetwork: false,
+    serviceAccountName: set.podSpec.serviceAccountName,
+    securityContext: set.podSpec.securityContext,
+    containers: [{ ...container, securityContext: mainContainer(set).securityContext }],
+  };
+}
+
 /** Where the init container of `ovnha backup check-dirs` remembers the member. It refuses new files until a plan lets it forget. */
 const IDENTITY_FOLDER = "/var/lib/ovnha";
 

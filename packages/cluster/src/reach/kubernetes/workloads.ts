@@ -55,6 +55,7 @@ export interface PodTemplate {
   readonly volumes?: readonly Volume[] | undefined;
   readonly imagePullSecrets?: readonly Passed[] | undefined;
   readonly priorityClassName?: string | undefined;
+  readonly serviceAccountName?: string | undefined;
   readonly securityContext?: SecurityContext | undefined;
   readonly affinity?: Affinity | undefined;
   readonly tolerations?: readonly Passed[] | undefined;
@@ -171,6 +172,7 @@ const item = z.object({
         volumes: z.array(volume).optional(),
         imagePullSecrets: z.array(passed).optional(),
         priorityClassName: z.string().optional(),
+        serviceAccountName: z.string().optional(),
         securityContext: securityContext.optional(),
         affinity: affinity.optional(),
         tolerations: z.array(passed).optional(),

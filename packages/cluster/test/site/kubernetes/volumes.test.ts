@@ -1,6 +1,7 @@
 /** Which volumes of a StatefulSet a pod of ovnha may mount. The lab of Kubernetes carries out the plans. */
 import { expect, test } from "vitest";
 import { parseSite } from "../../../src/index.ts";
+import { readerPodOf } from "../../../src/reach/kubernetes/file-pod.ts";
 import { liveSite } from "../../../src/reach/kubernetes/live-site.ts";
 import {
   claimOf,
@@ -87,4 +88,14 @@ test("Raft addresses get the domain of the cluster, and those of another cluster
   });
   expect(domainOf("nameserver 192.0.2.1\n")).toBeUndefined();
   expect(() => fitted({ address: "ovn-central-0.ovn-central.other.svc.k8s.example" })).toThrow();
+});
+
+test("the pod that only reads a volume has the account and the rights of the database pod", () => {
+  const securityContext = { runAsNonRoot: true, capabilities: { drop: ["ALL"] } };
+  const own = set({ securityContext });
+  const podSpec = { ...own.podSpec, serviceAccountName: "ovncluster", securityContext: { fsGroup: 1000 } };
+  const spec = readerPodOf({ ...own, podSpec }, "node1", "ovn-central-1");
+  expect(spec).toMatchObject({ hostPID: false, hostNetwork: false, serviceAccountName: "ovncluster" });
+  expect(spec["securityContext"]).toEqual({ fsGroup: 1000 });
+  expect(spec["containers"]).toEqual([expect.objectContaining({ securityContext })]);
 });

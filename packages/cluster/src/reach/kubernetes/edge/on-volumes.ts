@@ -3,7 +3,8 @@ import { z } from "zod";
 import { getPods, isDown } from "../../edge/pod-runner.ts";
 import { runnerOf } from "../../edge/runners.ts";
 import type { Site, SiteMember } from "../../../site/site.ts";
-import { filePodOf } from "../file-pod.ts";
+import { KUBE_OVN_HCP } from "../../../site/layouts/kubernetes.ts";
+import { filePodOf, readerPodOf } from "../file-pod.ts";
 import { liveSite, type PlacedPod } from "../live-site.ts";
 import type { Cluster } from "../own-pods.ts";
 import { boundVolumes, claimOf, domainOf, nodeSelectors, podNameOf, whyNoStop, withRaftAddresses } from "../volumes.ts";
@@ -66,7 +67,10 @@ export async function withFilesOfStoppedPods(site: Site, asking: Asking): Promis
   const members = site.members.map(async (member) => {
     const [set, node] = [setOf(member), nodes[stopped.indexOf(member)]];
     if (set === undefined || node === undefined || member.host.kind !== "pod") return member;
-    const filePod = filePodOf(set, node, undefined, podNameOf(member));
+    // The network of the pods may be the one that these databases serve, and then it is down.
+    const needsNode = site.profile.name === KUBE_OVN_HCP.name;
+    const pod = podNameOf(member);
+    const filePod = needsNode ? filePodOf(set, node, undefined, pod) : readerPodOf(set, node, pod);
     return (await start({ ...member, host: { ...member.host, node, filePod } }, asking)).member;
   });
   return { ...site, members: await Promise.all(members) };
