@@ -142,7 +142,10 @@ test.each([
   ["one that takes writes", { target: "ptcp:6642" }, { target: "ptcp:7642", read_only: true }, "tcp:10.0.0.2:6642"],
   ["one that other hosts reach", FOR_CHASSIS, { target: "ptcp:16642:127.0.0.1", role: "" }, "ssl:10.0.0.2:6642"],
 ])("of two listeners, %s is chosen in either order", async (_, better, worse, remote) => {
-  for (const rows of [[better, worse], [worse, better]]) {
+  for (const rows of [
+    [better, worse],
+    [worse, better],
+  ]) {
     vi.stubEnv("SB_ROWS", JSON.stringify(rows));
     const { text } = await discoverSite({ ssh: "root@10.0.0.1" });
     expect(parseSite(text, "site.yaml").members[1]?.remotes.sb).toBe(remote);

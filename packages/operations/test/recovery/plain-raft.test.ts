@@ -14,8 +14,8 @@ const withTls = {
 };
 
 test.each([
-  ["one wiped member", (state: State) => state.wipe(3)],
-  ["two wiped members", (state: State) => state.wipe(2).wipe(3)],
+  ["one wiped member", (state: State) => state.with("wiped", 3)],
+  ["two wiped members", (state: State) => state.with("wiped", 2, 3)],
 ])("the plan for %s keeps the scheme of the cluster", async (_, damage) => {
   const survey = surveyOf(damage);
   const planned = planRecovery(withTls, survey);

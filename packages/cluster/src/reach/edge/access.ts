@@ -63,7 +63,9 @@ function databasesOf({ serves, databases, others }: SiteMember): (DatabaseLayout
 }
 
 function sightOf(host: RunnerSpec): Omit<HostAccess, "runner"> {
-  return host.kind === "pod" && host.filePod?.["hostPID"] === true ? { seesNode: true } : { isPod: host.kind === "pod" };
+  return host.kind === "pod" && host.filePod?.["hostPID"] === true
+    ? { seesNode: true }
+    : { isPod: host.kind === "pod" };
 }
 
 function accessOf(site: Site, member: SiteMember, key: DatabaseKey): DatabaseAccess {

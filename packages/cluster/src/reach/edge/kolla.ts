@@ -27,7 +27,11 @@ export async function kollaHost(
     const usual = KOLLA.databases[key];
     const volume = `ovn_${key}_db`;
     // Through env, a missing engine is an exit code on this machine too.
-    const { stdout } = await runner.run("env", [engine, "volume", "inspect", "--format={{.Mountpoint}}", volume], limits);
+    const { stdout } = await runner.run(
+      "env",
+      [engine, "volume", "inspect", "--format={{.Mountpoint}}", volume],
+      limits,
+    );
     const [named] = /^\/.+/m.exec(stdout) ?? [];
     if (named === undefined && serves.includes(key)) assumed.push(key);
     const folder = named ?? `${USUAL_VOLUMES[engine]}/${volume}/_data`;
