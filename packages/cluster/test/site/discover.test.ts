@@ -117,7 +117,7 @@ test.each([
   vi.stubEnv("VOLUMES", volumes);
   const { text, missing } = await discoverSite({ ssh: "root@10.0.0.1" });
   expect(missing).toEqual([expect.stringMatching(/^ssh for 10\.0\.0\.3/)]);
-  expect(text.includes("file:")).toBe(volumes !== "/var/lib/docker/volumes");
+  expect(text.includes(" file:")).toBe(volumes !== "/var/lib/docker/volumes");
   const { profile, members } = parseSite(text, "site.yaml");
   expect([profile.name, profile.clients.at(-1)?.command[0]]).toEqual(["kolla", engine]);
   expect(members[1]?.databases.sb).toMatchObject({
