@@ -39,6 +39,8 @@ export interface FoundSite {
   readonly hosts: ReadonlyMap<string, MemberFile>;
 }
 
+type Paths = Partial<Record<DatabaseKey, ServerPaths>>;
+
 /** A member in the making: its Raft addresses. */
 interface Draft {
   readonly isFirst: boolean;
@@ -102,10 +104,7 @@ function serverOf({ servers }: FoundSite, key: DatabaseKey): FoundServer | undef
 }
 
 /** The keys `nb` and `sb` of the whole site: `paths`, and what differs from the profile that the file names. */
-function commonOf(
-  { profile, isUnknown }: FoundSite,
-  paths: Partial<Record<DatabaseKey, ServerPaths>>,
-): Partial<Record<DatabaseKey, ServerPaths>> {
+function commonOf({ profile, isUnknown }: FoundSite, paths: Paths): Paths {
   const entries = DATABASE_KEYS.map((key): [DatabaseKey, ServerPaths] => {
     const { file, toolPrefix } = profile.databases[key];
     const usual = (PROFILES.find(({ name }) => name === profile.name) ?? profile).databases[key];
@@ -118,7 +117,7 @@ function commonOf(
   return Object.fromEntries(entries.filter(([, given]) => Object.keys(given).length > 0));
 }
 
-function pathsOf(found: FoundSite): Partial<Record<DatabaseKey, ServerPaths>> {
+function pathsOf(found: FoundSite): Paths {
   return Object.fromEntries(
     DATABASE_KEYS.flatMap((key) => {
       const { paths = {} } = serverOf(found, key) ?? {};
@@ -143,13 +142,7 @@ function draftsOf(found: FoundSite): Draft[] {
   return drafts;
 }
 
-function memberOf(
-  draft: Draft,
-  drafts: readonly Draft[],
-  found: FoundSite,
-  paths: Partial<Record<DatabaseKey, ServerPaths>>,
-  file: SiteFile,
-): MemberFile {
+function memberOf(draft: Draft, drafts: readonly Draft[], found: FoundSite, paths: Paths, file: SiteFile): MemberFile {
   const { isFirst, host, addresses } = draft;
   const known = host === undefined ? undefined : found.hosts.get(host);
   const base = isFirst ? found.first : (known ?? { name: nameOf(draft, drafts) });

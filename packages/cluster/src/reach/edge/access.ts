@@ -63,9 +63,8 @@ function databasesOf({ serves, databases, others }: SiteMember): (DatabaseLayout
 }
 
 function sightOf(host: RunnerSpec): Omit<HostAccess, "runner"> {
-  return host.kind === "pod" && host.filePod?.["hostPID"] === true
-    ? { seesNode: true }
-    : { isPod: host.kind === "pod" };
+  const isPod = host.kind === "pod";
+  return isPod && host.filePod?.["hostPID"] === true ? { seesNode: true } : { isPod };
 }
 
 function accessOf(site: Site, member: SiteMember, key: DatabaseKey): DatabaseAccess {

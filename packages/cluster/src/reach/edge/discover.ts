@@ -162,14 +162,8 @@ async function fromHost(start: SiteStart, options: DiscoverOptions, missing: Mis
   const hosts = await otherHosts(start, known, paths, signal, missing);
   // A file without a profile has the paths and ports of Debian, so it must say what differs from those.
   if (isUnknown) return { profile: DEBIAN, isUnknown, servers, others, hosts, first };
-  return {
-    profile,
-    values: profile.values["engine"] === "podman" ? profile.values : undefined,
-    servers,
-    others,
-    hosts,
-    first,
-  };
+  const values = profile.values["engine"] === "podman" ? profile.values : undefined;
+  return { profile, values, servers, others, hosts, first };
 }
 
 const UNKNOWN_PLATFORM =

@@ -26,12 +26,9 @@ export async function kollaHost(
   const layout = async (key: DatabaseKey): Promise<DatabaseLayout> => {
     const usual = KOLLA.databases[key];
     const volume = `ovn_${key}_db`;
+    const inspect = [engine, "volume", "inspect", "--format={{.Mountpoint}}", volume];
     // Through env, a missing engine is an exit code on this machine too.
-    const { stdout } = await runner.run(
-      "env",
-      [engine, "volume", "inspect", "--format={{.Mountpoint}}", volume],
-      limits,
-    );
+    const { stdout } = await runner.run("env", inspect, limits);
     const [named] = /^\/.+/m.exec(stdout) ?? [];
     if (named === undefined && serves.includes(key)) assumed.push(key);
     const folder = named ?? `${USUAL_VOLUMES[engine]}/${volume}/_data`;
