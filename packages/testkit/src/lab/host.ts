@@ -12,6 +12,11 @@ export type Verb = "start" | "stop" | "restart" | "crash";
 export class Host {
   readonly name: string;
   address: string;
+  /** A trial changes them if it gives the host another layout. */
+  readonly databaseFiles: Record<"nb" | "sb", string> = {
+    nb: "/var/lib/ovn/ovnnb_db.db",
+    sb: "/var/lib/ovn/ovnsb_db.db",
+  };
   readonly #hub: Hub;
   readonly #hasSshd: boolean;
   #init: Init | undefined;

@@ -223,7 +223,7 @@ export function pauseMs(): number {
   return 300;
 }
 
-function remotesOf(hosts: readonly Host[], key: Key): string {
+export function remotesOf(hosts: readonly Host[], key: Key): string {
   return hosts.map(({ address }) => `tcp:${address}:${DATABASES[key].clientPort}`).join(",");
 }
 

@@ -29,7 +29,7 @@ export class Server {
     this.key = key;
     this.database = DATABASES[key].name;
     this.unit = `ovn-ovsdb-server-${key}`;
-    this.file = `/var/lib/ovn/ovn${key}_db.db`;
+    this.file = host.databaseFiles[key];
   }
 
   get raftAddress(): string {

@@ -10,6 +10,7 @@ import { type Lab, NETWORK, pauseMs } from "../lab.ts";
 import type { Operator } from "../operator.ts";
 import { KEYS } from "../server.ts";
 import { KEEPER_TRIALS } from "./keeper.ts";
+import { KOLLA_TRIALS } from "./kolla.ts";
 import { NEWER_PORT_TRIALS } from "./newer-port.ts";
 import { PROTECT_TRIALS } from "./protect.ts";
 import type { Trial } from "./trial.ts";
@@ -62,6 +63,7 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
     },
   },
   ...KEEPER_TRIALS,
+  ...KOLLA_TRIALS,
   ...NEWER_PORT_TRIALS,
   ...PROTECT_TRIALS,
   undelete: {
