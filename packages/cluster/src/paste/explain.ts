@@ -3,6 +3,7 @@ import { DATABASE_OF, databaseName } from "../site/targets.ts";
 import { judgeLogs } from "./compare.ts";
 import { gapsOf } from "./gaps.ts";
 import { healthOf, judgeStatuses, observationOf, worstOf } from "./judge.ts";
+import { withAddressesOfIds } from "./masks.ts";
 import { assignStatuses } from "./members.ts";
 import { type Found, readPaste, refuse } from "./read.ts";
 import type { PasteReport } from "./types.ts";
@@ -29,7 +30,9 @@ export function explainPaste(
   const found: Found = { statuses: [], logs: [], errors: [], ignored: [] };
   for (const { name, text } of texts) readPaste(name, text, found);
   const wanted = databases?.map((name) => databaseName(name));
-  const statuses = assignStatuses(found.statuses).filter(({ database }) => wanted?.includes(database) !== false);
+  const statuses = assignStatuses(withAddressesOfIds(found.statuses)).filter(
+    ({ database }) => wanted?.includes(database) !== false,
+  );
   const observation = observationOf(statuses);
   const verdict = judgeStatuses(observation, statuses);
   const logs = judgeLogs(found.logs, statuses, verdict);

@@ -1,6 +1,7 @@
 /** What a paste does not show, and the commands that would show it. */
 import { DATABASE_OF } from "../site/targets.ts";
 import type { DatabaseVerdict } from "../verdict/types.ts";
+import { isMasked } from "./masks.ts";
 import { clusterOf, hostName, knowsLeader } from "./members.ts";
 import type { PastedStatus, PasteReport } from "./types.ts";
 
@@ -38,6 +39,10 @@ export function gapsOf(
       statuses.length + logs.length > 1
         ? "When each status was taken. A difference between them can be a change over time, and the cluster may have changed since."
         : "When the status was taken. The cluster may have changed since.",
+    );
+  if (statuses.some(({ status }) => isMasked(status.address)))
+    gaps.unknowns.push(
+      "Whether two ids have one address. The addresses are masked, so members are named by their ids.",
     );
   if (logs.length > 0) gaps.unknowns.push("What happened after the last line of each log.");
   gaps.unknowns.push("The disks and the database files, and whether ovn-northd and the chassis work.");

@@ -8,6 +8,7 @@ import type { ClusterStatus } from "../status/types.ts";
 import { type CleanLine, cleanLines, originIn, unwrap } from "./clean.ts";
 import { meaningOf } from "./errors.ts";
 import { findLogLine, isKnownToFindings, type LogLine, logNamedIn } from "./log-line.ts";
+import { withReadableMasks } from "./masks.ts";
 import type { PastedError, PastedStatus, PasteReport, Place } from "./types.ts";
 
 export type FoundStatus = Omit<PastedStatus, "database" | "member" | "skipped">;
@@ -119,7 +120,7 @@ function shortestKnown(text: string, rest: readonly string[]): ReturnType<typeof
 const OPEN_ENDED: ReadonlySet<string> = new Set(["server", "connections", "remotesForJoining"]);
 
 function takeStatus(reader: Reader, index: number, { text }: CleanLine): boolean {
-  const { prefix, lines } = findStatusLines(text);
+  const { prefix, lines } = findStatusLines(withReadableMasks(text));
   const origin = lines.length === 0 ? "" : originIn(prefix);
   let isTaken = false;
   for (const line of lines) {
