@@ -80,8 +80,8 @@ function withoutRepeatedNotes(logs: PasteReport["logs"]): PasteReport["logs"] {
   });
 }
 
-function isExplained({ findings, notes = [] }: PasteReport["logs"][number]): boolean {
-  return findings.length + notes.length > 0;
+function isExplained({ findings, notes = [], notices = [], unexplained }: PasteReport["logs"][number]): boolean {
+  return findings.length + notes.length + notices.length > 0 || unexplained !== undefined;
 }
 
 function isEmpty({ statuses, logs, errors }: PasteReport): boolean {
@@ -99,7 +99,8 @@ function renderRead(terminal: Terminal, { statuses, logs, errors, ignored }: Pas
     }),
     own(logs).map((log) => {
       const result = isExplained(log) ? "" : "; no known problem";
-      return { line: log.line, text: `log of a ${log.writer}, ${count(log.lines, "line")}${spanOf(log)}${result}` };
+      const writer = log.writer === "other" ? "other programs" : `a ${log.writer}`;
+      return { line: log.line, text: `log of ${writer}, ${count(log.lines, "line")}${spanOf(log)}${result}` };
     }),
     own(errors).map(({ line }) => ({ line, text: "an error message in place of a status" })),
   ];
@@ -196,11 +197,17 @@ function renderLog(terminal: Terminal, log: PasteReport["logs"][number]): string
       evidence: finding.evidence.map(({ source, text }) => ({ source, text })),
     })),
   );
-  const notes = (log.notes ?? []).map(
-    ({ text, count: times, meaning }) =>
-      `  ${times === 1 ? "" : `${times} times, last: `}${text}\n      → ${meaning}\n`,
-  );
-  return [head, ...causes.map((cause) => renderCause(terminal, cause)), ...notes].join("");
+  const { notes = [], notices = [], unexplained } = log;
+  const quote = (one: { readonly text: string; readonly count: number }): string =>
+    `${one.count === 1 ? "" : `${one.count} times, last: `}${one.text}\n`;
+  return [
+    head,
+    ...causes.map((cause) => renderCause(terminal, cause)),
+    ...notices.map(({ severity, code, text, remedy }) => `  ${severity} ${code}: ${text}\n      → ${remedy}\n`),
+    ...notes.map((note) => `  ${quote(note)}      → ${note.meaning}\n`),
+    unexplained === undefined ? "" : `  ${count(unexplained.count, "error line")} that no rule knows:\n`,
+    ...(unexplained?.kinds ?? []).map((kind) => `    - ${quote(kind)}`),
+  ].join("");
 }
 
 /** The last line. It has the word for the exit code. */
@@ -209,9 +216,14 @@ function conclusionOf(terminal: Terminal, report: PasteReport): string {
   const { bold } = colours(terminal);
   if (isEmpty(report)) return `${bold("Unknown")}: the text has no output of cluster/status and no line of a log.`;
   const well = verdict.databases.filter((one) => one.health === "ok").map(({ database }) => database);
-  if (health === "ok") return `${bold("No fault")} shows in the pasted status of ${well.join(" and ")}.`;
+  const unexplained = logs.reduce((sum, log) => sum + (log.unexplained?.count ?? 0), 0);
+  const but = unexplained === 0 ? "" : ` Read the ${count(unexplained, "error line")} that no rule knows.`;
+  if (health === "ok") return `${bold("No fault")} shows in the pasted status of ${well.join(" and ")}.${but}`;
+  const failure = logs.findLast((log) => log.failure !== undefined)?.failure;
+  if (health === "unknown" && failure !== undefined)
+    return `${bold("Unknown")}: a log shows a crash or a failed start: ${failure}`;
   if (health !== "warning" && health !== "critical")
-    return `${bold("Unknown")}: the text is not enough to judge the cluster.`;
+    return `${bold("Unknown")}: the text is not enough to judge the cluster.${but}`;
   const places = [
     ...verdict.databases.map(({ database, findings }) => ({ place: database, findings })),
     ...logs.map(({ findings }) => ({ place: "in a log", findings })),
@@ -223,5 +235,6 @@ function conclusionOf(terminal: Terminal, report: PasteReport): string {
     return finding === undefined ? [] : [`${finding.title} (${place})`];
   });
   const word = bold(health === "critical" ? "CRITICAL" : "Warning");
-  return `${word} when the text was taken: ${worst[0]}.`;
+  const notice = logs.flatMap(({ notices = [] }) => notices).find(({ severity }) => severity === health);
+  return `${word} when the text was taken: ${worst[0] ?? `${notice?.title} (in a log)`}.`;
 }

@@ -33,6 +33,8 @@ test.each([
   ["lost quorum", session("lost-quorum"), 2, /^CRITICAL .*reach no majority/],
   ["second cluster", session("second-cluster"), 2, /^CRITICAL .*different clusters/],
   ["a follower", follower, 3, /^Unknown: the text is not enough/],
+  ["a crash", `${leader}panic: no memory\n`, 3, /^Unknown: a log shows a crash or a failed start: panic: no memory/],
+  ["a new error", `${leader}ovn-nbctl: no flux\n`, 0, /^No fault .* Read the 1 error line that no rule knows/],
   ["prose", "It does not work.\n", 3, /^Unknown: the text has no output/],
 ])("%s: the last line agrees with the exit code, in 80 columns", async (_name, text, code, last) => {
   const state = mkdtempSync(join(folder, "state-"));

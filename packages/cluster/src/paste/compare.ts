@@ -7,6 +7,7 @@ import { inspect, judgeLog } from "./judge.ts";
 import { aboutRefused, notesOf } from "./notes.ts";
 import type { FoundLog } from "./read.ts";
 import type { PastedLog, PastedStatus } from "./types.ts";
+import { unexplainedIn } from "./unexplained.ts";
 
 const ELECTION = /\bterm (\d{1,15}): \d+ ms timeout expired, starting election/;
 /** Elections further apart than this are separate events. In ms. */
@@ -34,7 +35,8 @@ export function judgeLogs(
       const more = aboutRefused(finding.evidence[0]?.text ?? "", statuses);
       return { ...finding, remedy: { ...finding.remedy, text: finding.remedy.text + more } };
     });
-    return { ...judged, findings, notes: notesOf({ ...judged, findings }, log.lines, statuses) };
+    const whole = { ...judged, findings };
+    return { ...whole, notes: notesOf(whole, log.lines, statuses), ...unexplainedIn(whole, log.lines) };
   });
 }
 

@@ -3,6 +3,8 @@ import { groupBy } from "../findings/group.ts";
 import { FINDINGS } from "../findings/index.ts";
 import type { Remedy, RemedyKind } from "../findings/types.ts";
 import { readStorageStatus } from "../control/answers.ts";
+import { NORTHD_NOTICES } from "../notices/northd.ts";
+import { lastErrorOf } from "../observe/crashes.ts";
 import { decidedElections } from "../observe/log-lines.ts";
 import type { Answer, Observation } from "../observe/types.ts";
 import type { Voter } from "../quorum/types.ts";
@@ -139,6 +141,7 @@ function lowered(text: string): string {
 }
 
 const OF_SERVER = /\|(?:raft\w*|ovsdb_server|ovsdb_jsonrpc_server|ovsdb_file|storage)[|(]|ovsdb-(?:server|tool): /;
+const OF_NORTHD = /\|(?:ovn_)?northd[|(]|\(ovn-northd\)\||ovn-northd lock/;
 const OF_CLIENT =
   /\|(?:ovsdb_(?:idl|cs)|(?:ovn_)?northd|inc_proc_eng|main|binding|ofctrl|rconn)[|(]|: clustered database server /;
 
@@ -149,7 +152,8 @@ export function judgeLog({ lines: all, ...log }: FoundLog): PastedLog {
   // People quote a line again in their prose, which must not make it a repeated error.
   const lines = [...new Map(all.map((line, index) => [line.atMs === undefined ? index : line.text, line])).values()];
   const has = (pattern: RegExp): boolean => lines.some(({ text }) => pattern.test(text));
-  const writer = !has(OF_SERVER) && (has(OF_CLIENT) || /northd|controller/.test(log.name)) ? "client" : "server";
+  const isClient = !has(OF_SERVER) && (has(OF_CLIENT) || /northd|controller/.test(log.name));
+  const writer = log.writer ?? (isClient ? "client" : "server");
   const [fromMs, toMs] = [lines.find(hasTime)?.atMs, lines.findLast(hasTime)?.atMs];
   const findings = findingsAt(log.name, writer, lines, toMs ?? 0);
   for (const { code, log: { pattern } = {} } of Object.values(FINDINGS)) {
@@ -160,7 +164,18 @@ export function judgeLog({ lines: all, ...log }: FoundLog): PastedLog {
     const remedy = inspect(`The log goes on without it after ${timeText(atMs)}. Check whether it has come back.`);
     if (ended !== undefined) findings.push({ ...ended, severity: "info", remedy });
   }
-  return { ...log, writer, lines: lines.length, from: timeText(fromMs), to: timeText(toMs), findings };
+  const isNorthd = writer === "client" && (log.name.includes("northd") || has(OF_NORTHD));
+  const notices = isNorthd ? noticesAt(log.name, lines, toMs ?? 0) : [];
+  return { ...log, writer, lines: lines.length, from: timeText(fromMs), to: timeText(toMs), findings, notices };
+}
+
+/** Another instance may do the work, so a log alone shows nothing critical. */
+function noticesAt(path: string, lines: readonly LogLine[], hostMs: number): NonNullable<PastedLog["notices"]> {
+  const log = { path, hostMs, text: lines.map(({ text }) => text).join("\n") };
+  return NORTHD_NOTICES.flatMap(({ code, title, remedy, inLog }) => {
+    const found = inLog?.("ovn-northd", log);
+    return found === undefined ? [] : { code, title, remedy, severity: "warning" as const, ...found };
+  });
 }
 
 function hasTime({ atMs }: LogLine): boolean {
@@ -176,10 +191,17 @@ function withoutYear(text: string): string {
   return text.replace(new RegExp(`\\b${NO_YEAR}-(\\d\\d-\\d\\d)T([\\d:]{8})[.\\d]*Z`), "$1 $2");
 }
 
+const STOPPED: Answer<never> = {
+  ...{ ok: false, via: "paste", atMs: 0, tookMs: 0 },
+  error: { code: "UNREACHABLE", reason: "NOT_LISTENING", message: "its log ends with a fatal error" },
+};
+
 function findingsAt(member: string, writer: PastedLog["writer"], all: readonly LogLine[], nowMs: number): Finding[] {
   const lines = all.filter(({ atMs = nowMs }) => atMs <= nowMs);
   const text = lines.map((line) => line.text).join("\n");
-  const seen = { member, asked: {}, ...(writer === "server" ? { logText: text } : { otherLogText: text }) };
+  // A log that ends with a fatal error shows what a live observation learns from the socket.
+  const end = writer === "server" && lastErrorOf(text)?.isFatal === true ? { status: STOPPED } : {};
+  const seen = { member, asked: {}, ...end, ...(writer === "server" ? { logText: text } : { otherLogText: text }) };
   const verdict = assess({ startedMs: nowMs, endedMs: nowMs, databases: [{ database: "", members: [seen] }] });
   return verdict.databases
     .flatMap(({ findings }) => findings)

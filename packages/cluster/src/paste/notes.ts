@@ -17,6 +17,11 @@ const MEANINGS: readonly Meaning[] = [
       "The client wants the leader, reached a follower, and tries its next address. This is normal at its start and after each change of the leader. If it never connects, it lacks the address of the leader. If it comes in frequent bursts, the logs of the servers show why the leader changes.",
   },
   {
+    pattern: /unable to connect to any endpoints.{0,2000}is not leader/,
+    meaning:
+      "The client finds no leader: each server that answers says that it does not lead. This is normal for a few seconds during an election. If it lasts, the cluster has no majority, or the client lacks the address of the leader.",
+  },
+  {
     pattern: /clustered database server is disconnected from cluster/,
     codes: ["clients-disconnected"],
     meaning:
@@ -54,6 +59,11 @@ const MEANINGS: readonly Meaning[] = [
     meaning: "The server lacks entries, and the leader sends them next. This is normal after a start or a join.",
   },
 ];
+
+/** Returns whether a note, or a finding in its place, explains a line. */
+export function hasNote(text: string): boolean {
+  return MEANINGS.some(({ pattern }) => pattern.test(text));
+}
 
 /** Returns one note for each kind of line that no finding of the log explains. */
 export function notesOf(log: PastedLog, lines: readonly LogLine[], statuses: readonly PastedStatus[]): Note[] {

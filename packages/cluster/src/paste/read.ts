@@ -9,10 +9,11 @@ import { type CleanLine, cleanLines, originIn, unwrap } from "./clean.ts";
 import { meaningOf } from "./errors.ts";
 import { findLogLine, isKnownToFindings, type LogLine, logNamedIn } from "./log-line.ts";
 import { withReadableMasks } from "./masks.ts";
+import { findOtherLogLine } from "./other-logs.ts";
 import type { PastedError, PastedStatus, PasteReport, Place } from "./types.ts";
 
 export type FoundStatus = Omit<PastedStatus, "database" | "member" | "skipped">;
-export type FoundLog = Place & { readonly name: string; readonly lines: LogLine[] };
+export type FoundLog = Place & { readonly name: string; readonly lines: LogLine[]; readonly writer?: "other" };
 
 export type Found = {
   readonly statuses: FoundStatus[];
@@ -59,7 +60,21 @@ export function readPaste(source: string, text: string, found: Found): void {
     takeOther(reader, index, line);
   }
   for (const block of reader.blocks) finish(reader, block);
+  takeOtherLogs(reader);
   noteIgnored(reader);
+}
+
+/** The journal and containers also carry statuses, so only the lines that are left count. They are one log for each text. */
+function takeOtherLogs({ source, lines, used, found }: Reader): void {
+  let log: FoundLog | undefined;
+  for (const [index, { text, number }] of lines.entries()) {
+    const line = used.has(index) ? undefined : findOtherLogLine(text);
+    if (line === undefined) continue;
+    log ??= { source, line: number, name: source, lines: [], writer: "other" };
+    log.lines.push(line);
+    used.add(index);
+  }
+  if (log !== undefined && found.logs.push(log) > LOGS_MAX) refuse(source, `more than ${LOGS_MAX} logs`);
 }
 
 /** Returns the lines after one that may be its rest. */

@@ -1,4 +1,5 @@
 /** What pasted text shows, as plain data that is safe to store as JSON. */
+import type { FoundNotice } from "../notices/types.ts";
 import type { Observation } from "../observe/types.ts";
 import type { ClusterStatus } from "../status/types.ts";
 import type { Finding, Health, Verdict } from "../verdict/types.ts";
@@ -23,8 +24,8 @@ export type PastedStatus = Place & {
 export type PastedLog = Place & {
   /** The file, host or pod that the paste names; otherwise the name of the text. */
   readonly name: string;
-  /** A client is a program such as ovn-northd or ovn-controller. */
-  readonly writer: "server" | "client";
+  /** A client is a program such as ovn-northd or ovn-controller. `other` has the lines in other forms, such as those of Go or systemd. */
+  readonly writer: "server" | "client" | "other";
   readonly lines: number;
   /** The times of its first and last line, as text: syslog prints no year. Absent if no line has a time. */
   readonly from?: string | undefined;
@@ -33,6 +34,17 @@ export type PastedLog = Place & {
   readonly findings: readonly Finding[];
   /** Common lines that alone prove no fault: the last of each kind, their number, and what they mean. */
   readonly notes?: readonly { readonly text: string; readonly count: number; readonly meaning: string }[];
+  /** What the log of an ovn-northd shows at its own end, by the rules of the live notices. */
+  readonly notices?: readonly (Pick<FoundNotice, "code" | "severity" | "text" | "remedy"> & {
+    readonly title: string;
+  })[];
+  /** The last line about a crash or a failed start. With one, the health is never "ok". */
+  readonly failure?: string;
+  /** The error lines that no rule knows: their number, and the last line of each of the last ten kinds. */
+  readonly unexplained?: {
+    readonly count: number;
+    readonly kinds: readonly { readonly text: string; readonly count: number }[];
+  };
 };
 
 /** An error message of `ovs-appctl` in place of a status. */

@@ -1,0 +1,60 @@
+/** Error lines that no rule knows. They are recognized by their level, so the next ticket needs no pattern of its own. */
+import { FINDINGS } from "../findings/index.ts";
+import type { LogLine } from "./log-line.ts";
+import { hasNote } from "./notes.ts";
+import type { PastedLog } from "./types.ts";
+
+function anyOf(...patterns: readonly RegExp[]): RegExp {
+  return new RegExp(patterns.map(({ source }) => source).join("|"));
+}
+
+/** A crash or a failed start. */
+export const FAILURE: RegExp = anyOf(
+  // Open vSwitch, and its monitor.
+  /\|EMER\||\|daemon_unix[^|]{0,20}\|(?:ERR|WARN)\||^(?:[^|]{24}\|)?(?:ovsdb-server|ovn-northd|ovn-controller): /,
+  // The shell, the kernel and the C library.
+  /Segmentation fault|segfault at|core dumped|dumped core|[Oo]ut of memory: Kill|[Aa]ssertion .{1,200} failed/,
+  // systemd and Kubernetes.
+  /Failed to start |Failed with result|code=(?:dumped|killed, status=(?!15))|\.service failed|Active: failed/,
+  /CrashLoopBackOff|OOMKilled|Back-off restarting failed/,
+  // Go, and the levels of its loggers.
+  /(?:^|\s)(?:panic: |fatal error: |F\d{4} \d\d:|FATAL\s|CRITICAL\s)|level"?[=:] ?"?(?:fatal|panic)/,
+);
+
+/** Any line that reports an error. */
+export const ERROR: RegExp = anyOf(
+  FAILURE,
+  /\|ERR\||\|WARN\|.{0,300}(?:error|fail)|(?:^|[\s|])(?:ovsdb-(?:tool|client)|ov[ns]-\w{1,5}ctl): /,
+  /(?:^|[\s[])(?:E\d{4} \d\d:|ERROR\b|[Ee]rror: )|level"?[=:] ?"?error/,
+);
+
+const KINDS_MAX = 10;
+const QUOTED_MAX = 300;
+
+/** Returns the last crash or failed start of a log, and the errors that no finding and no note explains. */
+export function unexplainedIn(log: PastedLog, lines: readonly LogLine[]): Pick<PastedLog, "failure" | "unexplained"> {
+  const patterns = log.findings.flatMap(({ code }) => FINDINGS[code].log?.pattern ?? []);
+  const quoted = log.findings.flatMap(({ evidence }) => evidence.map(({ text }) => text)).join("\n");
+  const errors = lines.filter(({ text }) => ERROR.test(text));
+  const kinds = new Map<string, { readonly text: string; readonly count: number }>();
+  for (const { text } of errors) {
+    if (hasNote(text) || patterns.some((pattern) => pattern.test(text))) continue;
+    // Lines of one kind differ in their times, numbers and ids.
+    const key = text.slice(0, QUOTED_MAX).replace(/[\da-f]{4,}|\d+/g, "");
+    const count = (kinds.get(key)?.count ?? 0) + 1;
+    kinds.delete(key);
+    kinds.set(key, { text: messageOf(text), count });
+  }
+  const all = [...kinds.values()].filter(({ text }) => !quoted.includes(text));
+  const failure = errors.findLast(({ text }) => FAILURE.test(text));
+  const count = all.reduce((sum, kind) => sum + kind.count, 0);
+  return {
+    ...(failure && { failure: messageOf(failure.text) }),
+    ...(count > 0 && { unexplained: { count, kinds: all.slice(-KINDS_MAX) } }),
+  };
+}
+
+/** The time is left out, because its year may be invented. */
+function messageOf(text: string): string {
+  return text.replace(/^(?:\d{4}-[\d:.T-]{18}Z|ovs)\|(?:\d+\|)?/, "").slice(0, QUOTED_MAX);
+}

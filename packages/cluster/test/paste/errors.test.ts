@@ -1,0 +1,87 @@
+/** No error line of a paste is dropped, whichever program wrote it. */
+import { expect, test } from "vitest";
+import { explainPaste } from "../../src/core.ts";
+import { codesOf, outputsOf, SESSIONS } from "./samples.ts";
+
+const [leader = ""] = outputsOf(SESSIONS[0] ?? "");
+const logOf = (...texts: string[]): string =>
+  texts.map((text, at) => `2026-03-02T11:00:${10 + at}.000Z|000${10 + at}|${text}\n`).join("");
+const times = (count: number, ...texts: string[]): string[] => Array.from({ length: count }, () => texts).flat();
+const ACTIVE = "ovn_northd|INFO|ovn-northd lock acquired. This ovn-northd instance is now active.";
+
+test.each([
+  logOf("brand_new|ERR|the flux is gone"),
+  "E0302 11:00:10.000100       9 pods.go:12] the flux is gone\n",
+  'time="2026-03-02T11:00:10Z" level=error msg="the flux is gone"\n',
+  '{"level":"error","ts":"2026-03-02T11:00:10Z","msg":"the flux is gone"}\n',
+  "2026-03-02 11:00:10.123 77 ERROR some.module [-] the flux is gone\n",
+  "ovn-nbctl: the flux is gone\n",
+])("an error that no rule knows is counted and quoted: %s", (line) => {
+  const unexplained = { count: 2, kinds: [{ count: 2, text: expect.stringContaining("the flux is gone") }] };
+  const report = explainPaste(leader + line + line.replace(":10", ":11"));
+  expect(report).toMatchObject({ health: "ok", logs: [{ unexplained }], ignored: [] });
+});
+
+test.each([
+  logOf("daemon_unix(monitor)|ERR|1 crashes: pid 7 died, killed (Bus error), restarting", "binding|INFO|claiming"),
+  "ovsdb-server: something new went wrong\n",
+  "Mar  2 11:00:10 node-1 systemd[1]: ovn-northd.service: Failed with result 'exit-code'.\n",
+  "Mar  2 11:00:10 node-1 kernel: Out of memory: Killed process 7 (ovsdb-server)\n",
+  "2026-03-02T11:00:10.1Z stderr F panic: runtime error: index out of range\n",
+  "F0302 11:00:10.000100       9 main.go:12] no database\n",
+  "ovn-central-0   0/1   CrashLoopBackOff   7   12m\n",
+])("beside a crash or a failed start, a healthy status is not enough: %s", (line) => {
+  expect(explainPaste(leader + line)).toMatchObject({ health: "unknown", logs: [{ failure: expect.any(String) }] });
+});
+
+test.each([
+  "I0302 11:00:10.000100       9 pods.go:12] all is well",
+  "Mar  2 11:00:10 node-1 systemd[1]: Started ovn-northd.service.",
+  "2026-03-02T11:00:10.1Z stdout F all is well",
+])("the line of another program is a log: %s", (line) => {
+  const logs = [{ writer: "other", to: expect.stringContaining("11:00:10") }];
+  expect(explainPaste(leader + line)).toMatchObject({ health: "ok", logs });
+});
+
+test("prose with a time is no log", () => {
+  expect(explainPaste("At 2026-03-02 11:00:10 we saw an error, and then it failed.").logs).toEqual([]);
+});
+
+test("a client in Go that finds no leader is explained", () => {
+  const text = `E0302 11:00:10.000100 9 client.go:9] err="unable to connect to any endpoints: failed to connect to tcp:[192.0.2.1]:6641: endpoint is not leader"`;
+  expect(explainPaste(text).logs[0]?.notes?.[0]?.meaning).toContain("finds no leader");
+});
+
+test("a server whose log ends with a fatal error has crashed", () => {
+  const log = logOf(
+    "raft|INFO|local server ID is 1234",
+    "util|EMER|file.c:1: assertion txn_json failed in parse_txn()",
+  );
+  const report = explainPaste(log);
+  expect([report.health, codesOf(report)]).toEqual(["warning", ["server-crashed"]]);
+  expect(report.logs[0]?.findings[0]?.remedy.text).toContain("converted the schema");
+});
+
+test.each([
+  ["northd-crashes", times(3, ACTIVE, "daemon_unix(monitor)|ERR|1 crashes: pid 7 died, killed (Aborted), restarting")],
+  [
+    "northd-loses-lock",
+    times(3, ACTIVE, "ovn_northd|INFO|ovn-northd lock lost. This ovn-northd instance is now on standby."),
+  ],
+  [
+    "northd-reconnects",
+    times(3, ACTIVE, "reconnect|ERR|tcp:192.0.2.1:6642: no response to inactivity probe after 5 seconds"),
+  ],
+  ["northd-cut-off", [ACTIVE, "ovsdb_cs|INFO|tcp:192.0.2.1:6641: server does not have OVN_Southbound database"]],
+  [
+    "northd-commit-fails",
+    times(
+      3,
+      'ovsdb_idl|WARN|transaction error: {"error":"constraint violation"}',
+      "ovn_northd|INFO|OVNSB commit failed",
+    ),
+  ],
+])("the log of ovn-northd shows %s", (code, lines) => {
+  expect(explainPaste(leader + logOf(...lines))).toMatchObject({ health: "warning", logs: [{ notices: [{ code }] }] });
+  expect(explainPaste(logOf(...lines.slice(0, 1))).logs[0]?.notices).toEqual([]);
+});
