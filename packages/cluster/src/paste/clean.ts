@@ -1,4 +1,5 @@
 /** Undoes what terminals, mail, tickets and web pages do to text. */
+import { panesOf, withoutMailEncoding, withoutRecord } from "./envelopes.ts";
 
 export type CleanLine = {
   /** From 1. Several lines have the same number if their line breaks were written as `\n` or `<br>`. */
@@ -14,20 +15,24 @@ const LINE_CHARACTERS_MAX = 8_192;
 /** The escape character, also as `less`, `cat -v` and web pages show it. */
 const COLOUR = /(?:\p{Cc}|\^\[|ESC|\\e|\\033|\\u001[bB]|#033|␛|\uFFFD)\[[0-9;?]{0,40}[A-Za-z]/gu;
 const WRITTEN_BREAK = /<br ?\/?>|(?:\\r)?\\n/;
+/** A status or a log on one line. In other lines, `\n` is part of a message. */
+const HAS_WRITTEN_BREAKS = /Server ID:.{0,80}\\n|<br|\\n\d{4}-\d\d-\d\dT/;
 const FENCE = /`{3,}|~{3,}|\{(?:code|noformat|quote)(?::[^}]{0,80})?\}|<\/?(?:pre|code)(?: [^>]{0,200})?>|\[\/?code\]/g;
 /** Emphasis, tags, and the links that mail programs add to what looks like an address. */
 const MARKUP = /`|\*\*|<\/?(?:p|div|span|b|tt)(?: [^>]{0,200})?>| ?<https?:\/\/[^>\s]{1,200}>/g;
 const ENTITY = /&(?:amp;){0,2}(?:(lt|gt|quot|apos|nbsp|amp)|#(\d{1,6})|#x([0-9a-fA-F]{1,5}));|\\u00(3[ce]|26)/g;
 const NAMED: Readonly<Record<string, string>> = { lt: "<", gt: ">", quot: '"', apos: "'", nbsp: " ", amp: "&" };
-/** One element of a list in JSON, as Ansible prints `stdout_lines`. */
-const JSON_STRING = /^\s*"(.*)",?\s*$/;
+/** One element of a list in JSON or YAML, as Ansible prints `stdout_lines`. */
+const LISTED_STRING = /^\s*(?:- )?(["'])(.*)\1,?\s*$/;
 
 /** Returns the lines of a text. Control characters are written as `\u001B`, so the lines are safe to print. */
 export function cleanLines(text: string): CleanLine[] {
   // UTF-16 that was decoded as UTF-8 has a NUL beside each ASCII character.
   const lines = text.replaceAll("\0", "").split(/\r{0,2}\n|[\r\u2028]/);
-  return lines.flatMap((whole, index) => {
-    const parts = whole.includes("Server ID:") || whole.includes("<br") ? whole.split(WRITTEN_BREAK) : [whole];
+  return withoutMailEncoding(lines).flatMap((line, index) => {
+    if (line === undefined) return [];
+    const whole = withoutRecord(line);
+    const parts = HAS_WRITTEN_BREAKS.test(whole) ? whole.split(WRITTEN_BREAK) : panesOf(whole);
     return parts.map((part) => cleanLine(part.slice(0, LINE_CHARACTERS_MAX), index + 1));
   });
 }
@@ -42,7 +47,13 @@ function cleanLine(raw: string, number: number): CleanLine {
     .replace(/[\u200B-\u200D\u2060\uFEFF\u00AD]/g, "")
     // A no-break space of Latin-1 is not valid UTF-8, so it was decoded as U+FFFD.
     .replace(/[\s\uFFFD]+/g, " ")
-    .replace(JSON_STRING, (_whole, inner: string) => inner.replaceAll('\\"', '"'))
+    // Editors correct the arrows before the ids of links, and quotation marks.
+    .replace(/(?:[→⟶➔]|[–—]>)(?=[0-9a-f]{4}\b)/g, "->")
+    .replace(/(?:[←⟵]|<[–—])(?=[0-9a-f]{4}\b)/g, "<-")
+    .replace(/[“”]/g, '"')
+    .replace(LISTED_STRING, (_whole, mark: string, inner: string) =>
+      inner.replaceAll(mark === "'" ? "''" : '\\"', mark),
+    )
     .replace(
       /[\p{Cc}\p{Cf}]/gu,
       (one) => `\\u${(one.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, "0")}`,
@@ -84,6 +95,7 @@ export function originIn(prefix: string): string {
     .slice(-300)
     .replace(ISO_TIME, " ")
     .replace(SYSLOG_TIME, " ")
+    .replace(/(?<![\w:.])\d\d?:\d\d(?::\d\d)?(?![\w:])/, " ")
     .replace(/^[> ]*\d+(?:[ :|-]|$)|:\d+: ?$|-\d+- ?$|\[\d+\]|\[ ?\d+\.\d+\]|\bstd(?:out|err) [FP] /g, " ")
     .split(/[\s>:|"[\]{}]+/)
     .map((word) => word.replace(/-$/, ""))

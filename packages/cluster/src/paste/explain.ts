@@ -54,6 +54,6 @@ function checkSize(texts: readonly string[]): void {
     refuse("the text", `more than ${CHARACTERS_MAX} characters`);
   let lines = 0;
   for (const text of texts)
-    for (const _ of text.matchAll(/\r{0,2}\n|[\r\u2028]|\\n|<br/g))
+    for (const _ of text.matchAll(/\r{0,2}\n|[\r\u2028]|\\n|<br|[│┃║](?=\s{0,200}[^\s│┃║])/g))
       if (++lines > LINES_MAX) refuse("the text", `more than ${LINES_MAX} lines`);
 }

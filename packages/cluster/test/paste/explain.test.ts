@@ -124,3 +124,14 @@ test("large and repetitive text ends, or is refused", () => {
   for (const text of ["x".repeat(9 << 20), "\n".repeat(200_001), leader.repeat(2_001)])
     expect(() => explainPaste(text)).toThrow(/more than .* pass only the part/);
 });
+
+test("panes side by side are read one by one", () => {
+  const panes = [leader, follower, third].map((text) => text.split("\n"));
+  const screen = panes[0]?.map((_, row) => panes.map((lines) => (lines[row] ?? "").padEnd(110)).join("│"));
+  const whole = { cut: undefined, skipped: undefined };
+  expect(explainPaste(screen?.join("\n") ?? "")).toMatchObject({ health: "ok", statuses: [whole, whole, whole] });
+});
+
+test("a log in one string of Ansible is read", () => {
+  expect(codesOf(explainPaste(JSON.stringify({ stdout: candidateLog })))).toEqual(["no-leader"]);
+});

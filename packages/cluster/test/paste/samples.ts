@@ -45,6 +45,7 @@ export const PREFIXES: Readonly<Record<string, Disguise>> = {
   grep: eachLine((line) => `sos/status.txt:${line}`),
   "grep -n -A": eachLine((line, index) => (index % 9 ? `out.txt-${index}-${line}` : `out.txt:${index}:${line}`)),
   "cat -n": eachLine((line, index) => `${String(index + 1).padStart(6)}\t${line}`),
+  chat: eachLine((line, index) => `[${clock(index)}] <ann> ${line}`),
   colours: eachLine((line) => `\u001B[01;32m${line.replace(":", "\u001B[m\u001B[K:")}\u001B[0m`),
 };
 
@@ -73,6 +74,16 @@ export const BREAKS: Readonly<Record<string, Disguise>> = {
   "mail of 72 columns": eachLine((line) => `> ${line.replace(/(?=.{71})(.{1,70}) /g, "$1\n> ")}`),
   "terminal of 80 columns": eachLine((line) => line.replace(/.{80}(?=.)/g, "$&\n")),
   "terminal of 60 columns": eachLine((line) => line.replace(/.{60}(?=.)/g, "$&\n")),
+  "YAML of Ansible": eachLine((line) => `  - '${line.replaceAll("'", "''")}'`),
+  "a box": eachLine((line) => `│ ${line.padEnd(100)} │`),
+  "a table": eachLine((line) => `| ${line.padEnd(100)} |`),
+  "corrected arrows": (text) => text.replace(/->(?=[0-9a-f]{4}\b)/g, "→").replace(/<-(?=[0-9a-f]{4}\b)/g, "←"),
+  "a saved mail": (text) =>
+    `Content-Transfer-Encoding: quoted-printable\n\n${text.replaceAll("=", "=3D").replace(/.{75}(?=.)/g, "$&=\n")}`,
+  "the log of Docker": eachLine((line) => JSON.stringify({ log: `${line}\n`, time: "2024-03-03T10:10:07.1Z" })),
+  "the journal as JSON": eachLine((line) =>
+    JSON.stringify({ __REALTIME_TIMESTAMP: "1709460607000000", MESSAGE: line }),
+  ),
   "stdout_lines of Ansible": (text) => JSON.stringify({ stdout_lines: text.split("\n") }, undefined, 4),
 };
 
