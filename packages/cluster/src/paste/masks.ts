@@ -3,7 +3,7 @@ import type { FoundStatus } from "./read.ts";
 
 const ADDRESS = /(?<=Address: |\([0-9a-f]{4} at )(?!unix:)(?:(tcp|ssl):)?([^\s()]{1,300})/g;
 /** Signs that no host has, a word for what is gone, a part that is only x, or nothing but punctuation before the port. */
-const MASK = /[*<>{}#█]|redacted|masked|(?:^|[.:[])x+(?:[.:\]]|$)|^\W*:\d+$/i;
+const MASK = /[*{}#█]|<[\w.-]+>|redacted|masked|(?:^|[.:[])x+(?:[.:\]]|$)|^\W*:\d+$/i;
 
 /** Returns a line of a status with each masked address in a form that the parser reads. */
 export function withReadableMasks(line: string): string {
