@@ -4,7 +4,7 @@ import { FINDINGS } from "../findings/index.ts";
 import { DATABASE_OF } from "../site/targets.ts";
 import type { Finding, Verdict } from "../verdict/types.ts";
 import { inspect, judgeLog } from "./judge.ts";
-import { aboutRefused, notesOf } from "./notes.ts";
+import { aboutRefused, hasNote, notesOf } from "./notes.ts";
 import type { FoundLog } from "./read.ts";
 import type { PastedLog, PastedStatus } from "./types.ts";
 import { unexplainedIn } from "./unexplained.ts";
@@ -36,7 +36,7 @@ export function judgeLogs(
       return { ...finding, remedy: { ...finding.remedy, text: finding.remedy.text + more } };
     });
     const whole = { ...judged, findings };
-    return { ...whole, notes: notesOf(whole, log.lines, statuses), ...unexplainedIn(whole, log.lines) };
+    return { ...whole, notes: notesOf(whole, log.lines, statuses), ...unexplainedIn(whole, log.lines, hasNote) };
   });
 }
 

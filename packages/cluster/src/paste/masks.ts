@@ -1,5 +1,5 @@
 /** People mask addresses before they paste. All members then seem to have one address, and only their ids tell them apart. */
-import type { FoundStatus } from "./read.ts";
+import type { PastedStatus } from "./types.ts";
 
 const ADDRESS = /(?<=Address: |\([0-9a-f]{4} at )(?!unix:)(?:(tcp|ssl):)?([^\s()]{1,300})/g;
 /** Signs that no host has, a word for what is gone, a part that is only x, or nothing but punctuation before the port. */
@@ -18,7 +18,7 @@ export function isMasked(address: string | undefined): boolean {
 }
 
 /** Replaces each masked address with one that names the id of its server, such as `tcp:id-8a6a.masked:6643`. */
-export function withAddressesOfIds(found: readonly FoundStatus[]): FoundStatus[] {
+export function withAddressesOfIds<One extends Pick<PastedStatus, "status" | "line">>(found: readonly One[]): One[] {
   // A server joins through a member with another address, so an address that a whole list shares is a mask too.
   const shared = new Set(
     found.flatMap(({ status: { servers = [] } }) =>

@@ -1,7 +1,6 @@
 /** Error lines that no rule knows. They are recognized by their level, so the next ticket needs no pattern of its own. */
 import { FINDINGS } from "../findings/index.ts";
 import type { LogLine } from "./log-line.ts";
-import { hasNote } from "./notes.ts";
 import type { PastedLog } from "./types.ts";
 
 function anyOf(...patterns: readonly RegExp[]): RegExp {
@@ -32,7 +31,11 @@ const KINDS_MAX = 10;
 const QUOTED_MAX = 300;
 
 /** Returns the last crash or failed start of a log, and the errors that no finding and no note explains. */
-export function unexplainedIn(log: PastedLog, lines: readonly LogLine[]): Pick<PastedLog, "failure" | "unexplained"> {
+export function unexplainedIn(
+  log: PastedLog,
+  lines: readonly LogLine[],
+  hasNote: (text: string) => boolean,
+): Pick<PastedLog, "failure" | "unexplained"> {
   const patterns = log.findings.flatMap(({ code }) => FINDINGS[code].log?.pattern ?? []);
   const quoted = log.findings.flatMap(({ evidence }) => evidence.map(({ text }) => text)).join("\n");
   const errors = lines.filter(({ text }) => ERROR.test(text));
