@@ -80,8 +80,8 @@ function withoutRepeatedNotes(logs: PasteReport["logs"]): PasteReport["logs"] {
   });
 }
 
-function isExplained({ findings, notes = [], notices = [], unexplained }: PasteReport["logs"][number]): boolean {
-  return findings.length + notes.length + notices.length > 0 || unexplained !== undefined;
+function isExplained({ findings, notes = [], unexplained }: PasteReport["logs"][number]): boolean {
+  return findings.length + notes.length > 0 || unexplained !== undefined;
 }
 
 function isEmpty({ statuses, logs, errors }: PasteReport): boolean {
@@ -197,13 +197,12 @@ function renderLog(terminal: Terminal, log: PasteReport["logs"][number]): string
       evidence: finding.evidence.map(({ source, text }) => ({ source, text })),
     })),
   );
-  const { notes = [], notices = [], unexplained } = log;
+  const { notes = [], unexplained } = log;
   const quote = (one: { readonly text: string; readonly count: number }): string =>
     `${one.count === 1 ? "" : `${one.count} times, last: `}${one.text}\n`;
   return [
     head,
     ...causes.map((cause) => renderCause(terminal, cause)),
-    ...notices.map(({ severity, code, text, remedy }) => `  ${severity} ${code}: ${text}\n      → ${remedy}\n`),
     ...notes.map((note) => `  ${quote(note)}      → ${note.meaning}\n`),
     unexplained === undefined ? "" : `  ${count(unexplained.count, "error line")} that no rule knows:\n`,
     ...(unexplained?.kinds ?? []).map((kind) => `    - ${quote(kind)}`),
@@ -235,6 +234,5 @@ function conclusionOf(terminal: Terminal, report: PasteReport): string {
     return finding === undefined ? [] : [`${finding.title} (${place})`];
   });
   const word = bold(health === "critical" ? "CRITICAL" : "Warning");
-  const notice = logs.flatMap(({ notices = [] }) => notices).find(({ severity }) => severity === health);
-  return `${word} when the text was taken: ${worst[0] ?? `${notice?.title} (in a log)`}.`;
+  return `${word} when the text was taken: ${worst[0]}.`;
 }

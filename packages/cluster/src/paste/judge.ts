@@ -3,7 +3,6 @@ import { groupBy } from "../findings/group.ts";
 import { FINDINGS } from "../findings/index.ts";
 import type { Remedy, RemedyKind } from "../findings/types.ts";
 import { readStorageStatus } from "../control/answers.ts";
-import { NORTHD_NOTICES } from "../notices/northd.ts";
 import { lastErrorOf } from "../observe/crashes.ts";
 import { decidedElections } from "../observe/log-lines.ts";
 import type { Answer, Observation } from "../observe/types.ts";
@@ -141,7 +140,6 @@ function lowered(text: string): string {
 }
 
 const OF_SERVER = /\|(?:raft\w*|ovsdb_server|ovsdb_jsonrpc_server|ovsdb_file|storage)[|(]|ovsdb-(?:server|tool): /;
-const OF_NORTHD = /\|(?:ovn_)?northd[|(]|\(ovn-northd\)\||ovn-northd lock/;
 const OF_CLIENT =
   /\|(?:ovsdb_(?:idl|cs)|(?:ovn_)?northd|inc_proc_eng|main|binding|ofctrl|rconn)[|(]|: clustered database server /;
 
@@ -164,18 +162,7 @@ export function judgeLog({ lines: all, ...log }: FoundLog): PastedLog {
     const remedy = inspect(`The log goes on without it after ${timeText(atMs)}. Check whether it has come back.`);
     if (ended !== undefined) findings.push({ ...ended, severity: "info", remedy });
   }
-  const isNorthd = writer === "client" && (log.name.includes("northd") || has(OF_NORTHD));
-  const notices = isNorthd ? noticesAt(log.name, lines, toMs ?? 0) : [];
-  return { ...log, writer, lines: lines.length, from: timeText(fromMs), to: timeText(toMs), findings, notices };
-}
-
-/** Another instance may do the work, so a log alone shows nothing critical. */
-function noticesAt(path: string, lines: readonly LogLine[], hostMs: number): NonNullable<PastedLog["notices"]> {
-  const log = { path, hostMs, text: lines.map(({ text }) => text).join("\n") };
-  return NORTHD_NOTICES.flatMap(({ code, title, remedy, inLog }) => {
-    const found = inLog?.("ovn-northd", log);
-    return found === undefined ? [] : { code, title, remedy, severity: "warning" as const, ...found };
-  });
+  return { ...log, writer, lines: lines.length, from: timeText(fromMs), to: timeText(toMs), findings };
 }
 
 function hasTime({ atMs }: LogLine): boolean {

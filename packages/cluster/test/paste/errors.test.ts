@@ -6,8 +6,6 @@ import { codesOf, outputsOf, SESSIONS } from "./samples.ts";
 const [leader = ""] = outputsOf(SESSIONS[0] ?? "");
 const logOf = (...texts: string[]): string =>
   texts.map((text, at) => `2026-03-02T11:00:${10 + at}.000Z|000${10 + at}|${text}\n`).join("");
-const times = (count: number, ...texts: string[]): string[] => Array.from({ length: count }, () => texts).flat();
-const ACTIVE = "ovn_northd|INFO|ovn-northd lock acquired. This ovn-northd instance is now active.";
 
 test.each([
   logOf("brand_new|ERR|the flux is gone"),
@@ -60,28 +58,4 @@ test("a server whose log ends with a fatal error has crashed", () => {
   const report = explainPaste(log);
   expect([report.health, codesOf(report)]).toEqual(["warning", ["server-crashed"]]);
   expect(report.logs[0]?.findings[0]?.remedy.text).toContain("converted the schema");
-});
-
-test.each([
-  ["northd-crashes", times(3, ACTIVE, "daemon_unix(monitor)|ERR|1 crashes: pid 7 died, killed (Aborted), restarting")],
-  [
-    "northd-loses-lock",
-    times(3, ACTIVE, "ovn_northd|INFO|ovn-northd lock lost. This ovn-northd instance is now on standby."),
-  ],
-  [
-    "northd-reconnects",
-    times(3, ACTIVE, "reconnect|ERR|tcp:192.0.2.1:6642: no response to inactivity probe after 5 seconds"),
-  ],
-  ["northd-cut-off", [ACTIVE, "ovsdb_cs|INFO|tcp:192.0.2.1:6641: server does not have OVN_Southbound database"]],
-  [
-    "northd-commit-fails",
-    times(
-      3,
-      'ovsdb_idl|WARN|transaction error: {"error":"constraint violation"}',
-      "ovn_northd|INFO|OVNSB commit failed",
-    ),
-  ],
-])("the log of ovn-northd shows %s", (code, lines) => {
-  expect(explainPaste(leader + logOf(...lines))).toMatchObject({ health: "warning", logs: [{ notices: [{ code }] }] });
-  expect(explainPaste(logOf(...lines.slice(0, 1))).logs[0]?.notices).toEqual([]);
 });
