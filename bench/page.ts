@@ -71,6 +71,10 @@ export async function run(): Promise<Row[]> {
       await until(browser, 'document.querySelector("#app[data-busy=false] #verdict") !== null');
     };
     await browser.call("Page.enable");
+    // Otherwise the page plays by itself.
+    await browser.call("Emulation.setEmulatedMedia", {
+      features: [{ name: "prefers-reduced-motion", value: "reduce" }],
+    });
     const { identifier } = await browser.call("Page.addScriptToEvaluateOnNewDocument", { source: WATCH_WORKERS });
     await open(simulatorPage());
     const time = await verdictRow(browser);

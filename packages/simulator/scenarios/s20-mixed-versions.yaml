@@ -1,7 +1,9 @@
 version: 1
 name: s20-mixed-versions
 title: A rolling upgrade from 3.1.0 to 3.7.1 with fail-overs in between
-reason: Safe. A server that does not know pre-vote drops the request, so elections may take extra rounds while versions mix.
+reason: >-
+  A release before 3.3 rejects the pre-votes of a newer one. If the leader is lost while the old member lags, neither can win:
+  a deadlock. Here each step waits for health. Upgrade the leader last, after all members have caught up.
 cluster: { members: 3, timer: 1s, profile: "3.1.0" }
 schedule:
   - { when: healthy, after: 5s, upgrade: m3, profile: "3.7.1", down: 3s }

@@ -77,6 +77,9 @@ test("a wait is enough only if no longer one is worse", () => {
   expect(rows(["safe", "outage", "brief"])).toBe(3000);
   expect(rows(["safe", "brief", "safe"])).toBe(1000);
   expect(rows(["safe", "safe", "permanent"])).toBeUndefined();
+  const kicked = summarizeMap({ ...question, wipe: true, kick: true, waits: [1000], downsMs: [0] }, [of("safe")]);
+  expect(kicked.enoughMs).toEqual([undefined]);
+  expect(heatMapSvg(kicked)).toContain(">no fixed wait is safe");
 });
 
 test("what was not run says so, and is not taken for safe", () => {
@@ -119,7 +122,7 @@ test("the picture says in each cell what it is, with the command that asks about
   );
   expect(svg).toMatch(/<desc id="map-about">Each down for 3s: from a wait of 20s on nothing is worse/);
   expect(heatMapSvg(wiped)).toMatch(/>FATAL<.*>in every try</);
-  expect(heatMapSvg(wiped)).toContain("No wait of the map is long enough. 4 of 6 cells are fatal");
+  expect(heatMapSvg(wiped)).toMatch(/Wait until each wiped member has joined.*\. 4 of 6 cells are fatal/);
 });
 
 test("the words are the same for a map that came through JSON, as that of the page does", () => {

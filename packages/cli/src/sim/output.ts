@@ -38,7 +38,8 @@ export function printRun(
 ): void {
   const { bold, dim, red, green } = colours(terminal);
   const say = (text: string): void => print(terminal, `${text}\n`);
-  say(`${verdictInColour(terminal, run.verdict.word)}  ${run.verdict.text}`);
+  const { word, text, isJudged } = run.verdict;
+  say(`${isJudged === false ? bold("not judged") : verdictInColour(terminal, word)}  ${text}`);
   say(
     dim(`${run.scenario}, OVS ${run.profile}, seed ${run.seed}: ${duration(run.endUs / 1000)}, ${run.events} events`),
   );

@@ -72,10 +72,8 @@ function printTable(terminal: Terminal, map: HeatMap, smallestMs: readonly (numb
       print(terminal, `${paint[word](word.padEnd(8))} ${MAP_WORDS[word]}\n`);
   print(terminal, `The cells tell only how long writes stop: median–worst of ${seeds} seeds.\n`);
   if (map.wipe ? !map.kick || map.ghosts > 0 : map.ghosts > 0)
-    print(
-      terminal,
-      "The cells leave ghosts, so none is a good plan. The smallest wait is for a plan that kicks them.\n",
-    );
+    print(terminal, "The cells leave ghosts, so none is a good plan. The answer is for a plan that kicks them.\n");
+  if (map.wipe) print(terminal, "The cells assume that a join copies the database in no time.\n");
   const done = cells.reduce((sum, cell) => sum + cell.seeds, 0);
   if (terminal.signal.aborted)
     terminal.out(`interrupted: this is the result of ${done} of ${seeds * cells.length} runs\n`);

@@ -21,7 +21,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .option("--members <n>", "size of the cluster (default: 3)", integer(1, 9))
     .option("--timer <time>", "election timer (default: 1s)", time)
     .option("--how <way>", "kill, terminate, exit or powerloss", "terminate")
-    .addOption(option("--down <times>", "down time of each member; several: a table", list(time), "40s"))
+    .addOption(option("--down <times>", "from stop to caught up; several: a table", list(time), "40s"))
     .addOption(option("--wait <times>", "between stops: times, healthy, joined", list(readWait), "healthy"))
     .option("--wipe", "each member loses its disk and joins again")
     .option("--kick", "with --wipe: the old server ids are removed")

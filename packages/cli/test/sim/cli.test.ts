@@ -1,5 +1,5 @@
 /** `ovnha sim`: what it prints, what it refuses, and how it ends. */
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
@@ -106,6 +106,11 @@ describe("run", () => {
     for (const line of events.trim().split("\n").slice(0, 50)) expect(JSON.parse(line)).toHaveProperty("atUs");
   });
 
+  test("does not call a run without a writer safe", async () => {
+    writeFileSync(file("idle.yaml"), "version: 1\nname: idle\nclients: []\nschedule: [{ at: 1s, stop: m2 }]\n");
+    expect((await sim("run", file("idle.yaml"))).out).toMatch(/^not judged {2}no writer/);
+  });
+
   test("accepts a name in capitals, and says if it ends before the first step", async () => {
     const { code, err } = await sim("run", "S1", "--until", "5s", "--write", file("early.html"));
     expect(code).toBe(0);
@@ -129,13 +134,15 @@ describe("plan", () => {
     const { code, out } = await sim("plan", "m1", "m2", "m3", ...axes, "--wipe", "--write", picture);
     expect(code).toBe(0);
     expect(out).toMatch(/\nm1, m2, m3 of 3 restarted by terminate, disks wiped; election timer 1s, OVS 3.7.1\n/);
-    expect(out).toMatch(/wait \\ down +3s +10s\n2s +FATAL +FATAL\njoined +FATAL +FATAL\nsmallest wait +\d+s +\d+s\n/);
+    expect(out).toMatch(/wait \\ down +3s +10s\n2s +FATAL +FATAL\njoined +FATAL +FATAL\nsmallest wait +- +-\n/);
+    expect(out).toMatch(/^Wait until each wiped member has joined and its old id is kicked: no fixed/);
     expect(readFileSync(picture, "utf8")).toMatch(/^<svg/);
   });
 
   test.each<[what: string, code: number, ...args: string[]]>([
     ["an outage that is longer than acceptable", 1, "--wait", "2s", "--target", "1s"],
     ["a lost quorum", 2, "--wait", "joined", "--wipe"],
+    ["a fixed wait between wiped members", 1, "--wait", "60s", "--wipe", "--kick", "--timer", "5s"],
     ["a leader that hands over", 0, "--how", "exit", "--target", "1s"],
   ])("%s ends with %i", async (_what, code, ...args) => {
     const plan = ["plan", "m1", "m2", "m3", "--down", "6s", "--seeds", "2"];

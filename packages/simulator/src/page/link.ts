@@ -11,7 +11,7 @@ export type Place = { readonly story: Story; readonly atUs: number };
 
 /** Returns the fragment, without `#`. A scenario has its release in it. */
 export function fragmentOf({ story: { choices, scenario, clicks, seed }, atUs }: Place): string {
-  const { members, profile, electionTimerMs, how, downMs, wait, wipe, kick, ghosts = 0 } = choices;
+  const { members, profile, electionTimerMs, how, downMs, wait, wipe, kick, ghosts = 0, silentIds } = choices;
   const planned = {
     members,
     ovs: profile,
@@ -22,6 +22,7 @@ export function fragmentOf({ story: { choices, scenario, clicks, seed }, atUs }:
     wipe: wipe ? "yes" : "no",
     kick: kick ? "yes" : "no",
     ...(ghosts > 0 && { ghosts }),
+    ...(silentIds && { silent: silentIds.join("-") }),
   };
   const done = clicks.map(({ atMs, act, member, other }) => [atMs, act, member, ...(other ? [other] : [])].join("-"));
   const values = {
@@ -39,7 +40,7 @@ function refuse(key: string, value: string, wanted: string): never {
   throw new ScenarioError(`"${key}" is "${value.slice(0, 40)}", and must be ${wanted}`);
 }
 
-const KEYS = "members ovs timer how down wait wipe kick ghosts scenario did seed at".split(" ");
+const KEYS = "members ovs timer how down wait wipe kick ghosts silent scenario did seed at".split(" ");
 
 /** Reads a fragment. Throws `ScenarioError` if it is too large or malformed; `scenarioOf` checks the rest. */
 export function placeOf(fragment: string): Place {
@@ -61,6 +62,9 @@ export function placeOf(fragment: string): Place {
     read(key, "yes or no", (text) => (text === "yes" ? true : text === "no" ? false : undefined)) ?? false;
   const wait = values.get("wait");
   const ghosts = whole("ghosts", 0, MEMBERS_MAX);
+  const silentIds = read("silent", "server ids such as 0996-52b7", (text) =>
+    /^[0-9a-f]{4}(-[0-9a-f]{4}){0,15}$/.test(text) ? text.split("-") : undefined,
+  );
   const choices: Choices = {
     members: whole("members", 1, MEMBERS_MAX) ?? FIRST_CHOICES.members,
     profile: values.get("ovs") ?? FIRST_CHOICES.profile,
@@ -71,6 +75,7 @@ export function placeOf(fragment: string): Place {
     wipe: flag("wipe"),
     kick: flag("kick"),
     ...(ghosts !== undefined && { ghosts }),
+    ...(silentIds && { silentIds }),
   };
   const story: Story = {
     choices,

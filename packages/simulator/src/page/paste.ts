@@ -1,11 +1,15 @@
 /** Pasted `cluster/status` text: what it shows, and a story that begins with such a cluster. */
-import { explainPaste } from "@ovnha/cluster/core";
+import { explainPaste, type Health } from "@ovnha/cluster/core";
 import { liveCluster, spareOf } from "../plan/live.ts";
 import { ScenarioError } from "../scenario/error.ts";
-import type { Story } from "./story.ts";
+import { FIRST_CHOICES, IF_ONLY_DOWN, type Story } from "./story.ts";
 
 export type Explanation = {
+  readonly headline: string;
+  readonly isGood: boolean;
   readonly lines: readonly string[];
+  /** What the text does not tell, and what to paste next. */
+  readonly gaps: readonly string[];
   /** One for each database of which the text says enough. */
   readonly starts: readonly { readonly text: string; readonly story: Story }[];
 };
@@ -13,25 +17,42 @@ export type Explanation = {
 const LINES_MAX = 60;
 const LINE_LENGTH_MAX = 1000;
 
-/** `story` has the choices that a status says nothing about. Throws for a text that is too large. */
-export function explain(text: string, story: Story): Explanation {
-  const { verdict, observation, errors, unknowns, next, statuses } = explainPaste(text);
+const HEADLINES: Readonly<Record<Health, string>> = {
+  ok: "No fault found",
+  warning: "Warning",
+  critical: "Critical",
+  unknown: "Not enough to judge",
+  "not-applicable": "Not a Raft cluster",
+};
+
+export function unexplained(why: string): Explanation {
+  return { headline: "No verdict", isGood: false, lines: [why], gaps: [], starts: [] };
+}
+
+/** Throws for a text that is too large. */
+export function explain(text: string): Explanation {
+  const { health, verdict, observation, errors, unknowns, next, statuses } = explainPaste(text);
   if (statuses.length === 0)
-    return { lines: ["The text has no status. Paste what ovs-appctl prints for cluster/status."], starts: [] };
+    return unexplained("The text has no status. Paste what ovs-appctl prints for cluster/status.");
   const lines: string[] = [];
   const starts: Explanation["starts"][number][] = [];
   for (const { database, health, quorum, findings } of verdict.databases) {
-    lines.push(`${database}: ${health}. ${quorum.needed} of ${quorum.configured} voters are needed.`);
+    // A list that lacks a server would give the numbers of a smaller cluster.
+    const isCut = statuses.every((each) => each.database !== database || each.cut !== undefined);
+    const votes = quorum.configured === 0 ? "" : ` ${quorum.needed} of ${quorum.configured} voters are needed.`;
+    lines.push(`${database}: ${isCut ? "the status is cut short. Paste all of it." : `${health}.${votes}`}`);
     for (const { severity, title, members } of findings)
       lines.push(`${severity}: ${title}${members.length > 0 ? `: ${members.join(", ")}` : ""}`);
+    if (isCut) continue;
     try {
       const live = liveCluster(observation, database);
-      lines.push(`${database}: ${spareOf(live)}`);
-      const { members, ghosts, electionTimerMs } = live;
-      const choices = { ...story.choices, members, ghosts, electionTimerMs };
+      const { members, ghosts, electionTimerMs, withoutStatus } = live;
+      const silentIds = withoutStatus.filter(({ isAlive }) => !isAlive).map(({ id }) => id);
+      lines.push(`${spareOf(live)}.`, ...(ghosts > 0 ? [`Silent: ${silentIds.join(", ")}. ${IF_ONLY_DOWN}`] : []));
+      const choices = { ...FIRST_CHOICES, members, ghosts, electionTimerMs, ...(ghosts > 0 && { silentIds }) };
       starts.push({
         text: `Restart a cluster like ${database}: ${members} running, ${ghosts} silent, timer ${electionTimerMs} ms`,
-        story: { choices, clicks: [], seed: story.seed },
+        story: { choices, clicks: [], seed: 1 },
       });
     } catch (error) {
       if (!(error instanceof ScenarioError)) throw error;
@@ -39,11 +60,15 @@ export function explain(text: string, story: Story): Explanation {
     }
   }
   if (errors.length > 0) lines.push("The text has error messages too. ovnha doctor explains them.");
-  lines.push(
+  const gaps = [
     ...unknowns.map((text) => `Not known: ${text}`),
     ...next.map(({ where, command }) => `Paste next, from ${where}: ${command}`),
-  );
+  ];
+  const about = { headline: HEADLINES[health], isGood: health === "ok" };
+  return { ...about, lines: limited(lines), gaps: limited(gaps), starts: starts.slice(0, LINES_MAX) };
+}
+
+function limited(lines: readonly string[]): string[] {
   const more = lines.length > LINES_MAX ? [`… and ${lines.length - LINES_MAX} more lines.`] : [];
-  const shown = lines.slice(0, LINES_MAX).map((line) => line.slice(0, LINE_LENGTH_MAX));
-  return { lines: [...shown, ...more], starts: starts.slice(0, LINES_MAX) };
+  return [...lines.slice(0, LINES_MAX).map((line) => line.slice(0, LINE_LENGTH_MAX)), ...more];
 }

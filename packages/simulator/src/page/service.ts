@@ -36,7 +36,7 @@ export class Service {
     return { seed, word, longestOutageMs };
   }
 
-  explain(text: string, story: Story): Explanation {
-    return explain(text, story);
+  explain(text: string): Explanation {
+    return explain(text);
   }
 }

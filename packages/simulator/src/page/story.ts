@@ -20,6 +20,8 @@ export type Choices = {
   readonly kick: boolean;
   /** Configured ids that no server has when the plan begins. Default: 0. */
   readonly ghosts?: number | undefined;
+  /** The real ids that the ghosts stand for. A status does not tell whether their servers are gone or only down. */
+  readonly silentIds?: readonly string[] | undefined;
 };
 
 export const FIRST_CHOICES: Choices = {
@@ -32,6 +34,9 @@ export const FIRST_CHOICES: Choices = {
   wipe: false,
   kick: false,
 };
+
+export const IF_ONLY_DOWN =
+  "If a silent server is only down or cut off, bring it back before any restart. Kick it only if it is gone for good.";
 
 /** Returns the restart plan that the choices describe. */
 export function planOf(choices: Choices): RestartPlan {

@@ -26,7 +26,7 @@ textarea{width:100%;font:13px ui-monospace,monospace}input[type=number]{width:7e
 .note{--tone:var(--ok);background:var(--ok-soft);padding:14px 18px;border-radius:10px;margin:0}.note.bad{--tone:var(--no);background:var(--no-soft)}
 .note h2{display:flex;gap:10px;align-items:center;font-size:22px;line-height:1.2;color:var(--tone)}
 .sign{flex:none;width:26px;border-radius:50%;background:var(--tone);color:var(--card);font-size:16px;line-height:26px;text-align:center}
-.stale>#verdict{opacity:.5;transition:opacity .2s .3s}#problem{white-space:pre-line;margin-top:12px}#advice{min-height:112px}#advice p{margin-top:0}
+.stale>#verdict{opacity:.5;transition:opacity .2s .3s}#summary{margin:6px 4px 0;font-weight:600}#explanation .note{margin-top:12px}#problem{white-space:pre-line;margin-top:12px}#advice{min-height:112px}#advice p{margin-top:0}
 nav{margin:0 4px 12px}#about+#verdict+#others{grid-column:1/-1}
 .band{display:grid;grid-auto-flow:column;grid-template:repeat(4,auto)/repeat(50,1fr);gap:2px;max-width:560px;margin-top:8px}.band i{aspect-ratio:1;border-radius:50%;background:var(--plain)}
 .band .safe{background:var(--ok)}.band .brief{background:var(--ok-mid)}.band .outage{background:var(--wait);border-radius:1px}.band :is(.permanent,.violation){background:var(--no);border-radius:1px}
@@ -35,7 +35,7 @@ nav{margin:0 4px 12px}#about+#verdict+#others{grid-column:1/-1}
 #tour p{flex:1 1 420px;margin:0;font-size:17px;min-height:2.9em;align-content:center}#tour .row{margin:0}
 .now{display:flex;gap:0 16px;align-items:center;min-height:60px;margin-bottom:16px;padding:6px 16px;border-radius:10px;background:var(--ok-soft)}.now p{margin:0}.now b{color:var(--ok)}
 .now.bad{background:var(--no-soft)}.now.bad b{color:var(--no)}#clock{flex:none;min-width:5.4em;font-variant-numeric:tabular-nums;font-weight:600}
-@media(max-width:620px){.now{display:block;min-height:122px;padding:8px 12px;font-size:14px}#tour{padding:10px 12px}#tour p{font-size:15px;min-height:5.8em}}
+@media(max-width:620px){body{margin-top:10px}header p{font-size:13px}.now{display:block;min-height:122px;padding:8px 12px;font-size:14px}#tour{padding:10px 12px}#tour p{font-size:15px;min-height:5.8em}}
 
 #votes{display:grid;gap:4px;justify-content:center;margin-bottom:10px;font-size:12px;text-align:center;white-space:nowrap}
 .vote{height:26px;line-height:23px;font-style:normal;border:1.5px solid var(--still);border-radius:6px;color:var(--faint);overflow:hidden}

@@ -31,7 +31,7 @@ export const TOUR: readonly TourStop[] = [
     HASTY,
     5,
     25,
-    "They restart 10 s apart, but each takes 20 s. Two are down at once, so writes stop until one is back.",
+    "They restart 10 s apart, but each takes 20 s. Two are down at once, so writes stop until two run together.",
   ),
   stop(PATIENT, 5, 45, "Wait 21 s, longer than a restart takes. Now only one is down at a time."),
   stop(

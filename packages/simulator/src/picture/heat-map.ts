@@ -3,6 +3,7 @@ import { type HeatMap, type MapCell, timeText, waitText } from "../plan/heat-map
 import type { PlanWord } from "../plan/word.ts";
 import { escaped } from "./escaped.ts";
 import { MAP_STYLE } from "./heat-map-style.ts";
+import { capitalized, needsCondition, NO_FIXED_WAIT, UNTIL_JOINED } from "../plan/rule.ts";
 
 const CELL = { width: 112, height: 54 } as const;
 const LEFT = 132;
@@ -93,7 +94,7 @@ export function heatMapSvg(map: HeatMap): string {
   const { waits, downsMs, cells } = map;
   const width = Math.max(LEFT + downsMs.length * CELL.width + 8, 640);
   const bottom = TOP + waits.length * CELL.height;
-  const height = bottom + BOTTOM;
+  const height = bottom + BOTTOM + (needsCondition(map) ? 20 : 0);
   const middle = LEFT + (downsMs.length * CELL.width) / 2;
   const heads = downsMs.map(
     (downMs, column) =>
@@ -141,6 +142,8 @@ function legend(map: HeatMap, y: number): string {
     return part;
   });
   const line = `<line x1="12" x2="28" y1="${y + 34}" y2="${y + 34}" class="border"/><text x="34" y="${y + 38}" class="key">above this line, the next member stops before the last one is back</text>`;
+  if (needsCondition(map))
+    parts.push(`<text x="12" y="${y + 58}" class="key">no fixed wait is safe: a real join takes longer</text>`);
   return parts.join("") + (map.waits.some((wait) => typeof wait === "number") ? line : "");
 }
 
@@ -149,7 +152,9 @@ export function sentences(map: HeatMap): string[] {
   const { downsMs, cells } = map;
   // The page gets its map as JSON, in which undefined has become null.
   const enoughMs = map.enoughMs.map((ms) => ms ?? undefined);
-  const none = "No wait of the map is long enough.";
+  const none = needsCondition(map)
+    ? `${capitalized(UNTIL_JOINED)}: ${NO_FIXED_WAIT}.`
+    : "No wait of the map is long enough.";
   const said = enoughMs.every((ms) => ms === undefined)
     ? [none]
     : downsMs.map((downMs, column) => {

@@ -6,6 +6,7 @@ import { leastWaitMs } from "./rule.ts";
 import { type PlanWord, planWordOf } from "./word.ts";
 import { type SeedResult, type Sweep, summarize } from "../search/sweep.ts";
 import { completePlan, type CompletePlan, type RestartPlan, type Wait, whatIf } from "./what-if.ts";
+import { needsCondition } from "./rule.ts";
 
 export type MapQuestion = Omit<RestartPlan, "downMs" | "wait" | "outageMs"> & {
   /** Rows: milliseconds between two stops, or a gate (see `RestartPlan`). */
@@ -39,7 +40,7 @@ export type HeatMap = {
   readonly cells: readonly MapCell[];
   /**
    * For each column the smallest wait of the rows, in milliseconds, from which on nothing is worse than a fail-over;
-   * undefined where no row is.
+   * undefined where no row is, and if several disks are wiped.
    */
   readonly enoughMs: readonly (number | undefined)[];
   readonly members: number;
@@ -113,7 +114,9 @@ export function summarizeMap(question: MapQuestion, results: readonly (readonly 
   );
   const { seeds } = question;
   const { members, electionTimerMs, order, how, wipe, kick, profile, ghosts } = completePlan(question);
-  const enoughMs = downsMs.map((_, column) => enough(waits, (row) => cells[row * downsMs.length + column]));
+  const enoughMs = downsMs.map((_, column) =>
+    needsCondition({ wipe, order }) ? undefined : enough(waits, (row) => cells[row * downsMs.length + column]),
+  );
   const about = { members, electionTimerMs, order, how, wipe, kick, ghosts, profile, seeds };
   return { waits, downsMs, cells, enoughMs, ...about };
 }

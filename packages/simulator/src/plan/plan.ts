@@ -10,12 +10,15 @@ import {
   endsAsTolerant,
   INTERRUPTED,
   leastWaitMs,
+  needsCondition,
+  NO_FIXED_WAIT,
   type RuleQuestion,
   ruleText,
   SEEDS,
   smallestWait,
   spareAtFirst,
   targetOf,
+  UNTIL_JOINED,
   waitAnswer,
 } from "./rule.ts";
 import { runUntilSettled, type Settled } from "./settle.ts";
@@ -66,7 +69,7 @@ export type RestartAdvice = {
   readonly why: string;
   /**
    * The smallest fixed wait between two stops, in milliseconds, that kept the rule with every seed. Undefined if none did,
-   * if the plan restarts one member, or without `findsWait`.
+   * if the plan restarts one member or wipes disks, or without `findsWait`.
    */
   readonly smallestWaitMs: number | undefined;
   /** The plan to follow: the one in question if it meets the target, else the smallest change that does. */
@@ -148,8 +151,13 @@ function overlaps({ downMs }: Plan, { wait, order }: Base): boolean {
   return order.length > 1 && typeof wait === "number" && wait < leastWaitMs(downMs);
 }
 
+function guessesJoin(base: Base): boolean {
+  return needsCondition(base) && typeof base.wait === "number";
+}
+
 function keepsRule(question: Plan, tried: PlanVariant): boolean {
   const { word, outageMs, end } = tried;
+  if (guessesJoin(tried)) return false;
   if (word === "fatal" || word === "blocked" || end === undefined || overlaps(question, tried)) return false;
   return outageMs.max <= targetOf(question) && endsAsTolerant(question, end);
 }
@@ -162,12 +170,14 @@ function answerOf(question: Plan, found: Pick<RestartAdvice, "meetsTarget" | "sm
     const answer = waitAnswer(question, [{ waitMs: smallestWaitMs, downMs: question.downMs }]);
     return meetsTarget ? capitalized(answer) : `Do not follow this plan; ${answer}`;
   }
-  if (meetsTarget) return `Follow this plan: ${rule}.`;
+  if (meetsTarget) return `Follow this plan${needsCondition(question) ? `, and ${UNTIL_JOINED}` : ""}: ${rule}.`;
   if (instead === undefined) return `Do not follow this plan: no plan that was tried ensures that ${rule}.`;
+  const joins = needsCondition(instead);
+  const gate = joins ? UNTIL_JOINED : "wait for a healthy cluster before each restart";
   const changes = [
     instead.kickGhosts && "kick the ids that no server has",
-    instead.wait !== question.wait && instead.order.length > 1 && "wait for a healthy cluster before each restart",
-    instead.kick && !question.kick && "kick the old id of each wiped member",
+    (joins || (instead.wait !== question.wait && instead.order.length > 1)) && gate,
+    !joins && instead.kick && !question.kick && "kick the old id of each wiped member",
     instead.how !== question.how && "stop each server with a graceful exit",
     instead.order[0] !== question.order[0] && "restart in another order",
     instead.wipe !== question.wipe && "keep the disks",
@@ -276,6 +286,7 @@ function whyOf(
       ? `the old id of a wiped server stays configured, counts for the majority and never votes; ${spare}`
       : `not every server is back at the end; ${spare}`;
   }
+  if (guessesJoin(asked)) return `${NO_FIXED_WAIT}; a stop before its end can lose the quorum for good`;
   if (overlaps(question, asked))
     return asked.outageMs.max > targetOf(question)
       ? "the next server stops before the last one is back, so that fewer than a majority run"

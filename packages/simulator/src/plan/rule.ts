@@ -29,6 +29,14 @@ export function leastWaitMs(downMs: number): number {
   return downMs + 1000;
 }
 
+/** A wiped member copies the whole database. The simulator is not told how long that takes, so it can vouch for no time. */
+export function needsCondition({ wipe, order }: Pick<CompletePlan, "wipe" | "order">): boolean {
+  return wipe && order.length > 1;
+}
+
+export const UNTIL_JOINED = "wait until each wiped member has joined and its old id is kicked";
+export const NO_FIXED_WAIT = "no fixed wait is safe, because a join takes as long as copying the database";
+
 /** A new ghost counts even if as many members may fail as before, because the next one will take a vote. */
 export function endsAsTolerant(plan: CompletePlan, end: Pick<Settled, "spare" | "ghosts">): boolean {
   return end.spare >= spareAtFirst(plan) && end.ghosts <= plan.ghosts;
@@ -45,14 +53,14 @@ export function capitalized(text: string): string {
 }
 
 /**
- * Finds the smallest time from one stop to the next, in whole seconds, with which every seed keeps the rule, if all old ids
+ * Finds the smallest time from one stop to the next, in whole seconds, with which every seed keeps the rule, if all ghosts
  * are kicked. Four times as many seeds that the search has not seen confirm it. Undefined if there is none, if the plan
- * restarts one member, or if the search is interrupted.
+ * restarts one member or wipes disks, or if the search is interrupted.
  */
 export async function smallestWait(question: RuleQuestion): Promise<number | undefined> {
   const given = completePlan(question);
-  if (given.order.length < 2) return undefined;
-  const plan = { ...given, kick: given.wipe, kickGhosts: given.ghosts > 0 };
+  if (given.order.length < 2 || needsCondition(given)) return undefined;
+  const plan = { ...given, kickGhosts: given.ghosts > 0 };
   const { seeds = SEEDS, signal } = question;
   const targetMs = targetOf(question);
   const keepsRule = async (seconds: number, from = 1, count = seeds): Promise<boolean> => {
@@ -102,13 +110,14 @@ export async function smallestWaits(question: RuleQuestion, downsMs: readonly nu
   });
   if (waits.length > 0) return { answer: capitalized(waitAnswer(question, waits)), smallestWaitsMs };
   if (plan.order.length < 2) return { answer: "One restart needs no wait.", smallestWaitsMs };
+  if (needsCondition(plan)) return { answer: `${capitalized(UNTIL_JOINED)}: ${NO_FIXED_WAIT}.`, smallestWaitsMs };
   if (question.signal?.aborted === true) return { answer: INTERRUPTED, smallestWaitsMs };
   return { answer: `No fixed wait ensures that ${ruleText(question)}.`, smallestWaitsMs };
 }
 
 export const INTERRUPTED = "The search was interrupted before it had an answer.";
 
-/** The waits, the kicks that `smallestWait` assumes, and the rule, as a sentence that begins in lower case. */
+/** The waits, the kicks that `smallestWait` assumes, the rule, and what the down time must include. It begins in lower case. */
 export function waitAnswer(
   question: RuleQuestion,
   waits: readonly { readonly waitMs: number; readonly downMs: number }[],
@@ -117,8 +126,7 @@ export function waitAnswer(
     ({ waitMs, downMs }, i) =>
       `${secondsText(waitMs)} ${i === 0 ? "from stop to stop if each member" : "if it"} is down for ${secondsText(downMs)}`,
   );
-  const { ghosts, wipe } = completePlan(question);
+  const { ghosts } = completePlan(question);
   const before = ghosts > 0 ? "kick the ids that no server has, and " : "";
-  const after = wipe ? ", and kick the old id of each wiped member" : "";
-  return `${before}wait at least ${cases.join(", or ")}${after}: then ${ruleText(question)}.`;
+  return `${before}wait at least ${cases.join(", or ")}: then ${ruleText(question)}. The down time must include loading the database and catching up.`;
 }

@@ -215,6 +215,11 @@ function textOf(group: Group, view: View & Pick<Cause, "leader">): string {
     const its = viewOf(group, stale);
     return `${votes}, but the leader ${lastLeader} reaches only ${its.reachable}: ${listed(reasonsOf(its))}`;
   }
+  const present = voters.filter(({ state }) => state === "reachable").map(({ member }) => member);
+  const newer = present.filter((member) => states.get(member)?.preVote === true);
+  const older = present.filter((member) => !newer.includes(member));
+  if (newer.length > 0 && newer.length < needed)
+    return `${votes}, but a release before 3.3 (${listed(older)}) rejects the pre-votes of ${listed(newer)}: a deadlock if its own log is too short to win`;
   if (lost === undefined) return `${votes}, but they have not elected a leader`;
   return `${votes}, but they have not replaced the leader yet: ${lost}`;
 }

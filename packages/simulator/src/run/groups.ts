@@ -157,6 +157,7 @@ function verdictOf(
   const { word } = worst.verdict;
   if (word === "permanent" || word === "violation" || worst.leader === undefined)
     return { word, text: `${tag}: ${worst.verdict.text}`, recovery };
+  if (worst.verdict.isJudged === false) return { ...worst.verdict, recovery };
   if (longestUs === 0) return { word: "safe", text: "writes were never interrupted, in any group", recovery };
   const timerMs = Math.max(...scenario.groups.map((group) => scenarioOf(scenario, group).cluster.electionTimerMs));
   const isBrief = longestUs / 1000 <= 2 * (timerMs + 1000);

@@ -41,6 +41,8 @@ export type TraceEvent = { readonly atUs: number } & (
       readonly voters: readonly string[];
       /** The members that its messages do not reach. */
       readonly cutTo: readonly string[];
+      /** Whether its release knows pre-votes; undefined while it is down. */
+      readonly preVote?: boolean | undefined;
     }
   /** A writer has connected to a member, or has left it. */
   | { readonly type: "writer"; readonly client: string; readonly member: string; readonly up: boolean }
@@ -171,6 +173,8 @@ export type Run = {
     readonly text: string;
     /** What an operator has to do for the cluster to recover. */
     readonly recovery: string;
+    /** False if the scenario has no writer. `safe` then means only that a member leads at the end. */
+    readonly isJudged?: boolean | undefined;
   };
   readonly quorum: {
     readonly configured: number;

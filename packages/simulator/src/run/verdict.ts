@@ -77,15 +77,21 @@ function wordOf(world: World, facts: Facts): Run["verdict"] {
   if (lead === undefined && returning < needed)
     return {
       word: "permanent",
-      text: `no leader, and none can come: ${needed} of ${configured.length} configured servers are needed, ${returning} have a disk to return with`,
+      text: `no leader, and none can come: ${needed} of ${configured.length} configured servers are needed, ${returning} ${returning === 1 ? "has" : "have"} a disk to return with`,
       recovery: `rebuild the cluster from the file of ${bestFile(world)} (ovsdb-tool cluster-to-standalone)`,
     };
   if (lead === undefined)
     return {
       word: "outage",
-      text: `no leader at the end: ${quorum.alive} of ${configured.length} configured servers run, ${needed} are needed`,
+      text: isDeadlocked(world)
+        ? "no leader at the end: mixed releases are in a deadlock"
+        : `no leader at the end: ${quorum.alive} of ${configured.length} configured servers run, ${needed} are needed`,
       recovery: recoveryOf(world, lead),
     };
+  if (world.clients.outages.length === 0 && world.scenario.clients.every(({ kind }) => kind !== "writer")) {
+    const text = "no writer has tried the cluster; add one to clients";
+    return { word: "safe", text, recovery: recoveryOf(world, lead), isJudged: false };
+  }
   if (world.clients.outages.length === 0)
     return { word: "safe", text: "writes were never interrupted", recovery: "none needed" };
   const isBrief = longestMs <= 2 * (electionTimerMs + 1000);
@@ -103,6 +109,7 @@ function recoveryOf(world: World, lead: Host<Server> | undefined): string {
     return `${refused.map(({ name, refusal }) => `${name} does not start (${refusal})`).join("; ")}: kick its server id, and let it join again`;
   if (lead === undefined) {
     if (down.length > 0) return `start ${down.map(({ name }) => name).join(", ")}`;
+    if (isDeadlocked(world)) return "upgrade the members that run a release before 3.3";
     const leaving = world.hosts.filter(({ server }) => server !== undefined && !mayCampaign(server.node));
     return leaving.length === 0 || canElect(world)
       ? "wait: enough servers are running"
@@ -119,15 +126,21 @@ function mayCampaign(node: RaftNode): boolean {
   return !node.leaving || node.profile.leavingMayElect;
 }
 
-/** Whether a member that may start an election has a log that is new enough for a majority. */
-function canElect(world: World): boolean {
+/** Only members that ask for pre-votes could win, and they need the vote of a release that rejects those. */
+function isDeadlocked(world: World): boolean {
+  return canElect(world) && !canElect(world, (node, voter) => voter.profile.preVote || !node.profile.preVote);
+}
+
+/** Whether a member that may start an election has a log that is new enough for a majority of those that answer it. */
+function canElect(world: World, answers = (_node: RaftNode, _voter: RaftNode): boolean => true): boolean {
   const nodes = world.hosts.flatMap(({ server }) => (server === undefined || server.node.failed ? [] : [server.node]));
   const isNewEnough = (node: RaftNode, voter: RaftNode): boolean => {
     const [ours, theirs] = [node, voter].map((each) => termAt(each, logEnd(each) - 1));
     return ours === theirs ? logEnd(node) >= logEnd(voter) : (ours ?? 0) > (theirs ?? 0);
   };
   return nodes.some((node) => {
-    const votes = nodes.filter((voter) => voter.sid in node.configuration && isNewEnough(node, voter)).length;
+    const voters = nodes.filter((voter) => voter.sid in node.configuration && answers(node, voter));
+    const votes = voters.filter((voter) => isNewEnough(node, voter)).length;
     return node.isMember && mayCampaign(node) && votes >= majority(Object.keys(node.configuration).length);
   });
 }

@@ -11,7 +11,7 @@ export const swizzle: Verb<"swizzle", { readonly everyMs: number }> = {
   about: "cuts random members off one by one, and heals them in another order",
   only: "all",
   keys: { everyMs: keyed("every", duration) },
-  says: () => "are cut off one by one",
+  says: () => "is cut off in turn",
   simulate: {
     world: (world, { everyMs }, { tell }) => {
       const shuffled = (): Host<Server>[] => {
@@ -24,7 +24,7 @@ export const swizzle: Verb<"swizzle", { readonly everyMs: number }> = {
       };
       const chosen = shuffled().slice(0, 1 + world.targets.below(world.hosts.length));
       const healed = shuffled().filter((host) => chosen.includes(host));
-      tell("are cut off one by one", chosen);
+      tell("is cut off in turn", chosen);
       const ends = new Map<Host<Server>, () => void>();
       chosen.forEach((host, i) => void world.later(i * everyMs, () => ends.set(host, cutOff(world, host))));
       healed.forEach(

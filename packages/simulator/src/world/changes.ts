@@ -36,7 +36,8 @@ export class Changes {
       if (isSame(this.#told[index], now)) continue;
       this.#told[index] = now;
       const voters = Object.keys(configuration ?? {});
-      trace.add({ type: "state", member: name, sid, process: state, voters, cutTo });
+      const preVote = server?.node.profile.preVote;
+      trace.add({ type: "state", member: name, sid, process: state, voters, cutTo, preVote });
     }
   }
 }

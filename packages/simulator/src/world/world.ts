@@ -286,7 +286,9 @@ export class World {
   }
 
   fault(text: string, members: readonly string[], line: number | undefined): void {
-    this.faults.push({ atUs: this.nowUs, text: members.length === 0 ? text : `${members.join(", ")} ${text}` });
+    const isNamed = members.length > 1 && members.every((member) => text.includes(member));
+    const who = `${members.length > 1 ? "each of " : ""}${members.join(", ")}`;
+    this.faults.push({ atUs: this.nowUs, text: members.length === 0 || isNamed ? text : `${who} ${text}` });
     this.trace.hash.add(this.nowUs & 0x7fffffff, members.length);
     this.trace.add({ type: "fault", text, members, line });
   }

@@ -120,7 +120,10 @@ describe.skipIf(!hasBrowser())("the page in Chromium", () => {
     };
     await paste(JSON.stringify(STATUS_WITH_GHOST.replaceAll("10.0.0.2", "<img/src=x>")), "<img/src=x>");
     await paste(JSON.stringify(STATUS_WITH_GHOST), "10.0.0.2");
+    expect(await tab.texts("#explanation > .note.bad:first-child h2")).toHaveLength(1);
+    await tab.choose("#choice-wipe", "true");
     await tab.click("#from-paste-0");
+    expect(await tab.text("#verdict")).toContain("This run takes cccc for lost");
     expect(await tab.text("#hash")).toBe(
       simulate(whatIf({ ...FIRST_CHOICES, ghosts: 1, electionTimerMs: 5000 })).traceHash,
     );

@@ -44,11 +44,18 @@ export class Tab {
     await this.visit(`${pathToFileURL(path).href}${fragment && "#"}${fragment}`, width);
   }
 
+  /** Opens the page at rest, as for a reader who prefers reduced motion. */
   async visit(url: string, width = 1280): Promise<void> {
+    await this.#prefer("reduce");
     // An address that differs only in its fragment would load nothing.
     await this.browser.open("about:blank", width);
     await this.browser.open(url, width);
     await this.idle();
+    await this.#prefer("no-preference");
+  }
+
+  async #prefer(value: string): Promise<void> {
+    await this.browser.call("Emulation.setEmulatedMedia", { features: [{ name: "prefers-reduced-motion", value }] });
   }
 
   /** Changes the fragment of the open page, as a reader who edits the address. */

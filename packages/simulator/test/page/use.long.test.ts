@@ -23,6 +23,22 @@ describe.skipIf(!hasBrowser())("the page in Chromium", () => {
 
   const seconds = async (): Promise<number> => Number.parseFloat(await tab.text("#clock"));
 
+  test.each([400, 1280])(
+    "at %i px, it opens with the cluster in view, and plays unless motion is reduced",
+    async (width) => {
+      await tab.open("", {}, width);
+      expect(await tab.text("#play")).toContain("Play");
+      await tab.browser.open(await tab.read("location.href"), width);
+      await tab.until('parseFloat(document.getElementById("clock")?.textContent) > 0');
+      const first = await seconds();
+      await tab.until(`parseFloat(document.getElementById("clock").textContent) > ${first}`);
+      const inView = `[...document.querySelectorAll(".ring .member")].map((each) => each.getBoundingClientRect())
+      .filter(({ top, bottom }) => top >= 0 && bottom <= innerHeight).length`;
+      expect(await tab.read(inView)).toBe(3);
+      expect(await tab.read("location.hash")).toBe("");
+    },
+  );
+
   test("the tour plays to each of its moments, and can be taken with one key", async () => {
     await tab.open();
     expect(await tab.text("h1")).toBe("Three masters: what if I restart them like this?");
@@ -159,7 +175,8 @@ describe.skipIf(!hasBrowser())("the page in Chromium", () => {
       expect([await count(".vote.reachable"), await count(".ring .ghost")]).toEqual([reachable, ghosts]);
       expect(await tab.text("#votes b")).toContain(`needs ${needed} of`);
       expect(await tab.text("#now")).toContain(moment.cause.text);
-      expect((await tab.text("#now b")) === "Writes are stopped.").toBe(areWritesStopped);
+      const stopped = moment.cause.leader === undefined ? "Writes are stopped." : "A client waits.";
+      expect((await tab.text("#now b")) === stopped).toBe(areWritesStopped);
     }
   });
 

@@ -4,10 +4,11 @@ import { findScenario, ScenarioError, simulate } from "../../src/index.ts";
 import { fragmentOf, LINK_MAX, placeOf } from "../../src/page/link.ts";
 import { explain } from "../../src/page/paste.ts";
 import { Player } from "../../src/page/player.ts";
+import { Service } from "../../src/page/service.ts";
 import { calmStory, FIRST_CHOICES, scenarioOf, type Story, withClick } from "../../src/page/story.ts";
 import { TOUR } from "../../src/page/tour.ts";
 import { writeScenario } from "../../src/scenario/file.ts";
-import { STATUS_WITH_GHOST } from "./samples.ts";
+import { STATUS_ONE_DOWN, STATUS_WITH_GHOST } from "./samples.ts";
 import { expectedAt, randomMoments, randomStory } from "./trace-twin.ts";
 
 const FIRST: Story = { choices: FIRST_CHOICES, clicks: [], seed: 1 };
@@ -84,6 +85,14 @@ test("a plan that leaves a ghost is not called good", () => {
   });
 });
 
+test("a fixed wait between wiped members is not called good, and none is offered", async () => {
+  const { story } = placeOf("wipe=yes&kick=yes&down=2s&wait=60s");
+  expect(new Player(story).overview.answer).toMatchObject({ word: "brief", isGood: false });
+  expect(playerOf("wipe=yes&kick=yes&down=2s&wait=healthy").overview.answer.isGood).toBe(true);
+  const { text, waitMs } = await new Service().advise(story.choices);
+  expect({ text, waitMs }).toEqual({ text: expect.stringMatching(/^Wait until \D+$/), waitMs: undefined });
+});
+
 test("a scenario with two databases is shown, and its plan can be cleared", () => {
   const story = { ...FIRST, scenario: writeScenario(findScenario("s21")) };
   const player = new Player(story);
@@ -121,7 +130,10 @@ describe("the tour", () => {
 describe("a link", () => {
   test("gives back the story and the moment", () => {
     const prepared = { ...FIRST, scenario: writeScenario(findScenario("s5")), seed: 9 };
-    const haunted = { ...FIRST, choices: { ...FIRST_CHOICES, ghosts: 1, wait: "healthy" as const } };
+    const haunted = {
+      ...FIRST,
+      choices: { ...FIRST_CHOICES, ghosts: 1, silentIds: ["0996"], wait: "healthy" as const },
+    };
     for (const story of [randomStory(1), randomStory(2), prepared, haunted])
       for (const atUs of [0, 1, 10e6, 100e6, 12_345_678])
         expect(placeOf(fragmentOf({ story, atUs }))).toEqual({ story, atUs });
@@ -132,6 +144,7 @@ describe("a link", () => {
     ["colour=red", '"colour" is not one of'],
     ["members=17", "a whole number from 1 to 16"],
     ["members=16&ghosts=1", "at most 16"],
+    ["silent=m3", "server ids such as"],
     ["seed=-1", "a whole number"],
     ["at=1e99", "must be seconds"],
     ["wait=soon", "a time such as 20s"],
@@ -151,9 +164,32 @@ describe("a link", () => {
 });
 
 test("a pasted status is explained, and becomes choices", () => {
-  const { lines, starts } = explain(STATUS_WITH_GHOST, FIRST);
+  const { lines, starts } = explain(STATUS_WITH_GHOST);
   expect(lines[0]).toContain("3 of 4 voters are needed");
   expect(starts).toMatchObject([{ story: { choices: { members: 3, ghosts: 1, electionTimerMs: 5000 } } }]);
-  expect(explain("hello", FIRST)).toMatchObject({ lines: [expect.stringContaining("no status")], starts: [] });
-  expect(() => explain("x".repeat(9_000_000), FIRST)).toThrow("more than 8388608 characters");
+  expect(explain("hello")).toMatchObject({ lines: [expect.stringContaining("no status")], starts: [] });
+  expect(() => explain("x".repeat(9_000_000))).toThrow("more than 8388608 characters");
+});
+
+test("a silent server keeps its real id, and may be only down", () => {
+  const { headline, isGood, lines, starts } = explain(STATUS_ONE_DOWN);
+  expect({ headline, isGood }).toEqual({ headline: "Warning", isGood: false });
+  expect(lines).toContainEqual(expect.stringMatching(/^Silent: 0996\. If a silent server is only down/));
+  const story = starts[0]?.story as Story;
+  expect(story.choices).toEqual({
+    ...FIRST_CHOICES,
+    members: 2,
+    ghosts: 1,
+    electionTimerMs: 2000,
+    silentIds: ["0996"],
+  });
+  const { answer } = new Player(story).overview;
+  expect(answer.lines[0]).toMatch(/^This run takes 0996 for lost.* bring it back/);
+  expect(answer.lines.at(-1)).toContain("kick 0996:");
+});
+
+test("a status without its last line is called cut short, and is not simulated", () => {
+  const { lines, starts, isGood } = explain(STATUS_WITH_GHOST.replace(/.*\n$/, ""));
+  expect({ starts, isGood }).toEqual({ starts: [], isGood: false });
+  expect(lines[0]).toContain("cut short");
 });

@@ -62,6 +62,13 @@ describe("planWait", () => {
     expect(found.steps[0]?.ovnha).toEqual(["ovnha replace m3 --accept still-alive"]);
   });
 
+  test.each([7000, 600_000])("names and approves no fixed wait between wiped members: %i ms", async (wait) => {
+    const found = await planWait({ wipe: true, kick: true, down: "6s", wait, timer: "5s", profile: "3.5.0", seeds: 2 });
+    expect(found).toMatchObject({ meetsTarget: false, smallestWaitMs: undefined, instead: { wait: "healthy" } });
+    expect(found.answer).toMatch(/^Do not follow this plan; wait until each wiped member has joined and its old id is/);
+    expect(found.why).toContain("no fixed wait is safe");
+  });
+
   test("is refused with words", async () => {
     await expect(planWait({ ...MASTERS, order: [] })).rejects.toThrow("restarts no member");
     await expect(planWait({ ...MASTERS, order: ["m9"] })).rejects.toThrow(ScenarioError);

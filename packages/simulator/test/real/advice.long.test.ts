@@ -1,6 +1,6 @@
 /**
  * Each number that the simulator recommends is tried at its limit, on real servers with 30 MB of data: the election timer
- * for a job or a stall, and the wait between two restarts. Only restarts that keep the disks are tried.
+ * for a job or a stall, and the wait between two restarts. For wiped members it recommends no number.
  */
 import { statSync } from "node:fs";
 import { type OvsdbCluster, rawCall, type RawJson, realOvs, startCluster, waitFor } from "@ovnha/testkit";

@@ -73,6 +73,9 @@ test.skipIf(realOvs() === "skip" || !hasBrowser())("five clicked stories end as 
   const told: { name: string; word: unknown; file: string }[] = [];
   {
     await using browser = await startBrowser();
+    await browser.call("Emulation.setEmulatedMedia", {
+      features: [{ name: "prefers-reduced-motion", value: "reduce" }],
+    });
     await browser.call("Page.setDownloadBehavior", { behavior: "allow", downloadPath: folder });
     for (const [name, story] of Object.entries(STORIES)) told.push({ name, ...(await click(browser, name, story)) });
   }

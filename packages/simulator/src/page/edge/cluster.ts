@@ -62,7 +62,8 @@ function tourView(session: Session, stop: number): VNode {
 
 function nowView(session: Session, { cause, areWritesStopped, atUs }: Moment): VNode {
   const isBad = areWritesStopped || cause.leader === undefined;
-  const state = areWritesStopped ? "Writes are stopped." : isBad ? "Nothing can be written." : "Writes go through.";
+  const stopped = cause.leader === undefined ? "Writes are stopped." : "A client waits.";
+  const state = areWritesStopped ? stopped : isBad ? "Nothing can be written." : "Writes go through.";
   return h(
     "div",
     { class: isBad ? "now bad" : "now" },

@@ -33,10 +33,13 @@ const WORDS = {
   "Trace hash": "A checksum of all events of a run. Two runs with the same hash are the same.",
 };
 
+const toQuestion = (): void => document.getElementById("question")?.scrollIntoView();
+
 export function page(session: Session): VNode {
   const { story, shown, problem, opening } = session;
-  const { members } = story.choices;
-  const question = `${COUNTS[members] ?? `${members} masters`}: what if I restart ${members === 1 ? "it" : "them"} like this?`;
+  const { members, ghosts = 0 } = story.choices;
+  const silent = ghosts === 0 ? "" : ` and ${ghosts} silent`;
+  const question = `${COUNTS[members] ?? `${members} masters`}${silent}: what if I restart ${members === 1 ? "it" : "them"} like this?`;
   const beginTour = (): void => {
     session.tour(0);
     document.getElementById("cluster")?.scrollIntoView();
@@ -56,10 +59,17 @@ export function page(session: Session): VNode {
       ),
       button("tour-begin", "Take the one-minute tour", beginTour, undefined, { class: "main" }),
     ),
+    shown &&
+      h(
+        "p",
+        { id: "summary" },
+        `Verdict: ${shown.overview.answer.headline}. `,
+        button("why", "Why, and what to change", toQuestion, undefined, { class: "link" }),
+      ),
     h("div", { role: "alert" }, problem !== "" && h("p", { id: "problem", class: "note bad" }, problem)),
     opening.map && mapView(session, opening.map),
-    questionView(session),
     shown && clusterView(session, shown),
+    questionView(session),
     shown && shareView(session, shown),
     pasteView(session),
     helpView(session),
@@ -105,13 +115,13 @@ function shareView(session: Session, { story, overview }: Shown): VNode {
 }
 
 function pasteView(session: Session): VNode {
-  const { lines = [], starts = [] } = session.explanation ?? {};
+  const { headline, isGood, lines = [], gaps = [], starts = [] } = session.explanation ?? {};
   const explain = (): void => void session.explain((document.getElementById("pasted") as HTMLTextAreaElement).value);
   const command = h("code", null, "ovs-appctl -t /var/run/ovn/ovnnb_db.ctl cluster/status OVN_Northbound");
   const startButtons = starts.map(({ text, story }, i) =>
     button(`from-paste-${i}`, text, () => {
       session.show(story);
-      scrollTo(0, 0);
+      toQuestion();
     }),
   );
   return h(
@@ -128,8 +138,15 @@ function pasteView(session: Session): VNode {
     h(
       "div",
       { id: "explanation", role: "status" },
-      lines.map((line) => h("p", null, line)),
+      headline &&
+        h(
+          "div",
+          { class: isGood ? "note" : "note bad" },
+          h("h2", null, headline),
+          lines.map((line) => h("p", null, line)),
+        ),
       h("div", { class: "row" }, startButtons),
+      gaps.map((line) => h("p", { class: "faint" }, line)),
     ),
   );
 }

@@ -24,7 +24,7 @@ const HOWS: readonly Option<Choices["how"]>[] = [
   ["terminate", "SIGTERM"],
   ["exit", "graceful exit"],
 ];
-const RELEASES = plain(...new Set(["2.13.0", "2.17.0", "3.1.0", "3.3.0", "3.5.0", DEFAULT_VERSION]));
+const RELEASES = plain(...new Set(["2.13.0", "2.17.0", "3.1.0", "3.3.0", "3.5.0", DEFAULT_VERSION, "4.0.0"]));
 
 export function questionView(session: Session): VNode {
   const { shown, story } = session;
@@ -92,7 +92,7 @@ function verdictView(session: Session, { overview, story }: Shown): VNode {
       h(
         "p",
         null,
-        `This includes ${length === 1 ? "your action" : `your ${length} actions`} below. `,
+        `This includes ${length === 1 ? "your action" : `your ${length} actions`} above. `,
         button("forget", "Take back", () => session.show({ ...story, clicks: [] }), undefined, { class: "link" }),
       ),
   );
@@ -100,7 +100,7 @@ function verdictView(session: Session, { overview, story }: Shown): VNode {
 
 function adviceView(session: Session): VNode {
   const { advice } = session.background;
-  const { wait, wipe, kick, ghosts = 0 } = session.story.choices;
+  const { wait, wipe, kick, members, ghosts = 0 } = session.story.choices;
   const waitMs = advice?.waitMs;
   const needsKick = wipe || ghosts > 0;
   const lacksKick = needsKick && !kick;
@@ -118,11 +118,11 @@ function adviceView(session: Session): VNode {
     advice === undefined
       ? h("p", { class: "faint" }, "Searching for the smallest wait that is enough …")
       : h("p", null, h("b", null, warning), h("span", { id: "wait-answer" }, advice.text)),
-    waitMs !== undefined &&
+    (waitMs !== undefined || (wipe && members > 2)) &&
       h(
         "div",
         { class: "row" },
-        offer("enough", `Wait ${timeText(waitMs)}`, waitMs),
+        waitMs !== undefined && offer("enough", `Wait ${timeText(waitMs)}`, waitMs),
         offer("careful", "Wait until healthy", "healthy"),
       ),
   );

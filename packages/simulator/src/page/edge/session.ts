@@ -1,7 +1,7 @@
 /** What the reader has chosen, and the last answers of the workers. */
 import { fragmentOf, LINK_MAX, placeOf } from "../link.ts";
 import type { Moment } from "../moment.ts";
-import type { Explanation } from "../paste.ts";
+import { type Explanation, unexplained } from "../paste.ts";
 import type { Overview } from "../player.ts";
 import {
   type Act,
@@ -26,6 +26,8 @@ const FRAME_MAX_MS = 250;
 const ADDRESS_DELAY_MS = 400;
 /** How long a stop of the tour plays. */
 const GLIDE_MS = 2000;
+
+const prefersStill = (): boolean => matchMedia("(prefers-reduced-motion: reduce)").matches;
 
 /** A story with the values that belong to it. */
 export type Shown = { readonly story: Story; readonly overview: Overview; readonly moment: Moment };
@@ -69,13 +71,15 @@ export class Session {
     this.#reader = new Remote(scriptUrl, ANSWER_MAX_MS);
   }
 
-  /** Goes to the place in an address of the page. */
+  /** Goes to the place in an address of the page. Without a place, the first story plays. */
   openLink(url: string): void {
     const fragment = new URL(url).hash.slice(1);
     clearTimeout(this.#addressTimer);
     try {
-      const { story, atUs } = fragment === "" ? { story: this.#first, atUs: undefined } : placeOf(fragment);
+      const plays = fragment === "" && !prefersStill();
+      const { story, atUs } = fragment === "" ? { story: this.#first, atUs: plays ? 0 : undefined } : placeOf(fragment);
       this.show(story, atUs);
+      if (plays) this.play(true);
     } catch (error) {
       this.problem = `This link cannot be read: ${(error as Error).message}.`;
       void this.#follow();
@@ -111,7 +115,7 @@ export class Session {
       return this.play(false);
     }
     const { story, fromUs, atUs } = stop;
-    const isStill = fromUs === atUs || matchMedia("(prefers-reduced-motion: reduce)").matches;
+    const isStill = fromUs === atUs || prefersStill();
     this.#pause();
     this.#go(story, isStill ? atUs : fromUs, place);
     if (!isStill) this.#run(atUs, () => (atUs - fromUs) / 1000 / GLIDE_MS);
@@ -192,8 +196,8 @@ export class Session {
   async explain(text: string): Promise<void> {
     const turn = ++this.#pastes;
     const explanation = await this.#reader
-      .call("explain", text, this.story)
-      .catch((error: Error) => ({ lines: [`The text cannot be explained: ${error.message}.`], starts: [] }));
+      .call("explain", text)
+      .catch((error: Error) => unexplained(`The text cannot be explained: ${error.message}.`));
     // A text that a later one has replaced is not a failure.
     if (turn === this.#pastes) this.explanation = explanation;
     this.draw();
@@ -245,8 +249,9 @@ export class Session {
     this.isBusy = false;
     this.draw();
     // A link with a problem stays in the address bar, where the reader can correct it. An untouched page keeps its short address.
-    const isUntouched =
-      location.hash === "" && this.story === this.#first && this.atUs === this.shown?.overview.decisiveUs;
+    const { decisiveUs, endUs } = this.shown?.overview ?? {};
+    const isUnmoved = this.isPlaying || this.atUs === decisiveUs || this.atUs === endUs;
+    const isUntouched = location.hash === "" && this.story === this.#first && isUnmoved;
     if (this.problem === "" && !isUntouched)
       this.#addressTimer = setTimeout(() => this.#writeAddress(), ADDRESS_DELAY_MS);
   }

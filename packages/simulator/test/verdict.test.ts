@@ -1,0 +1,36 @@
+/** A verdict says no more than the run has shown. */
+import { expect, test } from "vitest";
+import { outageCauses } from "../src/core.ts";
+import { parseScenario, simulate, timeline } from "../src/index.ts";
+
+const runOf = (text: string): ReturnType<typeof simulate> => simulate(parseScenario(`version: 1\nname: v\n${text}`));
+
+const upgradeTo = (profile: string): string => `cluster: { members: 3, timer: 2s, profile: "3.1.0" }
+schedule:
+  - { at: 2s, upgrade: m3, profile: "${profile}", down: 1s }
+  - { at: 10s, restart: m2, how: terminate, down: 3s }
+  - { at: 13s, stop: m1 }
+run: { for: 1m }`;
+
+test("the deadlock of mixed releases is named", () => {
+  const run = runOf(upgradeTo("3.5.0"));
+  expect(run.verdict).toMatchObject({ word: "outage", text: expect.stringContaining("deadlock") });
+  expect(outageCauses(run).at(-1)?.text).toContain("a release before 3.3 (m2) rejects the pre-votes of m3");
+  const same = runOf(upgradeTo("3.1.0"));
+  expect(same.leader).toBe("m3");
+  expect(JSON.stringify([same.verdict, outageCauses(same)])).not.toContain("deadlock");
+});
+
+test("without a writer, a lost quorum is not judged, and no writes are drawn", () => {
+  const schedule = "schedule: [{ at: 5s, restart: m1, down: 60s }, { at: 5s, restart: m2, down: 60s }]";
+  const run = runOf(`clients: []\n${schedule}\nrun: { for: 2m }`);
+  expect(run.verdict).toMatchObject({ isJudged: false, text: expect.stringContaining("no writer") });
+  expect(timeline(run)).toContain("writes none");
+});
+
+test("verbs agree with the number of members", () => {
+  const wipes = "{ at: 2s, wipe: m1 }, { at: 2s, wipe: m2 }";
+  const { verdict, outages } = runOf(`schedule: [{ at: 1s, stop: all, how: powerloss }]`);
+  expect([verdict.word, outages[0]?.cause]).toEqual(["outage", "each of m1, m2, m3 loses power"]);
+  expect(runOf(`schedule: [{ at: 1s, stop: all }, ${wipes}]`).verdict.text).toContain("1 has a disk");
+});
