@@ -116,9 +116,7 @@ describe("ovnha backup", () => {
     const history = ["file", "history", files[0] as string, "Empty"];
     const told = await run(...history, uuid);
     expect(told.code).toBe(0);
-    expect(told.out).toMatch(
-      /insert .*made by the test\n {4}note: "first"\n.*modify .*\n {4}note: "first" → "second"\n/s,
-    );
+    expect(told.out).toMatch(/insert .*made by the test\n {4}note: first\n.*modify .*\n {4}note: first → second\n/s);
     expect((await run(...history, "00000000-0000-4000-8000-000000000000")).code).toBe(1);
   });
 

@@ -86,7 +86,7 @@ async function cut(
 ): Promise<SourceAt | undefined> {
   const { file, about, place, isBehind } = opened;
   const state = await stateAt(file, { dateMs: atMs, signal });
-  // Before the first dated write, a file has only its schema. Nobody wants that back.
+  // Before the first dated write, a file has only its schema, and a restore from it would erase the network.
   if (state?.dateMs === undefined) return undefined;
   let [later, misdated] = [0, 0];
   for await (const { index, dateMs = Number.POSITIVE_INFINITY } of transactionsOf(file, signal)) {
