@@ -1,6 +1,6 @@
 // node examples.mjs servers|no-servers COMMAND ARGS…: runs the examples in the current folder and in `packages` with this command,
 // such as `node`. Each must print what is listed here, and end with exit code 0 unless it runs until it is stopped.
-import { spawn } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
 import { cpSync, readdirSync } from "node:fs";
 import { createRequire } from "node:module";
 import { basename, join } from "node:path";
@@ -50,6 +50,11 @@ const EXAMPLES = {
   "library-plans-1": { prints: /Restart master3.*^done$/ms, servers: true },
   "library-plans-2": { prints: /^\[\] \[\] \[\] \[\]$/m, servers: true },
   "library-plans-3": { args: ["nb1.db"], prints: /STILL_ALIVE/, servers: true },
+  "library-plans-4": {
+    nbctl: ["lr-add edge", "lr-del edge"],
+    prints: /lr-del edge.*'Logical_Router'.*\[\] \[\]$/ms,
+    servers: true,
+  },
   "backup-1": { prints: /is good/, servers: true },
   "library-backup-1": { prints: /from a follower is good\n\d+ kept, \d+ removed/, servers: true },
   "library-ovsdb-tool-1": { prints: /nightly-OVN_Southbound-.* has schema \d/, servers: true },
@@ -131,7 +136,8 @@ function start(name, args = [], { vitest = false } = {}) {
   return { printed, exited, failed, kill, end };
 }
 
-async function runExample(name, { args, prints, answers, endless, vitest }) {
+async function runExample(name, { nbctl = [], args, prints, answers, endless, vitest }) {
+  for (const words of nbctl) execFileSync("ovn-nbctl", [`--db=${NORTHBOUND}`, "--timeout=60", ...words.split(" ")]);
   const example = start(name, args, { vitest });
   try {
     await example.printed(prints);
