@@ -34,13 +34,12 @@ function countTests(report) {
     ({ status, assertionResults }) => status === "failed" && assertionResults.every((test) => test.status !== "failed"),
   );
   // Only the end of a long output may be kept, so the failures are repeated there.
-  const firstLines = (text = "") => text.split("\n").slice(0, 6).join("\n    ").slice(0, 800);
   const failures = [
-    ...failedFiles.map(({ name, message }) => `${name}\n    ${firstLines(message)}`),
+    ...failedFiles.map(({ name, message }) => `${name}\n    ${excerpt(message)}`),
     ...testResults.flatMap(({ name, assertionResults }) =>
       assertionResults
         .filter(({ status }) => status === "failed")
-        .map(({ fullName, failureMessages }) => `${name}: ${fullName}\n    ${firstLines(failureMessages[0])}`),
+        .map(({ fullName, failureMessages }) => `${name}: ${fullName}\n    ${excerpt(failureMessages[0])}`),
     ),
   ];
   return {
@@ -49,4 +48,11 @@ function countTests(report) {
     failed: numFailedTests + failedFiles.length,
     skipped: numPendingTests + numTodoTests,
   };
+}
+
+/** A lab's message has the complaints at its start, and what led to them at its end. */
+function excerpt(message = "") {
+  const lines = message.split("\n").filter((line) => line.trim() !== "" && !/^\s+at /.test(line));
+  const shown = lines.length <= 12 ? lines : [...lines.slice(0, 5), "…", ...lines.slice(-6)];
+  return shown.map((line) => line.slice(0, 240)).join("\n    ");
 }

@@ -17,6 +17,7 @@ describe.skipIf(!canLab()).concurrent("case", () => {
     test(one.name, async () => {
       await using lab = await startLab({ members: one.members });
       const { worse, short } = await runCase(lab, one);
-      expect({ worse, short }, `${lab.transcript}\nTo repeat it: npm run pairs -- ${one.name}`).toEqual(NO_COMPLAINT);
+      const told = [...worse, ...short, lab.transcript, `To repeat it: npm run pairs -- ${one.name}`];
+      expect({ worse, short }, told.join("\n")).toEqual(NO_COMPLAINT);
     });
 });
