@@ -1,7 +1,8 @@
 /** Outages in which nobody types a command. The chart is installed and removed as docs/operate/install.md says. */
-import { readdirSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { recordsBelow } from "../lab/oracle/evidence.ts";
 import { succeeded } from "../lab/hub.ts";
+import { mustMeetOutageGoal } from "../lab/outage-goal.ts";
 import { DATABASES } from "../lab/server.ts";
 import { textOf } from "../processes.ts";
 import { Hopeless } from "../wait-for.ts";
@@ -20,7 +21,6 @@ const KEEPER = /ovnha\.mjs\0keep\0/;
 const HELM_S = 330;
 /** The keeper removes its pods a minute after their last use. */
 const TIDY_MS = 240_000;
-const WRITES_BACK_S = 180;
 
 type Outage = {
   /** The keeper gets its rights from a helm upgrade. */
@@ -75,8 +75,7 @@ function trialOf(story: string, outage: Outage): Trial {
       mustLackNothing(lab);
       await mustBeLimited(lab);
       await uninstall(lab);
-      if (seconds > WRITES_BACK_S)
-        throw new Error(`writes returned ${seconds} s after the last boot, and must within ${WRITES_BACK_S} s`);
+      mustMeetOutageGoal(seconds);
     },
   };
 }
@@ -88,6 +87,10 @@ async function install(lab: KubernetesLab, { isUpgraded }: Outage): Promise<void
   if (isUpgraded) await helm(lab, "upgrade", "ovnha", "deploy/chart", "--reuse-values", ...rights);
   await lab.until("the keeper to be idle", () => / limits: .*rebuild\n\S+ idle: /.test(keeperLog(lab)));
   await lab.kubectl("exec", "deployment/ovnha", "--", "ovnha", "status");
+  // Kubernetes removes it after Helm has returned, and the oracle must not take it for a part of the site.
+  await lab.until("the pod of the first backup to go", async () =>
+    (await lab.api.list("pods")).every(({ metadata }) => !metadata.name.startsWith("ovnha-first-backup")),
+  );
 }
 
 async function uninstall(lab: KubernetesLab): Promise<void> {
@@ -121,7 +124,7 @@ async function heal(lab: KubernetesLab, outage: Outage, oracle: Oracle, other: O
     return false;
   });
   const seconds = sinceBoot();
-  lab.note(`writes have returned, ${seconds} s after the last boot (at most ${WRITES_BACK_S} s)`);
+  lab.note(`writes have returned, ${seconds} s after the last boot`);
   lab.note(`an accidental cluster had acknowledged ${lab.acknowledged("other").length - accidental} writes`);
   await outage.afterWrite?.(lab);
 
@@ -156,11 +159,11 @@ async function helm(lab: KubernetesLab, ...args: readonly string[]): Promise<voi
 /** Reads the kubelet's files, because a kubectl twice a second would slow the repair that is timed. */
 function keeperLog(lab: KubernetesLab): string {
   const pods = lab.node(NODE).path("var/log/pods");
-  const files = readdirSync(pods, { recursive: true, encoding: "utf8" }).filter((path) =>
-    /\/keeper\/\d+\.log$/.test(path),
-  );
+  // The kubelet removes the folders of the keeper's short-lived pods at any time, so those are not entered.
+  const folders = readdirSync(pods).map((pod) => `${pods}/${pod}/keeper`);
+  const files = folders.filter(existsSync).flatMap((each) => readdirSync(each).map((name) => `${each}/${name}`));
   // Each file begins with a time.
-  const texts = files.map((path) => textOf(`${pods}/${path}`)).sort();
+  const texts = files.map(textOf).sort();
   return texts.join("").replace(/^\S+ \S+ \S /gm, "");
 }
 

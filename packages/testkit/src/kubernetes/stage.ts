@@ -1,5 +1,6 @@
 /** Plays trials one after another. A start is costly, so a lab that a trial has left healthy serves the next one too. */
 import { RECOVER } from "../lab/interruptions.ts";
+import { untimed } from "../lab/outage-goal.ts";
 import { complaintsOf } from "../lab/trials/run-trial.ts";
 import { type KubernetesLab, type KubernetesOptions, startKubernetes } from "./lab.ts";
 import { type Oracle, startOracle } from "./oracle.ts";
@@ -43,7 +44,7 @@ export class Stage implements AsyncDisposable {
   async play(trial: Trial): Promise<string[]> {
     const { lab, oracle } = await this.prepare(trial);
     const wrong = await complaintsOf(trial.act?.(lab, oracle) ?? lab.operator.must(...RECOVER));
-    const complaints = [...wrong, ...(await oracle.judge(wrong.length > 0 ? AFTER_FAILURE_MS : undefined))];
+    const complaints = [...wrong, ...(await oracle.judge(untimed(wrong).length > 0 ? AFTER_FAILURE_MS : undefined))];
     if (complaints.length === 0 && trial.install === undefined) this.#offers = this.#variantsOf(trial).join();
     return complaints;
   }

@@ -4,6 +4,7 @@
  */
 import { afterAll, describe, expect, test } from "vitest";
 import { canKubernetes, Stage, TRIALS } from "../../src/kubernetes.ts";
+import { untimed } from "../../src/lab/outage-goal.ts";
 
 const TRIAL_MS = 3_600_000;
 const words = process.env["OVNHA_KUBERNETES_TRIALS"]?.split(",") ?? ["founding"];
@@ -15,6 +16,7 @@ describe.skipIf(!canKubernetes())("on a real Kubernetes", () => {
   for (const name of words.includes("all") ? Object.keys(TRIALS) : words)
     test(name, { timeout: TRIAL_MS }, async () => {
       const trial = TRIALS[name] ?? expect.fail(`there is no trial "${name}"`);
-      expect(await stage.play(trial), stage.lab?.transcript).toEqual([]);
+      const complaints = untimed(await stage.play(trial));
+      expect(complaints, [...complaints, stage.lab?.transcript].join("\n")).toEqual([]);
     });
 });

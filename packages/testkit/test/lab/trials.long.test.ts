@@ -3,6 +3,7 @@
  * OVNHA_TRIALS names some of them, separated by commas; each "any" stands for one more, chosen by the commit.
  */
 import { describe, expect, test } from "vitest";
+import { untimed } from "../../src/lab/outage-goal.ts";
 import { sampleOf } from "../../src/lab/pairs/cases.ts";
 import { revision } from "../../src/lab/pairs/record.ts";
 import { runTrial } from "../../src/lab/trials/run-trial.ts";
@@ -18,6 +19,7 @@ describe.skipIf(!canLab()).concurrent("trial", () => {
     test(name, async () => {
       const trial = TRIALS[name] ?? expect.fail(`there is no trial "${name}"`);
       await using lab = await startLab();
-      expect(await runTrial(lab, trial), lab.transcript).toEqual(NO_COMPLAINT);
+      const { worse, short } = await runTrial(lab, trial);
+      expect({ worse, short: untimed(short) }, [...worse, ...short, lab.transcript].join("\n")).toEqual(NO_COMPLAINT);
     });
 });

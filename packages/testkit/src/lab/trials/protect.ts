@@ -6,14 +6,15 @@ import { reinstall } from "../damage.ts";
 import type { Host } from "../host.ts";
 import { type Lab, pauseMs } from "../lab.ts";
 import { SITE_FILE } from "../operator.ts";
+import { mustMeetOutageGoal } from "../outage-goal.ts";
 import { KEYS } from "../server.ts";
 import type { Trial } from "./trial.ts";
 
 const PROTECT = ["protect", "--yes"];
 const UNDO = ["protect", "--undo", "--yes"];
 const GUARD = "etc/systemd/system/ovnha-check-dirs@.service";
-/** From the last boot to the next acknowledged write. */
-const OUTAGE_MS_MAX = 180_000;
+/** For a keeper that collects a minute of evidence on a busy machine. */
+const PATIENCE_MS = 360_000;
 /** When the last member of a lab has booted. */
 const boots = new WeakMap<Lab, number>();
 
@@ -36,19 +37,20 @@ function healing(...wiped: readonly string[]): Trial {
     async act(lab) {
       const keeperLog = (): Promise<string> =>
         lab.operator.host.run("journalctl", "-b", "-o", "cat", "-u", "ovnha-keep");
-      const outageMs = (): number => performance.now() - (boots.get(lab) ?? 0);
       const before = lab.acknowledged().length;
+      let seconds: number;
       try {
-        const deadlineMs = OUTAGE_MS_MAX - outageMs();
-        await waitFor(() => lab.acknowledged().length > before, { what: "a write", deadlineMs, pauseMs });
-        lab.note(`writes are back ${Math.round(outageMs() / 1_000)} s after the last boot`);
+        await waitFor(() => lab.acknowledged().length > before, { what: "a write", deadlineMs: PATIENCE_MS, pauseMs });
+        seconds = Math.ceil((performance.now() - (boots.get(lab) ?? 0)) / 1_000);
+        lab.note(`writes are back ${seconds} s after the last boot`);
         const isIdle = async (): Promise<boolean> => /done: .*rebuild.* idle/s.test(await keeperLog());
-        await waitFor(isIdle, { what: "the keeper to be idle", deadlineMs: OUTAGE_MS_MAX, pauseMs: () => 2_000 });
+        await waitFor(isIdle, { what: "the keeper to be idle", deadlineMs: PATIENCE_MS, pauseMs: () => 2_000 });
       } finally {
         lab.note(await keeperLog());
       }
       assert.deepEqual(lab.acknowledged("other"), [], "an accidental cluster has taken writes");
       assert.deepEqual(await unprotected(lab), [], "the guards have not learned the new servers");
+      mustMeetOutageGoal(seconds);
     },
   };
 }

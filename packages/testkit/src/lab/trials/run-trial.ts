@@ -3,6 +3,7 @@ import { RECOVER } from "../interruptions.ts";
 import type { Lab } from "../lab.ts";
 import { type JudgeOptions, startOracle } from "../oracle/oracle.ts";
 import type { Verdict } from "../oracle/verdict.ts";
+import { untimed } from "../outage-goal.ts";
 import { prepare, type Trial } from "./trials.ts";
 
 export async function runTrial(lab: Lab, trial: Trial, options: JudgeOptions = {}): Promise<Verdict> {
@@ -13,7 +14,8 @@ export async function runTrial(lab: Lab, trial: Trial, options: JudgeOptions = {
   await oracle.before();
   const wrong = await complaintsOf(trial.act?.(lab) ?? lab.operator.must(...RECOVER));
   const asked = { losesNoPacket: trial.losesNoPacket, ...options };
-  const { worse, short } = await oracle.judge(trial.demand, wrong.length > 0 ? { ...asked, patienceMs: 0 } : asked);
+  const hasFailed = untimed(wrong).length > 0;
+  const { worse, short } = await oracle.judge(trial.demand, hasFailed ? { ...asked, patienceMs: 0 } : asked);
   return { worse, short: [...wrong, ...short] };
 }
 
