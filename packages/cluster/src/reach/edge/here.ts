@@ -6,7 +6,7 @@ import { unixctl } from "../../control/edge/socket.ts";
 import type { Control } from "../../control/control.ts";
 import { readSyncState } from "../../control/answers.ts";
 import { interconnectOf } from "../../site/interconnect.ts";
-import { KOLLA } from "../../site/layouts/hosts.ts";
+import { DEBIAN, KOLLA } from "../../site/layouts/hosts.ts";
 import { DATABASE_NAMES, type DatabaseKey, type LayoutProfile } from "../../site/profile.ts";
 import { siteOfRemotes } from "../../site/remotes.ts";
 import type { OtherFile } from "../../site/site-file.ts";
@@ -15,6 +15,7 @@ import { resolveSite } from "../../site/resolve.ts";
 import type { Site, SiteMember } from "../../site/site.ts";
 import { onHosts, pathsOf, type RecognizedProfile, recognizeProfile } from "../../site/which-profile.ts";
 import { type KollaHost, kollaHost } from "./kolla.ts";
+import { profileOfUnits } from "./units.ts";
 
 const PROBE_MS = 10_000;
 /** A server that hangs is reported by the observation, so it must not delay that for long. In ms. */
@@ -23,6 +24,7 @@ const SOURCE_MS = 1_000;
 /**
  * Makes a site of the OVN database servers that run on this machine. It finds them by their control sockets.
  * If they are standbys, their active server is a member too.
+ * Unless a unit or a file proves the platform, the site has no commands that stop or start a server.
  * `profiles`: the layouts that are searched. Default: all.
  *
  * @throws ClusterError `INVALID_CONFIG` if there is none.
@@ -37,7 +39,11 @@ export async function siteHere(profiles: readonly LayoutProfile[] = PROFILES): P
   const { profile, serves, others } = found;
   const isServed = (key: "nb" | "sb"): Record<string, never> | false => (serves.includes(key) ? {} : false);
   const member = { name: hostname(), nb: isServed("nb"), sb: isServed("sb"), databases: others };
-  const site = resolveSite({ members: [member] }, "this machine", profile);
+  const proven = found.isCertain ? await profileOfUnits(localRunner(), profile, serves, undefined) : undefined;
+  const { databases, directories, northd } = profile;
+  const none = proven === undefined && { nb: { stop: [], start: [] }, sb: { stop: [], start: [] } };
+  const base = proven ?? { ...DEBIAN, databases, directories, northd };
+  const site = resolveSite({ ...none, members: [member] }, "this machine", base);
   const [nb, sb] = await Promise.all(
     (["nb", "sb"] as const).map((key) => (serves.includes(key) ? sourceHere(profile, key) : undefined)),
   );

@@ -60,6 +60,16 @@ describe.sequential("finding the members of real clusters", () => {
     );
   });
 
+  it("gives the servers of this machine commands only if something proves the platform", async () => {
+    const usual = { ...profileHere(), marks: [] };
+    const twin = { ...usual, name: "twin" };
+    const [guessed] = (await siteHere([usual, twin])).members;
+    expect(guessed?.databases.sb).toMatchObject({ file: usual.databases.sb.file, stop: [], start: [] });
+    expect([guessed?.databases.sb.restart, guessed?.northd]).toEqual([undefined, undefined]);
+    const [proven] = (await siteHere([twin, { ...usual, marks: [folder] }])).members;
+    expect(proven?.databases.sb.stop).toEqual(usual.databases.sb.stop);
+  });
+
   it("observes a site of client addresses", async () => {
     const site = siteOfRemotes(both.nb.remote, undefined);
     const { databases } = await observe(site);
