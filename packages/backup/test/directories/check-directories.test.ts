@@ -64,6 +64,14 @@ describe("a check of the folders of a member", () => {
     return [result.fit, result.findings.map(({ code }) => code), result];
   };
 
+  test("looks for all volumes of kolla where its databases are", async () => {
+    const [nb, sb] = ["nb", "sb"].map((key) => ({ file: `${root}/ovn_${key}_db/_data/ovn${key}.db` }));
+    const site = parseSite(JSON.stringify({ profile: "kolla", nb, sb, members: [{ name: "a" }] }), "site.yaml");
+    const result = JSON.stringify(await checkDirectories({ site }));
+    expect(result).toContain(`${root}/openvswitch_db/_data`);
+    expect(result).not.toContain("/var/lib/docker");
+  });
+
   test("remembers the identity, and reports that the disk was wiped before the server starts", async () => {
     const { site, file } = await scene();
     expect((await check({ site })).slice(0, 2)).toEqual([true, ["IDENTITY_UNKNOWN"]]);

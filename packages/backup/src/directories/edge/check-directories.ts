@@ -180,8 +180,12 @@ function placesOf(
   // The paths of a member in a pod are those that the pod sees.
   const isOnHost = isHere && member.host.kind === "pod";
   const fileOf = (key: DatabaseKey): string => (isOnHost ? profile.databases[key] : member.databases[key]).file;
-  const usualFolder = (key: DatabaseKey): string => folderOf(profile.databases[key].file);
-  const rules = profile.directories.flatMap((rule) => {
+  // kolla has all its volumes in one folder, so the database's volume shows where the others are.
+  const [volumes] = member.serves.flatMap((key) => /^.+(?=\/ovn_[ns]b_db\/_data\/)/.exec(fileOf(key)) ?? []);
+  const inVolumes = (path: string): string => relocate(path, volumes ? { "/var/lib/docker/volumes": volumes } : {});
+  const usualFolder = (key: DatabaseKey): string => inVolumes(folderOf(profile.databases[key].file));
+  const rules = profile.directories.flatMap((usual) => {
+    const rule = { ...usual, path: inVolumes(usual.path) };
     const keys = (["nb", "sb"] as const).filter((key) => rule.holds === "databases" && usualFolder(key) === rule.path);
     const folders =
       keys.length === 0
