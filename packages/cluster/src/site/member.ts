@@ -90,6 +90,9 @@ export function resolveMember(member: MemberFile, site: SiteFile, profile: Layou
           ? undefined
           : `${scheme}:${profile.bracketsAddresses === true && !bracketed.startsWith("[") ? `[${bracketed}]` : bracketed}:${databases[key].raftPort}`),
     ),
+    ...(scheme === "ssl" && address !== undefined && serves.every((key) => server(key).address === undefined)
+      ? { isSslAssumed: true }
+      : {}),
     remotes: each(
       (key) =>
         server(key).remote ??

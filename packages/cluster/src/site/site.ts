@@ -58,6 +58,8 @@ export interface SiteMember {
   readonly tools: RunnerSpec;
   /** Raft addresses as the members write them, such as `tcp:10.0.0.1:6643`. Members compare them as text. */
   readonly addresses: Readonly<Partial<Record<DatabaseKey, string>>>;
+  /** Its Raft addresses have `ssl:` only because the site file has `tls`, which may be meant for clients alone. */
+  readonly isSslAssumed?: boolean | undefined;
   /** Where clients reach its servers. Default: the Unix socket of the layout, through `tools`. */
   readonly remotes: Readonly<Partial<Record<DatabaseKey, string>>>;
   /** Its servers are reached only through its pod. On this machine's network, `remotes` may belong to another cluster. */

@@ -64,7 +64,8 @@ function situationOf(
     const member = memberOf(site, view.member);
     return member === undefined ? [] : [serverOf(member, key, view, hosts)];
   });
-  const found = asWritten.map(({ member, view }) => serverOf(withSchemeOf(asWritten, member, key), key, view, hosts));
+  const inUse = asWritten.flatMap((server) => server.listed);
+  const found = asWritten.map(({ member, view }) => serverOf(withSchemeOf(inUse, member, key), key, view, hosts));
   const lineage = new Lineage(hosts?.records, key);
   const nowMs = observation.endedMs;
   const identity = identify({ key, servers: found, lineage, evidence: options, nowMs, isDerivedFromAccident });
@@ -93,8 +94,12 @@ function situationOf(
 }
 
 /** `tls` in a site file makes the Raft addresses `ssl:` too, but some sites have TLS only for clients. The servers know. */
-function withSchemeOf(servers: readonly Server[], member: SiteMember, key: DatabaseKey): SiteMember {
-  const schemes = servers.flatMap(({ listed }) => listed.map(({ address }) => address.split(":", 1)[0]));
+export function withSchemeOf(
+  listed: readonly Pick<Listed, "address">[],
+  member: SiteMember,
+  key: DatabaseKey,
+): SiteMember {
+  const schemes = listed.map(({ address }) => address.split(":", 1)[0]);
   const written = member.addresses[key];
   if (!written?.startsWith("ssl:") || schemes.length === 0 || schemes.some((scheme) => scheme !== "tcp")) return member;
   return { ...member, addresses: { ...member.addresses, [key]: written.replace("ssl:", "tcp:") } };

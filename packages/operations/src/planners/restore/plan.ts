@@ -13,6 +13,7 @@ import { backupStep, clientsStep, togetherStep } from "../../steps/servers.ts";
 import { expectedTimerMs } from "../../survey/conditions.ts";
 import { hadFiles, hostFacts, type RestoreFacts, type SourceFacts } from "../../survey/facts.ts";
 import { Lineage } from "../../survey/lineage.ts";
+import { withSchemeOf } from "../../survey/situation.ts";
 import { Findings, judgeMembers, judgeSources, judgeVersions } from "../findings.ts";
 import {
   AWAITED,
@@ -37,7 +38,8 @@ const DAY_MS = 24 * 3_600_000;
  * Plans the restore of a cluster that is lost, or that goes back to a backup. A pure function of the site and the survey.
  * A plan with blockers is complete and can be printed, but not executed.
  */
-export function planRestore(given: Site, surveyed: RestoreFacts, options: RestoreOptions = {}): RestorePlan {
+export function planRestore(written: Site, surveyed: RestoreFacts, options: RestoreOptions = {}): RestorePlan {
+  const given = withSchemesInUse(written, surveyed);
   const facts = { ...surveyed, sources: surveyed.sources.filter(({ database }) => isInStage(database, options)) };
   const isFirstStage = options.northboundFirst === true;
   const { id, atMs, workFolder } = facts;
@@ -144,6 +146,21 @@ export function planRestore(given: Site, surveyed: RestoreFacts, options: Restor
     clients: isFinished ? [] : site.profile.clients,
     losses: ["the writes since the source", ...traffic],
   };
+}
+
+/** A Raft address that the site file spells out stays, because a restore is also the way to move a cluster to TLS. */
+function withSchemesInUse(site: Site, facts: RestoreFacts): Site {
+  const listed = (key: DatabaseKey): readonly { readonly address: string }[] => {
+    const live = facts.members.flatMap(({ name }) => hostFacts(facts, name, key)?.configured ?? []);
+    const { addresses = [] } = facts.sources.find(({ database }) => database === key) ?? {};
+    return live.length > 0 ? live : addresses.map((address) => ({ address }));
+  };
+  const members = site.members.map((member) =>
+    member.isSslAssumed === true
+      ? member.serves.reduce((own, key) => withSchemeOf(listed(key), own, key), member)
+      : member,
+  );
+  return { ...site, members };
 }
 
 /** Both stages take the same sources, so that the second one never puts the old Northbound back. */
