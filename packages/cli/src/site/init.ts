@@ -29,7 +29,7 @@ Examples:
   ovnha init                              on a member, or with a kubeconfig
   ovnha init --ssh root@10.0.0.1
   ovnha init --context prod               Kube-OVN, from its workloads
-  ovnha init --pod openstack/ovsdbserver-nb-0`;
+  ovnha init --pod openstack/ovn-ovsdb-nb-0`;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   command

@@ -67,6 +67,8 @@ export interface PodLayout {
   readonly databaseFolder: string;
   /** The StatefulSet of each database, if each pod has a volume of its own. The members are then pods, not nodes. */
   readonly statefulSets?: Readonly<Record<DatabaseKey, string>> | undefined;
+  /** A pod is deleted only behind the gate, which then also reads the pods. A repair that needs a new pod is refused. */
+  readonly onlyRestarts?: boolean | undefined;
 }
 
 /** What one folder must be like, so that its content survives a reboot. */

@@ -1,7 +1,13 @@
 /** The profiles of the distributions of OVN. A site file can change every path and every command. */
 import { ClusterError } from "../error.ts";
 import { DEBIAN, KOLLA, MICROOVN, RPM, RPM_NORTHD, UPSTREAM } from "./layouts/hosts.ts";
-import { KUBE_OVN, KUBE_OVN_HCP, OPENSTACK_K8S_OPERATORS, OVN_KUBERNETES } from "./layouts/kubernetes.ts";
+import {
+  KUBE_OVN,
+  KUBE_OVN_HCP,
+  OPENSTACK_HELM,
+  OPENSTACK_K8S_OPERATORS,
+  OVN_KUBERNETES,
+} from "./layouts/kubernetes.ts";
 import type { LayoutProfile } from "./profile.ts";
 
 /** All profiles. */
@@ -14,6 +20,7 @@ export const PROFILES: readonly LayoutProfile[] = [
   KUBE_OVN_HCP,
   OVN_KUBERNETES,
   OPENSTACK_K8S_OPERATORS,
+  OPENSTACK_HELM,
   MICROOVN,
   KOLLA,
 ];

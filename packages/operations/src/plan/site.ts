@@ -77,7 +77,9 @@ export function isInDatabasePod({ host }: SiteMember): boolean {
 }
 
 /** What to do if the files of a member cannot be exchanged from here. */
-export function noFilesRemedy({ pods, caution }: Site["profile"]): string {
+export function noFilesRemedy({ name, pods, caution }: Site["profile"]): string {
+  if (pods?.onlyRestarts === true)
+    return `on ${name}, ovnha only observes, takes backups and restarts a healthy cluster; "Platforms" in the manual says what to do by hand. ${caution}`;
   if (pods === undefined)
     return "give ssh access to the hosts, and stop and start commands, in the site file; or follow: ovnha runbook";
   if (pods.statefulSets !== undefined)

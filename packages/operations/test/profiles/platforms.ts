@@ -17,6 +17,8 @@ export interface Platform {
   readonly run: readonly string[];
   /** The database file on the host. */
   readonly file?: (key: DatabaseKey) => string;
+  /** What the spec of each pod has besides its node. */
+  readonly spec?: object;
   /** The Raft address without its port. */
   readonly host: (key: DatabaseKey, index: number) => string;
 }
@@ -59,6 +61,30 @@ export const PLATFORMS: readonly Platform[] = [
     containers: (key) => [`ovsdbserver-${key}`],
     run: ["/etc/ovn"],
     host: (key, index) => `ssl:ovsdbserver-${key}-${index}.ovsdbserver-${key}.openstack.svc.cluster.local`,
+  },
+  {
+    profile: "openstack-helm",
+    cluster: ["openstack"],
+    pod: (key, index) => `ovn-ovsdb-${key}-${index}`,
+    labels: (key, pod) => ({ application: "ovn", component: `ovn-ovsdb-${key}`, ...inSet(pod) }),
+    containers: () => ["ovsdb"],
+    run: ["/var/run/ovn", "/var/run/openvswitch"],
+    spec: {
+      containers: [
+        {
+          name: "ovsdb",
+          volumeMounts: [
+            { name: "run-openvswitch", mountPath: "/var/run/ovn" },
+            { name: "data", mountPath: "/var/lib/ovn" },
+          ],
+        },
+      ],
+      volumes: [
+        { name: "run-openvswitch", hostPath: { path: "/run/openvswitch" } },
+        { name: "data", persistentVolumeClaim: {} },
+      ],
+    },
+    host: (key, index) => `tcp:ovn-ovsdb-${key}-${index}.ovn-ovsdb-${key}.openstack.svc.cluster.local`,
   },
   {
     profile: "microovn",
@@ -121,9 +147,13 @@ export function writePlatform(folder: string, platform: Platform): void {
       const metadata = { name: place, namespace: platform.cluster?.[0], labels };
       const containerStatuses = platform.containers(key).map((name) => ({ name, state: { running: {} } }));
       const status = { hostIP, containerStatuses, phase: "Running", conditions: [{ type: "Ready", status: "True" }] };
-      write(`${place}.json`, JSON.stringify({ metadata, spec: { nodeName: `node${index + 1}` }, status }));
+      write(
+        `${place}.json`,
+        JSON.stringify({ metadata, spec: { ...platform.spec, nodeName: `node${index + 1}` }, status }),
+      );
       const selectors = Object.entries(labels).map((pair) => pair.join("="));
       if ("service" in labels) selectors.push("service in (ovsdbserver-nb,ovsdbserver-sb)");
+      if ("component" in labels) selectors.push("component in (ovn-ovsdb-nb,ovn-ovsdb-sb)");
       pods.add(`${place} node${index + 1} ${selectors.join(" ")}`);
     }
   write("pods", [...pods].join("\n"));

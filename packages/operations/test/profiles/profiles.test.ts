@@ -136,7 +136,7 @@ describe.each(PLATFORMS)("$profile", (platform) => {
     });
 
     test("leaves a stop to the operator, with a warning", () => {
-      const text = expect.stringMatching(/deletes the volumes|leaves the cluster/);
+      const text = expect.stringMatching(/deletes the volumes|leaves the cluster|Delete no pod/);
       expect(serviceActions(site, "stop", first, [NB])).toEqual([{ kind: "by hand", text }]);
     });
 
@@ -144,6 +144,24 @@ describe.each(PLATFORMS)("$profile", (platform) => {
       expect(await reasonsAtHosts(site, placesOf(site, undefined, undefined), healthy, first)).toEqual([]);
     });
   }
+
+  const hook = (...command: string[]): string =>
+    `"lifecycle":${JSON.stringify({ preStop: { exec: { command } } })},"volumeMounts"`;
+  if (profile === "openstack-helm")
+    test.each([
+      ["an emptyDir", "persistentVolumeClaim", "emptyDir", /^ovn-ovsdb-sb-1: the database file is on no volume claim/],
+      ["its volume in another folder", "/var/lib/ovn", "/var/lib/ov", /^ovn-ovsdb-sb-1: the database file is on no/],
+      ["an unknown hook", '"volumeMounts"', hook("leave.sh"), /^ovn-ovsdb-sb-1: .* unknown preStop hook/],
+      ["the hook of older charts", '"volumeMounts"', hook("/tmp/ovsdb-server.sh", "stop"), /^$/],
+      ["the node of another member", "node2", "node3", /^ovn-ovsdb-sb-1, ovn-ovsdb-sb-2: these pods share a node/],
+    ])("judges every pod before one is deleted: a pod with %s", async (_, usual, changed, reason) => {
+      const file = join(folder, "ovn-ovsdb-sb-1.json");
+      const described = readFileSync(file, "utf8");
+      onTestFinished(() => writeFileSync(file, described));
+      writeFileSync(file, described.replace(usual, changed));
+      const reasons = await reasonsAtHosts(site, placesOf(site, undefined, undefined), healthy, first);
+      expect(reasons.map(({ text }) => text).join("\n")).toMatch(reason);
+    });
 
   if (profile === "openstack-k8s-operators")
     test("leaves each restart to the operator, and names only the server of that pod", () => {

@@ -2,6 +2,7 @@
 import { parseSite, type Site, type SiteMember } from "@ovnha/cluster";
 import { expect, test } from "vitest";
 import { decideKeeper } from "../../src/core.ts";
+import { renderRunbook, runbook } from "../../src/planners/recover/runbook.ts";
 import { planRecovery } from "../../src/index.ts";
 import { actionText } from "../../src/plan/text.ts";
 import { hostsOf, NB, observed, outcomeOf, SB, State } from "../rehearse/states.ts";
@@ -96,6 +97,21 @@ test("the files on the volumes of a StatefulSet are left to the operator", () =>
   const observation = observed(off(NB).with("wiped", 1), off(SB).with("wiped", 1));
   const { blockers } = planRecovery(hosted, { observation, hosts: hostsOf(hosted, observation) });
   expect(blockers.map(({ code }) => code)).toContain("NO_COMMANDS");
+});
+
+test.each([
+  ["a hung server", new State(3, NB).set(3, { process: "frozen" })],
+  ["a stopped server", new State(3, NB).set(3, { process: "stopped" })],
+  ["stopped servers without a leader", off(NB)],
+  ["a wiped member", new State(3, NB).with("wiped", 3)],
+])("on openstack-helm, no pod is deleted for %s", (_, state) => {
+  const pods = members.map(({ name, address }, index) => ({ name, address, pod: `ovn-ovsdb-nb-${index}` }));
+  const helm = parseSite(JSON.stringify({ profile: "openstack-helm", members: pods }), "site.yaml");
+  const observation = observed(state);
+  const facts = { observation, hosts: hostsOf(helm, observation) };
+  const { blockers } = planRecovery(helm, facts);
+  expect(renderRunbook(runbook(helm, facts))).not.toContain("kubectl delete");
+  expect(blockers).toMatchObject([{ code: "NO_COMMANDS", remedy: expect.stringContaining("only observes") }]);
 });
 
 /** As `withWorkloads` returns it. */

@@ -11,8 +11,10 @@ export class PodServer {
   readonly database: string;
   /** For messages, such as "nb on master1". */
   readonly title: string;
+  readonly #runFolder: string;
 
-  constructor(node: Machine, key: Key) {
+  constructor(node: Machine, key: Key, runFolder = "/run/ovn") {
+    this.#runFolder = runFolder;
     this.node = node;
     this.key = key;
     this.database = DATABASES[key].name;
@@ -45,6 +47,6 @@ export class PodServer {
   }
 
   #socket(ending: string): string {
-    return `unix:${this.node.livePath(`/run/ovn/ovn${this.key}_db.${ending}`)}`;
+    return `unix:${this.node.livePath(`${this.#runFolder}/ovn${this.key}_db.${ending}`)}`;
   }
 }

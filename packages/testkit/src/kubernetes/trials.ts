@@ -11,6 +11,7 @@ import { DEPLOYED } from "./deployed.ts";
 import { HELD } from "./held.ts";
 import { installKeeper } from "./keeper.ts";
 import type { KubernetesLab } from "./lab.ts";
+import { OPENSTACK_HELM } from "./openstack-helm.ts";
 import type { Oracle } from "./oracle.ts";
 import { RIGHTS } from "./rights.ts";
 import { RUNBOOK } from "./runbook.ts";
@@ -126,6 +127,7 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
   },
   rights: RIGHTS,
   "stop-hook": STOP_HOOK,
+  "openstack-helm": OPENSTACK_HELM,
   held: HELD,
   ...Object.fromEntries(
     KILLS.map((number): [string, Trial] => [

@@ -239,3 +239,32 @@ export const OPENSTACK_K8S_OPERATORS: LayoutProfile = {
   caution: "If a pod other than number 0 is deleted, its server leaves the cluster and its file is removed",
   values: { namespace: "openstack" },
 };
+
+/**
+ * Source: openstack/openstack-helm 0ee5adef: ovn/templates/, ovn/values.yaml. Its image (openstack/openstack-helm-images: ovn/) has
+ * Ubuntu's packages, and runs dist/images/ovndb-raft-functions.sh of ovn-kubernetes 5359e7d7.
+ */
+export const OPENSTACK_HELM: LayoutProfile = {
+  ...ON_VOLUMES,
+  name: "openstack-helm",
+  title: "The chart ovn of openstack-helm, one StatefulSet for each database",
+  databases: databases({
+    database: (key) => `/var/lib/ovn/ovn${key}_db.db`,
+    run: "/var/run/ovn",
+    log: (key) => `/var/log/ovn/ovsdb-server-${key}.log`,
+    restart: () => [["kubectl", "delete", "pod", "--namespace={namespace}", "{pod}", "--wait=true"]],
+  }),
+  pods: {
+    namespace: "openstack",
+    selector: "component in (ovn-ovsdb-nb,ovn-ovsdb-sb)",
+    container: "ovsdb",
+    databaseFolder: "/var/lib/ovn",
+    statefulSets: { nb: "ovn-ovsdb-nb", sb: "ovn-ovsdb-sb" },
+    onlyRestarts: true,
+  },
+  owner: ROOT,
+  fileMode: 0o640,
+  directories: [databaseDirectory("/var/lib/ovn")],
+  caution: "Delete no pod while its database has no leader: the new pod may wait for one before it starts its server",
+  values: { namespace: "openstack" },
+};

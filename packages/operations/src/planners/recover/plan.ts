@@ -147,6 +147,7 @@ export function clusterFields(decisions: readonly Decision[]): Pick<Plan, "clust
 
 /** Files are exchanged while a server is stopped, so the plan must be able to stop it and to reach its host without it. */
 export function missingCommands({ profile }: Site, decisions: readonly Decision[]): PlanFinding[] {
+  const woken = decisions.flatMap(({ repair }) => [...(repair?.first ?? []), ...(repair?.later ?? [])]);
   const names = decisions.flatMap(({ key, repair, rebuild }) =>
     (rebuild?.members ?? repair?.renewals.map(({ server }) => server) ?? []).flatMap(({ name, member }) => {
       const isTogether = rebuild !== undefined && profile.control === "together";
@@ -156,6 +157,10 @@ export function missingCommands({ profile }: Site, decisions: readonly Decision[
         : [];
     }),
   );
+  if (names.length === 0 && woken.length > 0 && profile.pods?.onlyRestarts === true) {
+    const text = `${woken.map(({ name }) => name).join(", ")} would need a new pod, which may not start in a cluster with a fault`;
+    return [{ code: "NO_COMMANDS", text, remedy: noFilesRemedy(profile) }];
+  }
   if (names.length === 0) return [];
   const text = `the files of ${[...new Set(names)].join(", ")} cannot be exchanged from here`;
   return [{ code: "NO_COMMANDS", text, remedy: noFilesRemedy(profile) }];

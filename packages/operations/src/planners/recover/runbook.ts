@@ -43,7 +43,13 @@ const ON_THIS_MACHINE = [
 export function runbook(site: Site, facts: RecoveryFacts, options: RecoveryOptions = {}): Runbook {
   const { observation, history } = facts;
   const verdict = assess(observation, { expected: site.expected, history });
-  const { problems, actions, losses, questions, steps } = planRecovery(site, facts, options);
+  const plan = planRecovery(site, facts, options);
+  // A new pod is no safer when a person asks for it.
+  const refusals = site.profile.pods?.onlyRestarts === true ? plan.blockers : [];
+  const { problems, actions, losses, questions, steps } =
+    refusals.length === 0
+      ? plan
+      : { ...plan, actions: [], losses: [], steps: [], questions: [...plan.questions, ...refusals] };
   const about = [
     ...problems.map((text) => `wrong: ${text}`),
     ...actions.map((text) => `plan: ${text}`),

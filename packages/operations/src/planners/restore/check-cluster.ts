@@ -19,12 +19,17 @@ export function judgeCluster(
   if (restored.length === 0)
     findings.refuse("SOURCE_MISMATCH", "no source is given", "give a backup or a database file: --source");
   if (members.length === 0) findings.refuse("MEMBER_COUNT", "the site file has no member", "add the members");
-  if (members.length % 2 === 0 && members.length > 0)
-    findings.warn(
-      "MEMBER_COUNT",
-      `${members.length} members tolerate no more failures than ${members.length - 1}`,
-      "use an odd number of members",
-    );
+  for (const size of new Set(restored.map((key) => serving(context.site, key).length)))
+    if (size % 2 === 0 && size > 0)
+      findings.warn(
+        "MEMBER_COUNT",
+        `${size} members tolerate no more failures than ${size - 1}`,
+        "use an odd number of members",
+      );
+  if (profile.pods?.onlyRestarts === true) {
+    findings.refuse("NO_COMMANDS", "a restore stops all servers and exchanges their files", noFilesRemedy(profile));
+    return;
+  }
   if (cleared.length > 0 && profile.form !== "standalone")
     findings.refuse(
       "NO_COMMANDS",

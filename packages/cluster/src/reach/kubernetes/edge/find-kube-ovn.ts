@@ -65,7 +65,7 @@ export async function findKubeOvn(
   if (failure !== undefined) throw failure;
   throw new ClusterError(
     "INVALID_CONFIG",
-    `${current === undefined ? "Kubernetes" : `the context ${current.context}`} has no ovn-central in ${[...namespaces].join(" or ")}; name the place of Kube-OVN with --context and --namespace`,
+    `${current === undefined ? "Kubernetes" : `the context ${current.context}`} has no ovn-central in ${[...namespaces].join(" or ")}; name the place of Kube-OVN with --context and --namespace. For OpenStack, run "ovnha init --pod NAMESPACE/POD" with a database pod`,
   );
 }
 

@@ -10,9 +10,11 @@ import {
   type Site,
   type SiteMember,
 } from "@ovnha/cluster/core";
+import { kubectlGet } from "@ovnha/cluster/internal";
 import type { Places } from "../../../survey/edge/places.ts";
 import { readStarts } from "../../lock/edge/starts.ts";
 import type { GateReason } from "../gate.ts";
+import { whyNotDeleted } from "../pod-deletion.ts";
 import { unreadyPods } from "../../../survey/edge/pods.ts";
 
 /** What an observation must contain for all checks of the gate. */
@@ -28,9 +30,20 @@ export async function reasonsAtHosts(
   observation: Observation,
   member: string | undefined,
 ): Promise<GateReason[]> {
+  if (site.profile.pods?.onlyRestarts === true) return unsafePods(site, site.profile.pods.selector);
   const going = site.members.filter(({ name }) => member === undefined || name === member);
   const found = [podsOfLastNode(site, places, observation, member), ...going.map((each) => unlisted(each, places))];
   return (await Promise.all(found)).flat();
+}
+
+/** All pods are judged for each member, so that a rolling restart is refused before its first step. */
+async function unsafePods({ members }: Site, selector: string): Promise<GateReason[]> {
+  const [at = {}] = members.flatMap(({ tools }) => (tools.kind === "pod" ? [tools] : []));
+  const texts = await kubectlGet(at, ["pods", `--selector=${selector}`]).then(
+    (pods) => whyNotDeleted(members, pods),
+    (error: Error) => [error.message],
+  );
+  return texts.map((text) => ({ code: "CANNOT_COME_BACK", database: "", text }));
 }
 
 async function podsOfLastNode(

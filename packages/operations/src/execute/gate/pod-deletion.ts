@@ -1,0 +1,63 @@
+/** Whether the pods of openstack-helm keep their files and their votes when one of them is deleted. Its values can change both. */
+import type { SiteMember } from "@ovnha/cluster/core";
+import { z } from "zod";
+
+const container = z.object({
+  name: z.string(),
+  lifecycle: z.object({ preStop: z.unknown().optional() }).optional(),
+  volumeMounts: z.array(z.object({ name: z.string(), mountPath: z.string() })).default([]),
+});
+const pod = z.object({
+  metadata: z.object({ name: z.string() }),
+  spec: z.object({
+    nodeName: z.string().optional(),
+    containers: z.array(container),
+    volumes: z.array(z.looseObject({ name: z.string() })).default([]),
+  }),
+});
+type Pod = z.infer<typeof pod>;
+
+/** The hook of the charts from before 2025, which only stops the server. Newer ones have none. */
+const HARMLESS_HOOK = JSON.stringify({ exec: { command: ["/tmp/ovsdb-server.sh", "stop"] } });
+
+/** Returns one sentence for each danger. `listed`: the pods, as `kubectl get` prints them. */
+export function whyNotDeleted(members: readonly SiteMember[], listed: readonly unknown[]): string[] {
+  const pods = listed.flatMap((each) => pod.safeParse(each).data ?? []);
+  const podOf = ({ tools }: SiteMember): Pod | undefined =>
+    pods.find(({ metadata }) => tools.kind === "pod" && metadata.name === tools.pod);
+  const dangersOf = (member: SiteMember): Danger[] => {
+    const [own, [key = "nb"]] = [podOf(member), member.serves];
+    if (own === undefined) return ["missing"];
+    const { file, controlSocket } = member.databases[key];
+    const hooks = own.spec.containers.flatMap(({ lifecycle }) => lifecycle?.preStop ?? []);
+    const isBeside = (other: SiteMember): boolean =>
+      other !== member && other.serves.includes(key) && podOf(other)?.spec.nodeName === own.spec.nodeName;
+    const dangers: Danger[] = [];
+    if (!isOn("persistentVolumeClaim", file, own, member)) dangers.push("volume");
+    if (hooks.some((hook) => JSON.stringify(hook) !== HARMLESS_HOOK)) dangers.push("hook");
+    if (isOn("hostPath", controlSocket, own, member) && members.some(isBeside)) dangers.push("node");
+    return dangers;
+  };
+  return Object.entries(DANGERS).flatMap(([danger, text]) => {
+    const names = members.filter((member) => dangersOf(member).some((each) => each === danger)).map(({ name }) => name);
+    return names.length === 0 ? [] : [`${names.join(", ")}: ${text}`];
+  });
+}
+
+const DANGERS = {
+  missing: "no pod of that name has the chart's labels; check the site file",
+  volume:
+    "the database file is on no volume claim, so a new pod would start without it; take a backup, and then give the chart a volume for its folder",
+  hook: "the pod has an unknown preStop hook, which may leave the cluster or remove the file; read the hook, and restart by hand",
+  node: "these pods share a node, and so one control socket, through which a pod that ends can stop the other's server; require the chart's anti-affinity",
+} as const;
+type Danger = keyof typeof DANGERS;
+
+/** Whether the container of the member's server has a path on a volume of this kind. The innermost mount decides. */
+function isOn(kind: "persistentVolumeClaim" | "hostPath", path: string, { spec }: Pod, { tools }: SiteMember): boolean {
+  const main = spec.containers.find(({ name }) => tools.kind === "pod" && name === tools.container);
+  const [mount] = (main?.volumeMounts ?? [])
+    .filter(({ mountPath }) => path.startsWith(mountPath.replace(/\/*$/, "/")))
+    .sort((one, other) => other.mountPath.length - one.mountPath.length);
+  return spec.volumes.some((volume) => volume.name === mount?.name && kind in volume);
+}
