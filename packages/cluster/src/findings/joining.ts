@@ -189,7 +189,7 @@ function stuck(join: FindingDefinition, context: Context): Subject[] {
 
 function advances({ view, history, nowMs }: Context, { member, status }: MemberView): boolean {
   const sinceMs = nowMs - Math.max(PATIENCE.leastMs, PATIENCE.timers * view.timerMs);
-  const samples = history?.samples ?? [];
+  const samples = history?.samples.filter(({ members }) => members[member]?.lastIndex !== undefined) ?? [];
   const before = (samples.findLast(({ atMs }) => atMs <= sinceMs) ?? samples[0])?.members[member]?.lastIndex;
   return before !== undefined && status?.log !== undefined && status.log.end - 1 > before;
 }

@@ -4,6 +4,7 @@ import {
   type DatabaseHistory,
   EMPTY_DATABASE,
   emptyHistory,
+  findingKey,
   findingKeys,
   type History,
   IDS_MAX,
@@ -68,7 +69,10 @@ function rememberDatabase(
   const isReplaced = judged.findings.some(({ code }) => code === "content-lost" || code === "unexpected-cluster-id");
   return {
     ...learn(before, view, judged.quorum, isReplaced, now.atMs),
-    findings: rememberFindings(isRecent ? before.findings : {}, judged, nowMs),
+    findings: {
+      ...hiddenJoins(before.findings, view, nowMs),
+      ...rememberFindings(isRecent ? before.findings : {}, judged, nowMs),
+    },
     serverIds: bounded(before.serverIds, { ...listedIds(before, view), ...idsOf(view) }),
     idOfMember: bounded(before.idOfMember, idsByMember(view)),
     reached: bounded(before.reached, dated(before.reached, rememberReached(before.reached, view), nowMs)),
@@ -96,6 +100,21 @@ function rememberFindings(
     }
   }
   return findings;
+}
+
+/**
+ * The joins whose witness has not answered in time. Such an observation shows no more than a missing one. If it ended them, a
+ * join on a busy server would never be seen to last.
+ */
+function hiddenJoins(before: Readonly<Record<string, Seen>>, view: DatabaseView, nowMs: number): Record<string, Seen> {
+  const late = view.members.filter(({ seen: { status } }) => status?.ok === false && status.error.code === "TIMEOUT");
+  const isLeaderLate = late.length > 0 && view.leader?.status === undefined;
+  const isHidden = (key: string): boolean =>
+    (isLeaderLate && key.startsWith(findingKey("join-in-progress", []))) ||
+    late.some(({ member }) => key === findingKey("joining", [member]));
+  return Object.fromEntries(
+    Object.entries(before).filter(([key, { lastMs }]) => isHidden(key) && nowMs - lastMs <= GAP_MAX_MS),
+  );
 }
 
 /** Keeps the entries that were seen last. */

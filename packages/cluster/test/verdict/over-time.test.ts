@@ -52,6 +52,22 @@ describe("over time", () => {
     expect(over([...again(make, times), () => {}], stepMs).codes).not.toContain(code);
   });
 
+  it.each([
+    ["catchup-stuck", adding, 1],
+    ["joining-stuck", joining, 3],
+  ] as const)("%s also if its witness is late for every third look", (code, make, witness) => {
+    const silent =
+      (error: "TIMEOUT" | "UNREACHABLE") =>
+      (built: SampleCluster): void => {
+        const { status } = built.at(witness);
+        Object.assign(built.at(witness), { status: { ...status, ok: false, error: { code: error, message: "" } } });
+      };
+    const looks = (missed: typeof make): (typeof make)[] => [make, make, missed, make, make, missed, make];
+    expect(over(looks(silent("TIMEOUT")), 2_000).codes).toContain(code);
+    // A server that has ended does not go on with a join.
+    expect(over(looks(silent("UNREACHABLE")), 2_000).codes).not.toContain(code);
+  });
+
   it("a peer that is down for one look only is not told yet", () => {
     const down = (built: SampleCluster): void => void built.kill(3);
     expect(over([() => {}, down], 1_000).codes).not.toContain("peer-down");

@@ -45,13 +45,21 @@ describe.concurrent("incidents of joining, seen and healed", () => {
     // After a change of the leader, the server would join at once past the slow link. A leader that is alone stays the leader.
     for (const each of [index, other]) await lab.kick(each);
     const leader = await lab.cluster().waitForLeader();
-    // The link needs a minute for this row, however small the schema is.
+    // The link needs four minutes for this row, however small the schema is.
     await ovsdbTransact(lab.cluster().member(leader).unix, SB, [
-      { op: "insert", table: "RBAC_Role", row: { name: "x".repeat(24_000) } },
+      { op: "insert", table: "RBAC_Role", row: { name: "x".repeat(100_000) } },
     ]);
+    // The row must be in the snapshot: a server that has the snapshot knows the leader's own address, and dials it.
+    await lab.cluster().member(leader).appctl("ovsdb-server/compact", SB);
     await using link = await startSlowLink(await lab.raftAddress(leader));
     await lab.loseFile(index, [link.remote]);
     await lab.cluster().member(index).start();
+    await lab.until("join-in-progress");
+    // A busy leader misses a look now and then. The join has lasted all the same.
+    lab.cluster().member(leader).pause();
+    await lab.judge();
+    lab.cluster().member(leader).resume();
+    expect(Object.keys(lab.history.databases[SB]?.findings ?? {}).join()).toContain("join-in-progress");
     const { finding } = await lab.until("catchup-stuck");
     expect(finding).toMatchObject({ severity: "warning", remedy: { isDestructive: false } });
     expect(finding.members[0]).toContain(await lab.raftAddress(index));
