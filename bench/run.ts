@@ -13,6 +13,7 @@ delete process.env["NODE_EXTRA_CA_CERTS"];
 /** The limit of each part in seconds: about three times what it takes on a quiet machine. */
 const LIMITS: Readonly<Record<string, number>> = {
   status: 90,
+  paste: 90,
   simulator: 240,
   page: 270,
   transact: 480,

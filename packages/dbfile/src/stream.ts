@@ -13,3 +13,4 @@ export type { FoundRow } from "./history/find-rows.ts";
 
 // For the other packages of this project, which read what lies beside a backup.
 export { type Archive, archiveOf } from "./form/edge/archive.ts";
+export { contentsOf } from "./form/edge/walk.ts";

@@ -1,5 +1,6 @@
 /** `ovnha doctor FILE` and `ovnha sim plan --status FILE` on the output of real servers. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
@@ -72,14 +73,43 @@ test.each([["--probe"], ["--samples", "3"], ["--site", "site.yaml"], ["--history
 );
 
 test("input that cannot be read is named with the reason", async () => {
-  onStandardInput(new Uint8Array((8 << 20) + 1));
+  const huge = saved("");
+  truncateSync(huge, 513 << 20);
   for (const [file, why] of [
     [join(folder, "none"), "does not exist"],
-    [folder, "is a folder"],
-    [saved(gzipSync(leader)), "is compressed"],
-    ["-", "standard input has more than"],
+    [saved(gzipSync(leader).subarray(0, 99)), "cannot be unpacked"],
+    [saved(Buffer.from("\xfd7zXZ\0", "latin1")), "xz -dc"],
+    [huge, "has more than 512 MiB"],
   ] as const)
     expect(await run("doctor", file)).toMatchObject({ code: 64, err: expect.stringContaining(why) });
+});
+
+test("compressed text, a folder and its archive are searched", async () => {
+  const site = mkdtempSync(join(folder, "site-"));
+  mkdirSync(join(site, "var"));
+  writeFileSync(join(site, "var/status.2.gz"), gzipSync(leader));
+  writeFileSync(join(site, "var/old.xz"), Buffer.from("\xfd7zXZ\0", "latin1"));
+  writeFileSync(join(site, "var/printer.log"), "panic: no paper\n");
+  execFileSync("tar", ["-czf", `${site}.tgz`, "-C", site, "."]);
+  onStandardInput(gzipSync(leader));
+  expect(await run("doctor", "-")).toMatchObject({ code: 0, err: "" });
+  for (const path of [site, `${site}.tgz`]) {
+    const { code, out, err } = await run("doctor", "--json", path);
+    expect([code, err]).toEqual([0, expect.stringMatching(/not read: .*old\.xz is compressed with xz/)]);
+    expect(parsed(out)).toMatchObject({ statuses: [{ source: `${path}/var/status.2.gz` }], logs: [] });
+  }
+  expect(await run("doctor", mkdtempSync(join(folder, "empty-")))).toMatchObject({ code: 3, err: "" });
+});
+
+test("a long text keeps an early status and an early crash, with the numbers of their lines", async () => {
+  const filler = `${"some words ".repeat(90)}\n`.repeat(5_000);
+  const { code, out } = await run("doctor", "--json", saved(`${filler}${leader}${filler}panic: early\n${filler}`));
+  expect(code).toBe(3);
+  expect(parsed(out)).toMatchObject({
+    verdict: { health: "ok" },
+    logs: [{ line: 10_000 + leader.split("\n").length, failure: "panic: early" }],
+    unknowns: expect.arrayContaining([expect.stringContaining("only its last statuses and errors")]),
+  });
 });
 
 const THREE_IDS = /cluster\/status: \w{4}, \w{4}, \w{4}; leader/;

@@ -6,7 +6,7 @@ import { healthOf, judgeStatuses, observationOf, worstOf } from "./judge.ts";
 import { withAddressesOfIds } from "./masks.ts";
 import { assignStatuses } from "./members.ts";
 import { type Found, readPaste, refuse } from "./read.ts";
-import type { PasteReport } from "./types.ts";
+import type { PastedText, PasteReport } from "./types.ts";
 
 const CHARACTERS_MAX = 8 * 1024 * 1024;
 const LINES_MAX = 200_000;
@@ -22,13 +22,13 @@ const LINES_MAX = 200_000;
  * @throws ClusterError `LIMIT` for more than 8 Mi characters, 200,000 lines, 2,000 statuses or 200 logs.
  */
 export function explainPaste(
-  paste: string | readonly { readonly name: string; readonly text: string }[],
+  paste: string | readonly PastedText[],
   { databases }: { readonly databases?: readonly string[] | undefined } = {},
 ): PasteReport {
-  const texts = typeof paste === "string" ? [{ name: "the text", text: paste }] : paste;
+  const texts: readonly PastedText[] = typeof paste === "string" ? [{ name: "the text", text: paste }] : paste;
   checkSize(texts.map(({ text }) => text));
   const found: Found = { statuses: [], logs: [], errors: [], ignored: [] };
-  for (const { name, text } of texts) readPaste(name, text, found);
+  for (const text of texts) readPaste(text, found);
   const wanted = databases?.map((name) => databaseName(name));
   const statuses = assignStatuses(withAddressesOfIds(found.statuses)).filter(
     ({ database }) => wanted?.includes(database) !== false,
@@ -45,6 +45,9 @@ export function explainPaste(
     ...errors.map(() => "unknown" as const),
   ]);
   const gaps = gapsOf({ statuses, logs, verdict }, wanted ?? Object.values(DATABASE_OF));
+  for (const { name, excerpt } of texts)
+    if (excerpt !== undefined)
+      gaps.unknowns.push(`${name} before line ${excerpt.wholeFrom}: only its last statuses and errors were judged.`);
   return { health, statuses, logs, errors, ignored, observation, verdict, ...gaps };
 }
 

@@ -10,7 +10,7 @@ import { meaningOf } from "./errors.ts";
 import { findLogLine, isKnownToFindings, type LogLine, logNamedIn } from "./log-line.ts";
 import { withReadableMasks } from "./masks.ts";
 import { findOtherLogLine } from "./other-logs.ts";
-import type { PastedError, PastedStatus, PasteReport, Place } from "./types.ts";
+import type { PastedError, PastedStatus, PastedText, PasteReport, Place } from "./types.ts";
 
 export type FoundStatus = Omit<PastedStatus, "database" | "member" | "skipped">;
 export type FoundLog = Place & { readonly name: string; readonly lines: LogLine[]; readonly writer?: "other" };
@@ -49,8 +49,12 @@ const WRAPPED_MAX = 6;
 const DISORDER_MS = 5_000;
 
 /** Adds what one text contains to `found`. */
-export function readPaste(source: string, text: string, found: Found): void {
-  const lines = cleanLines(text);
+export function readPaste({ name: source, text, excerpt }: PastedText, found: Found): void {
+  const { earlierLines = [], wholeFrom = 1 } = excerpt ?? {};
+  const lines = cleanLines(text).map((line) => ({
+    ...line,
+    number: earlierLines[line.number - 1] ?? line.number - 1 - earlierLines.length + wholeFrom,
+  }));
   const reader: Reader = {
     ...{ source, lines, found, blocks: [], logName: undefined },
     ...{ openBlocks: new Map(), openLogs: new Map(), used: new Set() },

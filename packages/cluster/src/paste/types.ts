@@ -6,6 +6,14 @@ import type { Finding, Health, Verdict } from "../verdict/types.ts";
 /** Where something begins: the name of the text, and the number of the line, from 1. */
 export type Place = { readonly source: string; readonly line: number };
 
+/** One text with its name. */
+export type PastedText = {
+  readonly name: string;
+  readonly text: string;
+  /** Only for a text that was shortened: the numbers of its first lines, and the number from which on it has all lines. */
+  readonly excerpt?: { readonly earlierLines: readonly number[]; readonly wholeFrom: number };
+};
+
 export type PastedStatus = Place & {
   readonly database: string;
   /** The host of its Raft address, or its short id if several members have that host. */

@@ -18,8 +18,8 @@ export type FormOptions = {
   readonly signal?: AbortSignal | undefined;
 };
 
-/** `isStored`: yields the entries of archives as they are stored, whatever they hold. */
-type WalkOptions = FormOptions & { readonly isStored?: boolean };
+/** `isStored`: yields the entries of archives as they are stored, whatever they hold. `isAny`: yields text too. */
+type WalkOptions = FormOptions & { readonly isStored?: boolean; readonly isAny?: boolean };
 
 /** `path` is that of the file, followed by the names within archives. `ordinal` tells entries of the same name apart. */
 export type Place = {
@@ -41,6 +41,8 @@ const LAYERS_MAX = 6;
 const ENTRIES_MAX = 100_000;
 const PIECE_BYTES = 1 << 18;
 const TAR_HEAD_BYTES = 1024;
+/** The other forms that are not opened are text. */
+const SEALED = /^is (?:compressed|encrypted|a 7z)/;
 
 type Engine = Transform & zlib.Zlib;
 
@@ -107,6 +109,21 @@ export function walk(
   return new Walk(file, wanted, options).open(from, content);
 }
 
+/**
+ * Yields every file within a file, whatever it holds. `content` is read in place of the file; it cannot be a zip archive.
+ * @throws DbFileError `NOT_FOUND`, `DAMAGED` if the outermost layer is damaged, `LIMIT`, `IO`, `ABORTED`
+ */
+export async function* contentsOf(
+  path: string,
+  options: FormOptions,
+  content?: AsyncIterable<Uint8Array>,
+): AsyncGenerator<Inside, void> {
+  const close = (): void => {};
+  const stream = { path, sizeBytes: 0, modifiedMs: 0, readAt: () => 0, close, [Symbol.dispose]: close };
+  using file = content === undefined ? openReadableFile(path) : stream;
+  yield* walk(file, path, { ...options, isAny: true }, undefined, content);
+}
+
 export function isWithin(path: string, folder: string): boolean {
   return path === folder || path.startsWith(`${folder}/`);
 }
@@ -149,6 +166,8 @@ class Walk {
       for (const entry of zipEntries(this.#file, range, count)) yield* this.#enter(place, "zip", entry);
     } else if (form.kind === "zip")
       yield this.#refused(place, { kind: "unopened", what: "is a zip archive within another file", filter: undefined });
+    else if (this.#options.isAny === true && !(form.kind === "unopened" && SEALED.test(form.what)))
+      yield { ...place, bytes };
     else yield form.kind === "database" ? { ...place, bytes } : this.#refused(place, form);
   }
 
