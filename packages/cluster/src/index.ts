@@ -22,7 +22,6 @@ export {
   serverRowOf,
   statusOf,
 } from "./observe/types.ts";
-export { readPastes } from "./paste/edge/read-pastes.ts";
 export type { Quorum, Voter } from "./quorum/types.ts";
 export { accessesOf, tlsOf } from "./reach/edge/access.ts";
 export { type DiscoveredSite, discoverSite, type SiteStart } from "./reach/edge/discover.ts";

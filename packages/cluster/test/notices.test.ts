@@ -25,6 +25,8 @@ function factsOf(more: Partial<NoticeFacts>, cluster = new SampleCluster(3)): No
   return { observation: { ...one, databases }, verdict: { ...judged, databases: verdicts }, duration: String, ...more };
 }
 
+const WELL = factsOf({});
+
 const found = (facts: NoticeFacts): string[] => noticesOf(facts).map(({ severity, code }) => `${severity} ${code}`);
 
 function logOf(agoMs: number, ...messages: string[]): MemberClients["northdLog"] {
@@ -166,6 +168,35 @@ test("a healthy site outweighs the last words of a keeper that was killed", () =
 
 test("every notice has a case", () => {
   expect(new Set(FAULTS.map(([name]) => name.split(" ")[1]))).toEqual(new Set(NOTICES.map(({ code }) => code)));
+});
+
+test("every notice that reads a log has a rule for a pasted one", () => {
+  const logs = { path: "log", text: "", hostMs: AT_MS };
+  const readers = NOTICES.filter(({ check }) => {
+    let isRead = false;
+    const spied = (log = logs): typeof logs => ({
+      ...log,
+      get text() {
+        isRead = true;
+        return log.text;
+      },
+    });
+    for (const [, more] of FAULTS) {
+      const readings = more.readings?.map((reading) => ({
+        ...reading,
+        members: reading.members.map((one) => ({
+          ...one,
+          northdLog: spied(one.northdLog),
+          controllerLog: spied(one.controllerLog),
+        })),
+      }));
+      check({ ...WELL, ...more, readings });
+    }
+    return isRead;
+  });
+  const without = readers.filter(({ inLog }) => inLog === undefined).map(({ code, explains }) => ({ code, explains }));
+  // A paste has the finding that this notice explains.
+  expect(without).toEqual([{ code: "northd-stale", explains: ["clients-see-stale-data"] }]);
 });
 
 /** The tests of the command line follow these commands on real programs. */

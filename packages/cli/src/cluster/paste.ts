@@ -7,6 +7,7 @@ import {
   weightOf,
 } from "@ovnha/cluster/core";
 import type { Command } from "commander";
+import { quoted } from "../site/site.ts";
 import { UsageError } from "../terminal/errors.ts";
 import { exitOfHealth } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
@@ -80,8 +81,8 @@ function withoutRepeatedNotes(logs: PasteReport["logs"]): PasteReport["logs"] {
   });
 }
 
-function isExplained({ findings, notes = [], unexplained }: PasteReport["logs"][number]): boolean {
-  return findings.length + notes.length > 0 || unexplained !== undefined;
+function isExplained({ findings, notes = [], notices = [], unexplained }: PasteReport["logs"][number]): boolean {
+  return findings.length + notes.length + notices.length > 0 || unexplained !== undefined;
 }
 
 function isEmpty({ statuses, logs, errors }: PasteReport): boolean {
@@ -197,15 +198,22 @@ function renderLog(terminal: Terminal, log: PasteReport["logs"][number]): string
       evidence: finding.evidence.map(({ source, text }) => ({ source, text })),
     })),
   );
-  const { notes = [], unexplained } = log;
+  const { notes = [], notices = [], unexplained, failure } = log;
+  const listed = unexplained?.kinds.reduce((sum, kind) => sum + kind.count, 0);
+  const isDisplaced = failure !== undefined && listed !== unexplained?.count;
   const quote = (one: { readonly text: string; readonly count: number }): string =>
     `${one.count === 1 ? "" : `${one.count} times, last: `}${one.text}\n`;
   return [
     head,
     ...causes.map((cause) => renderCause(terminal, cause)),
+    ...notices.map(({ severity, code, text, remedy, command }) => {
+      const typed = command.length === 0 ? "" : ` \`${command.map(quoted).join(" ")}\``;
+      return `  ${severity} ${colours(terminal).bold(code)}: ${text}\n      → ${remedy}${typed}\n`;
+    }),
     ...notes.map((note) => `  ${quote(note)}      → ${note.meaning}\n`),
     unexplained === undefined ? "" : `  ${count(unexplained.count, "error line")} that no rule knows:\n`,
     ...(unexplained?.kinds ?? []).map((kind) => `    - ${quote(kind)}`),
+    isDisplaced ? `  Its last crash or failed start: ${failure}\n` : "",
   ].join("");
 }
 
@@ -234,5 +242,6 @@ function conclusionOf(terminal: Terminal, report: PasteReport): string {
     return finding === undefined ? [] : [`${finding.title} (${place})`];
   });
   const word = bold(health === "critical" ? "CRITICAL" : "Warning");
-  return `${word} when the text was taken: ${worst[0]}.`;
+  const notice = logs.flatMap(({ notices = [] }) => notices).find(({ severity }) => severity === health);
+  return `${word} when the text was taken: ${worst[0] ?? `${notice?.code} (in a log)`}.`;
 }

@@ -16,8 +16,6 @@ export type ReadOptions = {
   readonly remedy: string;
   /** A missing file is not an error. */
   readonly isOptional?: boolean;
-  /** Default: UTF-8 or UTF-16, and other bytes are refused. */
-  readonly decode?: typeof textOfBytes;
 };
 
 /**
@@ -26,7 +24,7 @@ export type ReadOptions = {
  */
 export async function readText(
   path: string,
-  { bytesMax, remedy, isOptional, decode = textOfBytes }: ReadOptions,
+  { bytesMax, remedy, isOptional }: ReadOptions,
 ): Promise<string | undefined> {
   const refuse = (why: string): never => {
     throw new UsageError(`${path} ${why}; ${remedy}`);
@@ -46,7 +44,7 @@ export async function readText(
     return refuse(CAUSES[code] ?? `cannot be read: ${message}`);
   }
   if (bytes > bytesMax) return refuse(`has more than ${bytesMax} bytes`);
-  return decode(Buffer.concat(chunks), refuse);
+  return textOfBytes(Buffer.concat(chunks), refuse);
 }
 
 /** Parses JSON. @throws UsageError with the path and the remedy */

@@ -84,11 +84,19 @@ test("input that cannot be read is named with the reason", async () => {
     expect(await run("doctor", file)).toMatchObject({ code: 64, err: expect.stringContaining(why) });
 });
 
+test("a database file and a zip archive in a pipe are not taken for text", async () => {
+  const database = saved(`OVSDB JSON 38 ${"0".repeat(40)}\n{"_comment":"ovn-nbctl: ls-add one"}\n`);
+  expect(await run("doctor", database)).toMatchObject({ code: 3, err: expect.stringContaining("file inspect") });
+  onStandardInput(Buffer.from("PK\x03\x04 and more"));
+  expect(await run("doctor", "-")).toMatchObject({ code: 64, err: expect.stringContaining("pass its path") });
+});
+
 test("compressed text, a folder and its archive are searched", async () => {
   const site = mkdtempSync(join(folder, "site-"));
   mkdirSync(join(site, "var"));
   writeFileSync(join(site, "var/status.2.gz"), gzipSync(leader));
   writeFileSync(join(site, "var/old.xz"), Buffer.from("\xfd7zXZ\0", "latin1"));
+  writeFileSync(join(site, "var/cut.gz"), gzipSync(leader).subarray(0, 99));
   writeFileSync(join(site, "var/printer.log"), "panic: no paper\n");
   execFileSync("tar", ["-czf", `${site}.tgz`, "-C", site, "."]);
   onStandardInput(gzipSync(leader));
@@ -96,6 +104,7 @@ test("compressed text, a folder and its archive are searched", async () => {
   for (const path of [site, `${site}.tgz`]) {
     const { code, out, err } = await run("doctor", "--json", path);
     expect([code, err]).toEqual([0, expect.stringMatching(/not read: .*old\.xz is compressed with xz/)]);
+    expect(err).toMatch(/not read: .*cut\.gz cannot be unpacked/);
     expect(parsed(out)).toMatchObject({ statuses: [{ source: `${path}/var/status.2.gz` }], logs: [] });
   }
   expect(await run("doctor", mkdtempSync(join(folder, "empty-")))).toMatchObject({ code: 3, err: "" });

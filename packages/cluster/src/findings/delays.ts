@@ -40,7 +40,7 @@ export function pauses(context: Context): Delay[] {
 export function slowDisks(context: Context): Delay[] {
   const { members, timerMs } = context.view;
   const logged = longTurns(context, "log_fsync", timerMs / 2).filter(({ member }) =>
-    members.some((one) => one.member === member && one.hasAnswered),
+    members.some((one) => one.member === member && !one.isUnreachable),
   );
   return [...logged, ...lateAcknowledgements(context, "disk")];
 }

@@ -83,9 +83,13 @@ export const writeErrors: FindingDefinition<"write-errors"> = {
   check: (context) =>
     context.logs.flatMap(({ member, lines }) => {
       const { view } = context;
-      const servers = view.members.find((one) => one.member === member)?.status?.servers ?? [];
-      return servers.flatMap(({ nickname, short, address, isSelf }): Subject[] => {
-        const matching = lines.filter(({ text }) => text.endsWith(`|${nickname} reported I/O error`));
+      const own = view.members.find((one) => one.member === member);
+      const reports = lines.filter(({ text }) => /\|\w{1,40} reported I\/O error$/.test(text));
+      // Of a pasted log no server was asked, so only the line names the one that fails.
+      if (own?.hasAnswered === false && !own.isUnreachable && !hasEnded(context, member, reports, "while repeated"))
+        return [{ members: [], evidence: [quote(member, reports)] }];
+      return (own?.status?.servers ?? []).flatMap(({ nickname, short, address, isSelf }): Subject[] => {
+        const matching = reports.filter(({ text }) => text.endsWith(`|${nickname} reported I/O error`));
         const server = view.configured.find((one) => one.short === short && one.address === address);
         if (isSelf || matching.length === 0 || server === undefined) return [];
         const name = nameOf(server);

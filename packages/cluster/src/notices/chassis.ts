@@ -3,13 +3,13 @@ import { DATABASE_OF } from "../site/targets.ts";
 import { linesOf, quoteOf, REPEATS_MS, transactionError } from "./client-logs.ts";
 import { bothWork, canCommit } from "./databases.ts";
 import type { NoticeDefinition, Occurrence } from "./types.ts";
-import type { MemberClients } from "../observe/surroundings/types.ts";
+import type { ClientLog } from "../observe/surroundings/types.ts";
 
 /** A client that is refused tries again within 8 s. In ms. */
 const RETRY_MS = 20_000;
 const NAMES_MAX = 5;
 /** The table Encap has a unique index on the type and the address. */
-const TAKEN_ADDRESS = /Encap\\" table to have identical values \(\w{1,10} and \\"([\da-f.:]{1,45})\\"\)/;
+export const TAKEN_ADDRESS: RegExp = /Encap\\" table to have identical values \(\w{1,10} and \\"([\da-f.:]{1,45})\\"\)/;
 
 const listOf = (names: readonly string[]): string =>
   `${names.slice(0, NAMES_MAX).join(", ")}${names.length > NAMES_MAX ? ", …" : ""}`;
@@ -36,14 +36,14 @@ const noListener: NoticeDefinition = {
   },
 };
 
-function complaintOf({ member, controllerLog: log }: MemberClients, followedMs: number): Occurrence | undefined {
+function complaintOf(who: string, log: ClientLog | undefined, followedMs: number): Occurrence | undefined {
   const current = (withinMs: number) => linesOf(log, withinMs).filter(({ atMs = 0 }) => atMs > followedMs);
-  const start = `ovn-controller on ${member} logs`;
+  const start = `${who} logs`;
   const last = current(RETRY_MS).findLast(({ text }) => /: connected$|has stale data|Resetting /.test(text));
   if (last?.text.includes("has stale data") === true)
     return {
       text: `${start} ${quoteOf(last)}.`,
-      remedy: `It refuses a Southbound that was rebuilt. A person must make sure that Southbound has its rows. Then reset ovn-controller on ${member}, and on the other chassis in groups.`,
+      remedy: `It refuses a Southbound that was rebuilt. A person must make sure that Southbound has its rows. Then reset ${who}, and on the other chassis in groups.`,
       command: ["ovn-appctl", "-t", "ovn-controller", "sb-cluster-state-reset"],
       explains: ["clients-see-stale-data"],
     };
@@ -55,7 +55,7 @@ function complaintOf({ member, controllerLog: log }: MemberClients, followedMs: 
   const address = TAKEN_ADDRESS.exec(error.text)?.[1];
   if (address !== undefined)
     return {
-      text: `ovn-controller on ${member} cannot register, because another chassis has its tunnel address ${address}.`,
+      text: `${who} cannot register, because another chassis has its tunnel address ${address}.`,
       remedy:
         "Usually that is the same host with its earlier system-id. A person must decide: give the host that system-id again, or delete the old chassis with `ovn-sbctl chassis-del NAME`. This command shows the name.",
       command: ["ovn-sbctl", "--columns=chassis_name", "find", "Encap", `ip="${address}"`],
@@ -75,10 +75,14 @@ const controllerBlocked: NoticeDefinition = {
   remedy:
     "With ovn-match-northd-version, it applies no change until the releases are equal. A person must decide which side to upgrade.",
   command: ["ovnha", "doctor"],
+  inLog: (who, log) => complaintOf(who, log, Number.NEGATIVE_INFINITY),
   check(facts) {
     const members = bothWork(facts) ? (facts.readings?.at(-1)?.members ?? []) : [];
     // A line says nothing if every chassis has confirmed a change since.
-    return members.flatMap((one) => complaintOf(one, facts.chassis?.allFollowedMs ?? 0) ?? [])[0];
+    const followedMs = facts.chassis?.allFollowedMs ?? 0;
+    return members.flatMap(
+      (one) => complaintOf(`ovn-controller on ${one.member}`, one.controllerLog, followedMs) ?? [],
+    )[0];
   },
 };
 

@@ -1,16 +1,18 @@
 /** Why a change in Northbound does not reach Southbound, although both databases work. */
-import { crashLoopOf, lastErrorOf } from "../observe/crashes.ts";
+import { lastErrorOf } from "../observe/crashes.ts";
 import { serverRowOf } from "../observe/types.ts";
+import { hasTriedAll, quoteOf, refusalIn } from "./client-logs.ts";
 import {
-  hasTriedAll,
-  linesOf,
-  lockTheftsIn,
-  quoteOf,
-  type Refusal,
-  refusalIn,
-  REPEATS_MS,
-  transactionError,
-} from "./client-logs.ts";
+  commitErrorIn,
+  crashesIn,
+  CURES,
+  dropsIn,
+  fatalEndIn,
+  refusalOf,
+  repeatedCommitErrorIn,
+  RESTART,
+  theftsIn,
+} from "./northd-log.ts";
 import { bothWork, canCommit, hasNewLeader, hasUnaskedMembers, leaderAgeMs } from "./databases.ts";
 import {
   hasAdvanced,
@@ -32,20 +34,12 @@ import type { MemberClients } from "../observe/surroundings/types.ts";
 const BEHIND_MINUTES = 1;
 /** No computation of a healthy ovn-northd takes this long. */
 const SILENT_MINUTES = 5;
-/** So many lost connections or locks within this time, in ms, are a pattern. */
-const DROPS_LEAST = 3;
-const PATTERN_MS = 600_000;
-/** An orderly stop logs nothing either, so only so many ends without an error are more than an operator's restarts. */
-const SILENT_ENDS_LEAST = 5;
 
 /** An instance that has run this long since its last crash has translated what waited. In ms. */
 const STEADY_MS = 30_000;
 
 const ELSEWHERE = 'If it runs on other hosts, write "layout: { northd: false }" into the site file.';
 const NO_CHANGE = "so changes do not reach Southbound";
-/** The unit of the packages runs `ovn-ctl stop_northd` whenever the process ends, and its start leaves the databases alone. */
-const RESTART =
-  "With the packages of Debian and others, a restart of ovn-northd stops both databases of its member, and they stay down. So restart one at a time, with `ovnha gate` before and `ovnha recover` after each.";
 const DOCTOR = ["ovnha", "doctor"];
 
 const membersOf = ({ readings }: NoticeFacts): readonly MemberClients[] => readings?.at(-1)?.members ?? [];
@@ -58,6 +52,12 @@ const readLog = (one: MemberClients): string[] => ["tail", "-n", "50", one.north
 function idleInstances(facts: NoticeFacts): readonly MemberClients[] {
   const run = bothWork(facts) ? lasting(facts.readings ?? [], hasNoWorker) : undefined;
   return run === undefined || hasAdvanced(run.slice(-3)) ? [] : membersOf(facts).filter(isRunning);
+}
+
+/** Returns what a rule finds in the log of the first instance that runs and shows it. */
+function inRunning(facts: NoticeFacts, rule: typeof dropsIn): Occurrence | undefined {
+  const running = bothWork(facts) ? membersOf(facts).filter(isRunning) : [];
+  return running.flatMap(({ member, northdLog }) => rule(`ovn-northd on ${member}`, northdLog) ?? [])[0];
 }
 
 const isStale = (one: MemberClients): boolean => one.cutOff.length > 0 && refusalIn(one.northdLog)?.reason === "stale";
@@ -98,22 +98,24 @@ const crashes: NoticeDefinition = {
   explanation: "Its monitor or its service starts it again each time. This is a warning while an instance can work.",
   remedy: "Another start does not help. A person must find the cause in its log; often it is one row of Northbound.",
   command: DOCTOR,
+  inLog: (who, log) => {
+    const text = crashesIn(who, log)?.text;
+    return text === undefined ? undefined : { text };
+  },
   check(facts) {
     const loops = (canCommit(facts) ? membersOf(facts) : []).flatMap((one) => {
-      const loop = one.northdLog && crashLoopOf(one.northdLog.text, one.northdLog.hostMs);
-      return loop !== undefined && (loop.error !== undefined || loop.ends >= SILENT_ENDS_LEAST) ? { one, loop } : [];
+      const found = crashesIn(`ovn-northd on ${one.member}`, one.northdLog);
+      return found === undefined ? [] : { one, ...found };
     });
     const [first] = loops;
     if (first === undefined) return undefined;
-    const why = first.loop.error === undefined ? "" : ` Its last error is "${first.loop.error.message}".`;
     const isSpared = membersOf(facts).some((one) => {
       const own = loops.find((each) => each.one === one)?.loop;
       // An instance that computes, or whose host does not answer, may be the one that works.
       if (own === undefined) return isRunning(one) || one.state === "unknown";
       return isWorking(one) && (one.northdLog?.hostMs ?? 0) - (own.error?.atMs ?? Infinity) > STEADY_MS;
     });
-    const text = `ovn-northd on ${first.one.member} ${first.loop.text}.${why}`;
-    return { text, severity: isSpared ? "warning" : "critical", command: readLog(first.one) };
+    return { text: first.text, severity: isSpared ? "warning" : "critical", command: readLog(first.one) };
   },
 };
 
@@ -127,6 +129,7 @@ const down: NoticeDefinition = {
   command: ["ovnha", "recover"],
   isRecoverable: true,
   alerts: { OvnNorthdDown: [] },
+  inLog: fatalEndIn,
   check(facts) {
     const members = membersOf(facts);
     const [first] = members;
@@ -213,16 +216,6 @@ const stale: NoticeDefinition = {
   },
 };
 
-const CURES: Readonly<Record<Exclude<Refusal["reason"], "stale">, string>> = {
-  schema:
-    "The database has an older schema than ovn-northd needs. Finish the upgrade on all members before you convert it, or install the earlier release again.",
-  tls: "Its TLS connections fail. Check the dates and the issuer of its certificate, and its options -p, -c and -C.",
-  "other database": "Its addresses lead to the other database. Correct --ovnnb-db and --ovnsb-db.",
-  follower: "It works only with the leader. Give it the addresses of all members in --ovnnb-db and --ovnsb-db.",
-  probe: "The servers answer its probes too late. Raise options:northd_probe_interval in NB_Global.",
-  address: "It finds no server. Check --ovnnb-db and --ovnsb-db, the listeners of the servers, and the firewall.",
-};
-
 const cutOff: NoticeDefinition = {
   code: "northd-cut-off",
   severity: "critical",
@@ -231,6 +224,7 @@ const cutOff: NoticeDefinition = {
     "It has a wrong address or only that of a follower, its TLS fails, or it needs a newer schema. An instance without Northbound can keep the lock from the others.",
   remedy: `A person must decide how to correct its configuration. ${RESTART}`,
   command: DOCTOR,
+  inLog: refusalOf,
   check(facts) {
     const idle = idleInstances(facts);
     const holder = idle.find(({ state }) => state === "active");
@@ -286,22 +280,14 @@ const commitFails: NoticeDefinition = {
   remedy:
     "A person must decide which of the rows that the error names to rename or delete in Northbound. ovn-northd then continues automatically.",
   command: DOCTOR,
+  inLog: repeatedCommitErrorIn,
   check(facts) {
     const { readings = [] } = facts;
     const [last, worker] = [lastReadings(readings), membersOf(facts).find(isWorking)];
     if (last === undefined || worker === undefined || !bothWork(facts) || !keepsFailing(last)) return undefined;
-    const error = transactionError(worker.northdLog, 2 * REPEATS_MS);
-    if (error === undefined) return undefined;
-    const found = {
-      text: `Each transaction of ovn-northd on ${worker.member} fails, ${NO_CHANGE}. It logs ${quoteOf(error)}.`,
-      severity: stalled(readings) === undefined ? "warning" : "critical",
-      command: readLog(worker),
-    } as const;
-    if (/"(syntax error|unknown column)"/.test(error.text))
-      return { ...found, remedy: `${CURES.schema} A person must decide that. ${RESTART}` };
-    if (!/"(permission error|not allowed)"/.test(error.text)) return found;
-    const remedy = `Its listener has a role or is read-only. A person must decide which listener without those limits it uses instead. ${RESTART}`;
-    return { ...found, remedy };
+    const found = commitErrorIn(`ovn-northd on ${worker.member}`, worker.northdLog);
+    const severity = stalled(readings) === undefined ? "warning" : "critical";
+    return found && { ...found, severity, command: readLog(worker) };
   },
 };
 
@@ -336,17 +322,8 @@ const reconnects: NoticeDefinition = {
   explanation: "Each time, it loses the lock and computes everything again, so changes arrive late.",
   remedy: `${CURES.probe} A person must decide on the time; a minute suits most networks.`,
   command: ["ovn-nbctl", "set", "NB_Global", ".", "options:northd_probe_interval=60000"],
-  check(facts) {
-    for (const one of bothWork(facts) ? membersOf(facts).filter(isRunning) : []) {
-      const drops = (withinMs: number): number =>
-        linesOf(one.northdLog, withinMs).filter(({ text }) => text.includes("no response to inactivity probe")).length;
-      if (drops(PATTERN_MS) >= DROPS_LEAST && drops(REPEATS_MS) > 0)
-        return {
-          text: `ovn-northd on ${one.member} has lost ${drops(PATTERN_MS)} connections to probes in 10 minutes.`,
-        };
-    }
-    return undefined;
-  },
+  inLog: dropsIn,
+  check: (facts) => inRunning(facts, dropsIn),
 };
 
 const losesLock: NoticeDefinition = {
@@ -358,16 +335,8 @@ const losesLock: NoticeDefinition = {
   remedy:
     "A person must find that client among those of the Southbound leader. Usually it is a health check that finds no active instance.",
   command: ["ss", "--processes", "--tcp", "--unix"],
-  check(facts) {
-    for (const { member, northdLog } of bothWork(facts) ? membersOf(facts).filter(isRunning) : []) {
-      const thefts = lockTheftsIn(northdLog, PATTERN_MS);
-      if (thefts >= DROPS_LEAST && lockTheftsIn(northdLog, REPEATS_MS) > 0)
-        return {
-          text: `ovn-northd on ${member} has lost its lock ${thefts} times in 10 minutes while it was connected.`,
-        };
-    }
-    return undefined;
-  },
+  inLog: theftsIn,
+  check: (facts) => inRunning(facts, theftsIn),
 };
 
 /** Causes are before their consequences. Only the first of the worst ones is reported. */

@@ -1,7 +1,13 @@
 /** A notice is a finding about what the databases serve or need: ovn-northd, the chassis, backups, certificates. */
 import type { FindingCode } from "../findings/index.ts";
 import type { Severity } from "../findings/types.ts";
-import type { ContestedPort, ServiceReading, SiteLimits, SiteSamples } from "../observe/surroundings/types.ts";
+import type {
+  ClientLog,
+  ContestedPort,
+  ServiceReading,
+  SiteLimits,
+  SiteSamples,
+} from "../observe/surroundings/types.ts";
 import type { Observation } from "../observe/types.ts";
 import type { Verdict } from "../verdict/types.ts";
 
@@ -56,6 +62,8 @@ export interface NoticeDefinition {
   readonly excludes?: readonly NoticeCode[] | undefined;
   /** The alert rules of its own, each with the parts of its text that have a limit of this notice. */
   readonly alerts?: Readonly<Record<string, readonly string[]>>;
+  /** Finds it in a log alone, as a paste has it. `who` names the program. Every notice that reads a log needs it. */
+  readonly inLog?: (who: string, log: ClientLog) => Occurrence | undefined;
   readonly check: (facts: NoticeFacts) => Occurrence | undefined;
 }
 

@@ -18,7 +18,10 @@ export function judgeLogs(
   statuses: readonly PastedStatus[],
   verdict: Verdict,
 ): PastedLog[] {
-  const read = found.map((log) => ({ log, judged: judgeLog(log), database: databaseOf(log) }));
+  const read = found.map((log) => {
+    const database = databaseOf(log);
+    return { log, judged: judgeLog(log, timerOf(statuses, database)), database };
+  });
   const shared = new Map<FoundLog | undefined, Finding[]>();
   for (const [database, own] of groupBy(read, ({ database }) => database ?? "")) {
     const isSaid = own.some(({ judged }) => judged.findings.some(({ code }) => ABOUT_ELECTIONS.has(code)));
@@ -35,9 +38,34 @@ export function judgeLogs(
       const more = aboutRefused(finding.evidence[0]?.text ?? "", statuses);
       return { ...finding, remedy: { ...finding.remedy, text: finding.remedy.text + more } };
     });
-    const whole = { ...judged, findings };
+    const newer = found.find((other) => continues(other, log));
+    const whole = newer === undefined ? { ...judged, findings } : asPast({ ...judged, findings }, newer);
     return { ...whole, notes: notesOf(whole, log.lines, statuses), ...unexplainedIn(whole, log.lines, hasNote) };
   });
+}
+
+/** If the database of a log is unknown, the longest timer raises no false alarm. */
+function timerOf(statuses: readonly PastedStatus[], database: string | undefined): number | undefined {
+  const own = statuses.filter((one) => one.database === (database ?? one.database));
+  return Math.max(0, ...own.map(({ status }) => status.electionTimer?.ms ?? 0)) || undefined;
+}
+
+/** Whether `rotated` is from a file such as `nb.log.2.gz` or `nb.log-20260301`, and `log` from a later one beside it. */
+function continues(log: FoundLog, rotated: FoundLog): boolean {
+  const stem = ({ source }: FoundLog): string => source.replace(/(?<=\.log)[.-]\d[^/]*$/, "");
+  const endMs = ({ lines }: FoundLog): number => lines.findLast(({ atMs }) => atMs !== undefined)?.atMs ?? Number.NaN;
+  const isRotated = stem(rotated) !== rotated.source && log.source !== rotated.source;
+  return isRotated && stem(log) === stem(rotated) && log.writer === rotated.writer && endMs(log) > endMs(rotated);
+}
+
+/** A rotated file ends at an arbitrary moment, so its problems are only information. */
+function asPast(log: PastedLog, newer: FoundLog): PastedLog {
+  const text = `The log goes on in ${newer.source}. Check whether this has come back.`;
+  return {
+    ...log,
+    findings: log.findings.map((finding) => ({ ...finding, severity: "info", remedy: inspect(text) })),
+    notices: (log.notices ?? []).map((notice) => ({ ...notice, severity: "info", remedy: text, command: [] })),
+  };
 }
 
 const ABOUT_ELECTIONS: ReadonlySet<string> = new Set(["no-leader", "frequent-elections"]);

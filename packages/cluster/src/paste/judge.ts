@@ -11,6 +11,7 @@ import { assess } from "../verdict/assess.ts";
 import { weightOf } from "../verdict/to-findings.ts";
 import { type DatabaseVerdict, type Finding, type Health, type Verdict, worstHealth } from "../verdict/types.ts";
 import { NO_YEAR } from "./clean.ts";
+import { noticesAt, programOf } from "./clients.ts";
 import type { LogLine } from "./log-line.ts";
 import { knowsLeader } from "./members.ts";
 import type { FoundLog } from "./read.ts";
@@ -139,30 +140,32 @@ function lowered(text: string): string {
   return text.replace(/^[A-Z](?=[a-z])/, (letter) => letter.toLowerCase());
 }
 
-const OF_SERVER = /\|(?:raft\w*|ovsdb_server|ovsdb_jsonrpc_server|ovsdb_file|storage)[|(]|ovsdb-(?:server|tool): /;
-const OF_CLIENT =
-  /\|(?:ovsdb_(?:idl|cs)|(?:ovn_)?northd|inc_proc_eng|main|binding|ofctrl|rconn)[|(]|: clustered database server /;
-
 /**
  * Judges a log alone: at its own end, and also at the last line of each problem, which may have ended before the log does.
+ * `timerMs` is the election timer of its server, if a status shows it.
  */
-export function judgeLog({ lines: all, ...log }: FoundLog): PastedLog {
+export function judgeLog({ lines: all, ...log }: FoundLog, timerMs: number | undefined): PastedLog {
   // People quote a line again in their prose, which must not make it a repeated error.
   const lines = [...new Map(all.map((line, index) => [line.atMs === undefined ? index : line.text, line])).values()];
-  const has = (pattern: RegExp): boolean => lines.some(({ text }) => pattern.test(text));
-  const isClient = !has(OF_SERVER) && (has(OF_CLIENT) || /northd|controller/.test(log.name));
-  const writer = log.writer ?? (isClient ? "client" : "server");
+  const program = programOf(log.name, lines);
+  const writer = log.writer ?? (program === "ovsdb-server" ? "server" : "client");
   const [fromMs, toMs] = [lines.find(hasTime)?.atMs, lines.findLast(hasTime)?.atMs];
-  const findings = findingsAt(log.name, writer, lines, toMs ?? 0);
+  const at = (nowMs: number): Finding[] => findingsAt({ member: log.name, writer, timerMs }, lines, nowMs);
+  const findings = at(toMs ?? 0);
   for (const { code, log: { pattern } = {} } of Object.values(FINDINGS)) {
     if (pattern === undefined || findings.some((finding) => finding.code === code)) continue;
     const atMs = lines.findLast(({ text }) => pattern.test(text))?.atMs;
     if (atMs === undefined || atMs === toMs) continue;
-    const ended = findingsAt(log.name, writer, lines, atMs).find((finding) => finding.code === code);
+    const ended = at(atMs).find((finding) => finding.code === code);
     const remedy = inspect(`The log goes on without it after ${timeText(atMs)}. Check whether it has come back.`);
     if (ended !== undefined) findings.push({ ...ended, severity: "info", remedy });
   }
-  return { ...log, writer, lines: lines.length, from: timeText(fromMs), to: timeText(toMs), findings };
+  const notices = writer === "client" ? noticesAt(program, { text: textOf(lines), hostMs: toMs ?? 0 }, findings) : [];
+  return { ...log, writer, lines: lines.length, from: timeText(fromMs), to: timeText(toMs), findings, notices };
+}
+
+function textOf(lines: readonly LogLine[]): string {
+  return lines.map(({ text }) => text).join("\n");
 }
 
 function hasTime({ atMs }: LogLine): boolean {
@@ -183,22 +186,36 @@ const STOPPED: Answer<never> = {
   error: { code: "UNREACHABLE", reason: "NOT_LISTENING", message: "its log ends with a fatal error" },
 };
 
-function findingsAt(member: string, writer: PastedLog["writer"], all: readonly LogLine[], nowMs: number): Finding[] {
+type Author = { readonly member: string; readonly writer: PastedLog["writer"]; readonly timerMs: number | undefined };
+
+function findingsAt({ member, writer, timerMs }: Author, all: readonly LogLine[], nowMs: number): Finding[] {
   const lines = all.filter(({ atMs = nowMs }) => atMs <= nowMs);
-  const text = lines.map((line) => line.text).join("\n");
+  const text = textOf(lines);
   // A log that ends with a fatal error shows what a live observation learns from the socket.
   const end = writer === "server" && lastErrorOf(text)?.isFatal === true ? { status: STOPPED } : {};
   const seen = { member, asked: {}, ...end, ...(writer === "server" ? { logText: text } : { otherLogText: text }) };
-  const verdict = assess({ startedMs: nowMs, endedMs: nowMs, databases: [{ database: "", members: [seen] }] });
+  const observation = { startedMs: nowMs, endedMs: nowMs, databases: [{ database: "", members: [seen] }] };
+  const verdict = assess(observation, { expected: timerMs === undefined ? {} : { electionTimerMs: timerMs } });
   return verdict.databases
     .flatMap(({ findings }) => findings)
     .filter(({ evidence }) => evidence.some(({ source }) => source === "log"))
     .flatMap((finding) => (finding.code === "frequent-elections" ? aboutElections(finding, lines) : [finding]))
-    .map((finding) => aboutClients(finding, writer))
+    .map((finding) => aboutClients(aboutDelays(finding, timerMs), writer))
     .map((finding) => ({
       ...withCarefulRemedy(finding),
       evidence: finding.evidence.map((one) => ({ ...one, text: withoutYear(one.text) })),
     }));
+}
+
+/** A delay counts by the election timer. Without a status it is unknown, and a proposed timer could be the shorter one. */
+function aboutDelays(finding: Finding, timerMs: number | undefined): Finding {
+  if (finding.code !== "slow-poll" && finding.code !== "slow-disk") return finding;
+  const { text } = FINDINGS[finding.code].remedy;
+  if (timerMs !== undefined) return { ...finding, remedy: inspect(`${text} The election timer is ${timerMs} ms.`) };
+  const remedy = inspect(
+    `This holds for the default election timer of 1 s. Paste a status, which has the real one. ${text}`,
+  );
+  return { ...finding, severity: "info", remedy };
 }
 
 function aboutClients(finding: Finding, writer: PastedLog["writer"]): Finding {

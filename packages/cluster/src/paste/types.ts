@@ -1,4 +1,5 @@
 /** What pasted text shows, as plain data that is safe to store as JSON. */
+import type { FoundNotice } from "../notices/types.ts";
 import type { Observation } from "../observe/types.ts";
 import type { ClusterStatus } from "../status/types.ts";
 import type { Finding, Health, Verdict } from "../verdict/types.ts";
@@ -41,6 +42,8 @@ export type PastedLog = Place & {
   readonly findings: readonly Finding[];
   /** Common lines that alone prove no fault: the last of each kind, their number, and what they mean. */
   readonly notes?: readonly { readonly text: string; readonly count: number; readonly meaning: string }[];
+  /** What the log of ovn-northd or ovn-controller shows at its own end, by the rules of the live notices. */
+  readonly notices?: readonly Pick<FoundNotice, "code" | "severity" | "text" | "remedy" | "command">[];
   /** The last line about a crash or a failed start. With one, the health is never "ok". */
   readonly failure?: string;
   /** The error lines that no rule knows: their number, and the last line of each of the last ten kinds. */

@@ -1,5 +1,6 @@
 /** Error lines that no rule knows. They are recognized by their level, so the next ticket needs no pattern of its own. */
 import { FINDINGS } from "../findings/index.ts";
+import { TAKEN_ADDRESS } from "../notices/chassis.ts";
 import type { LogLine } from "./log-line.ts";
 import type { PastedLog } from "./types.ts";
 
@@ -10,7 +11,7 @@ function anyOf(...patterns: readonly RegExp[]): RegExp {
 /** A crash or a failed start. */
 export const FAILURE: RegExp = anyOf(
   // Open vSwitch, and its monitor.
-  /\|EMER\||\|daemon_unix[^|]{0,20}\|(?:ERR|WARN)\||^(?:[^|]{24}\|)?(?:ovsdb-server|ovn-northd|ovn-controller): /,
+  /\|EMER\||\|daemon_unix[^|]{0,20}\|(?:ERR|WARN)\||^(?:[^|]{24}\|)?(?:ovsdb-server|ovn-northd|ovn-controller): (?!v?\d+\.\d+\S*$)/,
   // The shell, the kernel and the C library.
   /Segmentation fault|segfault at|core dumped|dumped core|[Oo]ut of memory: Kill|[Aa]ssertion .{1,200} failed/,
   // systemd and Kubernetes.
@@ -30,13 +31,15 @@ export const ERROR: RegExp = anyOf(
 const KINDS_MAX = 10;
 const QUOTED_MAX = 300;
 
-/** Returns the last crash or failed start of a log, and the errors that no finding and no note explains. */
+/** Returns the last crash or failed start of a log, and the errors that no finding, notice or note explains. */
 export function unexplainedIn(
   log: PastedLog,
   lines: readonly LogLine[],
   hasNote: (text: string) => boolean,
 ): Pick<PastedLog, "failure" | "unexplained"> {
   const patterns = log.findings.flatMap(({ code }) => FINDINGS[code].log?.pattern ?? []);
+  // The other notices quote their line.
+  if (log.notices?.some(({ text }) => text.includes("tunnel address")) === true) patterns.push(TAKEN_ADDRESS);
   const quoted = log.findings.flatMap(({ evidence }) => evidence.map(({ text }) => text)).join("\n");
   const errors = lines.filter(({ text }) => ERROR.test(text));
   const kinds = new Map<string, { readonly text: string; readonly count: number }>();
@@ -48,7 +51,10 @@ export function unexplainedIn(
     kinds.delete(key);
     kinds.set(key, { text: messageOf(text), count });
   }
-  const all = [...kinds.values()].filter(({ text }) => !quoted.includes(text));
+  const noticed = (log.notices ?? []).flatMap(({ text }) => /"(.{1,100}).*"/.exec(text)?.[1] ?? []);
+  const all = [...kinds.values()].filter(
+    ({ text }) => !quoted.includes(text) && !noticed.some((part) => text.includes(part)),
+  );
   const failure = errors.findLast(({ text }) => FAILURE.test(text));
   const count = all.reduce((sum, kind) => sum + kind.count, 0);
   return {

@@ -148,6 +148,8 @@ export type Known = {
   readonly serverIds?: Readonly<Record<string, string>> | undefined;
   /** The last whole id of each member. */
   readonly idOfMember?: Readonly<Record<string, string>> | undefined;
+  /** The election timer, in case no status shows it. */
+  readonly timerMs?: number | undefined;
 };
 
 /** Combines what the members report about one database. */
@@ -169,6 +171,7 @@ export function viewDatabase(seen: DatabaseObservation, known: Known = {}): Data
   const timerMs =
     authority?.status?.electionTimer?.ms ??
     members.find(({ status }) => status?.electionTimer !== undefined)?.status?.electionTimer?.ms ??
+    known.timerMs ??
     DEFAULT_TIMER_MS;
   const listed = (authority?.status?.servers ?? []).map((line) => configuredServer(line, members, isForeign));
   const configured = nameSilent(listed, members, known);

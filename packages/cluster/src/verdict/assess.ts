@@ -53,7 +53,8 @@ function assessDatabase(
   const past = options.history?.databases[seen.database];
   // Without a sample, a history only names the valid cluster.
   const history = past?.samples.length === 0 ? undefined : past;
-  const view = viewDatabase(seen, { ...past, clusterId: expected.clusterId ?? past?.clusterId });
+  const clusterId = expected.clusterId ?? past?.clusterId;
+  const view = viewDatabase(seen, { ...past, clusterId, timerMs: expected.electionTimerMs });
   const quorum = rememberIds(computeQuorum(view, { expectedMembers: expected.members }), past?.serverIds);
   const nowMs = judgeTime(history?.samples.at(-1), now);
   const wallMs = now.atMs;

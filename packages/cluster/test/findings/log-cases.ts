@@ -76,6 +76,7 @@ export const LOG_CASES: readonly Case[] = [
   },
   logs("joiner-disconnects", "joining: connection dropped (Connection reset by peer)", 3),
   logs("descriptors-exhausted", "accept failed: Too many open files"),
+  logs("send-backlog", "excessive sending backlog, jsonrpc: tcp:10.9.0.1:4000, num of msgs: 60, backlog: 900000."),
   {
     code: "slow-disk",
     make: (built) =>

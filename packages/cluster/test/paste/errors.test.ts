@@ -59,3 +59,7 @@ test("a server whose log ends with a fatal error has crashed", () => {
   expect([report.health, codesOf(report)]).toEqual(["warning", ["server-crashed"]]);
   expect(report.logs[0]?.findings[0]?.remedy.text).toContain("converted the schema");
 });
+
+test("a list of releases is no failed start", () => {
+  expect(explainPaste(`${leader}ovsdb-server: 3.1.0\novn-northd: v23.03.1\n`).health).toBe("ok");
+});

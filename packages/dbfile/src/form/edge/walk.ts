@@ -119,7 +119,13 @@ export async function* contentsOf(
   content?: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<Inside, void> {
   const close = (): void => {};
-  const stream = { path, sizeBytes: 0, modifiedMs: 0, readAt: () => 0, close, [Symbol.dispose]: close };
+  // Only the reader of zip archives jumps to a place in the file.
+  const readAt = (): never => {
+    throw new DbFileError("FORMAT", `${path} is a zip archive, which cannot be read from a pipe; pass its path`, {
+      path,
+    });
+  };
+  const stream = { path, sizeBytes: Number.MAX_SAFE_INTEGER, modifiedMs: 0, readAt, close, [Symbol.dispose]: close };
   using file = content === undefined ? openReadableFile(path) : stream;
   yield* walk(file, path, { ...options, isAny: true }, undefined, content);
 }

@@ -1,0 +1,91 @@
+/** What the log of one ovn-northd shows alone. A live examination and a paste share these rules. `who` names the instance. */
+import { type CrashLoop, crashLoopOf, lastErrorOf } from "../observe/crashes.ts";
+import type { ClientLog } from "../observe/surroundings/types.ts";
+import {
+  hasTriedAll,
+  linesOf,
+  lockTheftsIn,
+  quoteOf,
+  type Refusal,
+  refusalIn,
+  REPEATS_MS,
+  transactionError,
+} from "./client-logs.ts";
+import type { Occurrence } from "./types.ts";
+
+/** So many lost connections or locks within this time, in ms, are a pattern. */
+const DROPS_LEAST = 3;
+const PATTERN_MS = 600_000;
+/** An orderly stop logs nothing either, so only so many ends without an error are more than an operator's restarts. */
+const SILENT_ENDS_LEAST = 5;
+
+/** The unit of the packages runs `ovn-ctl stop_northd` whenever the process ends, and its start leaves the databases alone. */
+export const RESTART =
+  "With the packages of Debian and others, a restart of ovn-northd stops both databases of its member, and they stay down. So restart one at a time, with `ovnha gate` before and `ovnha recover` after each.";
+
+export const CURES: Readonly<Record<Exclude<Refusal["reason"], "stale">, string>> = {
+  schema:
+    "The database has an older schema than ovn-northd needs. Finish the upgrade on all members before you convert it, or install the earlier release again.",
+  tls: "Its TLS connections fail. Check the dates and the issuer of its certificate, and its options -p, -c and -C.",
+  "other database": "Its addresses lead to the other database. Correct --ovnnb-db and --ovnsb-db.",
+  follower: "It works only with the leader. Give it the addresses of all members in --ovnnb-db and --ovnsb-db.",
+  probe: "The servers answer its probes too late. Raise options:northd_probe_interval in NB_Global.",
+  address: "It finds no server. Check --ovnnb-db and --ovnsb-db, the listeners of the servers, and the firewall.",
+};
+
+export function crashesIn(who: string, log: ClientLog | undefined): { loop: CrashLoop; text: string } | undefined {
+  const loop = log && crashLoopOf(log.text, log.hostMs);
+  if (loop === undefined || (loop.error === undefined && loop.ends < SILENT_ENDS_LEAST)) return undefined;
+  const why = loop.error === undefined ? "" : ` Its last error is "${loop.error.message}".`;
+  return { loop, text: `${who} ${loop.text}.${why}` };
+}
+
+/** A log does not show that its program is down, so only a fatal error counts. */
+export function fatalEndIn(who: string, log: ClientLog): Occurrence | undefined {
+  const error = lastErrorOf(log.text);
+  if (error?.isFatal !== true) return undefined;
+  const remedy = "If no instance is active, `ovnha recover` starts one once that is safe.";
+  return { text: `${who} has ended. Its last error is "${error.message}".`, remedy };
+}
+
+export function dropsIn(who: string, log: ClientLog | undefined): Occurrence | undefined {
+  const drops = (withinMs: number): number =>
+    linesOf(log, withinMs).filter(({ text }) => text.includes("no response to inactivity probe")).length;
+  if (drops(PATTERN_MS) < DROPS_LEAST || drops(REPEATS_MS) === 0) return undefined;
+  return { text: `${who} has lost ${drops(PATTERN_MS)} connections to probes in 10 minutes.` };
+}
+
+export function theftsIn(who: string, log: ClientLog | undefined): Occurrence | undefined {
+  const thefts = lockTheftsIn(log, PATTERN_MS);
+  if (thefts < DROPS_LEAST || lockTheftsIn(log, REPEATS_MS) === 0) return undefined;
+  return { text: `${who} has lost its lock ${thefts} times in 10 minutes while it was connected.` };
+}
+
+/** The caller knows that the commits keep failing. */
+export function commitErrorIn(who: string, log: ClientLog | undefined): Occurrence | undefined {
+  const error = transactionError(log, 2 * REPEATS_MS);
+  if (error === undefined) return undefined;
+  const text = `Each transaction of ${who} fails, so changes do not reach Southbound. It logs ${quoteOf(error)}.`;
+  if (/"(syntax error|unknown column)"/.test(error.text))
+    return { text, remedy: `${CURES.schema} A person must decide that. ${RESTART}` };
+  if (!/"(permission error|not allowed)"/.test(error.text)) return { text };
+  const remedy = `Its listener has a role or is read-only. A person must decide which listener without those limits it uses instead. ${RESTART}`;
+  return { text, remedy };
+}
+
+/** Without readings, only the lines about failed commits show that the error repeats. */
+export function repeatedCommitErrorIn(who: string, log: ClientLog): Occurrence | undefined {
+  const failures = linesOf(log, REPEATS_MS).filter(({ text }) => text.includes("commit failed"));
+  return failures.length < DROPS_LEAST ? undefined : commitErrorIn(who, log);
+}
+
+/** A log does not show whether the instance is connected now, so only a reason that cannot pass by itself is a warning. */
+export function refusalOf(who: string, log: ClientLog): Occurrence | undefined {
+  const { reason, line } = refusalIn(log) ?? {};
+  if (line === undefined || reason === undefined || reason === "stale" || reason === "probe") return undefined;
+  if (reason === "follower" && !hasTriedAll(log, REPEATS_MS)) return undefined;
+  const success = linesOf(log, REPEATS_MS).findLast(({ text }) => /: connected$|lock acquired/.test(text));
+  if (reason !== "schema" && (success?.atMs ?? 0) > (line.atMs ?? 0)) return undefined;
+  const severity = reason === "schema" || reason === "other database" ? "warning" : "info";
+  return { text: `${who} logs ${quoteOf(line)}.`, severity, remedy: `${CURES[reason]} ${RESTART}` };
+}
