@@ -311,7 +311,9 @@ function checkPurity(source: Source): Complaint[] {
   const complain = (line: number, what: string): unknown =>
     complaints.push({ rule: "purity", path, line, message: `${what} belongs in a folder named edge` });
   const isIndex =
-    /^packages\/[^/]+\/src\/(deprecated|index|internal|kubernetes|site|stream|transport|twin|watch)\.ts$/.test(path);
+    /^packages\/[^/]+\/src\/(deprecated|index|internal|kubernetes|paste|site|stream|transport|twin|watch)\.ts$/.test(
+      path,
+    );
   for (const { specifier, line } of imports) {
     if (isNodeModule(specifier)) complain(line, specifier);
     const target = specifier.startsWith(".") ? resolve(path, specifier) : "";
