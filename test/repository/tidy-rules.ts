@@ -60,6 +60,7 @@ export const FOLDER_ORDER: Readonly<Record<string, readonly string[]>> = {
     "keeper",
     "protect",
     "undelete",
+    "convert",
   ],
 };
 

@@ -132,6 +132,13 @@ export const COMMANDS: readonly CommandEntry[] = [
     summary: "change the election timer of a database",
     load: () => import("./change/timer.ts"),
   },
+  {
+    name: "convert",
+    task: TASK.maintain,
+    work: "working on the schemas",
+    summary: "convert the schemas after an upgrade of OVN",
+    load: () => import("./change/convert.ts"),
+  },
   { name: "sim", task: TASK.maintain, summary: "simulate restarts, faults and lost disks", commands: SIM },
   {
     name: "join",

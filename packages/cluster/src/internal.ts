@@ -3,10 +3,19 @@ export { PodError } from "./control/tool-failure.ts";
 export { northdSample } from "./metrics/northd-sample.ts";
 export { canCommit } from "./notices/databases.ts";
 export { diagnose } from "./notices/diagnose.ts";
+export { earlyConversion } from "./notices/early-conversion.ts";
+export {
+  BARE_CONVERSION,
+  branchOf,
+  endedByConversion,
+  isSince,
+  releaseOf,
+  splitByPreVote,
+} from "./observe/releases.ts";
 export { readCertificates } from "./observe/surroundings/edge/certificates.ts";
 export { askChassis } from "./observe/surroundings/edge/chassis.ts";
 export { readContested } from "./observe/surroundings/edge/claims.ts";
-export { askLimits } from "./observe/surroundings/edge/limits.ts";
+export { askLimits, askServer } from "./observe/surroundings/edge/limits.ts";
 export { callNorthd, type NorthdAnswer, readClients } from "./observe/surroundings/edge/northd.ts";
 export { type Reach, reachOf } from "./observe/surroundings/edge/questions.ts";
 export { askReading } from "./observe/surroundings/edge/translation.ts";

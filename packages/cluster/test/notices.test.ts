@@ -231,9 +231,9 @@ test("a conversion is advised only for a healthy cluster whose members all have 
       schema: { served: "2.0.0", installed: version, path: "schema" },
     }));
     const command = noticesOf(factsOf({ limits: { servers, pools: [] } }, cluster))[0]?.command;
-    return command?.includes("convert") === true ? command[2] : undefined;
+    return command?.includes("convert") === true ? command.join(" ") : undefined;
   };
-  expect(advised(["10.0.0", "10.0.0", "10.0.0"])).toBe("unix:node1");
+  expect(advised(["10.0.0", "10.0.0", "10.0.0"])).toBe("ovnha convert");
   expect(advised(["10.0.0", "2.0.0", "10.0.0"])).toBeUndefined();
   expect(advised(["1.0.0", "1.0.0", "1.0.0"])).toBeUndefined();
   expect(advised(["10.0.0", "10.0.0", "10.0.0"], new SampleCluster(3).kill(3))).toBeUndefined();

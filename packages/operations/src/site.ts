@@ -11,3 +11,5 @@ export { examine, Examiner } from "./examine/edge/examine.ts";
 export type { Examination, ExamineOptions } from "./examine/edge/examination.ts";
 export { readSourceAt, type SourceAt, type SourceAtOptions } from "./planners/restore/edge/source-at.ts";
 export { planUndelete, undelete, type UndeletePlan, type UndeleteRequest } from "./undelete/edge/undelete.ts";
+export { convertSchemas } from "./convert/edge/convert.ts";
+export { type ConversionOptions, type ConversionPlan, planConversion } from "./convert/edge/plan.ts";

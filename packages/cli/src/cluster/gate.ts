@@ -111,7 +111,7 @@ function ask(site: Site, member: string | undefined, flags: Flags, terminal: Ter
 }
 
 /** `ovnha doctor` adds nothing to these reasons. */
-const COMPLETE = ["NO_STATUS", "NOT_ASKED", "CRASHING", "PODS_NOT_READY"];
+const COMPLETE = ["NO_STATUS", "NOT_ASKED", "CRASHING", "PODS_NOT_READY", "MIXED_RELEASES", "EARLY_CONVERSION"];
 
 function printAnswer(terminal: Terminal, { isOpen, member, reasons, accepted = [] }: Passage, flags: Flags): void {
   if (flags.json === true)

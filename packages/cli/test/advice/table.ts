@@ -106,6 +106,7 @@ export const PROOFS: Readonly<Record<FindingCode, Proof>> = {
   "unreadable-address": { person: "upgrade" },
   "prerequisite-storm": { person: "upgrade" },
   "schema-differs": { person: "upgrade" },
+  "election-deadlock": { file: "testkit/test/lab/upgrade.long.test.ts", name: "ends the deadlock of two releases" },
   "versions-differ": { person: "upgrade" },
   "control-silent": { person: "configuration" },
   "partial-capture": { person: "configuration" },

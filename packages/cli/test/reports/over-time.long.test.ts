@@ -37,7 +37,9 @@ describe.skipIf(realOvs() === "skip")("reports about what happens over time", { 
       await lab.server(name).kill();
       appendFileSync(lab.server(name).log, String(recorded).replaceAll(/^\d{4}/gm, "2020"));
     }
-    expect((await doctor(lab)).said).toMatch(/server-crashed.*assertion txn_json.*Upgrade m2 and m3/);
+    expect((await doctor(lab)).said).toMatch(
+      /server-crashed.*assertion txn_json.*Upgrade m2 and m3.*What to do: upgrade m2 and m3/,
+    );
     expect((await recover(lab, "--dry-run")).said).toMatch(/assertion txn_json.*a start fails.*Upgrade m2 and m3/);
     expect((await recover(lab, "--yes")).code).toBe(0);
     expect((await doctor(lab)).said).not.toMatch(/server-crashed|crash-loop/);

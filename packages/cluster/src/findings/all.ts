@@ -3,6 +3,7 @@ export * from "./clients.ts";
 export * from "./cluster-ids.ts";
 export * from "./content.ts";
 export * from "./crashes.ts";
+export * from "./deadlock.ts";
 export * from "./disks.ts";
 export * from "./elections.ts";
 export * from "./files.ts";

@@ -56,7 +56,7 @@ function subjectsOf(context: Context, isLoop: boolean): Subject[] {
   if (crashes.length === 0) return [];
   // The first use of Intl takes 17 ms, which a healthy site should not wait for.
   const old = new Intl.ListFormat("en").format(crashes.flatMap(({ member, isTooOld }) => (isTooOld ? member : [])));
-  const upgrade = `Upgrade ${old}: a newer release has converted the schema, and Open vSwitch before 3.2 crashes on that entry at every start. Keep the files. Then run \`ovnha recover\`.`;
+  const upgrade = `Upgrade ${old}: a newer release has converted the schema, and the older Open vSwitch crashes on that entry at every start. Keep the files. Then run \`ovnha recover\`.`;
   return crashes
     .filter(({ loop }) => (loop !== undefined) === isLoop)
     .map(({ member, loop, error, isTooOld }) => ({

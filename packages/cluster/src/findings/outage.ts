@@ -1,4 +1,6 @@
 /** Why members that run have no leader. */
+import { splitByPreVote } from "../observe/releases.ts";
+import { followsLeader } from "../quorum/quorum.ts";
 import { linkState, type MemberView } from "../quorum/view.ts";
 import { advice, type Context, type Subject } from "./definition.ts";
 import { slowDisks } from "./delays.ts";
@@ -14,9 +16,21 @@ export function splitMembers({ view, quorum }: Context): MemberView[] {
   return isCut ? members : [];
 }
 
+/** Returns the members that run, if they would be a majority but their releases let none of them win. */
+export function deadlockOf({ view, quorum }: Context): readonly MemberView[] {
+  const running = view.voices.filter(({ status }) => status?.log !== undefined);
+  const split = view.leader === undefined ? splitByPreVote(running, quorum.needed) : undefined;
+  if (split === undefined || running.some((voice) => followsLeader(view, voice))) return [];
+  const endOf = ({ status }: MemberView): number => status?.log?.end ?? 0;
+  const longest = Math.max(...split.older.map(endOf));
+  return running.filter((voice) => endOf(voice) <= longest).length < quorum.needed ? running : [];
+}
+
 /** Returns the remedy for a missing leader or quorum, if its cause is known and neither a start nor waiting ends it. */
 export function remedyOfCause(context: Context): Pick<Subject, "remedy"> {
   const { view, quorum } = context;
+  if (deadlockOf(context).length > 0)
+    return { remedy: advice("start", "No election can succeed; see election-deadlock. Run `ovnha recover`.") };
   if (splitMembers(context).length > 0)
     return { remedy: advice("repair", "A person must decide how to repair the network; see network-split.") };
   const slow = new Set(slowDisks(context).map(({ member }) => member));

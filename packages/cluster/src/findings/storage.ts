@@ -222,7 +222,7 @@ export const schemaDiffers: FindingDefinition<"schema-differs"> = {
   explanation: "The members run different releases, or the schema of the database is older than a program expects.",
   remedy: {
     kind: "repair",
-    text: "A person must decide on one release for all members. After the upgrade, convert the schema on the leader.",
+    text: "A person must decide on one release for all members. After the upgrade, convert the schema.",
   },
   sources: ["log"],
   sightings: 1,
@@ -242,7 +242,7 @@ export const versionsDiffer: FindingDefinition<"versions-differ"> = {
   explanation: "This is normal during an upgrade.",
   remedy: {
     kind: "inspect",
-    text: "A person must decide when to finish the upgrade. Until then, use no new features of the file format.",
+    text: "A person must decide when to finish the upgrade. Until then, let no start script convert the schema, and restart the leader last, when all members have caught up.",
   },
   sources: ["server"],
   sightings: 1,

@@ -1,4 +1,6 @@
 /** What will stop OVN soon, or at the next restart. */
+import { branchOf, releaseOf } from "../observe/releases.ts";
+import { earlyConversion, isNewer } from "./early-conversion.ts";
 import type { NoticeDefinition } from "./types.ts";
 
 const DAY_MS = 86_400_000;
@@ -31,8 +33,6 @@ const certificateExpires: NoticeDefinition = {
   },
 };
 
-const isNewer = (version: string, than: string): boolean => version.localeCompare(than, "en", { numeric: true }) > 0;
-
 const schemaMismatch: NoticeDefinition = {
   code: "schema-mismatch",
   severity: "warning",
@@ -41,7 +41,7 @@ const schemaMismatch: NoticeDefinition = {
     "An upgrade is not finished. A newer ovn-northd cannot use an older database, and the start script of an older member may convert the database back.",
   remedy: "A person must decide which release is meant, and install it on all members.",
   command: ["ovnha", "doctor"],
-  check({ limits, verdict }) {
+  check({ limits, verdict, observation }) {
     const known = (limits?.servers ?? []).flatMap(({ schema, ...server }) => (schema ? { ...server, ...schema } : []));
     const differing = known.filter(({ served, installed }) => served !== installed);
     const [first] = differing;
@@ -51,6 +51,12 @@ const schemaMismatch: NoticeDefinition = {
       const installed = own.map((each) => `${each.installed} on ${each.member}`).join(", ");
       return `${name} has the schema ${own[0]?.served}; installed is ${installed}.`;
     });
+    const [early] = observation.databases.flatMap((seen) => earlyConversion(seen, limits?.servers ?? []) ?? []);
+    if (early !== undefined)
+      return {
+        text: `${parts.join(" ")} ${early.text}.`,
+        remedy: `Before any server restarts, a person must ${early.remedy}.`,
+      };
     const all = limits?.servers.filter(({ database }) => database === first.database) ?? [];
     const isReady = all.every(({ schema }) => schema?.installed === first.installed);
     if (!isReady || !isNewer(first.installed, first.served)) return { text: parts.join(" ") };
@@ -58,7 +64,17 @@ const schemaMismatch: NoticeDefinition = {
     const { health, layout } = verdict.databases.find(({ database }) => database === first.database) ?? {};
     if (health !== "ok" && health !== "not-applicable")
       return { text: parts.join(" "), remedy: "A person must repair the database first. Do not convert it before." };
-    // A follower passes the conversion on to its leader, but a standby and a relay take no writes of their own.
+    const { members = [] } = observation.databases.find(({ database }) => database === first.database) ?? {};
+    if (new Set(members.flatMap((seen) => releaseOf(seen) ?? []).map(branchOf)).size > 1)
+      return { text: parts.join(" "), remedy: "A person must restart the older servers first. Do not convert before." };
+    if (health === "ok")
+      return {
+        text: parts.join(" "),
+        remedy:
+          "A person must decide when to convert it, which disconnects all clients. The command takes a backup first.",
+        command: ["ovnha", "convert"],
+      };
+    // A standby and a relay take no writes of their own.
     const writer = differing.find(
       ({ member, database }) =>
         database === first.database && layout?.roles[member] !== "standby" && layout?.roles[member] !== "relay",

@@ -103,6 +103,7 @@ const RULES: readonly Rule[] = [
   ...(["file-locked", "file-forbidden", "stale-pid-file", "crash-loop", "server-crashed"] as const).map(
     (cause): Rule => ({ cause, own: [...SILENCE, ...CRASHED, "control-silent"], any: OUTAGE }),
   ),
+  { cause: "election-deadlock", any: [...OUTAGE, ...SILENCE, "network-split", "term-ahead", "stuck-candidate"] },
   { cause: "network-split", any: [...OUTAGE, ...SILENCE, "one-way-link", "term-ahead"] },
   { cause: "peer-hung", own: BEHIND, any: OUTAGE },
   { cause: "listen-failed", own: ["client-port-silent", "one-way-link"] },

@@ -43,7 +43,7 @@ export const INCIDENTS: Readonly<Record<string, readonly FindingCode[]>> = {
   D6: ["state-went-backwards"],
   D7: ["log-growth"],
   D8: ["send-backlog"],
-  D9: ["schema-differs", "versions-differ", "server-crashed", "crash-loop"],
+  D9: ["schema-differs", "versions-differ", "election-deadlock", "server-crashed", "crash-loop"],
   D10: ["file-locked", "file-forbidden", "stale-pid-file"],
   E1: ["uncommitted-in-file"],
   E5: ["not-clustered", "cluster-command-on-standalone"],

@@ -9,6 +9,19 @@ export function withLog(built: SampleCluster, index: number, messages: readonly 
   return built;
 }
 
+export function withReleases(built: SampleCluster, releases: readonly string[]): SampleCluster {
+  for (const [index, one] of built.members.entries())
+    one.version = { ok: true, value: `ovsdb-server (Open vSwitch) ${releases[index]}`, via: "x", atMs: 0, tookMs: 1 };
+  return built;
+}
+
+/** Ends the leader while the log of the second member ends at `end`, and that of the third at 101. */
+export function withoutLeader(built: SampleCluster, end: number): SampleCluster {
+  for (const one of built.kill(1).members.slice(1)) one.change(() => ({ role: "candidate", leader: "unknown" }));
+  built.at(2).change(() => ({ log: { start: 2, end } }));
+  return built;
+}
+
 export const LOCKED = "lockfile|WARN|/db/.sb.db.~lock~: cannot lock file because it is already locked by pid 812";
 export const dropOf = (host: string, seconds = 5): string =>
   `reconnect|ERR|tcp:${host}:40000: no response to inactivity probe after ${seconds} seconds, disconnecting`;
@@ -25,6 +38,10 @@ export const START_CASES: readonly Case[] = [
     make: (built) => void built.kill(2).disk(2, { process: "stopped", stalePid: { path: "/run/sb.pid", pid: 812 } }),
   },
   { code: "server-crashed", make: (built) => void withLog(built.kill(2), 2, ["util|EMER|out of memory"]) },
+  {
+    code: "election-deadlock",
+    make: (built) => void withoutLeader(withReleases(built, ["3.1.0", "3.1.0", "3.5.0"]), 90),
+  },
   { code: "crash-loop", make: (built) => void withLog(built, 2, [CRASH, STARTED, CRASH, STARTED]) },
   { code: "listen-failed", make: (built) => void withLog(built, 2, [NO_LISTENER, NO_LISTENER]) },
   { code: "default-probe", make: (built) => void withLog(built, 2, Array(3).fill(dropOf("10.1.0.7"))) },

@@ -151,7 +151,12 @@ const condition = z.strictObject({
 const cid = text.optional();
 const check = z.discriminatedUnion("kind", [
   z.strictObject({ kind: z.literal("observed"), condition }),
-  z.strictObject({ kind: z.literal("gate"), member: text, accept: z.array(text).optional() }),
+  z.strictObject({
+    kind: z.literal("gate"),
+    member: text,
+    accept: z.array(text).optional(),
+    staysUp: z.literal(true).optional(),
+  }),
   z.strictObject({ kind: z.literal("reachable"), at: text }),
   z.strictObject({ kind: z.literal("space"), at: text, path, bytes: count }),
   z.strictObject({ kind: z.literal("writable"), at: text, path }),

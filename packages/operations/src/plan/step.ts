@@ -201,7 +201,13 @@ export type Check =
   /** An observation of all members shows it. */
   | { readonly kind: "observed"; readonly condition: Condition }
   /** All databases have been healthy for a settle time, and the cluster keeps its quorum if the member goes down. */
-  | { readonly kind: "gate"; readonly member: string; readonly accept?: readonly string[] | undefined }
+  | {
+      readonly kind: "gate";
+      readonly member: string;
+      readonly accept?: readonly string[] | undefined;
+      /** The member only hands its leadership over. */
+      readonly staysUp?: true;
+    }
   /** Commands can be run there. */
   | { readonly kind: "reachable"; readonly at: string }
   /** The file system of the folder has that many bytes free. */

@@ -66,7 +66,7 @@ function gateStep({ member = "" }: Step, patienceMs: number, accept: readonly st
     id: "gate",
     phase: "look",
     title: "Wait until all databases have been healthy for a while",
-    before: [gateCheck(member, accept)],
+    before: [{ ...gateCheck(member, accept), staysUp: true }],
     patienceMs,
     acts: false,
   });

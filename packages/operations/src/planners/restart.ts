@@ -121,7 +121,7 @@ function healthBlockers(judged: Judged, members: readonly string[], accept: read
 }
 
 /** Returns the check that the gate is open for a member. */
-export function gateCheck(member: string, accept: readonly string[] = []): Check {
+export function gateCheck(member: string, accept: readonly string[] = []): Extract<Check, { readonly kind: "gate" }> {
   return { kind: "gate", member, ...(accept.length > 0 ? { accept } : {}) };
 }
 

@@ -4,6 +4,8 @@ import type { Judged } from "./conditions.ts";
 
 /** The name of the gate's reason `CRASHING`. Restarts that follow each other quickly leave the same log as crashes. */
 export const CRASHING = "crashing";
+/** The name of the gate's reason `EARLY_CONVERSION`, for start scripts whose options the gate cannot read. */
+export const EARLY_CONVERSION = "early-conversion";
 
 /** These say nothing against the vote of any member. */
 const HARMLESS: readonly FindingCode[] = [
@@ -37,10 +39,10 @@ function isAcceptable(code: FindingCode): boolean {
 /** @throws ClusterError `INVALID_CONFIG` for a name that is unknown, or that can never be accepted. */
 export function checkAccepted(names: readonly string[] = []): void {
   const codes = Object.values(FINDINGS).map(({ code }) => code);
-  for (const name of names.filter((one) => one !== CRASHING)) {
+  for (const name of names.filter((one) => one !== CRASHING && one !== EARLY_CONVERSION)) {
     const code = codes.find((one) => one === name);
     if (code !== undefined && isAcceptable(code)) continue;
-    const meant = nearestWord(name, [...codes, CRASHING]);
+    const meant = nearestWord(name, [...codes, CRASHING, EARLY_CONVERSION]);
     const help = meant === undefined ? "a shut gate prints the name to accept" : `did you mean ${meant}?`;
     const reason =
       code === undefined

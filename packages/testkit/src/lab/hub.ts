@@ -4,7 +4,7 @@ import { once } from "node:events";
 import type { Readable, Writable } from "node:stream";
 import { fileURLToPath } from "node:url";
 import { ovnhaProgram } from "../ovnha-program.ts";
-import { PATH, releaseFolder } from "./machine.ts";
+import { newerFolder, PATH, releaseFolder } from "./machine.ts";
 
 /** Where the hub and the hosts find the files of `scripts/`. */
 export const SCRIPTS = "/usr/local/lib/lab";
@@ -86,7 +86,15 @@ export type Hub = Init & {
 
 export async function startHub(): Promise<Hub> {
   const scripts = fileURLToPath(new URL("scripts", import.meta.url));
-  const script = ["bash", `${scripts}/hub.sh`, scripts, process.execPath, await ovnhaProgram(), releaseFolder() ?? ""];
+  const script = [
+    "bash",
+    `${scripts}/hub.sh`,
+    scripts,
+    process.execPath,
+    await ovnhaProgram(),
+    releaseFolder() ?? "",
+    newerFolder() ?? "",
+  ];
   const namespaces = ["unshare", "--mount", "--net", "--uts", "--pid", "--cgroup", "--fork", "--kill-child"];
   const init = await ready(start(["bash", `${scripts}/group.sh`, ...namespaces, ...script]));
   return { ...init, folder: `/proc/${init.pid}/root/run/lab` };

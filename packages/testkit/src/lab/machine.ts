@@ -55,12 +55,21 @@ export function canLab(): boolean {
 
 /** Returns the folder that OVNHA_LAB_OVS names, whose `usr` covers the hosts' `/usr`. Undefined: the installed release. */
 export function releaseFolder(): string | undefined {
-  const named = process.env["OVNHA_LAB_OVS"];
+  return folderIn("OVNHA_LAB_OVS");
+}
+
+/** Returns the folder that OVNHA_LAB_UPGRADE names. The hosts see it, and begin with the installed release. */
+export function newerFolder(): string | undefined {
+  return releaseFolder() === undefined ? folderIn("OVNHA_LAB_UPGRADE") : undefined;
+}
+
+function folderIn(variable: string): string | undefined {
+  const named = process.env[variable];
   if (named === undefined || named === "") return undefined;
   const folder = resolve(process.env["INIT_CWD"] ?? ".", named);
   if (!existsSync(join(folder, "usr/sbin/ovsdb-server")))
     throw new Error(
-      `OVNHA_LAB_OVS is ${named}, which has no usr/sbin/ovsdb-server; fill it with packages/testkit/unpack-debian.sh`,
+      `${variable} is ${named}, which has no usr/sbin/ovsdb-server; fill it with packages/testkit/unpack-debian.sh`,
     );
   return folder;
 }

@@ -46,6 +46,10 @@ export type SiteLimits = {
     readonly member: string;
     readonly database: string;
     readonly schema?: { readonly served: string; readonly installed: string; readonly path: string } | undefined;
+    /** The release of Open vSwitch that is installed. The server may still run an older one. */
+    readonly release?: string | undefined;
+    /** The options of its service tell ovn-ctl not to convert the schema. */
+    readonly keepsSchema?: boolean | undefined;
     readonly socket?: string | undefined;
     readonly descriptors?: { readonly pid: number; readonly open: number; readonly limit: number } | undefined;
     /** The values of `--remote`. */

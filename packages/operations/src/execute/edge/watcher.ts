@@ -10,7 +10,7 @@ import {
   remember,
 } from "@ovnha/cluster/core";
 import { checkCondition } from "../../survey/conditions.ts";
-import { gate, type GateReason, PROGRESS, withOption } from "../gate/gate.ts";
+import { gate, isAccepted, OF_RESTARTS, type GateReason, PROGRESS, withOption } from "../gate/gate.ts";
 import { settleTimeOf } from "../../survey/settle-time.ts";
 import { type Check, isObserved, type Step } from "../../plan/step.ts";
 import { nextMember } from "../../planners/restart.ts";
@@ -111,7 +111,7 @@ export class Watcher {
   }
 
   async #judgeGate(
-    { member, accept }: Extract<Check, { readonly kind: "gate" }>,
+    { member, accept, staysUp }: Extract<Check, { readonly kind: "gate" }>,
     observation: Observation,
   ): Promise<Judgement> {
     const { expected, keepsMemory, atHosts } = this.#options;
@@ -126,10 +126,13 @@ export class Watcher {
       expected,
       history: this.#history,
     });
-    const reasons = verdict.isOpen ? ((await atHosts?.(observation, member)) ?? []) : verdict.reasons;
+    const counts = (reason: GateReason): boolean =>
+      !isAccepted(reason, accept) && !(staysUp === true && OF_RESTARTS.includes(reason.code));
+    const own = verdict.reasons.filter(counts);
+    const reasons = own.length === 0 ? ((await atHosts?.(observation, member)) ?? []).filter(counts) : own;
     const texts = reasons.map((one) => (one.database === "" ? one.text : `${one.database}: ${withOption(one)}`));
     const why = texts.length === 0 ? undefined : `the gate is shut: ${texts.join("; ")}`;
-    const isUnhealthy = verdict.reasons.some(({ code }) => !PROGRESS.includes(code));
+    const isUnhealthy = own.some(({ code }) => !PROGRESS.includes(code));
     return { why, settleMs, hasSettled: previous !== undefined, isUnhealthy };
   }
 

@@ -7,6 +7,7 @@ import { SETTLE_TIMERS, soundElapsedBetween } from "@ovnha/cluster/core";
 import type { Observation } from "@ovnha/cluster/core";
 import type { ClusterStatus } from "@ovnha/cluster/core";
 import { lineOf, nameOf } from "@ovnha/cluster/core";
+import { releaseOf, splitByPreVote } from "@ovnha/cluster/internal";
 import { checkAccepted, CRASHING, keepsQuorum, mayAccept, objectionsOf } from "../../survey/accepted-warnings.ts";
 import { whyNeeded, whyNoCluster } from "../../survey/unclustered.ts";
 import { whyCrashing, whyNotBack } from "./coming-back.ts";
@@ -38,11 +39,16 @@ export type GateReasonCode =
   | "CANNOT_COME_BACK"
   | "CRASHING"
   | "PODS_NOT_READY"
+  | "MIXED_RELEASES"
+  | "EARLY_CONVERSION"
   | "LOCKED"
   | "FINDING";
 
 /** Reasons that concern only what has happened since the previous observation. */
 export const PROGRESS: readonly GateReasonCode[] = ["NOT_SETTLED", "NOT_COMMITTED", "NOT_CAUGHT_UP", "TOO_OLD"];
+
+/** Reasons that do not count if no server stops. */
+export const OF_RESTARTS: readonly GateReasonCode[] = ["MIXED_RELEASES", "EARLY_CONVERSION"];
 
 export type GateReason = {
   readonly code: GateReasonCode;
@@ -109,6 +115,7 @@ export function gate(observation: Observation, options: GateOptions = {}): GateV
     checkHealth(judged, options, add);
     checkWarnings(judged, observation.endedMs, options, add);
     checkComingBack(judged, options, add);
+    checkReleases(judged, options, add);
     checkProgress(judged, before?.get(database), observation, options, add);
     if (options.member !== undefined) checkMember(judged, options.member, observation, add);
   }
@@ -142,6 +149,16 @@ function checkComingBack({ view }: Judged, { member, keepsMemory = false }: Gate
     const lost = member === undefined || member === seen.member ? whyNotBack(seen, keepsMemory) : undefined;
     if (lost !== undefined) add("CANNOT_COME_BACK", lost);
   }
+}
+
+/** Under load, one member is often an entry ahead when the leader stops. If that is the newer one, neither can be elected. */
+function checkReleases({ view: { leader, voices }, verdict }: Judged, { member }: GateOptions, add: Add): void {
+  if (leader === undefined || (member ?? leader.member) !== leader.member) return;
+  const others = voices.filter((voice) => voice !== leader);
+  if (splitByPreVote(others, verdict.quorum.needed) === undefined) return;
+  const releases = others.map(({ seen }) => `${seen.member} (${releaseOf(seen)})`).join(", ");
+  const remedy = "upgrade the followers first, or move the leader with ovnha drill";
+  add("MIXED_RELEASES", `${leader.member} leads, and without it ${releases} may elect no leader; ${remedy}`);
 }
 
 function checkHealth({ view, verdict }: Judged, options: GateOptions, add: Add): void {
@@ -180,6 +197,11 @@ function checkWarnings(judged: Judged, nowMs: number, { member }: GateOptions, a
     add(finding.isConfirmed ? "FINDING" : "NOT_SETTLED", text, accept);
   }
   for (const { text } of loops) add("CRASHING", text, keepsQuorum(judged, member, crashing) ? CRASHING : undefined);
+}
+
+/** Returns whether one of these names sets a reason aside. */
+export function isAccepted({ accept }: GateReason, names: readonly string[] = []): boolean {
+  return accept !== undefined && names.includes(accept);
 }
 
 /** Returns the text of a reason, with the option that sets it aside. */

@@ -173,7 +173,7 @@ function datapathsOn(server: Server): Promise<number> {
 }
 
 /** Records the rows of a healthy lab. Call it before any damage. */
-export async function startOracle(lab: Lab): Promise<Oracle> {
+export async function startOracle(lab: Lab, replacesFlows = false): Promise<Oracle> {
   const record = async (): Promise<Oracle | undefined> => {
     const { isFollowing, paths } = await measure(lab, { nb: [], sb: [] });
     // Only a path that worked before this measurement can have no loss after it.
@@ -181,7 +181,8 @@ export async function startOracle(lab: Lab): Promise<Oracle> {
     const [nb, sb] = await Promise.all([lab.leader("nb"), lab.leader("sb")]);
     const index = (await sb?.row())?.index;
     if (nb === undefined || sb === undefined || index === undefined) return undefined;
-    return new Oracle(lab, { nb: await rowsOn(nb), sb: await rowsOn(sb) }, index, paths);
+    const southRows = (await rowsOn(sb)).filter((row) => !replacesFlows || !row.startsWith("Logical_Flow "));
+    return new Oracle(lab, { nb: await rowsOn(nb), sb: southRows }, index, paths);
   };
   return waitFor(record, { what: "the lab to be healthy", pauseMs });
 }

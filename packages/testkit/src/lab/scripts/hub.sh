@@ -1,8 +1,8 @@
 #!/bin/bash
-# hub.sh SCRIPTS NODE OVNHA [RELEASE]: the first process of a lab, in namespaces of its own. It has the bridge and all files.
+# hub.sh SCRIPTS NODE OVNHA [RELEASE [NEWER]]: the first process of a lab, in namespaces of its own. It has the bridge and all files.
 # It ends when its input is closed. The kernel then ends every host, and frees every mount and link.
 set -euo pipefail
-scripts=$1 node=$2 ovnha=$3 release=${4:-}
+scripts=$1 node=$2 ovnha=$3 release=${4:-} shown=${4:-${5:-}}
 
 mount -t tmpfs -o mode=755 tmpfs /run
 mkdir -p /run/lab/{usr/local/{bin,lib/lab},units,generators,groups}
@@ -13,10 +13,10 @@ printf '#!/bin/sh\nexec node /usr/local/lib/lab/ovnha.mjs "$@"\n' >usr/local/bin
 chmod 755 usr/local/bin/ovnha
 touch node usr/local/bin/node
 mount --bind "$node" node
-if [ -n "$release" ]; then
+if [ -n "$shown" ]; then
   mkdir release
-  mount --bind "$release" release
-  echo "$release" >release-path
+  mount --bind "$shown" release
+  echo "$shown" >release-path
 fi
 mount -t overlay -o "lowerdir=/run/lab/usr${release:+:/run/lab/release/usr}:/usr" overlay /usr
 mount --bind node /usr/local/bin/node

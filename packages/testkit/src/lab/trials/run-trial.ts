@@ -8,7 +8,7 @@ import { prepare, type Trial } from "./trials.ts";
 
 export async function runTrial(lab: Lab, trial: Trial, options: JudgeOptions = {}): Promise<Verdict> {
   await trial.setUp?.(lab);
-  using oracle = await startOracle(lab);
+  using oracle = await startOracle(lab, trial.replacesFlows);
   await prepare(lab, trial);
   await trial.damage(lab);
   await oracle.before();

@@ -15,4 +15,6 @@ export type Trial = {
   readonly demand?: Demand;
   /** The guests must not lose a single packet, from before the damage to the end. */
   readonly losesNoPacket?: true;
+  /** Another ovn-northd writes other logical flows, so the old ones need not stay. All other rows must. */
+  readonly replacesFlows?: true;
 };

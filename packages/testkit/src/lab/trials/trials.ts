@@ -14,6 +14,7 @@ import { KOLLA_TRIALS } from "./kolla.ts";
 import { NEWER_PORT_TRIALS } from "./newer-port.ts";
 import { PROTECT_TRIALS } from "./protect.ts";
 import type { Trial } from "./trial.ts";
+import { UPGRADE_TRIALS } from "./upgrade.ts";
 
 export type { Trial };
 
@@ -66,6 +67,7 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
   ...KOLLA_TRIALS,
   ...NEWER_PORT_TRIALS,
   ...PROTECT_TRIALS,
+  ...UPGRADE_TRIALS,
   undelete: {
     about: "the guests' router is deleted, and clients go on writing; undelete brings its path back",
     async damage(lab) {

@@ -18,6 +18,10 @@ const RESERVED_ADDRESSES = 3;
 const SCRIPT = `
 [ -S "$4" ] || exit 0
 echo "installed $(head -c 1000 "$2" | tr -d ' \\t\\r\\n')"
+ovsdb-tool --version | sed 's/^/release /'
+grep -Eqs '^[^#]*--(no-db-cluster-schema-upgrade|db-cluster-schema-upgrade=no)' \\
+  /etc/default/ovn-central /etc/sysconfig/ovn /etc/sysconfig/ovn-northd && echo "option given"
+grep -qs DB_CLUSTER_SCHEMA_UPGRADE "\${2%/*}/scripts/ovn-ctl" && echo "option known"
 [ -S "$5" ] && ovsdb-client --timeout=2 --no-leader-only get-schema-version "unix:$5" "$1" | sed 's/^/served /'
 ovs-appctl --timeout=2 -t "$4" ovsdb-server/list-remotes | sed 's/^/remote /'
 read -r pid <"$3" && grep -qa ovsdb "/proc/$pid/cmdline" || exit 0
@@ -76,7 +80,12 @@ export function askLimits(reach: Reach, before?: Observation): Asked<SiteLimits>
   };
 }
 
-async function askServer(reach: Reach, key: DatabaseKey, target: Target): Promise<SiteLimits["servers"][number]> {
+/** Returns what the host of one server shows. What cannot be read there is absent. */
+export async function askServer(
+  reach: Pick<Reach, "site" | "signal" | "timeoutMs">,
+  key: DatabaseKey,
+  target: Pick<Target, "member" | "database" | "control" | "toolPrefix" | "runner">,
+): Promise<SiteLimits["servers"][number]> {
   const { member, database, control, toolPrefix = [] } = target;
   const layout = reach.site.members.find(({ name }) => name === member)?.databases[key];
   // The schema and the process of a server in a container are not those of its host.
@@ -84,11 +93,15 @@ async function askServer(reach: Reach, key: DatabaseKey, target: Target): Promis
   const { schema: path, pidFile, clientSocket } = layout;
   const lines = await askScript(reach, target, SCRIPT, [database, path, pidFile, control, clientSocket]);
   const installed = /"version":"([\d.]+)"/.exec(lines("installed")[0] ?? "")?.[1];
+  const release = /\d+\.\d+\.\d+/.exec(lines("release")[0] ?? "")?.[0];
   const [served] = lines("served");
   const [pid = 0, open = 0, limit = 0] = lines("descriptors")[0]?.split(/ +/).map(Number) ?? [];
   return {
     member,
     database,
+    release,
+    // Before OVN 24.03, ovn-ctl ignores the option. That matters only once a newer schema is installed.
+    keepsSchema: lines("option").includes("given") && (installed === served || lines("option").includes("known")),
     socket: `unix:${clientSocket}`,
     schema: installed === undefined || served === undefined ? undefined : { served, installed, path },
     descriptors: limit > 0 ? { pid, open, limit } : undefined,

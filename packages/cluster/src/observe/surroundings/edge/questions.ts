@@ -82,8 +82,8 @@ export function linesIn(stdout: string): Lines {
 
 /** Runs a script of sh that only reads, where the server of a target runs. It has no lines if it cannot run there. */
 export async function askScript(
-  { signal, timeoutMs }: Reach,
-  { runner = localRunner() }: Target,
+  { signal, timeoutMs }: Pick<Reach, "signal" | "timeoutMs">,
+  { runner = localRunner() }: Pick<Target, "runner">,
   script: string,
   args: readonly string[],
 ): Promise<Lines> {

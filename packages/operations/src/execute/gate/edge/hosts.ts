@@ -4,13 +4,15 @@ import {
   baseName,
   DATABASE_KEYS,
   DATABASE_NAMES,
+  type DatabaseKey,
   folderOf,
   HERE,
   type Observation,
   type Site,
   type SiteMember,
 } from "@ovnha/cluster/core";
-import { kubectlGet } from "@ovnha/cluster/internal";
+import { askServer, earlyConversion, endedByConversion, kubectlGet } from "@ovnha/cluster/internal";
+import { EARLY_CONVERSION } from "../../../survey/accepted-warnings.ts";
 import type { Places } from "../../../survey/edge/places.ts";
 import { readStarts } from "../../lock/edge/starts.ts";
 import type { GateReason } from "../gate.ts";
@@ -18,10 +20,11 @@ import { whyNotDeleted } from "../pod-deletion.ts";
 import { unreadyPods } from "../../../survey/edge/pods.ts";
 
 /** What an observation must contain for all checks of the gate. */
-export const GATE_EXTRAS: ObserveOptions["extras"] = ["storage", "memory", "disk", "log"];
+export const GATE_EXTRAS: ObserveOptions["extras"] = ["storage", "memory", "disk", "log", "version"];
 
 /** After this time, in ms, a pod that is not ready is no longer taken for a consequence of the restart. */
 const RECENT_MS = 3_600_000;
+const QUESTION_MS = 5_000;
 
 /** Returns the reasons against taking a member down that no observation of the databases shows. */
 export async function reasonsAtHosts(
@@ -32,7 +35,11 @@ export async function reasonsAtHosts(
 ): Promise<GateReason[]> {
   if (site.profile.pods?.onlyRestarts === true) return unsafePods(site, site.profile.pods.selector);
   const going = site.members.filter(({ name }) => member === undefined || name === member);
-  const found = [podsOfLastNode(site, places, observation, member), ...going.map((each) => unlisted(each, places))];
+  const found = [
+    podsOfLastNode(site, places, observation, member),
+    ...DATABASE_KEYS.map((key) => conversionAtStart(places, observation, key, member)),
+    ...going.map((each) => unlisted(each, places)),
+  ];
   return (await Promise.all(found)).flat();
 }
 
@@ -44,6 +51,33 @@ async function unsafePods({ members }: Site, selector: string): Promise<GateReas
     (error: Error) => [error.message],
   );
   return texts.map((text) => ({ code: "CANNOT_COME_BACK", database: "", text }));
+}
+
+async function conversionAtStart(
+  { site, tools }: Places,
+  observation: Observation,
+  key: DatabaseKey,
+  starting: string | undefined,
+): Promise<GateReason[]> {
+  const database = DATABASE_NAMES[key];
+  const seen = observation.databases.find((each) => each.database === database);
+  if (seen === undefined || endedByConversion(seen.members).length === 0) return [];
+  const asked = site.members
+    .filter(({ name }) => seen.members.some(({ member }) => member === name))
+    .map(({ name: member, databases }) => {
+      const { controlSocket: control, toolPrefix } = databases[key];
+      const { runner, signal = new AbortController().signal } = tools(member);
+      return askServer({ site, signal, timeoutMs: QUESTION_MS }, key, {
+        member,
+        database,
+        control,
+        toolPrefix,
+        runner,
+      });
+    });
+  const early = earlyConversion(seen, await Promise.all(asked), starting);
+  if (early === undefined) return [];
+  return [{ code: "EARLY_CONVERSION", database, text: `${early.text}; ${early.remedy}`, accept: EARLY_CONVERSION }];
 }
 
 async function podsOfLastNode(

@@ -22,7 +22,15 @@ import { protect } from "../../lock/edge/protect.ts";
 import { operationsUnderWay } from "../../lock/edge/under-way.ts";
 import { alsoDown } from "../../../plan/site.ts";
 import { checkAccepted } from "../../../survey/accepted-warnings.ts";
-import { gate, type GateOptions, type GateReason, type GateReasonCode, type GateVerdict, PROGRESS } from "../gate.ts";
+import {
+  gate,
+  type GateOptions,
+  type GateReason,
+  type GateReasonCode,
+  type GateVerdict,
+  isAccepted,
+  PROGRESS,
+} from "../gate.ts";
 import { settleTimeOf } from "../../../survey/settle-time.ts";
 import { GATE_EXTRAS, reasonsAtHosts } from "./hosts.ts";
 
@@ -114,9 +122,12 @@ function looker(site: Site, options: PassOptions): Look {
 /** Three samples confirm what needs three. The first one that shows a problem ends the attempt. */
 async function attempt(site: Site, options: PassOptions, look: Look): Promise<Passage> {
   const { member, holdMs, signal } = options;
-  const answer = ({ verdict, reasons: own, accepted }: Sample, more: readonly GateReason[] = []): Passage => {
-    const reasons = [...more, ...own];
-    return { isOpen: reasons.length === 0, member, reasons, ...(accepted && { accepted }), health: verdict.health };
+  const acceptedAtHosts: GateReason[] = [];
+  const answer = (sample: Sample, more: readonly GateReason[] = []): Passage => {
+    const reasons = [...more, ...sample.reasons];
+    const accepted = [...(sample.accepted ?? []), ...acceptedAtHosts];
+    const { health } = sample.verdict;
+    return { isOpen: reasons.length === 0, member, reasons, ...(accepted.length > 0 && { accepted }), health };
   };
   const [first, others] = await Promise.all([look(), operations(site)]);
   if (first.reasons.length + others.length > 0) return answer(first, others);
@@ -129,7 +140,9 @@ async function attempt(site: Site, options: PassOptions, look: Look): Promise<Pa
     reasonsAtHosts(site, placesOf(site, undefined, signal), second.observation, member),
     half(),
   ]);
-  if (atHosts.length > 0) return answer(second, atHosts);
+  acceptedAtHosts.push(...atHosts.filter((reason) => isAccepted(reason, options.accept)));
+  const objections = atHosts.filter((reason) => !acceptedAtHosts.includes(reason));
+  if (objections.length > 0) return answer(second, objections);
   if (holdMs === undefined) return answer(...(await Promise.all([look(first.observation), operations(site)])));
 
   const voters = Object.fromEntries(

@@ -1,0 +1,63 @@
+/** `ovnha convert`: gives both databases the schemas of the OVN that is installed. */
+import { DATABASE_NAMES } from "@ovnha/cluster/core";
+import { type ConversionOptions, type ConversionPlan, convertSchemas, planConversion } from "@ovnha/operations/site";
+import type { Command } from "commander";
+import type { CommandContext } from "../command.ts";
+import { completeCommands } from "../report/advice.ts";
+import { memoryOf } from "../site/memory.ts";
+import type { SiteFlags } from "../site/options.ts";
+import { resolveSite } from "../site/site.ts";
+import { addConfirmOptions, confirm, type ConfirmFlags } from "../terminal/confirm.ts";
+import { EXIT } from "../terminal/exit.ts";
+import { printJson } from "../terminal/json.ts";
+import { visibleLine } from "../terminal/output.ts";
+import type { RiskFlags } from "../terminal/risk.ts";
+import type { Terminal } from "../terminal/terminal.ts";
+import { print } from "../terminal/text.ts";
+import { addAcceptOption } from "./accept.ts";
+
+type Flags = SiteFlags & ConfirmFlags & RiskFlags;
+
+const HELP = `
+Run it when all members run the new release. It takes a backup first, and
+refuses a downgrade, and a conversion that would delete data.`;
+
+export function define(command: Command, { terminal, end }: CommandContext): void {
+  addAcceptOption(addConfirmOptions(command))
+    .option("--site <file>", "the site file, which describes the cluster")
+    .option("--json", "print JSON")
+    .addHelpText("after", HELP)
+    .action(async (flags: Flags) => end(await run(flags, terminal)));
+}
+
+async function run(flags: Flags, terminal: Terminal): Promise<number> {
+  const site = await resolveSite(flags, terminal);
+  const options: ConversionOptions = {
+    accept: flags.accept,
+    signal: terminal.signal,
+    track: (history, observation) => memoryOf(site, terminal).track(history, observation),
+  };
+  const plan = await planConversion(site, options).finally(terminal.progress.clear);
+  const show = (to: Terminal): void => print(to, completeCommands(planText(plan), flags));
+  if (flags.json !== true) show(terminal);
+  let declined: number | undefined = plan.blockers.length > 0 ? EXIT.warning : EXIT.good;
+  if (plan.blockers.length === 0 && plan.conversions.length > 0)
+    declined = await confirm(terminal, flags, "Convert?", show);
+  const onProgress = (text: string): void => (flags.json === true ? terminal.err : terminal.out)(`${text}\n`);
+  const backups = declined === undefined ? await convertSchemas(site, plan, { ...options, onProgress }) : undefined;
+  if (flags.json === true) printJson(terminal, { plan, result: backups && { outcome: "done", backups } });
+  else if (backups !== undefined) print(terminal, "Done. Now restart ovn-northd with the new release.\n");
+  return declined ?? EXIT.good;
+}
+
+function planText({ conversions, blockers }: ConversionPlan): string {
+  const lines = conversions.flatMap(({ database, from, to, removes }) => [
+    `Convert ${DATABASE_NAMES[database]} from schema ${from} to ${to}`,
+    ...(removes.length > 0 ? [`  These are empty, and are removed: ${removes.join(", ")}`] : []),
+  ]);
+  for (const { code, text, remedy } of blockers) lines.push(`REFUSED ${code}: ${text}`, `  remedy: ${remedy}`);
+  if (blockers.length > 0) lines.push("Nothing was changed.");
+  else if (conversions.length === 0) lines.push("Nothing to convert: the databases have the installed schemas.");
+  else lines.push("A backup comes first. All clients must then read the databases again.");
+  return lines.map((line) => `${visibleLine(line)}\n`).join("");
+}

@@ -1,0 +1,130 @@
+/** Decides whether the databases may get the schemas that are installed on their members. */
+import { observe } from "@ovnha/cluster";
+import { DATABASE_NAMES, type DatabaseKey, databasesOf, type Observation, type Site } from "@ovnha/cluster/core";
+import { branchOf, releaseOf } from "@ovnha/cluster/internal";
+import { formatSchema, stringifyJson } from "@ovnha/ovsdb/core";
+import { GATE_EXTRAS } from "../../execute/gate/edge/hosts.ts";
+import { type PassOptions, passGate } from "../../execute/gate/edge/pass.ts";
+import { gate, type GateReason, OF_RESTARTS, withOption } from "../../execute/gate/gate.ts";
+import { compareVersions } from "../../planners/findings.ts";
+import { judge } from "../../survey/conditions.ts";
+import { placesOf } from "../../survey/edge/places.ts";
+import { droppedBy } from "../losses.ts";
+import { askClient, installedSchema, type ServerAt, servedSchema } from "./servers.ts";
+
+export type ConversionOptions = Pick<PassOptions, "accept" | "track" | "signal">;
+
+export type ConversionPlan = {
+  /** The databases that need a conversion: the versions of both schemas, and the empty tables and columns that go. */
+  readonly conversions: readonly Conversion[];
+  /** Why nothing may be converted. */
+  readonly blockers: readonly Blocker[];
+};
+
+type Conversion = {
+  readonly database: DatabaseKey;
+  readonly leader: string;
+  readonly from: string;
+  readonly to: string;
+  readonly removes: readonly string[];
+};
+type Blocker = {
+  readonly code: "NOT_HEALTHY" | "RELEASES_DIFFER" | "SCHEMAS_DIFFER" | "NOT_NEWER" | "DATA_LOST" | "NO_BACKUPS";
+  readonly text: string;
+  readonly remedy: string;
+};
+
+/**
+ * Returns what `convertSchemas` would do, after a sample of the gate. It changes nothing.
+ * @throws PlanError `TOOL_FAILED` if a schema cannot be read
+ */
+export async function planConversion(site: Site, options: ConversionOptions = {}): Promise<ConversionPlan> {
+  const { reasons } = await passGate(site, { ...options, keepsMemory: true });
+  const blockers = healthBlockers(reasons);
+  return blockers.length > 0 ? { conversions: [], blockers } : planNow(site, await look(site, options), options);
+}
+
+export function look(site: Site, { signal }: ConversionOptions): Promise<Observation> {
+  return observe(site, { extras: GATE_EXTRAS, signal });
+}
+
+/** With `previous`, all members must have the entries of that time. */
+export async function planNow(
+  site: Site,
+  seen: Observation,
+  { accept, signal }: ConversionOptions,
+  previous?: Observation,
+): Promise<ConversionPlan> {
+  const { expected } = site;
+  const { reasons } = gate(seen, { expected, accept, previous, keepsMemory: true });
+  const blockers = healthBlockers(reasons.filter(({ code }) => code !== "NOT_SETTLED"));
+  if (blockers.length > 0) return { conversions: [], blockers };
+  const conversions: Conversion[] = [];
+  const places = placesOf(site, undefined, signal);
+  const judged = judge(seen, { expected });
+  for (const key of databasesOf(site)) {
+    const { members = [], leader } = judged.get(DATABASE_NAMES[key])?.view ?? {};
+    const servers = site.members
+      .filter(({ name }) => members.some(({ member }) => member === name))
+      .map((member) => ({ places, member, key }));
+    const releases = members.map((member) => releaseOf(member.seen));
+    const found = await planDatabase(servers, leader?.member, releases);
+    if (found !== undefined && "code" in found)
+      blockers.push({ ...found, text: `${DATABASE_NAMES[key]}: ${found.text}` });
+    else if (found !== undefined) conversions.push(found);
+  }
+  if (conversions.length > 0 && site.backups === undefined)
+    blockers.push({
+      code: "NO_BACKUPS",
+      text: "a backup comes first",
+      remedy: "write a folder as backups: into the site file",
+    });
+  return { conversions, blockers };
+}
+
+/** No server stops, so the dangers of a restart do not count. */
+function healthBlockers(reasons: readonly GateReason[]): Blocker[] {
+  const texts = reasons
+    .filter(({ code }) => !OF_RESTARTS.includes(code))
+    .map((reason) => `${reason.database} ${withOption(reason)}`.trim());
+  return texts.length === 0 ? [] : [{ code: "NOT_HEALTHY", text: texts.join("; "), remedy: "run `ovnha doctor`" }];
+}
+
+async function planDatabase(
+  servers: readonly ServerAt[],
+  leader: string | undefined,
+  releases: readonly (string | undefined)[],
+): Promise<Conversion | Blocker | undefined> {
+  const at = servers.find(({ member }) => member.name === leader);
+  if (at === undefined)
+    return { code: "NOT_HEALTHY", text: "it is not a cluster", remedy: "restart its server with ovn-ctl" };
+  const onEach = (values: readonly (string | undefined)[]): string =>
+    servers.map(({ member }, index) => `${values[index] ?? "unknown"} on ${member.name}`).join(", ");
+  const [served, ...schemas] = await Promise.all([servedSchema(at), ...servers.map(installedSchema)]);
+  const [installed = served] = schemas;
+  if (new Set(schemas.map((schema) => stringifyJson(formatSchema(schema)))).size > 1) {
+    const text = `the schema files differ: ${onEach(schemas.map(({ version }) => version))}`;
+    return { code: "SCHEMAS_DIFFER", text, remedy: "install the same package of OVN on all members" };
+  }
+  const [from = "0.0.0", to = "0.0.0"] = [served.version, installed.version];
+  if (installed.name !== served.name || compareVersions(to, from) < 0) {
+    const text = `it has the schema ${from}, and installed is ${installed.name} ${to}`;
+    return { code: "NOT_NEWER", text, remedy: "install the newer release of OVN; ovnha does not downgrade" };
+  }
+  if (from === to) return undefined;
+  // Within one branch, every release reads what the others write.
+  if (releases.includes(undefined) || new Set(releases.map((release) => branchOf(release ?? ""))).size > 1) {
+    const text = `the servers run Open vSwitch ${onEach(releases)}`;
+    return { code: "RELEASES_DIFFER", text, remedy: "upgrade the older ones, and restart them with `ovnha restart`" };
+  }
+  const dropped = droppedBy(served, installed);
+  const lost: string[] = [];
+  for (const { name, isEmpty } of dropped) {
+    const answer = await askClient(at, "query", stringifyJson([served.name, isEmpty]));
+    if (answer.trim() !== "[{}]") lost.push(name);
+  }
+  if (lost.length === 0)
+    return { database: at.key, leader: at.member.name, from, to, removes: dropped.map(({ name }) => name) };
+  const text = `the schema ${to} would delete the data in ${lost.join(", ")}`;
+  return { code: "DATA_LOST", text, remedy: "move or delete that data first; see the release notes of OVN" };
+}
