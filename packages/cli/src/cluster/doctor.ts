@@ -104,9 +104,8 @@ function recoveryStep({ databases }: Verdict, recovery: RecoverySummary, flags: 
     .map(({ text, remedy }) => `${text}: ${remedy}`);
   const obstacles = START_OBSTACLES.filter((obstacle) => wrong.some(({ code }) => code === obstacle));
   const known = [...obstacles.map((code) => `first follow the advice under ${code}`), ...first, ...recovery.actions];
-  // Servers that cannot read a converted schema crash at every start.
-  const upgrade = wrong.map(({ remedy }) => /^Upgrade ([^:]+):/.exec(remedy.text)?.[1]).find(Boolean);
-  const steps = upgrade === undefined ? known : [`upgrade ${upgrade}, and only then run this command`, ...first];
+  const old = [...new Set(wrong.flatMap(({ remedy, members }) => (remedy.kind === "upgrade" ? members : [])))];
+  const steps = old.length === 0 ? known : [`upgrade ${old.join(" and ")}, and only then run this command`, ...first];
   const text = steps.length > 0 ? steps.join("; ") : "this command finds the way out, or names the missing fact";
   return { text, commands: [`ovnha recover${siteArguments(flags)}`] };
 }

@@ -42,7 +42,7 @@ export const serverCrashed: FindingDefinition<"server-crashed"> = {
   check: (context) => subjectsOf(context, false),
 };
 
-/** Since 3.2 the entry of a schema conversion has no rows, which earlier releases cannot read. */
+/** Since 3.2 the entry of a schema conversion has no rows, which releases before 2.17.7, 3.0.5 and 3.1.2 cannot read. */
 const TOO_OLD = /assertion txn_json failed in parse_txn/;
 
 function subjectsOf(context: Context, isLoop: boolean): Subject[] {
@@ -65,7 +65,7 @@ function subjectsOf(context: Context, isLoop: boolean): Subject[] {
         ...(error === undefined ? [] : [quote(member, [error])]),
         ...(loop === undefined ? [] : [{ source: "log" as const, member, text: loop.text }]),
       ],
-      ...(isTooOld ? { remedy: advice("repair", upgrade) } : {}),
+      ...(isTooOld ? { remedy: advice("upgrade", upgrade) } : {}),
     }));
 }
 

@@ -55,6 +55,8 @@ export type RemedyKind =
   | "rebuild"
   /** Repair something outside the database: disk, network, certificates, schema, versions. */
   | "repair"
+  /** Install a newer release on the members. Until then, their servers crash at every start. */
+  | "upgrade"
   | "none";
 
 export type Remedy = {

@@ -35,7 +35,7 @@ export function splitByPreVote<Member extends { readonly seen: MemberObservation
   needed: number,
 ): { readonly older: Member[]; readonly newer: Member[] } | undefined {
   const releases = members.map(({ seen }) => releaseOf(seen));
-  if (members.length < needed || releases.includes(undefined) || new Set(releases).size < 2) return undefined;
+  if (members.length < needed || releases.includes(undefined)) return undefined;
   const newer = members.filter((_member, index) => isSince(releases[index] ?? "", PRE_VOTE));
   const older = members.filter((member) => !newer.includes(member));
   return Math.max(older.length, newer.length) < needed ? { older, newer } : undefined;
