@@ -284,14 +284,9 @@ function judgeDatabase(name: string, key: DatabaseKey, found: MemberDatabaseFact
     );
 }
 
-/** -1, 0 or 1; versions are dotted numbers. */
+/** Returns a negative number if `a` is the older version, and 0 if both are the same. */
 export function compareVersions(a: string, b: string): number {
-  const [left, right] = [a, b].map((text) => text.split(".").map(Number));
-  for (let at = 0; at < 3; at++) {
-    const difference = (left?.[at] ?? 0) - (right?.[at] ?? 0);
-    if (difference !== 0) return Math.sign(difference);
-  }
-  return 0;
+  return a.localeCompare(b, "en", { numeric: true });
 }
 
 /** The schema in the source against the one that is installed where the cluster begins. */

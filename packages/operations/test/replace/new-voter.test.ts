@@ -48,6 +48,33 @@ test.each([
   expect(keeper.includes("Open vSwitch"), keeper).toBe(isRefused);
 });
 
+/** The start of `name` on these installed releases, while the servers that run have `running`. */
+function start(state: State, name: string, running: string, releases: string) {
+  for (const index of state.members.keys()) state.set(index + 1, { version: running });
+  const { site, survey } = surveyed(state, releases.split(" "));
+  const { questions, actions } = planRecovery(site, survey);
+  const isStarted = actions.some((text) => text.includes(`start ${name}`));
+  return { isStarted, questions, keeper: decideKeeper(site, { ...survey, actions: [] }).decision.text };
+}
+
+test.each([
+  ["3.1.0", "3.1.0 3.1.0 3.5.0", false],
+  ["3.1.0", "3.5.0 3.5.0 3.5.0", false],
+  ["3.1.2", "3.1.2 3.1.2 3.5.0", true],
+  ["3.1.0", "3.1.0 3.1.0 3.1.5", true],
+  ["3.5.0", "3.5.0 3.5.0 3.1.0", true],
+])("beside servers of %s, with %s installed, a stopped m3 is started: %s", (running, releases, isStarted) => {
+  const found = start(new State().set(3, { process: "stopped" }), "m3", running, releases);
+  const refusal = { code: "VERSION", remedy: expect.stringContaining("--db-cluster-schema-upgrade=no") };
+  expect(found).toMatchObject({ isStarted, questions: isStarted ? [] : [refusal] });
+  expect(found.keeper.includes("Open vSwitch"), found.keeper).toBe(!isStarted);
+});
+
+test("a newer release does not keep a cluster without a quorum from being started", () => {
+  const state = new State().set(2, { process: "stopped" }).set(3, { process: "stopped" });
+  expect(start(state, "m2", "3.1.0", "3.1.0 3.5.0 3.5.0")).toMatchObject({ isStarted: true, questions: [] });
+});
+
 test("a member that has crashed on its old release does not excuse the next one", () => {
   const state = new State(5, undefined, "3.5.0").with("dead", 4).with("wiped", 5);
   expect(outcomes(state, "m5", ["3.5.0", "3.5.0", "3.5.0", "3.1.0", "3.1.0"]).replace).toEqual(["VERSION"]);

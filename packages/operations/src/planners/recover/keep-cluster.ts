@@ -79,8 +79,10 @@ function guardIds(situation: Situation, repair: MemberRepair): MemberRepair {
   return ask(repair.server, "only four digits of its old id are known", "FULL_ID_UNKNOWN", remedy);
 }
 
+/** A start can end the older members. Without a leader it is planned all the same, because there is no service to lose. */
 function guardRelease(situation: Situation, repair: MemberRepair): MemberRepair {
-  const question = repair.kind === "renew" ? releaseConflict(situation, repair.server) : undefined;
+  const isStart = repair.kind === "start" && situation.leader !== undefined;
+  const question = isStart || repair.kind === "renew" ? releaseConflict(situation, repair.server, isStart) : undefined;
   return question === undefined ? repair : { ...repair, kind: "person", question };
 }
 

@@ -6,10 +6,9 @@ import { isListed, type Situation } from "../../survey/situation.ts";
 import { compareVersions } from "../findings.ts";
 
 /** The kinds of log entries that older servers cannot read, with the first release that writes and that reads each. */
-const FORMATS: readonly { readonly what: string; readonly written: string; readonly read: readonly string[] }[] = [
-  { what: "transactions", written: "2.15.0", read: ["2.15.0"] },
-  { what: "schema conversions", written: "3.2.0", read: ["2.17.7", "3.0.5", "3.1.2"] },
-];
+const TRANSACTIONS = { what: "transactions", written: "2.15.0", read: ["2.15.0"] };
+const CONVERSIONS = { what: "schema conversions", written: "3.2.0", read: ["2.17.7", "3.0.5", "3.1.2"] };
+const BY_HAND = "start it by hand, with --db-cluster-schema-upgrade=no in the options of ovn-ctl (OVN 24.03 or later)";
 
 const branchOf = (version: string): string => version.replace(/\.\d+$/, "");
 
@@ -22,8 +21,9 @@ function isSince(version: string, firsts: readonly string[]): boolean {
 /**
  * Returns why the release on a member must not meet that of the cluster. An older server ends on an entry that it cannot read,
  * and the start script of a newer one converts the schema. A cluster in which that release already runs gets nothing new.
+ * `isStart`: the member is a voter already, so only the harm that its start can do to the others counts.
  */
-export function releaseConflict(situation: Situation, joiner: Server): PlanFinding | undefined {
+export function releaseConflict(situation: Situation, joiner: Server, isStart = false): PlanFinding | undefined {
   const tool = ({ name }: Server): string | undefined =>
     hostFacts(situation.options.hosts, name, situation.key)?.ovsVersion;
   const running = ({ view: { seen } }: Server): string | undefined =>
@@ -41,10 +41,10 @@ export function releaseConflict(situation: Situation, joiner: Server): PlanFindi
     return isVoter && version !== undefined ? [{ name: server.name, version, runs: server.state === "answers" }] : [];
   });
   if (own === undefined) return undefined;
-  for (const { what, written, read } of FORMATS) {
+  for (const { what, written, read } of isStart ? [CONVERSIONS] : [TRANSACTIONS, CONVERSIONS]) {
     const writers = members.filter(({ version }) => isSince(version, [written]));
     const older = members.filter(({ version }) => !isSince(version, read));
-    const isTooOld = !older.some(({ runs }) => runs) && !isSince(own, read);
+    const isTooOld = !isStart && !older.some(({ runs }) => runs) && !isSince(own, read);
     const isTooNew = !writers.some(({ runs }) => runs) && isSince(own, [written]);
     const others = isTooOld ? writers : isTooNew ? older : [];
     if (others[0] === undefined) continue;
@@ -52,7 +52,7 @@ export function releaseConflict(situation: Situation, joiner: Server): PlanFindi
     const [reader, writer] = isTooOld ? [own, version] : [version, own];
     const text = `${joiner.name} has Open vSwitch ${own}, and the cluster has ${version} on ${namesOf(others)}; a server of ${reader} crashes on the ${what} of ${writer}`;
     const remedy = `install ${branchOf(version)} on ${joiner.name}${isTooOld ? "" : `, or first upgrade ${namesOf(others)}`}`;
-    return { code: "VERSION", text, remedy };
+    return { code: "VERSION", text, remedy: isStart ? BY_HAND : remedy };
   }
   return undefined;
 }
