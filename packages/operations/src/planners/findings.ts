@@ -307,7 +307,7 @@ export function judgeVersions(facts: RestoreFacts, bootstrap: string, othersJoin
       findings.warn(
         "SCHEMA_OLD",
         `${source.path} has the schema ${source.schemaVersion}, and ${bootstrap} installs ${installed}`,
-        "convert the schema after the restore, once all members have that release: ovsdb-client convert; ovn-ctl does this automatically",
+        "convert the schema after the restore, once all members have that release: ovnha convert; ovn-ctl does this automatically",
       );
     if (order > 0)
       findings.warn(

@@ -157,7 +157,7 @@ function checkReleases({ view: { leader, voices }, verdict }: Judged, { member }
   const others = voices.filter((voice) => voice !== leader);
   if (splitByPreVote(others, verdict.quorum.needed) === undefined) return;
   const releases = others.map(({ seen }) => `${seen.member} (${releaseOf(seen)})`).join(", ");
-  const remedy = "upgrade the followers first, or move the leader with ovnha drill";
+  const remedy = `upgrade its followers first, or move this leader alone: ovnha drill --db ${verdict.database}`;
   add("MIXED_RELEASES", `${leader.member} leads, and without it ${releases} may elect no leader; ${remedy}`);
 }
 

@@ -67,13 +67,8 @@ async function conversionAtStart(
     .map(({ name: member, databases }) => {
       const { controlSocket: control, toolPrefix } = databases[key];
       const { runner, signal = new AbortController().signal } = tools(member);
-      return askServer({ site, signal, timeoutMs: QUESTION_MS }, key, {
-        member,
-        database,
-        control,
-        toolPrefix,
-        runner,
-      });
+      const target = { member, database, control, toolPrefix, runner };
+      return askServer({ site, signal, timeoutMs: QUESTION_MS }, key, target);
     });
   const early = earlyConversion(seen, await Promise.all(asked), starting);
   if (early === undefined) return [];
