@@ -33,7 +33,7 @@ export async function operate(
   if (!isJson) print(terminal, renderPlan(plan, { brief: isRefused || plan.workFolder !== undefined }));
   if (isRefused || plan.isDone || plan.steps.length === 0) {
     if (isJson) printJson(terminal, { plan });
-    else if (isRefused && plan.workFolder === undefined)
+    else if (plan.blockers.some(({ code }) => code !== "CANNOT_COME_BACK") && plan.workFolder === undefined)
       terminal.out(`\nWhat to do:\n  ovnha doctor${siteArguments(flags)}\n`);
     return isRefused ? EXIT.warning : EXIT.good;
   }

@@ -1,6 +1,7 @@
 /** Rehearses a plan before it is shown. */
 import type { Observation, Site } from "@ovnha/cluster/core";
 import { type Plan, rehearsePlan } from "@ovnha/operations";
+import { podDangers } from "@ovnha/operations/site";
 import { examineShown } from "../report/examine.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
@@ -9,7 +10,7 @@ type Evidence = NonNullable<Parameters<typeof rehearsePlan>[3]> & {
   readonly observation?: Observation | undefined;
 };
 
-/** Returns the plan with the result of its rehearsal. */
+/** Returns the plan with the result of its rehearsal, or with the reasons why its gate can never open. */
 export async function rehearsed<P extends Plan>(
   plan: P,
   site: Site,
@@ -17,6 +18,8 @@ export async function rehearsed<P extends Plan>(
   evidence: Evidence,
 ): Promise<P> {
   if (plan.rehearsal !== undefined || plan.blockers.length > 0 || plan.isDone) return plan;
+  const blockers = plan.kind === "restart" || plan.kind === "drill" ? await podDangers(site) : [];
+  if (blockers.length > 0) return { ...plan, blockers };
   const { signal, progress, variationsMax } = terminal;
   try {
     const { observation, before: history } =

@@ -118,6 +118,7 @@ export type PlanCode =
   | "CUT_OFF"
   | "SHARED_PROCESS"
   | "VERSION"
+  | "CANNOT_COME_BACK"
   // What to know before it is done.
   | "ID_FROM_LOG"
   | "NO_TOLERANCE"

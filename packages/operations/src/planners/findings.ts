@@ -1,6 +1,7 @@
 /** Judges the sources and the hosts of a restore. */
 import { DATABASE_NAMES, type DatabaseKey, HERE, type Site } from "@ovnha/cluster/core";
-import type { PlanCode, PlanFinding } from "../plan/plan.ts";
+import type { PlanCode, PlanFinding, RestorePlan } from "../plan/plan.ts";
+import { noFilesRemedy } from "../plan/site.ts";
 import { diskNeeds } from "../steps/disk-needs.ts";
 import {
   hostFacts,
@@ -72,6 +73,14 @@ export class Findings {
   warn(code: PlanCode, text: string, remedy: string): void {
     this.warnings.push({ code, text, remedy });
   }
+}
+
+/** Where no plan may exchange files, returns the fields that leave only this refusal: no other hint could lead anywhere. */
+export function refusalOfPlatform({ profile }: Site): Partial<RestorePlan> {
+  if (profile.pods?.onlyRestarts !== true) return {};
+  const text = "the plan would stop servers and exchange their files";
+  const refusal: PlanFinding = { code: "NO_COMMANDS", text, remedy: noFilesRemedy(profile) };
+  return { blockers: [refusal], warnings: [], steps: [], members: [], sources: [], losses: [] };
 }
 
 /** From this size on, a busy leader can be silent for longer than a joining server waits (docs/operate/members.md). */

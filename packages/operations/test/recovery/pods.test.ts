@@ -3,9 +3,10 @@ import { parseSite, type Site, type SiteMember } from "@ovnha/cluster";
 import { expect, test } from "vitest";
 import { decideKeeper } from "../../src/core.ts";
 import { renderRunbook, runbook } from "../../src/planners/recover/runbook.ts";
-import { planRecovery } from "../../src/index.ts";
+import { planRecovery, planReplace, planRestore, renderPlan } from "../../src/index.ts";
 import { actionText } from "../../src/plan/text.ts";
 import { hostsOf, NB, observed, outcomeOf, SB, State } from "../rehearse/states.ts";
+import { spares } from "./surveys.ts";
 
 const members = [1, 2, 3].map((n) => ({ name: `m${n}`, address: `10.0.0.${n}`, ssh: `m${n}` }));
 const site = parseSite(JSON.stringify({ profile: "kube-ovn", members }), "site.yaml");
@@ -112,6 +113,18 @@ test.each([
   const { blockers } = planRecovery(helm, facts);
   expect(renderRunbook(runbook(helm, facts))).not.toContain("kubectl delete");
   expect(blockers).toMatchObject([{ code: "NO_COMMANDS", remedy: expect.stringContaining("only observes") }]);
+});
+
+test("on openstack-helm, a restore and a replacement show their refusal, and nothing else", () => {
+  const pods = members.map(({ name, address }, index) => ({ name, address, pod: `ovn-ovsdb-nb-${index}` }));
+  const helm = parseSite(JSON.stringify({ profile: "openstack-helm", members: pods }), "site.yaml");
+  const observation = observed(new State(3, NB));
+  const hosts = hostsOf(helm, observation);
+  const restore = planRestore(helm, { ...hosts, sources: spares({}).filter(({ database }) => database === "nb") });
+  for (const plan of [restore, planReplace(helm, observation, hosts, "m2")]) {
+    expect(plan).toMatchObject({ blockers: [{ remedy: expect.stringContaining("only observes") }], steps: [] });
+    expect(renderPlan(plan)).not.toMatch(/--accept|ovnha replace|warning|loses/);
+  }
 });
 
 /** As `withWorkloads` returns it. */

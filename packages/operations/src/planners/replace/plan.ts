@@ -9,7 +9,7 @@ import { proofSteps } from "../../steps/proof.ts";
 import { backupStep, preflightStep, togetherStep } from "../../steps/servers.ts";
 import { hadFiles, type RestoreFacts, stoppedWith } from "../../survey/facts.ts";
 import { situationsOf } from "../../survey/situation.ts";
-import { Findings, judgeMembers } from "../findings.ts";
+import { Findings, judgeMembers, refusalOfPlatform } from "../findings.ts";
 import { NO_NORTHD_NEEDS } from "../recover/northd.ts";
 import { pictureOf } from "../recover/picture.ts";
 import { clusterFields, stepsOf } from "../recover/plan.ts";
@@ -148,5 +148,6 @@ export function planReplace(
     ),
     sources: [],
     clients: [],
+    ...refusalOfPlatform(site),
   };
 }

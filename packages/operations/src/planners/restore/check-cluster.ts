@@ -26,10 +26,6 @@ export function judgeCluster(
         `${size} members tolerate no more failures than ${size - 1}`,
         "use an odd number of members",
       );
-  if (profile.pods?.onlyRestarts === true) {
-    findings.refuse("NO_COMMANDS", "a restore stops all servers and exchanges their files", noFilesRemedy(profile));
-    return;
-  }
   if (cleared.length > 0 && profile.form !== "standalone")
     findings.refuse(
       "NO_COMMANDS",

@@ -14,7 +14,7 @@ import { expectedTimerMs } from "../../survey/conditions.ts";
 import { hadFiles, hostFacts, type RestoreFacts, type SourceFacts } from "../../survey/facts.ts";
 import { Lineage } from "../../survey/lineage.ts";
 import { withSchemeOf } from "../../survey/situation.ts";
-import { Findings, judgeMembers, judgeSources, judgeVersions } from "../findings.ts";
+import { Findings, judgeMembers, judgeSources, judgeVersions, refusalOfPlatform } from "../findings.ts";
 import {
   AWAITED,
   AWAIT_STEP,
@@ -145,6 +145,7 @@ export function planRestore(written: Site, surveyed: RestoreFacts, options: Rest
     })),
     clients: isFinished ? [] : site.profile.clients,
     losses: ["the writes since the source", ...traffic],
+    ...refusalOfPlatform(site),
   };
 }
 

@@ -33,7 +33,8 @@ export async function reasonsAtHosts(
   observation: Observation,
   member: string | undefined,
 ): Promise<GateReason[]> {
-  if (site.profile.pods?.onlyRestarts === true) return unsafePods(site, site.profile.pods.selector);
+  if (site.profile.pods?.onlyRestarts === true)
+    return (await podDangers(site)).map((danger) => ({ ...danger, database: "" }));
   const going = site.members.filter(({ name }) => member === undefined || name === member);
   const found = [
     podsOfLastNode(site, places, observation, member),
@@ -43,14 +44,15 @@ export async function reasonsAtHosts(
   return (await Promise.all(found)).flat();
 }
 
-/** All pods are judged for each member, so that a rolling restart is refused before its first step. */
-async function unsafePods({ members }: Site, selector: string): Promise<GateReason[]> {
+/** Returns what in the specs of the pods keeps the gate shut for every member, as blockers for a plan that restarts one. */
+export async function podDangers({ members, profile }: Site): Promise<{ code: "CANNOT_COME_BACK"; text: string }[]> {
+  if (profile.pods?.onlyRestarts !== true) return [];
   const [at = {}] = members.flatMap(({ tools }) => (tools.kind === "pod" ? [tools] : []));
-  const texts = await kubectlGet(at, ["pods", `--selector=${selector}`]).then(
+  const texts = await kubectlGet(at, ["pods", `--selector=${profile.pods.selector}`]).then(
     (pods) => whyNotDeleted(members, pods),
     (error: Error) => [error.message],
   );
-  return texts.map((text) => ({ code: "CANNOT_COME_BACK", database: "", text }));
+  return texts.map((text) => ({ code: "CANNOT_COME_BACK", text }));
 }
 
 async function conversionAtStart(
