@@ -70,6 +70,9 @@ const MONTHS = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "
 const ISO_TIME = /(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d(?:\.\d{1,9})?)(Z|[+-]\d\d:?\d\d)?/;
 const SYSLOG_TIME = new RegExp(`(${MONTHS.join("|")}) (\\d\\d?) (\\d\\d:\\d\\d:\\d\\d(?:\\.\\d{1,9})?)`);
 
+/** Programs in Go and Python quote the lines of their tools. From their own level on, the words differ from line to line. */
+const OTHER_MESSAGE = /\b(?:[IWEF]\d{4} \d\d:|(?:DEBUG|INFO|WARN(?:ING)?|ERROR) |level"?[=:]).*/;
+
 /** The year of times that have none. It is a leap year, and older than any log of Open vSwitch. */
 export const NO_YEAR = "2000";
 
@@ -92,6 +95,7 @@ export function timeIn(prefix: string): number | undefined {
  */
 export function originIn(prefix: string): string {
   return prefix
+    .replace(OTHER_MESSAGE, "")
     .slice(-300)
     .replace(ISO_TIME, " ")
     .replace(SYSLOG_TIME, " ")

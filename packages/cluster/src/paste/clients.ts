@@ -5,28 +5,31 @@ import type { Finding } from "../verdict/types.ts";
 import type { LogLine } from "./log-line.ts";
 import type { PastedLog } from "./types.ts";
 
-type Program = "ovsdb-server" | "ovn-northd" | "ovn-controller" | "The client";
+export type Program = "ovsdb-server" | "ovn-northd" | "ovn-controller" | "The client";
 
-/** The first sign that a log has decides. Names come after lines, and "controller" alone is a common name of hosts. */
-const SIGNS: readonly (readonly [Program, "line" | "name", RegExp])[] = [
-  ["ovsdb-server", "line", /\|(?:raft\w*|ovsdb_(?:jsonrpc_)?server|ovsdb_file|storage)[|(]|ovsdb-(?:server|tool): /],
-  ["ovn-northd", "line", /\|(?:ovn_)?northd[|(]|\(ovn-northd\)\||ovn-northd lock/],
-  ["ovn-controller", "line", /\|(?:main|binding|ofctrl|pinctrl|chassis|lflow)[|(]|\(ovn-controller\)\|/],
-  ["ovsdb-server", "name", /ovsdb-server[^/]*$/],
-  ["ovn-northd", "name", /northd/],
-  ["ovn-controller", "name", /ovn[-_]controller|controller\.log/],
-  [
-    "The client",
-    "line",
-    /\|(?:ovsdb_(?:idl|cs)|inc_proc_eng|rconn|bridge|ofproto\w*)[|(]|: clustered database server /,
-  ],
+type Signs = readonly (readonly [Program, RegExp])[];
+
+const LINES: Signs = [
+  ["ovsdb-server", /\|(?:raft\w*|ovsdb_(?:jsonrpc_)?server|ovsdb_file|storage)[|(]|ovsdb-(?:server|tool): /],
+  ["ovn-northd", /\|(?:ovn_)?northd[|(]|\(ovn-northd\)\||ovn-northd lock/],
+  ["ovn-controller", /\|(?:main|binding|ofctrl|pinctrl|chassis|lflow)[|(]|\(ovn-controller\)\|/],
 ];
+/** "controller" alone is a common name of hosts. */
+const NAMES: Signs = [
+  ["ovsdb-server", /ovsdb-server[^/]*$/],
+  ["ovn-northd", /northd/],
+  ["ovn-controller", /ovn[-_]controller|controller\.log/],
+];
+const OF_A_CLIENT = /\|(?:ovsdb_(?:idl|cs)|inc_proc_eng|rconn|bridge|ofproto\w*)[|(]|: clustered database server /;
 
+/** Returns the program that alone writes such a line. */
+export function programIn(text: string, signs: Signs = LINES): Program | undefined {
+  return signs.find(([, pattern]) => pattern.test(text))?.[0];
+}
+
+/** Guesses the program of a log in which no line shows it. */
 export function programOf(name: string, lines: readonly LogLine[]): Program {
-  const sign = SIGNS.find(([, place, pattern]) =>
-    place === "name" ? pattern.test(name) : lines.some(({ text }) => pattern.test(text)),
-  );
-  return sign?.[0] ?? "ovsdb-server";
+  return programIn(name, NAMES) ?? (lines.some(({ text }) => OF_A_CLIENT.test(text)) ? "The client" : "ovsdb-server");
 }
 
 /**

@@ -4,7 +4,7 @@ import { FINDINGS } from "../findings/index.ts";
 import { DATABASE_OF } from "../site/targets.ts";
 import type { Finding, Verdict } from "../verdict/types.ts";
 import { inspect, judgeLog } from "./judge.ts";
-import { aboutRefused, hasNote, notesOf } from "./notes.ts";
+import { aboutRefused, notesOf } from "./notes.ts";
 import type { FoundLog } from "./read.ts";
 import type { PastedLog, PastedStatus } from "./types.ts";
 import { unexplainedIn } from "./unexplained.ts";
@@ -40,7 +40,7 @@ export function judgeLogs(
     });
     const newer = found.find((other) => continues(other, log));
     const whole = newer === undefined ? { ...judged, findings } : asPast({ ...judged, findings }, newer);
-    return { ...whole, notes: notesOf(whole, log.lines, statuses), ...unexplainedIn(whole, log.lines, hasNote) };
+    return { ...whole, notes: notesOf(whole, log.lines, statuses), ...unexplainedIn(whole, log.lines) };
   });
 }
 

@@ -15,7 +15,9 @@ export function withoutMailEncoding(lines: readonly string[]): readonly (string 
     const isBroken = line.endsWith("=");
     const whole = start + (isBroken ? line.slice(0, -1) : line);
     start = isBroken ? whole : "";
-    return isBroken ? undefined : whole.replace(/(?:=[0-9A-F]{2}){1,1000}/g, decode);
+    if (isBroken) return undefined;
+    // Another part of the mail may be plain, and its numbers look like codes.
+    return /_index=\d+\b/.test(whole) ? whole : whole.replace(/(?:=[0-9A-F]{2}){1,1000}/g, decode);
   });
 }
 

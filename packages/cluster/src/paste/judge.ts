@@ -144,10 +144,10 @@ function lowered(text: string): string {
  * Judges a log alone: at its own end, and also at the last line of each problem, which may have ended before the log does.
  * `timerMs` is the election timer of its server, if a status shows it.
  */
-export function judgeLog({ lines: all, ...log }: FoundLog, timerMs: number | undefined): PastedLog {
+export function judgeLog({ lines: all, program: shown, ...log }: FoundLog, timerMs: number | undefined): PastedLog {
   // People quote a line again in their prose, which must not make it a repeated error.
   const lines = [...new Map(all.map((line, index) => [line.atMs === undefined ? index : line.text, line])).values()];
-  const program = programOf(log.name, lines);
+  const program = shown ?? programOf(log.name, lines);
   const writer = log.writer ?? (program === "ovsdb-server" ? "server" : "client");
   const [fromMs, toMs] = [lines.find(hasTime)?.atMs, lines.findLast(hasTime)?.atMs];
   const at = (nowMs: number): Finding[] => findingsAt({ member: log.name, writer, timerMs }, lines, nowMs);

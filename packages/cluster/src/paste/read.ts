@@ -6,14 +6,21 @@ import { isAfter } from "../status/layout.ts";
 import { parseClusterStatus } from "../status/parse.ts";
 import type { ClusterStatus } from "../status/types.ts";
 import { type CleanLine, cleanLines, originIn, unwrap } from "./clean.ts";
+import { type Program, programIn } from "./clients.ts";
 import { meaningOf } from "./errors.ts";
 import { findLogLine, isKnownToFindings, type LogLine, logNamedIn } from "./log-line.ts";
 import { withReadableMasks } from "./masks.ts";
 import { findOtherLogLine } from "./other-logs.ts";
 import type { PastedError, PastedStatus, PastedText, PasteReport, Place } from "./types.ts";
+import { FAILURE } from "./unexplained.ts";
 
 export type FoundStatus = Omit<PastedStatus, "database" | "member" | "skipped">;
-export type FoundLog = Place & { readonly name: string; readonly lines: LogLine[]; readonly writer?: "other" };
+export type FoundLog = Place & {
+  readonly name: string;
+  readonly lines: LogLine[];
+  readonly writer?: "other";
+  program?: Program | undefined;
+};
 
 export type Found = {
   readonly statuses: FoundStatus[];
@@ -30,9 +37,9 @@ type Reader = {
   readonly lines: readonly CleanLine[];
   readonly found: Found;
   readonly blocks: Block[];
-  /** The status and the log that the next line of each origin continues. */
+  /** The status that the next line of each origin continues, and its log of each program, the latest first. */
   readonly openBlocks: Map<string, Block>;
-  readonly openLogs: Map<string, FoundLog>;
+  readonly openLogs: Map<string, FoundLog[]>;
   /** The indexes of the lines that were recognized. */
   readonly used: Set<number>;
   /** The log that the last command or heading named. */
@@ -109,19 +116,27 @@ function takeLog(reader: Reader, index: number, { text, number }: CleanLine): bo
   const rest = following(reader, index);
   const joined = rest.length === 0 || isKnownToFindings(line.text) ? undefined : shortestKnown(line.text, rest);
   use(reader, index, joined?.added);
+  // The program that quotes this line has failed, which the log of other programs must show.
+  if (FAILURE.test(text) && !FAILURE.test(line.text)) reader.used.delete(index);
   const { found, openLogs, source } = reader;
-  const origin = originIn(line.prefix);
-  let log = openLogs.get(origin);
+  const [origin, program] = [originIn(line.prefix), programIn(line.text)];
+  const open = openLogs.get(origin) ?? [];
+  const fitting = open.filter((one) => program === undefined || (one.program ?? program) === program);
+  // Each program numbers its lines, which assigns those that any program could have written.
+  let log = fitting.find(({ lines }) => numberOf(lines.at(-1)) + 1 === numberOf(line)) ?? fitting[0];
   const isEarlier = (line.atMs ?? Number.POSITIVE_INFINITY) < (log?.lines.at(-1)?.atMs ?? 0) - DISORDER_MS;
   if (log === undefined || isEarlier) {
     log = { source, line: number, name: origin || (reader.logName ?? source), lines: [] };
-    openLogs.set(origin, log);
     if (found.logs.push(log) > LOGS_MAX)
       refuse(source, `more than ${LOGS_MAX} logs, or a log that is not sorted by time`);
   }
+  log.program ??= program;
   log.lines.push({ ...line, text: (joined?.text ?? line.text).trimEnd() });
+  openLogs.set(origin, [...new Set([log, ...(isEarlier ? [] : open)])]);
   return true;
 }
+
+const numberOf = (line: LogLine | undefined): number => Number(line?.text.split("|", 2)[1]);
 
 function shortestKnown(text: string, rest: readonly string[]): ReturnType<typeof unwrap> {
   if (unwrap(text, [rest.join("")], isKnownToFindings) === undefined) {

@@ -2,6 +2,7 @@
 import { FINDINGS } from "../findings/index.ts";
 import { TAKEN_ADDRESS } from "../notices/chassis.ts";
 import type { LogLine } from "./log-line.ts";
+import { hasNote } from "./notes.ts";
 import type { PastedLog } from "./types.ts";
 
 function anyOf(...patterns: readonly RegExp[]): RegExp {
@@ -11,32 +12,29 @@ function anyOf(...patterns: readonly RegExp[]): RegExp {
 /** A crash or a failed start. */
 export const FAILURE: RegExp = anyOf(
   // Open vSwitch, and its monitor.
-  /\|EMER\||\|daemon_unix[^|]{0,20}\|(?:ERR|WARN)\||^(?:[^|]{24}\|)?(?:ovsdb-server|ovn-northd|ovn-controller): (?!v?\d+\.\d+\S*$)/,
+  /\|EMER\||\|daemon_unix[^|]{0,20}\|(?:ERR|WARN)\||^\W{0,9}Starting ov[ns].{1,80} failed/,
+  /(?:^(?:[^|]{24}\|)?|\d\]: | stderr F )(?:ovsdb-server|ovn-northd|ovn-controller): (?!v?\d+\.\d+\S*$|ovs\||\d{4}-)/,
   // The shell, the kernel and the C library.
-  /Segmentation fault|segfault at|core dumped|dumped core|[Oo]ut of memory: Kill|[Aa]ssertion .{1,200} failed/,
-  // systemd and Kubernetes.
-  /Failed to start |Failed with result|code=(?:dumped|killed, status=(?!15))|\.service failed|Active: failed/,
-  /CrashLoopBackOff|OOMKilled|Back-off restarting failed/,
+  /Segmentation fault|SIGSEGV|segfault at|core dumped|dumped core|[Oo]ut of memory: Kill|[Aa]ssertion .{1,200} failed/,
+  // systemd, Kubernetes and Docker. A container that was told to stop ends with 143.
+  /Failed to start |Failed with result|code=(?:dumped|killed, status=(?!15))|\d\/FAILURE|\.service failed|Active: failed/,
+  /CrashLoopBackOff|OOMKilled|Back-off restarting failed|\d\/\d+\s+Error\s|(?:Exited|Restarting) \((?!0|143)\d+\)/,
   // Go, and the levels of its loggers.
-  /(?:^|\s)(?:panic: |fatal error: |F\d{4} \d\d:|FATAL\s|CRITICAL\s)|level"?[=:] ?"?(?:fatal|panic)/,
+  /(?:^|\s)(?:panic: |fatal error: |F\d{4} \d\d:|FATA(?:L\s|\[)|CRITICAL\s)|level"?[=:] ?"?(?:fatal|FATAL|panic)/,
 );
 
 /** Any line that reports an error. */
 export const ERROR: RegExp = anyOf(
   FAILURE,
-  /\|ERR\||\|WARN\|.{0,300}(?:error|fail)|(?:^|[\s|])(?:ovsdb-(?:tool|client)|ov[ns]-\w{1,5}ctl): /,
-  /(?:^|[\s[])(?:E\d{4} \d\d:|ERROR\b|[Ee]rror: )|level"?[=:] ?"?error/,
+  /\|ERR\||\|WARN\|.{0,300}(?:[Ee]rror|[Ff]ail)|(?:^|[\s|])(?:ovsdb-(?:tool|client)|ov[ns]-\w{1,5}ctl): /,
+  /(?:^|[\s[])(?:E\d{4} \d\d:|ERRO(?:R\b|\[)|[Ee]rror: |Traceback \()|level"?[=:] ?"?(?:error|ERROR)/,
 );
 
 const KINDS_MAX = 10;
 const QUOTED_MAX = 300;
 
 /** Returns the last crash or failed start of a log, and the errors that no finding, notice or note explains. */
-export function unexplainedIn(
-  log: PastedLog,
-  lines: readonly LogLine[],
-  hasNote: (text: string) => boolean,
-): Pick<PastedLog, "failure" | "unexplained"> {
+export function unexplainedIn(log: PastedLog, lines: readonly LogLine[]): Pick<PastedLog, "failure" | "unexplained"> {
   const patterns = log.findings.flatMap(({ code }) => FINDINGS[code].log?.pattern ?? []);
   // The other notices quote their line.
   if (log.notices?.some(({ text }) => text.includes("tunnel address")) === true) patterns.push(TAKEN_ADDRESS);

@@ -14,6 +14,9 @@ test.each([
   '{"level":"error","ts":"2026-03-02T11:00:10Z","msg":"the flux is gone"}\n',
   "2026-03-02 11:00:10.123 77 ERROR some.module [-] the flux is gone\n",
   "ovn-nbctl: the flux is gone\n",
+  logOf("brand_new|WARN|Failed: the flux is gone"),
+  'time=2026-03-02T11:00:10Z level=ERROR msg="the flux is gone"\n',
+  "ERRO[0000] the flux is gone\n",
 ])("an error that no rule knows is counted and quoted: %s", (line) => {
   const unexplained = { count: 2, kinds: [{ count: 2, text: expect.stringContaining("the flux is gone") }] };
   const report = explainPaste(leader + line + line.replace(":10", ":11"));
@@ -28,6 +31,13 @@ test.each([
   "2026-03-02T11:00:10.1Z stderr F panic: runtime error: index out of range\n",
   "F0302 11:00:10.000100       9 main.go:12] no database\n",
   "ovn-central-0   0/1   CrashLoopBackOff   7   12m\n",
+  "ovn-central-0   0/1   Error   7   12m\n",
+  "0123abcd   ovn_northd   Exited (139) 2 minutes ago\n",
+  "Starting ovn-northd ... failed!\n",
+  "SIGSEGV detected, backtrace:\n",
+  "Mar  2 11:00:10 node-1 systemd[1]: ovn-northd.service: Main process exited, code=exited, status=1/FAILURE\n",
+  "Mar  2 11:00:10 node-1 ovn-ctl[12]: ovn-northd: something new went wrong\n",
+  "2026-03-02T11:00:10.1Z stderr F ovn-controller: something new went wrong\n",
 ])("beside a crash or a failed start, a healthy status is not enough: %s", (line) => {
   expect(explainPaste(leader + line)).toMatchObject({ health: "unknown", logs: [{ failure: expect.any(String) }] });
 });
@@ -36,6 +46,7 @@ test.each([
   "I0302 11:00:10.000100       9 pods.go:12] all is well",
   "Mar  2 11:00:10 node-1 systemd[1]: Started ovn-northd.service.",
   "2026-03-02T11:00:10.1Z stdout F all is well",
+  "2026-03-02T11:00:10.1Z stdout F ovn_northd Exited (0) 2 minutes ago",
 ])("the line of another program is a log: %s", (line) => {
   const logs = [{ writer: "other", to: expect.stringContaining("11:00:10") }];
   expect(explainPaste(leader + line)).toMatchObject({ health: "ok", logs });
@@ -62,4 +73,42 @@ test("a server whose log ends with a fatal error has crashed", () => {
 
 test("a list of releases is no failed start", () => {
   expect(explainPaste(`${leader}ovsdb-server: 3.1.0\novn-northd: v23.03.1\n`).health).toBe("ok");
+});
+
+test("a fatal line counts, although it quotes the line of a tool", () => {
+  const { health, logs } = explainPaste(`${leader}F0302 11:00:10.000100 9 main.go:12] no start: ovn-nbctl: no flux\n`);
+  expect([health, logs.at(-1)?.failure]).toEqual(["unknown", expect.stringContaining("no start")]);
+});
+
+test("the name of a program before its lines is no failed start", () => {
+  expect(explainPaste(`${leader}ovn-northd: ${logOf("ovn_northd|INFO|all is well")}`).health).toBe("ok");
+});
+
+test.each(["E0302 11:00:10.000100 9 pods.go:12]", "2026-03-02 11:00:10.123 77 ERROR some.module"])(
+  "the words of a program that quotes its tools begin no new log: %s",
+  (start) => {
+    const lines = Array.from({ length: 300 }, (_, pod) => `${start} no port for pod${pod}: ovn-nbctl: no ${pod}\n`);
+    expect(explainPaste(lines.join("")).logs).toMatchObject([{ lines: 300 }]);
+  },
+);
+
+test("mixed lines are told apart, so a server is not blamed for the pause and the crash of ovn-northd", () => {
+  const lines = [
+    "00050|raft|INFO|term 2: elected leader",
+    "00007|ovn_northd|INFO|ovn-northd lock acquired",
+    "00051|raft|INFO|current entry eid differs",
+    "00008|timeval|WARN|Unreasonably long 9000ms poll interval (1ms user, 1ms system)",
+    "00009|util|EMER|northd.c:1: assertion x failed in y()",
+    "00052|memory|INFO|peak resident set size",
+  ];
+  const { logs } = explainPaste(leader + lines.map((text, at) => `2026-03-02T11:00:1${at}.000Z|${text}\n`).join(""));
+  expect(logs).toMatchObject([
+    { writer: "server", lines: 3, findings: [] },
+    { writer: "client", lines: 3, notices: [{ code: "northd-down" }] },
+  ]);
+});
+
+test("a plain part of a mail is not decoded", () => {
+  const plain = leader.replace(/_index=\d+/g, "_index=16");
+  expect(explainPaste(`Content-Transfer-Encoding: quoted-printable\n\nHello\n\n${plain}`).health).toBe("ok");
 });

@@ -1,8 +1,8 @@
 /** Reads the texts for `explainPaste` from files, streams, folders and archives, in bounded memory. */
 import { ClusterError } from "../../error.ts";
-import { Excerpt } from "../excerpt.ts";
 import { refuse } from "../read.ts";
 import type { PastedText } from "../types.ts";
+import { Excerpt } from "./excerpt.ts";
 import { findTexts, opened, type Search, type Source } from "./text-files.ts";
 
 const MIB = 2 ** 20;

@@ -1,8 +1,8 @@
 /** Keeps what matters of a text of any length: its end, and the statuses and errors before that. */
-import { textOfBytes } from "../input/text.ts";
-import { LINE_CHARACTERS_MAX } from "../observe/log-lines.ts";
-import type { PastedText } from "./types.ts";
-import { ERROR, FAILURE } from "./unexplained.ts";
+import { textOfBytes } from "../../input/text.ts";
+import { LINE_CHARACTERS_MAX } from "../../observe/log-lines.ts";
+import type { PastedText } from "../types.ts";
+import { ERROR, FAILURE } from "../unexplained.ts";
 
 /** How many lines are kept from the start of a status on. */
 const STATUS_LINES = 50;
@@ -37,10 +37,10 @@ export class Excerpt {
   /** Keeps `endBytesMax` of the end, and half as much of the lines before it. */
   shorten(endBytesMax: number): void {
     if (this.#endBytes > endBytesMax) {
-      const all = joined(this.#end);
+      const all = Buffer.concat(this.#end);
       const cut = all.indexOf(NEWLINE, all.length - endBytesMax) + 1 || all.length - endBytesMax;
       this.#sift(all.subarray(0, cut));
-      this.#end = [all.slice(cut)];
+      this.#end = [new Uint8Array(all.subarray(cut))];
       this.#endBytes = all.length - cut;
     }
     for (const lines of this.#earlier) {
@@ -55,14 +55,13 @@ export class Excerpt {
 
   toText(): PastedText {
     const earlier = this.#earlier.flat().sort((one, other) => one.number - other.number);
-    const text = textOfBytes(joined([...earlier.map(({ bytes }) => bytes), ...this.#end]));
+    const text = textOfBytes(Buffer.concat([...earlier.map(({ bytes }) => bytes), ...this.#end]));
     if (this.#linesBefore === 0) return { name: this.#name, text };
     const excerpt = { earlierLines: earlier.map(({ number }) => number), wholeFrom: this.#linesBefore + 1 };
     return { name: this.#name, text, excerpt };
   }
 
   #sift(bytes: Uint8Array): void {
-    const encoder = new TextEncoder();
     for (const whole of new TextDecoder().decode(bytes).replaceAll("\0", "").split("\n").slice(0, -1)) {
       const number = ++this.#linesBefore;
       const line = whole.slice(0, LINE_CHARACTERS_MAX);
@@ -70,18 +69,8 @@ export class Excerpt {
       const isStatus = number < this.#statusUntil;
       if (!isStatus && !ERROR.test(line)) continue;
       // A part of a string would keep the whole piece in memory, so the line is copied.
-      const kept = { number, bytes: encoder.encode(`${line.replace(/[\r\u2028]/g, "")}\n`) };
+      const kept = { number, bytes: Buffer.from(`${line.replace(/[\r\u2028]/g, "")}\n`) };
       this.#earlier[isStatus || FAILURE.test(line) ? 0 : 1].push(kept);
     }
   }
-}
-
-function joined(pieces: readonly Uint8Array[]): Uint8Array {
-  const all = new Uint8Array(pieces.reduce((sum, { length }) => sum + length, 0));
-  let at = 0;
-  for (const piece of pieces) {
-    all.set(piece, at);
-    at += piece.length;
-  }
-  return all;
 }
