@@ -84,11 +84,13 @@ test("input that cannot be read is named with the reason", async () => {
     expect(await run("doctor", file)).toMatchObject({ code: 64, err: expect.stringContaining(why) });
 });
 
-test("a database file and a zip archive in a pipe are not taken for text", async () => {
+test("a database file, and zip or xz in a pipe, are not taken for text", async () => {
   const database = saved(`OVSDB JSON 38 ${"0".repeat(40)}\n{"_comment":"ovn-nbctl: ls-add one"}\n`);
   expect(await run("doctor", database)).toMatchObject({ code: 3, err: expect.stringContaining("file inspect") });
   onStandardInput(Buffer.from("PK\x03\x04 and more"));
   expect(await run("doctor", "-")).toMatchObject({ code: 64, err: expect.stringContaining("pass its path") });
+  onStandardInput(Buffer.from("\xfd7zXZ\0", "latin1"));
+  expect((await run("doctor", "-")).err).toMatch(/standard input is compressed with xz; pass it through "xz -dc"\n$/);
 });
 
 test("compressed text, a folder and its archive are searched", async () => {

@@ -19,7 +19,7 @@ export type FormOptions = {
 };
 
 /** `isStored`: yields the entries of archives as they are stored, whatever they hold. `isAny`: yields text too. */
-type WalkOptions = FormOptions & { readonly isStored?: boolean; readonly isAny?: boolean };
+type WalkOptions = FormOptions & { readonly isStored?: boolean; readonly isAny?: boolean; readonly isPipe?: boolean };
 
 /** `path` is that of the file, followed by the names within archives. `ordinal` tells entries of the same name apart. */
 export type Place = {
@@ -127,7 +127,7 @@ export async function* contentsOf(
   };
   const stream = { path, sizeBytes: Number.MAX_SAFE_INTEGER, modifiedMs: 0, readAt, close, [Symbol.dispose]: close };
   using file = content === undefined ? openReadableFile(path) : stream;
-  yield* walk(file, path, { ...options, isAny: true }, undefined, content);
+  yield* walk(file, path, { ...options, isAny: true, isPipe: content !== undefined }, undefined, content);
 }
 
 export function isWithin(path: string, folder: string): boolean {
@@ -236,8 +236,10 @@ class Walk {
     const { path, layers } = place;
     const within = layers.length > 0 && layers.every((layer) => !("entry" in layer)) ? "the content of " : "";
     const what = `${within}${path} ${"what" in form ? form.what : ""}`;
-    const command = form.kind === "unopened" ? unpackCommand(this.#file.path, path, layers, form) : undefined;
-    const message = command === undefined ? what : `${what}; use the file that this command writes:\n  ${command}`;
+    const isOpenable = form.kind === "unopened" && this.#options.isPipe !== true;
+    const command = isOpenable ? unpackCommand(this.#file.path, path, layers, form) : undefined;
+    const filter = form.kind === "unopened" && form.filter !== undefined ? `; pass it through "${form.filter}"` : "";
+    const message = what + (command === undefined ? filter : `; use the file that this command writes:\n  ${command}`);
     const found = form.kind === "unopened" || form.kind === "damaged" ? form.kind : "other";
     return { ...place, bytes: new DbFileError("FORMAT", message, { path, offset: 0, found, command }) };
   }
