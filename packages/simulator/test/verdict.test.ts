@@ -34,3 +34,11 @@ test("verbs agree with the number of members", () => {
   expect([verdict.word, outages[0]?.cause]).toEqual(["outage", "each of m1, m2, m3 loses power"]);
   expect(runOf(`schedule: [{ at: 1s, stop: all }, ${wipes}]`).verdict.text).toContain("1 has a disk");
 });
+
+test("a fixed wait after a wipe is marked as a guess, unless the scenario says how long a join takes", () => {
+  const step = (at: string, name: string): string =>
+    `{ at: ${at}, restart: ${name}, down: 2s, wipe: all, boot: join, kick: true }`;
+  const text = `schedule: [${step("5s", "m2")}, ${step("15s", "m3")}]\nrun: { for: 30s }`;
+  expect(runOf(text).verdict.guessesJoin).toBe(true);
+  expect(runOf(`${text}\nmodels: { database: 30MB, bandwidth: 100MB/s }`).verdict.guessesJoin).toBeUndefined();
+});

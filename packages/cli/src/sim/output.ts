@@ -60,6 +60,8 @@ export function printRun(
   const elected = `${run.leaderChanges} won, of ${count(run.elections, "attempt")}`;
   say(`  elections  ${elected}; leader at the end: ${run.leader ?? "none"}`);
   say(`  recovery   ${bold(run.verdict.recovery)}`);
+  if (run.verdict.guessesJoin === true)
+    say("  note       joins took no time here; a real one may outlast the wait, and lose the quorum for good");
   if (run.earlyAcks > 0)
     say(`  note       ${run.earlyAcks} entries were acknowledged before they were synced (see truncationUnsyncs)`);
   for (const { checker, text, atUs } of run.violations.slice(0, VIOLATIONS_MAX))

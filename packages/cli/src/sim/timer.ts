@@ -83,9 +83,8 @@ function printTimer(terminal: Terminal, found: TimerAdvice, options: Options, is
       `Assumed: ${options.stallsPerDay} stalls a day, half of them longer than ${exact(stall)}, one in 100 longer than ${exact(p99Ms)}${guess}. Acceptable needless elections: ${often(options.falsePerDay)}.`,
     ),
   );
-  if (stallP99 === undefined)
-    say(dim(`If no stall is longer than ${exact(stall)}, ${ask(options, stall).electionTimerMs} ms is enough.`));
   if (stallP99 === undefined) {
+    say(dim(`If no stall is longer than ${exact(stall)}, ${ask(options, stall).electionTimerMs} ms is enough.`));
     say("\nThe size of a site does not tell its stalls. The logs have those over 1 s:");
     terminal.out("  grep -E 'Unreasonably long|compaction took' /var/log/ovn/ovsdb-server-*.log\n");
     say("Give their median as --stall, the longest as --stall-p99, and their number as --stalls-per-day.");

@@ -168,5 +168,5 @@ test("the advice to kick a server that may only be down has its warning, also if
   expect((await plan("--status", file)).out).toMatch(/Do this instead.*\nIf a silent server is only down/);
   const { out } = await plan("--down", "20s", "--status", file);
   expect(out).not.toContain("Do this");
-  expect(out).toMatch(/kick it first\n\nIf a silent server is only down or cut off, bring it back/);
+  expect(out).toMatch(/gone for good, kick it first\n\nIf a silent server is only down or cut off, bring it back/);
 });

@@ -31,7 +31,7 @@ export function unexplained(why: string): Explanation {
 
 /** Throws for a text that is too large. */
 export function explain(text: string): Explanation {
-  const { health, verdict, observation, errors, unknowns, next, statuses } = explainPaste(text);
+  const { health, verdict, observation, errors, logs, unknowns, next, statuses } = explainPaste(text);
   if (statuses.length === 0)
     return unexplained("The text has no status. Paste what ovs-appctl prints for cluster/status.");
   const lines: string[] = [];
@@ -59,7 +59,8 @@ export function explain(text: string): Explanation {
       lines.push(`${database} cannot be simulated: ${error.message}.`);
     }
   }
-  if (errors.length > 0) lines.push("The text has error messages too. ovnha doctor explains them.");
+  if (errors.length + logs.length > 0)
+    lines.push("The text has logs or error messages too. ovnha doctor explains them.");
   const gaps = [
     ...unknowns.map((text) => `Not known: ${text}`),
     ...next.map(({ where, command }) => `Paste next, from ${where}: ${command}`),

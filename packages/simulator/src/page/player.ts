@@ -1,5 +1,5 @@
 /** One run of a story: its answer, its lanes, and any moment of it. The page shows these values and computes none. */
-import { capitalized, NO_FIXED_WAIT, UNTIL_JOINED } from "../plan/rule.ts";
+import { ABOUT_JOINS, capitalized } from "../plan/rule.ts";
 import { type Cause, causesOf, outageCauses } from "../run/cause.ts";
 import { prepareWorld } from "../run/run.ts";
 import { simulate } from "../run/simulate.ts";
@@ -75,26 +75,20 @@ function aboutOf({ cluster: { members, profile, electionTimerMs }, groups, reaso
   return [`${cluster} Election timer ${timer}.`, ...(reason ? [reason] : [])];
 }
 
-/** Whether a member stops at a fixed time after a wipe, although the scenario does not say how long a join takes. */
-function guessesJoin({ steps, models }: Scenario): boolean {
-  const restarts = steps.flatMap((step) => ("at" in step && step.action.do === "restart" ? [step.action] : []));
-  return !Number.isFinite(models.bandwidth) && restarts.slice(0, -1).some(({ wipe }) => wipe === "all");
-}
-
-function answerOf(run: Run, why: string | undefined, scenario: Scenario): Answer {
+function answerOf(run: Run, why: string | undefined, story: Story): Answer {
   const { verdict, quorum, gaveUp } = run;
-  const { word, text, recovery, isJudged = true } = verdict;
+  const { word, text, recovery, isJudged = true, guessesJoin: isGuess = false } = verdict;
   const isUp = word === "safe" || word === "brief";
   const ghosts = quorum.ghosts === 1 ? "a ghost remains" : `${quorum.ghosts} ghosts remain`;
-  const isGuess = word !== "permanent" && guessesJoin(scenario);
   const flaws = [gaveUp && "the plan is stuck", quorum.ghosts > 0 && ghosts, isGuess && "only if every join is quick"];
   const flaw = flaws.find((each) => each !== false);
   const but = flaw === undefined ? "" : `, but ${flaw}`;
   const lines = [
+    aboutSilent(story),
     `${capitalized(text)}.`,
     why !== undefined && `Why: ${why}.`,
     quorum.ghosts > 0 && "A ghost is the old id of a wiped disk. It counts as a voter, and never votes.",
-    isGuess && `${capitalized(UNTIL_JOINED)}: ${NO_FIXED_WAIT}.`,
+    isGuess && ABOUT_JOINS,
     gaveUp && "A step waited for a condition that never came, so the rest was skipped.",
     recovery !== "none needed" && `To repair it: ${recovery}.`,
     run.isTraceCut && "The run has too many events: the pictures are true only for its beginning.",
@@ -107,17 +101,11 @@ function answerOf(run: Run, why: string | undefined, scenario: Scenario): Answer
   };
 }
 
-/** Says what the run assumes about the silent servers of a real cluster, and puts their ids in place of the simulated ones. */
-function withSilent(answer: Answer, run: Run, { choices, scenario }: Story): Answer {
-  const ids = choices.silentIds?.slice(0, choices.ghosts ?? 0) ?? [];
-  if (scenario !== undefined || ids.length === 0) return answer;
-  const names = ids.map((_, i) => `m${choices.members + i + 1}`);
-  const realIds = new Map<string, string | undefined>();
-  for (const event of run.trace)
-    if (event.type === "state" && event.sid) realIds.set(event.sid.slice(0, 4), ids[names.indexOf(event.member)]);
-  const lines = answer.lines.map((line) => line.replace(/(?<=kick |, )[0-9a-f]{4}\b/g, (id) => realIds.get(id) ?? id));
-  const assumed = `This run takes ${ids.join(", ")} for lost, and draws ${names.join(", ")} as wiped. ${IF_ONLY_DOWN}`;
-  return { ...answer, lines: [assumed, ...lines] };
+/** Says what the run assumes about the silent servers of a real cluster. */
+function aboutSilent({ choices: { silentIds = [], ghosts = 0, members, kick }, scenario }: Story): string | false {
+  const names = silentIds.slice(0, ghosts).map((id, i) => `${id} (here m${members + i + 1})`);
+  const assumed = `This run takes ${names.join(", ")} for ${kick ? "gone for good" : "down"}. ${IF_ONLY_DOWN}`;
+  return scenario === undefined && names.length > 0 && assumed;
 }
 
 export class Player {
@@ -137,7 +125,7 @@ export class Player {
     this.overview = {
       title: `${scenario.title || scenario.name}${story.clicks.length > 0 ? ", with your changes" : ""}`,
       about: aboutOf(scenario),
-      answer: withSilent(answerOf(run, decisive.why, scenario), run, story),
+      answer: answerOf(run, decisive.why, story),
       decisiveUs: decisive.atUs,
       endUs: run.endUs,
       traceHash: run.traceHash,

@@ -96,10 +96,17 @@ export function ownCut(clicks: readonly Click[], link: Omit<Click, "act">): numb
   return open.get(keyOf(link));
 }
 
+/** The silent servers of a real cluster keep their disks, unless the reader kicks them. */
+function plannedBy(choices: Choices): Scenario {
+  const planned = whatIf(planOf(choices));
+  if (choices.silentIds === undefined || choices.kick) return planned;
+  return { ...planned, steps: planned.steps.filter(({ action }) => action.do !== "wipe") };
+}
+
 /** Returns the scenario that is simulated and exported. Throws `ScenarioError` if there can be none. */
 export function scenarioOf({ choices, scenario, clicks }: Story): Scenario {
   // Choices take the way through the file format too, which checks them and makes them equal to the exported YAML.
-  const base = readScenario(scenario ?? writeScenario(whatIf(planOf(choices))));
+  const base = readScenario(scenario ?? writeScenario(plannedBy(choices)));
   if (clicks.length === 0) return base;
   // A step heals a single link by the name of the step that has cut it.
   const healed = clicks.map((click, i) => (click.act === "heal" ? ownCut(clicks.slice(0, i), click) : undefined));

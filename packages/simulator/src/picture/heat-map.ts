@@ -3,7 +3,7 @@ import { type HeatMap, type MapCell, timeText, waitText } from "../plan/heat-map
 import type { PlanWord } from "../plan/word.ts";
 import { escaped } from "./escaped.ts";
 import { MAP_STYLE } from "./heat-map-style.ts";
-import { capitalized, needsCondition, NO_FIXED_WAIT, UNTIL_JOINED } from "../plan/rule.ts";
+import { ABOUT_JOINS, needsCondition } from "../plan/rule.ts";
 
 const CELL = { width: 112, height: 54 } as const;
 const LEFT = 132;
@@ -152,9 +152,7 @@ export function sentences(map: HeatMap): string[] {
   const { downsMs, cells } = map;
   // The page gets its map as JSON, in which undefined has become null.
   const enoughMs = map.enoughMs.map((ms) => ms ?? undefined);
-  const none = needsCondition(map)
-    ? `${capitalized(UNTIL_JOINED)}: ${NO_FIXED_WAIT}.`
-    : "No wait of the map is long enough.";
+  const none = needsCondition(map) ? ABOUT_JOINS : "No wait of the map is long enough.";
   const said = enoughMs.every((ms) => ms === undefined)
     ? [none]
     : downsMs.map((downMs, column) => {

@@ -2,11 +2,10 @@
 import { formatDuration } from "../scenario/duration.ts";
 import { ScenarioError } from "../scenario/error.ts";
 import type { Scenario } from "../scenario/scenario.ts";
-import { leastWaitMs } from "./rule.ts";
+import { leastWaitMs, needsCondition } from "./rule.ts";
 import { type PlanWord, planWordOf } from "./word.ts";
 import { type SeedResult, type Sweep, summarize } from "../search/sweep.ts";
 import { completePlan, type CompletePlan, type RestartPlan, type Wait, whatIf } from "./what-if.ts";
-import { needsCondition } from "./rule.ts";
 
 export type MapQuestion = Omit<RestartPlan, "downMs" | "wait" | "outageMs"> & {
   /** Rows: milliseconds between two stops, or a gate (see `RestartPlan`). */

@@ -274,7 +274,7 @@ function whyOf(
     return "the plan waits for all configured servers, but the old id of a wiped server never connects; kick it";
   if (asked.word === "blocked")
     return ghosts > 0
-      ? `the plan waits for all configured servers, but ${ghosts === 1 ? "one id belongs to no server; kick it" : `${ghosts} ids belong to no server; kick them`} first`
+      ? `the plan waits for all configured servers, but ${ghosts === 1 ? "one id is silent; if its server is gone for good, kick it" : `${ghosts} ids are silent; if their servers are gone for good, kick them`} first`
       : "the plan waits for a healthy cluster, and the cluster does not become healthy in time";
   if (spareAtFirst(question) < 1)
     return `each restart stops all writes: ${members - 1} of ${configured} configured servers can vote while one is down, which is no majority`;

@@ -36,6 +36,7 @@ export function needsCondition({ wipe, order }: Pick<CompletePlan, "wipe" | "ord
 
 export const UNTIL_JOINED = "wait until each wiped member has joined and its old id is kicked";
 export const NO_FIXED_WAIT = "no fixed wait is safe, because a join takes as long as copying the database";
+export const ABOUT_JOINS: string = `${capitalized(UNTIL_JOINED)}: ${NO_FIXED_WAIT}.`;
 
 /** A new ghost counts even if as many members may fail as before, because the next one will take a vote. */
 export function endsAsTolerant(plan: CompletePlan, end: Pick<Settled, "spare" | "ghosts">): boolean {
@@ -110,7 +111,7 @@ export async function smallestWaits(question: RuleQuestion, downsMs: readonly nu
   });
   if (waits.length > 0) return { answer: capitalized(waitAnswer(question, waits)), smallestWaitsMs };
   if (plan.order.length < 2) return { answer: "One restart needs no wait.", smallestWaitsMs };
-  if (needsCondition(plan)) return { answer: `${capitalized(UNTIL_JOINED)}: ${NO_FIXED_WAIT}.`, smallestWaitsMs };
+  if (needsCondition(plan)) return { answer: ABOUT_JOINS, smallestWaitsMs };
   if (question.signal?.aborted === true) return { answer: INTERRUPTED, smallestWaitsMs };
   return { answer: `No fixed wait ensures that ${ruleText(question)}.`, smallestWaitsMs };
 }

@@ -19,7 +19,13 @@ export function originOf({ trace }: Run): Scenario | undefined {
 export function simulate(scenario: Scenario, options: SimulateOptions = {}): Run {
   const run = scenario.groups.length > 0 ? simulateGroups(scenario, options) : simulateOne(scenario, options);
   origins.set(run.trace, scenario);
-  return run;
+  const isGuess = run.verdict.word !== "permanent" && guessesJoin(scenario);
+  return isGuess ? { ...run, verdict: { ...run.verdict, guessesJoin: true } } : run;
+}
+
+function guessesJoin({ steps, models }: Scenario): boolean {
+  const restarts = steps.flatMap((step) => ("at" in step && step.action.do === "restart" ? [step.action] : []));
+  return !Number.isFinite(models.bandwidth) && restarts.slice(0, -1).some(({ wipe }) => wipe === "all");
 }
 
 function simulateOne(scenario: Scenario, options: SimulateOptions): Run {

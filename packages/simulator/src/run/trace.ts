@@ -175,6 +175,8 @@ export type Run = {
     readonly recovery: string;
     /** False if the scenario has no writer. `safe` then means only that a member leads at the end. */
     readonly isJudged?: boolean | undefined;
+    /** True if a member restarts at a fixed time after a wipe, and the scenario has no bandwidth: its joins take no time. */
+    readonly guessesJoin?: boolean | undefined;
   };
   readonly quorum: {
     readonly configured: number;

@@ -11,6 +11,8 @@ export type Judgement = Pick<
   "verdict" | "quorum" | "leader" | "configuration" | "members" | "ackedLost" | "clusters"
 >;
 
+type Lead = Host<Server> | undefined;
+
 export function judge(world: World): Judgement {
   const members = world.hosts.map(endOf);
   const lead = usableLeader(world);
@@ -29,7 +31,6 @@ export function judge(world: World): Judgement {
     ghosts: configured.length - returning.length,
   };
   const ackedLost = lostWrites(world, lead);
-  const longestMs = Math.max(0, ...world.clients.outages.map(({ fromUs, toUs }) => toUs - fromUs)) / 1000;
   return {
     members,
     configuration: configured.map((sid) => ({
@@ -41,22 +42,14 @@ export function judge(world: World): Judgement {
     quorum,
     ackedLost,
     clusters: Math.max(1, cids.size),
-    verdict: wordOf(world, { lead, returning: returning.length, needed, ackedLost, longestMs, quorum, configured }),
+    verdict: wordOf(world, lead, quorum, ackedLost),
   };
 }
 
-type Facts = {
-  readonly lead: Host<Server> | undefined;
-  readonly returning: number;
-  readonly needed: number;
-  readonly ackedLost: number;
-  readonly longestMs: number;
-  readonly quorum: Run["quorum"];
-  readonly configured: readonly string[];
-};
-
-function wordOf(world: World, facts: Facts): Run["verdict"] {
-  const { lead, returning, needed, ackedLost, longestMs, quorum, configured } = facts;
+function wordOf(world: World, lead: Lead, quorum: Run["quorum"], ackedLost: number): Run["verdict"] {
+  const { configured, needed } = quorum;
+  const returning = configured - quorum.ghosts;
+  const longestMs = Math.max(0, ...world.clients.outages.map(({ fromUs, toUs }) => toUs - fromUs)) / 1000;
   const { electionTimerMs } = world.scenario.cluster;
   const { violations } = world.trace;
   const seconds = `${(longestMs / 1000).toFixed(longestMs < 10_000 ? 2 : 0)} s`;
@@ -68,7 +61,7 @@ function wordOf(world: World, facts: Facts): Run["verdict"] {
     };
   if (violations.length > 0)
     return { word: "violation", text: violations[0]?.text ?? "", recovery: recoveryOf(world, lead) };
-  if (configured.length === 0)
+  if (configured === 0)
     return {
       word: "permanent",
       text: "no leader, and none can come: no member has a database file",
@@ -77,7 +70,7 @@ function wordOf(world: World, facts: Facts): Run["verdict"] {
   if (lead === undefined && returning < needed)
     return {
       word: "permanent",
-      text: `no leader, and none can come: ${needed} of ${configured.length} configured servers are needed, ${returning} ${returning === 1 ? "has" : "have"} a disk to return with`,
+      text: `no leader, and none can come: ${needed} of ${configured} configured servers are needed, ${returning} ${returning === 1 ? "has" : "have"} a disk to return with`,
       recovery: `rebuild the cluster from the file of ${bestFile(world)} (ovsdb-tool cluster-to-standalone)`,
     };
   if (lead === undefined)
@@ -85,7 +78,7 @@ function wordOf(world: World, facts: Facts): Run["verdict"] {
       word: "outage",
       text: isDeadlocked(world)
         ? "no leader at the end: mixed releases are in a deadlock"
-        : `no leader at the end: ${quorum.alive} of ${configured.length} configured servers run, ${needed} are needed`,
+        : `no leader at the end: ${quorum.alive} of ${configured} configured servers run, ${needed} are needed`,
       recovery: recoveryOf(world, lead),
     };
   if (world.clients.outages.length === 0 && world.scenario.clients.every(({ kind }) => kind !== "writer")) {
@@ -102,7 +95,7 @@ function wordOf(world: World, facts: Facts): Run["verdict"] {
   };
 }
 
-function recoveryOf(world: World, lead: Host<Server> | undefined): string {
+function recoveryOf(world: World, lead: Lead): string {
   const down = world.hosts.filter(({ server, isMember }) => server === undefined && isMember);
   const refused = down.filter(({ refusal }) => refusal !== undefined);
   if (refused.length > 0)
@@ -201,7 +194,7 @@ function bestFile(world: World): string {
 }
 
 /** Number of acknowledged writes that are missing from the log of the leader. */
-function lostWrites(world: World, lead: Host<Server> | undefined): number {
+function lostWrites(world: World, lead: Lead): number {
   const chain = lead?.server?.chain;
   const cid = lead?.server?.node.cid;
   if (chain === undefined || cid === undefined) return 0;

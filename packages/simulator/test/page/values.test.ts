@@ -183,9 +183,17 @@ test("a silent server keeps its real id, and may be only down", () => {
     electionTimerMs: 2000,
     silentIds: ["0996"],
   });
-  const { answer } = new Player(story).overview;
-  expect(answer.lines[0]).toMatch(/^This run takes 0996 for lost.* bring it back/);
-  expect(answer.lines.at(-1)).toContain("kick 0996:");
+  const player = new Player(story);
+  expect(player.momentAt(5e6).members[2]).toMatchObject({ name: "m3", state: "down" });
+  expect(player.overview.answer.lines[0]).toMatch(/^This run takes 0996 \(here m3\) for down.* bring it back/);
+  expect(player.overview.answer.lines.at(-1)).toBe("To repair it: start m3.");
+  const kicked = new Player({ ...story, choices: { ...story.choices, kick: true } });
+  expect(kicked.overview.answer.lines[0]).toContain("for gone for good");
+  expect(kicked.run.quorum.configured).toBe(2);
+});
+
+test("a log that decides the verdict of a paste is mentioned", () => {
+  expect(explain(`${STATUS_WITH_GHOST}panic: no memory\n`).lines.at(-1)).toContain("logs or error messages");
 });
 
 test("a status without its last line is called cut short, and is not simulated", () => {

@@ -63,7 +63,8 @@ function choicesView(session: Session): VNode {
     field("profile", "Open vSwitch", RELEASES),
     field("wipe", "Disk on boot", flag("kept", "wiped")),
     (wipe || ghosts > 0) && field("kick", "Old ids", flag("stay", "are kicked")),
-    choices.ghosts !== undefined && field("ghosts", "Ghosts at first", plain(0, 1, 2)),
+    choices.ghosts !== undefined &&
+      field("ghosts", choices.silentIds ? "Silent at first" : "Ghosts at first", plain(0, 1, 2)),
   ]);
 }
 
