@@ -8,10 +8,10 @@ import { DECLARATIONS, write } from "./build-types.mjs";
 import { entriesOf, libraries, manifestOf, root } from "./setup.mjs";
 
 /**
- * What nothing loads from a dependency: tests, source maps, zod's earlier version, and TypeScript in folders. The types that
- * ours refer to are at the top of their package, or end in `.d.cts`.
+ * What nothing loads from a dependency: tests, sources and their maps, zod's other flavours, and TypeScript in folders. The
+ * types that ours refer to are at the top of their package, or end in `.d.cts`.
  */
-const UNUSED = /^(node_modules|test|specs|v3)$|\.map$|[\\/].*\.m?ts$/;
+const UNUSED = /^(node_modules|test|specs|src|v3|(v4.)?mini)$|\.map$|[\\/].*\.m?ts$/;
 
 /** Returns what a user of the top package imports in place of a library's entry, or in place of each in a program. */
 export function asSubpaths(text) {

@@ -2,7 +2,8 @@
 import { DATABASE_OF } from "../site/targets.ts";
 import type { DatabaseVerdict } from "../verdict/types.ts";
 import { isMasked } from "./masks.ts";
-import { clusterOf, hostName, knowsLeader } from "./members.ts";
+import { knowsLeader } from "../status/leader.ts";
+import { clusterOf, hostName } from "./members.ts";
 import type { PastedStatus, PasteReport } from "./types.ts";
 
 type Gaps = { readonly unknowns: string[]; readonly next: PasteReport["next"][number][] };

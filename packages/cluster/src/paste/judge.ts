@@ -13,7 +13,7 @@ import { type DatabaseVerdict, type Finding, type Health, type Verdict, worstHea
 import { NO_YEAR } from "./clean.ts";
 import { noticesAt, programOf } from "./clients.ts";
 import type { LogLine } from "./log-line.ts";
-import { knowsLeader } from "./members.ts";
+import { knowsLeader } from "../status/leader.ts";
 import type { FoundLog } from "./read.ts";
 import type { PastedLog, PastedStatus } from "./types.ts";
 

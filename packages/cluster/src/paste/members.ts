@@ -3,6 +3,7 @@ import { hostOf } from "../address.ts";
 import { groupBy } from "../findings/group.ts";
 import { DATABASE_OF, MEMBERS_MAX } from "../site/targets.ts";
 import { isSameId } from "../quorum/view.ts";
+import { knowsLeader } from "../status/leader.ts";
 import type { ClusterStatus } from "../status/types.ts";
 import { type FoundStatus, refuse } from "./read.ts";
 import type { PastedStatus } from "./types.ts";
@@ -40,11 +41,6 @@ function addressOf({ address, servers }: ClusterStatus): string | undefined {
 
 export function clusterOf({ clusterId }: ClusterStatus): string | undefined {
   return typeof clusterId === "object" ? clusterId.short : undefined;
-}
-
-/** Returns whether a member leads, or follows a leader. */
-export function knowsLeader({ leader, role }: ClusterStatus): boolean {
-  return role === "leader" || (role === "follower" && leader !== undefined && leader !== "unknown");
 }
 
 /** Returns the host of an address as people say it: a name without its domain. */

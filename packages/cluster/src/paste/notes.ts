@@ -1,8 +1,8 @@
 /** Explains the lines that people often ask about, and that alone prove no fault. */
 import { hostOf } from "../address.ts";
 import { DATABASE_OF } from "../site/targets.ts";
+import { knowsLeader } from "../status/leader.ts";
 import type { LogLine } from "./log-line.ts";
-import { knowsLeader } from "./members.ts";
 import type { PastedLog, PastedStatus } from "./types.ts";
 
 type Note = NonNullable<PastedLog["notes"]>[number];
