@@ -4,6 +4,7 @@ import { ELECTION_TIMER_MS } from "../content.ts";
 import { freeze } from "../damage.ts";
 import type { Host } from "../host.ts";
 import { type Lab, writeStartOptions } from "../lab.ts";
+import { happens } from "../oracle/measure.ts";
 import { DATABASES, KEYS, type Key, Server } from "../server.ts";
 
 /** What a fault gets, and what it leaves for the person who repairs the site. */
@@ -111,10 +112,11 @@ export const FAULTS = {
     },
   },
   "old-file": {
-    about: "the server is killed, and an earlier copy of its file is put back",
+    about: "the server is killed, and an earlier copy of its file is put back once the votes for it have lapsed",
     forgets: true,
-    make: onEachServer(async (server, { oldFileOf, restarts }) => {
+    make: onEachServer(async (server, { lab, oldFileOf, restarts }) => {
       await server.service("crash");
+      await outlastVotesFor(server, lab);
       writeFileSync(server.host.path(server.file), oldFileOf(server));
       if (restarts) await server.service("start");
     }),
@@ -176,8 +178,21 @@ export function faultOf(name: FaultName): Fault {
   return FAULTS[name];
 }
 
+/**
+ * A server with an old file may ask again for a term that it has won since. Its voters then repeat their votes without comparing
+ * logs, and it destroys their committed entries before any command of ours has run. A new term ends that danger.
+ */
+async function outlastVotesFor({ key, raftAddress }: Server, lab: Lab): Promise<void> {
+  const hasVoted = async (other: Server): Promise<boolean> => {
+    const status = other.isAwake() ? await other.control("cluster/status", other.database).catch(() => "") : "";
+    return status.includes(`(${/^Vote: (\w+)/m.exec(status)?.[1]} at ${raftAddress})`);
+  };
+  // Since 3.3, a server without a majority stays in its term, so the wait may be in vain.
+  await happens(async () => !(await Promise.all(lab.servers(key).map(hasVoted))).includes(true), 6 * ELECTION_TIMER_MS);
+}
+
 /** A block of the lab's disks holds fewer records than this. */
-const RECORDS_PER_BLOCK = 10;
+const RECORDS_PER_BLOCK = 16;
 
 /** A server on a full disk works until the last block of its file is used up. That must not happen while a command is judged. */
 async function useLastBlock(lab: Lab, key: Key): Promise<void> {
