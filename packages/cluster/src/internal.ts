@@ -4,7 +4,14 @@ export { northdSample } from "./metrics/northd-sample.ts";
 export { canCommit } from "./notices/databases.ts";
 export { diagnose } from "./notices/diagnose.ts";
 export { earlyConversion } from "./notices/early-conversion.ts";
-export { branchOf, endedByConversion, releaseOf, splitByPreVote } from "./observe/releases.ts";
+export {
+  BARE_CONVERSION,
+  branchOf,
+  endedByConversion,
+  isSince,
+  releaseOf,
+  splitByPreVote,
+} from "./observe/releases.ts";
 export { readCertificates } from "./observe/surroundings/edge/certificates.ts";
 export { askChassis } from "./observe/surroundings/edge/chassis.ts";
 export { readContested } from "./observe/surroundings/edge/claims.ts";

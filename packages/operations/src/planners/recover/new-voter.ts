@@ -1,4 +1,5 @@
 /** What speaks against a new voter. `join`, `replace`, `recover` and the keeper all ask here. */
+import { BARE_CONVERSION, branchOf, isSince, releaseOf } from "@ovnha/cluster/internal";
 import type { PlanFinding } from "../../plan/plan.ts";
 import { hostFacts } from "../../survey/facts.ts";
 import { namesOf, type Server } from "../../survey/server.ts";
@@ -7,16 +8,8 @@ import { compareVersions } from "../findings.ts";
 
 /** The kinds of log entries that older servers cannot read, with the first release that writes and that reads each. */
 const TRANSACTIONS = { what: "transactions", written: "2.15.0", read: ["2.15.0"] };
-const CONVERSIONS = { what: "schema conversions", written: "3.2.0", read: ["2.17.7", "3.0.5", "3.1.2"] };
+const CONVERSIONS = { what: "schema conversions", ...BARE_CONVERSION };
 const BY_HAND = "start it by hand, with --db-cluster-schema-upgrade=no in the options of ovn-ctl (OVN 24.03 or later)";
-
-const branchOf = (version: string): string => version.replace(/\.\d+$/, "");
-
-/** `firsts` has the first release of each branch, the newest last. */
-function isSince(version: string, firsts: readonly string[]): boolean {
-  const first = firsts.find((other) => branchOf(other) === branchOf(version)) ?? firsts.at(-1) ?? "";
-  return compareVersions(version, first) >= 0;
-}
 
 /**
  * Returns why the release on a member must not meet that of the cluster. An older server ends on an entry that it cannot read,
@@ -26,8 +19,7 @@ function isSince(version: string, firsts: readonly string[]): boolean {
 export function releaseConflict(situation: Situation, joiner: Server, isStart = false): PlanFinding | undefined {
   const tool = ({ name }: Server): string | undefined =>
     hostFacts(situation.options.hosts, name, situation.key)?.ovsVersion;
-  const running = ({ view: { seen } }: Server): string | undefined =>
-    seen.version?.ok === true ? /\d+\.\d+\.\d+/.exec(seen.version.value)?.[0] : undefined;
+  const running = ({ view }: Server): string | undefined => releaseOf(view.seen);
   // An upgrade leaves a server older than its tools. One that is newer shows that the servers come from elsewhere on this site.
   const isFromElsewhere = situation.servers.some((server) => {
     const [ofTool, ofServer] = [tool(server), running(server)];
