@@ -3,6 +3,7 @@ import { SampleCluster } from "@ovnha/testkit/sample-cluster";
 import { expect, test } from "vitest";
 import { assess } from "../../src/core.ts";
 import { earlyConversion } from "../../src/notices/early-conversion.ts";
+import { forbidsConversion } from "../../src/observe/surroundings/start-options.ts";
 import { withoutLeader, withReleases } from "./start-cases.ts";
 
 test.each<[string, string, number, boolean]>([
@@ -43,4 +44,23 @@ test("a conversion at a start is a danger only to releases that cannot read it",
   expect(warning(old, { keepsSchema: true })).toBeUndefined();
   expect(warning(old, { release: "3.1.5" })).toBeUndefined();
   expect(warning(old, { installed: "1.0.0" })).toBeUndefined();
+});
+
+const OPTION = "--db-cluster-schema-upgrade=no";
+
+test.each<[string, boolean]>([
+  [`OVN_CTL_OPTS="--db-nb-addr=a ${OPTION}"`, true],
+  [`OVN_CTL_OPTS=${OPTION}\r`, true],
+  [`OVN_CTL_OPTS=--db-nb-addr=a \\\n  ${OPTION}`, true],
+  [`OVN_NORTHD_OPTS='\n  --db-nb-addr=a\n  --no-db-cluster-schema-upgrade\n'`, true],
+  [`OVN_CTL_OPTS="--db-nb-addr=a"\n${OPTION}`, false],
+  [`OVN_CTL_OPTS=--db-nb-addr=a\n${OPTION}`, false],
+  [`OVN_CTL_OPTS="${OPTION}"\nOVN_CTL_OPTS="--db-nb-addr=a"`, false],
+  [`OVN_CTL_OPTS="--db-nb-addr=a" # ${OPTION}`, false],
+  [`OVN_CTL_OPTS="${OPTION}ne"`, false],
+  [`export OVN_CTL_OPTS="${OPTION}"`, false],
+  [`OVN_OPTS="${OPTION}"`, false],
+  ["", false],
+])("the option reaches ovn-ctl from %j: %s", (text, isGiven) => {
+  expect(forbidsConversion(text.split("\n"))).toBe(isGiven);
 });

@@ -56,6 +56,8 @@ test.skipIf(isSkipped)("an early conversion is announced, and afterwards the old
   await using lab = await meet();
   const [first, ...others] = lab.members;
   await installNewer(first!);
+  // Outside of an assignment, the option never reaches ovn-ctl.
+  await first!.run("sh", "-c", "echo --db-cluster-schema-upgrade=no >>/etc/default/ovn-central");
   expect(await said(lab, "gate m1")).toMatch(/^1: shut.*EARLY_CONVERSION.*m[23], m[23] would crash/);
   expect(await said(lab, "gate m1 --accept early-conversion")).toMatch(/^0: open.*accepted/);
   expect(await said(lab, "doctor")).toMatch(/^1: .*m[23], m[23] would crash.*--db-cluster-schema-upgrade=no/);
@@ -73,5 +75,19 @@ test.skipIf(isSkipped)("an early conversion is announced, and afterwards the old
   expect(after).not.toMatch(/start m[23], m[23]/);
   for (const host of others) await installNewer(host);
   await lab.operator.must("recover", "--yes");
+  await lab.moreWrites(2);
+});
+
+test.skipIf(isSkipped)("recover does not start a member that would end the older ones", async () => {
+  await using lab = await meet();
+  const leader = await waitFor(() => lab.leader("nb"), { what: "a leader" });
+  const stopped = lab.servers("nb").find(({ host }) => host !== leader.host) as Server;
+  await installNewer(stopped.host);
+  await stopped.service("stop");
+  expect(await said(lab, "recover --yes")).toMatch(/^[13]: .*crashes on the schema conversions.*start it by hand/);
+  expect(stopped.pid()).toBeUndefined();
+  await keepSchema(stopped.host);
+  await stopped.service("start");
+  await lab.connected(lab.members, ["nb"]);
   await lab.moreWrites(2);
 });

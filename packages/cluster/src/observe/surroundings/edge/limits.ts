@@ -1,5 +1,6 @@
 /** What changes slowly: schemas, listeners, file descriptors, tunnel keys and pools of addresses. */
 import { z } from "zod";
+import { forbidsConversion } from "../start-options.ts";
 import type { SiteLimits } from "../types.ts";
 import type { Observation } from "../../types.ts";
 import { DATABASE_KEYS, type DatabaseKey } from "../../../site/profile.ts";
@@ -19,8 +20,7 @@ const SCRIPT = `
 [ -S "$4" ] || exit 0
 echo "installed $(head -c 1000 "$2" | tr -d ' \\t\\r\\n')"
 ovsdb-tool --version | sed 's/^/release /'
-grep -Eqs '^[^#]*--(no-db-cluster-schema-upgrade|db-cluster-schema-upgrade=no)' \\
-  /etc/default/ovn-central /etc/sysconfig/ovn /etc/sysconfig/ovn-northd && echo "option given"
+grep -hsv '^[[:space:]]*#' /etc/default/ovn-central /etc/sysconfig/ovn /etc/sysconfig/ovn-northd | sed -n '1,500s/^/setting /p'
 grep -qs DB_CLUSTER_SCHEMA_UPGRADE "\${2%/*}/scripts/ovn-ctl" && echo "option known"
 [ -S "$5" ] && ovsdb-client --timeout=2 --no-leader-only get-schema-version "unix:$5" "$1" | sed 's/^/served /'
 ovs-appctl --timeout=2 -t "$4" ovsdb-server/list-remotes | sed 's/^/remote /'
@@ -101,7 +101,7 @@ export async function askServer(
     database,
     release,
     // Before OVN 24.03, ovn-ctl ignores the option. That matters only once a newer schema is installed.
-    keepsSchema: lines("option").includes("given") && (installed === served || lines("option").includes("known")),
+    keepsSchema: forbidsConversion(lines("setting")) && (installed === served || lines("option").includes("known")),
     socket: `unix:${clientSocket}`,
     schema: installed === undefined || served === undefined ? undefined : { served, installed, path },
     descriptors: limit > 0 ? { pid, open, limit } : undefined,
