@@ -99,7 +99,8 @@ test("compressed text, a folder and its archive are searched", async () => {
   writeFileSync(join(site, "var/status.2.gz"), gzipSync(leader));
   writeFileSync(join(site, "var/old.xz"), Buffer.from("\xfd7zXZ\0", "latin1"));
   writeFileSync(join(site, "var/cut.gz"), gzipSync(leader).subarray(0, 99));
-  writeFileSync(join(site, "var/printer.log"), "panic: no paper\n");
+  writeFileSync(join(site, "var/printer.log"), "ERROR no paper\n");
+  writeFileSync(join(site, "var/printer.sh"), "echo Failed to start the printer\n");
   execFileSync("tar", ["-czf", `${site}.tgz`, "-C", site, "."]);
   onStandardInput(gzipSync(leader));
   expect(await run("doctor", "-")).toMatchObject({ code: 0, err: "" });
@@ -110,6 +111,18 @@ test("compressed text, a folder and its archive are searched", async () => {
     expect(parsed(out)).toMatchObject({ statuses: [{ source: `${path}/var/status.2.gz` }], logs: [] });
   }
   expect(await run("doctor", mkdtempSync(join(folder, "empty-")))).toMatchObject({ code: 3, err: "" });
+});
+
+test.each([
+  ["controller.log", "panic: no memory"],
+  ["dmesg", "[12.3] Out of memory: Killed process 7 (java)"],
+  ["pods", "ovn-central-0 0/1 CrashLoopBackOff 7 12m"],
+])("a crash in %s of a folder is found", async (name, failure) => {
+  const site = mkdtempSync(join(folder, "site-"));
+  writeFileSync(join(site, "status"), leader);
+  writeFileSync(join(site, name), `${failure}\n`);
+  const { code, out } = await run("doctor", "--json", site);
+  expect([code, parsed(out)]).toMatchObject([3, { logs: [{ failure }] }]);
 });
 
 test("a long text keeps an early status and an early crash, with the numbers of their lines", async () => {

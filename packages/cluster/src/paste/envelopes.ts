@@ -25,10 +25,13 @@ export function withoutMailEncoding(lines: readonly string[]): readonly (string 
 export function withoutRecord(line: string): string {
   if (!line.startsWith('{"') || !/"(?:log|MESSAGE)" ?:/.test(line)) return line;
   try {
-    const { log, MESSAGE, time, __REALTIME_TIMESTAMP: micros } = JSON.parse(line) as Record<string, unknown>;
+    const { log, MESSAGE, PRIORITY, time, __REALTIME_TIMESTAMP: micros } = JSON.parse(line) as Record<string, unknown>;
     const message = log ?? MESSAGE;
     const stamp = micros === undefined ? time : new Date(Number(micros) / 1000).toISOString();
-    return typeof message === "string" ? `${stamp ?? ""} stdout F ${message.trimEnd()}` : line;
+    if (typeof message !== "string") return line;
+    // The lines of Open vSwitch have their own level.
+    const level = /^[0-3]$/.test(String(PRIORITY)) && !message.includes("|") ? " ERROR" : "";
+    return `${stamp ?? ""}${level} stdout F ${message.trimEnd()}`;
   } catch {
     return line;
   }

@@ -13,9 +13,12 @@ function anyOf(...patterns: readonly RegExp[]): RegExp {
 export const FAILURE: RegExp = anyOf(
   // Open vSwitch, and its monitor.
   /\|EMER\||\|daemon_unix[^|]{0,20}\|(?:ERR|WARN)\||^\W{0,9}Starting ov[ns].{1,80} failed/,
-  /(?:^(?:[^|]{24}\|)?|\d\]: | stderr F )(?:ovsdb-server|ovn-northd|ovn-controller): (?!v?\d+\.\d+\S*$|ovs\||\d{4}-)/,
+  /(?:^(?:[^|]{24}\|)?|\d\]: | std(?:out|err) F )(?:ovsdb-server|ovn-northd|ovn-controller): (?!v?\d+\.\d+\S*$|ovs\||\d{4}-)/,
   // The shell, the kernel and the C library.
   /Segmentation fault|SIGSEGV|segfault at|core dumped|dumped core|[Oo]ut of memory: Kill|[Aa]ssertion .{1,200} failed/,
+  /\b(?:free|malloc|realloc)\(\): |double free or|(?:stack smashing|buffer overflow) detected/,
+  // A program that cannot be loaded.
+  /(?:^|\s)exec \/\S{1,200}: |[Ee]xec format error|error while loading shared libraries/,
   // systemd, Kubernetes and Docker. A container that was told to stop ends with 143.
   /Failed to start |Failed with result|code=(?:dumped|killed, status=(?!15))|\d\/FAILURE|\.service failed|Active: failed/,
   /CrashLoopBackOff|OOMKilled|Back-off restarting failed|\d\/\d+\s+Error\s|(?:Exited|Restarting) \((?!0|143)\d+\)/,
@@ -28,6 +31,8 @@ export const ERROR: RegExp = anyOf(
   FAILURE,
   /\|ERR\||\|WARN\|.{0,300}(?:[Ee]rror|[Ff]ail)|(?:^|[\s|])(?:ovsdb-(?:tool|client)|ov[ns]-\w{1,5}ctl): /,
   /(?:^|[\s[])(?:E\d{4} \d\d:|ERRO(?:R\b|\[)|[Ee]rror: |Traceback \()|level"?[=:] ?"?(?:error|ERROR)/,
+  // The last line of a traceback.
+  /[a-z](?:Error|Exception): /,
 );
 
 const KINDS_MAX = 10;

@@ -17,6 +17,8 @@ test.each([
   logOf("brand_new|WARN|Failed: the flux is gone"),
   'time=2026-03-02T11:00:10Z level=ERROR msg="the flux is gone"\n',
   "ERRO[0000] the flux is gone\n",
+  "some.module.TimeoutException: the flux is gone\n",
+  '{"__REALTIME_TIMESTAMP":"1772449210000000","PRIORITY":"3","MESSAGE":"the flux is gone"}\n',
 ])("an error that no rule knows is counted and quoted: %s", (line) => {
   const unexplained = { count: 2, kinds: [{ count: 2, text: expect.stringContaining("the flux is gone") }] };
   const report = explainPaste(leader + line + line.replace(":10", ":11"));
@@ -38,6 +40,11 @@ test.each([
   "Mar  2 11:00:10 node-1 systemd[1]: ovn-northd.service: Main process exited, code=exited, status=1/FAILURE\n",
   "Mar  2 11:00:10 node-1 ovn-ctl[12]: ovn-northd: something new went wrong\n",
   "2026-03-02T11:00:10.1Z stderr F ovn-controller: something new went wrong\n",
+  '{"log":"ovsdb-server: something new went wrong\\n","stream":"stderr","time":"2026-03-02T11:00:10.1Z"}\n',
+  "exec /start-db.sh: no such file or directory\n",
+  "ovn-nb: error while loading shared libraries: libssl.so.3\n",
+  "free(): invalid pointer\n",
+  "*** stack smashing detected ***: terminated\n",
 ])("beside a crash or a failed start, a healthy status is not enough: %s", (line) => {
   expect(explainPaste(leader + line)).toMatchObject({ health: "unknown", logs: [{ failure: expect.any(String) }] });
 });

@@ -5,7 +5,9 @@ import { basename, join } from "node:path";
 import { DbFileError } from "@ovnha/dbfile";
 import { contentsOf } from "@ovnha/dbfile/stream";
 import { ClusterError } from "../../error.ts";
+import { LINE_CHARACTERS_MAX } from "../../observe/log-lines.ts";
 import { refuse } from "../read.ts";
+import { FAILURE } from "../unexplained.ts";
 
 /** A path, or a stream with a name. */
 export type Source = { readonly name: string; readonly content?: AsyncIterable<Uint8Array> | undefined };
@@ -71,11 +73,19 @@ async function findInFile({ name, content }: Source, { take, skip, signal }: Sea
   }
 }
 
-/** The beginning shows a status or a log of Open vSwitch. Logs in other forms are known by their names. */
+/** The beginning shows a status or a log of Open vSwitch. Logs in other forms are known by their names, or by a crash. */
 function isAboutOvn(path: string, text: string): boolean {
   const name = basename(path);
   if (name.includes("vswitchd")) return false;
   if (/Server ID: \w|\|\d{5,15}\|[\w()-]{1,80}\|[A-Z]{3,4}\|/.test(text.replaceAll("\0", ""))) return true;
   const isLog = /^(?:journal|syslog|messages)/.test(name) || /ovn[^/]{0,200}(?:\/\d+)?\.log[^/]*$/.test(path);
-  return isLog && !text.includes("\0");
+  return !text.includes("\0") && (isLog || showsFailure(name, text));
+}
+
+/** Any crash in a log or a note counts. Scripts and settings have such words too, so there the line must name OVN. */
+function showsFailure(name: string, text: string): boolean {
+  const isOutput = /\.(?:log|txt|out|err)\b|^dmesg/.test(name);
+  return text
+    .split("\n")
+    .some((line) => (isOutput || /ovn|ovsdb/.test(line)) && FAILURE.test(line.slice(0, LINE_CHARACTERS_MAX)));
 }
