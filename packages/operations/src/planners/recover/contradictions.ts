@@ -54,6 +54,13 @@ export function findContradiction(situation: Situation, server: Server): MemberR
     const remedy = "copy the deleted file from /proc/PID/fd/ of that server back to its place, then kill the server";
     return ask(server, "only its hung server still has its file open", "NO_FILE", remedy);
   }
+  // A server whose file was deleted still has it open, and its host shows that, although a pod may not.
+  const isUnused = disk !== undefined && disk.process !== "running" && member.host.kind !== "pod";
+  if (state === "answers" && file === undefined && isUnused) {
+    const detail = `its server runs, but ${member.databases[key].file} does not exist, and no process is seen to use it`;
+    const remedy = `correct "profile", or "file" under ${key}, in the site file; "ovnha init --print" shows them`;
+    return ask(server, "its file is elsewhere", "FILE_MISMATCH", remedy, detail);
+  }
   if (disk !== undefined && file === undefined && disk.freeBytes === undefined) {
     const folder = folderOf(member.databases[key].file);
     const remedy = `mount the disk of ${folder}; if the data is lost, create the folder with its old owner`;
