@@ -89,6 +89,12 @@ export async function discoverSite(start: SiteStart = {}, options: DiscoverOptio
   const found =
     pods === undefined ? await fromHost(start, options, missing) : await fromPod(start, pods, options, missing);
   const file = withOtherLayouts(describeSite(found), found, missing);
+  if (
+    Object.values(found.servers).some((one) => one !== "silent" && one?.own !== undefined && one.members.length === 1)
+  )
+    missing.push(
+      `the other members, if there are any: ${found.first.name} is alone in its cluster, as after a wipe; ask another one`,
+    );
   if (file.tls !== undefined) missing.push("tls: the files of your client certificate, because the servers use TLS");
   return written(file, `The OVN databases of ${found.first.name} and the members that it knows.`, missing);
 }

@@ -4,6 +4,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { waitFor } from "../../wait-for.ts";
 import { settle } from "../damage.ts";
 import type { Host } from "../host.ts";
+import { RECOVER } from "../interruptions.ts";
 import { type Lab, pauseMs, remotesOf } from "../lab.ts";
 import { DATABASES, KEYS } from "../server.ts";
 import type { Trial } from "./trial.ts";
@@ -77,6 +78,15 @@ async function useUpStarts(host: Host, name: string): Promise<void> {
   await host.run("sh", "-c", restarts, "sh", name);
 }
 
+/** With the usual paths in the site file, no file is found. That must not count as their loss, whatever is accepted. */
+async function recoverWithWrongPaths({ operator }: Lab): Promise<void> {
+  const { siteText } = operator;
+  operator.siteText = siteText.replaceAll(VOLUMES, "/var/tmp/volumes");
+  const { code, output } = await operator.ovnha([...RECOVER, "--accept", "second-cluster", "--accept", "newer-file"]);
+  assert.match(`${code} ${output}`, /^1 .*Nothing was changed.*m1, m[23], m[23]: its server runs, but/s);
+  operator.siteText = siteText;
+}
+
 export const KOLLA_TRIALS: Readonly<Record<string, Trial>> = {
   "kolla-founding": {
     about:
@@ -101,6 +111,9 @@ export const KOLLA_TRIALS: Readonly<Record<string, Trial>> = {
       await useUpStarts(lab.member("m2"), unitOf("ovn_northd"));
       await lab.member("m1").run("systemctl", "restart", ...UNITS);
       for (const key of KEYS) await waitFor(() => lab.server("m1", key).row(), { what: "m1 to answer", pauseMs });
+      await recoverWithWrongPaths(lab);
+      const ofWiped = await lab.operator.must("init", "--print", "--ssh", `root@${lab.member("m3").address}`);
+      assert.match(ofWiped, /m3 is alone in its cluster/);
     },
   },
 };
