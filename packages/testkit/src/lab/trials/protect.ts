@@ -57,7 +57,7 @@ function healing(...wiped: readonly string[]): Trial {
 
 async function unprotected(lab: Lab): Promise<string[]> {
   const { output } = await lab.operator.ovnha(["doctor"]);
-  return [/No disk guard is armed on [\w, ]+/, /no folder in backups/, /No keeper/, /Without the rights/].flatMap(
+  return [/No disk guard is armed on [\w, ]+/, /no key "backups"/, /No keeper/, /Without the rights/].flatMap(
     (pattern) => pattern.exec(output)?.[0] ?? [],
   );
 }
@@ -159,7 +159,9 @@ async function lifeCycle(lab: Lab): Promise<void> {
   const m2 = lab.member("m2");
   await breaking(m2, "ovnha-check-dirs@sb.service", () => ends(lab, PROTECT, 3, /m2: "Arm the disk guard.* failed/));
   assert.equal(await m2.run("find", "/etc/systemd/system", "-name", "ovnha*"), "", "a guard that cannot run was left");
-  assert.equal((await unprotected(lab))[0], "No disk guard is armed on m2, m3");
+  // The plan follows the site file, in which init lists the members in the order of their random ids.
+  const unarmed = site.indexOf("name: m2") < site.indexOf("name: m3") ? "m2, m3" : "m2";
+  assert.equal((await unprotected(lab))[0], `No disk guard is armed on ${unarmed}`);
   const killed = await operator.ovnha(PROTECT, { at: ({ number }) => number === 2, make: () => operator.kill() });
   assert(killed.isInterrupted);
   await ends(lab, PROTECT, 0, /Done.*keeper: \{ may: .*contain, rebuild/s);
