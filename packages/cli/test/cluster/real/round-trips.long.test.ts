@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { accessesOf, observe, readSite } from "@ovnha/cluster";
 import { diskOf } from "@ovnha/cluster/core";
+import { endedByConversion } from "@ovnha/cluster/internal";
 import { ovsdbTransact } from "@ovnha/testkit";
 import { clientPath, usePath } from "@ovnha/testkit/client-path";
 import { type OvnClusters, startOvnClusters } from "@ovnha/testkit/ovn-clusters";
@@ -95,11 +96,14 @@ describe.skipIf(process.platform !== "linux").sequential("a round of observation
     // The last one asks what is protected.
     [4, "doctor", []],
     [3, "gate", ["--settle", "2s", "--no-reboot"]],
-  ])("happens %i times in %s, and no other command is sent", async (rounds, command, flags) => {
+  ])("happens %i times in %s, and no needless command is sent", async (rounds, command, flags) => {
     const work = async (): Promise<void> => {
       const { code, out } = await run(command, "--site", hosts, "--json", ...flags);
       expect(code, JSON.stringify(parsed(out))).toBe(0);
     };
-    expect(await commandsOf(work)).toEqual(times(rounds));
+    // Beside servers that a conversion would end, the gate also asks each host what is installed there.
+    const { databases } = await observe(await readSite(hosts), { extras: ["version"] });
+    const asksMore = command === "gate" && databases.some(({ members }) => endedByConversion(members).length > 0);
+    expect(await commandsOf(work)).toEqual(times(rounds + Number(asksMore)));
   });
 });
