@@ -314,9 +314,11 @@ function isProved({ session, provedMs, lifeMs }: Grant): boolean {
 async function identify(grant: Grant, session: RawSession): Promise<void> {
   const select = (database: string, table: string, columns: string[]): Promise<unknown> =>
     session.call("transact", [database, { op: "select", table, where: [], columns }]).catch(() => undefined);
-  const [servers, ...connections] = await Promise.all([
+  // ovsdb-server answers one request of a client in each turn of its loop, and `_Server` is empty during the first turn.
+  // So that question must not be the first one.
+  const [connections, servers] = await Promise.all([
+    Promise.all(grant.databases.map((database) => select(database, "Connection", ["inactivity_probe"]))),
     select("_Server", "Database", ["name", "sid"]),
-    ...grant.databases.map((database) => select(database, "Connection", ["inactivity_probe"])),
   ]);
   grant.serverIds = new Map(serverIdsIn(servers));
   grant.lifeMs = grantLifeMs(connections.flatMap(probesIn));
