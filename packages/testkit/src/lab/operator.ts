@@ -6,7 +6,8 @@ import { type Child, finished, type Ran } from "./hub.ts";
 
 export const SITE_FILE = "/root/.config/ovnha/site.yaml";
 export const BACKUPS = "/var/backups";
-const LIMIT_S = 400;
+/** For one run of `ovnha`, in seconds. */
+export const LIMIT_S = 400;
 
 export type Step = { readonly title: string; readonly number: number; readonly count: number };
 

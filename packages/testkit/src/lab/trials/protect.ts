@@ -5,7 +5,7 @@ import { waitFor } from "../../wait-for.ts";
 import { reinstall } from "../damage.ts";
 import type { Host } from "../host.ts";
 import { type Lab, pauseMs } from "../lab.ts";
-import { SITE_FILE } from "../operator.ts";
+import { followSteps, LIMIT_S, SITE_FILE } from "../operator.ts";
 import { mustMeetOutageGoal } from "../outage-goal.ts";
 import { KEYS } from "../server.ts";
 import type { Trial } from "./trial.ts";
@@ -201,8 +201,9 @@ async function lifeCycle(lab: Lab): Promise<void> {
 async function onMember(lab: Lab): Promise<void> {
   const [m1, before] = [lab.member("m1"), await processes(lab)];
   const run = async (...command: readonly string[]): Promise<string> => {
-    const output = await m1.run(...command);
-    lab.note(`m1$ ${command.join(" ")}\n${output}`);
+    lab.note(`m1$ ${command.join(" ")}`);
+    const { code, output } = await followSteps(m1.start(command, LIMIT_S), (line) => lab.note(line));
+    assert.equal(code, 0, `${command.join(" ")} ended with ${code ?? "a signal"}`);
     return output;
   };
   await run("ovnha", "init", "/etc/ovnha/site.yaml", "--ssh", `root@${m1.address}`);
