@@ -16,11 +16,11 @@ import { type Oracle, startOracle } from "./oracle.ts";
 import type { Trial } from "./trial.ts";
 
 /** The node of the keeper's volumes. The power cut takes it down too. */
-const NODE = "master3";
+export const NODE = "master3";
 const KEEPER = /ovnha\.mjs\0keep\0/;
 const HELM_S = 330;
 /** The keeper removes its pods a minute after their last use. */
-const TIDY_MS = 240_000;
+export const TIDY_MS = 240_000;
 
 type Outage = {
   /** The keeper gets its rights from a helm upgrade. */
@@ -80,7 +80,7 @@ function trialOf(story: string, outage: Outage): Trial {
   };
 }
 
-async function install(lab: KubernetesLab, { isUpgraded }: Outage): Promise<void> {
+export async function install(lab: KubernetesLab, { isUpgraded }: Outage): Promise<void> {
   const may = "keeper.may={start,remove-ids,rejoin,hand-over,contain,rebuild}";
   const rights = ["--set", may, "--set", "keeper.evidenceSeconds=60"];
   await helm(lab, "install", "ovnha", "deploy/chart", "--set", `image=${IMAGE}`, ...(isUpgraded ? [] : rights));
@@ -157,7 +157,7 @@ async function helm(lab: KubernetesLab, ...args: readonly string[]): Promise<voi
 }
 
 /** Reads the kubelet's files, because a kubectl twice a second would slow the repair that is timed. */
-function keeperLog(lab: KubernetesLab): string {
+export function keeperLog(lab: KubernetesLab): string {
   const pods = lab.node(NODE).path("var/log/pods");
   // The kubelet removes the folders of the keeper's short-lived pods at any time, so those are not entered.
   const folders = readdirSync(pods).map((pod) => `${pods}/${pod}/keeper`);
@@ -167,6 +167,6 @@ function keeperLog(lab: KubernetesLab): string {
   return texts.join("").replace(/^\S+ \S+ \S /gm, "");
 }
 
-function lastEvent(lab: KubernetesLab): string | undefined {
+export function lastEvent(lab: KubernetesLab): string | undefined {
   return [...keeperLog(lab).matchAll(/^\S+ ([a-z-]+): /gm)].at(-1)?.[1];
 }
