@@ -11,7 +11,7 @@ beforeAll(async () => {
 }, 300_000);
 
 test("the releases are recorded", () => {
-  expect(releases()).toEqual(expect.arrayContaining(["07ecdb8", "cc7bc27"]));
+  expect(releases()).toEqual(expect.arrayContaining(["07ecdb8", "cc7bc27", "dda4f55"]));
 });
 
 describe.each(releases())("release %s", (release) => {

@@ -25,6 +25,7 @@ async function answerOf(code: number, ...args: readonly string[]) {
 }
 
 describe.each([
+  { release: "dda4f55", count: 2 },
   { release: "cc7bc27", count: 4 },
   { release: "07ecdb8", count: 4 },
   { release: "abe56ec", count: 7 },
@@ -49,14 +50,17 @@ describe.each([
     const whole = Array.from({ length: count }, () => ({ ok: true, problems: [] }));
     expect(await answerOf(0, "backup", "verify", folder)).toMatchObject({ ok: true, backups: whole });
     const { keep, remove } = await answerOf(0, "backup", "rotate", folder, "--keep", "last=1", "--dry-run");
-    expect([keep.length > 0, remove.length > 0]).toEqual([true, true]);
+    // The only backup of each of the two databases is never removed.
+    expect([keep.length > 0, remove.length > 0]).toEqual([true, count > 2]);
   });
 
   test("the history of doctor", async () => {
     const path = join(copyOfStored(release), "history.json");
     expect(await readHistory(path)).toMatchObject(readJson(path));
   });
+});
 
+describe.each(["cc7bc27", "07ecdb8", "abe56ec"])("files of %s", (release) => {
   test("the identity of a member shows that its files are gone", async () => {
     const folder = copyOfStored(release);
     const [site, identity, lib] = ["host.yaml", "identity.json", "lib"].map((name) => join(folder, name));
@@ -72,7 +76,16 @@ describe.each([
   });
 });
 
+test("the backup archive of dda4f55 is listed and verified", async () => {
+  const archive = join(copyOfStored("dda4f55"), "archive.tar");
+  const databases = ["OVN_Northbound", "OVN_Southbound"].map((name) => expect.stringContaining(name));
+  const { backups } = await answerOf(0, "backup", "list", archive);
+  expect(backups.map(({ path }: { path: string }) => path).sort()).toEqual(databases);
+  expect(await answerOf(0, "backup", "verify", archive)).toMatchObject({ backups: [{ ok: true }, { ok: true }] });
+});
+
 test.each([
+  ["dda4f55", "site.yaml"],
   ["cc7bc27", "site.yaml"],
   ["cc7bc27", "site-init.yaml"],
   ["07ecdb8", "site.yaml"],
@@ -128,8 +141,8 @@ test("the claims and records that cc7bc27 left on the members name its interrupt
   expect(recordSchema.parse(done)).toMatchObject(done);
 });
 
-test("the rows that the reconciler of cc7bc27 has marked still belong to their owners", async () => {
-  const folder = join(copyOfStored("cc7bc27"), "reconciler");
+test.each(["dda4f55", "cc7bc27"])("the rows that the reconciler of %s marked keep their owners", async (release) => {
+  const folder = join(copyOfStored(release), "reconciler");
   await using server = await startStandalone({ databaseFiles: [join(folder, "northbound.db")] });
   await using nb = await openNorthbound({ remote: server.remote });
   for (const desired of readJson(folder, "desired.json")) {

@@ -1,0 +1,64 @@
+/** An upgraded keeper continues with the saved state and the ledger that the keeper of dda4f55 wrote. */
+import { execFileSync } from "node:child_process";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { memoryOf } from "../../packages/cli/src/site/memory.ts";
+import { parseSite, type Site } from "../../packages/cluster/src/index.ts";
+import { readLedger } from "../../packages/operations/src/keeper/edge/ledger.ts";
+import { Keeper } from "../../packages/operations/src/watch.ts";
+import { copyOfStored } from "./folders.ts";
+
+type StoredSite = { readonly site: Site; readonly directory: string; readonly stateFolder: string };
+
+const readJson = (path: string) => JSON.parse(readFileSync(path, "utf8"));
+
+/** Unpacks the members' files. No server runs, and the keeper has no allowed actions. */
+function storedSite(): StoredSite {
+  const directory = copyOfStored("dda4f55");
+  // The age of a ledger entry is that of its file, so the files get the current time.
+  execFileSync("tar", ["xzmf", "members.tar.gz"], { cwd: directory });
+  const text = readFileSync(join(directory, "site.yaml"), "utf8")
+    .replaceAll("/var/tmp/x", directory)
+    .replaceAll("remote: tcp:127.0.0.1:", `remote: unix:${directory}/`)
+    .replace(/may: \[.*\]/, "may: []");
+  // The name of the state directory comes from the original path of the site file.
+  const site = { ...parseSite(text, "site.yaml"), path: "/var/tmp/x/site.yaml" };
+  return { site, directory, stateFolder: join(directory, "state/ovnha/f92a132c8774") };
+}
+
+test("the cluster IDs, the last commits and the last decision are found", async () => {
+  const { site, directory, stateFolder } = storedSite();
+  const memory = memoryOf(site, { environment: { XDG_STATE_HOME: join(directory, "state") } });
+  const { databases } = (await memory.recall()).history;
+  for (const name of ["OVN_Northbound", "OVN_Southbound"])
+    expect(databases[name]).toMatchObject(readJson(join(stateFolder, `${name}.json`)));
+  expect(await memory.lastDecision()).toMatchObject(readJson(join(stateFolder, "keeper.json")));
+});
+
+test("the ledger on the members lists the earlier repair", async () => {
+  const { entries } = await readLedger(storedSite().site);
+  expect(entries).toMatchObject([{ id: "295b80b8", key: "rejoin ovn3", outcome: "done" }]);
+});
+
+test("the keeper counts the earlier repair, and still knows the volume of a wiped member", async () => {
+  const { site, directory, stateFolder } = storedSite();
+  const path = join(stateFolder, "keeper-recollection.json");
+  const saved = readJson(path);
+  // The keeper has to learn this entry again, which makes it rewrite the file.
+  const { "OVN_Northbound ovn1": forgotten, ...volumes } = saved.volumes;
+  writeFileSync(path, JSON.stringify({ ...saved, volumes }));
+  rmSync(join(directory, "lab/m3/nb.db"));
+  const counts: number[] = [];
+  const keeper = new Keeper({
+    stateFolder,
+    workFolder: join(directory, "work"),
+    onDecision: (_decision, { actionsToday }) => void counts.push(actionsToday),
+  });
+  await keeper.round(site);
+  expect(counts).toEqual([1]);
+  expect(readJson(path).volumes).toMatchObject({
+    "OVN_Northbound ovn1": { serverId: forgotten.serverId },
+    "OVN_Northbound ovn3": volumes["OVN_Northbound ovn3"],
+  });
+});
