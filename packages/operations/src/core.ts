@@ -1,13 +1,9 @@
 /** `@ovnha/operations/core`: what programs need that show plans in their own way. Everything here is pure. */
 export { asideName } from "./plan/places.ts";
 export { checkCondition } from "./survey/conditions.ts";
-export {
-  decideKeeper,
-  type KeeperDecision,
-  type KeeperEvidence,
-  type KeeperFacts,
-  type PastAction,
-} from "./keeper/policy.ts";
+export type { KeeperEvidence } from "./keeper/evidence.ts";
+export { decideKeeper } from "./keeper/policy.ts";
+export type { KeeperDecision, KeeperFacts, PastAction } from "./keeper/types.ts";
 export { rehearsalText } from "./plan/render.ts";
 export { combinePlans } from "./plan/plan.ts";
 export { type Action, type Check, isByHand, type Undo } from "./plan/step.ts";

@@ -11,7 +11,7 @@ import {
   track,
 } from "@ovnha/cluster/core";
 import type { Agent } from "@ovnha/simulator/core";
-import { decideKeeper, type KeeperDecision, type KeeperEvidence, type PastAction } from "../../src/keeper/policy.ts";
+import { decideKeeper, type KeeperDecision, type KeeperEvidence, type PastAction } from "../../src/core.ts";
 import { learnVolumes, type Volumes } from "../../src/keeper/volumes.ts";
 import type { Step } from "../../src/plan/step.ts";
 import { NB } from "../rehearse/states.ts";

@@ -132,7 +132,10 @@ describe("evidence", () => {
   });
 
   test("is not collected while an operator holds the gate", () => {
-    expect(last(down, { otherOperation: "the gate is held" })).toEqual({ state: "waiting", text: "the gate is held" });
+    expect(last(down, { otherOperation: "the gate is held" })).toMatchObject({
+      state: "waiting",
+      text: "the gate is held",
+    });
   });
 });
 
@@ -143,7 +146,7 @@ describe("it leaves to a person", () => {
   const shared = siteWith((member) => ({ start: [["up", member]], stop: [["down", member]] }));
   test.each<[string, Fault, Case, RegExp]>([
     ["a rebuild", (one) => leaderless(wipe(one, 1, 2), 3), {}, /only a rebuild/],
-    ["any repair while a member is hidden", (one) => hide(wipe(one, 5), 2), { size: 5 }, /cannot see .* node2/],
+    ["any repair while a member is hidden", (one) => hide(wipe(one, 5), 2), { size: 5 }, /cannot read .* node2/],
     ["a silent host that is not retired", down, { wanted: 2 }, new RegExp(addressOf(3))],
     [
       "a retired host that still runs",
@@ -169,7 +172,7 @@ describe("it leaves to a person", () => {
     ["a command that also stops the other database", wiped, { site: shared }, /would stop OVN_Northbound on node3/],
     ["a start that has no command", down, { site: BY_HAND }, /no command/],
   ])("%s", (_name, fault, given, reason) => {
-    expect(last(fault, given)).toEqual({ state: "needs-person", text: expect.stringMatching(reason) });
+    expect(last(fault, given)).toMatchObject({ state: "needs-person", text: expect.stringMatching(reason) });
   });
 
   test("a slow leader whose successor may be slow too, and a slow follower", () => {

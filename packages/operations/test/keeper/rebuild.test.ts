@@ -1,8 +1,13 @@
 /** When the keeper contains and rebuilds, and above all when it does not. */
 import { EMPTY_DATABASE, type History, type KeeperRight } from "@ovnha/cluster/core";
 import { describe, expect, test } from "vitest";
-import { decideKeeper, type KeeperDecision, type KeeperEvidence, type KeeperFacts } from "../../src/core.ts";
-import type { PastAction } from "../../src/keeper/policy.ts";
+import {
+  decideKeeper,
+  type KeeperDecision,
+  type KeeperEvidence,
+  type KeeperFacts,
+  type PastAction,
+} from "../../src/core.ts";
 import { learnVolumes } from "../../src/keeper/volumes.ts";
 import type { MemberFacts } from "../../src/survey/facts.ts";
 import type { Survey } from "../../src/survey/survey.ts";
@@ -175,11 +180,11 @@ describe("rebuild", () => {
   });
 
   test.each<[string, (state: State) => State, Case, string]>([
-    ["a host is unreachable", (state) => state.with("wiped", 1).with("unreachable", 2), {}, "cannot see"],
+    ["a host is unreachable", (state) => state.with("wiped", 1).with("unreachable", 2), {}, "cannot read"],
     ["the survivor is stale", twoWiped, { history: seen(LAST + 1) }, `seen entry ${LAST + 1} committed`],
     ["the survivor's entries are of an older term", twoWiped, { history: seen(LAST, 8) }, "in term 8"],
     ["the log was cut before", twoWiped, { history: seen(LAST, 7, { cutTo: 1 }) }, "lost committed entries before"],
-    ["the keeper has no memory", twoWiped, { history: undefined }, "never seen this OVN_Northbound commit"],
+    ["the keeper has no memory", twoWiped, { history: undefined }, "never observed a working"],
     ["it has never seen the disks", twoWiped, { volumes: {} }, "never seen the file of m1"],
     ["a folder is on the root now", twoWiped, { m1: { ...DISK, isRoot: true } }, "may not be mounted"],
     ["a folder's disk has another size", twoWiped, { m1: { ...DISK, sizeBytes: 2e9 } }, "may not be mounted"],
@@ -189,7 +194,7 @@ describe("rebuild", () => {
       "a later backup has another id",
       twoWiped,
       { backups: spares({ cid: idOf(7), takenMs: 9 }) },
-      "another cluster id",
+      "another cluster ID",
     ],
     ["a file is damaged", (state) => state.with("wiped", 1).with("damaged", 2), {}, "m2 is damaged"],
     ["the plan needs --accept", founding, rivals(600), "cannot be merged"],

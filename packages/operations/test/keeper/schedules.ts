@@ -2,7 +2,7 @@
 import { parseSite } from "@ovnha/cluster";
 import { majorityOf, type Site } from "@ovnha/cluster/core";
 import { drawsOf, readScenario, type Scenario } from "@ovnha/simulator/core";
-import { DAY_MS } from "../../src/keeper/policy.ts";
+import { DAY_MS } from "../../src/keeper/attempts.ts";
 import type { AgentOptions, Kill } from "./agent.ts";
 
 export interface Schedule extends AgentOptions {

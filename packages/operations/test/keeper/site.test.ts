@@ -1,9 +1,8 @@
 /** While a Northbound is given up, the keeper touches Southbound only with ovn-northd paused. */
 import { EMPTY_DATABASE, type Site } from "@ovnha/cluster/core";
 import { expect, test } from "vitest";
-import { proposeRepair } from "../../src/keeper/proposal.ts";
-import { wantedRepairs } from "../../src/keeper/wanted.ts";
-import { decide } from "../../src/planners/recover/decide.ts";
+import { contextOf } from "../../src/keeper/context.ts";
+import { propose } from "../../src/keeper/propose.ts";
 import { rehearseInSurvey } from "../../src/site.ts";
 import type { Survey } from "../../src/survey/survey.ts";
 import { CLUSTER, hostsOf, idOf, NB, observed, SB, State, siteOf } from "../rehearse/states.ts";
@@ -20,8 +19,7 @@ function proposed(north: (state: State) => State, south: State) {
     rows: { nb: { [CLUSTER]: 500, [idOf(201)]: 0 } },
     hosts: { ...hostsOf(site, observation), northd: { m1: "cut off", m2: "cut off", m3: "cut off" } },
   };
-  const whole = decide(site, observation, survey);
-  return { survey, proposals: wantedRepairs(whole).map((wanted) => proposeRepair(site, survey, whole, wanted)) };
+  return { survey, proposals: propose(contextOf(site, { ...survey, actions: [] })) };
 }
 
 const down = (): State => new State(3, SB).with("power cut", 1);
@@ -31,7 +29,7 @@ test.each<[string, (state: State) => State]>([
   ["the real Northbound works", (state) => state.with("dead", 1)],
 ])("it pauses ovn-northd while it starts Southbound if %s", async (_what, north) => {
   const { survey, proposals } = proposed(north, down());
-  const { plan } = proposals.find(({ right }) => right === "start")!;
+  const { plan } = proposals.find(({ action }) => action === "start")!;
   const ids = plan.steps.filter(({ acts }) => acts).map(({ id }) => id);
   expect([ids[0], ids.at(-1)]).toEqual(["pause", "resume"]);
   const rehearsed = await rehearseInSurvey(plan, site, survey, { budgetMs: Infinity, variationsMax: 6 });
@@ -44,5 +42,5 @@ test("it leaves Southbound down while the other Northbound runs", () => {
 
 test("it renews no member of Southbound until the real Northbound works", () => {
   const { proposals } = proposed((state) => state.with("dead", 1, 2, 3), new State(3, SB).with("wiped", 1));
-  expect(proposals.map(({ right }) => right)).toEqual(["start"]);
+  expect(proposals.map(({ action }) => action)).toEqual(["start"]);
 });

@@ -8,11 +8,12 @@ import { rehearseInSurvey } from "../../execute/edge/rehearse-survey.ts";
 import type { Progress } from "../../execute/edge/run.ts";
 import { hasEffects } from "../../rehearse/variation.ts";
 import type { Survey } from "../../survey/survey.ts";
-import { CONTAIN } from "../contain.ts";
-import { mayDo } from "../proposal.ts";
-import { REBUILD } from "../rebuild.ts";
-import { retiredAddresses } from "../wanted.ts";
-import { DAY_MS, decideKeeper, type KeeperDecision, type KeeperEvidence, limitsOf } from "../policy.ts";
+import { DAY_MS } from "../attempts.ts";
+import { retiredAddresses } from "../context.ts";
+import type { KeeperEvidence } from "../evidence.ts";
+import { limitsOf, mayDo } from "../limits.ts";
+import { decideKeeper } from "../policy.ts";
+import type { KeeperDecision } from "../types.ts";
 import { type Entry, readLedger, writeLedger } from "./ledger.ts";
 import { type Facts, Lookout, type LookoutOptions } from "./lookout.ts";
 
@@ -33,7 +34,7 @@ export type KeeperResult = { readonly outcome: "done" | "failed" | "refused"; re
 
 type Acting = Extract<KeeperDecision, { readonly plan: unknown }>;
 
-const NEED_FILES: readonly KeeperRight[] = ["start", "rejoin", CONTAIN, REBUILD];
+const NEED_FILES: readonly KeeperRight[] = ["start", "rejoin", "contain", "rebuild"];
 
 /** Keeps a cluster within the limits of its site file. Several keepers may run for one cluster; only one of them acts. */
 export class Keeper {
@@ -57,7 +58,7 @@ export class Keeper {
     const work = join(this.#options.workFolder, `keeper-${process.pid}`);
     let { site, facts, decision } = await this.#examine(written, work);
     if (decision.state === "acting") {
-      const survey = await this.#lookout.survey(site, work, decision.right === CONTAIN);
+      const survey = await this.#lookout.survey(site, work, decision.right === "contain");
       // The time that the survey took is not a gap in the evidence.
       this.#evidence &&= { ...this.#evidence, last: survey.observation };
       facts = survey;
@@ -68,7 +69,7 @@ export class Keeper {
     await this.#options.onDecision?.(decision, { actionsToday, actionsPerDay: limitsOf(site).actionsPerDay });
     if (decision.state !== "acting") return undefined;
     // An action is followed by new evidence, whatever its result. A containment does not touch the site's own cluster.
-    if (decision.right !== CONTAIN) this.#evidence = undefined;
+    if (decision.right !== "contain") this.#evidence = undefined;
     // A plan is never resumed. The next one begins with what it finds.
     await rm(work, { recursive: true, force: true });
     try {
@@ -83,13 +84,13 @@ export class Keeper {
     // Pods that reach the files are started only while something is wrong, and only by a keeper that may use them.
     const needsFiles = this.#isTroubled && NEED_FILES.some((right) => mayDo(written, right));
     const site = needsFiles ? await withWorkloads(written, { signal }) : written;
-    const maySurvey = mayDo(site, CONTAIN) || mayDo(site, REBUILD);
+    const maySurvey = mayDo(site, "contain") || mayDo(site, "rebuild");
     const isSurveyed = maySurvey && this.#isTroubled;
     const facts = await this.#lookout.look(site, isSurveyed ? work : undefined);
     this.#reportQuorum(site, facts);
     const decision = this.#decide(site, facts);
     // Only a survey shows a paused ovn-northd, or what is left of an interrupted rebuild.
-    const open = facts.actions.flatMap(({ id, key }) => (key === REBUILD || key.startsWith(CONTAIN) ? id : []));
+    const open = facts.actions.flatMap(({ id, key }) => (key === "rebuild" || key.startsWith("contain") ? id : []));
     if (isSurveyed && decision.state === "idle") this.#settled = open;
     this.#isTroubled = decision.state !== "idle" || (maySurvey && open.some((id) => !this.#settled.includes(id)));
     // An accidental cluster cannot wait for the next round.
@@ -136,7 +137,7 @@ export class Keeper {
       isRecorded = true;
       return true;
     };
-    const options = { site, history, signal, onProgress, confirm, takesBack: key === REBUILD };
+    const options = { site, history, signal, onProgress, confirm, takesBack: key === "rebuild" };
     const result = await execute(plan, options).catch((error: unknown) => {
       if (isRecorded || signal?.aborted === true) throw error;
       return { outcome: "not begun", reason: (error as Error).message } as const;
@@ -145,7 +146,7 @@ export class Keeper {
     if (result.outcome === "declined") return { outcome: "refused", text: `${text}: another keeper may have acted` };
     const hasChanged = plan.steps.some((step) => hasEffects(step) && result.state.steps.get(step.id) !== "waiting");
     const outcome = result.outcome !== "stopped" ? "done" : hasChanged && !result.isTakenBack ? "failed" : "refused";
-    if (key === REBUILD && outcome !== "refused") await this.#lookout.recordRebuild(plan.id, plan.createdMs);
+    if (key === "rebuild" && outcome !== "refused") await this.#lookout.recordRebuild(plan.id, plan.createdMs);
     // An entry that stays `begun` counts too.
     await record(outcome).catch(() => {});
     return { outcome, text: result.outcome === "stopped" ? `${text}: ${result.reason}` : text };

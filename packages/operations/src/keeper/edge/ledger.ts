@@ -10,7 +10,8 @@ import { claimFolders } from "../../execute/lock/claim.ts";
 import { parseListed } from "../../survey/small-files.ts";
 import { ownName } from "../../plan/places.ts";
 import { COMMAND_MS, removals } from "../../execute/lock/edge/folder.ts";
-import { DAY_MS, type PastAction } from "../policy.ts";
+import { DAY_MS } from "../attempts.ts";
+import type { PastAction } from "../types.ts";
 
 export type Entry = PastAction & { readonly id: string };
 

@@ -10,9 +10,8 @@ import { followClusters } from "../../survey/edge/records.ts";
 import { SiteFiles } from "../../survey/edge/site-files.ts";
 import { surveySite } from "../../survey/edge/survey-site.ts";
 import type { Survey } from "../../survey/survey.ts";
-import type { KeeperFacts } from "../policy.ts";
-import { mayDo } from "../proposal.ts";
-import { REBUILD } from "../rebuild.ts";
+import type { KeeperFacts } from "../types.ts";
+import { mayDo } from "../limits.ts";
 import { learnVolumes } from "../volumes.ts";
 import { type Entry, readLedger } from "./ledger.ts";
 import { type Recollection, readRecollection, writeRecollection } from "./recollection.ts";
@@ -100,11 +99,13 @@ export class Lookout {
     ]);
     const isForgotten = rebuilt !== undefined && !entries.some(({ id }) => id === rebuilt.id);
     const actions: Entry[] = isForgotten
-      ? [...entries, { id: rebuilt.id, key: REBUILD, outcome: "done", ageMs: Math.abs(Date.now() - rebuilt.atMs) }]
+      ? [...entries, { id: rebuilt.id, key: "rebuild", outcome: "done", ageMs: Math.abs(Date.now() - rebuilt.atMs) }]
       : entries;
     const own = claims.filter(
       ({ state, plan }) =>
-        state === "unfinished" && mayDo(site, REBUILD) && entries.some(({ id, key }) => id === plan && key === REBUILD),
+        state === "unfinished" &&
+        mayDo(site, "rebuild") &&
+        entries.some(({ id, key }) => id === plan && key === "rebuild"),
     );
     const otherOperation = claims.find((claim) => !own.includes(claim))?.text;
     return { actions, otherOperation, halfDone: own.flatMap(({ plan }) => plan ?? []) };

@@ -3,9 +3,7 @@ import { resolve } from "node:path";
 import { databasesOf, HERE, type Site } from "@ovnha/cluster/core";
 import { KEEPER_RIGHTS, kubectlGet } from "@ovnha/cluster/internal";
 import { SiteMemory } from "../../memory/edge/site-memory.ts";
-import { CONTAIN } from "../../keeper/contain.ts";
-import { mayDo } from "../../keeper/proposal.ts";
-import { REBUILD } from "../../keeper/rebuild.ts";
+import { mayDo } from "../../keeper/limits.ts";
 import { hasNode } from "../host-scripts.ts";
 import type { ProtectedHost } from "../plan.ts";
 import { BACKUP, GUARD_OF_BOTH, guardOf, KEEPER, siteLine, type UnitSet } from "../units.ts";
@@ -104,7 +102,7 @@ function isUnarmed(site: Site, host: ProtectedHost): boolean {
 }
 
 function missingRights(site: Site, remedy: string, command: string): Unprotected[] {
-  if (mayDo(site, CONTAIN) && mayDo(site, REBUILD)) return [];
+  if (mayDo(site, "contain") && mayDo(site, "rebuild")) return [];
   const text = `Without the rights contain and rebuild, the keeper heals no lost quorum.${remedy}`;
   return [{ code: "keeper-rights", text, command }];
 }

@@ -1,0 +1,44 @@
+/** The third stage of a round: applies the table in actions.ts to one candidate. */
+import { ACTIONS } from "./actions.ts";
+import { countActionsToday, isInterrupted } from "./attempts.ts";
+import type { KeeperContext } from "./context.ts";
+import { isConfirmed, type KeeperEvidence } from "./evidence.ts";
+import { limitsOf, mayDo } from "./limits.ts";
+import { firstViolation } from "./preconditions/precondition.ts";
+import type { Candidate, KeeperDecision, Refusal } from "./types.ts";
+
+/** Returns the first precondition that the candidate fails. */
+export function checkPreconditions(context: KeeperContext, candidate: Candidate): Refusal | undefined {
+  return firstViolation(ACTIONS[candidate.action].preconditions, context, candidate);
+}
+
+/** Returns the name under which evidence for a candidate is collected. The title adds the affected databases to the key. */
+export function needOf({ key, plan }: Candidate): string {
+  return `${key}: ${plan.title}`;
+}
+
+/** Applies the evidence time, the retry policy and the site file to a candidate that has passed its preconditions. */
+export function authorize(context: KeeperContext, candidate: Candidate, evidence: KeeperEvidence): KeeperDecision {
+  const { site, attempts } = context;
+  const { action, key, plan } = candidate;
+  const { allowedBy, needsEvidence, obeysDailyLimit, retry } = ACTIONS[action];
+  const { evidenceSeconds, actionsPerDay } = limitsOf(site);
+  const { title } = plan;
+
+  if (needsEvidence && !isConfirmed(evidence, needOf(candidate), evidenceSeconds))
+    return { state: "waiting", text: `collecting evidence for: ${title}` };
+
+  if (retry.isExhausted(key, attempts)) {
+    const text = `the keeper already tried this repair in the last 24 hours, and it is needed again: ${title}`;
+    return { state: "stopped", code: "already-tried", text };
+  }
+
+  const right = allowedBy.find((entry) => mayDo(site, entry));
+  if (right === undefined) return { state: "proposing", right: allowedBy[0], key, plan, text: title };
+
+  if (obeysDailyLimit && countActionsToday(attempts) >= actionsPerDay && !isInterrupted(key, attempts)) {
+    const text = `keeper.actionsPerDay (${actionsPerDay}) is reached, and this repair is needed: ${title}`;
+    return { state: "stopped", code: "daily-limit", text };
+  }
+  return { state: "acting", right, key, plan, text: title };
+}

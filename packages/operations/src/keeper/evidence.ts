@@ -1,0 +1,37 @@
+/** Measures how long each need has been observed without a break. */
+import { elapsedBetween, type Observation } from "@ovnha/cluster/core";
+
+export const SIGHTINGS_MIN = 3;
+/** A longer gap between two observations restarts the evidence time, in ms. */
+export const GAP_MS_MAX = 60_000;
+
+/** How long each need has been observed without a break. It is not stored: a keeper that starts collects its own evidence. */
+export interface KeeperEvidence {
+  readonly last: Observation;
+  /** The time since the last observation in which nothing was wrong. */
+  readonly wrongMs: number;
+  readonly seen: ReadonlyMap<string, { readonly forMs: number; readonly sightings: number }>;
+}
+
+/** Adds an observation to the evidence. While `isSuspended`, needs are not counted, because another operation may cause them. */
+export function collectEvidence(
+  before: KeeperEvidence | undefined,
+  observation: Observation,
+  needs: readonly string[],
+  isSuspended: boolean,
+): KeeperEvidence {
+  const gapMs = before === undefined ? 0 : elapsedBetween(before.last, observation);
+  const seen = (isSuspended ? [] : needs).map((need) => {
+    const past = gapMs > GAP_MS_MAX ? undefined : before?.seen.get(need);
+    const now = past ? { forMs: past.forMs + gapMs, sightings: past.sightings + 1 } : { forMs: 0, sightings: 1 };
+    return [need, now] as const;
+  });
+  const wrongMs = needs.length === 0 ? 0 : (before?.wrongMs ?? 0) + Math.min(gapMs, GAP_MS_MAX);
+  return { last: { ...observation, databases: [] }, wrongMs, seen: new Map(seen) };
+}
+
+/** Returns whether a need has been observed often enough, and for at least this time. */
+export function isConfirmed({ seen }: KeeperEvidence, need: string, seconds: number): boolean {
+  const { forMs = 0, sightings = 0 } = seen.get(need) ?? {};
+  return sightings >= SIGHTINGS_MIN && forMs >= 1_000 * seconds;
+}

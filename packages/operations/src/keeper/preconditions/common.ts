@@ -1,0 +1,53 @@
+/** Preconditions that actions of several kinds share. */
+import type { StepEffect } from "../../plan/effect.ts";
+import type { Plan } from "../../plan/plan.ts";
+import { isByHand } from "../../plan/step.ts";
+import { aboutMembers, type Precondition } from "./precondition.ts";
+
+export const membersVisible: Precondition<unknown> = {
+  code: "members-visible",
+  rule: "The keeper has read the server state and the disk of every member. An unreachable host may still be running, and may have the newest data.",
+  violations: ({ repairs }) =>
+    aboutMembers(
+      repairs.flatMap(({ servers }) => servers).filter(({ state, disk }) => state === "unknown" || disk === undefined),
+      (names) => `the keeper cannot read the server state or the disk of ${names}`,
+    ),
+};
+
+export const knownClusterKept: Precondition<unknown> = {
+  code: "known-cluster-kept",
+  rule: "The recovery does not discard the cluster that the keeper has saved as the site's own. Only an operator may overrule the saved state.",
+  violations: ({ recovery, facts }) =>
+    recovery.flatMap(({ database, accidental = [] }) =>
+      accidental
+        .filter((id) => id === facts.history?.databases[database]?.clusterId)
+        .map((id) => `a recovery would discard cluster ${id.slice(0, 8)}, which this keeper knows as the site's own`),
+    ),
+};
+
+export const planIsAutomatic: Precondition = {
+  code: "plan-is-automatic",
+  rule: "The planner has no objection, the plan needs no flag such as `--accept`, and the site file has a command for every step.",
+  violations: (_context, { plan }) => [
+    ...plan.blockers.map(({ text }) => text),
+    ...plan.steps.filter(isByHand).map(({ title }) => `the site file has no command for the step "${title}"`),
+  ],
+};
+
+export const noMaintenance: Precondition = {
+  code: "no-maintenance",
+  rule: "On Kubernetes, the database Deployment is not scaled to 0, and no affected node has lost its label. An operator may have removed the pods on purpose.",
+  violations({ site: { platform } }, { action, plan }) {
+    if ((platform?.scaleUp.length ?? 0) > 0) return ["the database Deployment is scaled to 0"];
+    return (platform?.unlabelled ?? [])
+      .filter((name) => action === "rebuild" || serverEffects(plan).some(({ member }) => member === name))
+      .map((name) => `${name} has no database pod, and its node may lack the label for one`);
+  },
+};
+
+/** Returns every start, stop and restart of a database server in a plan. */
+export function serverEffects({ steps }: Plan): StepEffect[] {
+  return steps
+    .flatMap(({ effects = [] }) => effects)
+    .filter(({ type }) => type === "start" || type === "stop" || type === "restart");
+}

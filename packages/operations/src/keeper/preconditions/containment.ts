@@ -1,0 +1,37 @@
+/** Preconditions for stopping a newly bootstrapped cluster, and for resuming ovn-northd afterwards. */
+import { DATABASE_NAMES, northdFolder } from "@ovnha/cluster/core";
+import { runningDiscarded } from "../containment.ts";
+import { serverEffects } from "./common.ts";
+import { aboutMembers, type Precondition } from "./precondition.ts";
+
+export const noInterruptedRebuild: Precondition<unknown> = {
+  code: "no-interrupted-rebuild",
+  rule: "No rebuild is unfinished. A rebuild stops the other cluster and resumes ovn-northd by itself.",
+  violations: ({ interruptedRebuilds }) => interruptedRebuilds.map((id) => `the rebuild ${id} must be finished first`),
+};
+
+export const stopsOtherNorthbound: Precondition = {
+  code: "stops-other-northbound",
+  rule: "The plan stops every server of the other Northbound cluster. Otherwise ovn-northd could copy that cluster's content to the real Southbound database.",
+  violations({ recovery }, { plan }) {
+    const stopped = serverEffects(plan).filter(({ database }) => database === DATABASE_NAMES.nb);
+    const running = recovery.filter(({ key }) => key === "nb").flatMap(runningDiscarded);
+    return aboutMembers(
+      running.filter(({ name }) => !stopped.some(({ member }) => member === name)),
+      (names) => `the other Northbound cluster on ${names} cannot be stopped automatically`,
+    );
+  },
+};
+
+export const pauseIsVisible: Precondition = {
+  code: "pause-is-visible",
+  rule: "An ovn-northd that stays paused after the plan has a control socket. Without one, nothing would show later that it must be resumed.",
+  violations({ site }, { plan: { steps } }) {
+    if (steps.some(({ id }) => id === "resume")) return [];
+    const paused = steps.find(({ id }) => id === "pause")?.effects?.map(({ member }) => member) ?? [];
+    return aboutMembers(
+      site.members.filter((member) => paused.includes(member.name) && northdFolder(site, member) === undefined),
+      (names) => `ovn-northd on ${names} has no known control socket, so the keeper could not resume it later`,
+    );
+  },
+};

@@ -1,0 +1,142 @@
+/** Preconditions for replacing a lost cluster with a new one. Together they show that no newer data exists than the source file. */
+import type { KnownCluster } from "@ovnha/cluster/core";
+import { isRebuilt, type Rebuilt } from "../../planners/recover/rebuild-steps.ts";
+import { hostFacts } from "../../survey/facts.ts";
+import type { KeeperContext } from "../context.ts";
+import { mayDo } from "../limits.ts";
+import { repairParts } from "../repair-parts.ts";
+import { changedVolume, unmountedId } from "../volumes.ts";
+import { aboutMembers, firstViolation, type Precondition } from "./precondition.ts";
+import { REPAIRABLE } from "./repair.ts";
+
+export const noOperatorPlan: Precondition = {
+  code: "no-operator-plan",
+  rule: "No plan of an operator is unfinished.",
+  violations: ({ attempts }, { plan: { supersedes = [] } }) =>
+    supersedes
+      .filter((plan) => !attempts.some(({ id }) => id === plan))
+      .map((plan) => `the plan ${plan} of an operator is not finished`),
+};
+
+export const noLeader: Precondition = {
+  code: "no-leader",
+  rule: "The database has no leader.",
+  violations: eachRebuilt(({ database, works }) => (works ? [`${database} still has a leader`] : [])),
+};
+
+export const sourceIsMemberFile: Precondition = {
+  code: "source-is-member-file",
+  rule: "The newest data is in a member's current file, or in a file that the keeper's own interrupted rebuild has moved. Restoring a backup is an operator's decision.",
+  violations: eachRebuilt(({ database, rebuild: { source } }, { interruptedRebuilds }) => {
+    if (!("takenMs" in source)) return [];
+    if (source.kind === "backup") return [`the newest rows of ${database} are only in a backup`];
+    return interruptedRebuilds.length > 0 ? [] : [`the newest file of ${database} was set aside by an earlier plan`];
+  }),
+};
+
+export const filesIntact: Precondition = {
+  code: "files-intact",
+  rule: "No member's file is damaged, except for an incomplete last record. Newer rows may follow the damage.",
+  violations: eachRebuilt(({ servers }) =>
+    aboutMembers(
+      servers.filter(({ file }) => file?.damage !== undefined && file.isTorn !== true),
+      (names) => `the file of ${names} is damaged, and may contain newer rows after the damage`,
+    ),
+  ),
+};
+
+export const sourceHasLastCommit: Precondition = {
+  code: "source-has-last-commit",
+  rule: "This keeper has observed the cluster while it worked, and the source file contains the last commit that it observed.",
+  violations: eachRebuilt((decision, context) => {
+    if (wasCheckedBefore(decision, context)) return [];
+    const { database, clusterId } = decision;
+    const { member, index, term } = sourceOf(decision);
+    const { clusterId: knownId, committed } = knownOf(decision, context);
+    if (committed === undefined || knownId !== clusterId)
+      return [
+        `this keeper has never observed a working ${database} cluster, so it cannot tell whether the file of ${member} is current`,
+      ];
+    if (committed.cutTo !== undefined)
+      return [`${database} has lost committed entries before, so its last commit is not known`];
+    if (index >= committed.index && term >= committed.term) return [];
+    return [
+      `the ${database} file of ${member} ends at entry ${index} in term ${term}, but the keeper has seen entry ${committed.index} committed in term ${committed.term}`,
+    ];
+  }),
+};
+
+export const noNewerCluster: Precondition = {
+  code: "no-newer-cluster",
+  rule: "No backup from after the last observed commit has an unknown cluster ID. Such a backup shows that someone has rebuilt the cluster since.",
+  violations: eachRebuilt((decision, context) => {
+    if (wasCheckedBefore(decision, context)) return [];
+    const { key, clusterId, givenUp = [] } = decision;
+    const knownIds = [clusterId, ...givenUp.map((server) => server.clusterId)];
+    const committedMs = knownOf(decision, context).committed?.atMs ?? 0;
+    return (context.facts.backups ?? [])
+      .filter(({ database, cid, takenMs }) => database === key && !knownIds.includes(cid) && takenMs > committedMs)
+      .map(({ path }) => `the backup ${path} is newer, and has another cluster ID`);
+  }),
+};
+
+export const sameFileSystems: Precondition = {
+  code: "same-file-systems",
+  rule: "Each data directory that has lost its file is on a file system of the same type and size as when the keeper last saw the file. Otherwise the disk may only be unmounted.",
+  violations: ({ recovery, interruptedRebuilds, facts: { hosts, volumes = {} } }) =>
+    recovery.flatMap((decision) => {
+      if (!isRebuilt(decision)) return unmountedId(decision, volumes) ?? [];
+      // A directory with files of the first attempt was checked then, possibly by another keeper.
+      const unchecked = decision.servers.filter(
+        ({ name }) =>
+          !hostFacts(hosts, name, decision.key)?.aside?.some(({ plan }) => interruptedRebuilds.includes(plan)),
+      );
+      return changedVolume(decision, unchecked, volumes) ?? [];
+    }),
+};
+
+export const otherRepairsAllowed: Precondition = {
+  code: "other-repairs-allowed",
+  rule: "If the same plan repairs the other database, `keeper.may` allows those repairs, and their preconditions hold.",
+  violations(context) {
+    // An interrupted rebuild has stopped the servers and moved their files itself.
+    if (context.interruptedRebuilds.length > 0) return [];
+    const repairs = context.recovery.filter((decision) => !isRebuilt(decision));
+    const refusal = firstViolation(REPAIRABLE, { ...context, repairs, attempts: [], retired: [] }, undefined);
+    if (refusal !== undefined) return [refusal.text];
+    return repairParts(repairs)
+      .filter(({ action }) => !mayDo(context.site, action))
+      .map(({ key }) => `the rebuild would also ${key}, which keeper.may does not allow`);
+  },
+};
+
+/** Applies a check to each database that would get a new cluster. */
+function eachRebuilt(
+  check: (decision: Rebuilt, context: KeeperContext) => readonly string[],
+): Precondition["violations"] {
+  return (context) => context.recovery.filter(isRebuilt).flatMap((decision) => check(decision, context));
+}
+
+interface SourcePosition {
+  readonly member: string;
+  readonly clusterId: string | undefined;
+  readonly index: number;
+  readonly term: number;
+}
+
+function sourceOf({ rebuild: { source } }: Rebuilt): SourcePosition {
+  if ("takenMs" in source)
+    return { member: source.at, clusterId: source.cid, index: source.index ?? 0, term: source.term ?? 0 };
+  return { member: source.name, clusterId: source.clusterId, index: source.log.index, term: source.log.term ?? 0 };
+}
+
+function knownOf({ database }: Rebuilt, { facts }: KeeperContext): KnownCluster {
+  return facts.history?.databases[database] ?? {};
+}
+
+/** Returns whether an interrupted rebuild has checked the source, and this keeper has no commit to compare it with. */
+function wasCheckedBefore(decision: Rebuilt, context: KeeperContext): boolean {
+  const { clusterId, committed } = knownOf(decision, context);
+  const isComparable = sourceOf(decision).clusterId === clusterId && committed !== undefined;
+  return context.interruptedRebuilds.length > 0 && !isComparable;
+}

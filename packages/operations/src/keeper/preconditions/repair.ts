@@ -1,0 +1,142 @@
+/**
+ * Preconditions for repairs that keep the cluster. Most of them look at the whole recovery: if any part of it needs an operator,
+ * the keeper carries out no part.
+ */
+import { majorityOf } from "@ovnha/cluster/core";
+import type { ClusterRepair, Decision, Renewal } from "../../steps/decision.ts";
+import type { Server } from "../../survey/server.ts";
+import { isInterrupted } from "../attempts.ts";
+import { mayDo } from "../limits.ts";
+import { hasPlace, isAccidental, servesOtherCluster } from "../repair-parts.ts";
+import { changedVolume, unmountedId } from "../volumes.ts";
+import { serverEffects } from "./common.ts";
+import { aboutMembers, type Precondition } from "./precondition.ts";
+
+const majorityHasFiles: Precondition<unknown> = {
+  code: "majority-has-files",
+  rule: "A majority of the members still has its database file. Otherwise the cluster needs a rebuild.",
+  violations: ({ repairs }) =>
+    repairs.some(({ rebuild }) => rebuild !== undefined) ? ["only a rebuild can restore the quorum"] : [],
+};
+
+const noOpenQuestion: Precondition<unknown> = {
+  code: "no-open-question",
+  rule: "`ovnha recover` would leave nothing to the operator, such as a full disk or a choice between two clusters.",
+  violations: ({ repairs }) => repairs.flatMap(({ questions }) => questions.map(({ text }) => text)),
+};
+
+const noSplitBrain: Precondition<unknown> = {
+  code: "no-split-brain",
+  rule: "A cluster without a quorum is not started while another cluster serves its clients. They would have two databases to write to.",
+  violations: ({ repairs }) =>
+    aboutMembers(
+      repairs
+        .filter(({ repair, works }) => repair !== undefined && !works)
+        .flatMap((decision) => decision.servers.filter((server) => servesOtherCluster(decision, server))),
+      (names) => `the second cluster on ${names} must be stopped first`,
+    ),
+};
+
+const noRestart: Precondition<unknown> = {
+  code: "no-restart",
+  rule: "No running server needs a restart. A server that seems to hang may be loading a large file, and would have to start over.",
+  violations: ({ repairs }) =>
+    aboutMembers(
+      repairs
+        .flatMap(({ repair }) => (repair === undefined ? [] : [...repair.first, ...repair.later]))
+        .filter(({ state }) => state !== "stopped"),
+      (names) => `${names} would have to be restarted`,
+    ),
+};
+
+const noDataReplaced: Precondition<unknown> = {
+  code: "no-data-replaced",
+  rule: "A member gets a new file only if it has no data or, with `contain`, only a newly bootstrapped cluster. Any other file may hold the only copy of some rows, or belong to a member that was removed on purpose.",
+  violations: ({ repairs }) =>
+    aboutMembers(
+      repairs.flatMap((decision) => replacedWithData(decision).filter((server) => !isAccidental(decision, server))),
+      (names) => `the file of ${names} would have to be replaced`,
+    ),
+};
+
+const noUnmountedDisk: Precondition<unknown> = {
+  code: "no-unmounted-disk",
+  rule: "The data directory of a member that loses its server ID has not moved to another file system. An unmounted volume looks like a wiped disk.",
+  violations: ({ repairs, facts: { volumes = {} } }) =>
+    repairs.flatMap(
+      (decision) =>
+        changedVolume(decision, replacedWithData(decision), volumes) ?? unmountedId(decision, volumes) ?? [],
+    ),
+};
+
+const quorumNotRaised: Precondition<unknown> = {
+  code: "quorum-not-raised",
+  rule: "No new member raises the number of votes that a quorum needs, unless the keeper is finishing an interrupted rejoin.",
+  violations: ({ repairs, attempts }) =>
+    aboutMembers(
+      repairs
+        .flatMap(({ repair }) => repair?.renewals.filter((renewal) => raisesQuorum(repair, renewal)) ?? [])
+        .map(({ server }) => server)
+        .filter(({ name }) => !isInterrupted(`rejoin ${name}`, attempts)),
+      (names) => `adding ${names} would make the quorum larger`,
+    ),
+};
+
+const retiredHostsGone: Precondition<unknown> = {
+  code: "retired-hosts-gone",
+  rule: "No host in `keeper.retired` is still an active member. The entry may be a mistake, and the host's next reboot would remove it.",
+  violations: ({ repairs, retired }) =>
+    repairs.flatMap(({ servers, repair }) =>
+      (servers.find(({ view }) => view.status?.role === "leader")?.listed ?? [])
+        .filter(
+          ({ id, address }) => retired.includes(address) && !repair?.ghosts.some((stale) => stale.id.startsWith(id)),
+        )
+        .map(
+          ({ address }) =>
+            `${address} is retired in the site file but may still be running; remove it from the cluster, or correct keeper.retired`,
+        ),
+    ),
+};
+
+/** What must be true of the site before any repair. */
+export const REPAIRABLE: readonly Precondition<unknown>[] = [
+  majorityHasFiles,
+  noOpenQuestion,
+  noSplitBrain,
+  noRestart,
+  noDataReplaced,
+  noUnmountedDisk,
+  quorumNotRaised,
+  retiredHostsGone,
+];
+
+export const noSideEffect: Precondition = {
+  code: "no-side-effect",
+  rule: "Where one command controls both databases of a member, it stops no server that has data, and starts one only if `start` is allowed.",
+  violations: ({ site, repairs }, { action, plan, decisions }) =>
+    serverEffects(plan).flatMap(({ type, database, member }) => {
+      const repairIn = (all: readonly Decision[]): Decision["repair"] =>
+        all.find((decision) => decision.database === database)?.repair;
+      if (repairIn(decisions)?.renewals.some(({ server }) => server.name === member) === true) return [];
+      const server = repairIn(repairs)?.voters.find(({ name }) => name === member);
+      const isHarmless =
+        server?.state === "answers"
+          ? type === "start"
+          : server !== undefined && type !== "stop" && (action === "start" || mayDo(site, "start"));
+      return isHarmless
+        ? []
+        : `one command controls both databases, so the repair would ${type} ${database} on ${member} too`;
+    }),
+};
+
+/** Returns the members that would get a new file although they vote or have rows. */
+function replacedWithData({ repair, empty = [] }: Decision): Server[] {
+  const hasNoData = ({ server, isVoting }: Renewal): boolean =>
+    !isVoting && server.state !== "hung" && (server.isJoining || empty.includes(server));
+  return (repair?.renewals ?? []).filter((renewal) => !hasNoData(renewal)).map(({ server }) => server);
+}
+
+function raisesQuorum(repair: ClusterRepair, renewal: Renewal): boolean {
+  if (repair.ghosts.length > 0 || hasPlace(repair, renewal)) return false;
+  return repair.voters.some(({ listed }) => majorityOf(listed.length + 1) > majorityOf(listed.length));
+}

@@ -1,0 +1,35 @@
+/** The second stage of a round: turns the recovery planner's decisions into candidate actions. */
+import { planRecovery } from "../planners/recover/plan.ts";
+import { summarize } from "../planners/recover/summary.ts";
+import { KEYS } from "./attempts.ts";
+import { proposeContainment, proposeResume } from "./containment.ts";
+import type { KeeperContext } from "./context.ts";
+import { mayDo } from "./limits.ts";
+import { repairParts } from "./repair-parts.ts";
+import { proposeHandOvers, proposeRepair } from "./repair-plans.ts";
+import type { Candidate } from "./types.ts";
+
+/** Returns the actions that the site needs, the most urgent first. */
+export function propose(context: KeeperContext): Candidate[] {
+  const urgent = mayDo(context.site, "contain") ? [...proposeContainment(context), ...proposeResume(context)] : [];
+  return [...urgent, ...proposeRecovery(context)];
+}
+
+function proposeRecovery(context: KeeperContext): Candidate[] {
+  const { site, recovery, repairs, interruptedRebuilds } = context;
+  const needsRebuild = interruptedRebuilds.length > 0 || recovery.some(({ rebuild }) => rebuild !== undefined);
+  if (needsRebuild && mayDo(site, "rebuild")) return [proposeRebuild(context)];
+  if (repairs.every(({ problems }) => problems.length === 0)) return proposeHandOvers(context);
+  return repairParts(repairs).map((part) => proposeRepair(context, part));
+}
+
+/** Proposes the unchanged plan of `ovnha recover`. */
+function proposeRebuild({ site, facts, recovery, interruptedRebuilds }: KeeperContext): Candidate {
+  // With a list of notices, the plan restarts no ovn-controller unless a notice reports stale clients.
+  const survey = { ...facts, notices: facts.notices ?? [] };
+  const plan = planRecovery(site, survey, { unfinished: interruptedRebuilds, resetClients: true });
+  // Evidence is collected per title, and this title is the same before and after a containment.
+  const title = summarize(recovery).actions.join("; ") || "finish the interrupted rebuild";
+  const blockers = [...plan.blockers, ...plan.questions];
+  return { action: "rebuild", key: KEYS.rebuild, plan: { ...plan, title, blockers }, decisions: recovery };
+}

@@ -1,0 +1,66 @@
+/** Builds the plans for repairs that keep the cluster. They consist of the steps of `ovnha recover`, with the same checks. */
+import { makePlan, type Plan } from "../plan/plan.ts";
+import type { Step } from "../plan/step.ts";
+import { NO_NORTHD_NEEDS } from "../planners/recover/northd.ts";
+import { pictureOf } from "../planners/recover/picture.ts";
+import { clusterFields, missingCommands, stepsOf } from "../planners/recover/plan.ts";
+import { summarize } from "../planners/recover/summary.ts";
+import type { Decision } from "../steps/decision.ts";
+import { handOverBlockers, handOverStep } from "../steps/hand-over.ts";
+import { proofSteps } from "../steps/proof.ts";
+import { expectedBy, judge } from "../survey/conditions.ts";
+import type { KeeperContext } from "./context.ts";
+import type { RepairPart } from "./repair-parts.ts";
+import type { Candidate } from "./types.ts";
+
+/** Returns a plan of the kind `keeper` with these steps. */
+export function keeperPlan(
+  { facts }: KeeperContext,
+  decisions: readonly Decision[],
+  title: string,
+  steps: readonly Step[],
+): Plan {
+  const plan = makePlan(facts.observation, {
+    kind: "keeper",
+    title,
+    databases: decisions.map(({ database }) => database),
+    ...clusterFields(decisions),
+    steps,
+  });
+  return { ...plan, id: facts.hosts.id, workFolder: facts.hosts.workFolder };
+}
+
+/** Adds the plan to one part of a recovery. The plan ends with a test write to each database that it changes. */
+export function proposeRepair(context: KeeperContext, part: RepairPart): Candidate {
+  const { site, facts } = context;
+  const { decisions } = part;
+  // Without the records, the plan does not try to finish an interrupted rebuild.
+  const steps = stepsOf(pictureOf(site, { ...facts.hosts, records: [] }, decisions, { northd: NO_NORTHD_NEEDS }));
+  const changed = decisions.filter(({ database }) =>
+    steps.some(({ effects }) => effects?.some((one) => one.database === database && !one.type.endsWith("northd"))),
+  );
+  const members = Object.fromEntries(changed.map(({ key: of, proved = [] }) => [of, proved]));
+  const proof = proofSteps(site, { members, databasesOnly: true });
+  const plan = keeperPlan(context, decisions, summarize(decisions).actions.join("; "), [...steps, ...proof]);
+  return { ...part, plan: { ...plan, blockers: missingCommands(site, decisions) } };
+}
+
+/** Proposes a leadership transfer for each database whose only fault is a slow disk on its leader. */
+export function proposeHandOvers(context: KeeperContext): Candidate[] {
+  const { site, repairs: decisions } = context;
+  const { observation, history } = context.facts;
+  if (decisions.every(({ warnings = [] }) => warnings.length === 0)) return [];
+  const judged = judge(observation, expectedBy(site, { history }));
+  return decisions.flatMap(({ key, database }): Candidate[] => {
+    const { view, verdict } = judged.get(database) ?? {};
+    const leader = view?.leader?.member;
+    const wrong = verdict?.findings.filter(({ severity }) => severity !== "info") ?? [];
+    const isOnlySlow = wrong.every(({ code, members }) => code === "slow-disk" && members.join() === leader);
+    if (leader === undefined || wrong.length === 0 || !isOnlySlow || (verdict?.quorum.toleranceLeft ?? 0) < 1)
+      return [];
+    if (handOverBlockers(site, database, leader).length > 0) return [];
+    const title = `[${key}] hand the leadership away from the slow disk of ${leader}`;
+    const plan = keeperPlan(context, decisions, title, [handOverStep(site, database, leader)]);
+    return [{ action: "hand-over", key: `hand-over ${key} ${leader}`, plan, decisions }];
+  });
+}

@@ -1,0 +1,54 @@
+/** The input and the output of the keeper's policy. */
+import type { KeeperRight } from "@ovnha/cluster/core";
+import type { Plan } from "../plan/plan.ts";
+import type { RecoveryFacts } from "../planners/recover/plan.ts";
+import type { Decision } from "../steps/decision.ts";
+import type { Volumes } from "./volumes.ts";
+
+/** An action of any keeper of this cluster. `begun`: it runs, or was interrupted. `refused`: it changed no server and no file. */
+export interface PastAction {
+  /** The ID of the plan that this action executed. */
+  readonly id?: string | undefined;
+  readonly key: string;
+  readonly outcome: "begun" | "done" | "failed" | "refused";
+  readonly ageMs: number;
+}
+
+export type KeeperFacts = Omit<RecoveryFacts, "hosts"> & {
+  /** From `surveyRecovery`. Without it, the plan of a decision can be read and simulated, but not executed. */
+  readonly hosts?: RecoveryFacts["hosts"] | undefined;
+  readonly actions: readonly PastAction[];
+  /** A description of whatever holds the operation lock or the gate. */
+  readonly otherOperation?: string | undefined;
+  /** The IDs of keeper plans that have moved files and still hold the operation lock. They do not count as another operation. */
+  readonly halfDone?: readonly string[] | undefined;
+  /** The file systems that held the members' files. Without them, an empty directory may be an unmounted disk, so the keeper does not rebuild. */
+  readonly volumes?: Volumes | undefined;
+};
+
+export type KeeperDecision = {
+  readonly text: string;
+  /** Why the keeper does not act: the name of a precondition or a limit in docs/reference/keeper-rules.md. */
+  readonly code?: string | undefined;
+} & (
+  | { readonly state: "idle" | "waiting" | "stopped" | "needs-person" }
+  | { readonly state: "proposing" | "acting"; readonly right: KeeperRight; readonly key: string; readonly plan: Plan }
+);
+
+export type ActionName = "contain" | "resume" | "rebuild" | "start" | "remove-ids" | "rejoin" | "hand-over";
+
+/** An action that the site needs. Whether the keeper may take it is decided later. */
+export interface Candidate {
+  readonly action: ActionName;
+  /** Identifies repetitions in the ledger, such as `rejoin m2`. It contains no ID that the action changes. */
+  readonly key: string;
+  readonly plan: Plan;
+  /** The part of the recovery that the plan carries out. */
+  readonly decisions: readonly Decision[];
+}
+
+/** Why the keeper does not act. */
+export interface Refusal {
+  readonly code: string;
+  readonly text: string;
+}
