@@ -69,7 +69,7 @@ describe("the plan for a lost cluster", () => {
     const plan = planRestore(makeSite(profile), makeFacts(missing), { rebuildSouthbound: true });
     expect(codes(plan)).toEqual(["warn OWNER_UNKNOWN"]);
     expect(ids(plan)).toEqual(
-      "preflight convert.nb send freeze stop move place start count.nb thaw verify.nb verify.sb backup clients prove.nb prove.sb prove.rows.nb prove.room".split(
+      "preflight convert.nb send freeze stop move place start count.nb thaw verify.nb verify.sb backup clients prove.nb prove.sb prove.rows.nb refill prove.northd prove.pods.app=ovn-central prove.pods.app=kube-ovn-controller prove.ping prove.room".split(
         " ",
       ),
     );

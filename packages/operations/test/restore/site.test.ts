@@ -136,3 +136,16 @@ test.each([
   expect((["nb", "sb"] as const).map((key) => new Lineage(records, key).follow(CID, present))).toEqual([...present]);
   expect(new Lineage(records, "nb").generations(CID)).toEqual([CID, NEXT]);
 });
+
+test.each([
+  ["both databases on wiped members", WIPED, [SOURCE, SB]],
+  ["Northbound on stopped members", DOWN, [SOURCE]],
+])("on Kube-OVN, a restore of %s refills the CNI directory and checks the network", (_what, found, sources) => {
+  const { steps } = planRestore(
+    makeSite(findProfile("kube-ovn")),
+    makeFacts(() => found, sources),
+  );
+  expect(steps.map(({ id }) => id)).toEqual(
+    expect.arrayContaining(["refill", "prove.northd", "prove.pods.app=ovn-central", "prove.ping"]),
+  );
+});

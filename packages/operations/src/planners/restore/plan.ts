@@ -253,15 +253,19 @@ function restoreSteps(
   const stopped = site.members.filter(
     ({ name, northd }) => isDown && facts.northd?.[name] !== undefined && northd !== undefined,
   );
-  const hasNorthd =
-    isFinished &&
-    (stopped.length > 0 ||
-      states.some((state) => ["active", "standby", "cut off"].includes(state) || (wasPaused && state === "paused")));
+  // Kube-OVN starts both databases and ovn-northd in each pod, whatever was running before the restore.
+  const startsNorthd = ["kube-ovn", "kube-ovn-hcp"].includes(profile.name) && profile.northd !== false;
+  const hadNorthd = states.some(
+    (state) => ["active", "standby", "cut off"].includes(state) || (wasPaused && state === "paused"),
+  );
+  const hasNorthd = startsNorthd || (isFinished && (stopped.length > 0 || hadNorthd));
+  const willServe = (name: string, key: DatabaseKey): boolean => {
+    const { server, file } = hostFacts(facts, name, key) ?? {};
+    return server === undefined ? startsNorthd && file !== undefined : hasNorthd && server.connected === true;
+  };
   const connected = (key: DatabaseKey): string[] =>
     serving(site, key)
-      .filter(
-        ({ name }) => databases.includes(key) || (hasNorthd && hostFacts(facts, name, key)?.server?.connected === true),
-      )
+      .filter(({ name }) => databases.includes(key) || willServe(name, key))
       .map(({ name }) => name);
   const lost = lostChecks(context, facts, databases, facts.atMs);
   const onceReady = pauseSteps(context, pause);
