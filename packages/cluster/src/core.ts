@@ -117,3 +117,4 @@ export { weightOf } from "./verdict/to-findings.ts";
 export { remember, track } from "./verdict/track.ts";
 export type { DatabaseVerdict, Finding, Health, KnownLeader, Verdict } from "./verdict/types.ts";
 export { VERSION } from "./version.ts";
+export type { IdentityRecords } from "./observe/identity-types.ts";

@@ -4,6 +4,7 @@ export { northdSample } from "./metrics/northd-sample.ts";
 export { canCommit } from "./notices/databases.ts";
 export { diagnose } from "./notices/diagnose.ts";
 export { earlyConversion } from "./notices/early-conversion.ts";
+export { identityRecordPath } from "./observe/disk/identity-records.ts";
 export {
   BARE_CONVERSION,
   branchOf,

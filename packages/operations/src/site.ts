@@ -7,6 +7,7 @@ export { surveySite } from "./survey/edge/survey-site.ts";
 export type { Survey } from "./survey/survey.ts";
 export { SiteMemory } from "./memory/edge/site-memory.ts";
 export { stateFolder, writeHistory } from "./memory/edge/state-files.ts";
+export { findUnacceptedClusters } from "./memory/edge/unaccepted-clusters.ts";
 export { parseHistory } from "./memory/formats.ts";
 export { examine, Examiner } from "./examine/edge/examine.ts";
 export type { Examination, ExamineOptions } from "./examine/edge/examination.ts";

@@ -148,7 +148,8 @@ function timerIn({ databases }: Observation): number | undefined {
 async function recordClusters(site: Site, databases: readonly string[], terminal: Terminal): Promise<void> {
   const memory = memoryOf(site, terminal);
   for (const database of databases) await memory.recordCluster(database, undefined);
-  await memory.acceptClusters(databases, terminal.signal);
+  // Other machines follow the record of the plan. An undo may have put back an empty cluster, which they must not accept.
+  await memory.acceptClusters(databases, terminal.signal, { isLocal: true });
 }
 
 /** The site of `--site`, of a site file, or of the copy beside the backup, which is all that an empty machine has. */

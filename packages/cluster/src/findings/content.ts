@@ -9,7 +9,7 @@ import { SKEW_MAX_MS } from "./log-evidence.ts";
 import type { Evidence } from "./types.ts";
 
 const CONFIRM =
-  "If the change was intended, confirm it on this machine with `ovnha doctor --accept content-lost`, and correct expected.clusterIds if the site file has it. After a rebuild, clients need sb-cluster-state-reset or nb-cluster-state-reset.";
+  "If the change was intended, confirm it with `ovnha doctor --accept content-lost`, and correct expected.clusterIds if the site file has it. After a rebuild, clients need sb-cluster-state-reset or nb-cluster-state-reset.";
 
 export const contentLost: FindingDefinition<"content-lost"> = {
   code: "content-lost",
@@ -75,7 +75,7 @@ function mayHave({ seen, clusterId, status }: MemberView, wanted: string): boole
 
 const AFTER_CUT = advice(
   "inspect",
-  "Acknowledged writes are gone, as when a start script cuts a damaged file. Keep any copy of the old file. A person must decide whether to go back to a backup with `ovnha restore`, which drops all later writes. To go on as it is, write the lost rows again, and confirm it on this machine with `ovnha doctor --accept content-lost`.",
+  "Acknowledged writes are gone, as when a start script cuts a damaged file. Keep any copy of the old file. A person must decide whether to go back to a backup with `ovnha restore`, which drops all later writes. To go on as it is, write the lost rows again, and confirm it with `ovnha doctor --accept content-lost`.",
 );
 
 function cut({ view, known }: Context): Subject[] {

@@ -44,6 +44,10 @@ export type KnownCluster = {
   /** Its largest recent size in rows times columns, from `memory/show`, and when that was seen (Unix time, ms). */
   readonly content?: { readonly cells: number; readonly atMs: number } | undefined;
   readonly committed?: Committed | undefined;
+  /** The clusters from which it was rebuilt, the oldest first. Their backups belong to the same site. */
+  readonly ancestors?: readonly string[] | undefined;
+  /** The time of the last acceptance by an operator that these fields include (Unix time, ms). */
+  readonly acceptedMs?: number | undefined;
 };
 
 /** The last entry that a leader had committed, that leader's term, and when that was seen (Unix time, ms). */

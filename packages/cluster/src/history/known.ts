@@ -75,9 +75,15 @@ export function learn(
   const clusterId = (isReplaced ? undefined : agreedClusterId(view, quorum)) ?? before.clusterId;
   if (clusterId === undefined) return {};
   const past = clusterId === before.clusterId ? before : EMPTY_DATABASE;
-  const { content } = past;
+  const { content, ancestors, acceptedMs } = past;
   const committed = view.clusterId === clusterId ? committedAfter(past, view, atMs) : past.committed;
-  const known = { clusterId, ...(content && { content }), ...(committed && { committed }) };
+  const known = {
+    clusterId,
+    ...(content && { content }),
+    ...(committed && { committed }),
+    ...(ancestors && { ancestors }),
+    ...(acceptedMs !== undefined && { acceptedMs }),
+  };
   const cells = view.clusterId === clusterId ? cellsOf(view)?.cells : undefined;
   if (cells === undefined || isEmptied(known, cells)) return known;
   // Small growth is left out, so that a busy cluster does not cause a write for each sample.

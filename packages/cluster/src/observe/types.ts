@@ -2,6 +2,7 @@
  * One observation of all members of all databases: plain data, safe to store as JSON. A member that did not answer is included
  * with the error.
  */
+import type { IdentityRecords } from "./identity-types.ts";
 import type { StorageStatus, SyncState } from "../control/types.ts";
 import type { ClusterErrorCode, NoAnswerReason } from "../error.ts";
 import type { ClusterStatus, StatusAnswer } from "../status/types.ts";
@@ -90,6 +91,8 @@ export type DiskFacts = {
   readonly stalePid?: { readonly path: string; readonly pid: number };
   /** The newest copy that a start script has left beside the file, as Kube-OVN does before it cuts a damaged log. */
   readonly copy?: { readonly path: string; readonly madeMs: number };
+  /** Which cluster is the site's own, according to keepers and operators. */
+  readonly identity?: IdentityRecords;
   /** Of the file system with the database. Absent if the folder does not exist. */
   readonly freeBytes?: number;
   /** The file system is in memory or is an overlay, so a reboot empties it. */

@@ -34,6 +34,8 @@ const known = {
   committed: z
     .object({ index: z.number(), term: z.number(), atMs: z.number(), cutTo: z.number().optional() })
     .optional(),
+  ancestors: z.array(z.string()).optional(),
+  acceptedMs: z.number().optional(),
 };
 export const knownSchema: z.ZodType<KnownCluster> = z.object(known);
 const database = z.looseObject({

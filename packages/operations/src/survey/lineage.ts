@@ -1,5 +1,5 @@
 /** Which cluster has become which, according to what the members remember. */
-import type { DatabaseKey } from "@ovnha/cluster/core";
+import type { DatabaseKey, KnownCluster } from "@ovnha/cluster/core";
 import { INDEX_MAX, type PlanRecord, type Succession } from "../plan/record.ts";
 
 export class Lineage {
@@ -7,8 +7,13 @@ export class Lineage {
   /** Those of plans that were taken back, or that never put their files in place. */
   readonly #void: readonly Succession[];
   readonly #undone: readonly Succession[];
+  readonly #saved: readonly Pick<Succession, "from" | "to">[];
 
-  constructor(records: readonly PlanRecord[] | undefined, key: DatabaseKey) {
+  /** `known`: saved state, whose list of ancestors survives the loss of the members' records. */
+  constructor(records: readonly PlanRecord[] | undefined, key: DatabaseKey, known: KnownCluster = {}) {
+    const { clusterId, ancestors = [] } = known;
+    this.#saved =
+      clusterId === undefined ? [] : ancestors.map((id, at) => ({ from: [id], to: ancestors[at + 1] ?? clusterId }));
     const of = (isValid: boolean): Succession[] =>
       (records ?? []).flatMap(({ successions, stage }) =>
         successions.filter(
@@ -36,10 +41,11 @@ export class Lineage {
 
   /** Returns the clusters whose rows went into `id` or came from it, and `id` itself. The oldest is first. */
   generations(id: string): string[] {
-    const steps = this.#valid.flatMap((succession) => {
+    const recorded = this.#valid.flatMap((succession) => {
       const parent = succession.source?.clusterId;
       return parent === undefined ? [] : [{ from: [parent], to: succession.to }];
     });
+    const steps = [...recorded, ...this.#saved];
     const back = steps.map(({ from: [parent = ""], to }) => ({ from: [to], to: parent }));
     return [...new Set([...descendants(id, back).reverse(), id, ...descendants(id, steps)])];
   }

@@ -47,10 +47,29 @@ export function identify(candidates: Candidates): Identity {
   const real =
     assumed === undefined || pinned !== undefined
       ? undefined
-      : others.find((other) => isAccident(assumed, other, candidates));
+      : (recordedOwnCluster(assumed, candidates) ?? others.find((other) => isAccident(assumed, other, candidates)));
   const clusterId = real ?? assumed;
   const accidental = [...present].filter((id) => clusterId !== undefined && isAccident(id, clusterId, candidates));
   return { clusterId, isKnown: known !== undefined || real !== undefined, accidental };
+}
+
+/**
+ * Returns the site's own cluster according to a plan that found `id` to be bootstrapped by accident, if no member has it any more.
+ * That record keeps `id` from being started. Discarding `id` still needs the evidence of `isAccident`.
+ */
+export function recordedOwnCluster(
+  id: string,
+  { key, servers, lineage, evidence }: Pick<Candidates, "key" | "servers" | "lineage" | "evidence">,
+): string | undefined {
+  if (lineage.wasChosen(id) || evidence.accepted?.includes(id) === true) return undefined;
+  const succession = (evidence.hosts?.records ?? [])
+    .filter(({ accidental }) => accidental?.includes(id))
+    .flatMap(({ successions }) => successions)
+    .find(({ database, from }) => database === key && from.includes(id));
+  if (succession === undefined) return undefined;
+  const present = new Set(clustersOf(servers).keys());
+  const own = lineage.follow(succession.source?.clusterId ?? succession.to, present);
+  return present.has(own) ? undefined : own;
 }
 
 /** The cluster whose files an unfinished plan has moved away. Without a record, the one that lists most members. */

@@ -23,6 +23,7 @@ import {
   type Server,
   serverOf,
 } from "./server.ts";
+import { acceptedClusters, type SiteRecord, siteRecordOf } from "./shared-identity.ts";
 import type { Evidence } from "./survey.ts";
 
 export interface Situation extends Identity {
@@ -32,6 +33,8 @@ export interface Situation extends Identity {
   readonly judged: Judged;
   readonly servers: readonly Server[];
   readonly lineage: Lineage;
+  /** What a keeper has recorded on members that lack the cluster that it knows. */
+  readonly siteRecord: SiteRecord | undefined;
   /** The leader, if it has a quorum. */
   readonly leader: Server | undefined;
   /** The valid list of members: that of the leader, or else that of the newest log. */
@@ -41,7 +44,8 @@ export interface Situation extends Identity {
 
 /** Returns the situation of each of OVN's databases that was observed, Northbound first. */
 export function situationsOf(site: Site, observation: Observation, evidence: Evidence): Situation[] {
-  const options = expectedBy(site, evidence);
+  const accepted = [...(evidence.accepted ?? []), ...acceptedClusters(observation)];
+  const options = expectedBy(site, { ...evidence, accepted });
   const north = situationOf(site, observation, "nb", options, false);
   const south = situationOf(site, observation, "sb", options, north !== undefined && north.accidental.length > 0);
   return [north, south].filter((situation) => situation !== undefined);
@@ -66,7 +70,8 @@ function situationOf(
   });
   const inUse = asWritten.flatMap((server) => server.listed);
   const found = asWritten.map(({ member, view }) => serverOf(withSchemeOf(inUse, member, key), key, view, hosts));
-  const lineage = new Lineage(hosts?.records, key);
+  const siteRecord = siteRecordOf(seen);
+  const lineage = new Lineage(hosts?.records, key, past?.ancestors === undefined ? siteRecord : past);
   const nowMs = observation.endedMs;
   const identity = identify({ key, servers: found, lineage, evidence: options, nowMs, isDerivedFromAccident });
   const { clusterId } = identity;
@@ -90,7 +95,7 @@ function situationOf(
     .flat()
     .flatMap(({ view, file }) => view.status?.electionTimer?.ms ?? file?.electionTimerMs ?? []);
   const servers = withOwnAddresses(found, key);
-  return { ...identity, key, database, options, judged, servers, lineage, leader, listed, timerMs };
+  return { ...identity, key, database, options, judged, servers, lineage, siteRecord, leader, listed, timerMs };
 }
 
 /** `tls` in a site file makes the Raft addresses `ssl:` too, but some sites have TLS only for clients. The servers know. */

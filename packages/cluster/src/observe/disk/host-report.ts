@@ -2,6 +2,7 @@
 import { ClusterError } from "../../error.ts";
 import type { DiskFacts } from "../types.ts";
 import { baseName, folderOf } from "../../site/profile.ts";
+import { parseIdentityRecords } from "./identity-records.ts";
 
 /** A file as stat(1) describes it. */
 export type FileStat = {
@@ -48,7 +49,13 @@ export function readHostReport(text: string, path: string, isPod: boolean, seesN
   const stale = isStale ? { stalePid: { path: pidFile, pid: Number(named) } } : {};
   const [copyPath, seconds] = /^.*\.backup-(\d{10})\b.*$/.exec(lines("copy")[0] ?? "") ?? [];
   const copy = copyPath === undefined ? {} : { copy: { path: copyPath, madeMs: Number(seconds) * 1_000 } };
-  return { stat, pid, clockMs, facts: { ...server, ...stale, ...copy, ...spaceOf(lines("space")) } };
+  const identity = parseIdentityRecords(lines("site")[0], lines("accepted")[0]);
+  return {
+    stat,
+    pid,
+    clockMs,
+    facts: { ...server, ...stale, ...copy, ...(identity && { identity }), ...spaceOf(lines("space")) },
+  };
 }
 
 /** The lines are about the folder of the database, if it exists, and then about the root. */

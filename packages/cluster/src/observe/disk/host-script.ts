@@ -1,4 +1,5 @@
 /** The POSIX shell scripts that examine a database file on its host. They change nothing. Paths are arguments, never code. */
+import { RECORD_BYTES_MAX } from "./identity-records.ts";
 
 /** The format of stat(1) for what changes with every write: id, mode, size and two times. */
 const STAMP = "%d:%i %f %s %Y %z";
@@ -7,7 +8,7 @@ const STAMP = "%d:%i %f %s %Y %z";
  * Arguments: the database file, the control socket, the file's stamp at the last reading, the offset up to which it is known, and the
  * most bytes to send. Prints lines that begin with a word, up to "end"; see `readHostReport`. If the file has gained bytes, and not too
  * many, a line with an offset follows, and then the bytes from there on. It starts three programs if a server has the file open,
- * and otherwise a dozen, however many servers the host has.
+ * and otherwise a dozen, however many servers the host has. Each identity record adds one.
  */
 export const REPORT_SCRIPT: string = `
 LC_ALL=C QUOTING_STYLE=literal; export LC_ALL QUOTING_STYLE
@@ -64,6 +65,11 @@ exec 7<&-
 if found=$(exec stat -L -c '${STAMP}' -- "$file" 2>&1); then echo "file $found"
 else case $found in *'No such file or directory') found=none ;; *) die "$found" ;; esac; fi
 exec 2>/dev/null
+for kind in site accepted; do
+  record=\${file%/*}/.ovnha-$kind.\${file##*/}.json
+  [ -f "$record" ] && [ ! -L "$record" ] && text=$(exec head -c ${RECORD_BYTES_MAX} -- "$record") || continue
+  case $text in *[[:cntrl:]]*) ;; *) printf '%s %s\\n' "$kind" "$text" ;; esac
+done
 date '+clock %s'
 stat -f -c 'space %i %b %a %S %T' -- "$folder/" /
 # A server had the file open before and after stat(1), so the rest would add nothing.

@@ -2,6 +2,7 @@
 import { observe } from "@ovnha/cluster";
 import { databasesOf, diskOf, type History, type Observation, type Site, track } from "@ovnha/cluster/core";
 import { operationsUnderWay } from "../../execute/lock/edge/under-way.ts";
+import { publishIdentity } from "../../memory/edge/publish.ts";
 import { SiteMemory } from "../../memory/edge/site-memory.ts";
 import { surveyRecovery } from "../../planners/recover/edge/survey-recovery.ts";
 import { surveyHosts } from "../../survey/edge/hosts.ts";
@@ -85,6 +86,7 @@ export class Lookout {
       (this.#history && (await followClusters(site, this.#history, observation, this.#options.signal)));
     this.#history = (tracked ?? track(before, observation, { expected: site.expected })).history;
     this.#previous = observation;
+    await publishIdentity(site, observation, this.#history, this.#options.signal);
     const known = await this.#recall();
     const volumes = learnVolumes(known.volumes, observation, this.#history);
     if (volumes !== known.volumes) await this.#remember({ ...known, volumes });

@@ -16,6 +16,8 @@ import type { Plan } from "../../plan/plan.ts";
 import { followClusters } from "../../survey/edge/records.ts";
 import type { DrillRecord } from "../drill-record.ts";
 import { decisionSchema, drillsSchema, knownSchema, type LastDecision } from "../formats.ts";
+import { newAcceptance } from "../member-updates.ts";
+import { publishAcceptance } from "./publish.ts";
 import { readState, stateFolder, writeState } from "./state-files.ts";
 
 /** The files besides the one of each database. Names of schemas cannot contain a hyphen, and OVN has no schema "keeper". */
@@ -52,7 +54,7 @@ export class SiteMemory {
       name,
       { ...EMPTY_DATABASE, ...(await readState(this.folder, name, knownSchema)) },
     ]);
-    const accepted = (await readState(this.folder, FILES.accepted, z.array(z.string()))) ?? [];
+    const accepted = await this.#accepted();
     return { history: { version: 1, databases: Object.fromEntries(await Promise.all(known)) }, accepted };
   }
 
@@ -66,8 +68,9 @@ export class SiteMemory {
       if (known !== undefined)
         databases[database] = { ...(databases[database] ?? EMPTY_DATABASE), ...knownPart(known) };
     }
-    // Another operator may have rebuilt the cluster.
-    const before = await followClusters(this.#site, { version: 1, databases }, observation);
+    // Another operator may have rebuilt or accepted a cluster.
+    const accepted = await this.#accepted();
+    const before = await followClusters(this.#site, { version: 1, databases }, observation, undefined, accepted);
     const tracked = track(before, observation, { expected: this.#site.expected });
     for (const [database, text] of stored) {
       const known = tracked.history.databases[database] ?? {};
@@ -88,20 +91,46 @@ export class SiteMemory {
       await this.recordCluster(database, cid);
   }
 
-  /** Records the clusters that run now as the valid ones. Returns one message for each database where that failed. */
-  async acceptClusters(databases?: readonly string[], signal?: AbortSignal): Promise<string[]> {
-    const { history } = track(undefined, await observe(this.#site, { databases, extras: ["memory"], signal }));
+  /**
+   * Records the clusters that run now as the valid ones, on this machine and on the members, where keepers and other machines find
+   * the record. `isLocal` leaves out the members. Returns one message for each failure.
+   */
+  async acceptClusters(
+    databases?: readonly string[],
+    signal?: AbortSignal,
+    { isLocal = false }: { readonly isLocal?: boolean } = {},
+  ): Promise<string[]> {
+    const extras = isLocal ? (["memory"] as const) : (["memory", "disk"] as const);
+    const observation = await observe(this.#site, { databases, extras, fileBytesMax: 0, signal });
+    const { history } = track(undefined, observation);
     const failures: string[] = [];
-    for (const [database, known] of Object.entries(history.databases)) {
-      if (known.clusterId === undefined)
+    const unshared: string[] = [];
+    for (const seen of observation.databases) {
+      const { database } = seen;
+      const { clusterId, content, committed } = history.databases[database] ?? {};
+      if (clusterId === undefined) {
         failures.push(`${database}: not all members answer from one cluster; start or remove the others first`);
-      else if (!(await this.#write(database, known)))
+        continue;
+      }
+      const running = { clusterId, content, committed };
+      const saved = await readState(this.folder, database, knownSchema);
+      const acceptance = newAcceptance(seen, running, saved, Date.now());
+      const reason = isLocal ? undefined : await publishAcceptance(this.#site, seen, acceptance, signal);
+      if (reason !== undefined)
+        unshared.push(
+          `${database}, for the keeper and other machines: no member could store the record (${reason}); repeat the command with write access to the members, or on the keeper's machine`,
+        );
+      const ancestors = saved?.clusterId === clusterId ? saved.ancestors : undefined;
+      if (!(await this.#write(database, { ...running, ancestors, acceptedMs: acceptance.acceptedMs })))
         failures.push(`${database}: ${this.folder} cannot be written; set XDG_STATE_HOME`);
     }
     const ids = Object.values(history.databases).flatMap(({ clusterId }) => clusterId ?? []);
-    const accepted = [...new Set([...ids, ...(await this.recall()).accepted])].slice(0, ACCEPTED_MAX);
-    if (ids.length > 0 && failures.length === 0) await writeState(this.folder, FILES.accepted, accepted);
-    return failures;
+    const accepted = [...new Set([...ids, ...(await this.#accepted())])].slice(0, ACCEPTED_MAX);
+    if (ids.length > 0 && failures.length === 0) {
+      await writeState(this.folder, FILES.accepted, accepted);
+      await this.#expireDecision();
+    }
+    return [...failures, ...unshared];
   }
 
   /** Returns the records of the last drills, the oldest first. */
@@ -130,6 +159,17 @@ export class SiteMemory {
     return writeState(this.folder, FILES.decision, decision);
   }
 
+  async #accepted(): Promise<readonly string[]> {
+    return (await readState(this.folder, FILES.accepted, z.array(z.string()))) ?? [];
+  }
+
+  /** The alert of a keeper on this machine predates the acceptance. Its next round raises it again if a fault remains. */
+  async #expireDecision(): Promise<void> {
+    const last = await this.lastDecision();
+    if (last?.state === "needs-person")
+      await this.recordDecision({ ...last, state: "waiting", text: "an operator has accepted the running clusters" });
+  }
+
   #write(database: string, known: KnownCluster): Promise<boolean> {
     return writeState(this.folder, database, knownPart(known)).then(
       () => true,
@@ -139,6 +179,6 @@ export class SiteMemory {
 }
 
 /** A history has more about a database than is remembered between runs. */
-function knownPart({ clusterId, content, committed }: KnownCluster = {}): KnownCluster {
-  return { clusterId, content, committed };
+function knownPart({ clusterId, content, committed, ancestors, acceptedMs }: KnownCluster = {}): KnownCluster {
+  return { clusterId, content, committed, ancestors, acceptedMs };
 }

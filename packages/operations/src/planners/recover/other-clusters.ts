@@ -3,6 +3,7 @@ import { clustersOf, judgeOther } from "../../survey/clusters.ts";
 import { namesOf, type Server, STANDALONE } from "../../survey/server.ts";
 import type { Situation } from "../../survey/situation.ts";
 import { ask, type MemberRepair } from "./repair.ts";
+import { askAboutReplacement, hasSetAsideFile } from "./replaced-cluster.ts";
 import { timeText } from "./time-text.ts";
 
 /** How many of the rows that are given up are named in the summary. */
@@ -47,17 +48,10 @@ export function repairOfOutsider(situation: Situation, server: Server, clusterId
   const keep =
     isStandalone || isFormer
       ? "copy its file to this machine and run ovnha restore FILE"
-      : `write that id as expected.clusterIds.${database} into the site file`;
-  // Another operator may have rebuilt the site by hand. Its present rows must not give way to a backup because of one flag.
-  // Only the backup shows whether this cluster is an accident, so the restore decides whether a flag is needed.
-  if (!isStandalone && !hasOwn && !options.setAside?.some((file) => file.database === key))
-    return ask(
-      server,
-      "another cluster than the known one",
-      "SECOND_CLUSTER",
-      `if it is yours, as after a rebuild by hand, ${keep}, or confirm it with \`ovnha doctor --accept content-lost\`; if not, run \`ovnha restore BACKUP\` with a backup of cluster ${situation.clusterId?.slice(0, 8)}, and add --accept second-cluster only if it asks for that`,
-      `${content} of ${what}; no member has a file of cluster ${situation.clusterId} any more`,
-    );
+      : hasOwn
+        ? `write that id as expected.clusterIds.${database} into the site file`
+        : "run `ovnha doctor --accept content-lost`";
+  if (!isStandalone && !hasOwn && !hasSetAsideFile(situation)) return askAboutReplacement(situation, server, clusterId);
   const flags = ["--accept", "second-cluster"];
   if (isFormer)
     return ask(

@@ -7,6 +7,7 @@ import { askAboutStranger } from "./keep-cluster.ts";
 import { clientRows } from "../../survey/client-rows.ts";
 import { ask, type MemberRepair } from "./repair.ts";
 import { guardNewerFile } from "./newer-file.ts";
+import { backupLocation } from "./replaced-cluster.ts";
 import { chooseSource } from "./source.ts";
 import { timeText } from "./time-text.ts";
 import { namesOf, type Server } from "../../survey/server.ts";
@@ -101,8 +102,9 @@ function noContent(situation: Situation): PlanFinding {
     code: "NO_FILE",
     text: "no member has a usable file, and no backup of this cluster was found",
     remedy:
-      remedies.join("; ") ||
-      "write the folder of the backups as backups: into the site file, or run: ovnha restore FILE",
+      backupLocation(situation) +
+      (remedies.join("; ") ||
+        "write the folder of the backups as backups: into the site file, or run: ovnha restore FILE"),
   };
 }
 

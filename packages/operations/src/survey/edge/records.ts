@@ -3,21 +3,14 @@ import type { Host } from "@ovnha/backup";
 import {
   DATABASE_KEYS,
   DATABASE_NAMES,
-  diskOf,
-  EMPTY_DATABASE,
   folderOf,
   type History,
-  type MemberObservation,
-  serverRowOf,
-  statusOf,
   type Observation,
   type Site,
   type SiteMember,
 } from "@ovnha/cluster/core";
 import { mergeRecords, type PlanRecord, RECORD_PREFIX, recordSchema } from "../../plan/record.ts";
-import { clustersOf } from "../clusters.ts";
-import { Lineage } from "../lineage.ts";
-import { situationsOf } from "../situation.ts";
+import { presentClusters, withSharedIdentity } from "../shared-identity.ts";
 import { parseListed } from "../small-files.ts";
 import { type Places, placesOf } from "./places.ts";
 
@@ -64,35 +57,22 @@ export async function writeRecord(
 
 /**
  * Returns the history with the ids of the clusters that have taken the places of the known ones, as after a rebuild by another
- * operator. It asks the hosts only if a member has another cluster than the known one.
+ * operator, and with what keepers and operators have recorded on the observed disks. It asks the hosts only if a member has another
+ * cluster than the known one. `accepted`: the clusters that an operator has accepted on this machine.
  */
 export async function followClusters(
   site: Site,
   history: History,
   observation: Observation,
   signal?: AbortSignal,
+  accepted?: readonly string[],
 ): Promise<History> {
-  const knownOf = (database: string): string | undefined => history.databases[database]?.clusterId;
-  const hasOther = observation.databases.some(
-    ({ database, members }) =>
-      DATABASE_KEYS.some((key) => DATABASE_NAMES[key] === database) &&
-      members.some((seen) => {
-        const id = clusterIdOf(seen);
-        return id !== undefined && id !== (knownOf(database) ?? id);
-      }),
-  );
-  if (!hasOther) return history;
-  const records = await readRecords(placesOf(site, undefined, signal));
-  const databases = { ...history.databases };
-  for (const { key, database, servers } of situationsOf(site, observation, { history })) {
-    const known = knownOf(database);
-    const clusterId = known && new Lineage(records, key).follow(known, new Set(clustersOf(servers).keys()));
-    if (clusterId !== undefined && clusterId !== known) databases[database] = { ...EMPTY_DATABASE, clusterId };
-  }
-  return { ...history, databases };
-}
-
-function clusterIdOf(seen: MemberObservation): string | undefined {
-  const reported = statusOf(seen)?.clusterId;
-  return typeof reported === "object" ? reported.uuid : (serverRowOf(seen)?.cid ?? diskOf(seen)?.file?.clusterId);
+  const shared = withSharedIdentity(history, observation, [], accepted);
+  const hasOther = observation.databases.some((seen) => {
+    const known = shared.databases[seen.database]?.clusterId;
+    const isOvn = DATABASE_KEYS.some((key) => DATABASE_NAMES[key] === seen.database);
+    return isOvn && known !== undefined && presentClusters(seen).some((id) => id !== known);
+  });
+  if (!hasOther) return shared;
+  return withSharedIdentity(history, observation, await readRecords(placesOf(site, undefined, signal)), accepted);
 }

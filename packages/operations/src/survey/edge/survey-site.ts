@@ -15,7 +15,9 @@ import { mergeRecords, type PlanRecord } from "../../plan/record.ts";
 import { serverRef } from "../../plan/server.ts";
 import { clustersOf } from "../clusters.ts";
 import type { RestoreFacts } from "../facts.ts";
-import { situationsOf } from "../situation.ts";
+import { withoutOutdatedClusters } from "../restore-identity.ts";
+import { withSharedIdentity } from "../shared-identity.ts";
+import { type Situation, situationsOf } from "../situation.ts";
 import type { Survey } from "../survey.ts";
 import { type SurveyOptions, surveyHosts } from "./hosts.ts";
 import { globalRowIn, readNorthd } from "./northd.ts";
@@ -64,6 +66,8 @@ export async function surveySite(site: Site, options: SiteSurveyOptions = {}): P
     });
   const ifSure = async (observation: Observation, number: number): Promise<Survey | undefined> => {
     const hosts = number > SAMPLES_LEAST ? await withNorthdAgain(places, await asked) : await asked;
+    history = withoutOutdatedClusters(history, observation, hosts);
+    history = withSharedIdentity(history, observation, hosts.records, accepted);
     const survey = await withNorthdPast(places, await files.add({ observation, history, hosts, accepted }));
     return number >= (samplesFor?.(survey) ?? 1) ? withRestoreFacts(site, survey) : undefined;
   };
@@ -97,7 +101,7 @@ function lacksMostFiles({ members, databases }: RestoreFacts): boolean {
 
 /** A restore compares its source with the members' clusters, and also with the files that a plan has moved away. */
 function withRestoreFacts(site: Site, survey: Survey): Survey {
-  const { hosts, setAside = [], rows, accepted } = survey;
+  const { hosts, setAside = [], rows } = survey;
   if (hosts.sources.length === 0) return survey;
   const aside = setAside.map(({ database, at, path, cid, index }) => ({
     database,
@@ -108,14 +112,24 @@ function withRestoreFacts(site: Site, survey: Survey): Survey {
     index,
   }));
   const known = situationsOf(site, survey.observation, survey).filter(({ isKnown }) => isKnown);
-  const clusterIds = Object.fromEntries(known.map(({ database, clusterId }) => [database, clusterId]));
-  const accidental = known.flatMap(({ key, servers, clusterId, accidental: small }) =>
+  const clusterIds = Object.fromEntries(
+    known.map((situation) => [situation.database, ownOrAncestor(situation, hosts)]),
+  );
+  const accidental = known.flatMap(({ key, servers, clusterId, accidental: small, options: { accepted } }) =>
     [...clustersOf(servers).keys()].filter(
       (id) => small.includes(id) || (id !== clusterId && rows?.[key]?.[id] === 0 && !accepted?.includes(id)),
     ),
   );
   const references = [...(hosts.references ?? []), ...aside];
   return { ...survey, hosts: { ...hosts, references, clusterIds, accidental } };
+}
+
+/** The last backup may predate a rebuild whose record was wiped. The planner sees only the records, so it gets that backup's cluster. */
+function ownOrAncestor({ key, clusterId, servers, lineage }: Situation, { sources }: RestoreFacts): string | undefined {
+  if (clusterId === undefined || clustersOf(servers).has(clusterId) || lineage.originOf(clusterId) !== undefined)
+    return clusterId;
+  const family = lineage.generations(clusterId);
+  return sources.find(({ database, cid = "" }) => database === key && family.includes(cid))?.cid ?? clusterId;
 }
 
 async function withNorthdAgain(places: Places, hosts: RestoreFacts): Promise<RestoreFacts> {

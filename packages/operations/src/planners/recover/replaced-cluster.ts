@@ -1,0 +1,43 @@
+/** Advice for a site whose members all have another cluster than its own: after a wipe, or after a manual restore. */
+import { unfinishedRecords } from "../../plan/record.ts";
+import { recordedOwnCluster } from "../../survey/own-cluster.ts";
+import type { Server } from "../../survey/server.ts";
+import type { Situation } from "../../survey/situation.ts";
+import { ask, type MemberRepair } from "./repair.ts";
+
+/**
+ * Whether a plan has moved away files that may have the site's newest rows. Files of the clusters that completed rebuilds have
+ * replaced do not count: they are older than whatever a manual restore has put in place since.
+ */
+export function hasSetAsideFile({ key, clusterId, options: { setAside = [], hosts } }: Situation): boolean {
+  const files = setAside.filter(({ database }) => database === key);
+  const isInterrupted = unfinishedRecords(hosts?.records ?? []).length > 0;
+  return files.some(({ cid }) => isInterrupted || cid === clusterId);
+}
+
+/**
+ * Asks the operator what the cluster `id` is. It offers no flag that discards the cluster, because after a manual restore that
+ * is the only good one. `restore` compares it with the backup, and asks for the flag itself.
+ */
+export function askAboutReplacement(situation: Situation, server: Server, id: string): MemberRepair {
+  const { key, database, options, clusterId: own = "" } = situation;
+  const content = `${options.rows?.[key]?.[id] ?? "the"} rows of cluster ${id}`;
+  const detail = `${content}; no member has a file of cluster ${own} any more`;
+  const restore = `run \`ovnha restore BACKUP\` with the newest backup from before the loss, and add --accept second-cluster only if it asks for that`;
+  if (recordedOwnCluster(id, { ...situation, evidence: options }) !== undefined) {
+    const remedy = `do not start or accept this cluster, which was bootstrapped on wiped disks; ${backupLocation(situation)}${restore}`;
+    return ask(server, "new cluster from a wiped disk", "SECOND_CLUSTER", remedy, detail);
+  }
+  const accept =
+    options.expected?.clusterIds?.[database] === undefined
+      ? "run `ovnha doctor --accept content-lost`"
+      : `write its id as expected.clusterIds.${database} into the site file`;
+  const remedy = `if you restored this cluster manually and it has your switches and ports, ${accept}. If the disks were wiped: ${backupLocation(situation)}${restore}`;
+  return ask(server, "another cluster than the known one", "SECOND_CLUSTER", remedy, detail);
+}
+
+/** Returns the first clause of a remedy, which says where the keeper has its backups. It is empty if no keeper has recorded that. */
+export function backupLocation({ siteRecord }: Situation): string {
+  const { backups } = siteRecord ?? {};
+  return backups === undefined ? "" : `the keeper's backups are in ${backups.directory} on ${backups.host}; `;
+}

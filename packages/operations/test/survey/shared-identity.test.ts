@@ -1,0 +1,116 @@
+/** How the records on the members change a machine's saved state, and the decisions that follow. */
+import {
+  EMPTY_DATABASE,
+  type History,
+  type IdentityRecords,
+  type KnownCluster,
+  type Observation,
+} from "@ovnha/cluster/core";
+import { describe, expect, test } from "vitest";
+import { newAcceptance, siteRecordUpdates } from "../../src/memory/member-updates.ts";
+import { withoutOutdatedClusters } from "../../src/survey/restore-identity.ts";
+import { type Acceptance, type SiteRecord, withSharedIdentity } from "../../src/survey/shared-identity.ts";
+import { aside, NEXT, plan, record, remembers, rivals, spares, surveyOf } from "../recovery/surveys.ts";
+import { CLUSTER, NB, OTHER, observed, State } from "../rehearse/states.ts";
+
+const size = (atMs: number, cells = 9_000): KnownCluster["content"] => ({ cells, atMs });
+const SITE: SiteRecord = { version: 1, clusterId: CLUSTER, others: [OTHER], content: size(100) };
+const ACCEPTED: Acceptance = { version: 1, clusterId: OTHER, acceptedMs: 200, replaces: [], content: size(200, 600) };
+const replaced = (state = new State()): State => state.cluster(OTHER, [1, 2, 3]);
+const historyOf = (known: KnownCluster): History => ({
+  version: 1,
+  databases: { [NB]: { ...EMPTY_DATABASE, ...known } },
+});
+
+function withRecords(state: State, identity: IdentityRecords): Observation {
+  const observation = observed(state);
+  const members = observation.databases[0]!.members.map((seen) =>
+    seen.disk?.ok ? { ...seen, disk: { ...seen.disk, value: { ...seen.disk.value, freeBytes: 1e9, identity } } } : seen,
+  );
+  return { ...observation, databases: [{ database: NB, members }] };
+}
+
+function after(saved: KnownCluster, identity: IdentityRecords, state = replaced()): KnownCluster {
+  return withSharedIdentity(historyOf(saved), withRecords(state, identity)).databases[NB]!;
+}
+
+describe("a keeper's record", () => {
+  test.each<[string, KnownCluster, string]>([
+    ["no saved state", {}, CLUSTER],
+    ["the empty cluster", { clusterId: OTHER, content: size(150) }, CLUSTER],
+    ["an earlier cluster", { clusterId: NEXT, content: size(50) }, CLUSTER],
+    ["a later cluster", { clusterId: NEXT, content: size(150) }, NEXT],
+    ["a cluster that was rebuilt from the keeper's", { clusterId: NEXT, ancestors: [CLUSTER] }, NEXT],
+  ])("on a machine with %s", (_what, saved, expected) => {
+    expect(after(saved, { site: SITE }).clusterId).toBe(expected);
+  });
+
+  test("expires when the members get a cluster that it does not list", () => {
+    expect(after({}, { site: SITE }, new State().cluster(NEXT, [1, 2, 3])).clusterId).toBeUndefined();
+  });
+
+  test("is written once after a loss, removed after the repair, and never written otherwise", () => {
+    const updates = (state: State, identity: IdentityRecords) =>
+      siteRecordUpdates(withRecords(state, identity).databases[0]!, { clusterId: CLUSTER }, undefined).map(
+        ({ record }) => (record as SiteRecord | undefined)?.others,
+      );
+    expect(updates(new State(), {})).toEqual([]);
+    expect(updates(new State().with("power cut", 1).with("wiped", 1), {})).toEqual([]);
+    expect(updates(new State().with("wiped", 1, 2, 3), {})).toEqual([[], [], []]);
+    expect(updates(new State().cluster(OTHER, [1, 2]), {})).toEqual([[OTHER], [OTHER]]);
+    expect(updates(replaced(), { site: SITE })).toEqual([]);
+    expect(updates(new State(), { site: SITE })).toEqual([undefined, undefined, undefined]);
+  });
+});
+
+describe("an acceptance", () => {
+  test("overrides the keeper, even if the operator's clock is behind", () => {
+    const seen = withRecords(replaced(), { site: SITE }).databases[0]!;
+    const accepted = newAcceptance(seen, { clusterId: OTHER }, undefined, 1);
+    for (const saved of [{}, SITE]) expect(after(saved, { site: SITE, accepted }).clusterId).toBe(OTHER);
+  });
+
+  test("does not revive a cluster that was replaced later", () => {
+    expect(after({ clusterId: NEXT, content: size(300) }, { accepted: ACCEPTED }).clusterId).toBe(NEXT);
+    expect(after({}, { accepted: ACCEPTED, site: { ...SITE, content: size(300) } }).clusterId).toBe(CLUSTER);
+  });
+
+  test("covers a deletion and a truncated log once", () => {
+    const loss = { clusterId: OTHER, content: size(100), committed: { index: 9, term: 1, atMs: 100, cutTo: 2 } };
+    const known = after(loss, { accepted: ACCEPTED });
+    expect([known.content?.cells, known.committed]).toEqual([600, undefined]);
+    expect(after({ ...known, ...loss }, { accepted: ACCEPTED })).toMatchObject(loss);
+  });
+});
+
+describe("recover", () => {
+  const successions = (["nb", "sb"] as const).map((database) => ({ database, from: [OTHER], to: CLUSTER }));
+  const hosts = { records: [record("done", { successions, accidental: [OTHER] })] };
+
+  test.each([
+    ["runs", replaced],
+    ["is stopped", (state: State) => replaced(state).with("power cut", 1)],
+  ])("refuses a cluster that a plan has recorded as accidental, if it %s", (_how, change) => {
+    const planned = plan(surveyOf(change, { ...rivals(), hosts }));
+    expect([planned.steps, planned.isDone]).toEqual([[], false]);
+    expect(planned.blockers[0]?.remedy).toMatch(/^do not start or accept.*ovnha restore/);
+    expect(plan(surveyOf(change, { ...rivals(), hosts, accepted: [OTHER] })).blockers).toEqual([]);
+  });
+
+  test("offers no flag that discards a manually restored cluster in favour of files from before a rebuild", () => {
+    const evidence = { history: remembers(NEXT), setAside: aside("old", {}), hosts: { records: [record("done")] } };
+    const { blockers } = plan(surveyOf(replaced, { ...rivals(900, { began: "with rows" }), ...evidence }));
+    expect(blockers[0]?.remedy).toContain("ovnha doctor --accept content-lost");
+    expect(blockers.flatMap(({ flags = [] }) => flags)).toEqual([]);
+  });
+});
+
+test("restore forgets a lost cluster only for a newer backup of a third cluster", () => {
+  const known = (state: State, cid: string, takenMs: number): string | undefined =>
+    withoutOutdatedClusters(historyOf(SITE), observed(state), { sources: spares({ cid, takenMs }) }).databases[NB]
+      ?.clusterId;
+  expect(known(replaced(), NEXT, 200)).toBeUndefined();
+  expect(known(replaced(), NEXT, 50)).toBe(CLUSTER);
+  expect(known(replaced(), OTHER, 200)).toBe(CLUSTER);
+  expect(known(new State(), NEXT, 200)).toBe(CLUSTER);
+});
