@@ -26,7 +26,7 @@ const KEY = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-node
 type Subject = { readonly file: string; readonly commonName: string; readonly names?: string; readonly until?: string };
 
 /** An authority in a folder of its own. It uses `openssl ca`, because `openssl x509` accepts no dates in the past. */
-class Authority {
+export class Authority {
   readonly dir: string;
   readonly ca: string;
 

@@ -12,6 +12,7 @@ export type Verb = "start" | "stop" | "restart" | "crash";
 export class Host {
   readonly name: string;
   address: string;
+  readonly hasTls: boolean;
   /** A trial changes them if it gives the host another layout. */
   readonly databaseFiles: Record<"nb" | "sb", string> = {
     nb: "/var/lib/ovn/ovnnb_db.db",
@@ -21,11 +22,22 @@ export class Host {
   readonly #hasSshd: boolean;
   #init: Init | undefined;
 
-  constructor(hub: Hub, name: string, address: string, hasSshd: boolean) {
+  constructor(hub: Hub, name: string, address: string, hasSshd: boolean, hasTls: boolean) {
     this.#hub = hub;
     this.name = name;
     this.address = address;
     this.#hasSshd = hasSshd;
+    this.hasTls = hasTls;
+  }
+
+  /** What other hosts connect to: the host name in a lab with TLS, and otherwise the IP address. */
+  get networkName(): string {
+    return this.hasTls ? `${this.name}.lab.test` : this.address;
+  }
+
+  /** Returns the OVSDB remote for a port of this host, such as "tcp:10.77.0.1:6641". */
+  remote(port: number): string {
+    return `${this.hasTls ? "ssl" : "tcp"}:${this.networkName}:${port}`;
   }
 
   get isOn(): boolean {

@@ -9,6 +9,7 @@ import { type Hub, SCRIPTS, startHub } from "./hub.ts";
 import { whyNoLab } from "./machine.ts";
 import { Operator } from "./operator.ts";
 import { DATABASES, KEYS, type Key, Server } from "./server.ts";
+import { addTlsListeners, installCertificates, TLS_FILES, tlsOptions } from "./tls.ts";
 import { textOf } from "../processes.ts";
 
 export type LabOptions = {
@@ -16,6 +17,8 @@ export type LabOptions = {
   readonly members?: 3 | 5;
   /** Each has one port, besides those of the guests. At least 3. Default: 24. */
   readonly switches?: number;
+  /** Clients and Raft use TLS and host names. Hosts that are added later get no certificate. */
+  readonly hasTls?: boolean | undefined;
   /** Gets each line of the transcript at once. */
   readonly onLine?: ((line: string) => void) | undefined;
 };
@@ -37,13 +40,15 @@ export class Lab implements AsyncDisposable {
   readonly strangers: Host[] = [];
   readonly switches: number;
   readonly #hub: Hub;
+  readonly #hasTls: boolean;
   readonly #hosts: Host[] = [];
   readonly #lines: string[] = [];
   readonly #onLine: LabOptions["onLine"];
   readonly #startMs = performance.now();
 
-  constructor(hub: Hub, { members = 3, switches = 24, onLine }: LabOptions) {
+  constructor(hub: Hub, { members = 3, switches = 24, hasTls = false, onLine }: LabOptions) {
     this.#hub = hub;
+    this.#hasTls = hasTls;
     this.#onLine = onLine;
     this.switches = switches;
     this.members = Array.from({ length: members }, (_none, index) => this.#host(`m${index + 1}`, index + 1, true));
@@ -131,7 +136,11 @@ export class Lab implements AsyncDisposable {
   /** Gives the members, ovn-northd, the controllers and the writer the members' present addresses, as configuration management would. */
   async configure(): Promise<void> {
     for (const host of this.members) writeStartOptions(host, this.members);
-    const settings = { addresses: this.members.map(({ address }) => address), marker: markerOf(SITE, "nb").name };
+    const settings = {
+      addresses: this.members.map(({ networkName }) => networkName),
+      marker: markerOf(SITE, "nb").name,
+      tls: this.#hasTls ? TLS_FILES : undefined,
+    };
     const path = this.chassis.path("etc/writer.json");
     writeFileSync(`${path}.new`, JSON.stringify(settings));
     renameSync(`${path}.new`, path);
@@ -170,6 +179,7 @@ export class Lab implements AsyncDisposable {
 
   async start(): Promise<void> {
     await Promise.all(this.#hosts.map((host) => host.make()));
+    if (this.#hasTls) await installCertificates(this.#hosts, this.#hub.folder);
     await Promise.all(this.members.map((host) => host.wipe()));
     for (const key of KEYS) writeClusterFiles(this.servers(key), SITE, this.switches);
     await this.configure();
@@ -197,6 +207,7 @@ export class Lab implements AsyncDisposable {
     await Promise.all(hosts.map((host) => host.powerOn()));
     await Promise.all(hosts.map((host) => host.service("start", "ovn-nb-ovsdb", "ovn-sb-ovsdb")));
     await this.connected(hosts);
+    if (this.#hasTls) await addTlsListeners(this.member("m1"));
     // Before the first election, ovn-northd would pause for up to 8 s between its attempts.
     await Promise.all(hosts.map((host) => host.boot()));
     const { table, name } = markerOf(site, "sb");
@@ -212,7 +223,7 @@ export class Lab implements AsyncDisposable {
   }
 
   #host(name: string, number: number, hasSshd: boolean): Host {
-    const host = new Host(this.#hub, name, `${NETWORK}.${number}`, hasSshd);
+    const host = new Host(this.#hub, name, `${NETWORK}.${number}`, hasSshd, this.#hasTls);
     this.#hosts.push(host);
     return host;
   }
@@ -224,7 +235,7 @@ export function pauseMs(): number {
 }
 
 export function remotesOf(hosts: readonly Host[], key: Key): string {
-  return hosts.map(({ address }) => `tcp:${address}:${DATABASES[key].clientPort}`).join(",");
+  return hosts.map((host) => host.remote(DATABASES[key].clientPort)).join(",");
 }
 
 /** As OVN's manual has it: without a file, the first member creates a cluster, and every other member joins the first. */
@@ -232,12 +243,15 @@ export function writeStartOptions(host: Host, members: readonly Host[]): void {
   const [first = host] = members;
   const options = KEYS.flatMap((key) => [
     `--db-${key}-addr=${host.address}`,
-    `--db-${key}-cluster-local-addr=${host.address}`,
+    `--db-${key}-cluster-local-addr=${host.networkName}`,
     `--db-${key}-election-timer=${ELECTION_TIMER_MS}`,
-    `--db-${key}-create-insecure-remote=yes`,
-    ...(host === first ? [] : [`--db-${key}-cluster-remote-addr=${first.address}`]),
+    ...(host.hasTls
+      ? [`--db-${key}-cluster-local-proto=ssl`, `--db-${key}-cluster-remote-proto=ssl`, ...tlsOptions(`${key}-db`)]
+      : [`--db-${key}-create-insecure-remote=yes`]),
+    ...(host === first ? [] : [`--db-${key}-cluster-remote-addr=${first.networkName}`]),
     `--ovn-northd-${key}-db=${remotesOf(members, key)}`,
   ]);
+  if (host.hasTls) options.push(...tlsOptions("northd"));
   writeFileSync(host.path("etc/default/ovn-central"), `OVN_CTL_OPTS="${options.join(" ")}"\n`);
 }
 

@@ -12,6 +12,7 @@ const PACKAGES: Readonly<Record<string, string>> = {
   "/usr/lib/systemd/systemd": "systemd",
   "/usr/bin/dbus-daemon": "dbus",
   "/usr/sbin/sshd": "openssh-server",
+  "/usr/bin/openssl": "openssl",
   "/usr/bin/sudo": "sudo",
   "/usr/sbin/nft": "nftables",
   "/usr/bin/ip": "iproute2",

@@ -3,6 +3,7 @@ import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs"
 import { dirname } from "node:path";
 import type { Host } from "./host.ts";
 import { type Child, finished, type Ran } from "./hub.ts";
+import { TLS_FILES } from "./tls.ts";
 
 export const SITE_FILE = "/root/.config/ovnha/site.yaml";
 export const BACKUPS = "/var/backups";
@@ -61,7 +62,11 @@ export class Operator {
 
   /** Does what an operator does on the first day: `ovnha init`, a folder for backups, and `ovnha status`. */
   async meet(member: Host, user = "root"): Promise<void> {
-    await this.must("init", "--ssh", `${user}@${member.address}`);
+    await this.must("init", "--ssh", `${user}@${member.networkName}`);
+    if (member.hasTls) {
+      const { ca, cert, key } = TLS_FILES;
+      this.siteText = this.siteText.replace(/^tls: .*/m, `tls: { ca: ${ca}, certificate: ${cert}, key: ${key} }`);
+    }
     appendFileSync(this.host.path(SITE_FILE), `backups: ${BACKUPS}\n`);
     const { code } = await finished(this.host.start(["ovnha", "status"]));
     this.#report(`${this.host.name}$ ovnha status [exit code ${code}]`);

@@ -33,7 +33,7 @@ export class Server {
   }
 
   get raftAddress(): string {
-    return `tcp:${this.host.address}:${DATABASES[this.key].raftPort}`;
+    return this.host.remote(DATABASES[this.key].raftPort);
   }
 
   /** The id on the host. Undefined: the server does not run. */

@@ -18,7 +18,7 @@ describe.skipIf(!canLab()).concurrent("trial", () => {
   for (const name of [...named, ...sampleOf(others, words.length - named.length, revision())])
     test(name, async () => {
       const trial = TRIALS[name] ?? expect.fail(`there is no trial "${name}"`);
-      await using lab = await startLab();
+      await using lab = await startLab({ hasTls: trial.hasTls });
       const { worse, short } = await runTrial(lab, trial);
       expect({ worse, short: untimed(short) }, [...worse, ...short, lab.transcript].join("\n")).toEqual(NO_COMPLAINT);
     });

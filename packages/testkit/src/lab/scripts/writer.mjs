@@ -3,9 +3,11 @@
 import { readFileSync } from "node:fs";
 import { connect } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
+import { connect as connectTls } from "node:tls";
 
 const GAP_MS = 1_000;
 const LIMIT_MS = 2_000;
+const PORT = 6641;
 const DATABASE = "OVN_Northbound";
 
 function call(socket, params) {
@@ -26,8 +28,17 @@ function call(socket, params) {
 
 const select = (table, name, column) => ({ op: "select", table, where: [["name", "==", name]], columns: [column] });
 
-async function write(address, marker, name) {
-  const socket = connect(6641, address).on("error", () => {});
+function open(address, tls) {
+  if (tls === undefined) return connect(PORT, address);
+  return connectTls(PORT, address, {
+    ca: readFileSync(tls.ca),
+    cert: readFileSync(tls.cert),
+    key: readFileSync(tls.key),
+  });
+}
+
+async function write(address, tls, marker, name) {
+  const socket = open(address, tls).on("error", () => {});
   socket.setTimeout(LIMIT_MS, () => socket.destroy());
   try {
     const [server] = await call(socket, ["_Server", select("Database", DATABASE, "connected")]);
@@ -45,8 +56,8 @@ async function write(address, marker, name) {
 }
 
 for (let round = 0, count = 0; ; round++) {
-  const { addresses, marker } = JSON.parse(readFileSync("/etc/writer.json", "utf8"));
+  const { addresses, marker, tls } = JSON.parse(readFileSync("/etc/writer.json", "utf8"));
   for (const index of addresses.keys())
-    if (await write(addresses[(round + index) % addresses.length], marker, `write_${++count}`)) break;
+    if (await write(addresses[(round + index) % addresses.length], tls, marker, `write_${++count}`)) break;
   await pause(GAP_MS);
 }

@@ -51,7 +51,7 @@ async function judge(lab: Lab, trial: Trial): Promise<Verdict> {
 await inParallel(chosen, parallel, async ({ name, trial }) => {
   const title = `\n=== ${name}: ${trial.about}`;
   if (isLive) console.log(title);
-  const lab = await startLab({ onLine: isLive ? console.log : undefined });
+  const lab = await startLab({ hasTls: trial.hasTls, onLine: isLive ? console.log : undefined });
   const { worse, short } = await judge(lab, trial).catch((error: Error) => ({
     worse: [],
     short: [`the situation could not be made: ${error.message}`],

@@ -221,6 +221,11 @@ async function onMember(lab: Lab): Promise<void> {
 export const PROTECT_TRIALS: Readonly<Record<string, Trial>> = {
   "protected-with-first": healing("m1", "m2"),
   "protected-without-first": healing("m2", "m3"),
+  "protected-tls": {
+    ...healing("m1", "m2"),
+    about: "protected-with-first on a site whose clients and Raft connections use TLS and host names",
+    hasTls: true,
+  },
   "protected-unequal": {
     about: "after protect, m1 loses both files and m2 its Southbound, so one plan gives m1 a new identity twice",
     async damage(lab) {

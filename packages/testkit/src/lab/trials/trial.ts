@@ -5,6 +5,8 @@ export type Trial = {
   readonly about: string;
   /** The user of ssh. For any other than root, root logins are off. Default: root. */
   readonly user?: string;
+  /** The trial needs a lab with TLS and host names. */
+  readonly hasTls?: true;
   /** Runs before the oracle watches. */
   readonly setUp?: (lab: Lab) => Promise<void>;
   /** The operator has run `ovnha init` and `ovnha status` on the healthy site before this. */
