@@ -38,7 +38,12 @@ const LIMITS: Readonly<Record<string, number>> = {
   alerts: 240,
 };
 /** These need the Kubernetes lab, or up to 20 GB of memory and much time, so they run only when they are named. */
-const ON_REQUEST: Readonly<Record<string, number>> = { kubernetes: 900, "restore-1gb": 6_000, memory: 3_600 };
+const ON_REQUEST: Readonly<Record<string, number>> = {
+  kubernetes: 900,
+  keeper: 1_800,
+  "restore-1gb": 6_000,
+  memory: 3_600,
+};
 /** What a part gets to stop its servers after its limit. */
 const GRACE_MS = 10_000;
 

@@ -4,14 +4,25 @@ import type { KubernetesLab } from "./lab.ts";
 
 type Rule = { readonly verbs: readonly string[]; readonly resources: readonly string[] };
 type Request = {
+  readonly auditID: string;
   readonly verb: string;
-  readonly objectRef?: { readonly resource: string };
+  readonly user: { readonly extra?: Readonly<Record<string, readonly string[]>> };
+  readonly objectRef?: { readonly resource: string; readonly subresource?: string };
   readonly responseStatus?: { readonly code: number; readonly message?: string };
 };
 
 function requestsOf(lab: KubernetesLab): Request[] {
   const lines = textOf(`${lab.folder}/log/audit.log`).split("\n").slice(0, -1);
   return lines.map((line) => JSON.parse(line));
+}
+
+/** Counts the exec requests that a pod has made. The log has an entry for the start of each request, and another for its end. */
+export function execsBy(lab: KubernetesLab, pod: string): number {
+  const execs = requestsOf(lab).filter(
+    ({ objectRef, user }) =>
+      objectRef?.subresource === "exec" && user.extra?.["authentication.kubernetes.io/pod-name"]?.[0] === pod,
+  );
+  return new Set(execs.map(({ auditID }) => auditID)).size;
 }
 
 const rightOf = ({ verb, objectRef }: Request): string => `${verb} ${objectRef?.resource}`;

@@ -17,7 +17,7 @@ import type { Trial } from "./trial.ts";
 
 /** The node of the keeper's volumes. The power cut takes it down too. */
 export const NODE = "master3";
-const KEEPER = /ovnha\.mjs\0keep\0/;
+export const KEEPER = /ovnha\.mjs\0keep\0/;
 const HELM_S = 330;
 /** The keeper removes its pods a minute after their last use. */
 export const TIDY_MS = 240_000;
@@ -157,8 +157,8 @@ async function helm(lab: KubernetesLab, ...args: readonly string[]): Promise<voi
 }
 
 /** Reads the kubelet's files, because a kubectl twice a second would slow the repair that is timed. */
-export function keeperLog(lab: KubernetesLab): string {
-  const pods = lab.node(NODE).path("var/log/pods");
+export function keeperLog(lab: KubernetesLab, node: string = NODE): string {
+  const pods = lab.node(node).path("var/log/pods");
   // The kubelet removes the folders of the keeper's short-lived pods at any time, so those are not entered.
   const folders = readdirSync(pods).map((pod) => `${pods}/${pod}/keeper`);
   const files = folders.filter(existsSync).flatMap((each) => readdirSync(each).map((name) => `${each}/${name}`));

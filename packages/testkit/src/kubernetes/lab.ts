@@ -126,8 +126,9 @@ export class KubernetesLab implements AsyncDisposable {
     return this.nodes.filter((node) => node.isOn).map((node) => new PodServer(node, key));
   }
 
-  /** Gives each node the image of deploy/Dockerfile, made from the lab's base and the `ovnha` of this working tree. */
-  async importOvnha(name: string): Promise<void> {
+  /** Gives each node the image of deploy/Dockerfile, made from the lab's base and `program`: by default, this working tree's. */
+  async importOvnha(name: string, program: string = `${this.folder}/ovnha.mjs`): Promise<void> {
+    copyFileSync(program, `${this.folder}/image-program.mjs`);
     copyFileSync(new URL("../../../cli/deploy/refill-cni.sh", import.meta.url), `${this.folder}/refill-cni.sh`);
     await succeeded(enter(this.#hub.pid, ["bash", `${LAB}/scripts/image.sh`, "ovnha", name]));
     const file = `${LAB}/images/ovnha.tar`;

@@ -1,6 +1,7 @@
 /** The server of one database on one node. The lab asks it through its Unix sockets, without kubectl. */
 import { DATABASES, type Key, type Row } from "../lab/server.ts";
 import { type RawJson, rawCall, type ServerDatabaseRow, serverRow } from "../raw-client.ts";
+import { pidOf } from "./agents.ts";
 import type { Machine } from "./machine.ts";
 
 type Result = { readonly rows?: readonly Row[]; readonly error?: string } | null;
@@ -24,6 +25,13 @@ export class PodServer {
   /** Undefined: no answer. */
   async row(): Promise<ServerDatabaseRow | undefined> {
     return this.node.isOn ? serverRow(this.#socket("sock"), this.database).catch(() => undefined) : undefined;
+  }
+
+  /** Sends SIGKILL to the server. Its monitor process does not restart it after that signal, and the container keeps running. */
+  async kill(): Promise<void> {
+    const pid = pidOf(this.node, new RegExp(`^ovsdb-server\0.*${this.#runFolder}/ovn${this.key}_db\\.sock`));
+    if (pid === undefined) throw new Error(`${this.title} does not run`);
+    await this.node.run("sh", "-c", `kill -KILL ${pid}`);
   }
 
   /** Runs a command of ovs-appctl. */
