@@ -3,3 +3,6 @@ export { readSmallFile } from "./store/edge/read-small.ts";
 export { backupOf } from "./store/edge/search.ts";
 export { aboutFile, isFolder, storedPieces } from "./store/edge/stored.ts";
 export { receiveArchive, removedAtExit, type Scratch, scratchFolder } from "./take/edge/archive.ts";
+export { BatchedSnapshot } from "./take/edge/batched-snapshot.ts";
+export { readLiveRows } from "./take/edge/live-rows.ts";
+export { type OnRow, RowSession } from "./take/edge/row-session.ts";

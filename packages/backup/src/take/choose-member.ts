@@ -11,6 +11,8 @@ export type MemberAnswer = {
   readonly row?: ServerRow | undefined;
   /** The Raft term, if its control socket was asked. */
   readonly term?: number | undefined;
+  /** The number of servers in its Raft configuration, if its control socket was asked. */
+  readonly clusterSize?: number | undefined;
   /** Of a standalone server. */
   readonly role?: ServerRole | undefined;
   /** The same for all remotes of one standalone server. */

@@ -1,5 +1,12 @@
 /** Rows in the replies of a monitor, as far as a backup needs to read them. */
-import { type DatabaseSchema, type Json, type JsonObject, parseJsonExact, stringifyJson } from "@ovnha/ovsdb/core";
+import {
+  type DatabaseSchema,
+  type Json,
+  type JsonObject,
+  parseJsonExact,
+  stringifyJson,
+  ZERO_UUID,
+} from "@ovnha/ovsdb/core";
 
 export function isObject(json: unknown): json is JsonObject {
   return typeof json === "object" && json !== null && !Array.isArray(json);
@@ -37,4 +44,21 @@ export function initialText(update: string): string | undefined {
 
 export function textOf(row: JsonObject | undefined): string | undefined {
   return row === undefined ? undefined : stringifyJson(row);
+}
+
+/** Removes the columns that have their default value (RFC 7047 §5.2.1), as a monitor's initial reply does. */
+export function withoutDefaults(schema: DatabaseSchema, table: string, row: JsonObject): JsonObject {
+  const columns = schema.tables.get(table)?.columns;
+  const entries = Object.entries(row).filter(([name, value]) => {
+    const isCollection = Array.isArray(value) && value[0] !== "uuid";
+    const items: readonly Json[] = isCollection ? value[1] : [value];
+    return items.length !== columns?.get(name)?.type.min || !items.every(isDefaultItem);
+  });
+  return Object.fromEntries(entries);
+}
+
+/** An item is an atom, or the key and value of a map entry. */
+function isDefaultItem(item: Json): boolean {
+  if (!Array.isArray(item)) return item === "" || item === 0 || item === false;
+  return item[0] === "uuid" ? item[1] === ZERO_UUID : item.every(isDefaultItem);
 }

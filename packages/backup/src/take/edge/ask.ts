@@ -151,7 +151,14 @@ async function answerOf(
   const remote = member.asked.remote ?? member.member;
   const row = serverRowOf(member);
   if (row !== undefined)
-    return { remote, row, term: statusOf(member)?.term, role: roleOf(member), processId: member.standalone?.processId };
+    return {
+      remote,
+      row,
+      term: statusOf(member)?.term,
+      clusterSize: statusOf(member)?.servers?.length,
+      role: roleOf(member),
+      processId: member.standalone?.processId,
+    };
   if (member.server?.ok !== true) return { remote, problem: member.server?.error.message ?? "it has no remote" };
   // The remotes of the northbound and the southbound database are easily exchanged.
   const others = await otherDatabases(remote, options);

@@ -13,9 +13,11 @@ import {
   type MemberAnswer,
   memberFarAhead,
 } from "../choose-member.ts";
+import { canPause } from "../can-pause.ts";
 import { persistentColumns } from "../rows.ts";
 import { type Members, membersOf, type Servers } from "./ask.ts";
-import { CONNECT_MS, RowSession } from "./row-session.ts";
+import { BatchedSnapshot } from "./batched-snapshot.ts";
+import { CONNECT_MS, type OnRowText, RowSession } from "./row-session.ts";
 import { StandaloneWriter, type Written } from "./standalone-writer.ts";
 
 export type FromServerOptions = Omit<ChooseOptions, "cid"> & {
@@ -60,7 +62,9 @@ export async function takeFromServer(
     const { member, row } = candidate;
     try {
       await using session = new RowSession(member.remote, { ...options, ...members.way });
-      const taken = await takeFrom(session, candidate, database, partial, options);
+      // After one member has failed, the cluster may depend on all the others.
+      const inBatches = !canPause(member, candidate === choice.candidates[0] ? answers : [member]);
+      const taken = await takeFrom(session, candidate, database, partial, { ...options, inBatches });
       const source: BackupSource = {
         kind: "server",
         place: member.remote,
@@ -116,13 +120,14 @@ function isOfMember(error: unknown): boolean {
 }
 
 type Read = Omit<Taken, "source">;
+type ReadOptions = FromServerOptions & { readonly inBatches: boolean };
 
 async function takeFrom(
   session: RowSession,
   candidate: Candidate,
   database: string,
   partial: string,
-  options: FromServerOptions,
+  options: ReadOptions,
 ): Promise<Read> {
   await awaitIndex(session, database, candidate.leastIndex, options);
   for (let attempt = 1; attempt <= ATTEMPTS; attempt++) {
@@ -143,7 +148,7 @@ async function readOnce(
   term: number | undefined,
   database: string,
   partial: string,
-  options: FromServerOptions,
+  options: ReadOptions,
 ): Promise<Read | undefined> {
   const schemaJson = stringifyJson(await session.session.call("get_schema", [database]));
   const schema = parseSchema(JSON.parse(schemaJson) as Json);
@@ -154,17 +159,19 @@ async function readOnce(
   const writer = new StandaloneWriter(partial, schemaJson, options);
   try {
     const createdAt = new Date();
-    const { lastTransaction } = await session.snapshotTexts(
-      database,
-      persistentColumns(schema),
-      (table, uuid, json) => {
-        rows.set(table, (rows.get(table) ?? 0) + 1);
-        if (table === "NB_Global" || table === "SB_Global")
-          nbCfg = Number((JSON.parse(json) as { nb_cfg?: number }).nb_cfg ?? 0);
-        writer.row(table, uuid, json);
-        if (++total % 1_000 === 0) options.onRows?.(total, writer.contentBytes);
-      },
-    );
+    const write: OnRowText = (table, uuid, json) => {
+      rows.set(table, (rows.get(table) ?? 0) + 1);
+      if (table === "NB_Global" || table === "SB_Global")
+        nbCfg = Number((JSON.parse(json) as { nb_cfg?: number }).nb_cfg ?? 0);
+      writer.row(table, uuid, json);
+      if (++total % 1_000 === 0) options.onRows?.(total, writer.contentBytes);
+    };
+    const columns = persistentColumns(schema);
+    const batched = options.inBatches ? await BatchedSnapshot.start(session, schema, columns) : undefined;
+    const { lastTransaction } =
+      batched === undefined
+        ? await session.snapshotTexts(database, columns, write)
+        : await batched.readAll((table, uuid, row) => write(table, uuid, stringifyJson(row)));
     const after = await session.serverRow(database);
     if (after.cid !== before.cid || after.sid !== before.sid)
       throw new BackupError("NO_SOURCE", "its database was replaced while it was read");

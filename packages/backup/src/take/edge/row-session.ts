@@ -35,8 +35,10 @@ const SILENCE_MS = 120_000;
 export class RowSession implements AsyncDisposable {
   readonly remote: string;
   readonly session: RawSession;
+  readonly silenceMs: number;
+  /** Sees each message in the order of arrival, before the call that it answers resolves. */
+  onMessage: Parameters<Dialer>[1]["message"] | undefined;
   readonly #connectMs: number;
-  readonly #silenceMs: number;
   #sink: RowSink | undefined;
   /** One object for the whole connection; its fields change with what is being read. */
   readonly #offer: RowSink & { takesText: boolean } = Object.assign(
@@ -50,7 +52,7 @@ export class RowSession implements AsyncDisposable {
 
   constructor(remote: string, options: RowSessionOptions = {}) {
     this.remote = remote;
-    this.#silenceMs = options.silenceMs ?? SILENCE_MS;
+    this.silenceMs = options.silenceMs ?? SILENCE_MS;
     const { connectMs = CONNECT_MS, tls, signal } = options;
     this.#connectMs = connectMs;
     const dial = options.transport ?? socketDialer({ tls });
@@ -64,7 +66,10 @@ export class RowSession implements AsyncDisposable {
           {
             ...events,
             opened: (info) => events.opened(info),
-            message: (message, bytes) => events.message(message, bytes),
+            message: (message, bytes) => {
+              this.onMessage?.(message, bytes);
+              events.message(message, bytes);
+            },
             closed: (error) => events.closed(error),
             bytes: (count) => {
               this.#heardMs = performance.now();
@@ -92,7 +97,8 @@ export class RowSession implements AsyncDisposable {
    * Reads these columns of all rows as they are at one moment, table after table.
    *
    * It uses a monitor, not a transaction of selects: the reply of a monitor can be read while it arrives, it leaves out default
-   * values, and servers that have lost their leader still answer it.
+   * values, and servers that have lost their leader still answer it. The server may do nothing else while it builds the reply,
+   * so use `BatchedSnapshot` for a server that its cluster depends on.
    */
   snapshot(
     database: string,
@@ -212,15 +218,15 @@ export class RowSession implements AsyncDisposable {
     const silence = new AbortController();
     this.#heardMs = performance.now();
     const check = (): void => {
-      if (performance.now() - this.#heardMs < this.#silenceMs) return;
-      const what = `${this.remote} sent nothing for ${this.#silenceMs} ms during ${method}`;
+      if (performance.now() - this.#heardMs < this.silenceMs) return;
+      const what = `${this.remote} sent nothing for ${this.silenceMs} ms during ${method}`;
       silence.abort(
         new BackupError("NO_SOURCE", what, {
           remedy: "check whether the server hangs, or raise silenceMs",
         }),
       );
     };
-    const timer = setInterval(check, Math.min(1_000, this.#silenceMs));
+    const timer = setInterval(check, Math.min(1_000, this.silenceMs));
     try {
       return await this.session.call(method, params, { timeoutMs: Number.POSITIVE_INFINITY, signal: silence.signal });
     } finally {

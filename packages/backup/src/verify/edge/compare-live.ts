@@ -1,11 +1,9 @@
 /** Compares the rows of a backup with those of a live database. */
 import type { DatabaseContent } from "@ovnha/dbfile";
-import { type Json, OvsdbError } from "@ovnha/ovsdb";
-import { parseSchema } from "@ovnha/ovsdb/core";
+import { OvsdbError } from "@ovnha/ovsdb";
 import { BackupError } from "../../error.ts";
-import { chooseMembers } from "../../take/choose-member.ts";
-import { membersOf, type Servers } from "../../take/edge/ask.ts";
-import { CONNECT_MS, RowSession } from "../../take/edge/row-session.ts";
+import type { Servers } from "../../take/edge/ask.ts";
+import { readLiveRows } from "../../take/edge/live-rows.ts";
 import { persistentColumns } from "../../take/rows.ts";
 import { Comparison, type Difference } from "../comparison.ts";
 
@@ -30,28 +28,22 @@ export async function compareLive(
 ): Promise<LiveComparison> {
   const database = content.schema.name;
   try {
-    const members = membersOf(servers, database, { connectMs: CONNECT_MS, signal });
-    const answers = await members.ask();
-    const { candidates, refused, warnings } = chooseMembers(answers, { cid: members.cid, accept: "any" });
-    const [best] = candidates;
-    if (best === undefined) {
-      const absent = answers.filter(({ isAbsent }) => isAbsent === true);
-      if (absent.length > 0 && answers.every(({ row }) => row === undefined))
-        throw new BackupError("NOT_FOUND", absent.map(({ problem = "" }) => problem).join("; "));
-      const reasons = refused.map(({ remote, reason }) => `${remote}: ${reason}`);
-      throw new BackupError("NO_SOURCE", `no server can be read for the comparison:\n  ${reasons.join("\n  ")}`);
-    }
-    await using session = new RowSession(best.member.remote, { ...members.way, signal });
-    const schema = parseSchema((await session.session.call("get_schema", [database])) as Json);
     const comparison = new Comparison(content);
-    await session.snapshot(database, persistentColumns(schema), (table, uuid, row) =>
-      comparison.take(table, uuid, row),
-    );
+    const {
+      remote,
+      row: server,
+      schema,
+      warnings,
+    } = await readLiveRows(servers, database, {
+      columns: persistentColumns,
+      onRow: (table, uuid, row) => comparison.take(table, uuid, row),
+      signal,
+    });
     return {
       ...comparison.finish(),
-      remote: session.remote,
-      cid: best.row.cid,
-      index: best.row.index,
+      remote,
+      cid: server.cid,
+      index: server.index,
       schemaVersion: schema.version,
       schemaChanged: schema.version !== content.schema.version || schema.cksum !== content.schema.cksum,
       warnings,

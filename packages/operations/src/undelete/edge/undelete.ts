@@ -1,11 +1,13 @@
 /** Finds a deleted row of Northbound in the members' logs or in the backups, and brings it back on the running cluster. */
+import { BackupError } from "@ovnha/backup";
+import { readLiveRows } from "@ovnha/backup/internal";
 import { DATABASE_NAMES, nearestWord, type Site } from "@ovnha/cluster/core";
 import { clientRemotesOf } from "@ovnha/cluster/internal";
 import { dialerOf } from "@ovnha/cluster/kubernetes";
 import { tlsOf } from "@ovnha/cluster";
 import { findRows, type FoundRow } from "@ovnha/dbfile/stream";
 import { type Database, openDatabase, OutcomeUnknownError } from "@ovnha/ovsdb";
-import { type AnyRow, isUuid, type JsonObject } from "@ovnha/ovsdb/core";
+import { type AnyRow, type DatabaseSchema, isUuid, type JsonObject, RowCodec, type Uuid } from "@ovnha/ovsdb/core";
 import { refusalIn } from "../../execute/probe/edge/write.ts";
 import { PlanError } from "../../plan/error.ts";
 import { FileSearch, type OpenedFile, ownServers, stateAt } from "../../survey/edge/member-logs.ts";
@@ -53,8 +55,16 @@ export type UndeletePlan = UndeleteChanges & {
 
 type Planned = Omit<UndeletePlan, "clusterId">;
 
+/** The running database that the plan is for. */
+type LiveDatabase = {
+  readonly site: Site;
+  readonly clusterId: string | undefined;
+  readonly schema: DatabaseSchema;
+  readonly signal: AbortSignal | undefined;
+};
+
 const DATABASE = DATABASE_NAMES.nb;
-/** Whole tables are read, and a switch may come back with thousands of ports. In ms. */
+/** A switch may come back with thousands of ports. In ms. */
 const TRANSACTION_MS = 120_000;
 
 /**
@@ -73,19 +83,21 @@ export async function planUndelete(site: Site, request: UndeleteRequest): Promis
     });
   const clusterId = isUuid(situation.clusterId) ? situation.clusterId : undefined;
   await using db = await connect(site, clusterId, signal);
-  const { tables } = db.server.schema;
+  const database: LiveDatabase = { site, clusterId, schema: db.server.schema, signal };
+  const { tables } = database.schema;
   if (!tables.has(table)) {
     const meant = nearestWord(table, [...tables.keys()]);
     const remedy = meant === undefined ? `it has ${[...tables.keys()].join(", ")}` : `did you mean ${meant}?`;
     throw new PlanError("ARGUMENT", `${DATABASE} has no table ${JSON.stringify(table)}`, { remedy });
   }
   const columns = tables.get(table)?.columns.has("name") === true ? ["name"] : [];
-  const present = (await readLive(db, new Map([[table, columns]]))).tables.get(table) ?? new Map<string, AnyRow>();
+  const present =
+    (await readLive(database, new Map([[table, columns]]))).tables.get(table) ?? new Map<string, AnyRow>();
   const exists = stillThere(table, row, [...present.values()]);
   const partial: Planned[] = [];
   let untimely: UndeleteBlocker | undefined;
   const search = new FileSearch(async (opened) => {
-    const planned = await planFrom(opened, db, present, request);
+    const planned = await planFrom(opened, database, present, request);
     if (planned === "not then") {
       // An older file may still have that moment.
       if (atMs !== undefined) untimely = notAtThatTime(table, row, atMs);
@@ -113,7 +125,7 @@ export async function planUndelete(site: Site, request: UndeleteRequest): Promis
 
 async function planFrom(
   { file, about, place, isBehind }: OpenedFile,
-  db: Database,
+  database: LiveDatabase,
   present: ReadonlyMap<string, AnyRow>,
   { table, row: wanted, atMs, accept = [], signal }: UndeleteRequest,
 ): Promise<Planned | "not then" | undefined> {
@@ -129,7 +141,7 @@ async function planFrom(
   const row = state?.content.tables.get(table)?.get(uuid);
   if (state === undefined || row === undefined) return "not then";
   const lost = lostRows(state.content, { table, row });
-  const live = await readLive(db, neededColumns(lost, db.server.schema));
+  const live = await readLive(database, neededColumns(lost, database.schema));
   const changes = planChanges(lost, live, accept, name !== wanted);
   const warnings = [
     ...(isBehind ? [`${place} lacks the newest writes, so the row may have had a later state`] : []),
@@ -178,22 +190,34 @@ export async function undelete(
 }
 
 /** With the id of the cluster, no server of an accidental one is used. */
-function connect(site: Site, clusterId: string | undefined, signal: AbortSignal | undefined): Promise<Database> {
+function remotesOf(site: Site, clusterId: string | undefined): string[] {
   const remotes = clientRemotesOf(site, [DATABASE]).get(DATABASE) ?? [];
-  const remote = [...remotes, ...(clusterId === undefined ? [] : [`cid:${clusterId}`])];
+  return [...remotes, ...(clusterId === undefined ? [] : [`cid:${clusterId}`])];
+}
+
+function connect(site: Site, clusterId: string | undefined, signal: AbortSignal | undefined): Promise<Database> {
+  const remote = remotesOf(site, clusterId);
   const transport = dialerOf(site);
   return openDatabase(DATABASE, { remote, server: "any", tls: tlsOf(site), signal, ...(transport && { transport }) });
 }
 
 /** The server would scan a table once for each name that it is asked for, so each table is read once, with few columns. */
-async function readLive(db: Database, needed: ReadonlyMap<string, readonly string[]>): Promise<LiveRows> {
-  const lists = await db.transact(
-    (tx) => [...needed].map(([table, columns]) => tx.select(table, { columns: ["_uuid", ...columns] })),
-    { timeoutMs: TRANSACTION_MS },
+async function readLive(
+  { site, clusterId, schema, signal }: LiveDatabase,
+  needed: ReadonlyMap<string, readonly string[]>,
+): Promise<LiveRows> {
+  const tables = new Map([...needed.keys()].map((table) => [table, new Map<string, AnyRow>()]));
+  const codecs = new Map(
+    [...schema.tables].map(([name, table]) => [name, new RowCodec(table, needed.get(name) ?? [], () => "auto")]),
   );
-  const rowsOf = (index: number): Map<string, AnyRow> => new Map(lists[index]?.map((row) => [row._uuid, row]));
-  return {
-    schema: db.server.schema,
-    tables: new Map([...needed.keys()].map((table, index) => [table, rowsOf(index)])),
+  const onRow = (table: string, uuid: string, json: JsonObject): void => {
+    const row = codecs.get(table)?.decodeFull(uuid as Uuid, json);
+    if (row !== undefined) tables.get(table)?.set(uuid, row);
   };
+  const servers = { remote: remotesOf(site, clusterId).join(","), tls: tlsOf(site), transport: dialerOf(site) };
+  await readLiveRows(servers, DATABASE, { columns: () => needed, onRow, signal }).catch((cause: unknown) => {
+    if (!(cause instanceof BackupError)) throw cause;
+    throw new PlanError(signal?.aborted ? "ABORTED" : "NO_SOURCE", cause.message, { cause });
+  });
+  return { schema, tables };
 }

@@ -1,15 +1,16 @@
 /** Compares the content of members by hashes that were taken at the same transaction. */
 import { createHash } from "node:crypto";
-import { type Json, openSession, type TlsSource } from "@ovnha/ovsdb";
-import { type Dialer, socketDialer } from "@ovnha/ovsdb/transport";
-import type { RowSink } from "@ovnha/ovsdb/core";
+import { BatchedSnapshot, type OnRow, RowSession } from "@ovnha/backup/internal";
+import type { TlsSource } from "@ovnha/ovsdb";
+import { parseSchema, ZERO_UUID } from "@ovnha/ovsdb/core";
+import type { Dialer } from "@ovnha/ovsdb/transport";
 import { canonical } from "../canonical.ts";
 
-type Tables = Record<string, Record<string, unknown>>;
-
-/** A server sends nothing until its reply is complete, which takes more than a minute for 1 GB. */
-const SILENCE_MS = 120_000;
 const READ_MS = 3_600_000;
+/** How often the members are asked for their latest transaction until they agree. Asking reads no rows. */
+const ALIGN_TRIES = 100;
+/** Each member lists the UUIDs of a table up to this size itself. Only one member lists those of a larger table. */
+const SMALL_TABLE_ROWS = 2_000;
 
 export type ContentOptions = {
   readonly database: string;
@@ -37,11 +38,13 @@ export type ContentResult = {
 /**
  * Hashes the rows of each member as they arrive, and compares. A reading carries the id of the last transaction in it
  * (`monitor_cond_since`, ovsdb-server(7)); hashes of different transactions are never compared.
+ *
+ * Connected cluster members are read in small batches, so that they keep exchanging heartbeats.
  */
 export async function compareContent(remotes: readonly string[], options: ContentOptions): Promise<ContentResult> {
   let members: MemberContent[] = [];
   for (let tries = options.triesMax ?? 5; tries > 0; tries--) {
-    members = await Promise.all(remotes.map((remote) => readContent(remote, options)));
+    members = await readMembers(remotes, options);
     const read = members.filter((one) => one.ok);
     if (read.length === 0) return { type: "unknown", members };
     if (new Set(read.map(({ transaction }) => transaction)).size > 1) continue;
@@ -51,49 +54,122 @@ export async function compareContent(remotes: readonly string[], options: Conten
   return { type: "moving", members };
 }
 
-async function readContent(remote: string, options: ContentOptions): Promise<MemberContent> {
-  const { database, tls, transport, signal } = options;
-  const timeoutMs = options.timeoutMs ?? 60_000;
-  const hashes = new RowHashes();
-  const silence = new AbortController();
-  let timer: NodeJS.Timeout | undefined;
-  const take: RowSink = ({ method }, table, uuid, row) => {
-    // Notifications are changes after the transaction of the reply.
-    if (method !== undefined || timer === undefined) return false;
-    timer.refresh();
-    hashes.add(table, uuid, row);
-    return true;
-  };
-  const sink = Object.assign(take, { passesOn: true });
-  try {
-    const dial = transport ?? socketDialer({ tls });
-    const connectMs = Math.min(timeoutMs, transport === undefined ? 5_000 : 15_000);
-    await using session = openSession(remote, {
-      transport: (to, events) => dial(to, events, sink),
-      timeoutMs,
-      connectMs,
-      signal,
-    });
-    const schema = (await session.call("get_schema", [database])) as unknown as {
-      tables: Record<string, { columns: Record<string, unknown> }>;
-    };
-    // Without a list of columns the reply has _version, which each server chooses by itself.
-    const requests = Object.fromEntries(
-      Object.entries(schema.tables).map(([table, { columns }]) => [table, [{ columns: Object.keys(columns) }]]),
+async function readMembers(remotes: readonly string[], options: ContentOptions): Promise<MemberContent[]> {
+  const readers = remotes.map((remote) => new MemberReader(remote, options));
+  await Promise.all(readers.map((reader) => reader.open()));
+  const batched = readers.filter(({ snapshot }) => snapshot !== undefined);
+  await alignSnapshots(batched);
+  const done = readTables(batched);
+  return Promise.all(
+    readers.map(async (reader) => {
+      if (batched.includes(reader)) await done;
+      return reader.finish();
+    }),
+  );
+}
+
+/** Moves the snapshots forward until they are at the same transaction. */
+async function alignSnapshots(readers: readonly MemberReader[]): Promise<void> {
+  for (let tries = 0; tries < ALIGN_TRIES; tries++) {
+    await Promise.all(readers.map((reader) => reader.withSnapshot((snapshot) => snapshot.advance())));
+    const transactions = readers.flatMap(({ snapshot }) => (snapshot === undefined ? [] : [snapshot.transaction]));
+    if (new Set(transactions).size <= 1) return;
+  }
+}
+
+async function readTables(readers: readonly MemberReader[]): Promise<void> {
+  const followersFirst = readers.toSorted((a, b) => Number(a.isLeader) - Number(b.isLeader));
+  for (const table of new Set(readers.flatMap(({ columns }) => [...columns.keys()]))) {
+    const lists = new Map<MemberReader, readonly string[]>();
+    let uuids: readonly string[] = [];
+    // Listing a large table pauses a server, so no two members do it at once.
+    for (const reader of followersFirst.filter(({ columns }) => columns.has(table)))
+      await reader.withSnapshot(async (snapshot) => {
+        // A member with as many rows but other UUIDs lacks some of the listed rows, so its hash still differs.
+        const canReuse = uuids.length > SMALL_TABLE_ROWS && (await snapshot.count(table)) === uuids.length;
+        if (!canReuse) uuids = await snapshot.uuids(table);
+        lists.set(reader, uuids);
+      });
+    await Promise.all(
+      [...lists].map(([reader, list]) =>
+        reader.withSnapshot((snapshot) => snapshot.readRows(table, list, reader.onRow)),
+      ),
     );
-    const none = "00000000-0000-0000-0000-000000000000";
-    const silenceMs = options.timeoutMs ?? SILENCE_MS;
-    timer = setTimeout(() => silence.abort(new Error(`${remote} sent no row for ${silenceMs} ms`)), silenceMs);
-    const limits = { timeoutMs: options.timeoutMs ?? READ_MS, signal: silence.signal };
-    const reply = await session.call("monitor_cond_since", [database, "content", requests as Json, none], limits);
-    const [, transaction, tables] = reply as unknown as [boolean, string, Tables];
-    // A small reply arrives in one piece, and its rows were not passed to the sink.
-    for (const [name, table] of Object.entries(tables)) for (const uuid in table) hashes.add(name, uuid, table[uuid]);
-    return { remote, ok: true, transaction, ...hashes.result() };
-  } catch (error) {
-    return { remote, ok: false, why: (error as Error).message };
-  } finally {
-    clearTimeout(timer);
+  }
+}
+
+/** Hashes the rows of one member. Its methods never reject: the first error becomes the member's result. */
+class MemberReader {
+  isLeader: boolean = false;
+  columns: ReadonlyMap<string, readonly string[]> = new Map();
+  /** Undefined after an error, and for a server that is read with a single request. */
+  snapshot: BatchedSnapshot | undefined;
+  readonly onRow: OnRow = (table, uuid, row) => this.#hashes.add(table, uuid, { initial: row });
+  readonly #remote: string;
+  readonly #options: ContentOptions;
+  readonly #hashes: RowHashes = new RowHashes();
+  #session: RowSession | undefined;
+  #spentMs: number = 0;
+  #failure: string | undefined;
+
+  constructor(remote: string, options: ContentOptions) {
+    this.#remote = remote;
+    this.#options = options;
+  }
+
+  async open(): Promise<void> {
+    const { database, tls, transport, signal, timeoutMs } = this.#options;
+    const connectMs = Math.min(timeoutMs ?? READ_MS, transport === undefined ? 5_000 : 15_000);
+    await this.#attempt(async () => {
+      const session = new RowSession(this.#remote, { tls, transport, signal, connectMs, silenceMs: timeoutMs });
+      this.#session = session;
+      const schema = parseSchema(await session.session.call("get_schema", [database]));
+      this.columns = new Map([...schema.tables].map(([table, { columns }]) => [table, [...columns.keys()]]));
+      const { model, connected, leader } = await session.serverRow(database);
+      this.isLeader = leader;
+      if (model === "clustered" && connected)
+        this.snapshot = await BatchedSnapshot.start(session, schema, this.columns);
+    });
+  }
+
+  async withSnapshot(use: (snapshot: BatchedSnapshot) => Promise<unknown>): Promise<void> {
+    const { snapshot } = this;
+    if (snapshot !== undefined) await this.#attempt(() => use(snapshot));
+  }
+
+  /** Finishes the batched snapshot, or else reads all rows with a single request. Closes the connection. */
+  async finish(): Promise<MemberContent> {
+    const remote = this.#remote;
+    const read = await this.#attempt(
+      async () => this.snapshot?.finish() ?? this.#session?.snapshot(this.#options.database, this.columns, this.onRow),
+    );
+    await this.#session?.session.close();
+    if (this.#failure !== undefined) return { remote, ok: false, why: this.#failure };
+    return { remote, ok: true, transaction: read?.lastTransaction ?? ZERO_UUID, ...this.#hashes.result() };
+  }
+
+  /** Runs one step within the member's time limit. Time spent waiting for other members does not count. */
+  async #attempt<T>(step: () => Promise<T>): Promise<T | undefined> {
+    if (this.#failure !== undefined) return undefined;
+    const limitMs = this.#options.timeoutMs ?? READ_MS;
+    const startMs = performance.now();
+    const expire = (): void => this.#fail(`${this.#remote} was not read within ${limitMs} ms`);
+    const timer = setTimeout(expire, Math.max(0, limitMs - this.#spentMs));
+    try {
+      return await step();
+    } catch (error) {
+      this.#fail((error as Error).message);
+      return undefined;
+    } finally {
+      clearTimeout(timer);
+      this.#spentMs += performance.now() - startMs;
+    }
+  }
+
+  #fail(why: string): void {
+    this.#failure ??= why;
+    this.snapshot = undefined;
+    void this.#session?.session.close();
   }
 }
 

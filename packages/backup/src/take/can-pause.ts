@@ -1,0 +1,19 @@
+/** Decides whether a server may be kept busy with one large request. */
+import { majorityOf } from "@ovnha/cluster/core";
+import type { MemberAnswer } from "./choose-member.ts";
+
+/**
+ * Returns whether the cluster keeps its leader if this server stops responding for longer than the election timer.
+ *
+ * A paused follower reads the queued heartbeats before it checks its own timer. But the followers replace a paused leader, and
+ * a leader steps down if it needs the paused follower for its majority.
+ */
+export function canPause({ row, clusterSize }: MemberAnswer, answers: readonly MemberAnswer[]): boolean {
+  if (row?.model !== "clustered" || !row.connected || clusterSize === 1) return true;
+  if (row.leader) return false;
+  const servers = answers.filter((answer) => answer.row?.model !== "relay");
+  const others = servers.flatMap(({ row: other }) =>
+    other?.connected === true && other.cid === row.cid && other.sid !== row.sid ? [other.sid] : [],
+  );
+  return new Set(others).size >= majorityOf(clusterSize ?? servers.length);
+}
