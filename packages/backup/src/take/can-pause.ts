@@ -1,6 +1,6 @@
 /** Decides whether a server may be kept busy with one large request. */
 import { majorityOf } from "@ovnha/cluster/core";
-import type { MemberAnswer } from "./choose-member.ts";
+import { type MemberAnswer, voterCount } from "./choose-member.ts";
 
 /**
  * Returns whether the cluster keeps its leader if this server stops responding for longer than the election timer.
@@ -11,9 +11,8 @@ import type { MemberAnswer } from "./choose-member.ts";
 export function canPause({ row, clusterSize }: MemberAnswer, answers: readonly MemberAnswer[]): boolean {
   if (row?.model !== "clustered" || !row.connected || clusterSize === 1) return true;
   if (row.leader) return false;
-  const servers = answers.filter((answer) => answer.row?.model !== "relay");
-  const others = servers.flatMap(({ row: other }) =>
+  const others = answers.flatMap(({ row: other }) =>
     other?.connected === true && other.cid === row.cid && other.sid !== row.sid ? [other.sid] : [],
   );
-  return new Set(others).size >= majorityOf(clusterSize ?? servers.length);
+  return new Set(others).size >= majorityOf(clusterSize ?? voterCount(answers));
 }

@@ -13,7 +13,7 @@ export type MemberAnswer = {
   readonly term?: number | undefined;
   /** The number of servers in its Raft configuration, if its control socket was asked. */
   readonly clusterSize?: number | undefined;
-  /** Of a standalone server. */
+  /** Of a standalone server or a relay. */
   readonly role?: ServerRole | undefined;
   /** The same for all remotes of one standalone server. */
   readonly processId?: string | undefined;
@@ -67,7 +67,7 @@ export function chooseMembers(members: readonly MemberAnswer[], options: ChooseO
     else if (member.row !== undefined) answers.push({ member, row: member.row });
   }
   // A relay has no vote, and no cluster id.
-  const size = members.filter(({ row }) => row?.model !== "relay").length;
+  const size = voterCount(members);
   const servers = answers.filter(({ row }) => row.model !== "relay");
   const connected = servers.filter(({ row }) => row.connected);
   // Two remotes can reach one server, such as its own address and a virtual one. It has one vote.
@@ -133,6 +133,11 @@ export function chooseMembers(members: readonly MemberAnswer[], options: ChooseO
   };
 }
 
+/** Counts the servers that may have a vote, whether or not they answer. */
+export function voterCount(members: readonly MemberAnswer[]): number {
+  return members.filter(({ row, role }) => row?.model !== "relay" && role !== "relay").length;
+}
+
 /** Returns why none of several standalone servers can be chosen. */
 function whichIsActive(servers: readonly Answered[]): string | undefined {
   const possible = servers.map(({ member }) => member).filter(({ role }) => role !== "standby");
@@ -167,7 +172,7 @@ export function memberFarAhead(members: readonly MemberAnswer[], cid: string | u
   const [first, second] = answers.toSorted((a, b) => (b.row.index ?? 0) - (a.row.index ?? 0));
   if (first === undefined || second === undefined || first.row.index === second.row.index) return undefined;
   if (answers.some(({ row }) => row.cid !== first.row.cid)) return undefined;
-  const size = members.filter(({ row }) => row?.model !== "relay").length;
+  const size = voterCount(members);
   return answers.length - 1 >= majorityOf(size) ? first : undefined;
 }
 

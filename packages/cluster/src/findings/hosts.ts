@@ -32,6 +32,8 @@ export const addressChanged: FindingDefinition<"address-changed"> = {
         { source: "expected", text: `${member.member} at ${wanted}` },
         ...known.map((each) => each.evidence),
       ];
+      if (first.address.startsWith("tcp:") && isSame(first.address.replace("tcp:", "ssl:"), wanted))
+        return [{ members: [member.member], evidence, ...NOT_ENCRYPTED }];
       const isMoved = hostOf(first.address) !== hostOf(wanted) && !isReached(view, first.address);
       return [{ members: [member.member], evidence, ...(isMoved ? {} : ONLY_THE_SITE_FILE) }];
     }),
@@ -42,6 +44,14 @@ const ONLY_THE_SITE_FILE: Pick<Subject, "severity" | "remedy"> = {
   remedy: advice(
     "repair",
     "Nothing shows that the host has moved. Write the address that the cluster uses into the site file.",
+  ),
+};
+
+const NOT_ENCRYPTED: Pick<Subject, "severity" | "remedy"> = {
+  severity: "info",
+  remedy: advice(
+    "repair",
+    'Raft traffic to this member is not encrypted: it still uses tcp:. To encrypt it, follow "Move Raft to TLS" in the manual. If TLS is only for clients, write the tcp: address into the site file.',
   ),
 };
 

@@ -138,6 +138,11 @@ function aboutStandby(server: MemberView): Subject {
   };
 }
 
+const START_RELAY = advice(
+  "repair",
+  "Start the relay, or check the network path to it. The cluster does not depend on it.",
+);
+
 export const relayDisconnected: FindingDefinition<"relay-disconnected"> = {
   code: "relay-disconnected",
   area: "clients",
@@ -152,9 +157,13 @@ export const relayDisconnected: FindingDefinition<"relay-disconnected"> = {
   sightings: 2,
   order: "consequence",
   check: ({ view }) =>
-    serversWith(view, "relay").flatMap(({ member, row }) => {
+    serversWith(view, "relay").flatMap(({ member, row }): Subject[] => {
+      if (row === undefined)
+        return [
+          { members: [member], evidence: [inServerRow(member, "the relay does not answer")], remedy: START_RELAY },
+        ];
       const text = `model relay, connected false${row?.hasSchema === false ? "; it has never reached its source" : ""}`;
-      return row?.connected === false ? [{ members: [member], evidence: [inServerRow(member, text)] }] : [];
+      return row.connected ? [] : [{ members: [member], evidence: [inServerRow(member, text)] }];
     }),
 };
 

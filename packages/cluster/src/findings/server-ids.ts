@@ -146,7 +146,8 @@ export const mixedProtocols: FindingDefinition<"mixed-protocols"> = {
   area: "identity",
   severity: "warning",
   title: "members use different protocols in their addresses",
-  explanation: "A member with tcp: and one with ssl: cannot connect to each other.",
+  explanation:
+    "Raft traffic to the tcp: members is not encrypted, and they can connect to the ssl: members only if they have certificates. This is expected during a move to TLS.",
   remedy: {
     kind: "rejoin",
     text: "A person must decide which protocol to use. Replace the other members one at a time, because the address of a member cannot be changed.",

@@ -3,7 +3,7 @@
  * the same: standalone, connected and leader.
  */
 import type { Json } from "@ovnha/ovsdb";
-import { type MemberObservation, serverRowOf } from "./types.ts";
+import { type MemberObservation, serverRowOf, statusOf } from "./types.ts";
 
 /** What a server that is no member of a cluster does. `"unknown"`: it is standalone, and did not say more. */
 export type ServerRole = "active" | "standby" | "relay" | "unknown";
@@ -13,7 +13,7 @@ export function roleOf(seen: MemberObservation): ServerRole | undefined {
   const row = serverRowOf(seen);
   const { takesWrites, sync } = seen.standalone ?? {};
   if (row?.model === "clustered") return undefined;
-  if (row?.model === "relay") return "relay";
+  if (isRelay(seen)) return "relay";
   if (takesWrites === true) return "active";
   if (sync?.isStandby === true) return "standby";
   // The control socket of a relay also says "active".
@@ -102,4 +102,10 @@ export function differences(own: Marks, other: Marks): string[] {
     if (rows.length !== others.length) return [`${table} has ${rows.length} rows instead of ${others.length}`];
     return rows.every((row, index) => row === others[index]) ? [] : [`${table} has other rows`];
   });
+}
+
+/** Returns whether a server is a relay. The server's own answer takes precedence over the site file. */
+export function isRelay(seen: MemberObservation): boolean {
+  const row = serverRowOf(seen);
+  return row === undefined ? seen.asked.isRelay === true && statusOf(seen) === undefined : row.model === "relay";
 }

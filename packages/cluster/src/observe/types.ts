@@ -124,7 +124,13 @@ export type MemberObservation = {
   /** The operator's name for it, such as the name of the node. Unique in an observation. */
   readonly member: string;
   /** The client addresses and the control socket that were asked, and the Raft address that the site gives the server. */
-  readonly asked: { readonly remote?: string; readonly control?: string; readonly address?: string };
+  readonly asked: {
+    readonly remote?: string;
+    readonly control?: string;
+    readonly address?: string;
+    /** The site file marks the server as a relay. */
+    readonly isRelay?: boolean;
+  };
   /** The row of `_Server`. Its `value` is undefined if the server does not serve the database. */
   readonly server?: Answer<ServerRow | undefined>;
   readonly status?: Answer<StatusAnswer>;

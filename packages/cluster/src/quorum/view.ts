@@ -1,4 +1,5 @@
 /** One database as its members describe it: which server is which, whose list of members is valid, and which links are up. */
+import { isRelay } from "../observe/standalone.ts";
 import { hostOf } from "../address.ts";
 import {
   type Answer,
@@ -156,7 +157,7 @@ export type Known = {
 export function viewDatabase(seen: DatabaseObservation, known: Known = {}): DatabaseView {
   const all = seen.members.map(viewOf);
   // A relay has no vote and no file. It is judged only if nothing else is observed.
-  const servers = all.filter(({ row }) => row?.model !== "relay");
+  const servers = all.filter((view) => !isRelay(view.seen));
   const members = servers.length > 0 ? servers : all;
   const clusterId = chooseCluster(members, known.clusterId);
   const isForeign = (view: MemberView): boolean =>
@@ -175,7 +176,7 @@ export function viewDatabase(seen: DatabaseObservation, known: Known = {}): Data
     DEFAULT_TIMER_MS;
   const listed = (authority?.status?.servers ?? []).map((line) => configuredServer(line, members, isForeign));
   const configured = nameSilent(listed, members, known);
-  const relays = all.filter(({ row }) => row?.model === "relay");
+  const relays = all.filter((view) => isRelay(view.seen));
   return {
     database: seen.database,
     members,

@@ -17,6 +17,7 @@ export interface FoundServer {
   readonly paths: ServerPaths;
   /** False for a standalone server and a relay. */
   readonly isClustered?: boolean | undefined;
+  readonly isRelay?: boolean | undefined;
   /** The address from which it copies, if it is a standby. */
   readonly source?: string | undefined;
 }
@@ -155,9 +156,9 @@ function memberOf(draft: Draft, drafts: readonly Draft[], found: FoundSite, path
     const short: MemberFile = { ...base, address: host, ...paths, ...absent };
     const [resolved] = resolveSite({ ...file, members: [short] }, "", found.profile).members;
     const isSame = serves.every((key) => {
-      const { remote, address: raft } = servers[key] ?? {};
+      const { remote, address: raft, relay } = servers[key] ?? {};
       if (found.servers[key] === "silent") return true;
-      return resolved?.remotes[key] === remote && resolved?.addresses[key] === raft;
+      return relay !== true && resolved?.remotes[key] === remote && resolved?.addresses[key] === raft;
     });
     if (isSame) return short;
   }
@@ -165,7 +166,7 @@ function memberOf(draft: Draft, drafts: readonly Draft[], found: FoundSite, path
   return { ...base, ...Object.fromEntries(explicit), ...absent };
 }
 
-function endpoints({ addresses }: Draft, found: FoundSite, key: DatabaseKey): ServerFile {
+function endpoints({ addresses, isFirst }: Draft, found: FoundSite, key: DatabaseKey): ServerFile {
   const address = addresses[key];
   const host = address === undefined ? undefined : hostOf(address);
   const client = serverOf(found, key)?.client;
@@ -173,5 +174,6 @@ function endpoints({ addresses }: Draft, found: FoundSite, key: DatabaseKey): Se
   return {
     ...(client === undefined || host === undefined ? {} : { remote: `${client.scheme}:${bracketed}:${client.port}` }),
     ...(address === undefined ? {} : { address }),
+    ...(isFirst && serverOf(found, key)?.isRelay === true ? { relay: true } : {}),
   };
 }

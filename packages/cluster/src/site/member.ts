@@ -49,7 +49,7 @@ export function resolveMember(member: MemberFile, site: SiteFile, profile: Layou
   const layout = (key: DatabaseKey): DatabaseLayout => {
     const { stop, start, restart, ...paths } = profile.databases[key];
     const usual = { ...paths, stop: aimed(stop), start: aimed(start), ...(restart && { restart: aimed(restart) }) };
-    const { remote: _remote, address: _address, ...own } = server(key);
+    const { remote: _remote, address: _address, relay: _relay, ...own } = server(key);
     // Without a way to the host, files are read in the pod, which has them in another folder.
     const base =
       host.kind === "pod" && profile.pods !== undefined
@@ -72,6 +72,13 @@ export function resolveMember(member: MemberFile, site: SiteFile, profile: Layou
   const each = (of: (key: DatabaseKey) => string | undefined): Partial<Record<DatabaseKey, string>> =>
     Object.fromEntries(DATABASE_KEYS.flatMap((key) => (of(key) === undefined ? [] : [[key, of(key)]])));
   const serves = DATABASE_KEYS.filter((key) => member[key] !== false && inPod?.includes(key) !== false);
+  const relays = serves.filter((key) => server(key).relay === true);
+  const addressed = relays.find((key) => server(key).address !== undefined);
+  if (addressed !== undefined)
+    throw new ClusterError(
+      "INVALID_CONFIG",
+      `member ${name}: a relay has no Raft address; remove ${addressed}.address or ${addressed}.relay`,
+    );
   const others = othersOf(member);
   if (serves.length === 0 && Object.keys(others).length === 0)
     throw new ClusterError("INVALID_CONFIG", `member ${name} serves no database; leave out "nb: false" or "sb: false"`);
@@ -86,7 +93,7 @@ export function resolveMember(member: MemberFile, site: SiteFile, profile: Layou
     addresses: each(
       (key) =>
         server(key).address ??
-        (bracketed === undefined
+        (bracketed === undefined || relays.includes(key)
           ? undefined
           : `${scheme}:${profile.bracketsAddresses === true && !bracketed.startsWith("[") ? `[${bracketed}]` : bracketed}:${databases[key].raftPort}`),
     ),
@@ -99,6 +106,7 @@ export function resolveMember(member: MemberFile, site: SiteFile, profile: Layou
         (bracketed === undefined ? undefined : `${scheme}:${bracketed}:${databases[key].clientPort}`),
     ),
     serves,
+    ...(relays.length === 0 ? {} : { relays }),
     databases,
     others,
     ...(northd

@@ -86,6 +86,7 @@ const server = z.union([
   z.strictObject({
     remote: remote.optional().describe("where clients reach the server, such as tcp:10.0.0.1:6641"),
     address: raftAddress.optional().describe("the Raft address, such as tcp:10.0.0.1:6643"),
+    relay: z.boolean().optional().describe("true if the server is a relay, which has no database file and no vote"),
     ...layout,
   }),
   z.literal(false).describe("the member does not serve this database"),

@@ -20,6 +20,8 @@ export interface ServerPaths {
 export interface ServerFile extends ServerPaths {
   readonly remote?: string | undefined;
   readonly address?: string | undefined;
+  /** The server is a relay, which has no database file and no vote. */
+  readonly relay?: boolean | undefined;
 }
 
 export interface SshFile {

@@ -66,6 +66,8 @@ export interface SiteMember {
   readonly isPodOnly?: boolean | undefined;
   /** Where it serves these databases. Default: both. */
   readonly serves: readonly DatabaseKey[];
+  /** The databases in `serves` for which its server is a relay, and not a Raft member. */
+  readonly relays?: readonly DatabaseKey[] | undefined;
   readonly databases: Readonly<Record<DatabaseKey, DatabaseLayout>>;
   readonly others: Readonly<Record<string, OtherDatabase>>;
   /** They run on `host`. Undefined if neither the profile nor the site file has commands for its ovn-northd. */

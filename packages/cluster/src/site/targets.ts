@@ -24,6 +24,8 @@ export type DatabaseAccess = {
   readonly socket?: string | undefined;
   /** The Raft address that it should have, such as `tcp:10.0.0.1:6643`. Another one is reported. */
   readonly address?: string | undefined;
+  /** The server is a relay, so it does not count as a member even while it does not answer. */
+  readonly isRelay?: boolean | undefined;
   /** Its control socket, such as `/run/ovn/ovnnb_db.ctl`, where the runner runs. */
   readonly control?: string | undefined;
   /** Its log file, where the runner runs. It is read if `extras` has "log". */
@@ -71,6 +73,7 @@ export type Target = {
   readonly inside?: string | undefined;
   readonly socket?: string | undefined;
   readonly address?: string | undefined;
+  readonly isRelay?: boolean | undefined;
   readonly control: string | undefined;
   readonly logFile: string | undefined;
   readonly file: string | undefined;
@@ -131,7 +134,7 @@ function accessesOf(member: MemberAccess): Map<string, DatabaseAccess> {
 }
 
 function targetOf(member: MemberAccess, database: string, access: DatabaseAccess): Target {
-  const { remote, inside, socket, address, control, logFile, file, toolPrefix } = access;
+  const { remote, inside, socket, address, isRelay, control, logFile, file, toolPrefix } = access;
   const remotes = remote === undefined ? [] : typeof remote === "string" ? [remote] : [...remote];
   if (remotes.length === 0 && control === undefined) {
     throw invalid(
@@ -146,6 +149,7 @@ function targetOf(member: MemberAccess, database: string, access: DatabaseAccess
     inside,
     socket,
     address,
+    isRelay,
     control,
     logFile,
     file,

@@ -95,7 +95,7 @@ function ofSite(site: Site, database: string): Found {
   return {
     cid: site.expected?.clusterIds?.[database],
     // A server that clients can reach needs no detour through ssh or kubectl.
-    accesses: targets.map(({ member, remotes, control, runner, toolPrefix }, index) => ({
+    accesses: targets.map(({ member, remotes, control, runner, toolPrefix, isRelay }, index) => ({
       name: member,
       ...(isDistant[index] === true ? { runner } : {}),
       databases: {
@@ -103,6 +103,7 @@ function ofSite(site: Site, database: string): Found {
           remote: isDistant[index] === true ? remotes : near[index],
           control: runner === undefined ? control : undefined,
           toolPrefix,
+          isRelay,
         },
       },
     })),
@@ -159,7 +160,12 @@ async function answerOf(
       role: roleOf(member),
       processId: member.standalone?.processId,
     };
-  if (member.server?.ok !== true) return { remote, problem: member.server?.error.message ?? "it has no remote" };
+  if (member.server?.ok !== true)
+    return {
+      remote,
+      role: member.asked.isRelay ? "relay" : undefined,
+      problem: member.server?.error.message ?? "it has no remote",
+    };
   // The remotes of the northbound and the southbound database are easily exchanged.
   const others = await otherDatabases(remote, options);
   const instead = others.length === 0 ? "" : `, but ${others.slice(0, 5).join(", ").slice(0, 200)}`;

@@ -163,6 +163,7 @@ export function askedOf(target: Target): MemberObservation["asked"] {
     ...(target.remotes.length === 0 ? {} : { remote: target.remotes.join(",") }),
     ...present("control", target.control),
     ...present("address", target.address),
+    ...present("isRelay", target.isRelay),
   };
 }
 

@@ -28,9 +28,10 @@ export function accessesOf(site: Site): MemberAccess[] {
     const host = placeOf(member, "host");
     const isOwnFile = (path = ""): boolean =>
       host.kind === "local" ? files.indexOf(path) === files.lastIndexOf(path) : host.kind !== "none";
-    const reach = ({ remote, address, file, ...rest }: DatabaseAccess): DatabaseAccess => ({
+    const reach = ({ remote, address, isRelay, file, ...rest }: DatabaseAccess): DatabaseAccess => ({
       remote,
       ...(address === undefined ? {} : { address }),
+      ...(isRelay === true ? { isRelay } : {}),
       ...(isUnreachable(rest.control) ? {} : rest),
       ...(isOwnFile(file) ? { file } : {}),
     });
@@ -73,6 +74,7 @@ function accessOf(site: Site, member: SiteMember, key: DatabaseKey): DatabaseAcc
   return {
     ...(tools.kind === "pod" ? waysToPod : waysToHost)(site, member, key),
     address: addresses[key],
+    isRelay: member.relays?.includes(key),
     control: controlSocket,
     logFile,
     file,

@@ -291,12 +291,28 @@ async function askServer(
   return {
     own,
     members: [...new Set([...(own === undefined ? [] : [own]), ...members])],
-    ...(answer.type === "unknown-command" ? { isClustered: false, source: await sourceOf(control, database) } : {}),
+    ...(answer.type === "unknown-command"
+      ? {
+          isClustered: false,
+          isRelay: await isRelay(place, remotes, key, database),
+          source: await sourceOf(control, database),
+        }
+      : {}),
     client: await clientPort(place, remotes, key, database),
     paths: isNamed ? await pathsAt(place, path, remotes) : {},
   };
 }
 
+/** Only the `_Server` database tells a relay from a standalone server. */
+async function isRelay(place: Place, remotes: readonly string[], key: DatabaseKey, database: string): Promise<boolean> {
+  const socket = remotes.find((remote) => remote.startsWith("punix:"))?.slice(1);
+  if (socket === undefined) return false;
+  const select = { op: "select", table: "Database", where: [["name", "==", database]], columns: ["model"] };
+  const options = { timeoutMs: 5_000, toolPrefix: place.profile.databases[key].toolPrefix, signal: place.signal };
+  return RELAY.safeParse(await queryThere(place.runner, socket, ["_Server", select], options).catch(() => [])).success;
+}
+
+const RELAY = z.tuple([z.object({ rows: z.tuple([z.object({ model: z.literal("relay") })]) })]);
 const CONNECTIONS = z.tuple([z.object({ rows: z.array(z.looseObject({ target: z.string() })) })]);
 
 /** Where the server listens for clients: on its command line, or in the rows that `db:` remotes refer to. */
