@@ -11,6 +11,7 @@ import { type PlanContext, placed, type Target, unlocked } from "./context.ts";
 import { startStep, stopStep } from "./servers.ts";
 import { isInPod, podActions } from "./pods.ts";
 import { isLeaving, type Listed, type Server } from "../survey/server.ts";
+import { newFileAddress } from "../survey/protocol.ts";
 import type { Renewal, Decision } from "./decision.ts";
 
 /** How long several rounds of an election may take, in ms. A server connects again after at most 8 s. */
@@ -171,7 +172,7 @@ export function renewSteps(
       database: key,
       member: name,
       to: from,
-      address: server.movedTo ?? server.address ?? "",
+      address: newFileAddress(server, key),
       // A voter at a new address is asked at both: it may have been renewed by now.
       remotes: others(decision).flatMap(({ address, movedTo }) => [address ?? [], movedTo ?? []].flat()),
       cid: decision.clusterId ?? "",

@@ -61,6 +61,8 @@ export interface MemberDatabaseFacts {
   readonly schemaVersion: string | undefined;
   /** Of the Open vSwitch that is installed there, such as `3.5.0`. Undefined if the host does not show it. */
   readonly ovsVersion?: string | undefined;
+  /** Where the running server gets its certificates. Read only if the site has an `ssl:` Raft address. */
+  readonly certificates?: "files" | "database" | "none" | undefined;
 }
 
 export type MemberFacts =
@@ -131,6 +133,14 @@ export interface RowReference {
   readonly isSetAside?: boolean | undefined;
 }
 
+/** A server of the site that is a relay. */
+export interface FoundRelay {
+  readonly member: string;
+  readonly key: DatabaseKey;
+  /** It does not answer and the site file does not mark it, but it cannot be a Raft member. */
+  readonly isInferred: boolean;
+}
+
 export interface RestoreFacts {
   /** 8 random hexadecimal digits; part of the names of all folders that the restore makes. */
   readonly id: string;
@@ -149,6 +159,8 @@ export interface RestoreFacts {
   readonly clusterIds?: Readonly<Record<string, string | undefined>> | undefined;
   /** Of a restore: the ids of other clusters on the members that a recovery would give up without a flag. */
   readonly accidental?: readonly string[] | undefined;
+  /** Of a restore: the relays, which the plan leaves alone. Default: those that the site file marks. */
+  readonly relays?: readonly FoundRelay[] | undefined;
   /** What the members remember of earlier plans, the newest first. */
   readonly records?: readonly PlanRecord[] | undefined;
   /** By member. Empty if ovn-northd does not run on the members. */

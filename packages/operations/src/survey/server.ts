@@ -126,8 +126,10 @@ export function newestFirst({ log: a }: Server, { log: b }: Server): number {
   return (a.term === undefined || b.term === undefined ? 0 : b.term - a.term) || b.index - a.index;
 }
 
+/** Returns whether two Raft addresses have the same host and port. `tcp:` and `ssl:` cannot be two servers on one port. */
 export function isSameAddress(a: string | undefined, b: string | undefined): boolean {
-  return a !== undefined && b !== undefined && (a === b || comparable(a) === comparable(b));
+  const endpoint = (address: string): string => comparable(address).replace(/^ssl:/, "tcp:");
+  return a !== undefined && b !== undefined && (a === b || endpoint(a) === endpoint(b));
 }
 
 export function sharesAddress(some: readonly string[], others: readonly string[]): boolean {

@@ -5,7 +5,6 @@ import {
   majorityOf,
   type Observation,
   type Site,
-  type SiteMember,
   viewDatabase,
   type Voter,
 } from "@ovnha/cluster/core";
@@ -13,6 +12,8 @@ import { expectedBy, expectedTimerMs, judge, type Judged } from "./conditions.ts
 import { memberOf } from "../plan/site.ts";
 import { Lineage } from "./lineage.ts";
 import { type Identity, identify } from "./own-cluster.ts";
+import { listedByAuthority, withProtocolInUse } from "./protocol.ts";
+import { findRelays, markRelays } from "./relays.ts";
 import {
   isListedAs,
   isSameAddress,
@@ -46,8 +47,9 @@ export interface Situation extends Identity {
 export function situationsOf(site: Site, observation: Observation, evidence: Evidence): Situation[] {
   const accepted = [...(evidence.accepted ?? []), ...acceptedClusters(observation)];
   const options = expectedBy(site, { ...evidence, accepted });
-  const north = situationOf(site, observation, "nb", options, false);
-  const south = situationOf(site, observation, "sb", options, north !== undefined && north.accidental.length > 0);
+  const marked = markRelays(observation, findRelays(site, observation, evidence));
+  const north = situationOf(site, marked, "nb", options, false);
+  const south = situationOf(site, marked, "sb", options, north !== undefined && north.accidental.length > 0);
   return [north, south].filter((situation) => situation !== undefined);
 }
 
@@ -68,8 +70,8 @@ function situationOf(
     const member = memberOf(site, view.member);
     return member === undefined ? [] : [serverOf(member, key, view, hosts)];
   });
-  const inUse = asWritten.flatMap((server) => server.listed);
-  const found = asWritten.map(({ member, view }) => serverOf(withSchemeOf(inUse, member, key), key, view, hosts));
+  const inUse = listedByAuthority(asWritten);
+  const found = asWritten.map(({ member, view }) => serverOf(withProtocolInUse(inUse, member, key), key, view, hosts));
   const siteRecord = siteRecordOf(seen);
   const lineage = new Lineage(hosts?.records, key, past?.ancestors === undefined ? siteRecord : past);
   const nowMs = observation.endedMs;
@@ -96,18 +98,6 @@ function situationOf(
     .flatMap(({ view, file }) => view.status?.electionTimer?.ms ?? file?.electionTimerMs ?? []);
   const servers = withOwnAddresses(found, key);
   return { ...identity, key, database, options, judged, servers, lineage, siteRecord, leader, listed, timerMs };
-}
-
-/** `tls` in a site file makes the Raft addresses `ssl:` too, but some sites have TLS only for clients. The servers know. */
-export function withSchemeOf(
-  listed: readonly Pick<Listed, "address">[],
-  member: SiteMember,
-  key: DatabaseKey,
-): SiteMember {
-  const schemes = listed.map(({ address }) => address.split(":", 1)[0]);
-  const written = member.addresses[key];
-  if (!written?.startsWith("ssl:") || schemes.length === 0 || schemes.some((scheme) => scheme !== "tcp")) return member;
-  return { ...member, addresses: { ...member.addresses, [key]: written.replace("ssl:", "tcp:") } };
 }
 
 /** A copy of another member's file says nothing about the address of this one. */

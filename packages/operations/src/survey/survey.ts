@@ -63,7 +63,9 @@ export type HandMadeFile = { readonly database: DatabaseKey; readonly path: stri
 /** What is known beside the observation. Any part can be missing; the decision is then more careful. */
 export type Evidence = JudgeOptions &
   Pick<Survey, "rows" | "clusters" | "backups" | "handMade" | "setAside" | "unread" | "accepted"> & {
-    readonly hosts?: Pick<RestoreFacts, "members" | "records"> | undefined;
+    readonly hosts?: (Pick<RestoreFacts, "members" | "records"> & Partial<Pick<RestoreFacts, "sources">>) | undefined;
+    /** Members that are meant to join, and so are never taken for stopped relays. */
+    readonly joining?: readonly string[] | undefined;
     /** Members, or Raft addresses, whose servers cannot be reached and of which the operator knows that they stay stopped. */
     readonly stopped?: readonly string[] | undefined;
     /** Losses that the operator accepts: `SECOND_CLUSTER`, `NEWER_FILE`. */

@@ -3,6 +3,7 @@ import { DATABASE_KEYS, DATABASE_NAMES, type Site } from "@ovnha/cluster/core";
 import type { Plan } from "../../plan/plan.ts";
 import { type RehearsePlanOptions, rehearsePlan } from "../../rehearse/edge/rehearse-plan.ts";
 import { hostFacts } from "../../survey/facts.ts";
+import { findRelays, markRelays } from "../../survey/relays.ts";
 import type { Survey } from "../../survey/survey.ts";
 
 /**
@@ -12,7 +13,7 @@ import type { Survey } from "../../survey/survey.ts";
 export function rehearseInSurvey<P extends Plan>(
   plan: P,
   site: Site,
-  { observation, history, rows, hosts }: Survey,
+  { observation, history, rows, hosts, backups }: Survey,
   options: RehearsePlanOptions = {},
 ): Promise<P> {
   const expected = { ...site.expected, clusterIds: { ...site.expected?.clusterIds, ...plan.clusterIds } };
@@ -21,5 +22,8 @@ export function rehearseInSurvey<P extends Plan>(
     hosts.members.map(({ name }) => name).filter((name) => hostFacts(hosts, name, key)?.lock === "free"),
   ]);
   const known = { history, rows, northd: hosts.northd, unlocked: Object.fromEntries(unlocked) };
-  return rehearsePlan(plan, { ...site, expected }, observation, { ...options, ...known });
+  const actions = plan.steps.flatMap((step) => step.do);
+  const joining = actions.flatMap((action) => (action.kind === "join-cluster" ? [action.member] : []));
+  const relays = findRelays(site, observation, { history, hosts, backups, joining });
+  return rehearsePlan(plan, { ...site, expected }, markRelays(observation, relays), { ...options, ...known });
 }

@@ -84,7 +84,9 @@ export function stateOf({ ageMs, claim }: Copy, isDead: boolean): ClaimState | u
 }
 
 /** Returns the folders of a member that get a claim: those of all its databases, whichever the operation is about. */
-export function claimFolders({ profile }: Site, { serves, databases, others }: SiteMember): string[] {
+export function claimFolders({ profile }: Site, member: SiteMember): string[] {
+  const { databases, others, relays = [] } = member;
+  const serves = member.serves.filter((key) => !relays.includes(key));
   // Another site file may list only the database that this one leaves out. Its folder is known if the layout is unchanged.
   const isUsual = serves.length > 0 && serves.every((key) => databases[key].file === profile.databases[key].file);
   const files = (isUsual ? DATABASE_KEYS : serves).map((key) => databases[key].file);

@@ -7,6 +7,7 @@ import { ClusterError, majorityOf, type Site } from "@ovnha/cluster/core";
 import { z } from "zod";
 import { placesOf } from "../../survey/edge/places.ts";
 import { claimFolders } from "../../execute/lock/claim.ts";
+import { quorumMembers } from "../../survey/relays.ts";
 import { parseListed } from "../../survey/small-files.ts";
 import { ownName } from "../../plan/places.ts";
 import { COMMAND_MS, removals } from "../../execute/lock/edge/folder.ts";
@@ -23,7 +24,7 @@ const schema = z.object({ key: z.string(), outcome: z.enum(["begun", "done", "fa
 async function onMembers(site: Site, operationsAt: (folder: string) => FileOperation[]): Promise<string[][]> {
   const { host } = placesOf(site, undefined, undefined);
   const results = await Promise.allSettled(
-    site.members.flatMap((member) =>
+    quorumMembers(site).flatMap((member) =>
       claimFolders(site, member)
         .slice(0, 1)
         .map((folder) => host(member.name).files(folder, operationsAt(folder), LIMITS)),
@@ -44,7 +45,7 @@ export async function readLedger(site: Site): Promise<{ readonly entries: Entry[
     // One member with a wrong clock must not make an entry expire.
     entries.set(id, { ...(isNews ? { id, key, outcome } : known), ageMs: Math.min(ageMs, known?.ageMs ?? ageMs) });
   }
-  return { entries: [...entries.values()], isWhole: answers.length >= majorityOf(site.members.length) };
+  return { entries: [...entries.values()], isWhole: answers.length >= majorityOf(quorumMembers(site).length) };
 }
 
 /** Stores an entry, and removes those of `known` that no longer count. @throws ClusterError if no majority stores it. */
@@ -55,7 +56,7 @@ export async function writeLedger(site: Site, entry: Omit<Entry, "ageMs">, known
     ["claim", `${folder}/${ownName(site, PREFIX)}${id}`, JSON.stringify({ key, outcome }), "sync"],
     ...old.flatMap((other) => removals(folder, PREFIX + other.id)),
   ]);
-  if (answers.filter(([answer]) => answer === "done").length < majorityOf(site.members.length))
+  if (answers.filter(([answer]) => answer === "done").length < majorityOf(quorumMembers(site).length))
     throw new ClusterError(
       "UNREACHABLE",
       `too few members can store ${PREFIX}${id} beside their databases; check their disks`,

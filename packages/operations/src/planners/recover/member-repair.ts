@@ -149,5 +149,11 @@ function renewWithoutData(situation: Situation, server: Server, problem: string)
     return { server, kind: "renew", problem };
   const hint = strangers.length === 0 ? "" : `; the cluster lists ${[...new Set(strangers)].join(", ")}`;
   const detail = `${problem}, and the site file does not have a Raft address of this cluster for it`;
-  return ask(server, problem, "ADDRESS", `give its address in the site file${hint}`, detail);
+  return ask(
+    server,
+    problem,
+    "ADDRESS",
+    `give its address in the site file, or mark it with "relay: true" if it is a relay${hint}`,
+    detail,
+  );
 }

@@ -8,6 +8,7 @@ import type { Decision } from "../../steps/decision.ts";
 import { standaloneFile } from "../../steps/new-files.ts";
 import { proofSteps } from "../../steps/proof.ts";
 import type { Evidence, Survey } from "../../survey/survey.ts";
+import { findRelays, markRelays, relayWarnings, withoutRelays } from "../../survey/relays.ts";
 import { newerPortsLoss, type StageOptions, stageBlockers, UNTRANSLATED_PORTS } from "../northbound-first.ts";
 import { CASES } from "./cases.ts";
 import { decide } from "./decide.ts";
@@ -50,6 +51,13 @@ export function outlineRecovery(site: Site, observation: Observation, options: E
  * restore a backup, or bring ovn-northd back. What only a person can decide is left alone and listed in `questions`.
  */
 export function planRecovery(site: Site, facts: RecoveryFacts, options: RecoveryOptions = {}): RecoveryPlan {
+  const relays = findRelays(site, facts.observation, { ...facts, ...options });
+  const { site: voting, hosts } = withoutRelays(site, facts.hosts, relays);
+  const plan = planForMembers(voting, { ...facts, hosts, observation: markRelays(facts.observation, relays) }, options);
+  return { ...plan, warnings: [...plan.warnings, ...relayWarnings(relays)] };
+}
+
+function planForMembers(site: Site, facts: RecoveryFacts, options: RecoveryOptions): RecoveryPlan {
   const { observation, hosts } = facts;
   const only = hosts.databases.length === 0 ? undefined : hosts.databases;
   const decisions = decide(site, observation, { ...facts, ...options }, only);

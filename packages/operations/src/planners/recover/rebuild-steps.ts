@@ -7,6 +7,7 @@ import { electionMs, stillDispensable } from "../../steps/members.ts";
 import { newClusterSteps } from "../../steps/new-cluster.ts";
 import type { RestoreFacts, SourceFacts } from "../../survey/facts.ts";
 import { keepAwaySteps } from "./pods.ts";
+import { newFileAddress } from "../../survey/protocol.ts";
 
 export type Rebuilt = Decision & { readonly rebuild: Rebuild };
 
@@ -49,7 +50,7 @@ function siteOf(site: Site, decisions: readonly Rebuilt[]): Site {
     const own = decisions.flatMap(({ key, rebuild }) =>
       rebuild.members
         .filter(({ name }) => name === member.name)
-        .map(({ address = "", movedTo }) => [key, movedTo ?? address] as const),
+        .map((server) => [key, newFileAddress(server, key)] as const),
     );
     return own.length === 0 ? [] : [{ ...member, serves: own.map(([key]) => key), addresses: Object.fromEntries(own) }];
   });

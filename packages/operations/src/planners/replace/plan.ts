@@ -1,14 +1,17 @@
 /** The cluster has its quorum, and one member gets new files and joins it: again, or for the first time. */
 import { whyNoCluster } from "../../survey/unclustered.ts";
-import { DATABASE_NAMES, type Observation, type Site, layoutOf } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, type Observation, type Site, type SiteMember, layoutOf } from "@ovnha/cluster/core";
 import { PlanError } from "../../plan/error.ts";
 import { PLAN_VERSION, type PlannedMember, type RestorePlan } from "../../plan/plan.ts";
 import { isInDatabasePod, noFilesRemedy } from "../../plan/site.ts";
+import type { Decision } from "../../steps/decision.ts";
 import { diskNeeds } from "../../steps/disk-needs.ts";
 import { proofSteps } from "../../steps/proof.ts";
 import { backupStep, preflightStep, togetherStep } from "../../steps/servers.ts";
 import { hadFiles, type RestoreFacts, stoppedWith } from "../../survey/facts.ts";
-import { situationsOf } from "../../survey/situation.ts";
+import { newFileAddress } from "../../survey/protocol.ts";
+import { findRelays, markRelays, withoutRelays } from "../../survey/relays.ts";
+import { type Situation, situationsOf } from "../../survey/situation.ts";
 import { Findings, judgeMembers, refusalOfPlatform } from "../findings.ts";
 import { NO_NORTHD_NEEDS } from "../recover/northd.ts";
 import { pictureOf } from "../recover/picture.ts";
@@ -28,6 +31,19 @@ export function planReplace(
   facts: RestoreFacts,
   name: string,
   options: ReplaceOptions = {},
+): RestorePlan {
+  const evidence = { ...options.survey, hosts: facts, joining: [name] };
+  const relays = findRelays(site, observation, evidence).filter(({ member }) => member !== name);
+  const { site: voting, hosts } = withoutRelays(site, facts, relays);
+  return planForMember(voting, markRelays(observation, relays), hosts, name, options);
+}
+
+function planForMember(
+  site: Site,
+  observation: Observation,
+  facts: RestoreFacts,
+  name: string,
+  options: ReplaceOptions,
 ): RestorePlan {
   const target = site.members.find((member) => member.name === name);
   if (target === undefined)
@@ -54,6 +70,7 @@ export function planReplace(
   const situations = situationsOf(site, observation, {
     hosts: facts,
     rows: survey?.rows,
+    joining: [name],
     expected: { ...site.expected, clusterIds: Object.fromEntries(joined) },
   });
   for (const whole of situationsOf(site, observation, { ...survey, hosts: facts }))
@@ -89,7 +106,7 @@ export function planReplace(
     const situation = situations.find((one) => one.key === key);
     if (situation === undefined)
       findings.refuse("NOT_FOUND", `${DATABASE_NAMES[key]} was not observed`, "observe it too");
-    return (situation && decideRenewal(situation, name, options.isNew === true, findings)) ?? [];
+    return (situation && decideRenewal(situation, target, options.isNew === true, findings)) ?? [];
   });
   const beside = stoppedWith([target], databases);
   for (const situation of situations) if (beside.includes(situation.key)) checkNeighbour(situation, name, findings);
@@ -141,7 +158,7 @@ export function planReplace(
       (member): PlannedMember => ({
         name: member.name,
         where: facts.members.find((found) => found.name === member.name)?.where ?? "",
-        addresses: member.addresses,
+        addresses: addressesAfter(member, situations, decisions),
         bootstraps: false,
         hadFiles: member.name === name && hadFiles(facts, name, databases),
       }),
@@ -150,4 +167,19 @@ export function planReplace(
     clients: [],
     ...refusalOfPlatform(site),
   };
+}
+
+/** Returns the Raft addresses that a member has when the plan is done, which may differ from those in the site file. */
+function addressesAfter(
+  member: SiteMember,
+  situations: readonly Situation[],
+  decisions: readonly Decision[],
+): SiteMember["addresses"] {
+  const addresses = { ...member.addresses };
+  for (const { key, servers } of situations) {
+    const { renewals = [] } = decisions.find((decision) => decision.key === key)?.repair ?? {};
+    const server = [...renewals.map((renewal) => renewal.server), ...servers].find(({ name }) => name === member.name);
+    if (server?.address !== undefined) addresses[key] = newFileAddress(server, key);
+  }
+  return addresses;
 }

@@ -1,5 +1,5 @@
 /** Whether one member may get a new file, by the rules of a recovery, and what the others must do for that. */
-import { majorityOf } from "@ovnha/cluster/core";
+import { majorityOf, type SiteMember } from "@ovnha/cluster/core";
 import { commandText } from "../../plan/text.ts";
 import type { Decision } from "../../steps/decision.ts";
 import { judgeOther } from "../../survey/clusters.ts";
@@ -18,6 +18,7 @@ import { findContradiction } from "../recover/contradictions.ts";
 import { isRiskyToGrow, releaseConflict } from "../recover/new-voter.ts";
 import { guardNewerFile } from "../recover/newer-file.ts";
 import { isCarriedOver } from "../recover/other-clusters.ts";
+import { joinAddress } from "./protocol.ts";
 
 /** The members that are connected to the site's own cluster. */
 export function connectedIn(situation: Situation): Server[] {
@@ -30,19 +31,21 @@ export function connectedIn(situation: Situation): Server[] {
 /** Returns the decision to renew the member. Undefined if there is no cluster that it could join. */
 export function decideRenewal(
   situation: Situation,
-  name: string,
+  written: SiteMember,
   isNew: boolean,
   findings: Findings,
 ): Decision | undefined {
   const { key, database, servers, leader, listed, clusterId, timerMs, options } = situation;
+  const { name } = written;
   const found = servers.find((other) => other.name === name);
   if (leader === undefined || found === undefined) {
     findings.refuse("NO_QUORUM", `${database} has no leader with a quorum`, "bring it back first: ovnha recover");
     return undefined;
   }
-  const address = found.member.addresses[key];
-  const server: Server = { ...found, movedTo: isSameAddress(found.address, address) ? undefined : address };
   const voters = connectedIn(situation);
+  const address = joinAddress(situation, found, written, voters, findings);
+  const member = { ...written, addresses: { ...written.addresses, [key]: address } };
+  const server: Server = { ...found, member, movedTo: isSameAddress(found.address, address) ? undefined : address };
   const ids = listed.filter(
     (line) => isSameAddress(line.address, address) || (isListed(situation, found) && isListedAs(found, line)),
   );

@@ -1,9 +1,10 @@
 /** Judges whether the cluster may be restored now. */
-import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, type DatabaseKey, type Site } from "@ovnha/cluster/core";
 import { hasQuorum, isWorking, type ServerFacts, serverRef } from "../../plan/server.ts";
 import { isInDatabasePod, noFilesRemedy } from "../../plan/site.ts";
 import type { Check } from "../../plan/step.ts";
 import { hostFacts, type RestoreFacts } from "../../survey/facts.ts";
+import { namesOf } from "../../survey/server.ts";
 import type { Findings } from "../findings.ts";
 import { type PlanContext, serving } from "../../steps/context.ts";
 
@@ -52,7 +53,21 @@ export function judgeCluster(
           profile.pods?.statefulSets === undefined ? "add stop and start to the site file" : noFilesRemedy(profile),
         );
     }
-  for (const key of [...restored, ...cleared]) judgeLayout(facts, findings, key);
+  for (const key of [...restored, ...cleared]) {
+    judgeLayout(facts, findings, key);
+    checkCertificates(context.site, facts, findings, key);
+  }
+}
+
+/** This is only a warning, because the restore starts the servers again, and their start options may have changed since. */
+function checkCertificates({ members }: Site, facts: RestoreFacts, findings: Findings, key: DatabaseKey): void {
+  const lacking = members.filter(({ name }) => hostFacts(facts, name, key)?.certificates === "none");
+  if (lacking.length === 0 || !members.some(({ addresses }) => addresses[key]?.startsWith("ssl:"))) return;
+  findings.warn(
+    "ADDRESS",
+    `the restored ${DATABASE_NAMES[key]} uses ssl: for Raft, but the servers on ${namesOf(lacking)} are running without certificates`,
+    "make sure that their start options name the certificates, or the new cluster cannot elect a leader",
+  );
 }
 
 /** A restore makes a cluster of all members. Servers that run in another way would not start as its members. */
@@ -64,7 +79,7 @@ function judgeLayout(facts: RestoreFacts, findings: Findings, key: DatabaseKey):
     findings.refuse(
       "NOT_CLUSTERED",
       `${named("relay")}: a relay has no file of ${DATABASE_NAMES[key]}`,
-      "restore with a site file that has only the members, and restart the relays afterwards",
+      'list the Raft members in the site file, and mark each relay with "relay: true"',
     );
   if (named("standalone") !== "" && named("clustered") === "")
     findings.refuse(

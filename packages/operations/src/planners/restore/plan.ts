@@ -13,7 +13,8 @@ import { backupStep, clientsStep, togetherStep } from "../../steps/servers.ts";
 import { expectedTimerMs } from "../../survey/conditions.ts";
 import { hadFiles, hostFacts, type RestoreFacts, type SourceFacts } from "../../survey/facts.ts";
 import { Lineage } from "../../survey/lineage.ts";
-import { withSchemeOf } from "../../survey/situation.ts";
+import { withProtocolInUse } from "../../survey/protocol.ts";
+import { relayWarnings, withoutRelays } from "../../survey/relays.ts";
 import { Findings, judgeMembers, judgeSources, judgeVersions, refusalOfPlatform } from "../findings.ts";
 import {
   AWAITED,
@@ -38,8 +39,9 @@ const DAY_MS = 24 * 3_600_000;
  * Plans the restore of a cluster that is lost, or that goes back to a backup. A pure function of the site and the survey.
  * A plan with blockers is complete and can be printed, but not executed.
  */
-export function planRestore(written: Site, surveyed: RestoreFacts, options: RestoreOptions = {}): RestorePlan {
-  const given = withSchemesInUse(written, surveyed);
+export function planRestore(written: Site, hosts: RestoreFacts, options: RestoreOptions = {}): RestorePlan {
+  const { site: voting, hosts: surveyed } = withoutRelays(written, hosts);
+  const given = withSchemesInUse(voting, surveyed);
   const facts = { ...surveyed, sources: surveyed.sources.filter(({ database }) => isInStage(database, options)) };
   const isFirstStage = options.northboundFirst === true;
   const { id, atMs, workFolder } = facts;
@@ -124,7 +126,7 @@ export function planRestore(written: Site, surveyed: RestoreFacts, options: Rest
     ...(finished.length === 0 ? {} : { supersedes: finished.map(({ plan }) => plan) }),
     isDone: false,
     blockers: findings.blockers,
-    warnings: findings.warnings,
+    warnings: [...findings.warnings, ...relayWarnings(hosts.relays)],
     steps: isFirstStage ? firstStage(steps) : steps,
     witnesses: [],
     profile: site.profile.name,
@@ -149,7 +151,7 @@ export function planRestore(written: Site, surveyed: RestoreFacts, options: Rest
   };
 }
 
-/** A Raft address that the site file spells out stays, because a restore is also the way to move a cluster to TLS. */
+/** A Raft address that the site file spells out stays, because a restore is also a way to move a cluster to TLS. */
 function withSchemesInUse(site: Site, facts: RestoreFacts): Site {
   const listed = (key: DatabaseKey): readonly { readonly address: string }[] => {
     const live = facts.members.flatMap(({ name }) => hostFacts(facts, name, key)?.configured ?? []);
@@ -158,7 +160,7 @@ function withSchemesInUse(site: Site, facts: RestoreFacts): Site {
   };
   const members = site.members.map((member) =>
     member.isSslAssumed === true
-      ? member.serves.reduce((own, key) => withSchemeOf(listed(key), own, key), member)
+      ? member.serves.reduce((own, key) => withProtocolInUse(listed(key), own, key), member)
       : member,
   );
   return { ...site, members };

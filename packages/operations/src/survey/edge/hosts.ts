@@ -28,6 +28,7 @@ import {
 import { asideFolder } from "../../plan/places.ts";
 import { mergeRecords, type PlanRecord } from "../../plan/record.ts";
 import { type FolderReport, MACHINE_SCRIPT, parseMachine } from "../machine.ts";
+import { readCertificates } from "./certificates.ts";
 import { readNorthd } from "./northd.ts";
 import { recordsIn } from "./records.ts";
 import { rowReferences } from "./rows.ts";
@@ -173,13 +174,15 @@ async function askDatabase(
   const ref = serverRef(member, key);
   const host = places.host(member.name);
   const tools = places.tools(member.name);
-  const [file, folderFound, server, installed, tool] = await Promise.all([
+  const usesTls = places.site.members.some(({ addresses }) => addresses[key]?.startsWith("ssl:"));
+  const [file, folderFound, server, installed, tool, certificates] = await Promise.all([
     host.find(layout.file),
     host.find(folder),
     hostsOnly ? undefined : attempt<ServerFacts | undefined>(() => askServer(tools, ref, places.tls), undefined),
     attempt(() => schemaVersion(host, layout.schema), undefined),
     // ovsdb-server itself is not on the PATH of every user.
     attempt(() => host.run([...layout.toolPrefix, "ovsdb-tool", "--version"]), undefined),
+    usesTls && !hostsOnly ? attempt(() => readCertificates(tools, layout), undefined) : undefined,
   ]);
   const isFolder = folderFound?.isFolder === true;
   const configured =
@@ -197,6 +200,7 @@ async function askDatabase(
     disk: isFolder ? `${host.runner.name} ${folderFound.device}` : undefined,
     server,
     configured,
+    certificates,
     schemaVersion: installed,
     ovsVersion: /\d+\.\d+\.\d+/.exec(tool?.stdout ?? "")?.[0],
   };

@@ -13,6 +13,7 @@ import {
 } from "@ovnha/cluster/core";
 import { mergeRecords, type PlanRecord } from "../../plan/record.ts";
 import { serverRef } from "../../plan/server.ts";
+import { findRelays } from "../relays.ts";
 import { clustersOf } from "../clusters.ts";
 import type { RestoreFacts } from "../facts.ts";
 import { withoutOutdatedClusters } from "../restore-identity.ts";
@@ -121,7 +122,8 @@ function withRestoreFacts(site: Site, survey: Survey): Survey {
     ),
   );
   const references = [...(hosts.references ?? []), ...aside];
-  return { ...survey, hosts: { ...hosts, references, clusterIds, accidental } };
+  const relays = findRelays(site, survey.observation, survey);
+  return { ...survey, hosts: { ...hosts, relays, references, clusterIds, accidental } };
 }
 
 /** The last backup may predate a rebuild whose record was wiped. The planner sees only the records, so it gets that backup's cluster. */

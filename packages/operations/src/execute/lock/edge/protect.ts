@@ -13,6 +13,7 @@ import { countMembers, listFolders, type ListOptions } from "./folder.ts";
 import { acquireOperationLock, type OperationLock } from "./lock.ts";
 import { whoAmI } from "./token.ts";
 import { failuresOf, rivalsIn } from "./under-way.ts";
+import { quorumMembers } from "../../../survey/relays.ts";
 
 const SEE = "make sure that no other operation is under way";
 /** How long a rescue waits for a server that may be frozen, in ms. */
@@ -39,7 +40,7 @@ export interface Protection extends AsyncDisposable {
 /** Takes the operation lock. @throws ClusterError `LOCKED`, `UNREACHABLE`, `INVALID_CONFIG` */
 export async function protect(site: Site, purpose: Omit<Claim, "by">, options: ProtectOptions): Promise<Protection> {
   const { runners, isRescue, voters, onNote } = options;
-  const size = Math.max(0, ...Object.values(voters)) || site.members.length;
+  const size = Math.max(0, ...Object.values(voters)) || quorumMembers(site).length;
   const majority = majorityOf(size);
   const folders = await listFolders(site, options);
   const isAdvisory = countMembers(folders.filter(({ hasRunner }) => hasRunner)) < majority;
@@ -72,9 +73,9 @@ export async function protect(site: Site, purpose: Omit<Claim, "by">, options: P
 }
 
 async function advisoryLock(site: Site, { isRescue, voters }: ProtectOptions): Promise<OperationLock | undefined> {
-  const remotes = site.members.flatMap(({ serves, remotes: { nb }, tools }) => {
+  const remotes = site.members.flatMap(({ serves, relays, remotes: { nb }, tools }) => {
     const isElsewhere = nb?.startsWith("unix:") === true && (tools.kind === "ssh" || tools.kind === "pod");
-    return nb === undefined || !serves.includes("nb") || isElsewhere ? [] : [nb];
+    return nb === undefined || !serves.includes("nb") || relays?.includes("nb") || isElsewhere ? [] : [nb];
   });
   const common = { remotes: { [DATABASE_NAMES.nb]: remotes }, tls: tlsOf(site) };
   if (remotes.length > 0)

@@ -1,0 +1,73 @@
+import { parseSite, type Site } from "@ovnha/cluster";
+import type { MemberObservation } from "@ovnha/cluster/core";
+import { expect, test } from "vitest";
+import { planRecovery, planReplace, planRestore } from "../../src/index.ts";
+import { decide } from "../../src/planners/recover/decide.ts";
+import { findRelays, quorumMembers } from "../../src/survey/relays.ts";
+import type { Survey } from "../../src/survey/survey.ts";
+import { addressOf, SB } from "../rehearse/states.ts";
+import { site, spares, surveyOf } from "./surveys.ts";
+
+/** Adds a Southbound server whose host cannot be reached. */
+function withEntry(entry: object, survey: Survey): [Site, Survey] {
+  const { members } = parseSite(JSON.stringify({ members: [{ name: "r1", ssh: "r1", nb: false, ...entry }] }), "site");
+  const silent = { ok: false, error: { code: "TIMEOUT", message: "no answer" } };
+  const asked = { address: members[0]?.addresses.sb, isRelay: members[0]?.relays?.includes("sb") };
+  const seen = { member: "r1", asked, server: silent, status: silent } as unknown as MemberObservation;
+  const { observation, hosts } = survey;
+  const databases = observation.databases.map((one) =>
+    one.database === SB ? { ...one, members: [...one.members, seen] } : one,
+  );
+  const host = { name: "r1", where: "r1", reachable: false, reason: "no answer" } as const;
+  return [
+    { ...site, members: [...site.members, ...members] },
+    { observation: { ...observation, databases }, hosts: { ...hosts, members: [...hosts.members, host] } },
+  ];
+}
+
+const twoWiped = surveyOf((state) => state.with("wiped", 2, 3));
+const RELAYS = [
+  ["a marked relay", { address: "10.0.0.9", sb: { relay: true } }],
+  ["an entry without a Raft address", { sb: "tcp:10.0.0.9:6642" }],
+  ["an entry without Northbound", { address: "10.0.0.9" }],
+] as const;
+
+test.each(RELAYS)("%s changes no rebuild, and counts for no majority", (_, entry) => {
+  const [withRelay, survey] = withEntry(entry, twoWiped);
+  const { steps } = planRecovery(site, twoWiped);
+  expect(planRecovery(withRelay, survey)).toMatchObject({ steps, blockers: [], questions: [] });
+  expect(decide(withRelay, survey.observation, survey).map(({ servers }) => servers.length)).toEqual([3, 3]);
+  expect(quorumMembers(withRelay)).toEqual(site.members);
+});
+
+test.each(RELAYS)("%s changes no restore of three wiped members", (_, entry) => {
+  const lost = surveyOf((state) => state.with("wiped", 1, 2, 3), { hosts: { sources: spares({}) } });
+  const [withRelay, survey] = withEntry(entry, lost);
+  const relays = findRelays(withRelay, survey.observation, survey);
+  const { steps, blockers } = planRestore(site, lost.hosts);
+  expect(planRestore(withRelay, { ...survey.hosts, relays })).toMatchObject({ steps, blockers });
+});
+
+test.each(RELAYS)("%s changes no replacement", (_, entry) => {
+  const oneWiped = surveyOf((state) => state.with("wiped", 3));
+  const [withRelay, { observation, hosts }] = withEntry(entry, oneWiped);
+  const { steps, blockers } = planReplace(site, oneWiped.observation, oneWiped.hosts, "m3");
+  expect(planReplace(withRelay, observation, hosts, "m3")).toMatchObject({ steps, blockers });
+});
+
+test("an entry that may be a Raft member is not taken for a relay", () => {
+  const [withRelay, survey] = withEntry({ address: "10.0.0.9" }, twoWiped);
+  const { observation } = survey;
+  expect(findRelays(withRelay, observation, survey)).toHaveLength(1);
+  expect(findRelays({ ...withRelay, expected: { members: 4 } }, observation, survey)).toEqual([]);
+  expect(findRelays(withRelay, observation, { ...survey, joining: ["r1"] })).toEqual([]);
+  // The configuration now has an address that no entry accounts for.
+  const members = withRelay.members.map((one) =>
+    one.name === "m3" ? { ...one, addresses: { sb: addressOf(7, SB) } } : one,
+  );
+  expect(findRelays({ ...withRelay, members }, observation, survey)).toEqual([]);
+});
+
+test("a relay cannot have a Raft address", () => {
+  expect(() => withEntry({ sb: { relay: true, address: "tcp:10.0.0.9:6644" } }, twoWiped)).toThrow("no Raft address");
+});
