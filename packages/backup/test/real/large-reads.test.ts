@@ -16,7 +16,7 @@ let followers: string[];
 
 beforeAll(async () => {
   cluster = await startCluster({ schema: LAB_SCHEMA, electionTimerMs: 60_000 });
-  leader = cluster.members[(await cluster.leader()) ?? 0]?.remote ?? expect.unreachable();
+  leader = cluster.members[await cluster.waitForLeader()]?.remote ?? expect.unreachable();
   followers = cluster.members.map(({ remote }) => remote).filter((remote) => remote !== leader);
   await using session = openSession(leader, { timeoutMs: 60_000 });
   await session.call("transact", [
