@@ -2,16 +2,20 @@
 import type { Line } from "../observe/log-lines.ts";
 import type { Context, Subject } from "./definition.ts";
 import { inStatus } from "./evidence.ts";
-import { isRecurring } from "./expiry.ts";
+import { isRecurring, QUIET_MS } from "./expiry.ts";
 import { nameOf } from "../quorum/view.ts";
 
 const FLAP_WINDOW_MS = 600_000;
+/** One interruption costs a peer up to two connections. Twice that allows for interruptions that were not observed. */
+const LOSSES_PER_INTERRUPTION_MAX = 4;
+
+type Counted = Subject & { readonly total: number };
 
 /** Returns the members whose count of lost connections rose in at least three observations. */
 export function lostLinks(
   { view, history, nowMs }: Context,
   isMeant: (state: string | undefined) => boolean,
-): (Subject & { readonly total: number })[] {
+): Counted[] {
   if (history === undefined) return [];
   const samples = history.samples.filter(({ atMs }) => atMs > nowMs - FLAP_WINDOW_MS);
   return view.members.flatMap(({ member, status }) => {
@@ -38,39 +42,46 @@ export function lostLinks(
  * connection, so the counts alone are a hint.
  */
 export function flappingMembers(context: Context): Subject[] {
-  const suspects = suspectsOf(context);
-  const isHint = suspects.length > 0 && !losesMembers(context);
-  return suspects.map((subject) => ({ ...subject, isHint }));
+  const counting = lostLinks(context, (state) => state !== "joining cluster").sort(
+    (one, other) => other.total - one.total,
+  );
+  const [most, second] = counting;
+  if (most === undefined) return [];
+  // Kube-OVN's leader checker connects to one member's Raft port every 5 s. A few restarts of its peers do not explain that count.
+  const needed = second === undefined ? most.total / LOSSES_PER_INTERRUPTION_MAX : 1;
+  const isHint = repeatedInterruptions(context) < needed;
+  return suspectsOf(context, counting).map((subject) => ({ ...subject, isHint }));
 }
 
-/** Whether a member was away or has restarted more than once, or a log shows that a link to it was made again and again. */
-function losesMembers({ view, history, logs, nowMs, wallMs }: Context): boolean {
+/**
+ * Returns how often the least stable member was away, restarted or was reconnected to while the counts were sampled.
+ * Returns 0 if one rolling restart explains all of it.
+ */
+function repeatedInterruptions({ view, history, logs, nowMs, wallMs }: Context): number {
   const samples = history?.samples.filter(({ atMs }) => atMs > nowMs - FLAP_WINDOW_MS) ?? [];
   const falls = (values: readonly number[]): number =>
     values.filter((value, index) => value < (values[index - 1] ?? value)).length;
-  return view.configured.some((server) => {
+  const sinceMs = wallMs - Math.max(QUIET_MS, nowMs - (samples[0]?.atMs ?? nowMs));
+  const interruptions = view.configured.flatMap((server) => {
     const links = samples.map(({ linked }) => Number(linked?.includes(server.key) !== false));
     const counts = samples.flatMap(({ members }) => members[nameOf(server)]?.disconnections ?? []);
     const isMade = ({ atMs = 0, text }: Line): boolean =>
-      atMs > wallMs - FLAP_WINDOW_MS &&
-      text.split("|").slice(2).join("|") === `reconnect|INFO|${server.address}: connected`;
-    return (
-      falls(links) >= 2 ||
-      falls(counts) >= 2 ||
-      logs.some(({ wholeLines = [] }) => wholeLines.filter(isMade).length >= 3)
-    );
+      atMs >= sinceMs && text.split("|").slice(2).join("|") === `reconnect|INFO|${server.address}: connected`;
+    const reconnections = logs.map(({ wholeLines = [] }) => wholeLines.filter(isMade).length);
+    return [
+      ...[falls(links), falls(counts)].filter((count) => count >= 2),
+      ...reconnections.filter((count) => count >= 3),
+    ];
   });
+  return Math.max(0, ...interruptions);
 }
 
 /**
  * Returns the members to which the counts point. Both ends count a lost connection, so the counts of healthy members rise
  * too. A member that restarts counts from 0 again, and a member with a bad network loses as many as all others together.
  */
-function suspectsOf(context: Context): Subject[] {
+function suspectsOf(context: Context, counting: Counted[]): Subject[] {
   const { configured } = context.view;
-  const counting = lostLinks(context, (state) => state !== "joining cluster").sort(
-    (one, other) => other.total - one.total,
-  );
   const [most, second] = counting;
   if (most === undefined || second === undefined) return counting;
   const evidence = counting.flatMap((one) => one.evidence);

@@ -125,6 +125,24 @@ describe("over time", () => {
     expect(tracked.verdict.databases[0]?.findings).toMatchObject([{ code: "link-flapping", severity }]);
   });
 
+  it.each([
+    ["before the observations", 4, [-300, -200, -100, 10]],
+    ["during the observations", 40, [100, 250, 390]],
+  ])("restarts %s do not confirm the connections of a health check as flapping", (_, turns, restartSeconds) => {
+    let tracked = track(undefined, new SampleCluster().observation());
+    for (let turn = 1; turn <= turns; turn++) {
+      const built = new SampleCluster();
+      built.at(2).change(() => ({ disconnections: 2 * turn }));
+      built.at(2).logText = restartSeconds
+        .filter((second) => second <= 10 * turn)
+        .map((second) => new Date(AT_MS + 1_000 * second).toISOString())
+        .map((time) => `${time}|00012|reconnect|INFO|tcp:10.0.0.3:6643: connected\n`)
+        .join("");
+      tracked = track(tracked.history, built.observation(AT_MS + turn * 10_000));
+    }
+    expect(tracked.verdict.databases[0]?.findings).toMatchObject([{ code: "link-flapping", severity: "info" }]);
+  });
+
   it("another id at a member, and state that goes back", () => {
     const other = (built: SampleCluster): void =>
       built.at(3).change(() => ({ serverId: { short: shortOf(3), uuid: idOf(3).replace("aaaa", "bbbb") } }));
