@@ -1,4 +1,5 @@
 /** What a database has when it is left alone, and what of that is gone after a plan. */
+import { majorityOf } from "@ovnha/cluster/core";
 import type { Plan } from "../plan/plan.ts";
 import type { KnownMember } from "./known.ts";
 import type { Content, Stage } from "./stage.ts";
@@ -24,15 +25,30 @@ export function standingOf({ world }: Stage, rounds: number): Standing {
     const file = machine.file();
     return file?.servers === undefined || file.damage !== undefined || file.hasLeft === true ? [] : [{ machine, file }];
   });
+  const files = usable.map(({ file }) => file);
   const seats = usable.flatMap(({ machine, file }) => {
     const { clusterId = "", serverId = "" } = file;
     const { servers = {} } = working.get(clusterId) ?? file;
-    return serverId in servers
+    return serverId in servers && (working.has(clusterId) || !wasRemoved(file, files))
       ? [[machine.member.name, { clusterId, runs: machine.active !== undefined }] as const]
       : [];
   });
   const stored = new Set(usable.flatMap(({ file }) => file.entries));
   return { working, seats: new Map(seats), stored, acknowledged: new Map(world.acknowledged) };
+}
+
+/**
+ * Returns whether a server was removed while it was down, although its own file still lists it. That is final if a newer file
+ * omits the server, and the files that list it are too few to elect a leader.
+ */
+function wasRemoved(own: Content, all: readonly Content[]): boolean {
+  const { clusterId, serverId = "", servers = {}, lastTerm = 0, lastIndex = 0 } = own;
+  const files = all.filter((file) => file.clusterId === clusterId);
+  const listing = files.filter((file) => serverId in (file.servers ?? {}));
+  const isNewer = (file: Content): boolean =>
+    ((file.lastTerm ?? 0) - lastTerm || (file.lastIndex ?? 0) - lastIndex) > 0;
+  const isOmitted = files.some((file) => !listing.includes(file) && isNewer(file));
+  return isOmitted && listing.length < majorityOf(Object.keys(servers).length);
 }
 
 export interface Comparison {
