@@ -25,6 +25,14 @@ export { clientRemotesOf } from "./reach/edge/access.ts";
 export { clientCommand } from "./reach/edge/query.ts";
 export { type OwnPod, ownPodsOf, throughFilePods } from "./reach/kubernetes/edge/own-pods.ts";
 export { kubectlGet } from "./reach/kubernetes/edge/kubectl-get.ts";
+export { REJECTION_REMEDY } from "./reach/kubernetes/admission.ts";
+export {
+  centralPodRejection,
+  kubeOvnClusterOf,
+  readLeaderChecker,
+  readObstacles,
+} from "./reach/kubernetes/edge/obstacles.ts";
+export type { RepairObstacles, UnsafeLeaderChecker } from "./site/site.ts";
 export { signHolds } from "./reach/kubernetes/holds.ts";
 export { KEEPER_RIGHTS } from "./site/keeper.ts";
 export { parseSite } from "./site/parse.ts";

@@ -143,6 +143,12 @@ const FAULTS: readonly [string, Partial<NoticeFacts>][] = [
   ["critical content-differs", { differing: ["OVN_Northbound"] }],
   ["warning backup-stale", backups(backup(1, 2 * DAY_MS))],
   ["warning backup-shrank", backups(backup(10, 0), backup(100, DAY_MS))],
+  ["warning pods-rejected", { kubernetes: { podRejection: "exceeded quota" } }],
+  [
+    "warning leader-checker-unsafe",
+    { kubernetes: { leaderChecker: { version: "v1.16.0", fixedIn: "v1.16.2", serversMin: 3 } } },
+  ],
+  ["info webhook-fail-closed", { kubernetes: { webhooks: ["pods.policy.invalid"] } }],
   ["warning drill-failed", { drill: { atMs: AT_MS, outcome: "slower", pausesMs: {} } }],
   ["warning drill-overdue", { drill: { atMs: AT_MS - 36 * DAY_MS, outcome: "passed", pausesMs: {} } }],
   ["critical keeper-needs-person", keeper("stopped")],
@@ -201,10 +207,12 @@ test("every notice that reads a log has a rule for a pasted one", () => {
 
 /** The tests of the command line follow these commands on real programs. */
 const FOLLOWED = ["plan-unfinished", "northd-down", "northd-stale", "descriptors-low", "backup-stale"];
+/** Their remedies are instructions for a manual change in Kubernetes. */
+const MANUAL = ["pods-rejected", "leader-checker-unsafe"];
 
 test.each(FAULTS)("%s has advice that a test follows, or leaves the decision to a person", (_name, more) => {
   for (const { code, severity, remedy } of noticesOf(factsOf(more)))
-    if (severity !== "info" && !FOLLOWED.includes(code)) expect(remedy).toMatch(/A person must/);
+    if (severity !== "info" && ![...FOLLOWED, ...MANUAL].includes(code)) expect(remedy).toMatch(/A person must/);
 });
 
 test.each(FAULTS)("%s leads from doctor back to doctor only to wait", (_name, more) => {

@@ -1,6 +1,7 @@
 /** `@ovnha/operations/site`: one picture of the whole site, and the whole of `ovnha recover` for programs. */
 export { type PreparedRecovery, prepareRecovery, type RecoveryRequest } from "./examine/edge/prepare-recovery.ts";
 export { rehearseInSurvey } from "./execute/edge/rehearse-survey.ts";
+export { kubeOvnBlocker } from "./execute/edge/obstacles.ts";
 export { podDangers } from "./execute/gate/edge/hosts.ts";
 export { followClusters } from "./survey/edge/records.ts";
 export { surveySite } from "./survey/edge/survey-site.ts";

@@ -1,7 +1,7 @@
 /** Rehearses a plan before it is shown. */
 import type { Observation, Site } from "@ovnha/cluster/core";
 import { type Plan, rehearsePlan } from "@ovnha/operations";
-import { podDangers } from "@ovnha/operations/site";
+import { kubeOvnBlocker, podDangers } from "@ovnha/operations/site";
 import { examineShown } from "../report/examine.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
@@ -21,6 +21,8 @@ export async function rehearsed<P extends Plan>(
   const blockers = plan.kind === "restart" || plan.kind === "drill" ? await podDangers(site) : [];
   if (blockers.length > 0) return { ...plan, blockers };
   const { signal, progress, variationsMax } = terminal;
+  const obstacle = await kubeOvnBlocker(plan, site, { signal });
+  if (obstacle !== undefined) return { ...plan, blockers: [obstacle] };
   try {
     const { observation, before: history } =
       evidence.observation === undefined

@@ -17,7 +17,7 @@ import { duration, print } from "../terminal/text.ts";
 import { withSiteOptions } from "../report/advice.ts";
 import { conclude, type NextStep, printConclusion } from "../report/conclusion.ts";
 import { keepHistory, readHistory } from "./history.ts";
-import { typedNotices } from "../report/notices.ts";
+import { printNotices, typedNotices } from "../report/notices.ts";
 import { printStatus } from "../report/render.ts";
 import { examineShown } from "../report/examine.ts";
 import { printUnprotected, typedUnprotected } from "../report/unprotected.ts";
@@ -48,6 +48,8 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     });
 }
 
+const AFTER_REJECTION = "first follow the advice under pods-rejected at the top, and then run this command";
+
 async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
   const site = await resolveSite(flags, terminal);
   if (flags.accept?.includes("content-lost") === true)
@@ -60,7 +62,9 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
   const recovery = outlineRecovery(site, observation, { history: examined.before });
   const notices = typedNotices(examined.notices, flags);
   const report = { health, verdict, notices, operations };
-  const conclusion = conclude(report, recoveryStep(verdict, recovery, flags));
+  const rejected = notices.find(({ code }) => code === "pods-rejected");
+  const next = recoveryStep(verdict, recovery, flags);
+  const conclusion = conclude(report, next && rejected ? { ...next, text: AFTER_REJECTION } : next);
   // During a fault or an operation, the last lines must be about that. A missing backup is a lack of protection too.
   const hasFault = notices.some(({ severity, code }) => severity !== "info" && code !== "backup-stale");
   const isCalm = exitOfHealth(verdict.health) === EXIT.good && !hasFault && operations.length === 0;
@@ -70,11 +74,16 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
     const found = { health, observation, verdict, causes, recovery, probes, contents, operations, notices };
     printJson(terminal, { ...found, unprotected });
   } else {
+    if (rejected !== undefined) {
+      printNotices(terminal, [rejected]);
+      terminal.out("\n");
+    }
     printStatus(terminal, observation, withSiteOptions(verdict, flags));
     if (probes.length + contents.length > 0) terminal.out("\n");
     for (const each of probes) print(terminal, `${probeText(each)}\n`);
     for (const { database, type } of contents) print(terminal, `${database}: the content of the members is ${type}\n`);
-    printConclusion(terminal, report, conclusion, `in ${samples} samples.`);
+    const others = notices.filter((notice) => notice !== rejected);
+    printConclusion(terminal, { ...report, notices: others }, conclusion, `in ${samples} samples.`);
     printUnprotected(terminal, unprotected ?? []);
   }
   return keepHistory(flags.history, examined.history, terminal, conclusion.code);

@@ -1,6 +1,7 @@
 /** The table of all notices, and their evaluation. */
 import { compareSeverity } from "../findings/types.ts";
 import { CHASSIS_NOTICES } from "./chassis.ts";
+import { KUBERNETES_NOTICES } from "./kubernetes.ts";
 import { planUnfinished } from "./leftovers.ts";
 import { LIMIT_NOTICES } from "./limits.ts";
 import { NORTHD_NOTICES } from "./northd.ts";
@@ -10,6 +11,7 @@ import { UPKEEP_NOTICES } from "./upkeep.ts";
 /** All notices, in the order of the reference. */
 export const NOTICES: readonly NoticeDefinition[] = [
   planUnfinished,
+  ...KUBERNETES_NOTICES,
   ...NORTHD_NOTICES,
   ...CHASSIS_NOTICES,
   ...LIMIT_NOTICES,
@@ -47,6 +49,6 @@ export function noticesOf(facts: NoticeFacts): FoundNotice[] {
   const chassis = all[0]?.code === "controller-blocked" ? all.filter(({ severity }) => severity !== "info") : all;
   const hasNoListener = chassis[0]?.code === "no-listener";
   const others = found([...LIMIT_NOTICES, ...UPKEEP_NOTICES], facts);
-  const plan = found([planUnfinished], facts);
-  return worstFirst([...plan, ...northd, ...(hasNoListener ? chassis.slice(0, 1) : chassis), ...others]);
+  const obstacles = found([...KUBERNETES_NOTICES, planUnfinished], facts);
+  return worstFirst([...obstacles, ...northd, ...(hasNoListener ? chassis.slice(0, 1) : chassis), ...others]);
 }

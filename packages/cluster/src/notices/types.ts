@@ -9,11 +9,15 @@ import type {
   SiteSamples,
 } from "../observe/surroundings/types.ts";
 import type { Observation } from "../observe/types.ts";
+import type { RepairObstacles } from "../site/site.ts";
 import type { Verdict } from "../verdict/types.ts";
 
 /** Stable; used in JSON and in the metric `ovn_notice`. */
 type NoticeCode =
   | "plan-unfinished"
+  | "pods-rejected"
+  | "leader-checker-unsafe"
+  | "webhook-fail-closed"
   | "northd-down"
   | "northd-elsewhere"
   | "northd-crashes"
@@ -101,6 +105,7 @@ export type NoticeFacts = Omit<SiteSamples, "northd"> & {
   readonly readings?: readonly ServiceReading[] | undefined;
   readonly limits?: SiteLimits | undefined;
   readonly contested?: readonly ContestedPort[] | undefined;
+  readonly kubernetes?: RepairObstacles | undefined;
   readonly leftovers?: Leftovers | undefined;
   /** The databases whose members have different content. */
   readonly differing?: readonly string[] | undefined;

@@ -110,8 +110,27 @@ export interface Site {
   readonly platform?: PlatformState | undefined;
 }
 
-/** What earlier plans have left in Kubernetes. */
-export interface PlatformState {
+/** A Kube-OVN leader checker that deletes the database file of a leader that lists too few servers. */
+export interface UnsafeLeaderChecker {
+  /** The Kube-OVN version, such as `v1.15.10`. */
+  readonly version: string;
+  /** The version to upgrade to. */
+  readonly fixedIn: string;
+  /** The number of addresses in `NODE_IPS`. */
+  readonly serversMin: number;
+}
+
+/** What in a Kube-OVN cluster can obstruct a repair. */
+export interface RepairObstacles {
+  readonly leaderChecker?: UnsafeLeaderChecker | undefined;
+  /** The API server's answer, if it rejects the pods that a repair needs. */
+  readonly podRejection?: string | undefined;
+  /** The fail-closed admission webhooks that match those pods. */
+  readonly webhooks?: readonly string[] | undefined;
+}
+
+/** What earlier plans have left in Kubernetes, and what obstructs a new plan. */
+export interface PlatformState extends Omit<RepairObstacles, "webhooks"> {
   /** The members whose database pod is kept away. */
   readonly held: readonly string[];
   /** A pod starts only while all others exist, because its start script looks up their DNS names. */

@@ -119,6 +119,8 @@ export type PlanCode =
   | "SHARED_PROCESS"
   | "VERSION"
   | "CANNOT_COME_BACK"
+  | "LEADER_CHECKER"
+  | "PODS_REJECTED"
   // What to know before it is done.
   | "ID_FROM_LOG"
   | "NO_TOLERANCE"

@@ -1,6 +1,7 @@
 /** Judges the sources and the hosts of a restore. */
 import { DATABASE_NAMES, type DatabaseKey, HERE, type Site } from "@ovnha/cluster/core";
 import type { PlanCode, PlanFinding, RestorePlan } from "../plan/plan.ts";
+import { podsRejected } from "../plan/obstacles.ts";
 import { noFilesRemedy } from "../plan/site.ts";
 import { diskNeeds } from "../steps/disk-needs.ts";
 import {
@@ -76,10 +77,12 @@ export class Findings {
 }
 
 /** Where no plan may exchange files, returns the fields that leave only this refusal: no other hint could lead anywhere. */
-export function refusalOfPlatform({ profile }: Site): Partial<RestorePlan> {
-  if (profile.pods?.onlyRestarts !== true) return {};
+export function refusalOfPlatform(site: Site): Partial<RestorePlan> {
+  const { profile } = site;
+  const rejected = podsRejected(site);
+  if (rejected === undefined && profile.pods?.onlyRestarts !== true) return {};
   const text = "the plan would stop servers and exchange their files";
-  const refusal: PlanFinding = { code: "NO_COMMANDS", text, remedy: noFilesRemedy(profile) };
+  const refusal: PlanFinding = rejected ?? { code: "NO_COMMANDS", text, remedy: noFilesRemedy(profile) };
   return { blockers: [refusal], warnings: [], steps: [], members: [], sources: [], losses: [] };
 }
 

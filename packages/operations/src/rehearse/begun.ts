@@ -1,5 +1,6 @@
 /** What a plan that was begun has left on the members, and no observation shows: its new cluster, and the files that it set aside. */
 import type { LoadedFile } from "@ovnha/simulator/core";
+import type { StepEffect } from "../plan/effect.ts";
 import type { Plan } from "../plan/plan.ts";
 import type { PlanState } from "../plan/progress.ts";
 import { keyOfDatabase } from "../plan/site.ts";
@@ -79,4 +80,18 @@ function oldFile(
 
 function madeUpId(number: number): string {
   return `${(0xff00 + number).toString(16)}0000-0000-4000-8000-000000000000`;
+}
+
+/** Returns the effects that a plan, or its undo, has yet to cause. */
+export function remainingEffects(
+  plan: Plan,
+  {
+    state,
+    undo = false,
+  }: { readonly state?: PlanState | undefined; readonly undo?: boolean | "lose writes" | undefined },
+): StepEffect[] {
+  if (undo === false)
+    return plan.steps.flatMap(({ id, effects = [] }) => (state?.steps.get(id) === "done" ? [] : effects));
+  const begun = state === undefined ? [] : begunSteps(plan, state);
+  return begun.flatMap((step) => (step.undo.kind === "actions" ? (step.undo.effects ?? []) : []));
 }

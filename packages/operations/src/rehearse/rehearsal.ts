@@ -2,7 +2,7 @@
 import type { Observation, Site } from "@ovnha/cluster/core";
 import type { Plan, PlanFinding } from "../plan/plan.ts";
 import { hasServed, initialState, nextMove, type PlanState } from "../plan/progress.ts";
-import { afterBeginning, begunSteps } from "./begun.ts";
+import { afterBeginning, remainingEffects } from "./begun.ts";
 import { type Knowledge, type KnownDatabase, knownOf } from "./known.ts";
 import { besideNorthd } from "./northd.ts";
 import { isAboutNorthd } from "./stage.ts";
@@ -52,10 +52,7 @@ function taskOf(plan: Plan, site: Site, seen: Observation, options: RehearsalOpt
   const { undo: asked = false, state = asked === false ? undefined : initialState(plan) } = options;
   const move = state && nextMove(plan, state, asked === false ? "forward" : "undo");
   if (move?.kind === "refused") return move.reason;
-  const left =
-    state !== undefined && asked !== false
-      ? begunSteps(plan, state).flatMap(({ undo }) => (undo.kind === "actions" ? (undo.effects ?? []) : []))
-      : plan.steps.flatMap(({ id, effects = [] }) => (state?.steps.get(id) === "done" ? [] : effects));
+  const left = remainingEffects(plan, options);
   if (left.length === 0) return "no step that is left changes a server";
   // Without the operator's consent, `execute` refuses such an undo itself, and says what to do.
   const undo = asked !== false && state !== undefined && hasServed(plan, state) ? "lose writes" : asked;

@@ -49,6 +49,11 @@ function holdPod(app: string, post: Post, like: Workload, away: readonly Workloa
   };
 }
 
+/** Returns a hold for a server-side dry run. Its name differs from that of a real hold on the node. */
+export function sampleHold(central: Workload, node: string): Manifest {
+  return holdPod(HOLD, { node, name: "dry-run" }, central, [central], ONE_NODE);
+}
+
 /** `node`: only the pods there; "" means those without a node. */
 function deletePods(at: Cluster, selector: string, node: string | undefined, ...options: readonly string[]): Command {
   const where = node === undefined ? [] : [`--field-selector=spec.nodeName=${node}`];

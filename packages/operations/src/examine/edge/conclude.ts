@@ -18,7 +18,7 @@ export function conclude(
   { values, sources, isFollowed, ...evidence }: Evidence,
   isFull: boolean,
 ): Examination {
-  const { operations: work, northd: readings, chassis, limits, claims: contested, ...samples } = values;
+  const { operations: work, northd: readings, chassis, limits, claims: contested, kubernetes, ...samples } = values;
   const { operations = [], leftovers } = work ?? {};
   const isChanging = operations.length > 0;
   const around = { readings, chassis, limits, contested, sources: isFull ? sources : {} };
@@ -28,6 +28,7 @@ export function conclude(
     // An operation stops ovn-northd and more on purpose. A hold can last for a day, so the alarms of a followed site stay.
     ...(isChanging && !isFollowed ? {} : { ...samples, ...around }),
     leftovers,
+    kubernetes,
     probes,
     differing: evidence.contents.flatMap(({ database, type }) => (type === "different" ? database : [])),
     isInPods: site.profile.pods !== undefined,

@@ -5,6 +5,7 @@ import {
   askChassis,
   askLimits,
   askReading,
+  kubeOvnClusterOf,
   type Reach,
   readCertificates,
   readContested,
@@ -13,6 +14,7 @@ import { type OwnWork, readOwnWork } from "../../execute/lock/edge/leftovers.ts"
 import { lastDrill } from "../../memory/drill-record.ts";
 import type { SiteMemory } from "../../memory/edge/site-memory.ts";
 import { readBackups } from "./backups.ts";
+import { recentObstacles } from "./obstacles.ts";
 
 type Judged = Pick<NoticeFacts, "observation" | "verdict">;
 
@@ -20,6 +22,7 @@ type Judged = Pick<NoticeFacts, "observation" | "verdict">;
 export type SourceValues = Pick<NoticeFacts, "chassis" | "backups" | "limits" | "certificates" | "drill" | "keeper"> & {
   readonly operations?: OwnWork | undefined;
   readonly northd?: NoticeFacts["readings"];
+  readonly kubernetes?: NoticeFacts["kubernetes"];
   readonly claims?: NoticeFacts["contested"];
 };
 
@@ -121,6 +124,15 @@ export const SOURCES: { readonly [Name in keyof SourceValues]-?: SourceDefinitio
       ({ reach }) =>
       () =>
         readCertificates(reach),
+  },
+  kubernetes: {
+    everyMs: 3_000,
+    isSlow: true,
+    applies: ({ site }) => kubeOvnClusterOf(site) !== undefined,
+    ask:
+      ({ reach }) =>
+      ({ verdict }) =>
+        recentObstacles(reach, verdict),
   },
   drill: {
     everyMs: 0,

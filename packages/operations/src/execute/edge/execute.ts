@@ -8,6 +8,7 @@ import { ClusterError, type Command, HERE, type Observation } from "@ovnha/clust
 import { checkRights } from "@ovnha/cluster/kubernetes";
 import { GATE_EXTRAS, reasonsAtHosts } from "../gate/edge/hosts.ts";
 import { MemberRecords } from "./member-records.ts";
+import { kubeOvnBlocker } from "./obstacles.ts";
 import { restartedServers } from "../lock/edge/starts.ts";
 import { hasOnlyPaused, hasOnlyStopped, isAboutToMove, isHalfDone, resumeCommand } from "../../plan/unfinished.ts";
 import { protect } from "../lock/edge/protect.ts";
@@ -83,7 +84,11 @@ export async function execute(plan: Plan, options: ExecuteOptions): Promise<Resu
   refuse(first);
   if (first.kind === "closed")
     return { outcome: first.outcome, canUndo: undoOf(plan, state, workFolder), state, notes: [] };
-  if (runners === undefined) await checkRights(site, commandsHere(plan));
+  if (runners === undefined) {
+    await checkRights(site, commandsHere(plan));
+    const blocker = await kubeOvnBlocker(plan, site, { state, undo: options.undo, signal });
+    if (blocker !== undefined) throw new PlanError("REFUSED", blocker.text, { remedy: blocker.remedy });
+  }
   const members = new MemberRecords(plan, places, direction === "undo");
   // This comes before the claim, which would tell every operator that this plan is half done.
   await members.refuseOvertaken(state);

@@ -20,6 +20,7 @@ import { isVoting, keepCluster } from "./keep-cluster.ts";
 import { guardOldRows, lostContent } from "./lost-content.ts";
 import { chooseRepair } from "./member-repair.ts";
 import { comparisonOf, mayRival } from "./other-clusters.ts";
+import { avoidLeaderChecker, followsRebuild, isUnsafeToStart, unlessPodsRejected } from "./obstacles.ts";
 import { fitPods } from "./pods.ts";
 import { rebuildCluster } from "./rebuild-cluster.ts";
 import { type MemberRepair, withoutRecover } from "./repair.ts";
@@ -31,7 +32,7 @@ export function decide(
   evidence: Evidence & StageOptions = {},
   only?: readonly DatabaseKey[],
 ): Decision[] {
-  const all = situationsOf(site, observation, evidence).map(decideDatabase);
+  const all = decideDatabases(site, situationsOf(site, observation, evidence));
   const north = all.find(({ key }) => key === "nb");
   const isWaiting = isAwaited(evidence.hosts?.records);
   // The end of that wait needs both databases, because it resumes ovn-northd.
@@ -49,7 +50,7 @@ export function decide(
       if (isOpen) return leftAlone(decision, isChanged("nb"));
       return isHeld ? held(decision) : decision;
     });
-  return fitPods(site, decisions);
+  return unlessPodsRejected(site, fitPods(site, decisions));
 }
 
 /** The verdict on an accidental cluster stays, because the next plan no longer sees the Northbound that was born with it. */
@@ -75,7 +76,18 @@ function leftAlone(decision: Decision, isNorthAsked: boolean): Decision {
   };
 }
 
-function decideDatabase(situation: Situation): Decision {
+function decideDatabases(site: Site, situations: readonly Situation[]): Decision[] {
+  const separate = situations.map((situation) => ({
+    situation,
+    own: decideDatabase(site, situation, isUnsafeToStart(site, situation)),
+  }));
+  const hasRebuild = separate.some(({ own }) => own.rebuild !== undefined);
+  return separate.map(({ situation, own }) =>
+    hasRebuild && followsRebuild(site, situation, own) ? decideDatabase(site, situation, true) : own,
+  );
+}
+
+function decideDatabase(site: Site, situation: Situation, mustRebuild: boolean): Decision {
   const { key, database, clusterId, servers, leader, timerMs } = situation;
   const works = leader !== undefined;
   const comparison = comparisonOf(situation);
@@ -113,7 +125,9 @@ function decideDatabase(situation: Situation): Decision {
   // A start of this cluster would give clients two databases to write to.
   if (!works && hasRival)
     return { ...decision, isOpen: true, problems, questions: repairs.flatMap(({ question }) => question ?? []) };
-  const chosen = canKeep(situation, repairs) ? keepCluster(situation, repairs) : rebuildCluster(situation, repairs);
+  const isKept = !mustRebuild && canKeep(situation, repairs);
+  const wanted = isKept ? keepCluster(situation, repairs) : rebuildCluster(situation, repairs);
+  const chosen = avoidLeaderChecker(site, situation, wanted);
   const rows = situation.options.rows?.[key] ?? {};
   const empty = servers.filter(({ clusterId: id, file, isJoining }) =>
     id === undefined ? file === undefined || isJoining : id !== clusterId && rows[id] === 0,

@@ -3,7 +3,9 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import type { Observation, Site } from "@ovnha/cluster/core";
 import type { Plan } from "../../plan/plan.ts";
 import { VARIATIONS_MIN } from "../../plan/render.ts";
+import { remainingEffects } from "../begun.ts";
 import { northdIn } from "../northd.ts";
+import { admissionBlocker, leaderCheckerBlocker } from "../obstacles.ts";
 import { type RehearsalOptions, rehearse } from "../rehearsal.ts";
 import { hasEffects } from "../variation.ts";
 
@@ -19,6 +21,8 @@ export interface RehearsePlanOptions extends RehearsalOptions {
  * Runs a plan and its undo on simulated servers that begin in the observed state, and varies what is not known. Returns the
  * plan with `rehearsal`, and with the blocker `REHEARSAL` if it can lose a quorum, an acknowledged write or a member that doing
  * nothing would keep, or let ovn-northd erase Southbound. A plan that is refused already, or that changes no server, is returned as it is.
+ *
+ * For a site from `withWorkloads`, the blockers `PODS_REJECTED` and `LEADER_CHECKER` replace all others, because no flag overrides them.
  */
 export async function rehearsePlan<P extends Plan>(
   plan: P,
@@ -26,6 +30,10 @@ export async function rehearsePlan<P extends Plan>(
   observation: Observation,
   options: RehearsePlanOptions = {},
 ): Promise<P> {
+  const obstacle =
+    admissionBlocker(site, remainingEffects(plan, options)) ??
+    leaderCheckerBlocker(site.platform?.leaderChecker, plan, site, observation, options);
+  if (obstacle !== undefined) return { ...plan, blockers: [obstacle] };
   if (plan.blockers.length > 0 || !plan.steps.some(hasEffects)) return plan;
   const { budgetMs, variationsMax = 1_000, signal } = options;
   // A plan that has begun no longer shows what the instances do now.

@@ -7,9 +7,11 @@ import { z } from "zod";
 import { unlessAborted } from "../../edge/pod-runner.ts";
 import type { Command } from "../../../site/profile.ts";
 import type { PodSpec } from "../../../site/runner-spec.ts";
+import { sampleFilePod } from "../admission.ts";
 import { FILES, fileJob, SIGN_OF_LIFE } from "../file-pod.ts";
 import { kubectl, type Manifest } from "../own-pods.ts";
 import { TO_REACH_FILES } from "../rights.ts";
+import { rejectionOf } from "./dry-run.ts";
 import { kubectlGet } from "./kubectl-get.ts";
 import { denial } from "./missing-rights.ts";
 
@@ -142,11 +144,16 @@ export class FilePodRunner implements Runner {
       if (this.#hasFailedToStart)
         throw this.#failure(
           pod === undefined
-            ? `its Job makes no pod; see why with: kubectl describe job ${name}`
+            ? await this.#whyNoPod(name)
             : (container?.state.waiting?.reason ?? "the kubelet of that node does not answer"),
         );
       await pause(POLL_MS);
     }
+  }
+
+  async #whyNoPod(job: string): Promise<string> {
+    const rejection = await rejectionOf(this.#spec, [sampleFilePod(this.#pod)]);
+    return rejection ?? `its Job makes no pod; see why with: kubectl describe job ${job}`;
   }
 
   async #create(): Promise<Job> {

@@ -3,11 +3,14 @@ import { RunnerError } from "@ovnha/runner";
 import { z } from "zod";
 import { runnerOf } from "../../edge/runners.ts";
 import { KUBE_OVN, KUBE_OVN_HCP } from "../../../site/layouts/kubernetes.ts";
-import type { Site } from "../../../site/site.ts";
+import type { RepairObstacles, Site } from "../../../site/site.ts";
+import { repairObjects } from "../admission.ts";
 import { FREEZE, HOLD } from "../holds.ts";
+import { unsafeLeaderChecker } from "../leader-checker.ts";
 import { clusterOf, liveSite, type PlacedPod } from "../live-site.ts";
 import type { Cluster } from "../own-pods.ts";
 import { lackText, roleText, TO_REPAIR } from "../rights.ts";
+import { rejectionOf } from "./dry-run.ts";
 import { kubectlGet } from "./kubectl-get.ts";
 import { missingRights } from "./missing-rights.ts";
 import { hostedSite, withFilesOfStoppedPods } from "./on-volumes.ts";
@@ -29,6 +32,8 @@ const placed = z.object({
  * pod that reaches the files of its node or its volume. These pods are removed a minute after their last use, or when the process
  * ends. Of another StatefulSet, they only read the files of pods that do not run.
  *
+ * If the API server rejects these pods, `platform.podRejection` has its answer, and files are read through the database pods.
+ *
  * Any other site is returned as it is, and so is one whose workloads cannot be read.
  *
  * @throws ClusterError `INVALID_CONFIG` if kubectl reaches another cluster than that of the site.
@@ -37,7 +42,7 @@ export async function withWorkloads(site: Site, options: WorkloadOptions = {}): 
   const { signal, onNote } = options;
   const pod = clusterOf(site);
   if (pod === undefined) return site;
-  if (site.platform !== undefined) return withFilePods(site, signal);
+  if (site.platform !== undefined) return startFilePods(site, signal).then(() => site);
   const { namespace, context, kubeconfig, kubectl } = pod;
   return fitted(site, { namespace, context, kubeconfig, kubectl }, options).catch((error: unknown) => {
     if (!(error instanceof RunnerError) || signal?.aborted === true) throw error;
@@ -64,19 +69,40 @@ async function fitted(site: Site, at: Cluster, { signal, onNote }: WorkloadOptio
     return { app: metadata?.labels?.app, node: spec?.nodeName };
   });
   if (workloads === undefined || isHosted !== (workloads.central.kind === "StatefulSet")) return site;
-  if (isHosted) return hostedSite(site, workloads, pods, { at, signal, onNote });
+  const leaderChecker = unsafeLeaderChecker([...listed, { spec: workloads.central.podSpec }]);
+  const dryRun = (of: Site): Promise<string | undefined> =>
+    rejectionOf(at, repairObjects(of, workloads.central), signal);
+  if (isHosted) {
+    const hosted = await hostedSite(site, workloads, pods, { at, signal, onNote });
+    return withObstacles(hosted, { leaderChecker, podRejection: hosted.platform && (await dryRun(hosted)) });
+  }
   if (workloads.hostFolder === undefined) return site;
   if (workloads.controller?.replicas === 0 && workloads.central.replicas > 0)
     onNote?.(
       `${workloads.controller.name} is scaled to 0; unless a plan has recorded that it did so, it stays that way`,
     );
-  return withFilePods(liveSite(site, at, workloads, pods), signal);
+  const live = liveSite(site, at, workloads, pods);
+  let podRejection = await dryRun(live);
+  // A quota may have room for the first pod only.
+  if (podRejection === undefined && !(await startFilePods(live, signal))) podRejection = await dryRun(live);
+  return withObstacles(live, { leaderChecker, podRejection });
 }
 
-/** Those who wait for an answer have limits that are too short for the start of a pod. A failure shows when they ask. */
-async function withFilePods(site: Site, signal: AbortSignal | undefined): Promise<Site> {
+/** Records the obstacles in the site, and removes rejected file pods so that no command waits for them. */
+function withObstacles(site: Site, obstacles: RepairObstacles): Site {
+  if (site.platform === undefined) return site;
+  const members = site.members.map((member) =>
+    obstacles.podRejection !== undefined && member.host.kind === "pod"
+      ? { ...member, host: { ...member.host, filePod: undefined } }
+      : member,
+  );
+  return { ...site, members, platform: { ...site.platform, ...obstacles } };
+}
+
+/** Starts the file pods, and returns whether all of them run. Later commands have time limits that are too short for that. */
+async function startFilePods(site: Site, signal: AbortSignal | undefined): Promise<boolean> {
   const hosts = site.members.map(({ host }) => host).filter(({ kind }) => kind === "pod");
-  await Promise.allSettled(hosts.map((host) => runnerOf(host).run("true", [], { signal })));
+  const results = await Promise.allSettled(hosts.map((host) => runnerOf(host).run("true", [], { signal })));
   signal?.throwIfAborted();
-  return site;
+  return results.every(({ status }) => status === "fulfilled");
 }

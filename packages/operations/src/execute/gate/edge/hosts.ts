@@ -11,7 +11,14 @@ import {
   type Site,
   type SiteMember,
 } from "@ovnha/cluster/core";
-import { askServer, earlyConversion, endedByConversion, kubectlGet } from "@ovnha/cluster/internal";
+import {
+  askServer,
+  centralPodRejection,
+  REJECTION_REMEDY,
+  earlyConversion,
+  endedByConversion,
+  kubectlGet,
+} from "@ovnha/cluster/internal";
 import { EARLY_CONVERSION } from "../../../survey/accepted-warnings.ts";
 import type { Places } from "../../../survey/edge/places.ts";
 import { readStarts } from "../../lock/edge/starts.ts";
@@ -45,7 +52,13 @@ export async function reasonsAtHosts(
 }
 
 /** Returns what in the specs of the pods keeps the gate shut for every member, as blockers for a plan that restarts one. */
-export async function podDangers({ members, profile }: Site): Promise<{ code: "CANNOT_COME_BACK"; text: string }[]> {
+export async function podDangers(site: Site): Promise<{ code: "CANNOT_COME_BACK"; text: string }[]> {
+  const { members, profile } = site;
+  const rejection = await centralPodRejection(site);
+  if (rejection !== undefined) {
+    const text = `a deleted ovn-central pod would not be replaced, because the API server rejects it: ${rejection}; ${REJECTION_REMEDY}`;
+    return [{ code: "CANNOT_COME_BACK", text }];
+  }
   if (profile.pods?.onlyRestarts !== true) return [];
   const [at = {}] = members.flatMap(({ tools }) => (tools.kind === "pod" ? [tools] : []));
   const texts = await kubectlGet(at, ["pods", `--selector=${profile.pods.selector}`]).then(

@@ -1,0 +1,62 @@
+/** Notices about what in a Kube-OVN cluster can obstruct a repair. */
+import { REJECTION_REMEDY } from "../reach/kubernetes/admission.ts";
+import type { NoticeDefinition } from "./types.ts";
+
+const WEBHOOKS_SHOWN_MAX = 10;
+
+export const KUBERNETES_NOTICES: readonly NoticeDefinition[] = [
+  {
+    code: "pods-rejected",
+    severity: "critical",
+    title: "the API server rejects the pods that a repair needs",
+    explanation:
+      "A server-side dry run failed, so no repair can read the disks or stop a member. It is a warning while the databases have no critical finding.",
+    remedy: `Before any repair, ${REJECTION_REMEDY}.`,
+    command: ["ovnha", "doctor"],
+    check({ kubernetes, verdict }) {
+      if (kubernetes?.podRejection === undefined) return undefined;
+      const critical = verdict.databases.flatMap(({ findings }) =>
+        findings.filter(({ severity }) => severity === "critical"),
+      );
+      return {
+        text: `The API server rejects the pods that a repair needs: ${kubernetes.podRejection}.`,
+        severity: critical.length > 0 ? "critical" : "warning",
+        // A disk or a network can be repaired without a new pod. The other remedies have to wait.
+        explains: critical.filter(({ remedy }) => remedy.kind !== "repair").map(({ code }) => code),
+      };
+    },
+  },
+  {
+    code: "leader-checker-unsafe",
+    severity: "warning",
+    title: "this Kube-OVN version deletes database files when a member is removed",
+    explanation:
+      "In Kube-OVN v1.15.9, v1.15.10, v1.16.0 and v1.16.1, a leader that lists fewer servers than NODE_IPS deletes its database file. ovnha refuses every plan that would cause this.",
+    remedy: "Upgrade Kube-OVN to v1.15.11, v1.16.2 or later.",
+    command: ["ovnha", "doctor"],
+    check({ kubernetes }) {
+      if (kubernetes?.leaderChecker === undefined) return undefined;
+      const { version, fixedIn, serversMin } = kubernetes.leaderChecker;
+      return {
+        text: `Kube-OVN ${version} deletes the database file of a leader that lists fewer than ${serversMin} servers, so ovnha refuses to replace or remove a member.`,
+        remedy: `Upgrade Kube-OVN to ${fixedIn}. Until then, do not run cluster/kick or cluster/leave, and do not add an address to NODE_IPS.`,
+      };
+    },
+  },
+  {
+    code: "webhook-fail-closed",
+    severity: "info",
+    title: "an admission webhook could block a repair",
+    explanation:
+      "A webhook with failurePolicy: Fail rejects new pods while its backend is unreachable. A backend on the pod network can fail together with OVN.",
+    remedy: "If a webhook runs on the pod network, exclude Kube-OVN's namespace in its namespaceSelector.",
+    command: ["kubectl", "get", "validatingwebhookconfigurations,mutatingwebhookconfigurations"],
+    check({ kubernetes }) {
+      const { webhooks = [] } = kubernetes ?? {};
+      if (webhooks.length === 0) return undefined;
+      const more = webhooks.length > WEBHOOKS_SHOWN_MAX ? ` and ${webhooks.length - WEBHOOKS_SHOWN_MAX} more` : "";
+      const names = webhooks.slice(0, WEBHOOKS_SHOWN_MAX).join(", ");
+      return { text: `These admission webhooks reject the pods of a repair while they are down: ${names}${more}.` };
+    },
+  },
+];

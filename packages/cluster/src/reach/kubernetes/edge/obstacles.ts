@@ -1,0 +1,81 @@
+/** Reads what in a Kube-OVN cluster can obstruct a repair. Whatever this user cannot read is skipped. */
+import { RunnerError } from "@ovnha/runner";
+import { z } from "zod";
+import { KUBE_OVN, KUBE_OVN_HCP } from "../../../site/layouts/kubernetes.ts";
+import type { RepairObstacles, Site, UnsafeLeaderChecker } from "../../../site/site.ts";
+import { DRY_RUN_NAME, failClosedWebhooks, repairObjects } from "../admission.ts";
+import { unsafeLeaderChecker } from "../leader-checker.ts";
+import { clusterOf } from "../live-site.ts";
+import type { Cluster } from "../own-pods.ts";
+import { rejectionOf } from "./dry-run.ts";
+import { kubectlGet } from "./kubectl-get.ts";
+import { readWorkloads } from "./read-workloads.ts";
+
+/** Returns how kubectl reaches a Kube-OVN site, or undefined for any other site. */
+export function kubeOvnClusterOf(site: Site): Cluster | undefined {
+  return [KUBE_OVN.name, KUBE_OVN_HCP.name].includes(site.profile.name) ? clusterOf(site) : undefined;
+}
+
+/** Reads all obstacles, with about seven kubectl processes. It creates nothing. */
+export async function readObstacles(site: Site, signal?: AbortSignal): Promise<RepairObstacles> {
+  const at = kubeOvnClusterOf(site);
+  if (at === undefined) return {};
+  const rejection = async (): Promise<string | undefined> => {
+    const workloads = await readWorkloads(at, signal);
+    return workloads && rejectionOf(at, repairObjects(site, workloads.central), signal);
+  };
+  const [leaderChecker, podRejection, webhooks] = await Promise.all([
+    readLeaderChecker(site, signal).catch(skipUnreadable),
+    rejection().catch(skipUnreadable),
+    readWebhooks(at, signal).catch(skipUnreadable),
+  ]);
+  return { leaderChecker, podRejection, webhooks };
+}
+
+/** Returns the site's leader checker if it deletes database files. @throws RunnerError if the pods cannot be listed. */
+export async function readLeaderChecker(site: Site, signal?: AbortSignal): Promise<UnsafeLeaderChecker | undefined> {
+  const at = kubeOvnClusterOf(site);
+  return at && unsafeLeaderChecker(await centralPods(at, signal));
+}
+
+const copiedPod = z.object({
+  metadata: z.object({
+    labels: z.unknown().optional(),
+    annotations: z.unknown().optional(),
+    ownerReferences: z.array(z.object({ apiVersion: z.string(), kind: z.string(), name: z.string(), uid: z.string() })),
+  }),
+  spec: z.looseObject({}),
+});
+
+/** Returns the API server's answer if it rejects a copy of an ovn-central pod. A deleted pod would then not be replaced. */
+export async function centralPodRejection(site: Site): Promise<string | undefined> {
+  const at = kubeOvnClusterOf(site);
+  if (at === undefined) return undefined;
+  const pods = await centralPods(at, undefined).catch(skipUnreadable);
+  const pod = copiedPod.safeParse(pods?.[0]).data;
+  if (pod === undefined) return undefined;
+  const metadata = { ...pod.metadata, name: DRY_RUN_NAME };
+  // No pod can be created with the containers that `kubectl debug` has added.
+  const spec = { ...pod.spec, ephemeralContainers: undefined };
+  return rejectionOf(at, [{ apiVersion: "v1", kind: "Pod", metadata, spec }]);
+}
+
+function centralPods(at: Cluster, signal: AbortSignal | undefined): Promise<unknown[]> {
+  return kubectlGet(at, ["pods", `--selector=${at.selector ?? "app=ovn-central"}`], signal);
+}
+
+async function readWebhooks(at: Cluster, signal: AbortSignal | undefined): Promise<string[]> {
+  const configurations = await kubectlGet(
+    at,
+    ["validatingwebhookconfigurations,mutatingwebhookconfigurations"],
+    signal,
+  );
+  if (configurations.length === 0 || at.namespace === undefined) return [];
+  const [namespace] = await kubectlGet(at, ["namespace", at.namespace], signal);
+  return failClosedWebhooks(configurations, namespace);
+}
+
+function skipUnreadable(error: unknown): undefined {
+  if (error instanceof RunnerError && error.code !== "CANCELED") return undefined;
+  throw error;
+}

@@ -1,0 +1,47 @@
+/**
+ * Detects the Kube-OVN versions whose leader checker deletes database files. Every 5 s, it deletes the file of a leader that lists
+ * fewer servers than `NODE_IPS` has addresses. The next leader then loses its file in the same way.
+ */
+import { z } from "zod";
+import type { UnsafeLeaderChecker } from "../../site/site.ts";
+
+/** Each affected version, and the first version of its branch without that check. */
+const FIXED_IN: Readonly<Record<string, string>> = {
+  "v1.15.9": "v1.15.11",
+  "v1.15.10": "v1.15.11",
+  "v1.16.0": "v1.16.2",
+  "v1.16.1": "v1.16.2",
+};
+
+/** Matches the version in an image tag, which may have a suffix such as `-x86`, and a digest. */
+const TAG = /:v?(\d+\.\d+\.\d+)(?:[-_@][^/]*)?$/;
+
+const pod = z.object({
+  metadata: z.object({ deletionTimestamp: z.string().optional() }).optional(),
+  spec: z.object({
+    containers: z.array(
+      z.object({
+        image: z.string().optional(),
+        env: z.array(z.object({ name: z.string(), value: z.string().optional() })).optional(),
+      }),
+    ),
+  }),
+});
+
+/**
+ * Returns the strictest unsafe leader checker among pods or pod templates of ovn-central. Every pod counts, because a rollout may
+ * be incomplete. Terminating pods are ignored: on a node that is off, they would block every repair even after an upgrade.
+ */
+export function unsafeLeaderChecker(pods: readonly unknown[]): UnsafeLeaderChecker | undefined {
+  const containers = pods
+    .flatMap((each) => pod.safeParse(each).data ?? [])
+    .filter(({ metadata }) => metadata?.deletionTimestamp === undefined)
+    .flatMap(({ spec }) => spec.containers);
+  const found = containers.flatMap(({ image = "", env = [] }): UnsafeLeaderChecker[] => {
+    const version = `v${TAG.exec(image)?.[1] ?? ""}`;
+    const fixedIn = FIXED_IN[version];
+    const addresses = env.findLast(({ name }) => name === "NODE_IPS")?.value?.match(/[^\s,]+/g) ?? [];
+    return fixedIn === undefined || addresses.length < 2 ? [] : [{ version, fixedIn, serversMin: addresses.length }];
+  });
+  return found.sort((a, b) => b.serversMin - a.serversMin)[0];
+}

@@ -1,0 +1,29 @@
+/** Checks a plan against the live Kubernetes cluster. This also covers plans that are resumed, or were never simulated. */
+import { observe } from "@ovnha/cluster";
+import type { Site } from "@ovnha/cluster/core";
+import { readLeaderChecker } from "@ovnha/cluster/internal";
+import type { Plan, PlanFinding } from "../../plan/plan.ts";
+import { remainingEffects } from "../../rehearse/begun.ts";
+import type { RehearsePlanOptions } from "../../rehearse/edge/rehearse-plan.ts";
+import { admissionBlocker, leaderCheckerBlocker, mayShrink } from "../../rehearse/obstacles.ts";
+
+/**
+ * Returns why a plan must not run on this Kube-OVN site: its pods are rejected, or the leader checker would delete a database
+ * file. `execute` makes the same check. For other sites it returns undefined and reads nothing.
+ *
+ * @throws RunnerError if the plan removes a server, and the ovn-central pods cannot be listed.
+ */
+export async function kubeOvnBlocker(
+  plan: Plan,
+  site: Site,
+  options: Pick<RehearsePlanOptions, "state" | "undo" | "signal"> = {},
+): Promise<PlanFinding | undefined> {
+  const { signal } = options;
+  const effects = remainingEffects(plan, options);
+  const rejected = admissionBlocker(site, effects);
+  if (rejected !== undefined || !effects.some(mayShrink)) return rejected;
+  const checker = site.platform?.leaderChecker ?? (await readLeaderChecker(site, signal));
+  if (checker === undefined) return undefined;
+  const observation = await observe(site, { databases: plan.databases, extras: ["disk"], signal });
+  return leaderCheckerBlocker(checker, plan, site, observation, options);
+}

@@ -1,0 +1,24 @@
+/** The refusals that Kubernetes and Kube-OVN's own automation make necessary. */
+import type { Site } from "@ovnha/cluster/core";
+import { REJECTION_REMEDY, type UnsafeLeaderChecker } from "@ovnha/cluster/internal";
+import type { PlanFinding } from "./plan.ts";
+
+/** Returns the refusal for a site whose API server rejects the pods of a repair, or undefined if it admits them. */
+export function podsRejected({ platform }: Site): PlanFinding | undefined {
+  if (platform?.podRejection === undefined) return undefined;
+  return {
+    code: "PODS_REJECTED",
+    text: `the API server rejects the pods that read the disks and stop the members: ${platform.podRejection}`,
+    remedy: REJECTION_REMEDY,
+  };
+}
+
+/** Returns the refusal for a change that leaves `count` servers. `change` is the subject of the sentence. */
+export function tooFewServers(checker: UnsafeLeaderChecker, change: string, count: number): PlanFinding {
+  const { version, fixedIn, serversMin } = checker;
+  return {
+    code: "LEADER_CHECKER",
+    text: `${change} would leave ${count} of the ${serversMin} servers in NODE_IPS, and Kube-OVN ${version} then deletes the leader's database file`,
+    remedy: `first upgrade Kube-OVN to ${fixedIn}, and wait until every ovn-central pod has the new image`,
+  };
+}
