@@ -6,7 +6,8 @@ import type { Trial } from "./trial.ts";
 /** The claim of a process counts for a minute after its death. */
 const EXPIRY_MS = 240_000;
 
-function mustShow(output: string, ...patterns: readonly RegExp[]): void {
+/** Throws unless the output matches every pattern, wherever its lines are wrapped. */
+export function mustShow(output: string, ...patterns: readonly RegExp[]): void {
   const missing = patterns.find((pattern) => !pattern.test(output.replace(/\s+/g, " ")));
   if (missing !== undefined) throw new Error(`the output lacks ${missing}:\n${output}`);
 }

@@ -138,8 +138,14 @@ function workloads(settings: Settings, addresses: readonly string[]): Workload[]
       deployment: { replicas: addresses.length, rollingUpdate: { maxSurge: 0, maxUnavailable: 1 } },
       owned: [RUN_OVN, files, LOG_OVN],
       mounts: [TLS],
-      env: { NODE_IPS: list, ENABLE_BIND_LOCAL_IP: "true", OVN_LEADER_PROBE_INTERVAL: "5" },
+      env: {
+        NODE_IPS: list,
+        ENABLE_BIND_LOCAL_IP: "true",
+        OVN_LEADER_PROBE_INTERVAL: "5",
+        ...(settings.deletesFiles && { LAB_DELETES_FILES: "true" }),
+      },
       container: {
+        ...(settings.deletesFiles && { image: IMAGE.replace(":imitation", ":v1.15.10") }),
         command: ["bash", "/kube-ovn/start-db.sh"],
         readinessProbe: probe,
         livenessProbe: { ...probe, initialDelaySeconds: 30, failureThreshold: 5 },

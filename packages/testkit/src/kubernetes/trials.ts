@@ -5,12 +5,14 @@ import { recordsBelow } from "../lab/oracle/evidence.ts";
 import { hashOf } from "../lab/pairs/cases.ts";
 import { DATABASES } from "../lab/server.ts";
 import { pace } from "../pace.ts";
+import { ADMISSION } from "./admission.ts";
 import { CHART } from "./chart.ts";
 import { foundingStory, powerCut, reinstall } from "./damage.ts";
 import { DEPLOYED } from "./deployed.ts";
 import { HELD } from "./held.ts";
 import { installKeeper } from "./keeper.ts";
 import type { KubernetesLab } from "./lab.ts";
+import { LEADER_CHECKER } from "./leader-checker.ts";
 import { OPENSTACK_HELM } from "./openstack-helm.ts";
 import type { Oracle } from "./oracle.ts";
 import { RIGHTS } from "./rights.ts";
@@ -152,19 +154,24 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
   ...DEPLOYED,
   ...CHART,
   runbook: RUNBOOK,
+  ...LEADER_CHECKER,
+  admission: ADMISSION,
   ...Object.fromEntries(
-    (Object.keys(VARIANTS) as Variant[]).map((name): [string, Trial] => [
-      name,
-      {
-        about: `a backup, and then the founding story, with ${VARIANTS[name].about}`,
-        variants: [name],
-        async damage(lab) {
-          await backUp(lab);
-          lab.operator.forget();
-          await foundingStory(lab);
+    // The leader checker of v1.15.10 deletes a newly bootstrapped cluster of two, so that variant has its own trials.
+    (Object.keys(VARIANTS) as Variant[])
+      .filter((name) => name !== "v1.15.10")
+      .map((name): [string, Trial] => [
+        name,
+        {
+          about: `a backup, and then the founding story, with ${VARIANTS[name].about}`,
+          variants: [name],
+          async damage(lab) {
+            await backUp(lab);
+            lab.operator.forget();
+            await foundingStory(lab);
+          },
         },
-      },
-    ]),
+      ]),
   ),
 };
 

@@ -12,6 +12,8 @@ export type Settings = {
   readonly hasOperator: boolean;
   /** ovn-central is a StatefulSet with volumes, in another namespace than the controller and the agents. */
   readonly isHosted: boolean;
+  /** ovn-central is v1.15.10, whose leader checker deletes the file of a leader that lists fewer servers than NODE_IPS. */
+  readonly deletesFiles: boolean;
 };
 
 const USUAL: Settings = {
@@ -22,11 +24,12 @@ const USUAL: Settings = {
   joinNetwork: "100.64.0",
   hasOperator: false,
   isHosted: false,
+  deletesFiles: false,
 };
 
 export const CONTROL_PLANE = "node-role.kubernetes.io/control-plane";
 
-export type Variant = "tls" | "control-plane" | "folder" | "operator" | "hosted";
+export type Variant = "tls" | "control-plane" | "folder" | "operator" | "hosted" | "v1.15.10";
 
 export const VARIANTS: Readonly<Record<Variant, { readonly about: string; readonly settings: Partial<Settings> }>> = {
   tls: { about: "TLS between all programs, with the secret kube-ovn-tls", settings: { hasTls: true } },
@@ -45,6 +48,10 @@ export const VARIANTS: Readonly<Record<Variant, { readonly about: string; readon
   hosted: {
     about: "a hosted control plane: a StatefulSet with local volumes and DNS names, in the namespace hcp",
     settings: { isHosted: true },
+  },
+  "v1.15.10": {
+    about: "a leader checker that deletes the database file of a leader with fewer servers than NODE_IPS",
+    settings: { deletesFiles: true },
   },
 };
 

@@ -17,6 +17,19 @@ is() { if [[ $1 == *"$2"* ]]; then echo true; else echo false; fi; }
 
 leads() { [[ $(control "$1" cluster/status "${schema[$1]}") == *"Role: leader"* ]]; }
 
+# Kube-OVN checks ovn-northd by connecting to port 6643 of its pod, which is the Northbound Raft port.
+# The mock always connects to the first member, so it does not need to look up the Service.
+dial_northd() { timeout 3 bash -c ": </dev/tcp/${NODE_IPS%%,*}/${raft_port[nb]}" 2>/dev/null; }
+
+# delete_if_undersized KEY STATUS: the behaviour of v1.15.10. A trial can suspend it while it prepares a state.
+delete_if_undersized() {
+  local expected=(${NODE_IPS//,/ })
+  [[ ${LAB_DELETES_FILES:-} == true && ! -e /var/log/ovn/checker-suspended && $2 == *"Role: leader"* ]] || return
+  (($(grep -c ' at ' <<<"$2") < ${#expected[@]})) || return
+  rm --verbose "/etc/ovn/ovn$1_db.db" >>/var/log/ovn/checker-deletions
+  exit 1
+}
+
 others=,$NODE_IPS,
 others=${others/,$POD_IP,/,}
 written=
@@ -27,11 +40,13 @@ while :; do
     keep_header sb "$sb"
     labels="\"ovn-nb-leader\":\"$(is "$nb" "Role: leader")\",\"ovn-sb-leader\":\"$(is "$sb" "Role: leader")\",\"ovn-northd-leader\":\"$(is "$northd" active)\""
     [ "$labels" = "$written" ] || { label_pod "$labels" && written=$labels; }
+    [[ $sb != *"Role: leader"* ]] || dial_northd
     for key in nb sb; do
       if [[ ${!key} == *"Role: leader"* && -n $(leader_among $key "$others" 1 2>/dev/null) ]] && leads $key; then
         echo "$key has a second leader"
         exit 1
       fi
+      delete_if_undersized $key "${!key}"
     done
   fi
   pause "$OVN_LEADER_PROBE_INTERVAL"

@@ -9,6 +9,7 @@ cd "$work"
 mkdir -m 755 root
 path='"PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"'
 layers='"base.tar",' hashes="\"sha256:$(<$lab/programs/base.sha256)\"," base=(-C $lab/programs base.tar)
+more_tags=
 
 case $1 in
 pause)
@@ -17,6 +18,7 @@ pause)
   ;;
 kube-ovn)
   name=lab.invalid/kubeovn/kube-ovn:imitation config="{\"Env\":[$path,\"OVN_DBDIR=/etc/ovn\"],\"WorkingDir\":\"/kube-ovn\"}"
+  more_tags=',"lab.invalid/kubeovn/kube-ovn:v1.15.10"'
   install -D -m 755 -t root/kube-ovn $lab/image/* $lab/programs/lib/busybox
   ;;
 ovnha)
@@ -38,5 +40,5 @@ esac
 tar -C root -cf layer.tar .
 hashes+="\"sha256:$(sha256sum <layer.tar | cut -c1-64)\""
 echo "{\"architecture\":\"$(dpkg --print-architecture)\",\"os\":\"linux\",\"config\":$config,\"rootfs\":{\"type\":\"layers\",\"diff_ids\":[$hashes]}}" >config.json
-echo "[{\"Config\":\"config.json\",\"RepoTags\":[\"$name\"],\"Layers\":[$layers\"layer.tar\"]}]" >manifest.json
+echo "[{\"Config\":\"config.json\",\"RepoTags\":[\"$name\"$more_tags],\"Layers\":[$layers\"layer.tar\"]}]" >manifest.json
 tar -cf "$lab/images/$1.tar" manifest.json config.json layer.tar "${base[@]}"
