@@ -385,6 +385,16 @@ groups:
           summary: "The keeper cannot repair the cluster ({{ $labels.state }})"
           description: "Its log has the reason. `ovnha recover` shows a plan and asks before it changes anything."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/operate/monitoring.md#the-keeper"
+      - alert: OvnKeeperWritesSetAside
+        expr: ovn_keeper_set_aside_rows > 0
+        for: 10s
+        labels:
+          severity: warning
+          command: ovnha file show --help
+        annotations:
+          summary: "The keeper set aside acknowledged writes (rows: {{ $value }}) in {{ $labels.file }}"
+          description: "Clients wrote these rows to a discarded Northbound cluster. Resynchronize Neutron or the network controller. `ovnha file show --help` explains how to list the rows."
+          runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/operate/monitoring.md#the-keeper"
       - alert: OvnKeeperProposes
         expr: ovn_keeper_state{state="proposing"} == 1
         for: 1m

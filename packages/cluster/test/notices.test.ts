@@ -153,6 +153,15 @@ const FAULTS: readonly [string, Partial<NoticeFacts>][] = [
   ["warning drill-overdue", { drill: { atMs: AT_MS - 36 * DAY_MS, outcome: "passed", pausesMs: {} } }],
   ["critical keeper-needs-person", keeper("stopped")],
   ["warning keeper-proposes", keeper("proposing")],
+  [
+    "info keeper-set-aside",
+    {
+      keeper: {
+        ...keeper("idle").keeper,
+        setAside: [{ clusterId: "c", rows: 7, member: "m1", path: "/db", atMs: AT_MS }],
+      },
+    },
+  ],
   ["warning keeper-silent", keeper("stopped", 400_000)],
   ["info source-unreadable", { sources: { backups: false } }],
 ];

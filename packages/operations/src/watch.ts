@@ -1,5 +1,7 @@
 /** `@ovnha/operations/watch`: what runs without an operator. The policy of the keeper is in `/core`. */
-export { Keeper, type KeeperBudget, type KeeperOptions, type KeeperResult } from "./keeper/edge/keeper.ts";
+export { Keeper, type KeeperBudget, type KeeperOptions } from "./keeper/edge/keeper.ts";
+export type { KeeperEvent } from "./keeper/report.ts";
+export type { KeeperResult } from "./keeper/types.ts";
 export { drill, type DrillOptions } from "./execute/drill/edge/drill.ts";
 export { type DrillPlan, planDrill, type PlanDrillOptions } from "./planners/drill.ts";
 export type { DrillPause, DrillRecord } from "./memory/drill-record.ts";

@@ -4,7 +4,13 @@ import { post } from "./post.ts";
 /** Alertmanager ends an alert that is not sent again. A rebuild can keep the keeper from that for some minutes. */
 const LIFE_MS = 15 * 60_000;
 
-type Labels = { readonly alertname: "OvnClusterNoQuorum" | "OvnKeeperNeedsPerson"; readonly database?: string };
+const ALERTS = {
+  OvnClusterNoQuorum: { severity: "critical", command: "ovnha recover" },
+  OvnKeeperNeedsPerson: { severity: "critical", command: "ovnha recover" },
+  OvnKeeperWritesSetAside: { severity: "warning", command: "ovnha file show --help" },
+};
+
+type Labels = { readonly alertname: keyof typeof ALERTS; readonly database?: string };
 type Alert = { readonly labels: Labels; readonly summary: string; readonly startsAt: Date; readonly endedAt?: Date };
 
 export class Alertmanager {
@@ -45,7 +51,7 @@ export class Alertmanager {
       this.#isDue = false;
       const sent = [...this.#alerts];
       const body = sent.map(([, { labels, summary, startsAt, endedAt }]) => ({
-        labels: { ...labels, severity: "critical", command: "ovnha recover", site },
+        labels: { ...labels, ...ALERTS[labels.alertname], site },
         annotations: { summary },
         startsAt,
         endsAt: endedAt ?? new Date(Date.now() + LIFE_MS),

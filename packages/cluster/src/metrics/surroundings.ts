@@ -28,6 +28,11 @@ export const SURROUNDING_METRICS: readonly MetricDefinition[] = [
   metric("ovn_keeper_state", "1 for that decision: idle, waiting, proposing, acting, stopped or needs-person", "state"),
   metric("ovn_keeper_actions", "Actions of all keepers in the last 24 hours"),
   metric("ovn_keeper_actions_limit", "Actions that the site file allows in 24 hours"),
+  metric(
+    "ovn_keeper_set_aside_rows",
+    "Rows of a discarded cluster that the keeper set aside in the last 24 hours",
+    "file",
+  ),
   metric("ovn_exporter_source_up", "1 if the exporter could read this source, such as backups", "source"),
 ];
 
@@ -64,6 +69,8 @@ export function putSurroundings(put: Put, surroundings: SiteSamples): void {
     put("ovn_keeper_state", { state: keeper.state }, 1);
     put("ovn_keeper_actions", {}, keeper.actionsToday);
     put("ovn_keeper_actions_limit", {}, keeper.actionsPerDay);
+    for (const { member, path, rows } of keeper.setAside ?? [])
+      put("ovn_keeper_set_aside_rows", { file: `${member}:${path}` }, rows);
   }
   for (const [source, isUp] of Object.entries(sources)) put("ovn_exporter_source_up", { source }, Number(isUp));
 }

@@ -46,6 +46,7 @@ type NoticeCode =
   | "drill-overdue"
   | "keeper-needs-person"
   | "keeper-proposes"
+  | "keeper-set-aside"
   | "keeper-silent"
   | "source-unreadable";
 

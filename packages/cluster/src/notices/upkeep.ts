@@ -1,4 +1,5 @@
 /** The results of test writes, backups, drills and the keeper. */
+import { describeSetAside } from "../observe/surroundings/set-aside.ts";
 import { isBroken } from "./databases.ts";
 import type { NoticeDefinition, NoticeFacts, Occurrence } from "./types.ts";
 
@@ -137,6 +138,18 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
     isRecoverable: true,
     alerts: { OvnKeeperProposes: ['"proposing"'] },
     check: (facts) => keeperIn(facts, "proposing"),
+  },
+  {
+    code: "keeper-set-aside",
+    severity: "info",
+    title: "the keeper has set aside acknowledged writes",
+    explanation:
+      "Clients wrote to a cluster that wiped members had bootstrapped. The real cluster lacks those rows until the clients write them again. This is reported for 24 hours.",
+    remedy:
+      "Resynchronize Neutron or the network controller. To list the rows, copy the file and open it with `ovnha file show`.",
+    command: ["ovnha", "file", "show", "--help"],
+    alerts: { OvnKeeperWritesSetAside: [] },
+    check: ({ keeper }) => occurrence((keeper?.setAside ?? []).map((writes) => `${describeSetAside(writes)}.`)),
   },
   {
     code: "keeper-silent",

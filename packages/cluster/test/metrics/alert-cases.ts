@@ -144,6 +144,12 @@ export const CASES: readonly Case[] = [
     ...["OvnDrillFailed", "OvnDrillOverdue"],
   ),
   when("a keeper that gave up", "10s", { [keeper("stopped")]: 1 }, "OvnKeeperNeedsPerson"),
+  when(
+    "writes that a keeper set aside",
+    "10s",
+    { 'ovn_keeper_set_aside_rows{file="m1:/db"}': 7 },
+    "OvnKeeperWritesSetAside",
+  ),
   when("a keeper that may not act", "2m", { [keeper("proposing")]: 1 }, "OvnKeeperProposes"),
   when("a keeper that has ended", "8m", { [keeper("idle")]: 1, ovn_keeper_timestamp_seconds: 0 }, "OvnKeeperSilent"),
   when("an action may take minutes", "30m", { [keeper("acting")]: 1, ovn_keeper_timestamp_seconds: 0 }),

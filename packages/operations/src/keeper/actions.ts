@@ -1,12 +1,18 @@
 /** The table of everything that the keeper can do. docs/reference/keeper-rules.md is generated from it. */
 import type { KeeperRight } from "@ovnha/cluster/core";
 import { knownClusterKept, membersVisible, noMaintenance, planIsAutomatic } from "./preconditions/common.ts";
-import { noInterruptedRebuild, pauseIsVisible, stopsOtherNorthbound } from "./preconditions/containment.ts";
+import {
+  noInterruptedRebuild,
+  northdNotPaused,
+  pauseIsVisible,
+  stopsOtherNorthbound,
+} from "./preconditions/containment.ts";
 import type { Precondition } from "./preconditions/precondition.ts";
 import {
   filesIntact,
   noLeader,
   noNewerCluster,
+  noUnknownServer,
   noOperatorPlan,
   otherRepairsAllowed,
   sameFileSystems,
@@ -43,18 +49,27 @@ const REPAIR = {
 export const ACTIONS: Readonly<Record<ActionName, ActionRule>> = {
   contain: {
     description:
-      "Pauses ovn-northd, and stops a cluster that wiped members have bootstrapped. The files stay in place.",
+      "Pauses ovn-northd, and stops a cluster that wiped members have bootstrapped. The files stay in place. If an ovn-northd does not respond, the Northbound servers are stopped first, without that pause.",
     allowedBy: ["contain"],
     preconditions: [...ALWAYS, noInterruptedRebuild, stopsOtherNorthbound, pauseIsVisible, planIsAutomatic],
     needsEvidence: false,
-    obeysDailyLimit: true,
+    obeysDailyLimit: false,
     retry: UNTIL_DONE,
   },
   resume: {
     description:
       "Resumes an ovn-northd that a keeper has paused, once the real Northbound cluster works and no other cluster runs.",
-    allowedBy: ["contain"],
+    allowedBy: ["contain", "rejoin", "start"],
     preconditions: [...ALWAYS, noInterruptedRebuild],
+    needsEvidence: false,
+    obeysDailyLimit: false,
+    retry: UNTIL_DONE,
+  },
+  "close-records": {
+    description:
+      "Marks the keeper's failed or interrupted plans as finished on the members, once the databases are healthy.",
+    allowedBy: ["contain", "rejoin", "start"],
+    preconditions: [...ALWAYS, noInterruptedRebuild, northdNotPaused],
     needsEvidence: false,
     obeysDailyLimit: false,
     retry: UNTIL_DONE,
@@ -73,6 +88,7 @@ export const ACTIONS: Readonly<Record<ActionName, ActionRule>> = {
       filesIntact,
       sourceHasLastCommit,
       noNewerCluster,
+      noUnknownServer,
       sameFileSystems,
       otherRepairsAllowed,
     ],
@@ -82,7 +98,8 @@ export const ACTIONS: Readonly<Record<ActionName, ActionRule>> = {
   },
   start: {
     ...REPAIR,
-    description: "Starts a stopped server that has its own intact file.",
+    description:
+      "Starts a stopped server that has its own intact file, and ovn-northd if it stopped on the same member.",
     allowedBy: ["start"],
   },
   "remove-ids": {

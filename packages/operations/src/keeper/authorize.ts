@@ -5,6 +5,7 @@ import type { KeeperContext } from "./context.ts";
 import { isConfirmed, type KeeperEvidence } from "./evidence.ts";
 import { limitsOf, mayDo } from "./limits.ts";
 import { firstViolation } from "./preconditions/precondition.ts";
+import { BACKOFF, backoffOf } from "./retry.ts";
 import type { Candidate, KeeperDecision, Refusal } from "./types.ts";
 
 /** Returns the first precondition that the candidate fails. */
@@ -20,25 +21,33 @@ export function needOf({ key, plan }: Candidate): string {
 /** Applies the evidence time, the retry policy and the site file to a candidate that has passed its preconditions. */
 export function authorize(context: KeeperContext, candidate: Candidate, evidence: KeeperEvidence): KeeperDecision {
   const { site, attempts } = context;
-  const { action, key, plan } = candidate;
+  const { action, key, plan, losses = [] } = candidate;
   const { allowedBy, needsEvidence, obeysDailyLimit, retry } = ACTIONS[action];
   const { evidenceSeconds, actionsPerDay } = limitsOf(site);
   const { title } = plan;
+  const { failures, isDue } = backoffOf(key, attempts);
+  const wait = (reason: string): KeeperDecision => {
+    if (failures < BACKOFF.alertAfter) return { state: "waiting", text: reason };
+    const text = `this action has failed ${failures} times: ${title}`;
+    return { state: "needs-person", code: "keeps-failing", text, nextCommand: "doctor" };
+  };
 
   if (needsEvidence && !isConfirmed(evidence, needOf(candidate), evidenceSeconds))
-    return { state: "waiting", text: `collecting evidence for: ${title}` };
+    return wait(`collecting evidence for: ${title}`);
 
   if (retry.isExhausted(key, attempts)) {
     const text = `the keeper already tried this repair in the last 24 hours, and it is needed again: ${title}`;
-    return { state: "stopped", code: "already-tried", text };
+    return { state: "stopped", code: "already-tried", text, nextCommand: "doctor" };
   }
 
   const right = allowedBy.find((entry) => mayDo(site, entry));
-  if (right === undefined) return { state: "proposing", right: allowedBy[0], key, plan, text: title };
+  if (right === undefined) return { state: "proposing", right: allowedBy[0], action, key, plan, losses, text: title };
 
   if (obeysDailyLimit && countActionsToday(attempts) >= actionsPerDay && !isInterrupted(key, attempts)) {
     const text = `keeper.actionsPerDay (${actionsPerDay}) is reached, and this repair is needed: ${title}`;
-    return { state: "stopped", code: "daily-limit", text };
+    return { state: "stopped", code: "daily-limit", text, nextCommand: "doctor" };
   }
-  return { state: "acting", right, key, plan, text: title };
+
+  if (!isDue) return wait(`pausing after an unsuccessful attempt at: ${title}`);
+  return { state: "acting", right, action, key, plan, losses, text: title };
 }

@@ -2,65 +2,63 @@
  * Builds the plans that end a split brain. A wiped member can bootstrap an empty cluster that accepts writes, and from which
  * ovn-northd erases the real Southbound database.
  */
-import { unfinishedRecords } from "../plan/record.ts";
-import { NO_NORTHD_NEEDS, northdNeeds } from "../planners/recover/northd.ts";
-import { pictureOf } from "../planners/recover/picture.ts";
+import type { DatabaseKey } from "@ovnha/cluster/core";
+import { NO_NORTHD_NEEDS } from "../planners/recover/northd.ts";
+import { type Picture, pictureOf } from "../planners/recover/picture.ts";
 import { stepsOf } from "../planners/recover/plan.ts";
 import type { Decision } from "../steps/decision.ts";
-import { resumeSteps } from "../steps/northd.ts";
 import { namesOf, type Server } from "../survey/server.ts";
-import { DAY_MS, KEYS } from "./attempts.ts";
+import { KEYS } from "./attempts.ts";
 import type { KeeperContext } from "./context.ts";
+import { isUnresponsive, northboundWorks, pausingUnresponsiveFirst } from "./northd.ts";
 import { isAccidental } from "./repair-parts.ts";
 import { keeperPlan } from "./repair-plans.ts";
-import type { Candidate, PastAction } from "./types.ts";
+import { backoffOf } from "./retry.ts";
+import type { Candidate } from "./types.ts";
 
 /** Returns the running servers of the clusters that a recovery would discard. */
 export function runningDiscarded({ givenUp = [] }: Decision): Server[] {
   return givenUp.filter(({ state }) => state !== "stopped");
 }
 
-/** Proposes to pause ovn-northd and to stop the servers of newly bootstrapped clusters. No file is moved. */
+/**
+ * Proposes to pause ovn-northd and to stop the servers of newly bootstrapped clusters. No file is moved.
+ *
+ * If the pause is likely to fail, the first candidate stops only Northbound, where clients lose writes. That is safe without a
+ * pause. Stopping the other Southbound cluster is not: it would send an ovn-northd with the wrong rows to the real one.
+ */
 export function proposeContainment(context: KeeperContext): Candidate[] {
-  const { site, facts, recovery } = context;
-  if (recovery.flatMap(runningDiscarded).length === 0) return [];
+  if (context.recovery.flatMap(runningDiscarded).length === 0) return [];
+  const both = pictureFor(context, ["nb", "sb"]);
+  if (both.accidental.length === 0) return [];
+  const complete = candidateOf(context, both, false);
+
+  const responsive = both.pause.filter(({ name }) => !isUnresponsive(context, name));
+  const pause = backoffOf(complete.key, context.attempts).failures > 0 ? [] : responsive;
+  const northbound = { ...pictureFor(context, ["nb"]), pause };
+  if (pause.length === both.pause.length || northbound.accidental.length === 0) return [complete];
+  return [candidateOf(context, northbound, true), complete];
+}
+
+/** Returns the planner's input for a recovery that only stops the newly bootstrapped clusters of these databases. */
+function pictureFor({ site, facts, recovery }: KeeperContext, keys: readonly DatabaseKey[]): Picture {
   const decisions = recovery.map((decision): Decision => {
     const { repair: _repair, rebuild: _rebuild, proved: _proved, ...rest } = decision;
     // The files stay in place, so rows that clients write meanwhile are no reason to cancel the plan.
     const empty = (rest.empty ?? []).filter(({ clusterId = "" }) => !rest.accidental?.includes(clusterId));
-    return { ...rest, empty, givenUp: runningDiscarded(decision).filter((server) => isAccidental(decision, server)) };
+    // Stopped servers stay in this list: ovn-northd may still hold their rows, and so needs the pause.
+    const givenUp = (rest.givenUp ?? []).filter((server) => keys.includes(rest.key) && isAccidental(decision, server));
+    return { ...rest, empty, givenUp };
   });
-  const picture = pictureOf(site, { ...facts.hosts, records: [] }, decisions, { northd: NO_NORTHD_NEEDS });
-  if (picture.accidental.length === 0) return [];
+  return pictureOf(site, { ...facts.hosts, records: [] }, decisions, { northd: NO_NORTHD_NEEDS });
+}
+
+function candidateOf(context: KeeperContext, picture: Picture, isNorthboundOnly: boolean): Candidate {
+  const { decisions, accidental, pause } = picture;
   const steps = stepsOf(picture).filter(({ id }) => id !== "resume" || northboundWorks(context));
-  const names = namesOf([...new Set(picture.accidental.map(({ member }) => member))]);
-  const title = `${picture.pause.length > 0 ? "pause ovn-northd; " : ""}stop the accidental cluster on ${names}`;
-  const plan = keeperPlan(context, decisions, title, steps);
-  return [{ action: "contain", key: `${KEYS.contain} ${names}`, plan, decisions }];
-}
-
-/** Proposes to end the keeper's pause of ovn-northd. The real cluster can return without a rebuild, as when a slow member boots. */
-export function proposeResume(context: KeeperContext): Candidate[] {
-  const { site, facts, recovery } = context;
-  if (!ownsPause(context) || !northboundWorks(context) || recovery.flatMap(runningDiscarded).length > 0) return [];
-  const { paused } = northdNeeds(site, facts, recovery);
-  if (paused.length === 0) return [];
-  const steps = resumeSteps(pictureOf(site, facts.hosts, recovery, { northd: NO_NORTHD_NEEDS }).context, paused);
-  const plan = keeperPlan(context, recovery, `resume ovn-northd on ${namesOf(paused)}`, steps);
-  return [{ action: "resume", key: KEYS.resume, plan, decisions: [] }];
-}
-
-function northboundWorks({ recovery }: KeeperContext): boolean {
-  return recovery.some(({ key, works }) => key === "nb" && works);
-}
-
-/** Returns whether a paused ovn-northd is the result of a containment, and not of an operator's command. */
-function ownsPause({ facts: { actions, hosts } }: KeeperContext): boolean {
-  const newestMs = (some: readonly PastAction[]): number => Math.min(...some.map(({ ageMs }) => ageMs));
-  const containedMs = newestMs(actions.filter(({ key }) => key.startsWith(KEYS.contain)));
-  const resumedMs = newestMs(
-    actions.filter(({ key, outcome }) => (key === KEYS.resume || key === KEYS.rebuild) && outcome === "done"),
-  );
-  const isOthers = unfinishedRecords(hosts.records ?? []).some(({ plan }) => !actions.some(({ id }) => id === plan));
-  return containedMs < Math.min(resumedMs, 7 * DAY_MS) && !isOthers;
+  const members = namesOf([...new Set(accidental.map(({ member }) => member))]);
+  const target = isNorthboundOnly ? `${members} (Northbound only)` : members;
+  const title = `${pause.length > 0 ? "pause ovn-northd; " : ""}stop the accidental cluster on ${target}`;
+  const plan = keeperPlan(context, decisions, title, pausingUnresponsiveFirst(context, steps));
+  return { action: "contain", key: `${KEYS.contain} ${target}`, plan, decisions };
 }

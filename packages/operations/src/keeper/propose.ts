@@ -1,9 +1,11 @@
 /** The second stage of a round: turns the recovery planner's decisions into candidate actions. */
 import { planRecovery } from "../planners/recover/plan.ts";
 import { summarize } from "../planners/recover/summary.ts";
+import { ACTIONS } from "./actions.ts";
 import { KEYS } from "./attempts.ts";
-import { proposeContainment, proposeResume } from "./containment.ts";
+import { proposeContainment } from "./containment.ts";
 import type { KeeperContext } from "./context.ts";
+import { proposeClosingRecords, proposeResume } from "./leftovers.ts";
 import { mayDo } from "./limits.ts";
 import { repairParts } from "./repair-parts.ts";
 import { proposeHandOvers, proposeRepair } from "./repair-plans.ts";
@@ -11,8 +13,10 @@ import type { Candidate } from "./types.ts";
 
 /** Returns the actions that the site needs, the most urgent first. */
 export function propose(context: KeeperContext): Candidate[] {
-  const urgent = mayDo(context.site, "contain") ? [...proposeContainment(context), ...proposeResume(context)] : [];
-  return [...urgent, ...proposeRecovery(context)];
+  const urgent = [...proposeContainment(context), ...proposeResume(context), ...proposeClosingRecords(context)];
+  // Where these are not allowed, the operator hears of the complete repair instead.
+  const allowed = urgent.filter(({ action }) => mayDo(context.site, ...ACTIONS[action].allowedBy));
+  return [...allowed, ...proposeRecovery(context)];
 }
 
 function proposeRecovery(context: KeeperContext): Candidate[] {
@@ -31,5 +35,11 @@ function proposeRebuild({ site, facts, recovery, interruptedRebuilds }: KeeperCo
   // Evidence is collected per title, and this title is the same before and after a containment.
   const title = summarize(recovery).actions.join("; ") || "finish the interrupted rebuild";
   const blockers = [...plan.blockers, ...plan.questions];
-  return { action: "rebuild", key: KEYS.rebuild, plan: { ...plan, title, blockers }, decisions: recovery };
+  return {
+    action: "rebuild",
+    key: KEYS.rebuild,
+    plan: { ...plan, title, blockers },
+    decisions: recovery,
+    losses: plan.losses,
+  };
 }

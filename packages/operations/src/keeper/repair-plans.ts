@@ -10,6 +10,7 @@ import { handOverBlockers, handOverStep } from "../steps/hand-over.ts";
 import { proofSteps } from "../steps/proof.ts";
 import { expectedBy, judge } from "../survey/conditions.ts";
 import type { KeeperContext } from "./context.ts";
+import { northdToStart, pausingUnresponsiveFirst } from "./northd.ts";
 import type { RepairPart } from "./repair-parts.ts";
 import type { Candidate } from "./types.ts";
 
@@ -34,15 +35,18 @@ export function keeperPlan(
 export function proposeRepair(context: KeeperContext, part: RepairPart): Candidate {
   const { site, facts } = context;
   const { decisions } = part;
+  const northd = { ...NO_NORTHD_NEEDS, stopped: northdToStart(context, decisions) };
   // Without the records, the plan does not try to finish an interrupted rebuild.
-  const steps = stepsOf(pictureOf(site, { ...facts.hosts, records: [] }, decisions, { northd: NO_NORTHD_NEEDS }));
+  const picture = pictureOf(site, { ...facts.hosts, records: [] }, decisions, { northd });
+  const steps = pausingUnresponsiveFirst(context, stepsOf(picture));
   const changed = decisions.filter(({ database }) =>
     steps.some(({ effects }) => effects?.some((one) => one.database === database && !one.type.endsWith("northd"))),
   );
   const members = Object.fromEntries(changed.map(({ key: of, proved = [] }) => [of, proved]));
   const proof = proofSteps(site, { members, databasesOnly: true });
   const plan = keeperPlan(context, decisions, summarize(decisions).actions.join("; "), [...steps, ...proof]);
-  return { ...part, plan: { ...plan, blockers: missingCommands(site, decisions) } };
+  const { losses } = summarize(decisions.filter(({ repair }) => repair?.renewals.length));
+  return { ...part, losses, plan: { ...plan, blockers: missingCommands(site, decisions) } };
 }
 
 /** Proposes a leadership transfer for each database whose only fault is a slow disk on its leader. */

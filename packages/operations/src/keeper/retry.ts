@@ -10,15 +10,33 @@ export interface RetryPolicy {
 }
 
 /** A wiped member starts its own cluster again at every boot, so a containment can be needed several times a day. */
-const REPETITIONS_MAX = 3;
+const SUCCESSES_MAX = 3;
 
 export const ONCE_A_DAY: RetryPolicy = {
-  rule: "once in 24 hours; a second time if the first attempt was interrupted",
+  rule: "one attempt that changes something in 24 hours, and a second if the first was interrupted",
   isExhausted: (key, actions) =>
     attemptsToday(key, actions).some(({ outcome }) => outcome !== "refused") && !isInterrupted(key, actions),
 };
 
 export const UNTIL_DONE: RetryPolicy = {
-  rule: `${REPETITIONS_MAX} times in 24 hours`,
-  isExhausted: (key, actions) => attemptsToday(key, actions).length >= REPETITIONS_MAX,
+  rule: `until it succeeds, with at most ${SUCCESSES_MAX} successes in 24 hours`,
+  isExhausted: (key, actions) =>
+    attemptsToday(key, actions).filter(({ outcome }) => outcome === "done").length >= SUCCESSES_MAX,
 };
+
+/** The pause after an unsuccessful attempt doubles from `firstMs` to `mostMs`. From `alertAfter` such attempts, the keeper alerts. */
+export const BACKOFF = { firstMs: 10_000, mostMs: 300_000, alertAfter: 3 } as const;
+
+/** Returns the number of unsuccessful attempts since the last success, and whether the pause after the last one has passed. */
+export function backoffOf(
+  key: string,
+  actions: readonly PastAction[],
+): { readonly failures: number; readonly isDue: boolean } {
+  const attempts = attemptsToday(key, actions);
+  const successMs = Math.min(...attempts.filter(({ outcome }) => outcome === "done").map(({ ageMs }) => ageMs));
+  const ages = attempts
+    .filter(({ outcome, ageMs }) => outcome !== "begun" && ageMs < successMs)
+    .map(({ ageMs }) => ageMs);
+  const pauseMs = Math.min(BACKOFF.mostMs, BACKOFF.firstMs * 2 ** (ages.length - 1));
+  return { failures: ages.length, isDue: Math.min(...ages) >= pauseMs };
+}

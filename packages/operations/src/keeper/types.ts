@@ -1,8 +1,10 @@
 /** The input and the output of the keeper's policy. */
-import type { KeeperRight } from "@ovnha/cluster/core";
+import type { KeeperRight, Verdict } from "@ovnha/cluster/core";
+import type { SetAsideWrites } from "@ovnha/cluster/internal";
 import type { Plan } from "../plan/plan.ts";
 import type { RecoveryFacts } from "../planners/recover/plan.ts";
 import type { Decision } from "../steps/decision.ts";
+import type { ObservedClusters } from "./observed-clusters.ts";
 import type { Volumes } from "./volumes.ts";
 
 /** An action of any keeper of this cluster. `begun`: it runs, or was interrupted. `refused`: it changed no server and no file. */
@@ -20,22 +22,57 @@ export type KeeperFacts = Omit<RecoveryFacts, "hosts"> & {
   readonly actions: readonly PastAction[];
   /** A description of whatever holds the operation lock or the gate. */
   readonly otherOperation?: string | undefined;
+  /** That operation is a hold of the gate, and not a plan. */
+  readonly isGateHeld?: boolean | undefined;
   /** The IDs of keeper plans that have moved files and still hold the operation lock. They do not count as another operation. */
   readonly halfDone?: readonly string[] | undefined;
   /** The file systems that held the members' files. Without them, an empty directory may be an unmounted disk, so the keeper does not rebuild. */
   readonly volumes?: Volumes | undefined;
+  /** What earlier rounds have shown about the clusters, in addition to `history`. */
+  readonly observed?: ObservedClusters | undefined;
+  /** From `examine`. The keeper is not idle while this verdict or one of the `notices` is critical. */
+  readonly verdict?: Verdict | undefined;
 };
 
 export type KeeperDecision = {
   readonly text: string;
   /** Why the keeper does not act: the name of a precondition or a limit in docs/reference/keeper-rules.md. */
   readonly code?: string | undefined;
+  /** For `needs-person` and `stopped`: the ovnha command that the operator should run next. */
+  readonly nextCommand?: "doctor" | "recover" | "restore" | undefined;
 } & (
   | { readonly state: "idle" | "waiting" | "stopped" | "needs-person" }
-  | { readonly state: "proposing" | "acting"; readonly right: KeeperRight; readonly key: string; readonly plan: Plan }
+  | {
+      readonly state: "proposing" | "acting";
+      readonly right: KeeperRight;
+      readonly key: string;
+      readonly plan: Plan;
+      /** The action's name in docs/reference/keeper-rules.md. */
+      readonly action: ActionName;
+      /** What the plan loses, as `ovnha recover` prints it. */
+      readonly losses: readonly string[];
+    }
 );
 
-export type ActionName = "contain" | "resume" | "rebuild" | "start" | "remove-ids" | "rejoin" | "hand-over";
+export type ActingDecision = Extract<KeeperDecision, { readonly plan: unknown }>;
+
+/** The end of an action. */
+export type KeeperResult = {
+  readonly outcome: "done" | "failed" | "refused";
+  readonly text: string;
+  /** The acknowledged writes that a successful action has taken out of service. */
+  readonly setAside?: readonly SetAsideWrites[] | undefined;
+};
+
+export type ActionName =
+  | "contain"
+  | "resume"
+  | "close-records"
+  | "rebuild"
+  | "start"
+  | "remove-ids"
+  | "rejoin"
+  | "hand-over";
 
 /** An action that the site needs. Whether the keeper may take it is decided later. */
 export interface Candidate {
@@ -45,6 +82,7 @@ export interface Candidate {
   readonly plan: Plan;
   /** The part of the recovery that the plan carries out. */
   readonly decisions: readonly Decision[];
+  readonly losses?: readonly string[];
 }
 
 /** Why the keeper does not act. */

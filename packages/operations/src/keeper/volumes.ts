@@ -77,5 +77,5 @@ export function unmountedId({ database, servers, repair }: Decision, volumes: Vo
 }
 
 function elsewhere({ name }: Server, than: string): string {
-  return `the folder of ${name} is on another file system than ${than}, so its disk may not be mounted`;
+  return `the data directory of ${name} is on another file system than ${than}, so its disk may not be mounted`;
 }

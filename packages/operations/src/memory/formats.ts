@@ -1,5 +1,6 @@
 /** The forms in which this machine stores what it remembers. */
 import type { History, KnownCluster } from "@ovnha/cluster/core";
+import type { SetAsideWrites } from "@ovnha/cluster/internal";
 import { z } from "zod";
 import { PlanError } from "../plan/error.ts";
 import type { DrillRecord } from "./drill-record.ts";
@@ -94,7 +95,17 @@ export interface LastDecision {
   /** Of all keepers of the cluster, in the last 24 hours. */
   readonly actionsToday: number;
   readonly actionsPerDay: number;
+  /** The acknowledged writes that this keeper has set aside in the last 24 hours. */
+  readonly setAside?: readonly SetAsideWrites[] | undefined;
 }
+
+export const setAsideSchema: z.ZodType<SetAsideWrites> = z.object({
+  clusterId: z.string(),
+  rows: z.number(),
+  member: z.string(),
+  path: z.string(),
+  atMs: z.number(),
+});
 
 export const decisionSchema: z.ZodType<LastDecision> = z.object({
   atMs: z.number(),
@@ -102,4 +113,5 @@ export const decisionSchema: z.ZodType<LastDecision> = z.object({
   text: z.string(),
   actionsToday: z.number(),
   actionsPerDay: z.number(),
+  setAside: z.array(setAsideSchema).optional(),
 });

@@ -12,6 +12,8 @@ import {
 } from "@ovnha/cluster/core";
 import type { Agent } from "@ovnha/simulator/core";
 import { decideKeeper, type KeeperDecision, type KeeperEvidence, type PastAction } from "../../src/core.ts";
+import { ACTIONS } from "../../src/keeper/actions.ts";
+import { learnClusters, type ObservedClusters } from "../../src/keeper/observed-clusters.ts";
 import { learnVolumes, type Volumes } from "../../src/keeper/volumes.ts";
 import type { Step } from "../../src/plan/step.ts";
 import { NB } from "../rehearse/states.ts";
@@ -41,7 +43,12 @@ export interface AgentOptions {
 }
 
 /** The state folder. */
-type Memory = { history?: History; volumes: Volumes; rebuilt?: readonly [id: string, entry: LedgerEntry] };
+type Memory = {
+  history?: History;
+  volumes: Volumes;
+  observed: ObservedClusters;
+  rebuilt?: readonly [id: string, entry: LedgerEntry];
+};
 type Acting = Extract<KeeperDecision, { readonly plan: unknown }>;
 
 const EVERY_MS = 5_000;
@@ -66,7 +73,7 @@ export function keeperAgent(options: AgentOptions, witness: () => Witness): Agen
 class SimulatedKeeper {
   readonly #options: AgentOptions;
   readonly #witness: Witness;
-  #memory: Memory = { volumes: {} };
+  #memory: Memory = { volumes: {}, observed: {} };
   #process: Work<never> | undefined;
   #kill: Kill | undefined;
   /** A plan keeps the site that it was made for. */
@@ -110,7 +117,7 @@ class SimulatedKeeper {
     this.#witness.interrupted();
     this.#process = undefined;
     if (!forgets) return;
-    this.#memory = { volumes: {} };
+    this.#memory = { volumes: {}, observed: {} };
     this.#witness.forgets();
   }
 
@@ -130,14 +137,19 @@ class SimulatedKeeper {
       const { clusterId, committed } = history.databases[NB] ?? {};
       memory.history = { version: 1, databases: { [NB]: { ...EMPTY_DATABASE, clusterId, committed } } };
       memory.volumes = learnVolumes(memory.volumes, observation, history);
+      memory.observed = learnClusters(memory.observed, observation, history);
       this.#witness.sees(observation);
       const found = survey(site, { observation, history: before }, hosts, past, this.#plans);
-      const next = decide(site, { ...found, actions: this.#ledger(observation), volumes: memory.volumes }, evidence);
+      const next = decide(
+        site,
+        { ...found, actions: this.#ledger(observation), volumes: memory.volumes, observed: memory.observed },
+        evidence,
+      );
       evidence = next.evidence;
       const isCalm = ["idle", "needs-person", "stopped"].includes(next.decision.state);
       calm = isCalm ? { shape, untilMs: observation.endedMs + CALM_MS } : undefined;
       if (next.decision.state !== "acting") continue;
-      if (next.decision.right !== "contain") evidence = undefined;
+      if (ACTIONS[next.decision.action].needsEvidence) evidence = undefined;
       yield* this.#act(site, next.decision, history);
     }
   }
@@ -156,7 +168,7 @@ class SimulatedKeeper {
     }));
   }
 
-  *#act(site: Site, { plan, key, right }: Acting, history: History): Work<void> {
+  *#act(site: Site, { plan, key, action }: Acting, history: History): Work<void> {
     const witness = this.#witness;
     const { hosts } = witness;
     const record = (seen: Observation, outcome: LedgerEntry["outcome"]): LedgerEntry => {
@@ -175,12 +187,12 @@ class SimulatedKeeper {
     witness.begins(key);
     record(seen, "begun");
     const execution = new Execution(plan, { site, hosts, history, onStep }, seen);
-    const outcome = yield* execution.run(right === "rebuild");
+    const outcome = yield* execution.run(action === "rebuild");
     witness.acting = undefined;
     const entry = record(execution.seen, outcome);
-    if (right === "rebuild" && outcome !== "refused") this.#memory.rebuilt = [plan.id, entry];
-    if (outcome === "done" && right === "rebuild") witness.deeds.add("rebuilt");
-    if (outcome === "done" && right === "contain") witness.deeds.add("contained");
+    if (action === "rebuild" && outcome !== "refused") this.#memory.rebuilt = [plan.id, entry];
+    if (outcome === "done" && action === "rebuild") witness.deeds.add("rebuilt");
+    if (outcome === "done" && action === "contain") witness.deeds.add("contained");
   }
 
   #membersBeforeKill(): number {

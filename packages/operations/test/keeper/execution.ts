@@ -2,6 +2,7 @@
 import { type History, type Observation, serverRowOf, type Site, statusOf } from "@ovnha/cluster/core";
 import type { AgentAction } from "@ovnha/simulator/core";
 import { OUTAGE_MS } from "../../src/execute/edge/links.ts";
+import { hasChangedCluster } from "../../src/keeper/outcome.ts";
 import type { StepEffect } from "../../src/plan/effect.ts";
 import type { JournalEvent } from "../../src/plan/journal.ts";
 import type { Plan } from "../../src/plan/plan.ts";
@@ -56,7 +57,7 @@ export class Execution {
       if (!isDone && takesBack && hasOnlyStopped(this.#state)) return (yield* this.#undo()) ? "refused" : "failed";
       if (!isDone && (yield* this.#outlast())) isDone = yield* this.#forward(step);
       if (isDone) continue;
-      return steps.some((one) => hasEffects(one) && this.#state.steps.get(one.id) !== "waiting") ? "failed" : "refused";
+      return hasChangedCluster(this.#plan, this.#state) ? "failed" : "refused";
     }
     this.#record({ type: "closed", outcome: "done" });
     return "done";

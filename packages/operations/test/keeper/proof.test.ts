@@ -26,6 +26,8 @@ test.each([
   ["only the last round has shown that the survivor is stale", 85],
   ["the accidental cluster has outgrown the real one", 614],
   ["the log was cut before the outage", 1895],
+  ["a member that the site file lacks is connected to the survivor", 6433],
+  ["such a member was connected only before the outage", 2757],
 ])("the keeper does no harm if %s", (_about, seed) => {
   expect(harmedIn(compare([seed], { keeper }).keeper)).toEqual([]);
 });
@@ -34,7 +36,7 @@ test("a keeper that ignores the commits that it has seen rebuilds from a stale s
   const planted = misled((facts) => {
     const known = facts.history?.databases[NB];
     const committed = { index: 0, term: 0, atMs: 0 };
-    return { ...facts, history: known && { version: 1, databases: { [NB]: { ...known, committed } } } };
+    return { ...facts, observed: {}, history: known && { version: 1, databases: { [NB]: { ...known, committed } } } };
   });
   expect(compare([85], { planted }).planted.wrongRebuild).toEqual([85]);
 });

@@ -36,6 +36,8 @@ export type TakeOptions = {
   readonly site?: Site | undefined;
   /** Default: the databases that the members of the site serve. */
   readonly databases?: readonly DatabaseSource[] | undefined;
+  /** Reads only the files in `databases`, and connects to no server. Default: false. */
+  readonly filesOnly?: boolean | undefined;
   /** The folder for the backups. It must exist, unless `createFolder` is set. Default: `backups` of the site. */
   readonly into?: string | undefined;
   /** Creates the folder if only the last part of its path is missing. More than that is likely a disk that is not mounted. */
@@ -249,7 +251,7 @@ function invalid(message: string, remedy?: string): BackupError {
   return new BackupError("ARGUMENT", message, { remedy });
 }
 
-function sourcesOf({ site, databases, tls }: TakeOptions): Source[] {
+function sourcesOf({ site, databases, tls, filesOnly }: TakeOptions): Source[] {
   const given: readonly DatabaseSource[] =
     databases ?? (site === undefined ? [] : databasesOf(site).map((key) => ({ database: DATABASE_NAMES[key] })));
   if (given.length === 0) throw invalid("no database to back up", "pass a site, or databases");
@@ -258,7 +260,8 @@ function sourcesOf({ site, databases, tls }: TakeOptions): Source[] {
   const transport = site && dialerOf(site, { tls });
   return given.map(({ database, remote, file }) => {
     const files = [file ?? []].flat();
-    const servers = remote === undefined ? site : { remote, tls, transport };
+    const named = remote === undefined ? site : { remote, tls, transport };
+    const servers = filesOnly === true ? undefined : named;
     if (!/^[A-Za-z_][A-Za-z0-9_]*$/.test(database))
       throw invalid(`${JSON.stringify(database)} is not the name of a database`, "use a name such as OVN_Northbound");
     if (servers === undefined && files.length === 0)

@@ -1,4 +1,5 @@
 /** What is read beside the database servers: ovn-northd, the chassis, limits, certificates and backups. Plain data. */
+import type { SetAsideWrites } from "./set-aside.ts";
 
 /** Lines of a program's log, and the time on its host when they were read (Unix time, ms). */
 export type ClientLog = { readonly path: string; readonly text: string; readonly hostMs: number };
@@ -107,7 +108,13 @@ export type SiteSamples = {
     | { readonly atMs: number; readonly outcome: string; readonly pausesMs: Readonly<Record<string, number>> }
     | undefined;
   readonly keeper?:
-    | { readonly atMs: number; readonly state: string; readonly actionsToday: number; readonly actionsPerDay: number }
+    | {
+        readonly atMs: number;
+        readonly state: string;
+        readonly actionsToday: number;
+        readonly actionsPerDay: number;
+        readonly setAside?: readonly SetAsideWrites[] | undefined;
+      }
     | undefined;
   /** The test writes. */
   readonly probes?:

@@ -14,6 +14,8 @@ import { type SourceContext, type SourceDefinition, SOURCES } from "./sources.ts
 
 const LOGS = ["log", "other logs", "version"] as const;
 const EXTRAS = ["storage", "memory", "disk"] as const;
+/** The questions of a full examination, for callers that pass their own sample to `Examiner.judge`. */
+export const FULL_EXTRAS: ObserveOptions["extras"] = [...EXTRAS, ...LOGS];
 /** What is asked often leaves out the content of large files. */
 const BRIEF = { extras: EXTRAS, fileBytesMax: 33_554_432 };
 /** Findings need up to three samples to be certain. */
@@ -213,6 +215,11 @@ function needsMore(depth: ExamineOptions["depth"], verdict: Verdict, more: numbe
   if (more >= SAMPLES.moreMax || findings.some((finding) => weightOf(finding) !== "info")) return false;
   // Such a finding needs more time to end or to be confirmed.
   return findings.some(({ code, severity }) => severity !== "info" || code === "one-way-link");
+}
+
+/** Returns whether a finding needs more samples before it counts. */
+export function hasUnconfirmedFinding({ databases }: Verdict): boolean {
+  return databases.some(({ findings }) => findings.some((finding) => weightOf(finding) !== finding.severity));
 }
 
 /** Both observations have the same members in the same order. */

@@ -2,6 +2,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { assess, ClusterError, type Site } from "@ovnha/cluster/core";
 import { canCommit } from "@ovnha/cluster/internal";
+import { withRescuedBackups } from "../../memory/edge/rescued.ts";
 import { SiteMemory } from "../../memory/edge/site-memory.ts";
 import { PlanError } from "../../plan/error.ts";
 import { hasFinished, type PlanState } from "../../plan/progress.ts";
@@ -62,9 +63,10 @@ export async function prepareRecovery(site: Site, request: RecoveryRequest): Pro
     history: request.history ?? known.history,
     accepted: [...(request.accepted ?? []), ...known.accepted],
   };
+  const searched = await withRescuedBackups(site, stateFolder);
   const look = (): Promise<[Survey, UnderWay[]]> =>
     Promise.all([
-      surveyRecovery(site, { ...request, ...remembered, databases, workFolder, records: own && [own] }),
+      surveyRecovery(searched, { ...request, ...remembered, databases, workFolder, records: own && [own] }),
       operationsUnderWay(site),
     ]);
   let [survey, others] = await look();

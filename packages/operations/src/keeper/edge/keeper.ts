@@ -1,154 +1,197 @@
-/** A keeper of a real cluster. Each round observes, lets the policy decide, and carries out at most one action. */
-import { rm } from "node:fs/promises";
-import { join } from "node:path";
+/** A keeper of a real cluster. A round has five stages: examine, propose, authorize, execute and report. */
+import type { Site } from "@ovnha/cluster/core";
+import type { SetAsideWrites } from "@ovnha/cluster/internal";
 import { withWorkloads } from "@ovnha/cluster/kubernetes";
-import { assess, type KeeperRight, type Site } from "@ovnha/cluster/core";
-import { execute } from "../../execute/edge/execute.ts";
+import { hasUnconfirmedFinding } from "../../examine/edge/examine.ts";
 import { rehearseInSurvey } from "../../execute/edge/rehearse-survey.ts";
 import type { Progress } from "../../execute/edge/run.ts";
-import { hasEffects } from "../../rehearse/variation.ts";
+import { situationsOf } from "../../survey/situation.ts";
 import type { Survey } from "../../survey/survey.ts";
-import { DAY_MS } from "../attempts.ts";
+import { ACTIONS } from "../actions.ts";
+import { countActionsToday, DAY_MS, mayHaveLeftovers } from "../attempts.ts";
 import { retiredAddresses } from "../context.ts";
 import type { KeeperEvidence } from "../evidence.ts";
 import { limitsOf, mayDo } from "../limits.ts";
 import { decideKeeper } from "../policy.ts";
-import type { KeeperDecision } from "../types.ts";
-import { type Entry, readLedger, writeLedger } from "./ledger.ts";
-import { type Facts, Lookout, type LookoutOptions } from "./lookout.ts";
+import { hasQuorum } from "../quorum.ts";
+import { Reporter, type ReportOptions } from "../report.ts";
+import { rescueNeed } from "../rescue.ts";
+import type { ActingDecision, KeeperDecision, KeeperResult, PastAction } from "../types.ts";
+import { type Facts, KeeperExaminer } from "./examine.ts";
+import { executeAction } from "./execute.ts";
+import type { MemoryOptions } from "./memory.ts";
+import { Rescuer } from "./rescue.ts";
+import { SavedState } from "./saved-state.ts";
+import { ownWorkFolder, removeStaleCopies } from "./stale-copies.ts";
 
-export interface KeeperOptions extends LookoutOptions {
+export interface KeeperOptions extends MemoryOptions, ReportOptions {
   /** An absolute path, for the files that the keeper sends to members. A rebuild makes a copy of each database for each of them there. */
   readonly workFolder: string;
-  /** Called with each decision; with `acting` before the first change. */
+  /** Called in every round; with `acting` before the first change. */
   readonly onDecision?: ((decision: KeeperDecision, budget: KeeperBudget) => void | Promise<void>) | undefined;
-  /** Called without any wait for evidence when a database has lost its quorum, and when it has one again. */
-  readonly onQuorum?: ((database: string, hasQuorum: boolean) => void) | undefined;
   readonly onProgress?: ((progress: Progress) => void) | undefined;
 }
 
 export type KeeperBudget = { readonly actionsToday: number; readonly actionsPerDay: number };
 
-/** The end of an action. */
-export type KeeperResult = { readonly outcome: "done" | "failed" | "refused"; readonly text: string };
+/** While nothing changes, the full examination runs after this many polls or this time, whichever comes first. */
+const QUIET = { pollsMax: 5, msMax: 60_000 };
+/** A new finding gets this many full examinations in a row to be confirmed. A hint from a log alone never is. */
+const UNCERTAIN_ROUNDS_MAX = 5;
+const REFUSALS_MAX = 20;
 
-type Acting = Extract<KeeperDecision, { readonly plan: unknown }>;
-
-const NEED_FILES: readonly KeeperRight[] = ["start", "rejoin", "contain", "rebuild"];
+type Examined = { readonly site: Site; readonly facts: Facts; readonly decision: KeeperDecision };
 
 /** Keeps a cluster within the limits of its site file. Several keepers may run for one cluster; only one of them acts. */
 export class Keeper {
   readonly #options: KeeperOptions;
-  readonly #lookout: Lookout;
-  readonly #withoutQuorum = new Set<string>();
+  readonly #state: SavedState;
+  readonly #examiner: KeeperExaminer;
+  readonly #rescuer: Rescuer;
+  readonly #reporter: Reporter;
   #evidence: KeeperEvidence | undefined;
-  #isTroubled = false;
-  /** The actions after which a survey of the hosts has found nothing left to do. */
-  #settled: readonly string[] = [];
-  /** An action that its rehearsal has refused. It is not tried again while it is needed. */
-  #refused: { readonly key: string; readonly text: string } | undefined;
+  /** The last examination, if it found a healthy site. */
+  #quiet: { readonly examined: Examined; readonly siteJson: string; readonly atMs: number; polls: number } | undefined;
+  #uncertainRounds = 0;
+  #needsSurvey = false;
+  /** The IDs of the actions after which a survey of the hosts has found nothing left to do. */
+  #cleanedUp: readonly string[] = [];
+  #rescuing: Promise<void> = Promise.resolve();
+  /** Refused attempts, for the backoff. Those that never got the operation lock are missing from the ledger. */
+  #refusals: readonly { readonly id: string; readonly key: string; readonly atMs: number }[] = [];
+  /** A repair that the simulation has found unsafe. It is not tried again for as long as it is needed. */
+  #unsafe: { readonly key: string; readonly alert: KeeperDecision } | undefined;
 
   constructor(options: KeeperOptions) {
     this.#options = options;
-    this.#lookout = new Lookout(options);
+    this.#state = new SavedState(options.stateFolder);
+    this.#examiner = new KeeperExaminer(options, this.#state);
+    this.#rescuer = new Rescuer(options, this.#state);
+    this.#reporter = new Reporter(options);
   }
 
   /** Runs one round with the site as it is now. Returns a result if it began an action. Call it every few seconds. */
   async round(written: Site): Promise<KeeperResult | undefined> {
-    const work = join(this.#options.workFolder, `keeper-${process.pid}`);
-    let { site, facts, decision } = await this.#examine(written, work);
-    if (decision.state === "acting") {
-      const survey = await this.#lookout.survey(site, work, decision.right === "contain");
-      // The time that the survey took is not a gap in the evidence.
-      this.#evidence &&= { ...this.#evidence, last: survey.observation };
-      facts = survey;
-      decision = this.#decide(site, facts);
-      if (decision.state === "acting") decision = await this.#rehearsed(site, decision, survey);
-    }
-    const actionsToday = facts.actions.filter(({ ageMs }) => ageMs < DAY_MS).length;
-    await this.#options.onDecision?.(decision, { actionsToday, actionsPerDay: limitsOf(site).actionsPerDay });
-    if (decision.state !== "acting") return undefined;
-    // An action is followed by new evidence, whatever its result. A containment does not touch the site's own cluster.
-    if (decision.right !== "contain") this.#evidence = undefined;
-    // A plan is never resumed. The next one begins with what it finds.
-    await rm(work, { recursive: true, force: true });
     try {
-      return await this.#act(site, decision, facts);
+      const examined = (await this.#lastIfUnchanged(written)) ?? (await this.#examine(written));
+      if (examined.decision.state === "acting") return await this.#act(examined.site, examined.decision);
+      await this.#announce(examined);
+      return undefined;
     } finally {
-      await rm(work, { recursive: true, force: true });
+      await this.#rescuing;
     }
   }
 
-  async #examine(written: Site, work: string): Promise<{ site: Site; facts: Facts; decision: KeeperDecision }> {
-    const { signal } = this.#options;
-    // Pods that reach the files are started only while something is wrong, and only by a keeper that may use them.
-    const needsFiles = this.#isTroubled && NEED_FILES.some((right) => mayDo(written, right));
-    const site = needsFiles ? await withWorkloads(written, { signal }) : written;
-    const maySurvey = mayDo(site, "contain") || mayDo(site, "rebuild");
-    const isSurveyed = maySurvey && this.#isTroubled;
-    const facts = await this.#lookout.look(site, isSurveyed ? work : undefined);
-    this.#reportQuorum(site, facts);
-    const decision = this.#decide(site, facts);
-    // Only a survey shows a paused ovn-northd, or what is left of an interrupted rebuild.
-    const open = facts.actions.flatMap(({ id, key }) => (key === "rebuild" || key.startsWith("contain") ? id : []));
-    if (isSurveyed && decision.state === "idle") this.#settled = open;
-    this.#isTroubled = decision.state !== "idle" || (maySurvey && open.some((id) => !this.#settled.includes(id)));
-    // An accidental cluster cannot wait for the next round.
-    return maySurvey && this.#isTroubled && !isSurveyed ? this.#examine(written, work) : { site, facts, decision };
+  /** Returns the acknowledged writes that this keeper has set aside in the last 24 hours. */
+  async setAsideWrites(): Promise<SetAsideWrites[]> {
+    return (await this.#state.read()).setAside.filter(({ atMs }) => Date.now() - atMs < DAY_MS);
   }
 
-  #reportQuorum({ expected }: Site, { observation, history }: Facts): void {
-    for (const { database, quorum } of assess(observation, { history, expected }).databases) {
-      const isLost = quorum.state === "no" || quorum.state === "own";
-      const isBack = quorum.state === "yes" || quorum.state === "presumed";
-      if (isBack && this.#withoutQuorum.delete(database)) this.#options.onQuorum?.(database, true);
-      if (!isLost || this.#withoutQuorum.has(database)) continue;
-      this.#withoutQuorum.add(database);
-      this.#options.onQuorum?.(database, false);
+  /** Returns the last examination if it was healthy, is recent, and the client ports show no change. */
+  async #lastIfUnchanged(written: Site): Promise<Examined | undefined> {
+    const quiet = this.#quiet;
+    if (quiet === undefined || quiet.siteJson !== JSON.stringify(written)) return undefined;
+    if (quiet.polls++ >= QUIET.pollsMax || performance.now() - quiet.atMs >= QUIET.msMax) return undefined;
+    return (await this.#examiner.isUnchanged(written)) ? quiet.examined : undefined;
+  }
+
+  async #examine(written: Site): Promise<Examined> {
+    const { signal, workFolder } = this.#options;
+    this.#quiet = undefined;
+    // A survey starts pods on Kubernetes, so it runs only while something is wrong, and only if the keeper may act on it.
+    const maySurvey = mayDo(written, "start", "rejoin", "contain", "rebuild");
+    const isSurveyed = maySurvey && this.#needsSurvey;
+    const site = isSurveyed ? await withWorkloads(written, { signal }) : written;
+    const found = await this.#examiner.examine(site, isSurveyed ? ownWorkFolder(workFolder) : undefined);
+    await this.#reactAtOnce(site, found);
+    const facts = await this.#examiner.addFiles(site, found);
+    const examined = { site, facts, decision: this.#decide(site, facts) };
+
+    const isIdle = examined.decision.state === "idle";
+    const unchecked = maySurvey ? facts.actions.filter(mayHaveLeftovers).map(({ id }) => id) : [];
+    if (isSurveyed && isIdle) this.#cleanedUp = unchecked;
+    this.#needsSurvey = !isIdle || unchecked.some((id) => !this.#cleanedUp.includes(id));
+    if (maySurvey && this.#needsSurvey && !isSurveyed) {
+      if (examined.decision.state === "waiting") this.#reporter.decision(examined.decision);
+      // A split brain cannot wait for the next round.
+      return this.#examine(written);
     }
+    const isUncertain = isIdle && facts.verdict !== undefined && hasUnconfirmedFinding(facts.verdict);
+    this.#uncertainRounds = isUncertain ? this.#uncertainRounds + 1 : 0;
+    const isSettled =
+      facts.otherOperation === undefined && (!isUncertain || this.#uncertainRounds > UNCERTAIN_ROUNDS_MAX);
+    if (isIdle && isSettled)
+      this.#quiet = { examined, siteJson: JSON.stringify(written), atMs: performance.now(), polls: 0 };
+    return examined;
+  }
+
+  /** Does what needs no evidence and no permission: reports the quorum, frees disk space, and begins an emergency backup. */
+  async #reactAtOnce(site: Site, facts: Facts): Promise<void> {
+    const situations = situationsOf(site, facts.observation, facts);
+    for (const situation of situations) this.#reporter.quorum(situation.database, hasQuorum(situation));
+    // A plan moves files on purpose, and keeps them. A reboot inside the gate can wipe a disk like any other.
+    if (facts.otherOperation !== undefined && facts.isGateHeld !== true) return;
+    await removeStaleCopies(this.#options.workFolder);
+    this.#rescuing = this.#rescuing.then(() => this.#rescuer.rescue(site, rescueNeed(situations)));
   }
 
   #decide(site: Site, facts: Facts): KeeperDecision {
-    const { decision, evidence } = decideKeeper(site, facts, this.#evidence);
+    const unrecorded = this.#refusals
+      .filter(({ id }) => !facts.actions.some((action) => action.id === id))
+      .map(({ id, key, atMs }): PastAction => ({ id, key, outcome: "refused", ageMs: performance.now() - atMs }));
+    const { decision, evidence } = decideKeeper(
+      site,
+      { ...facts, actions: [...facts.actions, ...unrecorded] },
+      this.#evidence,
+    );
     this.#evidence = evidence;
-    if (decision.state !== "acting" || decision.key !== this.#refused?.key) this.#refused = undefined;
-    return this.#refused === undefined ? decision : { state: "needs-person", text: this.#refused.text };
+    if (decision.state !== "acting" || decision.key !== this.#unsafe?.key) this.#unsafe = undefined;
+    return this.#unsafe?.alert ?? decision;
   }
 
-  async #rehearsed(site: Site, decision: Acting, survey: Survey): Promise<KeeperDecision> {
-    const known = { stopped: retiredAddresses(site, survey.observation), signal: this.#options.signal };
-    const [blocker] = (await rehearseInSurvey(decision.plan, site, survey, known)).blockers;
+  /** Surveys the site again, simulates the plan, and executes it if the action is still authorized. */
+  async #act(site: Site, first: ActingDecision): Promise<KeeperResult | undefined> {
+    const { signal, onProgress, workFolder } = this.#options;
+    const isUrgent = !ACTIONS[first.action].needsEvidence;
+    if (!isUrgent) await this.#rescuing;
+    const survey = await this.#examiner.survey(site, ownWorkFolder(workFolder), isUrgent);
+    // The time that the survey took is not a gap in the evidence.
+    this.#evidence &&= { ...this.#evidence, last: survey.observation };
+    const decision = await this.#confirm(site, survey);
+    await this.#announce({ site, facts: survey, decision });
+    if (decision.state !== "acting") return undefined;
+
+    // A repair is followed by new evidence, whatever its result. The urgent actions do not touch the site's own cluster.
+    if (ACTIONS[decision.action].needsEvidence) this.#evidence = undefined;
+    const result = await executeAction({ site, decision, survey, state: this.#state, signal, onProgress });
+    if (result.outcome === "refused") this.#noteRefusal(decision);
+    this.#reporter.result(result);
+    return result;
+  }
+
+  async #confirm(site: Site, survey: Facts & Survey): Promise<KeeperDecision> {
+    const decision = this.#decide(site, survey);
+    // Only a full examination can show that the site is healthy.
+    if (decision.state === "idle") return { state: "waiting", text: "the repair is no longer needed" };
+    if (decision.state !== "acting") return decision;
+    const options = { stopped: retiredAddresses(site, survey.observation), signal: this.#options.signal };
+    const [blocker] = (await rehearseInSurvey(decision.plan, site, survey, options)).blockers;
     if (blocker === undefined) return decision;
-    this.#refused = { key: decision.key, text: `${decision.text}: ${blocker.text}` };
-    return { state: "needs-person", text: this.#refused.text };
+    const text = `the plan "${decision.text}" is not safe: ${blocker.text}`;
+    const alert = { state: "needs-person", code: "unsafe-plan", text, nextCommand: "recover" } as const;
+    // An urgent action is always chosen first, so it goes into backoff to let the repairs behind it proceed.
+    if (ACTIONS[decision.action].needsEvidence) this.#unsafe = { key: decision.key, alert };
+    else this.#noteRefusal(decision);
+    return alert;
   }
 
-  async #act(site: Site, { plan, key, text }: Acting, { actions, history }: Facts): Promise<KeeperResult> {
-    const { signal, onProgress } = this.#options;
-    const record = (outcome: Entry["outcome"]): Promise<void> =>
-      writeLedger(site, { id: plan.id, key, outcome }, actions);
-    let isRecorded = false;
-    // This runs under the operation lock, so of two keepers that have decided the same, the second finds the entry of the first.
-    const confirm = async (): Promise<boolean> => {
-      if (isRecorded) return true;
-      const { entries, isWhole } = await readLedger(site);
-      if (!isWhole || entries.some(({ id }) => !actions.some((known) => known.id === id))) return false;
-      await record("begun");
-      isRecorded = true;
-      return true;
-    };
-    const options = { site, history, signal, onProgress, confirm, takesBack: key === "rebuild" };
-    const result = await execute(plan, options).catch((error: unknown) => {
-      if (isRecorded || signal?.aborted === true) throw error;
-      return { outcome: "not begun", reason: (error as Error).message } as const;
-    });
-    if (result.outcome === "not begun") return { outcome: "refused", text: `${text}: ${result.reason}` };
-    if (result.outcome === "declined") return { outcome: "refused", text: `${text}: another keeper may have acted` };
-    const hasChanged = plan.steps.some((step) => hasEffects(step) && result.state.steps.get(step.id) !== "waiting");
-    const outcome = result.outcome !== "stopped" ? "done" : hasChanged && !result.isTakenBack ? "failed" : "refused";
-    if (key === "rebuild" && outcome !== "refused") await this.#lookout.recordRebuild(plan.id, plan.createdMs);
-    // An entry that stays `begun` counts too.
-    await record(outcome).catch(() => {});
-    return { outcome, text: result.outcome === "stopped" ? `${text}: ${result.reason}` : text };
+  #noteRefusal({ plan, key }: ActingDecision): void {
+    this.#refusals = [...this.#refusals, { id: plan.id, key, atMs: performance.now() }].slice(-REFUSALS_MAX);
+  }
+
+  async #announce({ site, facts, decision }: Examined): Promise<void> {
+    const budget = { actionsToday: countActionsToday(facts.actions), actionsPerDay: limitsOf(site).actionsPerDay };
+    await this.#options.onDecision?.(decision, budget);
+    this.#reporter.decision(decision);
   }
 }

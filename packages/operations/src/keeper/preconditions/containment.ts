@@ -1,6 +1,8 @@
 /** Preconditions for stopping a newly bootstrapped cluster, and for resuming ovn-northd afterwards. */
 import { DATABASE_NAMES, northdFolder } from "@ovnha/cluster/core";
+import { northdNeeds } from "../../planners/recover/northd.ts";
 import { runningDiscarded } from "../containment.ts";
+import { isUnresponsive } from "../northd.ts";
 import { serverEffects } from "./common.ts";
 import { aboutMembers, type Precondition } from "./precondition.ts";
 
@@ -21,6 +23,19 @@ export const stopsOtherNorthbound: Precondition = {
       (names) => `the other Northbound cluster on ${names} cannot be stopped automatically`,
     );
   },
+};
+
+export const northdNotPaused: Precondition<unknown> = {
+  code: "northd-not-paused",
+  rule: "Every running ovn-northd responds and is not paused. An open record is what shows that a pause must still be ended.",
+  violations: (context) =>
+    aboutMembers(
+      [
+        ...context.site.members.filter(({ name }) => isUnresponsive(context, name)),
+        ...northdNeeds(context.site, context.facts, context.recovery).paused,
+      ],
+      (names) => `ovn-northd on ${names} may still be paused`,
+    ),
 };
 
 export const pauseIsVisible: Precondition = {

@@ -61,7 +61,7 @@ export const sourceHasLastCommit: Precondition = {
       return [`${database} has lost committed entries before, so its last commit is not known`];
     if (index >= committed.index && term >= committed.term) return [];
     return [
-      `the ${database} file of ${member} ends at entry ${index} in term ${term}, but the keeper has seen entry ${committed.index} committed in term ${committed.term}`,
+      `the ${database} file of ${member} ends at entry ${index} in term ${term}, but the keeper has seen entry ${committed.index} committed in term ${committed.term} or later`,
     ];
   }),
 };
@@ -78,6 +78,17 @@ export const noNewerCluster: Precondition = {
       .filter(({ database, cid, takenMs }) => database === key && !knownIds.includes(cid) && takenMs > committedMs)
       .map(({ path }) => `the backup ${path} is newer, and has another cluster ID`);
   }),
+};
+
+export const noUnknownServer: Precondition = {
+  code: "no-unknown-server",
+  rule: "Since the cluster last had a leader, no unlisted server outside the site file has opened a Raft connection to a member. It may have joined after the source file's last entry, and have newer data.",
+  violations: eachRebuilt(({ database, clusterId = "" }, { facts }) =>
+    (facts.observed?.[clusterId]?.unknownServers ?? []).map(
+      (id) =>
+        `server ${id} has connected to the ${database} cluster and may have newer data, but it is not in the site file; add its host there first`,
+    ),
+  ),
 };
 
 export const sameFileSystems: Precondition = {
@@ -130,8 +141,12 @@ function sourceOf({ rebuild: { source } }: Rebuilt): SourcePosition {
   return { member: source.name, clusterId: source.clusterId, index: source.log.index, term: source.log.term ?? 0 };
 }
 
+/** Returns the saved cluster and its last commit. The client ports show later commits than the history has, but not their term. */
 function knownOf({ database }: Rebuilt, { facts }: KeeperContext): KnownCluster {
-  return facts.history?.databases[database] ?? {};
+  const known: KnownCluster = facts.history?.databases[database] ?? {};
+  const polled = facts.observed?.[known.clusterId ?? ""]?.commit;
+  if (polled === undefined || polled.index <= (known.committed?.index ?? 0)) return known;
+  return { ...known, committed: { term: 0, ...known.committed, ...polled } };
 }
 
 /** Returns whether an interrupted rebuild has checked the source, and this keeper has no commit to compare it with. */

@@ -6,6 +6,9 @@ import { join } from "node:path";
 import type { Host } from "@ovnha/backup";
 import { folderOf } from "@ovnha/cluster/core";
 
+/** Starts the name of a temporary directory. The process ID follows, so that the copies of a killed process can be found. */
+export const COPY_PREFIX = "ovn-restore-";
+
 /** A member's disk may hang. Its file is copied within this time, or left out: 30 s, and 1 s for each 5 MB. */
 const fetchMs = (sizeBytes: number): number => 30_000 + sizeBytes / 5_000;
 
@@ -19,7 +22,7 @@ export async function withMemberFile<T>(
   if (host.runner.name === "local") return read(path);
   const { bavail, bsize } = await statfs(tmpdir());
   if (bavail * bsize < sizeBytes * 2) return undefined;
-  const folder = await mkdtemp(join(tmpdir(), "ovn-restore-"));
+  const folder = await mkdtemp(join(tmpdir(), `${COPY_PREFIX}${process.pid}-`));
   try {
     const copy = join(folder, "member.db");
     const file = await open(copy, "wx", 0o600);

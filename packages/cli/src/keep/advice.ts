@@ -1,0 +1,33 @@
+/** The next step that the keeper's events name. */
+import { hostname } from "node:os";
+import type { Site } from "@ovnha/cluster";
+import type { KeeperEvent } from "@ovnha/operations/watch";
+import type { SiteFlags } from "../site/options.ts";
+import { siteArguments } from "../site/site.ts";
+import type { Terminal } from "../terminal/terminal.ts";
+
+export interface AdviceContext {
+  readonly site: Site;
+  readonly flags: SiteFlags;
+  readonly environment: Terminal["environment"];
+}
+
+/** Returns the text of an event, followed by what the operator should do, if anything. */
+export function withAdvice({ event, text, decision }: KeeperEvent, context: AdviceContext): string {
+  const sentence = text.endsWith(".") ? text : `${text}.`;
+  if (event === "failed") return `${sentence} A server may be left stopped. Run ${whereAndWhat("recover", context)}`;
+  if (decision?.nextCommand !== undefined) return `${sentence} Run ${whereAndWhat(decision.nextCommand, context)}`;
+  if (decision?.state !== "proposing") return text;
+  const byOperator = decision.right === "hand-over" ? "" : `, or run ${whereAndWhat("recover", context)}`;
+  return `${sentence} To allow it, add ${decision.right} to keeper.may in the site file${byOperator}`;
+}
+
+/** Alerts are read on other machines, so the advice names the machine that has the site file and the backups. */
+function whereAndWhat(command: string, { site, flags, environment }: AdviceContext): string {
+  const pod = site.members.map(({ tools }) => tools).find((tools) => tools.kind === "pod");
+  // The service account of the keeper's pod may lack the permissions for a repair.
+  if (pod !== undefined && environment["KUBERNETES_SERVICE_HOST"] !== undefined)
+    return `on your own machine: ovnha ${command}${siteArguments({ namespace: pod.namespace })}`;
+  const siteFile = (flags.site ?? environment["OVNHA_SITE"]) && site.path ? { site: site.path } : {};
+  return `on ${hostname()}: ovnha ${command}${siteArguments({ ...flags, ...siteFile })}`;
+}

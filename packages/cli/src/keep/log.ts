@@ -1,0 +1,124 @@
+/** Delivers the keeper's events to the terminal and the webhook, and its alerts to Alertmanager. */
+import type { Site } from "@ovnha/cluster";
+import { describeSetAside, type SetAsideWrites } from "@ovnha/cluster/internal";
+import type { KeeperDecision } from "@ovnha/operations/core";
+import type { KeeperEvent } from "@ovnha/operations/watch";
+import type { SiteFlags } from "../site/options.ts";
+import { printJsonLine } from "../terminal/json.ts";
+import { visibleLine } from "../terminal/output.ts";
+import type { Terminal } from "../terminal/terminal.ts";
+import { print } from "../terminal/text.ts";
+import { withAdvice } from "./advice.ts";
+import { Alertmanager } from "./alertmanager.ts";
+import { Webhook } from "./webhook.ts";
+
+type LogFlags = SiteFlags & { readonly json?: boolean };
+
+/** A lasting error is printed again after this time, in ms. */
+const REPEAT_MS = 600_000;
+
+export class KeeperLog {
+  readonly #onDeliveryFailure = (text: string): void => {
+    if (this.#isNewError(text)) this.line("error", text);
+  };
+  readonly #webhook = new Webhook(this.#onDeliveryFailure);
+  readonly #alertmanager = new Alertmanager(this.#onDeliveryFailure);
+  readonly #flags: LogFlags;
+  readonly #terminal: Terminal;
+  readonly #errors = new Map<string, number>();
+  /** The text of the last decision that needed an operator, until the problem is gone. */
+  #alert: string | undefined;
+  #lastState: KeeperDecision["state"] | undefined;
+  #wasSiteFileInvalid = false;
+  /** The webhook has heard of a problem, so it gets the next `idle` too. */
+  #hasPostedProblem = false;
+
+  constructor(flags: LogFlags, terminal: Terminal) {
+    this.#flags = flags;
+    this.#terminal = terminal;
+  }
+
+  /** Prints an event, and posts it unless it is routine. */
+  event(reported: KeeperEvent, site: Site): void {
+    const { event, decision } = reported;
+    const text = this.#textOf(reported, site);
+    if (event === "error") {
+      this.error(text);
+      return;
+    }
+    this.line(event, text, decision?.code);
+    if (event === "waiting" || (event === "idle" && !this.#hasPostedProblem)) return;
+    this.#post(event, text);
+  }
+
+  /** Updates the alert in every round. It keeps firing while the keeper waits or retries, so that one outage pages once. */
+  decision(decision: KeeperDecision, site: Site): void {
+    const { state, text } = decision;
+    const event = { event: state, text, decision };
+    if (state === "needs-person" || state === "stopped") this.#alert = this.#textOf(event, site);
+    if (state === "idle" || state === "proposing") this.#alert = undefined;
+    this.#alertmanager.set({ alertname: "OvnKeeperNeedsPerson" }, this.#alert);
+    // An unchanged state causes no event, but the operator must see that the keeper works again.
+    if (this.#wasSiteFileInvalid && state === this.#lastState) this.event(event, site);
+    this.#wasSiteFileInvalid = false;
+    this.#lastState = state;
+  }
+
+  /** Raises an alert, because the keeper sees no outage without its site file. The next decision ends it. Returns its text. */
+  invalidSiteFile(reason: string): string {
+    const text = `the keeper watches and repairs nothing until you correct the site file: ${reason}`;
+    this.#alertmanager.set({ alertname: "OvnKeeperNeedsPerson" }, text);
+    this.#wasSiteFileInvalid = true;
+    return text;
+  }
+
+  quorum(database: string, hasQuorum: boolean): void {
+    this.#alertmanager.set(
+      { alertname: "OvnClusterNoQuorum", database },
+      hasQuorum ? undefined : `${database} has no quorum`,
+    );
+  }
+
+  setAside(writes: readonly SetAsideWrites[]): void {
+    const summary = writes.length === 0 ? undefined : writes.map(describeSetAside).join(". ");
+    this.#alertmanager.set({ alertname: "OvnKeeperWritesSetAside" }, summary);
+  }
+
+  error(text: string): void {
+    if (!this.#isNewError(text)) return;
+    this.line("error", text);
+    this.#post("error", text);
+  }
+
+  /** Prints one line. `code` names the rule that keeps the keeper from acting. */
+  line(event: string, text: string, code?: string): void {
+    const at = new Date().toISOString();
+    const rule = code === undefined ? "" : `(${code}) `;
+    if (this.#flags.json === true) printJsonLine(this.#terminal, { at, event, text, code });
+    else print(this.#terminal, `${at} ${event}: ${rule}${visibleLine(text)}\n`);
+  }
+
+  async flush({ keeper, members }: Site): Promise<void> {
+    const names = members.map(({ name }) => name).sort();
+    await Promise.all([
+      this.#webhook.flush(keeper?.webhook),
+      this.#alertmanager.flush(keeper?.alertmanager, names.join(",")),
+    ]);
+  }
+
+  #textOf(event: KeeperEvent, site: Site): string {
+    return withAdvice(event, { site, flags: this.#flags, environment: this.#terminal.environment });
+  }
+
+  #post(event: string, text: string): void {
+    this.#hasPostedProblem = event !== "idle";
+    this.#webhook.add({ at: new Date().toISOString(), event, text: `ovnha keep, ${event}: ${text}` });
+  }
+
+  #isNewError(error: string): boolean {
+    for (const [text, atMs] of this.#errors) if (performance.now() - atMs > REPEAT_MS) this.#errors.delete(text);
+    if (this.#errors.has(error)) return false;
+    this.#errors.set(error, performance.now());
+    return true;
+  }
+}

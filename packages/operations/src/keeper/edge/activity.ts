@@ -1,0 +1,35 @@
+/** Reads what keepers have done, and whether another operation is under way. */
+import type { Site } from "@ovnha/cluster/core";
+import { operationsUnderWay } from "../../execute/lock/edge/under-way.ts";
+import { KEYS } from "../attempts.ts";
+import { mayDo } from "../limits.ts";
+import type { KeeperFacts } from "../types.ts";
+import { type Entry, readLedger } from "./ledger.ts";
+import type { SavedState } from "./saved-state.ts";
+
+export type Activity = Pick<KeeperFacts, "otherOperation" | "isGateHeld" | "halfDone"> & {
+  readonly actions: readonly Entry[];
+};
+
+/** Reads the ledger and the operation lock from the members. */
+export async function readActivity(site: Site, state: SavedState): Promise<Activity> {
+  const [{ entries }, locks, { rebuilt }] = await Promise.all([
+    readLedger(site),
+    operationsUnderWay(site),
+    state.read(),
+  ]);
+  // A wipe can delete every copy of the ledger, and must not allow a second rebuild on the same day.
+  const forgotten: Entry[] =
+    rebuilt === undefined || entries.some(({ id }) => id === rebuilt.id)
+      ? []
+      : [{ id: rebuilt.id, key: KEYS.rebuild, outcome: "done", ageMs: Math.abs(Date.now() - rebuilt.atMs) }];
+  const rebuilds = mayDo(site, "rebuild") ? entries.filter(({ key }) => key === KEYS.rebuild) : [];
+  const own = locks.filter((lock) => lock.state === "unfinished" && rebuilds.some(({ id }) => id === lock.plan));
+  const other = locks.find((lock) => !own.includes(lock));
+  return {
+    actions: [...entries, ...forgotten],
+    otherOperation: other?.text,
+    isGateHeld: other?.state === "holding",
+    halfDone: own.flatMap(({ plan }) => plan ?? []),
+  };
+}

@@ -1,0 +1,138 @@
+/** The first stage of a round: examines the site as `ovnha doctor` does, and saves what later decisions need. */
+import { observe } from "@ovnha/cluster";
+import { databasesOf, diskOf, type History, type Observation, type Site, serverRowOf } from "@ovnha/cluster/core";
+import { pollClientPorts } from "@ovnha/cluster/internal";
+import type { Examination } from "../../examine/edge/examination.ts";
+import { Examiner, FULL_EXTRAS } from "../../examine/edge/examine.ts";
+import { withRescuedBackups } from "../../memory/edge/rescued.ts";
+import { surveyRecovery } from "../../planners/recover/edge/survey-recovery.ts";
+import { outlineRecovery } from "../../planners/recover/plan.ts";
+import { surveyHosts } from "../../survey/edge/hosts.ts";
+import { placesOf } from "../../survey/edge/places.ts";
+import { SiteFiles } from "../../survey/edge/site-files.ts";
+import { surveySite } from "../../survey/edge/survey-site.ts";
+import type { Survey } from "../../survey/survey.ts";
+import { learnClusters } from "../observed-clusters.ts";
+import type { KeeperFacts } from "../types.ts";
+import { learnVolumes } from "../volumes.ts";
+import { type Activity, readActivity } from "./activity.ts";
+import { KeeperMemory, type MemoryOptions } from "./memory.ts";
+import type { SavedState } from "./saved-state.ts";
+
+export type Facts = Omit<KeeperFacts, "actions"> & Activity;
+
+/** A server that takes longer to answer a poll counts as changed, and the full examination follows. In ms. */
+const POLL_MS = 1_000;
+
+export class KeeperExaminer {
+  readonly #options: MemoryOptions;
+  readonly #state: SavedState;
+  #history: History | undefined;
+  #previous: Observation | undefined;
+  #files: SiteFiles | undefined;
+
+  constructor(options: MemoryOptions, state: SavedState) {
+    this.#options = options;
+    this.#state = state;
+  }
+
+  /** Polls the client ports, and saves the last commit. Returns whether every server is as the last examination found it. */
+  async isUnchanged(site: Site): Promise<boolean> {
+    const [previous, history] = [this.#previous, this.#history];
+    if (previous === undefined || history === undefined) return false;
+    const { signal } = this.#options;
+    const polled = await pollClientPorts(site, { databases: databasesOf(site), timeoutMs: POLL_MS, signal });
+    if (polled === undefined) return false;
+    await this.#state.update(({ observed }) => ({ observed: learnClusters(observed, polled, history) }));
+    return serverStates(polled) === serverStates(previous);
+  }
+
+  /** Examines the site. With a work directory, it also surveys the hosts, as `ovnha recover` does. */
+  async examine(site: Site, workFolder: string | undefined): Promise<Facts> {
+    const { signal } = this.#options;
+    const databases = databasesOf(site);
+    const [sample, hosts, activity] = await Promise.all([
+      observe(site, { databases, extras: FULL_EXTRAS, previous: this.#previous, signal }),
+      workFolder === undefined ? undefined : surveyHosts(site, { databases, workFolder, hostsOnly: true, signal }),
+      readActivity(site, this.#state),
+    ]);
+    // Row counts are out of date once files have been moved, as by another keeper.
+    if (this.#previous === undefined || fileClusters(sample) !== fileClusters(this.#previous)) this.#files = undefined;
+    const { before, history, verdict, notices } = await this.#evaluate(site, sample);
+    this.#history = history;
+    this.#previous = sample;
+    const { volumes, observed } = await this.#state.update((state) => ({
+      volumes: learnVolumes(state.volumes, sample, history),
+      observed: learnClusters(state.observed, sample, history),
+    }));
+    const observation = withoutClientLogs(sample);
+    return { observation, history: before, verdict, notices, hosts, volumes, observed, ...activity };
+  }
+
+  /** Adds what only whole files show, such as the rows of a second cluster. Each file is read once, and again before an action. */
+  async addFiles(site: Site, facts: Facts): Promise<Facts> {
+    const { signal, stateFolder } = this.#options;
+    const { hosts } = facts;
+    this.#files ??= new SiteFiles(placesOf(await withRescuedBackups(site, stateFolder), undefined, signal));
+    const counted =
+      hosts === undefined
+        ? { rows: await this.#files.countSplit(facts) }
+        : await this.#files.add({ ...facts, hosts, accepted: await this.#memory(site).acceptedClusters() });
+    if (Object.keys(counted.rows ?? {}).length === 0) this.#files = undefined;
+    return { ...facts, ...counted };
+  }
+
+  /** Reads everything again just before an action. `isUrgent`: one sample is enough, because the action rests on files alone. */
+  async survey(site: Site, workFolder: string, isUrgent: boolean): Promise<Facts & Survey> {
+    const { signal, stateFolder } = this.#options;
+    const history = this.#history;
+    const options = { history, accepted: await this.#memory(site).acceptedClusters(), workFolder, signal };
+    const searched = await withRescuedBackups(site, stateFolder);
+    const survey = await (isUrgent
+      ? surveySite(searched, { ...options, hostsOnly: true })
+      : surveyRecovery(searched, options));
+    this.#files = undefined;
+    const { volumes, observed } = await this.#state.update((state) =>
+      history === undefined ? {} : { observed: learnClusters(state.observed, survey.observation, history) },
+    );
+    return { ...survey, ...(await readActivity(site, this.#state)), volumes, observed };
+  }
+
+  /** A database fault already keeps the keeper from being idle, and its repair must not wait for slower sources such as ovn-northd. */
+  async #evaluate(site: Site, sample: Observation): Promise<Examination> {
+    const { signal } = this.#options;
+    const depth = outlineRecovery(site, sample).problems.length === 0 ? "full" : "databases";
+    const options = {
+      depth,
+      databases: databasesOf(site),
+      memory: this.#memory(site),
+      history: this.#history,
+      signal,
+    } as const;
+    using examiner = new Examiner(site, options);
+    return await examiner.judge(sample);
+  }
+
+  #memory(site: Site): KeeperMemory {
+    return new KeeperMemory(site, this.#options);
+  }
+}
+
+/** Returns what the client ports show of each server, without the log index, which grows with every write. */
+function serverStates({ databases }: Observation): string {
+  const rows = databases.flatMap(({ members }) => members.map(serverRowOf));
+  return JSON.stringify(rows.map((row) => row && [row.model, row.cid, row.sid, row.connected, row.leader]));
+}
+
+function fileClusters({ databases }: Observation): string {
+  return databases.flatMap(({ members }) => members.map((seen) => diskOf(seen)?.file?.clusterId)).join();
+}
+
+/** The planner of `ovnha recover` does not read the clients' logs, because their complaints must not block a repair. */
+function withoutClientLogs(observation: Observation): Observation {
+  const databases = observation.databases.map(({ database, members }) => ({
+    database,
+    members: members.map(({ otherLogText: _otherLogText, ...seen }) => seen),
+  }));
+  return { ...observation, databases };
+}

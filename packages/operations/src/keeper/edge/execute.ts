@@ -1,0 +1,95 @@
+/** The fourth stage of a round: runs the plan of an authorized action, records it, and removes its temporary files. */
+import { rm } from "node:fs/promises";
+import type { Site } from "@ovnha/cluster/core";
+import { describeSetAside, type SetAsideWrites } from "@ovnha/cluster/internal";
+import { execute } from "../../execute/edge/execute.ts";
+import type { Progress } from "../../execute/edge/run.ts";
+import type { Plan } from "../../plan/plan.ts";
+import { placesOf } from "../../survey/edge/places.ts";
+import type { Survey } from "../../survey/survey.ts";
+import { rebuiltCluster } from "../observed-clusters.ts";
+import { hasChangedCluster } from "../outcome.ts";
+import type { ActingDecision, KeeperResult } from "../types.ts";
+import { countSetAside } from "./count-set-aside.ts";
+import type { Facts } from "./examine.ts";
+import { type Entry, readLedger, writeLedger } from "./ledger.ts";
+import type { SavedState } from "./saved-state.ts";
+
+export interface Execution {
+  readonly site: Site;
+  readonly decision: ActingDecision;
+  /** What the decision was made from. */
+  readonly survey: Facts & Survey;
+  readonly state: SavedState;
+  readonly signal: AbortSignal | undefined;
+  readonly onProgress: ((progress: Progress) => void) | undefined;
+}
+
+const SET_ASIDE_MAX = 10;
+
+/** Executes an action. The result of a successful one says what was lost, and where the discarded rows are. */
+export async function executeAction(execution: Execution): Promise<KeeperResult> {
+  const { site, decision, survey, state, signal } = execution;
+  const { plan, losses } = decision;
+  const removeWorkFolder = (): Promise<void> => rm(survey.hosts.workFolder, { recursive: true, force: true });
+  // A plan is never resumed from its journal. The next plan starts from whatever it finds on the members.
+  await removeWorkFolder();
+  const result = await runPlan(execution).finally(removeWorkFolder);
+  if (result.outcome !== "done") return result;
+
+  const setAside = await countSetAside(placesOf(site, undefined, signal), plan, survey);
+  await recordSetAside(state, setAside);
+  const lost = losses.length === 0 ? [] : [`Lost: ${losses.join("; ")}`];
+  return { ...result, text: [result.text, ...setAside.map(describeSetAside), ...lost].join(". "), setAside };
+}
+
+async function runPlan({ site, decision, survey, state, signal, onProgress }: Execution): Promise<KeeperResult> {
+  const { plan, key, text, action } = decision;
+  const { actions, history } = survey;
+  const record = (outcome: Entry["outcome"]): Promise<void> =>
+    writeLedger(site, { id: plan.id, key, outcome }, actions);
+  let isRecorded = false;
+  // This runs under the operation lock, so of two keepers that have decided the same, the second finds the entry of the first.
+  const confirm = async (): Promise<boolean> => {
+    if (isRecorded) return true;
+    const { entries, isWhole } = await readLedger(site);
+    if (!isWhole || entries.some(({ id }) => !actions.some((known) => known.id === id))) return false;
+    await record("begun");
+    isRecorded = true;
+    return true;
+  };
+  const options = { site, history, signal, onProgress, confirm, takesBack: action === "rebuild" };
+  const result = await execute(plan, options).catch((error: unknown) => {
+    if (isRecorded || signal?.aborted === true) throw error;
+    return { outcome: "not begun", reason: (error as Error).message } as const;
+  });
+  if (result.outcome === "not begun") return { outcome: "refused", text: `${text}: ${result.reason}` };
+  if (result.outcome === "declined") return { outcome: "refused", text: `${text}: another keeper may have acted` };
+
+  const hasFailed = result.outcome === "stopped" && !result.isTakenBack && hasChangedCluster(plan, result.state);
+  const outcome = result.outcome !== "stopped" ? "done" : hasFailed ? "failed" : "refused";
+  if (action === "rebuild" && outcome !== "refused") await recordRebuild(state, plan, outcome === "done");
+  // If this write fails, the entry stays `begun`, which counts toward the limits too.
+  await record(outcome).catch(() => {});
+  return { outcome, text: result.outcome === "stopped" ? `${text}: ${result.reason}` : text };
+}
+
+/** Saves the rebuild for the daily limit. A verified cluster counts as observed, in case the next rounds cannot reach it. */
+async function recordRebuild(state: SavedState, { id, createdMs, steps }: Plan, isVerified: boolean): Promise<void> {
+  const created = (isVerified ? steps : [])
+    .flatMap((step) => step.do)
+    .filter((action) => action.kind === "create-cluster")
+    .map(({ cid, finished }) => [cid, rebuiltCluster(finished?.index ?? 1, Date.now())] as const);
+  await state.update(({ observed }) => ({
+    rebuilt: { id, atMs: createdMs },
+    observed: { ...observed, ...Object.fromEntries(created) },
+  }));
+}
+
+/** A file that was stopped in place and moved later keeps one entry, with its last path. */
+async function recordSetAside(state: SavedState, found: readonly SetAsideWrites[]): Promise<void> {
+  await state.update(({ setAside }) => {
+    const others = setAside.filter(({ clusterId }) => !found.some((writes) => writes.clusterId === clusterId));
+    return { setAside: [...others, ...found].slice(-SET_ASIDE_MAX) };
+  });
+}

@@ -1,0 +1,116 @@
+/** Saves the newest surviving database files as an ordinary backup. */
+import { access, constants, mkdir, rm, statfs } from "node:fs/promises";
+import { takeBackup, type TakenSet, verifyBackup } from "@ovnha/backup";
+import { manifestName, siteName, verifiedName } from "@ovnha/backup/core";
+import { HERE, type Site } from "@ovnha/cluster/core";
+import { rescuedFolder } from "../../memory/edge/rescued.ts";
+import { withMemberFile } from "../../survey/edge/member-file.ts";
+import { type Places, placesOf } from "../../survey/edge/places.ts";
+import type { ReportOptions } from "../report.ts";
+import type { RescueNeed, RescueSource } from "../rescue.ts";
+import type { MemoryOptions } from "./memory.ts";
+import type { SavedState } from "./saved-state.ts";
+
+/** The directory may share a disk with a member, which needs room for a compaction or a rebuild. In multiples of the files' size. */
+const FREE_SPACE_FACTOR = 4;
+/** A failed copy is retried in the next rounds, and after this many failures only when the outage changes. */
+const FAILURES_MAX = 5;
+
+export class Rescuer {
+  readonly #options: MemoryOptions & ReportOptions;
+  readonly #state: SavedState;
+  #current: { readonly stage: string; isCopied: boolean; failures: number } | undefined;
+
+  constructor(options: MemoryOptions & ReportOptions, state: SavedState) {
+    this.#options = options;
+    this.#state = state;
+  }
+
+  /** Makes a copy, once for each stage of an outage. It reports a failure as an event, because the repair must go on. */
+  async rescue(site: Site, need: RescueNeed | undefined): Promise<void> {
+    const { onEvent, signal, stateFolder } = this.#options;
+    if (need?.stage !== this.#current?.stage)
+      this.#current = need && { stage: need.stage, isCopied: false, failures: 0 };
+    const current = this.#current;
+    if (need === undefined || current === undefined || current.isCopied || current.failures >= FAILURES_MAX) return;
+    if ((site.backups ?? stateFolder) === undefined || !(await this.#hasNewData(need.sources))) return;
+    try {
+      const into = await this.#chooseFolder(site, need.sources);
+      await this.#replaceEarlierCopies(await copyFiles(placesOf(site, undefined, signal), need.sources, into));
+      current.isCopied = true;
+      const files = need.sources.map(({ database, member }) => `${database} from ${member}`).join(" and ");
+      onEvent?.({ event: "rescued", text: `saved an emergency backup of ${files} in ${into}` });
+    } catch (error) {
+      current.failures++;
+      if (signal?.aborted === true) return;
+      onEvent?.({ event: "error", text: `the emergency backup failed: ${(error as Error).message}` });
+    }
+  }
+
+  /** A file that is behind the last copy must not become the newest backup, which is the one that a restore picks. */
+  async #hasNewData(sources: readonly RescueSource[]): Promise<boolean> {
+    const { rescued } = await this.#state.read();
+    const gains = sources.map(({ database, clusterId, index }) => {
+      const last = rescued[database];
+      return index - (last?.clusterId === clusterId ? last.index : 0);
+    });
+    return gains.some((gain) => gain > 0) && gains.every((gain) => gain >= 0);
+  }
+
+  async #chooseFolder({ backups }: Site, sources: readonly RescueSource[]): Promise<string> {
+    const { stateFolder } = this.#options;
+    const neededBytes = FREE_SPACE_FACTOR * sources.reduce((sum, { file }) => sum + (file.sizeBytes ?? 0), 0);
+    if (backups !== undefined && (await hasRoom(backups, neededBytes))) return backups;
+    const fallback = stateFolder === undefined ? undefined : rescuedFolder(stateFolder);
+    if (fallback !== undefined) {
+      await mkdir(fallback, { recursive: true, mode: 0o700 });
+      if (await hasRoom(fallback, neededBytes)) return fallback;
+    }
+    const tried = [backups, fallback].filter((folder) => folder !== undefined).join(" or ");
+    throw new Error(`it needs write access and ${Math.ceil(neededBytes / 2 ** 20)} MiB of free space in ${tried}`);
+  }
+
+  /** Keeps one emergency copy for each cluster. The earlier copy stays if the new one is damaged or has lost many rows. */
+  async #replaceEarlierCopies({ backups }: TakenSet): Promise<void> {
+    const { signal } = this.#options;
+    for (const { path, manifest } of backups) {
+      const { cid: clusterId = "", index = 0 } = manifest.cluster ?? {};
+      const copy = { clusterId, index, path };
+      const earlier = (await this.#state.read()).rescued[manifest.database];
+      const { ok } = await verifyBackup(path, { record: true, signal });
+      await this.#state.update(({ rescued }) => ({ rescued: { ...rescued, [manifest.database]: copy } }));
+      if (!ok || earlier?.clusterId !== clusterId) continue;
+      for (const file of [verifiedName(earlier.path), manifestName(earlier.path), siteName(earlier.path), earlier.path])
+        await rm(file, { force: true });
+    }
+  }
+}
+
+async function hasRoom(folder: string, neededBytes: number): Promise<boolean> {
+  const found = await access(folder, constants.W_OK)
+    .then(() => statfs(folder))
+    .catch(() => undefined);
+  return found !== undefined && found.bavail * found.bsize >= neededBytes;
+}
+
+/** Fetches the files one after the other, Northbound first, and converts them into one backup set. `fetched` has the local paths so far. */
+async function copyFiles(
+  places: Places,
+  sources: readonly RescueSource[],
+  into: string,
+  fetched: readonly string[] = [],
+): Promise<TakenSet> {
+  const next = sources[fetched.length];
+  if (next === undefined) {
+    const databases = sources.map(({ database }, at) => ({ database, file: fetched[at] }));
+    // A follower may not have learned that its last entries were committed and acknowledged.
+    const reading = { filesOnly: true, includeUncommitted: true, signal: places.host(HERE).signal };
+    return takeBackup({ site: places.site, databases, into, gzip: 1, ...reading });
+  }
+  const { member, file } = next;
+  const taken = await withMemberFile(places.host(member), file.path, file.sizeBytes ?? 0, (copy) =>
+    copyFiles(places, sources, into, [...fetched, copy]),
+  );
+  if (taken === undefined) throw new Error(`the temporary directory has no room for the file of ${member}; set TMPDIR`);
+  return taken;
+}

@@ -1,0 +1,81 @@
+/** What one keeper stores on its own machine, because the members' disks may be wiped. */
+import type { SetAsideWrites } from "@ovnha/cluster/internal";
+import { z } from "zod";
+import { readState, writeState } from "../../memory/edge/state-files.ts";
+import { setAsideSchema } from "../../memory/formats.ts";
+import type { ObservedClusters } from "../observed-clusters.ts";
+import type { Volumes } from "../volumes.ts";
+
+/** An emergency copy of one database. */
+export interface RescuedCopy {
+  readonly clusterId: string;
+  readonly index: number;
+  readonly path: string;
+}
+
+export interface KeeperState {
+  readonly volumes: Volumes;
+  /** The plan ID and the start time, in ms since 1970, of this keeper's last rebuild. */
+  readonly rebuilt?: { readonly id: string; readonly atMs: number } | undefined;
+  readonly observed: ObservedClusters;
+  /** The last emergency copy of each database, by schema name. */
+  readonly rescued: Readonly<Record<string, RescuedCopy>>;
+  readonly setAside: readonly SetAsideWrites[];
+}
+
+const FILE = "keeper-recollection";
+const EMPTY: KeeperState = { volumes: {}, observed: {}, rescued: {}, setAside: [] };
+
+const volume = z.object({
+  type: z.string(),
+  sizeBytes: z.number(),
+  isRoot: z.boolean(),
+  serverId: z.string().optional(),
+});
+const observedCluster = z.object({
+  commit: z.object({ index: z.number(), atMs: z.number() }).optional(),
+  memberServers: z.array(z.string()),
+  unknownServers: z.array(z.string()),
+});
+const rescuedCopy = z.object({ clusterId: z.string(), index: z.number(), path: z.string() });
+const schema = z.object({
+  version: z.literal(1),
+  volumes: z.record(z.string(), volume),
+  rebuilt: z.object({ id: z.string(), atMs: z.number() }).optional(),
+  observed: z.record(z.string(), observedCluster).default({}),
+  rescued: z.record(z.string(), rescuedCopy).default({}),
+  setAside: z.array(setAsideSchema).default([]),
+});
+
+export class SavedState {
+  readonly #folder: string | undefined;
+  #latest: Promise<KeeperState> | undefined;
+
+  /** Without a directory, the state lasts only as long as this object. */
+  constructor(folder: string | undefined) {
+    this.#folder = folder;
+  }
+
+  read(): Promise<KeeperState> {
+    this.#latest ??= this.#load();
+    return this.#latest;
+  }
+
+  /**
+   * Applies a change, after any that are under way, and writes the file if the state differs. A failed write is ignored: this
+   * keeper still has the state, and `ovnha keep` reports an unwritable directory when it stores its decision.
+   */
+  update(change: (state: KeeperState) => Partial<KeeperState>): Promise<KeeperState> {
+    this.#latest = this.read().then(async (before) => {
+      const state = { ...before, ...change(before) };
+      if (this.#folder !== undefined && JSON.stringify(state) !== JSON.stringify(before))
+        await writeState(this.#folder, FILE, { ...state, version: 1 }).catch(() => {});
+      return state;
+    });
+    return this.#latest;
+  }
+
+  async #load(): Promise<KeeperState> {
+    return (this.#folder === undefined ? undefined : await readState(this.#folder, FILE, schema)) ?? EMPTY;
+  }
+}

@@ -1,0 +1,90 @@
+/** What a keeper learns about the site's cluster in each round, to decide later whether a surviving file has the newest data. */
+import {
+  diskOf,
+  type History,
+  type MemberObservation,
+  type Observation,
+  serverRowOf,
+  statusOf,
+} from "@ovnha/cluster/core";
+
+export interface ObservedCluster {
+  /** The highest log index that a server has applied, and when the keeper first saw it, in ms since 1970. */
+  readonly commit?: { readonly index: number; readonly atMs: number } | undefined;
+  /** The short IDs of the servers that have run on the site's members, the newest last. */
+  readonly memberServers: readonly string[];
+  /** The short IDs of servers elsewhere that had a Raft connection to a member that did not list them. */
+  readonly unknownServers: readonly string[];
+}
+
+/** By cluster ID. */
+export type ObservedClusters = Readonly<Record<string, ObservedCluster>>;
+
+const NOTHING_OBSERVED: ObservedCluster = { memberServers: [], unknownServers: [] };
+const CLUSTERS_MAX = 8;
+const SERVERS_MAX = 32;
+/** `cluster/status` prints this for a connection whose peer has not sent its ID, such as a port check. */
+const ANONYMOUS = "0000";
+
+/** Adds an observation of the clusters that the history knows as the site's own. */
+export function learnClusters(before: ObservedClusters, observation: Observation, history: History): ObservedClusters {
+  const updates = observation.databases.flatMap(({ database, members }) => {
+    const clusterId = history.databases[database]?.clusterId;
+    if (clusterId === undefined) return [];
+    const past = before[clusterId] ?? NOTHING_OBSERVED;
+    const commit = lastCommit(past, clusterId, members, observation.endedMs);
+    return [[clusterId, { commit, ...serversSeen(past, clusterId, members) }] as const];
+  });
+  const others = Object.entries(before).filter(([id]) => !updates.some(([updated]) => updated === id));
+  return Object.fromEntries([...others, ...updates].slice(-CLUSTERS_MAX));
+}
+
+/** Returns the record of a cluster that a rebuild has just created and verified. Its files begin at this log index. */
+export function rebuiltCluster(index: number, atMs: number): ObservedCluster {
+  return { ...NOTHING_OBSERVED, commit: { index, atMs } };
+}
+
+function lastCommit(
+  { commit }: ObservedCluster,
+  clusterId: string,
+  members: readonly MemberObservation[],
+  atMs: number,
+): ObservedCluster["commit"] {
+  const rows = members
+    .flatMap((seen) => serverRowOf(seen) ?? [])
+    .filter((row) => row.cid === clusterId && row.connected);
+  const hasLeader = rows.some(({ leader }) => leader);
+  // A follower alone shows only a lower bound, which says nothing if the keeper has never seen the leader.
+  if (commit === undefined && !hasLeader) return undefined;
+  const index = Math.max(0, ...rows.map((row) => row.index ?? 0));
+  // If all members work with a lower index, they were reset to older files, and the saved index is obsolete.
+  const isObsolete = hasLeader && rows.length === members.length && index !== commit?.index;
+  return isObsolete || index > (commit?.index ?? 0) ? { index, atMs } : commit;
+}
+
+function serversSeen(
+  past: ObservedCluster,
+  clusterId: string,
+  members: readonly MemberObservation[],
+): Omit<ObservedCluster, "commit"> {
+  const present = members.flatMap((seen) => {
+    const [status, fileId] = [statusOf(seen), diskOf(seen)?.file?.serverId];
+    return [status?.nickname, status?.serverId?.short, fileId?.slice(0, 4)].filter((id) => id !== undefined);
+  });
+  const memberServers = [...new Set([...past.memberServers, ...present])].slice(-SERVERS_MAX);
+  const statuses = members
+    .flatMap((seen) => statusOf(seen) ?? [])
+    .filter(
+      ({ clusterId: id, state }) => typeof id === "object" && id.uuid === clusterId && state !== "joining cluster",
+    );
+  const unlisted = statuses.flatMap(({ connections = [], servers = [] }) =>
+    connections
+      .filter(({ direction, nickname }) => direction === "in" && nickname !== ANONYMOUS)
+      .map(({ nickname }) => nickname)
+      .filter((nickname) => !servers.some((server) => server.nickname === nickname)),
+  );
+  // A leader has every committed entry, so a server that was seen earlier can have nothing newer.
+  const earlier = statuses.some(({ role }) => role === "leader") ? [] : past.unknownServers;
+  const unknownServers = [...new Set([...earlier, ...unlisted])].filter((id) => !memberServers.includes(id));
+  return { memberServers, unknownServers: unknownServers.slice(-SERVERS_MAX) };
+}

@@ -1,0 +1,43 @@
+/** Describes a fault that no action of the keeper can repair. */
+import { weightOf } from "@ovnha/cluster/core";
+import { summarize } from "../planners/recover/summary.ts";
+import type { Decision } from "../steps/decision.ts";
+import { ALWAYS } from "./actions.ts";
+import type { KeeperContext } from "./context.ts";
+import { firstViolation } from "./preconditions/precondition.ts";
+import { REPAIRABLE } from "./preconditions/repair.ts";
+import type { KeeperDecision, KeeperFacts, Refusal } from "./types.ts";
+
+export type Problem = Refusal & Pick<KeeperDecision, "nextCommand">;
+
+/** Returns what is wrong, or undefined if the keeper may be idle. `refusal` is the failed precondition of a proposed repair. */
+export function findProblem(context: KeeperContext, refusal: Refusal | undefined): Problem | undefined {
+  const reason = refusal ?? firstViolation([...ALWAYS, ...REPAIRABLE], context, undefined);
+  const symptoms = summarize(context.recovery).problems.join("; ");
+  // Southbound is left open for as long as Northbound has no source.
+  const isLost = context.recovery.some(needsBackup) && context.recovery.every((one) => needsBackup(one) || one.isOpen);
+  const nextCommand = isLost ? "restore" : "recover";
+  if (reason !== undefined)
+    return {
+      code: reason.code,
+      text: symptoms === "" ? reason.text : `${reason.text}. Symptoms: ${symptoms}`,
+      nextCommand,
+    };
+  if (symptoms !== "")
+    return { code: "no-action", text: `the keeper has no repair for this: ${symptoms}`, nextCommand };
+  return criticalFault(context.facts);
+}
+
+function needsBackup({ rebuild, questions }: Decision): boolean {
+  if (rebuild === undefined) return questions.some(({ code }) => code === "NO_FILE");
+  return "kind" in rebuild.source && rebuild.source.kind === "backup";
+}
+
+/** Returns the first critical result of the examination, so that the keeper is never idle while `ovnha doctor` exits with 2. */
+function criticalFault({ notices = [], verdict }: KeeperFacts): Problem | undefined {
+  const notice = notices.find(({ severity }) => severity === "critical");
+  if (notice !== undefined)
+    return { code: notice.code, text: notice.text, nextCommand: notice.isRecoverable === true ? "recover" : "doctor" };
+  const finding = verdict?.databases.flatMap(({ findings }) => findings).find((one) => weightOf(one) === "critical");
+  return finding && { code: finding.code, text: finding.title, nextCommand: "doctor" };
+}

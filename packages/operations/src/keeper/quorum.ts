@@ -1,0 +1,20 @@
+/** Whether the site's own cluster can commit, for the events `no-quorum` and `quorum`. */
+import { majorityOf } from "@ovnha/cluster/core";
+import { isStopped } from "../survey/conditions.ts";
+import type { Server } from "../survey/server.ts";
+import type { Situation } from "../survey/situation.ts";
+
+/** Returns whether the cluster has a quorum, or undefined if the observation does not show it, as during an election. */
+export function hasQuorum({ judged, servers, listed, leader, clusterId }: Situation): boolean | undefined {
+  const { state } = judged.verdict.quorum;
+  if (state === "not-applicable") return true;
+  if (state === "no" || state === "own") return false;
+  // The verdict counts votes from the servers' answers. If the cluster has no server left, only the hosts show that.
+  const isAbsent = (server: Server): boolean =>
+    server.state === "stopped" ||
+    (server.state === "unknown" && isStopped(server.view).isHeld) ||
+    (clusterId !== undefined && (server.clusterId ?? clusterId) !== clusterId);
+  const size = Math.max(listed.length, servers.length);
+  if (leader === undefined && size - servers.filter(isAbsent).length < majorityOf(size)) return false;
+  return state === "yes" || state === "presumed" ? true : undefined;
+}

@@ -1,0 +1,57 @@
+/** The last stage of a round: turns what happened into events, one for each change of state. */
+import type { KeeperDecision, KeeperResult } from "./types.ts";
+
+export interface KeeperEvent {
+  readonly event: KeeperDecision["state"] | KeeperResult["outcome"] | "no-quorum" | "quorum" | "rescued" | "error";
+  readonly text: string;
+  /** For an event that is named after a state: the decision. */
+  readonly decision?: KeeperDecision | undefined;
+}
+
+export interface ReportOptions {
+  /** Called once for each change of state, each result and each emergency copy. `ovnha keep` prints these events. */
+  readonly onEvent?: ((event: KeeperEvent) => void) | undefined;
+  /** Called without any wait for evidence when a database has lost its quorum, and when it has one again. */
+  readonly onQuorum?: ((database: string, hasQuorum: boolean) => void) | undefined;
+}
+
+const REPORTED_MAX = 100;
+
+export class Reporter {
+  readonly #options: ReportOptions;
+  readonly #withoutQuorum = new Set<string>();
+  /** The states and reasons that were reported since the site was last healthy or an action succeeded. */
+  #reported: readonly string[] = [];
+
+  constructor(options: ReportOptions) {
+    this.#options = options;
+  }
+
+  /** Reports a decision, unless it repeats one of the same incident. A server in a crash loop alternates between a few faults. */
+  decision(decision: KeeperDecision): void {
+    const { state, code, text, nextCommand } = decision;
+    const topic = [state, code ?? text, nextCommand].join(" ");
+    const isRepeated = state === "idle" ? this.#reported.at(-1) === topic : this.#reported.includes(topic);
+    if (isRepeated && state !== "acting") return;
+    this.#reported = state === "idle" ? [topic] : [...this.#reported, topic].slice(-REPORTED_MAX);
+    this.#options.onEvent?.({ event: state, text, decision });
+  }
+
+  result({ outcome, text }: KeeperResult): void {
+    if (outcome === "done") this.#reported = [];
+    this.#options.onEvent?.({ event: outcome, text });
+  }
+
+  /** Reports a change of a database's quorum. `hasQuorum` is undefined if the round could not tell. */
+  quorum(database: string, hasQuorum: boolean | undefined): void {
+    if (hasQuorum === undefined || hasQuorum === !this.#withoutQuorum.has(database)) return;
+    if (hasQuorum) this.#withoutQuorum.delete(database);
+    else this.#withoutQuorum.add(database);
+    this.#options.onQuorum?.(database, hasQuorum);
+    this.#options.onEvent?.(
+      hasQuorum
+        ? { event: "quorum", text: `${database} has a quorum again` }
+        : { event: "no-quorum", text: `${database} has no quorum and cannot commit writes` },
+    );
+  }
+}

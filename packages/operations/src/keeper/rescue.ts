@@ -1,0 +1,48 @@
+/** Decides when to make an emergency copy. Whatever wiped one member may wipe the others before the keeper can repair anything. */
+import type { FileFacts } from "@ovnha/cluster/core";
+import { clustersOf } from "../survey/clusters.ts";
+import { newestFirst, type Server } from "../survey/server.ts";
+import type { Situation } from "../survey/situation.ts";
+import { hasQuorum } from "./quorum.ts";
+
+/** The newest surviving file of one database. */
+export interface RescueSource {
+  readonly database: string;
+  readonly clusterId: string;
+  readonly member: string;
+  readonly file: FileFacts;
+  /** The index of its last log entry. */
+  readonly index: number;
+}
+
+export interface RescueNeed {
+  readonly sources: readonly RescueSource[];
+  /** Changes when a further member is wiped, or a quorum is lost. The keeper then makes a new copy. */
+  readonly stage: string;
+}
+
+/** Returns what to copy if any database has a wiped member or no quorum. A restore needs both databases, so both are copied. */
+export function rescueNeed(situations: readonly Situation[]): RescueNeed | undefined {
+  const dangers = situations.flatMap((situation) => [
+    ...(hasQuorum(situation) === false ? [`${situation.key} quorum`] : []),
+    ...situation.servers.filter((server) => isWiped(situation, server)).map(({ name }) => `${situation.key} ${name}`),
+  ]);
+  return dangers.length === 0 ? undefined : { sources: situations.flatMap(newestFile), stage: dangers.join() };
+}
+
+function isWiped({ clusterId, judged }: Situation, server: Server): boolean {
+  // A start script may have joined the wiped member again already, which leaves its old server ID behind.
+  const hasStaleId = judged.verdict.quorum.voters.some(({ isGhost, address }) => isGhost && address === server.address);
+  const hasNoFile = server.disk !== undefined && server.file === undefined;
+  return hasStaleId || hasNoFile || server.isJoining || (server.clusterId ?? clusterId) !== clusterId;
+}
+
+function newestFile({ database, clusterId, isKnown, servers, leader }: Situation): RescueSource[] {
+  // A backup of a newly bootstrapped cluster would mislead a restore. Such a cluster has a leader, or runs beside the real one.
+  const isCertain = isKnown || (leader === undefined && clustersOf(servers).size === 1);
+  const [newest] = servers
+    .filter(({ file, flaw }) => flaw === undefined && file?.format === "clustered" && file.clusterId === clusterId)
+    .sort(newestFirst);
+  if (!isCertain || clusterId === undefined || newest?.file === undefined) return [];
+  return [{ database, clusterId, member: newest.name, file: newest.file, index: newest.log.index }];
+}

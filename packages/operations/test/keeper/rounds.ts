@@ -1,0 +1,92 @@
+/** Runs the keeper's policy for a few rounds on a simulated site with both databases. */
+import { EMPTY_DATABASE, type History, type KeeperRight } from "@ovnha/cluster/core";
+import {
+  decideKeeper,
+  type KeeperDecision,
+  type KeeperEvidence,
+  type KeeperFacts,
+  type PastAction,
+} from "../../src/core.ts";
+import { learnVolumes } from "../../src/keeper/volumes.ts";
+import type { Survey } from "../../src/survey/survey.ts";
+import { type More, site, surveyOf } from "../recovery/surveys.ts";
+import { CLUSTER, NB, OTHER, SB, type State } from "../rehearse/states.ts";
+
+/** The simulated logs end here. */
+export const LAST = 2;
+export const DISK = { type: "ext4", sizeBytes: 1e9, isRoot: false };
+const ALL: readonly KeeperRight[] = ["start", "remove-ids", "rejoin", "contain", "rebuild"];
+
+export const seen = (index = LAST, term = 7, more: { cutTo?: number } = {}): History => ({
+  version: 1,
+  databases: Object.fromEntries(
+    [NB, SB].map((name) => [
+      name,
+      { ...EMPTY_DATABASE, clusterId: CLUSTER, committed: { index, term, atMs: 0, ...more } },
+    ]),
+  ),
+});
+
+export function onDisks(survey: Survey, volumeOf: (member: string) => typeof DISK): Survey {
+  const databases = survey.observation.databases.map((one) => ({
+    ...one,
+    members: one.members.map((member) =>
+      member.disk?.ok === true
+        ? { ...member, disk: { ...member.disk, value: { ...member.disk.value, volume: volumeOf(member.member) } } }
+        : member,
+    ),
+  }));
+  return { ...survey, observation: { ...survey.observation, databases } };
+}
+
+export const healthy = onDisks(
+  surveyOf((state) => state),
+  () => DISK,
+);
+export const VOLUMES = learnVolumes({}, healthy.observation, seen());
+
+export type Case = More &
+  Partial<Pick<KeeperFacts, "actions" | "volumes" | "halfDone" | "observed" | "otherOperation" | "isGateHeld">> & {
+    may?: readonly KeeperRight[];
+    m1?: typeof DISK;
+  };
+
+/** The decisions of five rounds, 20 s apart, with 60 s of evidence. */
+export function decisions(fault: (state: State) => State, given: Case = {}): KeeperDecision[] {
+  const {
+    may = ALL,
+    m1 = DISK,
+    actions = [],
+    volumes = VOLUMES,
+    halfDone,
+    observed,
+    otherOperation,
+    isGateHeld,
+    ...more
+  } = given;
+  const survey = onDisks(surveyOf(fault, { history: seen(), ...more }), (name) => (name === "m1" ? m1 : DISK));
+  let evidence: KeeperEvidence | undefined;
+  return [0, 1, 2, 3, 4].map((round) => {
+    const atMs = survey.observation.endedMs + 20_000 * round;
+    const observation = { ...survey.observation, startedMs: atMs, endedMs: atMs };
+    const facts = { ...survey, observation, actions, volumes, halfDone, observed, otherOperation, isGateHeld };
+    const next = decideKeeper({ ...site, keeper: { may, evidenceSeconds: 60 } }, facts, evidence);
+    evidence = next.evidence;
+    return next.decision;
+  });
+}
+
+export const last = (fault: (state: State) => State, given?: Case) => decisions(fault, given).at(-1)!;
+export const idsOf = (steps: readonly { id: string }[]) => steps.map(({ id }) => id);
+export const stepsOf = (decision: KeeperDecision) => ("plan" in decision ? idsOf(decision.plan.steps) : decision.text);
+
+export const twoWiped = (state: State) => state.with("wiped", 1, 2);
+export const founding = (state: State) => state.cluster(OTHER, [1, 2]);
+export const firstAlone = (state: State) => state.cluster(OTHER, [1]).set(2, { leads: true });
+export const PAUSED = { hosts: { northd: { m1: "paused", m2: "paused", m3: "paused" } } } as const;
+export const did = (key: string, outcome: PastAction["outcome"] = "done", id = "0000aaaa") => ({
+  id,
+  key,
+  outcome,
+  ageMs: 1,
+});
