@@ -16,8 +16,8 @@ export class Witness {
   sharedWrites: number | undefined;
   /** The key of the action under way. */
   acting: string | undefined;
-  /** By cluster, the last entry that a leader has shown the keeper as committed. */
-  readonly #shown = new Map<string, number>();
+  /** The numbers of the writes that were committed in a leader's log when the keeper observed that leader. */
+  readonly #shown = new Set<number>();
 
   constructor(hosts: Hosts) {
     this.hosts = hosts;
@@ -27,8 +27,14 @@ export class Witness {
     for (const seen of databases[0]?.members ?? []) {
       const { cid = "", leader } = serverRowOf(seen) ?? {};
       const { log, uncommitted = 0 } = statusOf(seen) ?? {};
-      if (leader === true && log !== undefined)
-        this.#shown.set(cid, Math.max(this.#shown.get(cid) ?? 0, log.end - 1 - uncommitted));
+      if (leader !== true || log === undefined) continue;
+      // A wiped server that rejoins under its old ID can acknowledge a write at an index where the real log has another entry.
+      const image = this.hosts.host(seen.member).disk.image();
+      const logged = image && new Set(this.hosts.writesIn(image));
+      for (const write of this.hosts.world.clients.acknowledged) {
+        const isCommitted = write.cid === cid && write.index < log.end - uncommitted;
+        if (isCommitted && logged?.has(numberOf(write)) !== false) this.#shown.add(numberOf(write));
+      }
     }
   }
 
@@ -61,7 +67,7 @@ export class Witness {
     const isDropped = (write: Write): boolean =>
       hosts.generations.has(write.cid) &&
       !carried.has(numberOf(write)) &&
-      (stored.has(numberOf(write)) || write.index <= (this.#shown.get(write.cid) ?? 0));
+      (stored.has(numberOf(write)) || this.#shown.has(numberOf(write)));
     const files = hosts.ownFiles();
     const couldReturn = [...hosts.generations.keys()].some((id) => membersOf(files, id).hasMajority);
     if (couldReturn || hosts.world.clients.acknowledged.some(isDropped)) this.deeds.add("wrong rebuild");
