@@ -3,7 +3,7 @@ import { hostname } from "node:os";
 import type { Site } from "@ovnha/cluster";
 import type { KeeperEvent } from "@ovnha/operations/watch";
 import type { SiteFlags } from "../site/options.ts";
-import { siteArguments } from "../site/site.ts";
+import { quoted, siteArguments } from "../site/site.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
 export interface AdviceContext {
@@ -16,18 +16,20 @@ export interface AdviceContext {
 export function withAdvice({ event, text, decision }: KeeperEvent, context: AdviceContext): string {
   const sentence = text.endsWith(".") ? text : `${text}.`;
   if (event === "failed") return `${sentence} A server may be left stopped. Run ${whereAndWhat("recover", context)}`;
-  if (decision?.nextCommand !== undefined) return `${sentence} Run ${whereAndWhat(decision.nextCommand, context)}`;
+  if (decision?.nextCommand !== undefined)
+    return `${sentence} Run ${whereAndWhat(decision.nextCommand, context, decision.backups)}`;
   if (decision?.state !== "proposing") return text;
   const byOperator = decision.right === "hand-over" ? "" : `, or run ${whereAndWhat("recover", context)}`;
   return `${sentence} To allow it, add ${decision.right} to keeper.may in the site file${byOperator}`;
 }
 
 /** Alerts are read on other machines, so the advice names the machine that has the site file and the backups. */
-function whereAndWhat(command: string, { site, flags, environment }: AdviceContext): string {
+function whereAndWhat(command: string, { site, flags, environment }: AdviceContext, backups?: string): string {
   const pod = site.members.map(({ tools }) => tools).find((tools) => tools.kind === "pod");
   // The service account of the keeper's pod may lack the permissions for a repair.
   if (pod !== undefined && environment["KUBERNETES_SERVICE_HOST"] !== undefined)
     return `on your own machine: ovnha ${command}${siteArguments({ namespace: pod.namespace })}`;
   const siteFile = (flags.site ?? environment["OVNHA_SITE"]) && site.path ? { site: site.path } : {};
-  return `on ${hostname()}: ovnha ${command}${siteArguments({ ...flags, ...siteFile })}`;
+  const source = backups === undefined ? "" : ` ${quoted(backups)}`;
+  return `on ${hostname()}: ovnha ${command}${source}${siteArguments({ ...flags, ...siteFile })}`;
 }

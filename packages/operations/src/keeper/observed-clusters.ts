@@ -1,12 +1,6 @@
 /** What a keeper learns about the site's cluster in each round, to decide later whether a surviving file has the newest data. */
-import {
-  diskOf,
-  type History,
-  type MemberObservation,
-  type Observation,
-  serverRowOf,
-  statusOf,
-} from "@ovnha/cluster/core";
+import { type History, type MemberObservation, type Observation, serverRowOf } from "@ovnha/cluster/core";
+import { memberServerIds, statusesOfCluster, unknownServerIds } from "../survey/unknown-servers.ts";
 
 export interface ObservedCluster {
   /** The highest log index that a server has applied, and when the keeper first saw it, in ms since 1970. */
@@ -23,8 +17,6 @@ export type ObservedClusters = Readonly<Record<string, ObservedCluster>>;
 const NOTHING_OBSERVED: ObservedCluster = { memberServers: [], unknownServers: [] };
 const CLUSTERS_MAX = 8;
 const SERVERS_MAX = 32;
-/** `cluster/status` prints this for a connection whose peer has not sent its ID, such as a port check. */
-const ANONYMOUS = "0000";
 
 /** Adds an observation of the clusters that the history knows as the site's own. */
 export function learnClusters(before: ObservedClusters, observation: Observation, history: History): ObservedClusters {
@@ -67,24 +59,12 @@ function serversSeen(
   clusterId: string,
   members: readonly MemberObservation[],
 ): Omit<ObservedCluster, "commit"> {
-  const present = members.flatMap((seen) => {
-    const [status, fileId] = [statusOf(seen), diskOf(seen)?.file?.serverId];
-    return [status?.nickname, status?.serverId?.short, fileId?.slice(0, 4)].filter((id) => id !== undefined);
-  });
-  const memberServers = [...new Set([...past.memberServers, ...present])].slice(-SERVERS_MAX);
-  const statuses = members
-    .flatMap((seen) => statusOf(seen) ?? [])
-    .filter(
-      ({ clusterId: id, state }) => typeof id === "object" && id.uuid === clusterId && state !== "joining cluster",
-    );
-  const unlisted = statuses.flatMap(({ connections = [], servers = [] }) =>
-    connections
-      .filter(({ direction, nickname }) => direction === "in" && nickname !== ANONYMOUS)
-      .map(({ nickname }) => nickname)
-      .filter((nickname) => !servers.some((server) => server.nickname === nickname)),
-  );
+  const memberServers = [...new Set([...past.memberServers, ...memberServerIds(members)])].slice(-SERVERS_MAX);
+  const unlisted = unknownServerIds(members, clusterId);
   // A leader has every committed entry, so a server that was seen earlier can have nothing newer.
-  const earlier = statuses.some(({ role }) => role === "leader") ? [] : past.unknownServers;
+  const earlier = statusesOfCluster(members, clusterId).some(({ role }) => role === "leader")
+    ? []
+    : past.unknownServers;
   const unknownServers = [...new Set([...earlier, ...unlisted])].filter((id) => !memberServers.includes(id));
   return { memberServers, unknownServers: unknownServers.slice(-SERVERS_MAX) };
 }

@@ -1,5 +1,5 @@
 /** Describes a fault that no action of the keeper can repair. */
-import { weightOf } from "@ovnha/cluster/core";
+import { folderOf, weightOf } from "@ovnha/cluster/core";
 import { summarize } from "../planners/recover/summary.ts";
 import type { Decision } from "../steps/decision.ts";
 import { ALWAYS } from "./actions.ts";
@@ -8,24 +8,28 @@ import { firstViolation } from "./preconditions/precondition.ts";
 import { REPAIRABLE } from "./preconditions/repair.ts";
 import type { KeeperDecision, KeeperFacts, Refusal } from "./types.ts";
 
-export type Problem = Refusal & Pick<KeeperDecision, "nextCommand">;
+export type Problem = Refusal & Pick<KeeperDecision, "nextCommand" | "backups">;
 
 /** Returns what is wrong, or undefined if the keeper may be idle. `refusal` is the failed precondition of a proposed repair. */
 export function findProblem(context: KeeperContext, refusal: Refusal | undefined): Problem | undefined {
   const reason = refusal ?? firstViolation([...ALWAYS, ...REPAIRABLE], context, undefined);
   const symptoms = summarize(context.recovery).problems.join("; ");
-  // Southbound is left open for as long as Northbound has no source.
-  const isLost = context.recovery.some(needsBackup) && context.recovery.every((one) => needsBackup(one) || one.isOpen);
-  const nextCommand = isLost ? "restore" : "recover";
+  const advice = adviceFor(context);
   if (reason !== undefined)
     return {
       code: reason.code,
       text: symptoms === "" ? reason.text : `${reason.text}. Symptoms: ${symptoms}`,
-      nextCommand,
+      ...advice,
     };
-  if (symptoms !== "")
-    return { code: "no-action", text: `the keeper has no repair for this: ${symptoms}`, nextCommand };
+  if (symptoms !== "") return { code: "no-action", text: `the keeper has no repair for this: ${symptoms}`, ...advice };
   return criticalFault(context.facts);
+}
+
+function adviceFor({ recovery, facts }: KeeperContext): Pick<Problem, "nextCommand" | "backups"> {
+  // Southbound is left open for as long as Northbound has no source.
+  const isLost = recovery.some(needsBackup) && recovery.every((one) => needsBackup(one) || one.isOpen);
+  const [backup] = facts.backups ?? [];
+  return isLost ? { nextCommand: "restore", backups: backup && folderOf(backup.path) } : { nextCommand: "recover" };
 }
 
 function needsBackup({ rebuild, questions }: Decision): boolean {

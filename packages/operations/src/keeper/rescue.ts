@@ -17,8 +17,8 @@ export interface RescueSource {
 
 export interface RescueNeed {
   readonly sources: readonly RescueSource[];
-  /** Changes when a further member is wiped, or a quorum is lost. The keeper then makes a new copy. */
-  readonly stage: string;
+  /** Names each wiped member, lost quorum and surviving file. A name that is new in this outage causes a new copy. */
+  readonly triggers: readonly string[];
 }
 
 /** Returns what to copy if any database has a wiped member or no quorum. A restore needs both databases, so both are copied. */
@@ -27,7 +27,16 @@ export function rescueNeed(situations: readonly Situation[]): RescueNeed | undef
     ...(hasQuorum(situation) === false ? [`${situation.key} quorum`] : []),
     ...situation.servers.filter((server) => isWiped(situation, server)).map(({ name }) => `${situation.key} ${name}`),
   ]);
-  return dangers.length === 0 ? undefined : { sources: situations.flatMap(newestFile), stage: dangers.join() };
+  if (dangers.length === 0) return undefined;
+  // After a power cut, the member with the newest file may be the last to boot.
+  const survivors = situations.flatMap((one) => survivorsOf(one).map(({ name }) => `${one.clusterId} on ${name}`));
+  return { sources: situations.flatMap(newestFile), triggers: [...dangers, ...survivors] };
+}
+
+function survivorsOf({ servers, clusterId }: Situation): Server[] {
+  return servers.filter(
+    ({ file, flaw }) => flaw === undefined && file?.format === "clustered" && file.clusterId === clusterId,
+  );
 }
 
 function isWiped({ clusterId, judged }: Situation, server: Server): boolean {
@@ -37,12 +46,11 @@ function isWiped({ clusterId, judged }: Situation, server: Server): boolean {
   return hasStaleId || hasNoFile || server.isJoining || (server.clusterId ?? clusterId) !== clusterId;
 }
 
-function newestFile({ database, clusterId, isKnown, servers, leader }: Situation): RescueSource[] {
+function newestFile(situation: Situation): RescueSource[] {
+  const { database, clusterId, isKnown, servers, leader } = situation;
   // A backup of a newly bootstrapped cluster would mislead a restore. Such a cluster has a leader, or runs beside the real one.
   const isCertain = isKnown || (leader === undefined && clustersOf(servers).size === 1);
-  const [newest] = servers
-    .filter(({ file, flaw }) => flaw === undefined && file?.format === "clustered" && file.clusterId === clusterId)
-    .sort(newestFirst);
+  const [newest] = survivorsOf(situation).sort(newestFirst);
   if (!isCertain || clusterId === undefined || newest?.file === undefined) return [];
   return [{ database, clusterId, member: newest.name, file: newest.file, index: newest.log.index }];
 }

@@ -40,6 +40,8 @@ export type KeeperDecision = {
   readonly code?: string | undefined;
   /** For `needs-person` and `stopped`: the ovnha command that the operator should run next. */
   readonly nextCommand?: "doctor" | "recover" | "restore" | undefined;
+  /** For `restore`: the directory in which the keeper has found the backup. */
+  readonly backups?: string | undefined;
 } & (
   | { readonly state: "idle" | "waiting" | "stopped" | "needs-person" }
   | {

@@ -4,6 +4,7 @@ import { databasesOf, diskOf, type History, type Observation, type Site, serverR
 import { pollClientPorts } from "@ovnha/cluster/internal";
 import type { Examination } from "../../examine/edge/examination.ts";
 import { Examiner, FULL_EXTRAS } from "../../examine/edge/examine.ts";
+import { publishIdentity } from "../../memory/edge/publish.ts";
 import { withRescuedBackups } from "../../memory/edge/rescued.ts";
 import { surveyRecovery } from "../../planners/recover/edge/survey-recovery.ts";
 import { outlineRecovery } from "../../planners/recover/plan.ts";
@@ -49,7 +50,7 @@ export class KeeperExaminer {
 
   /** Examines the site. With a work directory, it also surveys the hosts, as `ovnha recover` does. */
   async examine(site: Site, workFolder: string | undefined): Promise<Facts> {
-    const { signal } = this.#options;
+    const { signal, stateFolder } = this.#options;
     const databases = databasesOf(site);
     const [sample, hosts, activity] = await Promise.all([
       observe(site, { databases, extras: FULL_EXTRAS, previous: this.#previous, signal }),
@@ -65,6 +66,7 @@ export class KeeperExaminer {
       volumes: learnVolumes(state.volumes, sample, history),
       observed: learnClusters(state.observed, sample, history),
     }));
+    await publishIdentity(await withRescuedBackups(site, stateFolder), sample, history, signal);
     const observation = withoutClientLogs(sample);
     return { observation, history: before, verdict, notices, hosts, volumes, observed, ...activity };
   }

@@ -108,11 +108,12 @@ export class Keeper {
     const examined = { site, facts, decision: this.#decide(site, facts) };
 
     const isIdle = examined.decision.state === "idle";
+    if (isIdle) this.#rescuer.endOutage();
     const unchecked = maySurvey ? facts.actions.filter(mayHaveLeftovers).map(({ id }) => id) : [];
     if (isSurveyed && isIdle) this.#cleanedUp = unchecked;
     this.#needsSurvey = !isIdle || unchecked.some((id) => !this.#cleanedUp.includes(id));
     if (maySurvey && this.#needsSurvey && !isSurveyed) {
-      if (examined.decision.state === "waiting") this.#reporter.decision(examined.decision);
+      if (!isIdle) this.#reporter.decision({ state: "waiting", text: "found a fault; inspecting the hosts" });
       // A split brain cannot wait for the next round.
       return this.#examine(written);
     }

@@ -19,32 +19,41 @@ const FAILURES_MAX = 5;
 export class Rescuer {
   readonly #options: MemoryOptions & ReportOptions;
   readonly #state: SavedState;
-  #current: { readonly stage: string; isCopied: boolean; failures: number } | undefined;
+  /** The triggers of this outage that have been dealt with. */
+  readonly #handled = new Set<string>();
+  #failures = 0;
 
   constructor(options: MemoryOptions & ReportOptions, state: SavedState) {
     this.#options = options;
     this.#state = state;
   }
 
-  /** Makes a copy, once for each stage of an outage. It reports a failure as an event, because the repair must go on. */
+  /** Makes a copy if there is a new trigger. It reports a failure as an event, because the repair must go on. */
   async rescue(site: Site, need: RescueNeed | undefined): Promise<void> {
     const { onEvent, signal, stateFolder } = this.#options;
-    if (need?.stage !== this.#current?.stage)
-      this.#current = need && { stage: need.stage, isCopied: false, failures: 0 };
-    const current = this.#current;
-    if (need === undefined || current === undefined || current.isCopied || current.failures >= FAILURES_MAX) return;
+    if (need === undefined || need.triggers.every((trigger) => this.#handled.has(trigger))) return;
     if ((site.backups ?? stateFolder) === undefined || !(await this.#hasNewData(need.sources))) return;
     try {
       const into = await this.#chooseFolder(site, need.sources);
       await this.#replaceEarlierCopies(await copyFiles(placesOf(site, undefined, signal), need.sources, into));
-      current.isCopied = true;
+      this.#markHandled(need);
       const files = need.sources.map(({ database, member }) => `${database} from ${member}`).join(" and ");
       onEvent?.({ event: "rescued", text: `saved an emergency backup of ${files} in ${into}` });
     } catch (error) {
-      current.failures++;
+      if (++this.#failures >= FAILURES_MAX) this.#markHandled(need);
       if (signal?.aborted === true) return;
       onEvent?.({ event: "error", text: `the emergency backup failed: ${(error as Error).message}` });
     }
+  }
+
+  /** Called when the site is healthy again, so that the next outage gets its own copy. */
+  endOutage(): void {
+    this.#handled.clear();
+  }
+
+  #markHandled({ triggers }: RescueNeed): void {
+    for (const trigger of triggers) this.#handled.add(trigger);
+    this.#failures = 0;
   }
 
   /** A file that is behind the last copy must not become the newest backup, which is the one that a restore picks. */
