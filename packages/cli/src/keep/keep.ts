@@ -19,7 +19,8 @@ type Flags = KubernetesFlags & { readonly site?: string; readonly interval: numb
 const HELP = `
 It only proposes, unless the site file allows more:
   keeper: { may: [start, remove-ids, rejoin, hand-over, contain, rebuild] }
-Only with "rebuild" does it make a new cluster, and never from a backup.`;
+Only with "rebuild" does it make a new cluster, and never from a backup.
+When a member is wiped or the quorum is lost, it saves an emergency backup.`;
 
 const INTERVAL_MS = { least: 100, most: 30_000 };
 

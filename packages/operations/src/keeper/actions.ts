@@ -1,6 +1,12 @@
 /** The table of everything that the keeper can do. docs/reference/keeper-rules.md is generated from it. */
 import type { KeeperRight } from "@ovnha/cluster/core";
-import { knownClusterKept, membersVisible, noMaintenance, planIsAutomatic } from "./preconditions/common.ts";
+import {
+  knownClusterKept,
+  membersVisible,
+  noMaintenance,
+  planIsAutomatic,
+  podsAdmitted,
+} from "./preconditions/common.ts";
 import {
   noInterruptedRebuild,
   northdNotPaused,
@@ -37,7 +43,7 @@ export interface ActionRule {
 }
 
 /** The preconditions that every action has. */
-export const ALWAYS: readonly Precondition<unknown>[] = [knownClusterKept, membersVisible];
+export const ALWAYS: readonly Precondition<unknown>[] = [podsAdmitted, knownClusterKept, membersVisible];
 
 const REPAIR = {
   preconditions: [...ALWAYS, ...REPAIRABLE, planIsAutomatic, noMaintenance, noSideEffect],

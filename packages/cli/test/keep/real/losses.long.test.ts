@@ -71,5 +71,7 @@ describe.skipIf(realOvs() === "skip")("ovnha keep", { timeout: 400_000 }, () => 
     await keeper.until("needs-person");
     expect(keeper.events("needs-person")).toMatchObject([{ code: "no-unknown-server" }]);
     expect(keeper.events("acting")).toEqual([]);
+    const plan = await runWith({ variationsMax: 2 }, "recover", "--dry-run", "--json", "--site", lab.path);
+    expect(plan.out).toMatch(/any newer writes on server \w{4}/);
   });
 });

@@ -178,7 +178,7 @@ export class Keeper {
     const options = { stopped: retiredAddresses(site, survey.observation), signal: this.#options.signal };
     const [blocker] = (await rehearseInSurvey(decision.plan, site, survey, options)).blockers;
     if (blocker === undefined) return decision;
-    const text = `the plan "${decision.text}" is not safe: ${blocker.text}`;
+    const text = `the plan "${decision.text}" is not safe: ${[blocker.text, blocker.remedy ?? []].flat().join("; ")}`;
     const alert = { state: "needs-person", code: "unsafe-plan", text, nextCommand: "recover" } as const;
     // An urgent action is always chosen first, so it goes into backoff to let the repairs behind it proceed.
     if (ACTIONS[decision.action].needsEvidence) this.#unsafe = { key: decision.key, alert };

@@ -4,6 +4,13 @@ import type { Plan } from "../../plan/plan.ts";
 import { isByHand } from "../../plan/step.ts";
 import { aboutMembers, type Precondition } from "./precondition.ts";
 
+export const podsAdmitted: Precondition<unknown> = {
+  code: "pods-admitted",
+  rule: "On Kubernetes, the API server admits the pods that a repair needs. An admission webhook can fail together with the pod network.",
+  violations: ({ repairs }) =>
+    repairs.flatMap(({ questions }) => questions).flatMap(({ code, text }) => (code === "PODS_REJECTED" ? text : [])),
+};
+
 export const membersVisible: Precondition<unknown> = {
   code: "members-visible",
   rule: "The keeper has read the server state and the disk of every member. An unreachable host may still be running, and may have the newest data.",

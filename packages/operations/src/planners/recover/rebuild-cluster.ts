@@ -12,6 +12,7 @@ import { chooseSource } from "./source.ts";
 import { timeText } from "./time-text.ts";
 import { namesOf, type Server } from "../../survey/server.ts";
 import { idsAt, isHeard, type Situation, strangersOf } from "../../survey/situation.ts";
+import { unknownServerIds } from "../../survey/unknown-servers.ts";
 import type { Decision } from "../../steps/decision.ts";
 
 export function rebuildCluster(situation: Situation, given: readonly MemberRepair[]): Partial<Decision> {
@@ -57,10 +58,20 @@ export function rebuildCluster(situation: Situation, given: readonly MemberRepai
       ),
       ...newerHandMade(situation, source),
       ...behindDamage(members),
+      ...onUnknownServers(situation),
       ...new Set(repairs.flatMap(({ loss }) => loss ?? [])),
     ],
     questions: [...(away.length === 0 ? [] : [keepStopped(away)]), ...aboutForeign],
   };
+}
+
+/** Such a server has probably joined after the last entry of the surviving files. */
+function onUnknownServers({ servers, clusterId }: Situation): string[] {
+  const observed = servers.map(({ view }) => view.seen);
+  return unknownServerIds(observed, clusterId).map(
+    (id) =>
+      `any newer writes on server ${id}, which is connected to this cluster but is not in the site file (to keep them, add its host there first)`,
+  );
 }
 
 function restoreLoss(plan: string): string {
