@@ -5,6 +5,27 @@
 image: ""
 # For example: [{ name: my-registry }]
 imagePullSecrets: []
+# Use Never for an image that you have imported on the nodes. The installation then checks that the image is there.
+imagePullPolicy: IfNotPresent
+
+# Stores the backups and the keeper's state on one node's disk, so that no storage class is needed.
+hostPath:
+  # The node's name. The keeper and the backup jobs run there. Prefer a node that does not run ovn-central.
+  node: ""
+  # The chart creates ovn-backups and ovnha-state in this directory. No boot script may clear it. Default: /var/backups/ovnha
+  path: ""
+
+# These four apply to all of the chart's pods.
+nodeSelector: {}
+# Added to the chart's own tolerations.
+tolerations: []
+# For each container. Merged over { requests: { cpu: 100m, memory: 256Mi }, limits: { memory: 1Gi } }.
+resources: {}
+# For example: [{ name: NODE_OPTIONS, value: --max-old-space-size=3072 }]
+extraEnv: []
+
+# Skips the checks of the cluster's nodes, storage and admission webhooks, for example if the volumes are created later.
+skipPreflight: false
 
 # The key "keeper" of the site file. Kubernetes gives the keeper only the rights that "may" needs. For example:
 #   may: [start, remove-ids, rejoin, hand-over, contain, rebuild]
@@ -14,7 +35,7 @@ imagePullSecrets: []
 keeper:
   may: []
 
-# The volumes must work without the network of the pods. An empty storageClass means the default one.
+# Without hostPath.node, both volumes are claims, which must work while the pod network is down. An empty storageClass means the default one.
 backups:
   schedule: "17 2 * * *"
   keep: daily=7,weekly=4,monthly=12

@@ -57,11 +57,18 @@ spec:
           initContainers:
             - name: take
               args: [backup, take, --gzip]
+              # This container has no service account token, so it must not fall back to kubectl exec.
               image: "registry.example/ovnha:0.2.0"
               imagePullPolicy: IfNotPresent
               resources:
-                requests: { cpu: 100m, memory: 256Mi }
-                limits: { memory: 1Gi }
+                limits:
+                  memory: 1Gi
+                requests:
+                  cpu: 100m
+                  memory: 256Mi
+              env:
+                - name: OVNHA_NO_TUNNEL
+                  value: "1"
               securityContext:
                 readOnlyRootFilesystem: true
                 allowPrivilegeEscalation: false
@@ -77,8 +84,11 @@ spec:
               image: "registry.example/ovnha:0.2.0"
               imagePullPolicy: IfNotPresent
               resources:
-                requests: { cpu: 100m, memory: 256Mi }
-                limits: { memory: 1Gi }
+                limits:
+                  memory: 1Gi
+                requests:
+                  cpu: 100m
+                  memory: 256Mi
               securityContext:
                 readOnlyRootFilesystem: true
                 allowPrivilegeEscalation: false
@@ -86,6 +96,6 @@ spec:
               volumeMounts: *mounts
           volumes:
             - { name: site, configMap: { name: "ovnha" } }
-            - { name: tls, secret: { secretName: kube-ovn-tls, optional: true } }
+            - { name: tls, secret: { secretName: kube-ovn-tls, optional: true, defaultMode: 288 } }
             - { name: backups, persistentVolumeClaim: { claimName: "ovn-backups" } }
             - { name: scratch, emptyDir: { sizeLimit: 4Gi } }

@@ -64,8 +64,11 @@ spec:
           image: "registry.example/ovnha:0.2.0"
           imagePullPolicy: IfNotPresent
           resources:
-            requests: { cpu: 100m, memory: 256Mi }
-            limits: { memory: 1Gi }
+            limits:
+              memory: 1Gi
+            requests:
+              cpu: 100m
+              memory: 256Mi
           securityContext:
             readOnlyRootFilesystem: true
             allowPrivilegeEscalation: false
@@ -77,6 +80,6 @@ spec:
             - { name: scratch, mountPath: /tmp }
       volumes:
         - { name: site, configMap: { name: "ovnha" } }
-        - { name: tls, secret: { secretName: kube-ovn-tls, optional: true } }
-        - { name: ssh, secret: { secretName: ovnha-ssh, optional: true } }
+        - { name: tls, secret: { secretName: kube-ovn-tls, optional: true, defaultMode: 288 } }
+        - { name: ssh, secret: { secretName: ovnha-ssh, optional: true, defaultMode: 288 } }
         - { name: scratch, emptyDir: { sizeLimit: 1Gi } }

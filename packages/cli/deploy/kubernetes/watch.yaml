@@ -66,8 +66,11 @@ spec:
           image: "registry.example/ovnha:0.2.0"
           imagePullPolicy: IfNotPresent
           resources:
-            requests: { cpu: 100m, memory: 256Mi }
-            limits: { memory: 1Gi }
+            limits:
+              memory: 1Gi
+            requests:
+              cpu: 100m
+              memory: 256Mi
           securityContext:
             readOnlyRootFilesystem: true
             allowPrivilegeEscalation: false
@@ -80,17 +83,21 @@ spec:
           image: "registry.example/ovnha:0.2.0"
           imagePullPolicy: IfNotPresent
           resources:
-            requests: { cpu: 100m, memory: 256Mi }
-            limits: { memory: 1Gi }
+            limits:
+              memory: 1Gi
+            requests:
+              cpu: 100m
+              memory: 256Mi
           securityContext:
             readOnlyRootFilesystem: true
             allowPrivilegeEscalation: false
             capabilities: { drop: [ALL] }
-          volumeMounts: &mounts
+          volumeMounts:
             - { name: site, mountPath: /etc/ovnha, readOnly: true }
             - { name: tls, mountPath: /var/run/tls, readOnly: true }
             - { name: ssh, mountPath: /home/node/.ssh, readOnly: true }
-            - { name: backups, mountPath: /var/backups/ovn, readOnly: true }
+            # In an outage, the keeper saves an emergency backup here.
+            - { name: backups, mountPath: /var/backups/ovn }
             - { name: state, mountPath: /var/lib/ovnha, subPath: keeper }
             - { name: scratch, mountPath: /tmp }
         - name: exporter
@@ -103,17 +110,27 @@ spec:
           image: "registry.example/ovnha:0.2.0"
           imagePullPolicy: IfNotPresent
           resources:
-            requests: { cpu: 100m, memory: 256Mi }
-            limits: { memory: 1Gi }
+            limits:
+              memory: 1Gi
+            requests:
+              cpu: 100m
+              memory: 256Mi
           securityContext:
             readOnlyRootFilesystem: true
             allowPrivilegeEscalation: false
             capabilities: { drop: [ALL] }
-          volumeMounts: *mounts
+          volumeMounts:
+            - { name: site, mountPath: /etc/ovnha, readOnly: true }
+            - { name: tls, mountPath: /var/run/tls, readOnly: true }
+            - { name: ssh, mountPath: /home/node/.ssh, readOnly: true }
+            - { name: backups, mountPath: /var/backups/ovn, readOnly: true }
+            - { name: state, mountPath: /var/lib/ovnha, subPath: keeper }
+            - { name: scratch, mountPath: /tmp }
       volumes:
         - { name: site, configMap: { name: "ovnha" } }
-        - { name: tls, secret: { secretName: kube-ovn-tls, optional: true } }
-        - { name: ssh, secret: { secretName: ovnha-ssh, optional: true } }
+        # Mode 288 is 0440: only the pod's group can read the keys.
+        - { name: tls, secret: { secretName: kube-ovn-tls, optional: true, defaultMode: 288 } }
+        - { name: ssh, secret: { secretName: ovnha-ssh, optional: true, defaultMode: 288 } }
         - { name: backups, persistentVolumeClaim: { claimName: "ovn-backups" } }
         - { name: state, emptyDir: { sizeLimit: 10Gi } }
         - { name: scratch, emptyDir: { sizeLimit: 4Gi } }

@@ -1,5 +1,5 @@
 /** The manifests on a real API server, without nodes. Needs the `PROGRAMS` on `PATH`. */
-import { type ChildProcess, spawnSync } from "node:child_process";
+import { type ChildProcess, execFileSync, spawnSync } from "node:child_process";
 import { generateKeyPairSync } from "node:crypto";
 import { once } from "node:events";
 import { cpSync, writeFileSync } from "node:fs";
@@ -162,7 +162,12 @@ describe.skipIf(!isInstalled).sequential("on an API server", { timeout: 120_000 
 
   test("helm refuses a namespace without ovn-central, and a gate for another number of members", () => {
     const install = (values: string): string => {
-      const options = ["--namespace=ovn", "--dry-run=server", "--take-ownership", `--set=image=none,${values}`];
+      const options = [
+        "--namespace=ovn",
+        "--dry-run=server",
+        "--take-ownership",
+        `--set=image=none,hostPath.node=master-1,${values}`,
+      ];
       const args = ["install", "ovnha", join(DEPLOY, "chart"), `--kubeconfig=${inside("config")}`, ...options];
       const { status, stderr } = spawnSync("helm", args, { env: { ...process.env, HOME: folder }, timeout: 60_000 });
       return `${status} ${stderr}`;
@@ -174,6 +179,122 @@ describe.skipIf(!isInstalled).sequential("on an API server", { timeout: 120_000 
     expect(install("gate.enabled=false")).toMatch(/^0 /);
     expect(install("gate.enabled=true")).toMatch(/^1 .*--set gate.members=5/s);
     expect(install("gate.enabled=true,gate.members=5")).toMatch(/^0 /);
+  });
+
+  describe("the chart's preflight checks", () => {
+    /** Returns the exit code and the notes or the error, on one line. */
+    function install(...values: readonly string[]): string {
+      const options = [
+        "--namespace=preflight",
+        "--dry-run=server",
+        "--take-ownership",
+        `--set=${["image=ovnha:1", ...values]}`,
+      ];
+      const args = ["install", "ovnha", join(DEPLOY, "chart"), `--kubeconfig=${inside("config")}`, ...options];
+      const { status, stdout, stderr } = spawnSync("helm", args, {
+        env: { ...process.env, HOME: folder },
+        timeout: 60_000,
+      });
+      return `${status} ${String(stdout).split("\nNOTES:")[1] ?? ""}${stderr}`.replace(/\s+/g, " ");
+    }
+    const WITHOUT_WARNING = /^0 (?!.*WARNING)/;
+    const ON_NODE = "hostPath.node=master-1";
+
+    beforeAll(() => {
+      must("create namespace preflight");
+      must("create deployment ovn-central --namespace=preflight --image=none");
+      const spec = { volumes: [{ name: "databases", hostPath: { path: "/data/ovn" } }] };
+      must(
+        `patch deployment ovn-central --namespace=preflight --patch=${JSON.stringify({ spec: { template: { spec } } })}`,
+      );
+    }, 120_000);
+
+    test.each([
+      ["state.claim=true", /^1 .*ovn-backups would stay Pending: the cluster has no default storage class/],
+      ["backups.storageClass=typo", /^1 .*the storage class typo does not exist/],
+      [`${ON_NODE},backups.existingClaim=typo`, /^1 .*has no PersistentVolumeClaim typo/],
+      ["hostPath.node=typo", /^1 .*has no node typo/],
+      [`${ON_NODE},siteConfigMap=typo`, /^1 .*has no ConfigMap typo/],
+      [`${ON_NODE},hostPath.path=/data/ovn/backups`, /^1 .*is in \/data\/ovn,/],
+      ["nodeSelector.a=c", /^1 .*master-1 lacks the label a=c/],
+      [`${ON_NODE},hostPath.path=/data/ovnha,nodeSelector.a=b`, WITHOUT_WARNING],
+      ["skipPreflight=true", WITHOUT_WARNING],
+    ])("%s", (values, answer) => {
+      expect(install(values)).toMatch(answer);
+    });
+
+    test("a taint needs a toleration, and an image that is never pulled must be on the node", () => {
+      must("taint node master-3 dedicated=network:NoSchedule");
+      const status = { images: [{ names: ["docker.io/library/ovnha:1"] }] };
+      must(`patch node master-3 --subresource=status --patch=${JSON.stringify({ status })}`);
+      const node = "hostPath.node=master-3,imagePullPolicy=Never,tolerations[0].key=dedicated";
+      expect(install(node, "tolerations[0].value=other")).toMatch(/^1 .*has the taint dedicated:NoSchedule/);
+      expect(install(node, "tolerations[0].value=network")).toMatch(WITHOUT_WARNING);
+      expect(install(node, "tolerations[0].operator=Exists", "image=ovnha:2")).toMatch(
+        /^1 .*does not report the image ovnha:2/,
+      );
+    });
+
+    test("each claim needs its own PersistentVolume that is large enough", () => {
+      const addVolume = (name: string, storage: string, source: object): void => {
+        const spec = { capacity: { storage }, accessModes: ["ReadWriteOnce"], ...source };
+        must("create -f -", { apiVersion: "v1", kind: "PersistentVolume", metadata: { name }, spec });
+      };
+      addVolume("large", "1Ti", { hostPath: { path: "/large" } });
+      addVolume("small", "10G", { nfs: { server: "nfs.invalid", path: "/small" } });
+      expect(install()).toMatch(/^1 .*ovnha-state would stay Pending/);
+      expect(install("state.claim=false")).toMatch(WITHOUT_WARNING);
+      expect(install("state.size=9Gi")).toMatch(/^0 .*WARNING: The claim ovnha-state uses the PersistentVolume small/);
+    });
+
+    test("a storage class that is not local causes a warning", () => {
+      const type = { apiVersion: "storage.k8s.io/v1", kind: "StorageClass" };
+      const annotations = { "storageclass.kubernetes.io/is-default-class": "true" };
+      must("create -f -", { ...type, metadata: { name: "longhorn", annotations }, provisioner: "driver.longhorn.io" });
+      must("create -f -", { ...type, metadata: { name: "disk" }, provisioner: "rancher.io/local-path" });
+      expect(install()).toMatch(/^0 .*WARNING: The claim ovn-backups uses the storage class longhorn/);
+      expect(install("backups.storageClass=disk", "state.storageClass=disk")).toMatch(WITHOUT_WARNING);
+    });
+
+    test("only fail-closed webhooks that match a repair's requests cause a warning", () => {
+      const rule = { apiGroups: [""], apiVersions: ["v1"], operations: ["CREATE"], resources: ["pods"] };
+      const elsewhere = { key: "kubernetes.io/metadata.name", operator: "NotIn", values: ["preflight"] };
+      const webhooks = Object.entries({
+        pods: {},
+        jobs: { rules: [{ ...rule, apiGroups: ["batch"], operations: ["*"], resources: ["*"] }] },
+        open: { failurePolicy: "Ignore" },
+        excluded: { namespaceSelector: { matchExpressions: [elsewhere] } },
+        labelled: { objectSelector: { matchLabels: { inject: "true" } } },
+        services: { rules: [{ ...rule, resources: ["services"] }] },
+      }).map(([name, fields]) => ({
+        name: `${name}.policy.example`,
+        admissionReviewVersions: ["v1"],
+        sideEffects: "None",
+        clientConfig: { service: { namespace: "preflight", name: "absent" } },
+        rules: [rule],
+        ...fields,
+      }));
+      const type = { apiVersion: "admissionregistration.k8s.io/v1", kind: "ValidatingWebhookConfiguration" };
+      must("create -f -", { ...type, metadata: { name: "policy" }, webhooks });
+      const notes = install(ON_NODE);
+      must("delete validatingwebhookconfiguration policy");
+      expect(notes.match(/\w+(?=\.policy\.example)/g), notes).toEqual(["pods", "jobs"]);
+    });
+
+    test("a change of the backup location causes a warning", () => {
+      const adopt = ["--namespace=preflight", "--take-ownership", "--no-hooks", `--kubeconfig=${inside("config")}`];
+      const args = [
+        "install",
+        "ovnha",
+        join(DEPLOY, "chart"),
+        ...adopt,
+        "--force-conflicts",
+        `--set=image=none,${ON_NODE}`,
+      ];
+      execFileSync("helm", args, { env: { ...process.env, HOME: folder }, timeout: 60_000 });
+      expect(install(ON_NODE)).toMatch(WITHOUT_WARNING);
+      expect(install("hostPath.node=master-2")).toMatch(/WARNING: The backup location has changed/);
+    });
   });
 
   test("the patch fits a Deployment with the volumes of ovn-central", () => {

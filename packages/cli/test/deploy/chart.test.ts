@@ -74,6 +74,51 @@ describe.skipIf(!HAS_HELM)("with Helm", { timeout: 60_000 }, () => {
     expect(JSON.stringify(objects)).not.toContain("kube-system");
   });
 
+  test("hostPath needs no claim, and placement, resources and environment reach every pod", () => {
+    const values = [
+      "hostPath.node=worker1",
+      "gate.enabled=true",
+      "nodeSelector.disk=ssd",
+      "tolerations[0].key=mine",
+      "resources.limits.memory=4Gi",
+      "extraEnv[0].name=A,extraEnv[0].value=b",
+    ];
+    const objects = objectsOf(render(values));
+    for (const each of objects) checkSchema(each);
+    expect(JSON.stringify(objects)).not.toMatch(/persistentVolumeClaim/i);
+    const pods = objects.flatMap(({ spec }) => (spec?.jobTemplate?.spec ?? spec)?.template?.spec ?? []);
+    expect(pods).toHaveLength(4);
+    for (const pod of pods) {
+      expect(pod.nodeSelector).toEqual({ disk: "ssd" });
+      expect(pod.tolerations).toContainEqual({ key: "mine" });
+      if (JSON.stringify(pod.volumes).includes("hostPath")) expect(JSON.stringify(pod.affinity)).toContain("worker1");
+      for (const { name, secret } of pod.volumes) if (name === "tls") expect(secret.defaultMode).toBe(0o440);
+      for (const { name, env, resources } of [...pod.initContainers, ...pod.containers]) {
+        expect(resources).toEqual({ requests: { cpu: "100m", memory: "256Mi" }, limits: { memory: "4Gi" } });
+        if (name !== "set-owner") expect(env).toContainEqual({ name: "A", value: "b" });
+      }
+    }
+  });
+
+  test("the values of version 0.2.0 are enough, as helm upgrade --reuse-values requires", () => {
+    const released = [
+      "image",
+      "imagePullSecrets",
+      "keeper",
+      "backups",
+      "state",
+      "gate",
+      "exporter",
+      "prometheus",
+      "siteConfigMap",
+    ];
+    const added = Object.keys(parse(text("chart/values.yaml"))).filter((key) => !released.includes(key));
+    const rendered = render(["gate.enabled=true", ...added.map((key) => `${key}=null`)]);
+    expect(rendered).toBe(render(["gate.enabled=true"]));
+    const claims = objectsOf(rendered).filter(({ kind }) => kind === "PersistentVolumeClaim");
+    expect(claims.map(({ metadata }) => metadata.name)).toEqual(["ovn-backups", "ovnha-state"]);
+  });
+
   test("names that look like numbers or truth values stay text", () => {
     const names = "--set-string=backups.existingClaim=2026,siteConfigMap=true";
     for (const each of objectsOf(render(["keeper.may={rebuild}", "gate.enabled=true"], names, "--namespace=1")))
@@ -118,6 +163,9 @@ describe.skipIf(!HAS_HELM)("with Helm", { timeout: 60_000 }, () => {
     ["keeper.evidence=60", /'evidence' not allowed/],
     ["keeper.alertmanager=alertmanager:9093", /keeper.alertmanager must begin with http/],
     ["keeper.retired={10.0.0.3:6643}", /keeper.retired has "10.0.0.3:6643"/],
+    ["hostPath.path=/srv/ovnha", /--set hostPath.node=NODE/],
+    ["hostPath.node=a,hostPath.path=backups", /hostPath\/path/],
+    ["hostPath.node=a,hostPath.path=/srv/../etc/origin/backups", /is in \/etc\/origin,/],
     ["keeper=null", /missing property 'keeper'/],
     ["backups.keep=dayly=7", /backups.keep has "dayly=7"/],
     ["gate.enable=true", /'enable' not allowed/],

@@ -1,3 +1,5 @@
+{{- /* "helm upgrade --reuse-values" ignores the new values.yaml, so every value added since 0.2.0 needs a default in the templates. */}}
+
 {{- define "ovnha.image" -}}
 {{ required "name the image that you have built from deploy/Dockerfile: --set image=REGISTRY/ovnha:TAG" .Values.image }}
 {{- end }}
@@ -26,6 +28,9 @@ hostNetwork: true
 {{- with .Values.imagePullSecrets }}
 imagePullSecrets: {{ toJson . }}
 {{- end }}
+{{- with .Values.nodeSelector }}
+nodeSelector: {{ toJson . }}
+{{- end }}
 securityContext:
   runAsNonRoot: true
   runAsUser: 1000
@@ -44,15 +49,32 @@ tolerations:
   # Nodes get these taints while OVN is down. By default, the first one would evict the pod after five minutes.
   - { operator: Exists, key: node.kubernetes.io/not-ready }
   - { operator: Exists, key: node.kubernetes.io/network-unavailable }
+  {{- if include "ovnha.node" . }}
+  # The pod cannot move to another node, so it stays through a power cut and restarts after a drain.
+  - { operator: Exists, key: node.kubernetes.io/unreachable }
+  - { operator: Exists, key: node.kubernetes.io/unschedulable }
+  {{- end }}
+  {{- range .Values.tolerations }}
+  - {{ toJson . }}
+  {{- end }}
 {{- end }}
 
-{{- /* The fields that the containers have in common. With the tag "latest", the default would need the registry after each reboot. */}}
-{{- define "ovnha.container" -}}
+{{- /* With the tag "latest", the default pull policy would need the registry after each reboot. */}}
+{{- define "ovnha.imageAndResources" -}}
+{{- $defaults := dict "requests" (dict "cpu" "100m" "memory" "256Mi") "limits" (dict "memory" "1Gi") -}}
 image: {{ include "ovnha.image" . | quote }}
-imagePullPolicy: IfNotPresent
+imagePullPolicy: {{ .Values.imagePullPolicy | default "IfNotPresent" }}
 resources:
-  requests: { cpu: 100m, memory: 256Mi }
-  limits: { memory: 1Gi }
+  {{- mergeOverwrite $defaults (.Values.resources | default dict) | toYaml | nindent 2 }}
+{{- end }}
+
+{{- /* The fields that the containers have in common. A caller can add environment variables as "env". */}}
+{{- define "ovnha.container" -}}
+{{ include "ovnha.imageAndResources" . }}
+{{- with concat (.env | default list) (.Values.extraEnv | default list) }}
+env:
+  {{- toYaml . | nindent 2 }}
+{{- end }}
 securityContext:
   readOnlyRootFilesystem: true
   allowPrivilegeEscalation: false
@@ -65,10 +87,6 @@ securityContext:
 {{- else -}}
 - { name: site, emptyDir: { sizeLimit: 1Mi } }
 {{- end }}
-{{- end }}
-
-{{- define "ovnha.backupClaim" -}}
-{{ .Values.backups.existingClaim | default "ovn-backups" }}
 {{- end }}
 
 {{- /* The init container that writes the site file. Its last field is the list of mounts, so that a pod can add one. */}}
@@ -95,21 +113,30 @@ template:
     {{- include "ovnha.pod" . | nindent 4 }}
     {{- include "ovnha.tolerations" . | nindent 4 }}
     affinity:
+      {{- if include "ovnha.node" . }}
+      {{- include "ovnha.nodeAffinity" . | nindent 6 }}
+      {{- else }}
       # The exporter has mounted the volume, to report the age of the last backup.
       podAffinity:
         requiredDuringSchedulingIgnoredDuringExecution:
           - topologyKey: kubernetes.io/hostname
             labelSelector:
               matchLabels: { app: ovnha }
+      {{- end }}
     # The containers run one after the other; rotation begins when a new backup is whole, and only then.
     initContainers:
+      {{- if include "ovnha.backupDirectory" . }}
+      {{- include "ovnha.setOwner" (dict "Values" .Values "volumes" (list "backups")) | nindent 6 }}
+      {{- end }}
       {{- if not .Values.siteConfigMap }}
       {{- include "ovnha.findSite" (dict "Values" .Values "Files" .Files "Release" .Release "isForBackups" true) | nindent 6 }}
           - { name: token, mountPath: /var/run/secrets/kubernetes.io/serviceaccount, readOnly: true }
       {{- end }}
       - name: take
         args: [backup, take, --gzip]
-        {{- include "ovnha.container" . | nindent 8 }}
+        # This container has no service account token, so it must not fall back to kubectl exec.
+        {{- $env := list (dict "name" "OVNHA_NO_TUNNEL" "value" "1") }}
+        {{- include "ovnha.container" (dict "Values" .Values "env" $env) | nindent 8 }}
         volumeMounts: &mounts
           - { name: site, mountPath: /etc/ovnha, readOnly: true }
           - { name: tls, mountPath: /var/run/tls, readOnly: true }
@@ -122,8 +149,8 @@ template:
         volumeMounts: *mounts
     volumes:
       {{- include "ovnha.siteVolume" . | nindent 6 }}
-      - { name: tls, secret: { secretName: kube-ovn-tls, optional: true } }
-      - { name: backups, persistentVolumeClaim: { claimName: {{ include "ovnha.backupClaim" . | quote }} } }
+      - { name: tls, secret: { secretName: kube-ovn-tls, optional: true, defaultMode: 288 } }
+      {{- include "ovnha.backupVolume" . | nindent 6 }}
       - { name: scratch, emptyDir: { sizeLimit: 4Gi } }
       {{- if not .Values.siteConfigMap }}
       # Only the container that finds the site has the token.
@@ -133,4 +160,14 @@ template:
             - serviceAccountToken: { path: token }
             - configMap: { name: kube-root-ca.crt }
       {{- end }}
+{{- end }}
+
+{{- /*
+Not empty if the cluster's prerequisites are checked. "helm template" has no connection, and a parent chart may create the
+prerequisites in the same release. Without ovn-central, checks.yaml reports the wrong namespace instead.
+*/}}
+{{- define "ovnha.runsPreflight" -}}
+{{- if not (or .Values.skipPreflight (contains "/charts/" .Template.BasePath)) }}
+{{- if lookup "apps/v1" "Deployment" .Release.Namespace "ovn-central" }}true{{ end }}
+{{- end }}
 {{- end }}

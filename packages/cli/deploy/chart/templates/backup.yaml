@@ -1,4 +1,4 @@
-{{- if not .Values.backups.existingClaim }}
+{{- if not (or .Values.backups.existingClaim (include "ovnha.node" .)) }}
 # Choose a storage class whose volumes work without the network of the pods.
 apiVersion: v1
 kind: PersistentVolumeClaim

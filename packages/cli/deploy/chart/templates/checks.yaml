@@ -31,3 +31,20 @@
 {{- fail (printf "gate.members differs from the replicas of ovn-central; add --set gate.members=%d" $members) }}
 {{- end }}
 {{- end }}
+
+{{- if include "ovnha.node" . }}
+{{- include "ovnha.checkHostPath" . }}
+{{- else if (.Values.hostPath).path }}
+{{- fail "hostPath.path is set without a node; add --set hostPath.node=NODE" }}
+{{- end }}
+
+{{- if include "ovnha.runsPreflight" . }}
+{{- include "ovnha.checkNodes" . }}
+{{- /* NOTES.txt prints the warnings that this returns. */}}
+{{- $_ := include "ovnha.checkStorage" . }}
+{{- with .Values.siteConfigMap }}
+{{- if not (lookup "v1" "ConfigMap" $.Release.Namespace . | dig "data" "site.yaml" "") }}
+{{- fail (printf "siteConfigMap: the namespace %s has no ConfigMap %s with the key site.yaml; create it first" $.Release.Namespace .) }}
+{{- end }}
+{{- end }}
+{{- end }}

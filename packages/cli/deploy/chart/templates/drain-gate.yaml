@@ -29,6 +29,9 @@ spec:
       priorityClassName: system-cluster-critical
       tolerations:
         - { operator: Exists, effect: NoSchedule, key: node-role.kubernetes.io/control-plane }
+        {{- range .Values.tolerations }}
+        - {{ toJson . }}
+        {{- end }}
       {{- if not .Values.siteConfigMap }}
       initContainers:
         {{- include "ovnha.findSite" . | nindent 8 }}
@@ -50,8 +53,8 @@ spec:
             - { name: scratch, mountPath: /tmp }
       volumes:
         {{- include "ovnha.siteVolume" . | nindent 8 }}
-        - { name: tls, secret: { secretName: kube-ovn-tls, optional: true } }
-        - { name: ssh, secret: { secretName: ovnha-ssh, optional: true } }
+        - { name: tls, secret: { secretName: kube-ovn-tls, optional: true, defaultMode: 288 } }
+        - { name: ssh, secret: { secretName: ovnha-ssh, optional: true, defaultMode: 288 } }
         - { name: scratch, emptyDir: { sizeLimit: 1Gi } }
 ---
 # The gate stays shut until all pods are ready on the node that restarted last.

@@ -25,15 +25,23 @@ spec:
       priorityClassName: system-cluster-critical
       {{- include "ovnha.tolerations" . | nindent 6 }}
       affinity:
+        {{- if include "ovnha.node" . }}
+        {{- include "ovnha.nodeAffinity" . | nindent 8 }}
+        {{- else }}
         # If possible, it does not go down together with a member.
         nodeAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
             - weight: 100
               preference:
                 matchExpressions: [{ key: kube-ovn/role, operator: DoesNotExist }]
+        {{- end }}
       # The keeper first finishes a command that runs on a member.
       terminationGracePeriodSeconds: 300
       initContainers:
+        {{- if include "ovnha.node" . }}
+        {{- $volumes := ternary (list "state") (list "state" "backups") (empty (include "ovnha.backupDirectory" .)) }}
+        {{- include "ovnha.setOwner" (dict "Values" .Values "volumes" $volumes) | nindent 8 }}
+        {{- end }}
         # The keeper refuses a folder that others can write to, as they often can to the top of a volume.
         - name: private-folder
           command:
@@ -52,11 +60,12 @@ spec:
           # Each round runs kubectl several times for each member.
           args: [keep, --interval, {{ if include "ovnha.recovers" . }}10s{{ else }}20s{{ end }}]
           {{- include "ovnha.container" . | nindent 10 }}
-          volumeMounts: &mounts
+          volumeMounts:
             - { name: site, mountPath: /etc/ovnha, readOnly: true }
             - { name: tls, mountPath: /var/run/tls, readOnly: true }
             - { name: ssh, mountPath: /home/node/.ssh, readOnly: true }
-            - { name: backups, mountPath: /var/backups/ovn, readOnly: true }
+            # In an outage, the keeper saves an emergency backup here.
+            - { name: backups, mountPath: /var/backups/ovn }
             - { name: state, mountPath: /var/lib/ovnha, subPath: keeper }
             - { name: scratch, mountPath: /tmp }
         - name: exporter
@@ -67,16 +76,25 @@ spec:
             timeoutSeconds: 10
             failureThreshold: 6
           {{- include "ovnha.container" . | nindent 10 }}
-          volumeMounts: *mounts
+          volumeMounts:
+            - { name: site, mountPath: /etc/ovnha, readOnly: true }
+            - { name: tls, mountPath: /var/run/tls, readOnly: true }
+            - { name: ssh, mountPath: /home/node/.ssh, readOnly: true }
+            - { name: backups, mountPath: /var/backups/ovn, readOnly: true }
+            - { name: state, mountPath: /var/lib/ovnha, subPath: keeper }
+            - { name: scratch, mountPath: /tmp }
       volumes:
         {{- include "ovnha.siteVolume" . | nindent 8 }}
         {{- if not .Values.siteConfigMap }}
         - { name: settings, secret: { secretName: ovnha-settings } }
         {{- end }}
-        - { name: tls, secret: { secretName: kube-ovn-tls, optional: true } }
-        - { name: ssh, secret: { secretName: ovnha-ssh, optional: true } }
-        - { name: backups, persistentVolumeClaim: { claimName: {{ include "ovnha.backupClaim" . | quote }} } }
-        {{- if .Values.state.claim }}
+        # Mode 288 is 0440: only the pod's group can read the keys.
+        - { name: tls, secret: { secretName: kube-ovn-tls, optional: true, defaultMode: 288 } }
+        - { name: ssh, secret: { secretName: ovnha-ssh, optional: true, defaultMode: 288 } }
+        {{- include "ovnha.backupVolume" . | nindent 8 }}
+        {{- if include "ovnha.node" . }}
+        - { name: state, hostPath: { path: "{{ include "ovnha.hostPath" . }}/ovnha-state", type: DirectoryOrCreate } }
+        {{- else if .Values.state.claim }}
         - { name: state, persistentVolumeClaim: { claimName: ovnha-state } }
         {{- else }}
         - { name: state, emptyDir: { sizeLimit: {{ .Values.state.size }} } }
@@ -93,7 +111,7 @@ spec:
   clusterIP: None
   selector: { app: ovnha }
   ports: [{ name: metrics, port: 9476, targetPort: metrics }]
-{{- if .Values.state.claim }}
+{{- if and .Values.state.claim (not (include "ovnha.node" .)) }}
 ---
 apiVersion: v1
 kind: PersistentVolumeClaim

@@ -23,10 +23,12 @@ const PORT_MS = 1_000;
 /**
  * Returns the `transport` for sessions with the servers of a site; undefined if sockets of this machine are the only way. A server is
  * reached at its address if that works, and otherwise at its Unix socket, through ssh or `kubectl exec`. That may take some seconds.
+ * `OVNHA_NO_TUNNEL=1` turns that fallback off, for a process that has no credentials for it.
  *
  *     await using session = openSession(clientRemote(member, "nb"), { transport: dialerOf(site), tls: tlsOf(site) });
  */
 export function dialerOf(site: Site, { tls = tlsOf(site), limits }: SocketOptions = {}): Dialer | undefined {
+  if (process.env["OVNHA_NO_TUNNEL"] === "1") return undefined;
   const ways = site.members.flatMap((member) =>
     member.serves.filter((key) => hasTunnel(site, member, key)).map((key) => ({ member, key })),
   );
