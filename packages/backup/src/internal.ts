@@ -1,4 +1,5 @@
 /** `@ovnha/backup/internal`: for the other packages of this project. It is not kept compatible. */
+export { downloadBackups } from "./store/edge/download.ts";
 export { readSmallFile } from "./store/edge/read-small.ts";
 export { backupOf } from "./store/edge/search.ts";
 export { aboutFile, isFolder, storedPieces } from "./store/edge/stored.ts";

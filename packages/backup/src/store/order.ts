@@ -2,6 +2,7 @@
  * Decides which of two backups is newer. Within one cluster the log index decides, because it only grows, whatever the clocks of
  * the hosts show. Time decides between clusters, and for standalone databases, which have no index.
  */
+import type { Manifest } from "./manifest.ts";
 
 export type Moment = {
   readonly database: string;
@@ -14,6 +15,11 @@ export type Moment = {
 
 /** Clocks of healthy hosts differ by less. A backup with a later date was taken with a wrong clock. */
 export const CLOCK_SLACK_MS = 3_600_000;
+
+/** Returns the position in time that a backup's manifest records. */
+export function momentOf({ manifest: { database, createdAt, cluster } }: { readonly manifest: Manifest }): Moment {
+  return { database, createdMs: Date.parse(createdAt), cid: cluster?.cid, index: cluster?.index };
+}
 
 export function isFromFuture({ createdMs }: Pick<Moment, "createdMs">, nowMs: number): boolean {
   return createdMs > nowMs + CLOCK_SLACK_MS;

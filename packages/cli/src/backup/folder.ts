@@ -20,7 +20,12 @@ export async function backupFolder(
 ): Promise<string> {
   const folder = given ?? (sitePath === undefined ? await findSite(environment) : await readSite(sitePath))?.backups;
   if (folder !== undefined) return folder;
-  throw new UsageError(
+  throw noBackupFolder();
+}
+
+/** Returns the error for a command that needs a backup directory and has none. */
+export function noBackupFolder(): UsageError {
+  return new UsageError(
     "no folder was given; name the folder of the backups, or write it as backups: into the site file",
   );
 }
@@ -36,7 +41,16 @@ export async function chosenBackups(
   sitePath?: string,
 ): Promise<Choice> {
   const places = given.length > 0 ? given : [await backupFolder(undefined, terminal, sitePath)];
-  const choice = await chooseBackups(places, { wanted, isNamed: given.length > 0, signal: terminal.signal });
+  return chooseIn(places, { wanted, isNamed: given.length > 0 }, terminal);
+}
+
+/** Like {@link chosenBackups}, for known places. `isNamed`: the operator has named them, and so accepts files without a manifest. */
+export async function chooseIn(
+  places: readonly string[],
+  { wanted, isNamed }: { readonly wanted: Wanted; readonly isNamed: boolean },
+  terminal: Terminal,
+): Promise<Choice> {
+  const choice = await chooseBackups(places, { wanted, isNamed, signal: terminal.signal });
   const { paths, passedOver, mayBeOld, leftOut, undecided } = choice;
   const say = (text: string): void => terminal.err(`ovnha: ${text}\n`);
   for (const newer of passedOver) say(`a newer backup is passed over: ${newer}`);

@@ -1,5 +1,6 @@
 /** `ovnha restore`: builds the cluster again from backups or database files; resumes or takes back what was begun. */
 import { resolve } from "node:path";
+import type { Choice } from "@ovnha/backup/core";
 import { aboutFile } from "@ovnha/backup/internal";
 import { readSite, type Site } from "@ovnha/cluster";
 import { diskOf, type Observation, statusOf } from "@ovnha/cluster/core";
@@ -15,7 +16,7 @@ import {
 import { rehearseInSurvey, surveySite } from "@ovnha/operations/site";
 import { ACCEPTABLE, PlanError } from "@ovnha/operations/core";
 import { type Command, Option } from "commander";
-import { chosenBackups } from "../backup/folder.ts";
+import { chooseIn, chosenBackups, noBackupFolder } from "../backup/folder.ts";
 import { withInput } from "../backup/input.ts";
 import { memoryOf } from "../site/memory.ts";
 import type { CommandContext } from "../command.ts";
@@ -28,6 +29,7 @@ import { printJson } from "../terminal/json.ts";
 import { addRiskOption, type RiskFlags, riskName } from "../terminal/risk.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { print as printText } from "../terminal/text.ts";
+import { isChartBackup, reachBackups } from "./chart-backups.ts";
 import { carryOut, type ChangeFlags, operate } from "./operate.ts";
 import { acceptedCodes, addStageOptions, freshBackup, type StageFlags } from "./restore-parts.ts";
 import { SourcesAt } from "./restore-at.ts";
@@ -75,13 +77,30 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     });
 }
 
+type Inputs = Partial<Choice> & { readonly site: Site };
+
+/** Chooses the backups at the given paths. Without a path, they are those of the site file or of the Helm chart. */
+async function findInputs(given: readonly string[], flags: Flags, terminal: Terminal): Promise<Inputs> {
+  if (given.length > 0) {
+    const choice = await chosenBackups(given, "certain", terminal);
+    return { ...choice, site: await siteFor(choice.paths, flags, terminal) };
+  }
+  const site = (await namedSite(flags, terminal)) ?? (await orKubeOvn(noBackupFolder(), terminal)).site;
+  const { backups } = await reachBackups(site, terminal);
+  if (backups === undefined) throw noBackupFolder();
+  return { ...(await chooseIn([backups], { wanted: "certain", isNamed: false }, terminal)), site };
+}
+
 async function begin(given: readonly string[], flags: Flags, terminal: Terminal): Promise<number> {
   const { signal } = terminal;
   const usesLogs = flags.at !== undefined && given.length === 0;
-  const { paths = [], passedOver = [] } = usesLogs ? {} : await chosenBackups(given, "certain", terminal, flags.site);
-  const written = usesLogs
-    ? await reachFiles(await resolveSite(flags, terminal), terminal)
-    : await siteFor(paths, flags, terminal);
+  const {
+    site: written,
+    paths = [],
+    passedOver = [],
+  }: Inputs = usesLogs
+    ? { site: await reachFiles(await resolveSite(flags, terminal), terminal) }
+    : await findInputs(given, flags, terminal);
   using past = flags.at === undefined ? undefined : new SourcesAt(written, flags.at, terminal);
   const sources = usesLogs && past !== undefined ? [await past.read()] : [];
   for (const path of paths) {
@@ -165,7 +184,8 @@ async function siteFor(paths: readonly string[], flags: Flags, terminal: Termina
 }
 
 async function siteCopy(paths: readonly string[]): Promise<string | undefined> {
-  for (const path of paths) if ((await aboutFile(`${path}.site.yaml`)) !== undefined) return `${path}.site.yaml`;
+  for (const path of paths)
+    if (!isChartBackup(path) && (await aboutFile(`${path}.site.yaml`)) !== undefined) return `${path}.site.yaml`;
   return undefined;
 }
 

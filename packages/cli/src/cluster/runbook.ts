@@ -2,6 +2,7 @@
 import { renderRunbook, runbook, surveyRecovery } from "@ovnha/operations";
 import { type Command, Option } from "commander";
 import { addRecoveryOptions, knownOf, type RecoveryFlags } from "../change/recover-facts.ts";
+import { reachBackups } from "../change/chart-backups.ts";
 import { reachFiles } from "../change/workloads.ts";
 import type { CommandContext } from "../command.ts";
 import { onePage } from "../page/one-page.ts";
@@ -38,8 +39,9 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       }
       const site = await reachFiles(written, terminal);
       const known = await knownOf(site, flags, terminal);
+      const withBackups = await reachBackups(site, terminal);
       terminal.progress.show("asking the members and reading their files …");
-      const survey = await surveyRecovery(site, known).finally(terminal.progress.clear);
+      const survey = await surveyRecovery(withBackups, known).finally(terminal.progress.clear);
       const book = runbook(site, survey, { stopped: flags.stopped });
       if (flags.json === true) printJson(terminal, { runbook: book });
       else terminal.out(renderRunbook(book, flags.markdown === true ? "markdown" : "text"));

@@ -13,7 +13,7 @@ import {
   verifiedName,
 } from "../names.ts";
 import { type DamagedMark, parseMark, type VerifiedMark } from "../mark.ts";
-import { type Moment, newestFirst } from "../order.ts";
+import { momentOf, newestFirst } from "../order.ts";
 import { readSmallFile } from "./read-small.ts";
 import { aboutFile, archiveAround, namesIn } from "./stored.ts";
 
@@ -76,10 +76,6 @@ export async function listBackups(folder: string, nowMs: number = Date.now()): P
   const archive = await archiveAround(`${folder}/`);
   if (archive?.damage !== undefined) broken.push({ path: archive.path, problem: archive.damage.message });
   return { backups: newestFirst(backups, momentOf, nowMs), broken, debris };
-}
-
-export function momentOf({ manifest: { database, createdAt, cluster } }: ListedBackup): Moment {
-  return { database, createdMs: Date.parse(createdAt), cid: cluster?.cid, index: cluster?.index };
 }
 
 /** A mark or a site file whose backup does not exist. Files with other names belong to someone else. */

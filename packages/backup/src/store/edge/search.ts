@@ -5,9 +5,9 @@ import type { FoundDatabase } from "@ovnha/dbfile/core";
 import { BackupError } from "../../error.ts";
 import { type Choice, choose, NOTHING, type Wanted } from "../choice.ts";
 import { backupOfCompanion, manifestName } from "../names.ts";
-import { newestFirst } from "../order.ts";
+import { momentOf, newestFirst } from "../order.ts";
 import { databasesIn, listHandMade, looseNames, unreadFile } from "./hand-made.ts";
-import { type BackupFolder, listBackups, momentOf } from "./list.ts";
+import { type BackupFolder, listBackups } from "./list.ts";
 import { aboutFile, isFolder } from "./stored.ts";
 
 export type FoundBackups = BackupFolder & { readonly handMade: readonly FoundDatabase[] };

@@ -13,7 +13,8 @@ const IDLE_S = 60;
 /** A pod that never starts cannot end itself. */
 const DEADLINE_S = 7_200;
 
-const WHILE_USED = `idle=0; while [ $idle -lt ${IDLE_S} ]; do sleep 5; idle=$((idle + 5)); ! rm ${SIGN_OF_LIFE} 2>/dev/null || idle=0; done`;
+/** The shell script of a pod that exits when it is no longer used. */
+export const WHILE_USED: string = `idle=0; while [ $idle -lt ${IDLE_S} ]; do sleep 5; idle=$((idle + 5)); ! rm ${SIGN_OF_LIFE} 2>/dev/null || idle=0; done`;
 
 /**
  * Returns the spec of the pod. It has the database pod's folders of the node at the same paths, and `cniFolder` at its own. `pod`

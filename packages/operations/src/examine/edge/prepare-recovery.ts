@@ -2,6 +2,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { assess, ClusterError, type Site } from "@ovnha/cluster/core";
 import { canCommit } from "@ovnha/cluster/internal";
+import { withChartBackups } from "../../memory/edge/chart-backups.ts";
 import { withRescuedBackups } from "../../memory/edge/rescued.ts";
 import { SiteMemory } from "../../memory/edge/site-memory.ts";
 import { PlanError } from "../../plan/error.ts";
@@ -63,7 +64,9 @@ export async function prepareRecovery(site: Site, request: RecoveryRequest): Pro
     history: request.history ?? known.history,
     accepted: [...(request.accepted ?? []), ...known.accepted],
   };
-  const searched = await withRescuedBackups(site, stateFolder);
+  // Only the survey gets these directories, so that no new backup is written there.
+  const withChart = undo === false ? await withChartBackups(site, request) : site;
+  const searched = await withRescuedBackups(withChart, stateFolder);
   const look = (): Promise<[Survey, UnderWay[]]> =>
     Promise.all([
       surveyRecovery(searched, { ...request, ...remembered, databases, workFolder, records: own && [own] }),

@@ -73,6 +73,7 @@ export class FilePodRunner implements Runner {
   readonly #spec: PodSpec;
   readonly #pod: Manifest;
   readonly #enter: (pod: PodSpec) => Runner;
+  readonly #labels: Readonly<Record<string, string>>;
   #job: Job | undefined;
   #ready: Promise<Runner> | undefined;
   #beat: NodeJS.Timeout | undefined;
@@ -80,12 +81,18 @@ export class FilePodRunner implements Runner {
   #running = 0;
   #usedMs = 0;
 
-  /** `enter` returns the runner of a pod by its name. */
-  constructor(spec: PodSpec, pod: Manifest, enter: (pod: PodSpec) => Runner) {
+  /** `enter` returns the runner of a pod by its name. `labels` override those of a file pod. */
+  constructor(
+    spec: PodSpec,
+    pod: Manifest,
+    enter: (pod: PodSpec) => Runner,
+    labels: Readonly<Record<string, string>> = {},
+  ) {
     this.name = `pod ${FILES} on ${spec.node}`;
     this.#spec = spec;
     this.#pod = pod;
     this.#enter = enter;
+    this.#labels = labels;
   }
 
   /** The time that the pod needs to start does not count for the limit of the command. */
@@ -162,7 +169,7 @@ export class FilePodRunner implements Runner {
     const name = `${FILES}-${processToken}-${++jobCount}`;
     removals.set(name, this.#spec);
     for (const old of [...removals.keys()].slice(0, -REMOVALS_MAX)) removals.delete(old);
-    const job = fileJob(name, { "ovnha-process": processToken, "job-name": name }, this.#pod);
+    const job = fileJob(name, { ...this.#labels, "ovnha-process": processToken, "job-name": name }, this.#pod);
     const create = kubectl(this.#spec, "create", "--validate=false", "--filename=-");
     const { exitCode, stderr } = await run(create, JSON.stringify(job));
     if (exitCode !== 0) {

@@ -1,0 +1,80 @@
+/** Reaches the volumes of the Helm chart from a machine that has only a kubeconfig. */
+import { type Runner, RunnerError } from "@ovnha/runner";
+import { z } from "zod";
+import { KUBE_OVN } from "../../../site/layouts/kubernetes.ts";
+import type { PodSpec } from "../../../site/runner-spec.ts";
+import type { Site } from "../../../site/site.ts";
+import { runnerOf } from "../../edge/runners.ts";
+import {
+  BACKUP_READER,
+  backupReaderOf,
+  type ChartDeployment,
+  type ChartPaths,
+  KEEPER_PATHS,
+  parseChartDeployment,
+  READER_PATHS,
+} from "../chart-volumes.ts";
+import { clusterOf } from "../live-site.ts";
+import { FilePodRunner } from "./file-pod-runner.ts";
+import { kubectlGet } from "./kubectl-get.ts";
+import { readWorkloads } from "./read-workloads.ts";
+
+/** A recovery waits for both, so a node that is off or a volume that does not attach must not delay it for long. */
+const KEEPER_ANSWER_MS = 15_000;
+const READER_START_MS = 60_000;
+
+export type ChartVolumes = ChartPaths & {
+  /** Identifies this installation of the chart. */
+  readonly uid: string;
+  readonly runner: Runner;
+};
+
+const podSchema = z.object({
+  metadata: z.object({ name: z.string() }),
+  spec: z.object({ nodeName: z.string() }),
+  status: z.object({ phase: z.enum(["Pending", "Running", "Unknown"]) }),
+});
+
+/**
+ * Returns a runner in the keeper's container or, if that does not answer, in a temporary pod with the same volumes.
+ * Returns undefined if the site is not Kube-OVN, or the chart is not installed.
+ * @throws RunnerError if the volumes cannot be reached.
+ */
+export async function reachChartVolumes(site: Site, signal?: AbortSignal): Promise<ChartVolumes | undefined> {
+  const member = site.profile.name === KUBE_OVN.name ? clusterOf(site) : undefined;
+  if (member === undefined) return undefined;
+  const { kind, namespace, context, kubeconfig, kubectl } = member;
+  const at: PodSpec = { kind, namespace, context, kubeconfig, kubectl };
+  const [deployment] = await kubectlGet(at, ["deployment/ovnha", "--ignore-not-found"], signal);
+  const chart = parseChartDeployment(deployment);
+  if (chart === undefined) return undefined;
+
+  const pods = await kubectlGet(at, ["pods", "--selector=app=ovnha"], signal);
+  const [pod] = pods.flatMap((each) => podSchema.safeParse(each).data ?? []);
+  if (pod?.status.phase === "Running") {
+    const runner = runnerOf({ ...at, pod: pod.metadata.name, container: "keeper" });
+    const answer = await runner.run("true", [], { timeoutMs: KEEPER_ANSWER_MS, signal }).catch(() => undefined);
+    if (answer?.exitCode === 0) return { uid: chart.uid, runner, ...KEEPER_PATHS };
+  }
+  // A ReadWriteOnce volume may still be attached to the node of the keeper's pod.
+  const runner = await startReader({ ...at, node: pod?.spec.nodeName }, chart, signal);
+  return { uid: chart.uid, runner, ...READER_PATHS };
+}
+
+async function startReader(at: PodSpec, chart: ChartDeployment, signal: AbortSignal | undefined): Promise<Runner> {
+  const workloads = await readWorkloads(at, signal);
+  if (workloads === undefined)
+    throw new RunnerError("UNREACHABLE", "the keeper's pod does not answer, and ovn-central was not found");
+  const node = at.node ?? "the backup volume's node";
+  const pod = backupReaderOf(chart, workloads.central, at.node);
+  const runner = new FilePodRunner({ ...at, node }, pod, runnerOf, { app: BACKUP_READER });
+  const deadline = AbortSignal.timeout(READER_START_MS);
+  try {
+    await runner.run("true", [], { signal: signal === undefined ? deadline : AbortSignal.any([signal, deadline]) });
+    return runner;
+  } catch (cause) {
+    if (!deadline.aborted) throw cause;
+    const message = `a pod with the backup volume did not start on ${node} within ${READER_START_MS / 1_000} s`;
+    throw new RunnerError("UNREACHABLE", message, { cause });
+  }
+}

@@ -1,0 +1,40 @@
+/** Makes the backups of the Helm chart available on the operator's machine. */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { downloadBackups } from "@ovnha/backup/internal";
+import type { Site } from "@ovnha/cluster/core";
+import { CHART_BACKUPS_PREFIX, reachChartVolumes } from "@ovnha/cluster/internal";
+import { stateFolder } from "./state-files.ts";
+
+export type ChartBackupOptions = {
+  /** The copies go into a subdirectory of this directory. Default: `stateFolder(site)`. */
+  readonly stateFolder?: string | undefined;
+  readonly signal?: AbortSignal | undefined;
+  /** Called with the reason if some or all of the backups cannot be read. */
+  readonly onNote?: ((text: string) => void) | undefined;
+};
+
+/**
+ * Copies the chart's recent backups and the keeper's emergency backups to this machine, and returns the site with the copy as
+ * its `backups`. Read from that directory only: older files in it are removed.
+ *
+ * The site is returned unchanged if its own backup directory exists here, if the chart is not installed, or if the copy fails.
+ * A failure is only reported to `onNote`, because most recoveries need no backup.
+ */
+export async function withChartBackups(site: Site, options: ChartBackupOptions = {}): Promise<Site> {
+  const { signal, onNote } = options;
+  if (site.backups !== undefined && existsSync(site.backups)) return site;
+  try {
+    const volumes = await reachChartVolumes(site, signal);
+    if (volumes === undefined) return site;
+    // One site file can be used with several contexts, whose backups must not be mixed.
+    const into = join(options.stateFolder ?? stateFolder(site), `${CHART_BACKUPS_PREFIX}${volumes.uid}`);
+    const from = [volumes.backups, `${volumes.state}/ovnha/*/rescued`];
+    await downloadBackups(volumes.runner, { from, into, signal, onNote });
+    return { ...site, backups: into };
+  } catch (error) {
+    if (signal?.aborted === true) throw error;
+    onNote?.(`cannot read the Helm chart's backups: ${(error as Error).message}`);
+    return site;
+  }
+}
