@@ -149,7 +149,7 @@ async function mustBeLimited(lab: KubernetesLab): Promise<void> {
   }
 }
 
-async function helm(lab: KubernetesLab, ...args: readonly string[]): Promise<void> {
+export async function helm(lab: KubernetesLab, ...args: readonly string[]): Promise<void> {
   const { machine, home } = lab.operator;
   await machine.powerOn();
   lab.note(`operator$ helm ${args.join(" ")}`);

@@ -6,6 +6,7 @@ import { hashOf } from "../lab/pairs/cases.ts";
 import { DATABASES } from "../lab/server.ts";
 import { pace } from "../pace.ts";
 import { ADMISSION } from "./admission.ts";
+import { BARE_METAL } from "./bare-metal.ts";
 import { CHART } from "./chart.ts";
 import { foundingStory, powerCut, reinstall } from "./damage.ts";
 import { DEPLOYED } from "./deployed.ts";
@@ -156,6 +157,7 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
   runbook: RUNBOOK,
   ...LEADER_CHECKER,
   admission: ADMISSION,
+  "bare-metal": BARE_METAL,
   ...Object.fromEntries(
     // The leader checker of v1.15.10 deletes a newly bootstrapped cluster of two, so that variant has its own trials.
     (Object.keys(VARIANTS) as Variant[])
