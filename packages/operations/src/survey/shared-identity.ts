@@ -37,7 +37,7 @@ export function withSharedIdentity(
     if (seen === undefined) continue;
     const saved = databases[seen.database] ?? EMPTY_DATABASE;
     const recorded = afterSiteRecord(saved, seen, accepted);
-    const followed = afterRebuilds(recorded, seen, new Lineage(plans, key, recorded));
+    const followed = afterRebuilds(recorded, seen, new Lineage(plans, key, recorded), plans);
     // An outdated record can lead back to the saved cluster, whose last commit must not be forgotten.
     const known = afterAcceptance(followed.clusterId === saved.clusterId ? saved : followed, seen);
     if (known === saved) continue;
@@ -114,14 +114,40 @@ function overrides(
   return (workedAtMs(record) ?? 0) > (workedAtMs(saved) ?? 0);
 }
 
-function afterRebuilds(known: KnownCluster, seen: DatabaseObservation, lineage: Lineage): KnownCluster {
+function afterRebuilds(
+  known: KnownCluster,
+  seen: DatabaseObservation,
+  lineage: Lineage,
+  plans: readonly PlanRecord[],
+): KnownCluster {
   const present = presentClusters(seen);
   if (known.clusterId === undefined || present.every((id) => id === known.clusterId)) return known;
-  const clusterId = lineage.follow(known.clusterId, new Set(present));
+  const followed = lineage.follow(known.clusterId, new Set(present));
+  const clusterId = present.includes(followed) ? followed : (createdLater(known, present, plans) ?? followed);
   if (clusterId === known.clusterId) return known;
   const family = lineage.generations(clusterId);
   const ancestors = family.slice(0, family.indexOf(clusterId)).slice(-ANCESTORS_MAX);
   return { clusterId, ...(ancestors.length > 0 && { ancestors }) };
+}
+
+/**
+ * Returns the members' only cluster, if a plan created it after the known one last worked. The record of a restore on
+ * wiped members names the cluster of its backup, which may be older than the known one.
+ */
+function createdLater(
+  known: KnownCluster,
+  present: readonly string[],
+  plans: readonly PlanRecord[],
+): string | undefined {
+  const [id, ...others] = present;
+  const workedMs = workedAtMs(known);
+  if (id === undefined || others.length > 0 || workedMs === undefined || known.ancestors?.includes(id))
+    return undefined;
+  const isCreated = plans
+    .filter(({ stage, atMs }) => (stage === "placed" || stage === "done") && atMs > workedMs)
+    .flatMap(({ successions }) => successions)
+    .some(({ to, source }) => to === id && source !== undefined);
+  return isCreated ? id : undefined;
 }
 
 /** Each acceptance is applied once, so that it never hides a later loss. */

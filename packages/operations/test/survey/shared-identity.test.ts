@@ -105,6 +105,16 @@ describe("recover", () => {
   });
 });
 
+test("a restore is followed even if its record lacks the known cluster, unless it is older than that cluster", () => {
+  const [saved, restored] = [
+    historyOf({ clusterId: OTHER, content: size(100) }),
+    observed(new State().cluster(NEXT, [1, 2, 3])),
+  ];
+  const known = (atMs: number) => withSharedIdentity(saved, restored, [record("done", { atMs })]).databases[NB];
+  expect(known(200)).toMatchObject({ clusterId: NEXT, ancestors: [CLUSTER] });
+  expect(known(50)?.clusterId).toBe(OTHER);
+});
+
 test("restore forgets a lost cluster only for a newer backup of a third cluster", () => {
   const known = (state: State, cid: string, takenMs: number): string | undefined =>
     withoutOutdatedClusters(historyOf(SITE), observed(state), { sources: spares({ cid, takenMs }) }).databases[NB]
