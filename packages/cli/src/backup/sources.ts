@@ -20,7 +20,7 @@ export type TakeFlags = SiteFlags &
     readonly json?: boolean;
   };
 
-type Sources = Pick<TakeOptions, "databases" | "into" | "site" | "tls">;
+export type Sources = Pick<TakeOptions, "databases" | "into" | "tls"> & { readonly site: Site | undefined };
 
 export async function findSources(flags: TakeFlags, terminal: Terminal): Promise<Sources> {
   const files = await filesByDatabase(flags.file ?? [], terminal);

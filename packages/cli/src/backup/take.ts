@@ -19,7 +19,8 @@ import { addRiskOption } from "../terminal/risk.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { duration, print, size, table } from "../terminal/text.ts";
 import { printLossRemedy, verdictOf } from "./report.ts";
-import { findSources, type TakeFlags } from "./sources.ts";
+import { findSources, type Sources, type TakeFlags } from "./sources.ts";
+import { unacceptedBackups } from "./unaccepted.ts";
 
 const HELP = `
 Each backup is checked at once, and gets a manifest and a copy of the site file.
@@ -42,7 +43,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .action(async (flags: TakeFlags) => end(await (flags.into === "-" ? takeToOutput : take)(flags, terminal)));
 }
 
-async function optionsOf(flags: TakeFlags, terminal: Terminal): Promise<TakeOptions> {
+async function optionsOf(flags: TakeFlags, terminal: Terminal): Promise<TakeOptions & Sources> {
   const { accept = [] } = flags;
   const { signal } = terminal;
   terminal.progress.setWork?.("backing up");
@@ -67,28 +68,37 @@ async function takeToOutput(flags: TakeFlags, terminal: Terminal): Promise<numbe
     throw new UsageError("--into - writes an archive, which a terminal cannot show; add > FILE, or a pipe");
   if (flags.json === true) throw new UsageError("--into - and --json both need standard output; leave out --json");
   const aside = { ...terminal, out: terminal.err };
-  printTaken(aside, await takeArchive(output, await optionsOf(flags, aside)));
-  return EXIT.good;
+  const options = await optionsOf(flags, aside);
+  const taken = await takeArchive(output, options);
+  const doubts = flags.accept?.includes("rows-lost") ? [] : [...(await unacceptedBackups(taken, options)).values()];
+  printTaken(aside, { ...taken, warnings: [...taken.warnings, ...doubts] });
+  return doubts.length === 0 ? EXIT.good : EXIT.warning;
 }
 
 async function take(flags: TakeFlags, terminal: Terminal): Promise<number> {
   const { accept = [] } = flags;
   const { signal } = terminal;
-  const taken = await takeBackup(await optionsOf(flags, terminal));
+  const options = await optionsOf(flags, terminal);
+  const taken = await takeBackup(options);
   terminal.progress.setWork?.("checking the backups");
   const reports: VerifyReport[] = [];
   const acceptLoss = accept.includes("rows-lost");
-  for (const { path } of taken.backups) reports.push(await verifyBackup(path, { record: true, acceptLoss, signal }));
+  const doubts = acceptLoss ? new Map<string, string>() : await unacceptedBackups(taken, options);
+  for (const { path } of taken.backups)
+    reports.push(await verifyBackup(path, { record: !doubts.has(path), acceptLoss, signal }));
   const unmarked = reports.flatMap(({ path, problems }) =>
     problems.filter(({ code }) => code === "MARK").map(({ message }) => `${basename(path)}: ${message}`),
   );
-  const warnings = [...taken.warnings, ...unmarked];
+  const warnings = [...taken.warnings, ...unmarked, ...doubts.values()];
   if (flags.json === true) {
-    const backups = taken.backups.map((backup, index) => ({ ...backup, verified: reports[index]?.ok === true }));
+    const backups = taken.backups.map((backup, index) => ({
+      ...backup,
+      verified: reports[index]?.ok === true && !doubts.has(backup.path),
+    }));
     const problems = reports.flatMap((report) => (report.ok ? [] : report.problems));
     printJson(terminal, { set: taken.id, backups, warnings, problems });
   } else printTaken(terminal, { ...taken, warnings }, reports);
-  return reports.every(({ ok }) => ok) ? EXIT.good : EXIT.warning;
+  return reports.every(({ ok }) => ok) && doubts.size === 0 ? EXIT.good : EXIT.warning;
 }
 
 /** Without reports, all backups are known to be whole. */

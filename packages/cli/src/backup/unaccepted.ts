@@ -1,0 +1,30 @@
+/** Reports backups of a cluster that wiped members have bootstrapped. A new directory has no earlier backup that would show the loss. */
+import { listBackups, type TakenSet, type TakeOptions } from "@ovnha/backup";
+import type { Site } from "@ovnha/cluster/core";
+
+/** Returns a message for each such backup, by its path. */
+export async function unacceptedBackups(
+  { backups }: TakenSet,
+  { site, into, signal }: Pick<TakeOptions, "into" | "signal"> & { readonly site?: Site | undefined },
+): Promise<Map<string, string>> {
+  // A scheduled backup of an unchanged cluster needs no access to the members' hosts.
+  const earlier =
+    into === undefined || into === "-" ? [] : (await listBackups(into)).backups.filter(({ verified }) => verified);
+  const first = backups.filter(
+    ({ manifest: { cluster, source } }) =>
+      source.kind === "server" && cluster && !earlier.some(({ manifest }) => manifest.cluster?.cid === cluster.cid),
+  );
+  if (first.length === 0 || site === undefined || site.members.every(({ host }) => host.kind === "none"))
+    return new Map();
+  const { findUnacceptedClusters } = await import("@ovnha/operations/site");
+  // The backup exists already, and must not fail because the hosts cannot be asked.
+  const unaccepted = await findUnacceptedClusters(site, signal).catch((): string[] => []);
+  return new Map(
+    first
+      .filter(({ manifest }) => unaccepted.includes(manifest.cluster?.cid ?? ""))
+      .map(({ path, manifest: { database, cluster } }) => [
+        path,
+        `${database}: the keeper has recorded that ${cluster?.cid} is not the site's cluster, so this backup may be empty. Keep your earlier backups, and run: ovnha doctor`,
+      ]),
+  );
+}
