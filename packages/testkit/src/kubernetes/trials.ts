@@ -7,6 +7,7 @@ import { DATABASES } from "../lab/server.ts";
 import { pace } from "../pace.ts";
 import { ADMISSION } from "./admission.ts";
 import { BARE_METAL } from "./bare-metal.ts";
+import { ALL_WIPED } from "./all-wiped.ts";
 import { CHART } from "./chart.ts";
 import { foundingStory, powerCut, reinstall } from "./damage.ts";
 import { DEPLOYED } from "./deployed.ts";
@@ -158,6 +159,7 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
   ...LEADER_CHECKER,
   admission: ADMISSION,
   "bare-metal": BARE_METAL,
+  "all-wiped": ALL_WIPED,
   ...Object.fromEntries(
     // The leader checker of v1.15.10 deletes a newly bootstrapped cluster of two, so that variant has its own trials.
     (Object.keys(VARIANTS) as Variant[])

@@ -1,0 +1,71 @@
+/** All masters are wiped under the chart's keeper, and the operator's machine has never seen the site. */
+import { cpSync, mkdirSync, readdirSync, renameSync } from "node:fs";
+import { RECOVER } from "../lab/interruptions.ts";
+import { AGENTS, agentsOn } from "./agents.ts";
+import { install, keeperLog, lastEvent, NODE, TIDY_MS } from "./chart.ts";
+import { addVolume, BACKUPS, fetchPackage } from "./keeper.ts";
+import type { KubernetesLab } from "./lab.ts";
+import type { Trial } from "./trial.ts";
+
+const HIDDEN = `${BACKUPS}-hidden`;
+const NETWORK_STEPS = ["Refill /etc/cni/net.d", "ovn-northd translates", "are ready", "reaches its gateway"];
+
+export const ALL_WIPED: Trial = {
+  about: "all masters are wiped; recover on a new machine refuses the empty cluster, and restore brings the rows back",
+  async install(lab) {
+    await fetchPackage(lab);
+    await addVolume(lab, NODE, BACKUPS, "20Gi");
+    await addVolume(lab, NODE, "/var/lib/ovnha-state", "10Gi");
+    await install(lab, { wiped: [] });
+  },
+  async damage(lab) {
+    await lab.kubectl("create", "job", "--from", "cronjob/ovnha-backup", "last-backup");
+    await lab.kubectl("wait", "--for", "condition=complete", "--timeout", "5m", "job/last-backup");
+    await lab.kubectl("delete", "job", "last-backup", "--cascade=foreground");
+    // The oracle requires every write that a file in the operator's home directory contains.
+    cpSync(lab.node(NODE).path(BACKUPS), lab.operator.machine.path("home/backups"), { recursive: true });
+    await Promise.all(lab.nodes.map((node) => node.powerOff()));
+    for (const { name } of lab.nodes) await lab.wipe(name);
+    await Promise.all(lab.nodes.map((node) => node.powerOn()));
+    await lab.until("the agents", () => lab.nodes.every((node) => agentsOn(node).length === AGENTS.length));
+    await untilContained(lab).finally(() => lab.note(keeperLog(lab)));
+    // With a backup in reach, recover would rebuild from it. Without one, only the members' records show the loss.
+    moveFiles(lab, BACKUPS, HIDDEN);
+  },
+  async act(lab, oracle) {
+    const refusal = await lab.colleague.ovnha(RECOVER);
+    if (refusal.code === 0) throw new Error("ovnha recover reports success, although no member has the data");
+    if (!/ovnha\s+restore/.test(refusal.output)) throw new Error("ovnha recover does not name ovnha restore");
+    if (await isServing(lab)) throw new Error("ovnha recover has started the empty cluster");
+
+    moveFiles(lab, HIDDEN, BACKUPS);
+    const { output } = await lab.operator.must("restore", "backups", "--work", "work", "--yes");
+    const missing = NETWORK_STEPS.filter((title) => !output.replace(/\s+/g, " ").includes(title));
+    if (missing.length > 0) throw new Error(`ovnha restore has left out: ${missing.join("; ")}`);
+    await lab
+      .until("the keeper to be idle again", () => lastEvent(lab) === "idle")
+      .finally(() => lab.note(keeperLog(lab)));
+    const complaints = await oracle.judge(TIDY_MS);
+    if (complaints.length > 0) throw new Error(complaints.join("; "));
+  },
+};
+
+function moveFiles(lab: KubernetesLab, from: string, to: string): void {
+  const [source, target] = [lab.node(NODE).path(from), lab.node(NODE).path(to)];
+  mkdirSync(target, { recursive: true });
+  for (const name of readdirSync(source)) renameSync(`${source}/${name}`, `${target}/${name}`);
+}
+
+/** A member that joins the empty cluster late is stopped by a second action. */
+async function untilContained(lab: KubernetesLab): Promise<void> {
+  await lab.until("the keeper to act", () => / acting: /.test(keeperLog(lab)));
+  await lab.until(
+    "the keeper to stop the empty cluster and raise an alert",
+    async () => lastEvent(lab) === "needs-person" && !(await isServing(lab)),
+  );
+}
+
+async function isServing(lab: KubernetesLab): Promise<boolean> {
+  const rows = await Promise.all(lab.servers("nb").map((server) => server.row()));
+  return rows.some((row) => row?.connected === true);
+}
