@@ -68,7 +68,10 @@ describe("examples of deployment", () => {
   });
 
   test.each(SERVICES)("%s: commands that exist", async (name) => {
-    const lines = text(name).split("\n");
+    const lines = text(name)
+      // The shell script around a disk guard is tested in deploy/guard-unit.test.ts.
+      .replace(/\/bin\/sh -c (.*\\\n)+ +/, "")
+      .split("\n");
     const starts = lines.filter((line) => line.startsWith("ExecStart=")).map((line) => line.slice("ExecStart=".length));
     expect(starts.length).toBeGreaterThan(0);
     for (const start of starts) expect(start).toMatch(/^\/usr\/local\/bin\/ovnha /);
@@ -84,8 +87,7 @@ describe("examples of deployment", () => {
       "RefuseManualStop=true",
       "StartLimitIntervalSec=0",
       "ConditionFileIsExecutable=/usr/local/bin/ovnha",
-      "ExecCondition=/bin/sh -c '/usr/local/bin/ovnha --version || exit 1'",
-      "SuccessExitStatus=127",
+      "OOMPolicy=continue",
     ])
       for (const unit of required) expect(unit.split("\n")).toContain(line);
   });

@@ -5,6 +5,8 @@ export { canCommit } from "./notices/databases.ts";
 export { diagnose } from "./notices/diagnose.ts";
 export { earlyConversion } from "./notices/early-conversion.ts";
 export { identityRecordPath } from "./observe/disk/identity-records.ts";
+export { RESTART_NORTHD } from "./notices/northd-log.ts";
+export { parseSpace, SPACE_FORMAT, usableBytes } from "./observe/disk/usable-space.ts";
 export {
   BARE_CONVERSION,
   branchOf,

@@ -136,6 +136,12 @@ export function compareIdentity(
     const isMade = now.model === "clustered";
     find("other-model", `is ${now.model}, and was ${before.model}`, isMade ? MADE : restored, !isMade);
   }
+  // A file from `ovsdb-tool join-cluster` can only ask to join. It cannot bootstrap a cluster, or vote as the old server.
+  const isJoining = now.model === "clustered" && now.cid === undefined;
+  if (isJoining && before.sid !== undefined && now.sid !== before.sid) {
+    find("other-server", `is a join request of server ${now.sid}, and belonged to ${before.sid}`, REJOINED, false);
+    return findings;
+  }
   if (before.cid !== undefined && now.cid !== before.cid)
     find("other-cluster", `belongs to cluster ${now.cid ?? "(none yet)"}, and belonged to ${before.cid}`);
   if (before.sid !== undefined && now.sid !== before.sid) {

@@ -1,7 +1,10 @@
-/** Decides whether the folders of a member survive a reboot, and still have the files of its servers. */
+/**
+ * Decides whether the servers of a member may start. A blocked server is missing from its quorum, so a finding refuses the
+ * start only when starting would be worse. docs/operate/disk-guard.md gives the reason for each finding.
+ */
 import { compareIdentity, type Remembered, type RememberedFile } from "./identity.ts";
 import { classifyMount, type Mount } from "./mounts.ts";
-import type { DirectoryRule } from "@ovnha/cluster/core";
+import { type DirectoryRule, folderOf } from "@ovnha/cluster/core";
 
 /** What stat(2), statfs(2) and the mount table report about one folder. */
 export type DirectoryFacts =
@@ -31,6 +34,8 @@ export type DirectoryFacts =
 export type DatabaseFacts =
   | { readonly state: "missing"; readonly path: string }
   | { readonly state: "damaged"; readonly path: string; readonly reason: string }
+  /** The check could not read the file, which says nothing about its content. */
+  | { readonly state: "unreadable"; readonly path: string; readonly reason: string }
   | {
       readonly state: "present";
       readonly file: RememberedFile;
@@ -50,6 +55,8 @@ export interface CheckFacts {
   readonly stalePids: readonly StalePid[];
   /** Undefined: no identity was remembered yet. */
   readonly remembered: Remembered | undefined;
+  /** Why the identity file could not be read, although it exists. */
+  readonly identityError?: string | undefined;
   /** The file with the remembered identity. It must not be in a folder that is checked. */
   readonly identityPath: string | undefined;
 }
@@ -102,7 +109,8 @@ export function checkFolders(rules: readonly DirectoryRule[], facts: CheckFacts)
   for (const [index, rule] of rules.entries()) {
     const directory = facts.directories[index];
     if (directory === undefined) continue;
-    const found = checkFolder(rule, directory);
+    const hasDatabase = facts.files.some((file) => file.state !== "missing" && folderOf(pathOf(file)) === rule.path);
+    const found = checkFolder(rule, directory, hasDatabase);
     findings.push(...found);
     if (found.length === 0 && directory.state === "present") fine.push(describe(rule, directory));
   }
@@ -124,10 +132,11 @@ function describe(rule: DirectoryRule, directory: DirectoryFacts & { readonly st
   return `${rule.path} (${rule.holds}): ${mount}; ${who}, mode ${octal(directory.mode)}, ${mebi(directory.freeBytes)} free`;
 }
 
+const pathOf = (file: DatabaseFacts): string => (file.state === "present" ? file.file.path : file.path);
 const octal = (mode: number): string => `0${mode.toString(8)}`;
 const mebi = (bytes: number): string => `${Math.floor(bytes / (1024 * 1024))} MiB`;
 
-function checkFolder(rule: DirectoryRule, directory: DirectoryFacts): CheckFinding[] {
+function checkFolder(rule: DirectoryRule, directory: DirectoryFacts, hasDatabase: boolean): CheckFinding[] {
   const { path } = rule;
   const severity: CheckSeverity = rule.required ? "refuse" : "warn";
   const one = (code: CheckCode, how: CheckSeverity, message: string, remedy: string): CheckFinding => ({
@@ -146,7 +155,7 @@ function checkFolder(rule: DirectoryRule, directory: DirectoryFacts): CheckFindi
       return [
         one(
           "UNREADABLE",
-          severity,
+          "warn",
           `cannot be read: ${directory.reason}`,
           "run the check as root, or as the owner of the folder",
         ),
@@ -156,7 +165,7 @@ function checkFolder(rule: DirectoryRule, directory: DirectoryFacts): CheckFindi
   }
   const findings: CheckFinding[] = [];
   const find = (...args: Parameters<typeof one>): unknown => findings.push(one(...args));
-  checkMount(rule, directory, severity, find);
+  checkMount(rule, directory, hasDatabase ? "warn" : severity, find);
   const { owner } = rule;
   if (owner !== undefined && !owns(owner.user, directory.user, directory.uid))
     find(
@@ -182,8 +191,8 @@ function checkFolder(rule: DirectoryRule, directory: DirectoryFacts): CheckFindi
   if (directory.freeInodes === 0)
     find(
       "SPACE",
-      severity,
-      "has no free inodes, so no file can be created",
+      "warn",
+      "has no free inodes, so the server cannot compact its database",
       "delete unneeded files on this file system",
     );
   const { expected } = rule;
@@ -201,17 +210,17 @@ function missingRemedy(rule: DirectoryRule): string {
 function checkMount(
   rule: DirectoryRule,
   directory: DirectoryFacts & { readonly state: "present" },
-  severity: CheckSeverity,
+  ifVolatile: CheckSeverity,
   find: (code: CheckCode, severity: CheckSeverity, message: string, remedy: string) => unknown,
 ): void {
   if (directory.mount === undefined) return;
   const { kind, reason } = classifyMount(directory.mount);
-  if (kind === "read-only") find("READ_ONLY", severity, `is read-only: ${reason}`, "mount it with write access");
+  if (kind === "read-only") find("READ_ONLY", "warn", `is read-only: ${reason}`, "mount it with write access");
   if (!rule.persistent) return;
   if (kind === "volatile")
     find(
       "VOLATILE",
-      severity,
+      ifVolatile,
       `does not survive a reboot: ${reason}`,
       "move it to a disk or a persistent volume, and exclude it from any synchronization at boot",
     );
@@ -230,8 +239,8 @@ function owns(wanted: string, user: string | undefined, uid: number): boolean {
 
 function checkFiles(facts: CheckFacts, fine: string[]): CheckFinding[] {
   const findings: CheckFinding[] = [];
-  const { remembered, identityPath } = facts;
-  const watched = facts.files.map((file) => (file.state === "present" ? file.file.path : file.path));
+  const { remembered, identityPath, identityError } = facts;
+  const watched = facts.files.map(pathOf);
   const inside = identityPath === undefined ? undefined : watched.find((path) => sameFolder(path, identityPath));
   if (inside !== undefined && identityPath !== undefined)
     findings.push({
@@ -241,8 +250,28 @@ function checkFiles(facts: CheckFacts, fine: string[]): CheckFinding[] {
       message: `${identityPath} is in a folder that is checked, so it would be deleted together with the databases`,
       remedy: "keep it on another file system",
     });
+  if (identityPath !== undefined && identityError !== undefined)
+    findings.push({
+      code: "UNREADABLE",
+      severity: "warn",
+      path: identityPath,
+      message: identityError,
+      remedy: `until ${identityPath} is repaired or deleted, only a missing or damaged database file is detected`,
+    });
   for (const file of facts.files) {
-    const path = file.state === "present" ? file.file.path : file.path;
+    const path = pathOf(file);
+    if (file.state === "unreadable") {
+      const message = `${path} was not checked: ${file.reason}`;
+      const remedy = "run the check as root, and look for disk errors in the kernel log";
+      findings.push({ code: "UNREADABLE", severity: "warn", path, message, remedy });
+      continue;
+    }
+    if (file.state === "missing" && identityError !== undefined) {
+      const message = `${path} does not exist, and the unreadable identity file suggests that this host had a database`;
+      const remedy = "do not start the server; run ovnha recover";
+      findings.push({ code: "FILE_MISSING", severity: "refuse", path, message, remedy });
+      continue;
+    }
     const before = remembered?.files.find((entry) => entry.path === path);
     if (file.state === "present" && file.damage !== undefined)
       findings.push({
@@ -284,7 +313,7 @@ function checkFiles(facts: CheckFacts, fine: string[]): CheckFinding[] {
 
 /** The findings for a file without a remembered identity, as on the first boot. */
 function unknown(
-  file: Exclude<DatabaseFacts, { state: "damaged" }>,
+  file: Exclude<DatabaseFacts, { state: "damaged" | "unreadable" }>,
   path: string,
   identityPath: string | undefined,
 ): CheckFinding[] {

@@ -96,6 +96,15 @@ describe("a check of the folders of a member", () => {
     expect((await check({ site })).slice(0, 2)).toEqual([true, []]);
   });
 
+  test("with a corrupt identity file, starts a server that has its database and blocks one that has none", async () => {
+    const { site, file } = await scene();
+    await check({ site, remember: true });
+    writeFileSync(site.identity ?? "", "{");
+    expect((await check({ site, remember: true })).slice(0, 2)).toEqual([true, ["UNREADABLE", "IDENTITY_UNKNOWN"]]);
+    rmSync(file);
+    expect((await check({ site, remember: true })).slice(0, 2)).toEqual([false, ["UNREADABLE", "FILE_MISSING"]]);
+  });
+
   test("lets the servers start if the identity cannot be written", async () => {
     const { site } = await scene();
     const result = await checkDirectories({ site: { ...site, identity: "/proc/ovnha.json" }, remember: true });
@@ -129,15 +138,17 @@ describe("a check of the folders of a member", () => {
     expect((await check({ site: plain, moved: { [folder]: link } }))[1]).toContain("MODE");
   });
 
-  test.skipIf(!HAS_MEMORY)("refuses a folder of databases in memory", async () => {
+  test.skipIf(!HAS_MEMORY)("refuses a data directory in memory only when its database is gone", async () => {
     const { site, folder, file } = await scene();
     const { identity: _none, ...plain } = site;
     copyFileSync(file, join(memory, "ovnnb_db.db"));
     const directories = site.profile.directories.map((rule) => ({ ...rule, persistent: true }));
     const persistent = { ...plain, profile: { ...site.profile, directories } };
     const [fit, codes, result] = await check({ site: persistent, moved: { [folder]: memory } });
-    expect([fit, codes]).toEqual([false, ["VOLATILE"]]);
+    expect([fit, codes]).toEqual([true, ["VOLATILE"]]);
     expect(result.findings[0]?.message).toContain("tmpfs");
+    rmSync(join(memory, "ovnnb_db.db"));
+    expect((await check({ site: persistent, moved: { [folder]: memory } }))[0]).toBe(false);
   });
 
   test("finds the same through a runner, and remembers nothing there", async () => {

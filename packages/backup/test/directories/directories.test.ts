@@ -91,11 +91,11 @@ describe("a folder", () => {
     ["missing and required", { state: "missing", path: "/db" }, {}, ["refuse MISSING"]],
     ["missing and not required", { state: "missing", path: "/db" }, { required: false }, ["warn MISSING"]],
     ["a file", { state: "not a folder", path: "/db", what: "a file" }, {}, ["refuse NOT_A_FOLDER"]],
-    ["unreadable", { state: "unreadable", path: "/db", reason: "EACCES" }, {}, ["refuse UNREADABLE"]],
+    ["unreadable", { state: "unreadable", path: "/db", reason: "EACCES" }, {}, ["warn UNREADABLE"]],
     ["on tmpfs", { ...FOLDER, mount: mount("tmpfs") }, {}, ["refuse VOLATILE"]],
     ["on overlay", { ...FOLDER, mount: mount("overlay") }, {}, ["refuse VOLATILE"]],
     ["on tmpfs, as run directories are", { ...FOLDER, mount: mount("tmpfs") }, { persistent: false }, []],
-    ["read-only", { ...FOLDER, mount: mount("ext4", true) }, {}, ["refuse READ_ONLY"]],
+    ["read-only", { ...FOLDER, mount: mount("ext4", true) }, {}, ["warn READ_ONLY"]],
     ["on NFS", { ...FOLDER, mount: mount("nfs4") }, {}, ["warn NETWORK"]],
     ["of another owner", { ...FOLDER, uid: 5, user: "five" }, {}, ["warn OWNER"]],
     [
@@ -113,7 +113,7 @@ describe("a folder", () => {
     ["that all may write", { ...FOLDER, mode: 0o777 }, {}, ["warn MODE"]],
     ["nearly full", { ...FOLDER, freeBytes: 5 }, {}, ["warn SPACE"]],
     ["full", { ...FOLDER, freeBytes: 0 }, {}, ["refuse SPACE"]],
-    ["without inodes", { ...FOLDER, freeInodes: 0 }, {}, ["refuse SPACE"]],
+    ["without inodes", { ...FOLDER, freeInodes: 0 }, {}, ["warn SPACE"]],
     [
       "without the file that is expected",
       FOLDER,
@@ -141,6 +141,12 @@ describe("a database file", () => {
       "of another member",
       { files: [present({ sid: CID, address: "tcp:10.0.0.1:6643" })], remembered },
       ["refuse IDENTITY_CHANGED", "refuse IDENTITY_CHANGED"],
+    ],
+    ["a new join request", { files: [present({ cid: undefined, sid: CID })], remembered }, ["warn IDENTITY_CHANGED"]],
+    [
+      "that the check may not read",
+      { files: [{ state: "unreadable", path: FILE.path, reason: "EACCES" }], remembered },
+      ["warn UNREADABLE"],
     ],
     ["of another cluster", { files: [present({ cid: SID })], remembered }, ["refuse IDENTITY_CHANGED"]],
     [

@@ -1,5 +1,5 @@
 # kubectl patch deployment ovn-central --namespace kube-system --patch-file check-dirs.patch.yaml
-# The pod starts only if its folder survives a reboot, and has the member's own file of at least one database.
+# The pod starts only if its folder has the member's own file of at least one database.
 # The patch restarts the members one by one.
 # If you replace the files of a member by hand, delete /var/lib/ovnha/identity.json on its host.
 # The check warns that it does not see /etc/origin/openvswitch: a pod that mounts it cannot start where /etc is read-only, as on Talos.
@@ -24,7 +24,7 @@ spec:
           image: registry.example/ovnha:0.2.0
           args: [backup, check-dirs, --profile, kube-ovn, --together, --identity, /var/lib/ovnha/identity.json, --remember]
           securityContext: *root
-          # None is readOnly: the check refuses a folder that the servers could not write to.
+          # None is readOnly: the check warns about a folder that the servers could not write to.
           volumeMounts:
             - { name: host-config-ovn, mountPath: /etc/origin/ovn }
             - { name: host-run-ovn, mountPath: /var/run/ovn }

@@ -22,6 +22,7 @@ type Flags = RiskFlags & {
   readonly identity?: string;
   readonly remember?: boolean;
   readonly moved?: Moved;
+  readonly refusalCode?: number;
   readonly json?: boolean;
 };
 
@@ -42,6 +43,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .option("--identity <file>", "remembers who this member is; not in a checked folder")
     .option("--remember", "write that file if all is well")
     .option("--moved <from=to>", "a folder that is elsewhere here; can be repeated", readMoved)
+    .option("--refusal-code <code>", "exit code of a refusal (default: 1, as for a crash)", readExitCode)
     .option("--json", "print JSON")
     .addHelpText("after", HELP)
     .action(async (member: string | undefined, flags: Flags) => {
@@ -61,10 +63,16 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
         signal: terminal.signal,
       });
       if (result.findings.some(({ severity }) => severity === "warn")) terminal.onOutcome?.("warned");
-      end(result.fit ? EXIT.good : EXIT.warning);
+      end(result.fit ? EXIT.good : (flags.refusalCode ?? EXIT.warning));
       if (flags.json === true) printJson(terminal, result);
       else printResult(terminal, result, wanted?.length === 1 ? `server of ${wanted[0]}` : "servers");
     });
+}
+
+function readExitCode(text: string): number {
+  const code = Number(text);
+  if (!Number.isInteger(code) || code < 1 || code > 123) throw new InvalidArgumentError("Give a number from 1 to 123.");
+  return code;
 }
 
 function readMoved(text: string, before: Moved | undefined): Moved {

@@ -34,10 +34,12 @@ describe("check-dirs", () => {
     );
     expect((await run(...args)).code).toBe(isUnfit ? 1 : 0);
     writeFileSync(identity, "{}");
-    expect((await run(...args)).err).toContain("is not a remembered identity");
+    expect((await run(...args)).out).toContain("is not a remembered identity");
     rmSync(join(home, "lib"), { recursive: true });
     const missing = await run("backup", "check-dirs", "--profile", "debian", ...moved);
     expect(missing.code).toBe(1);
+    expect((await run(...args, "--refusal-code", "78")).code).toBe(78);
+    expect((await run(...args, "--refusal-code", "0")).code).toBe(64);
     expect(missing.out).toMatch(/^REFUSED MISSING: .*lib \(databases\) does not exist\n {2}remedy: /);
   });
 
@@ -55,11 +57,10 @@ describe("check-dirs", () => {
     return { check, lose, here, identity };
   }
 
-  test("the unit of one database starts its server although the other file is lost", async ({ skip }) => {
+  test("the unit of one database starts its server although the other file is lost", async () => {
     const { check, lose, here, identity } = await member("each");
     const both = () => Promise.all(["nb", "sb"].map((key) => check("ovnha-check-dirs@.service", key)));
-    const [first] = await both();
-    if (first?.out.includes("REFUSED VOLATILE")) skip("the temporary folder does not survive a reboot");
+    await both();
     // The two checks ran at the same time, and neither has overwritten the entry of the other.
     expect(JSON.parse(readFileSync(identity, "utf8")).files).toHaveLength(2);
     lose("nb");
@@ -69,27 +70,27 @@ describe("check-dirs", () => {
     expect([earlier.code, earlier.out]).toEqual([1, expect.stringContaining("add: --db sb")]);
   });
 
-  test("the check of a repaired database protects the other one again, and excuses no loss", async ({ skip }) => {
+  test("the check of a repaired database protects the other one again, and excuses no loss", async () => {
     // As after a repair, nothing is remembered.
     const { check, lose } = await member("repaired");
     const unit = (key: string) => check("ovnha-check-dirs@.service", key);
-    if ((await unit("sb")).out.includes("REFUSED VOLATILE")) skip("the temporary folder does not survive a reboot");
+    await unit("sb");
     lose("nb");
     expect((await unit("sb")).code).toBe(0);
     expect(await unit("nb")).toMatchObject({ code: 1, out: expect.stringContaining("REFUSED WIPED") });
   });
 
-  test("the one check for two units refuses the loss of one file", async ({ skip }) => {
+  test("the one check for two units refuses the loss of one file", async () => {
     const { check, lose } = await member("both");
     const unit = () => check("ovnha-check-dirs.service");
-    if ((await unit()).out.includes("REFUSED VOLATILE")) skip("the temporary folder does not survive a reboot");
+    await unit();
     lose("nb");
     expect(await unit()).toMatchObject({ code: 1, out: expect.stringContaining("REFUSED WIPED") });
   });
 
-  test("the check of a pod refuses only if both files are lost", async ({ skip }) => {
+  test("the check of a pod refuses only if both files are lost", async () => {
     const { check, lose } = await member("pod");
-    if ((await check(PATCH)).out.includes("REFUSED VOLATILE")) skip("the temporary folder does not survive a reboot");
+    await check(PATCH);
     lose("sb");
     expect(await check(PATCH)).toMatchObject({ code: 0, out: expect.stringContaining("warning WIPED") });
     lose("nb");

@@ -139,7 +139,7 @@ describe.skipIf(realOvs() === "skip").sequential("the command lines of deploy/",
   test.for([
     ["ovnha-check-dirs.service", "/var/lib/ovn"],
     [PATCH, "/etc/origin/ovn"],
-  ] as const)("%s lets a member start, and refuses it with an empty disk", async ([name, databases], { skip }) => {
+  ] as const)("%s lets a member start, and refuses it with an empty disk", async ([name, databases]) => {
     const disk = inside("disk");
     await runCommand("cp", ["-r", inside("master1", "ovn"), disk]);
     const check = async (): Promise<string> => {
@@ -148,12 +148,11 @@ describe.skipIf(realOvs() === "skip").sequential("the command lines of deploy/",
     };
     try {
       const first = await check();
-      if (first.includes("REFUSED VOLATILE")) skip("the temporary folder does not survive a reboot");
       expect(first).toMatch(/^0 .*was remembered\.\n$/s);
       rmSync(join(disk, "ovnnb_db.db"));
       expect(await check()).toMatch(name === PATCH ? /^0 .*warning WIPED/s : /^1 REFUSED WIPED/);
       rmSync(join(disk, "ovnsb_db.db"));
-      expect(await check()).toMatch(/^1 REFUSED WIPED/);
+      expect(await check()).toMatch(/^1 .*REFUSED WIPED/s);
     } finally {
       for (const folder of [disk, inside("own")]) rmSync(folder, { recursive: true, force: true });
     }

@@ -55,7 +55,9 @@ export function linesOf(name: string): string[][] {
     return containersOf(name).flatMap(({ command, args = [], readinessProbe }) =>
       command === undefined ? [args] : commandLines(readinessProbe?.exec?.command?.join(" ") ?? ""),
     );
-  return [...text(name).matchAll(/^(?:Exec\w+=|\d.* root )(.*)$/gm)].flatMap(([, line = ""]) => commandLines(line));
+  return [...text(name).matchAll(/^(?:Exec\w+=|\d.* root | +(?=\/))(.*)$/gm)].flatMap(([, line = ""]) =>
+    commandLines(line),
+  );
 }
 
 /** Everything that the roles in these files allow, as "VERB RESOURCE", with " everywhere" for a cluster role. */

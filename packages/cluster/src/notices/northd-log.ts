@@ -20,8 +20,8 @@ const PATTERN_MS = 600_000;
 const SILENT_ENDS_LEAST = 5;
 
 /** The unit of the packages runs `ovn-ctl stop_northd` whenever the process ends, and its start leaves the databases alone. */
-export const RESTART =
-  "With the packages of Debian and others, a restart of ovn-northd stops both databases of its member, and they stay down. So restart one at a time, with `ovnha gate` before and `ovnha recover` after each.";
+export const RESTART_NORTHD =
+  "Restarting the ovn-northd service can stop both databases of its host and leave them down; on Debian and Ubuntu, restart ovn-central instead. Take one member at a time: run `ovnha gate --wait` before each restart, and `ovnha recover` after it.";
 
 export const CURES: Readonly<Record<Exclude<Refusal["reason"], "stale">, string>> = {
   schema:
@@ -67,9 +67,9 @@ export function commitErrorIn(who: string, log: ClientLog | undefined): Occurren
   if (error === undefined) return undefined;
   const text = `Each transaction of ${who} fails, so changes do not reach Southbound. It logs ${quoteOf(error)}.`;
   if (/"(syntax error|unknown column)"/.test(error.text))
-    return { text, remedy: `${CURES.schema} A person must decide that. ${RESTART}` };
+    return { text, remedy: `${CURES.schema} A person must decide that. ${RESTART_NORTHD}` };
   if (!/"(permission error|not allowed)"/.test(error.text)) return { text };
-  const remedy = `Its listener has a role or is read-only. A person must decide which listener without those limits it uses instead. ${RESTART}`;
+  const remedy = `Its listener has a role or is read-only. A person must decide which listener without those limits it uses instead. ${RESTART_NORTHD}`;
   return { text, remedy };
 }
 
@@ -87,5 +87,5 @@ export function refusalOf(who: string, log: ClientLog): Occurrence | undefined {
   const success = linesOf(log, REPEATS_MS).findLast(({ text }) => /: connected$|lock acquired/.test(text));
   if (reason !== "schema" && (success?.atMs ?? 0) > (line.atMs ?? 0)) return undefined;
   const severity = reason === "schema" || reason === "other database" ? "warning" : "info";
-  return { text: `${who} logs ${quoteOf(line)}.`, severity, remedy: `${CURES[reason]} ${RESTART}` };
+  return { text: `${who} logs ${quoteOf(line)}.`, severity, remedy: `${CURES[reason]} ${RESTART_NORTHD}` };
 }

@@ -10,7 +10,7 @@ import {
   fatalEndIn,
   refusalOf,
   repeatedCommitErrorIn,
-  RESTART,
+  RESTART_NORTHD,
   theftsIn,
 } from "./northd-log.ts";
 import { bothWork, canCommit, hasNewLeader, hasUnaskedMembers, leaderAgeMs } from "./databases.ts";
@@ -153,7 +153,7 @@ const hung: NoticeDefinition = {
   severity: "critical",
   title: "ovn-northd does not answer, and no other instance is active",
   explanation: `It is frozen, waits for a disk, or computes without end. While it uses the processor, this is only an info for the first ${SILENT_MINUTES} minutes.`,
-  remedy: `A person must decide: find out what holds the process, or restart it. ${RESTART}`,
+  remedy: `A person must decide: find out what holds the process, or restart it. ${RESTART_NORTHD}`,
   command: DOCTOR,
   alerts: { OvnNorthdNotActive: [`for: ${SILENT_MINUTES}m`] },
   check(facts) {
@@ -222,7 +222,7 @@ const cutOff: NoticeDefinition = {
   title: "no ovn-northd is connected to both databases",
   explanation:
     "It has a wrong address or only that of a follower, its TLS fails, or it needs a newer schema. An instance without Northbound can keep the lock from the others.",
-  remedy: `A person must decide how to correct its configuration. ${RESTART}`,
+  remedy: `A person must decide how to correct its configuration. ${RESTART_NORTHD}`,
   command: DOCTOR,
   inLog: refusalOf,
   check(facts) {
@@ -243,7 +243,7 @@ const cutOff: NoticeDefinition = {
     const maySearch = hasNewLeader(facts) && !hasTriedAll(first.northdLog, leaderAgeMs(facts));
     if (maySearch && ["follower", "probe", "address"].includes(reason)) return waitForLeader(text);
     const cure = `${CURES[reason]} A person must decide that, on ${first.member}.`;
-    const remedy = reason === "probe" ? cure : `${cure} ${RESTART}`;
+    const remedy = reason === "probe" ? cure : `${cure} ${RESTART_NORTHD}`;
     const isExplained = refusal !== undefined && !idle.some(isStale);
     return { text, remedy, command: readLog(first), excludes: isExplained ? ["northd-stale"] : undefined };
   },

@@ -93,7 +93,7 @@ export type DiskFacts = {
   readonly copy?: { readonly path: string; readonly madeMs: number };
   /** Which cluster is the site's own, according to keepers and operators. */
   readonly identity?: IdentityRecords;
-  /** Of the file system with the database. Absent if the folder does not exist. */
+  /** The space that the server's user can still write to. Absent if the database directory does not exist. */
   readonly freeBytes?: number;
   /** The file system is in memory or is an overlay, so a reboot empties it. */
   readonly isVolatile?: boolean;

@@ -52,7 +52,8 @@ export function guardOf(site: Site, member: SiteMember, active: readonly string[
     ...(folder === DATABASES ? [] : [`--moved ${DATABASES}=${folder}`]),
   ];
   const changes = {
-    [`${DATABASES} ${folderOf(IDENTITY_PATH)}`]: `${folder} ${folderOf(identity)}`,
+    [`${DATABASES}/`]: `${folder}/`,
+    [`RequiresMountsFor=${DATABASES}\n`]: `RequiresMountsFor=${folder}\n`,
     [IDENTITY_PATH]: identity,
     "--profile debian": flags.join(" "),
     "ovn-ovsdb-server-%i.service": server,

@@ -7,6 +7,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { hostRunners, type Site, type SiteMember } from "@ovnha/cluster";
 import { runnerAt } from "@ovnha/cluster/core";
 import { type DatabaseKey, type DatabaseLayout, type DirectoryRule, folderOf } from "@ovnha/cluster/core";
+import { DbFileError } from "@ovnha/dbfile";
 import type { Runner } from "@ovnha/runner";
 import { BackupError } from "../../error.ts";
 import { ioError } from "../../store/edge/io-error.ts";
@@ -53,11 +54,11 @@ export interface CheckedDirectories extends CheckVerdict {
 const IDENTITY_CODES: ReadonlySet<string> = new Set(["WIPED", "WENT_BACK", "IDENTITY_CHANGED"]);
 
 /**
- * Checks every folder that a member needs, and reports whether its servers may start: the folders must exist, survive a reboot,
- * and have the right owner, mode and free space. The database files must belong to the member that was remembered.
+ * Checks the directories and database files of a member, and reports whether its servers may start. It refuses a start only
+ * when starting would be worse, as with a wiped disk or another cluster's file. Every other problem is a warning.
  * It changes nothing, except with `remember`.
  *
- * @throws BackupError `IDENTITY` if the remembered identity cannot be read, `NO_TOOL`, `ARGUMENT`, `IO`, `ABORTED`
+ * @throws BackupError `NO_TOOL`, `ARGUMENT`, `IO`, `ABORTED`
  */
 export async function checkDirectories(options: CheckDirectoriesOptions): Promise<CheckedDirectories> {
   const { site, signal } = options;
@@ -90,14 +91,15 @@ export async function checkMember(
   const { rules, layouts } = placesFor(keys);
   const mounts = parseMounts((await inspector.text("/proc/self/mountinfo")) ?? "");
   const { identity } = site;
+  const databaseFiles = await Promise.all(layouts.map(({ file }) => inspectFile(inspector, file, mounts)));
   const facts: CheckFacts = {
     host: inspector.host,
-    directories: await Promise.all(rules.map(({ path }) => inspectFolder(inspector, path, mounts))),
-    files: await Promise.all(layouts.map(({ file }) => inspectFile(inspector, file, mounts))),
+    directories: await Promise.all(rules.map(({ path }) => inspectFolder(inspector, path, mounts, databaseFiles))),
+    files: databaseFiles,
     stalePids: (await Promise.all(layouts.map(({ pidFile }) => stalePid(inspector, pidFile)))).flatMap(
       (found) => found ?? [],
     ),
-    remembered: identity === undefined ? undefined : await readRemembered(inspector, identity),
+    ...(await inspectIdentity(inspector, identity)),
     identityPath: identity === undefined ? undefined : resolve(identity),
   };
   // A question that was canceled must not count as "does not exist".
@@ -115,7 +117,8 @@ export async function checkMember(
   const verdict = { ...(isExcused ? withWarningsOnly(found) : found), fitDatabases };
   const isReplaced = options.replace === true;
   const learned = keys.filter((key) => refusalsOf(key).every(({ code }) => isReplaced && IDENTITY_CODES.has(code)));
-  const isAllowed = isExcused || learned.length === keys.length;
+  // An unreadable identity file stays: it is the only sign that a missing database once existed.
+  const isAllowed = facts.identityError === undefined && (isExcused || learned.length === keys.length);
   if (identity === undefined || options.remember !== true || !isAllowed) return { ...verdict, remembered: false };
   const path = resolve(identity);
   const files = facts.files.filter((_, index) => learned.some((key) => key === keys[index]));
@@ -213,14 +216,23 @@ function reasonOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-async function inspectFolder(inspector: Inspector, path: string, mounts: readonly Mount[]): Promise<DirectoryFacts> {
+async function inspectFolder(
+  inspector: Inspector,
+  path: string,
+  mounts: readonly Mount[],
+  files: readonly DatabaseFacts[],
+): Promise<DirectoryFacts> {
   try {
     const found = await inspector.stat(path);
     if (found === undefined) return { state: "missing", path };
     if (found.kind !== "folder")
       return { state: "not a folder", path, what: found.kind === "file" ? "a file" : "a device or a socket" };
     const realPath = await inspector.real(path);
-    const { bytes, inodes } = await inspector.free(path);
+    // A server recreates its file at each compaction, so the owner of the file is the server's user.
+    const [serverUid = found.uid] = files.flatMap((each) =>
+      each.state === "present" && folderOf(each.file.path) === path ? [each.uid] : [],
+    );
+    const { bytes, inodes } = await inspector.free(path, serverUid);
     const { uid, gid, user, group, mode } = found;
     return {
       state: "present",
@@ -253,7 +265,9 @@ async function inspectFile(inspector: Inspector, path: string, mounts: readonly 
   } catch (error) {
     // A program that is missing says nothing about the file.
     if (error instanceof BackupError && error.code === "NO_TOOL") throw error;
-    return { state: "damaged", path, reason: reasonOf(error) };
+    // On another host, the error is that of ovsdb-tool, which does not tell damage from other failures.
+    const isDamaged = error instanceof DbFileError ? !["IO", "LIMIT"].includes(error.code) : !inspector.isHere;
+    return { state: isDamaged ? "damaged" : "unreadable", path, reason: reasonOf(error) };
   }
 }
 
@@ -262,6 +276,17 @@ async function stalePid(inspector: Inspector, path: string): Promise<StalePid | 
   const pid = Number.parseInt(text ?? "", 10);
   if (Number.isNaN(pid) || (await inspector.stat(`/proc/${pid}`)) !== undefined) return undefined;
   return { path, pid };
+}
+
+async function inspectIdentity(
+  inspector: Inspector,
+  path: string | undefined,
+): Promise<Pick<CheckFacts, "remembered" | "identityError">> {
+  try {
+    return { remembered: path === undefined ? undefined : await readRemembered(inspector, path) };
+  } catch (error) {
+    return { remembered: undefined, identityError: reasonOf(error) };
+  }
 }
 
 /** Undefined: no identity was remembered yet. */

@@ -1,6 +1,7 @@
 /** Reads files and folders of this machine directly, and those of another host through its runner. It changes nothing. */
 import { readdir, readFile, realpath, stat, statfs } from "node:fs/promises";
 import type { DatabaseLayout } from "@ovnha/cluster/core";
+import { parseSpace, SPACE_FORMAT, usableBytes } from "@ovnha/cluster/internal";
 import { inspect } from "@ovnha/dbfile";
 import { ZERO_UUID } from "@ovnha/ovsdb/core";
 import type { Runner } from "@ovnha/runner";
@@ -30,7 +31,8 @@ export interface Inspector {
   stat(path: string): Promise<Stat | undefined>;
   /** Returns the path without symbolic links. */
   real(path: string): Promise<string>;
-  free(path: string): Promise<{ readonly bytes: number; readonly inodes: number | undefined }>;
+  /** Returns what the user `uid` can still use of the file system. */
+  free(path: string, uid: number): Promise<{ readonly bytes: number; readonly inodes: number | undefined }>;
   names(path: string): Promise<readonly string[]>;
   text(path: string): Promise<string | undefined>;
   /** @throws DbFileError, or an `Error`, if the file cannot be read. */
@@ -71,10 +73,10 @@ export function localInspector(signal?: AbortSignal): Inspector {
       };
     },
     real: (path) => realpath(path),
-    async free(path) {
-      const { bavail, bsize, ffree, files } = await statfs(path);
+    async free(path, uid) {
+      const space = await statfs(path);
       // File systems without a fixed number of inodes report 0 of 0.
-      return { bytes: bavail * bsize, inodes: files === 0 ? undefined : ffree };
+      return { bytes: usableBytes(space, uid === 0), inodes: space.files === 0 ? undefined : space.ffree };
     },
     names: async (path) => (await readdir(path)).slice(0, NAMES_MAX),
     text: (path) => readFile(path, "utf8").catch(missing),
@@ -151,12 +153,10 @@ export function remoteInspector(runner: Runner, servers: readonly DatabaseLayout
       };
     },
     real: async (path) => (await must("readlink", "-f", "--", path)).replace(/\n$/, ""),
-    async free(path) {
-      const [blocks = 0, size = 0, inodes = 0, all = 0] = (await must("stat", "-f", "-c", "%a|%S|%d|%c", "--", path))
-        .trim()
-        .split("|")
-        .map(Number);
-      return { bytes: blocks * size, inodes: all === 0 ? undefined : inodes };
+    async free(path, uid) {
+      const output = await must("stat", "-f", "-c", `${SPACE_FORMAT} %d %c`, "--", path);
+      const [space = "", inodes, all] = output.trim().split(" ");
+      return { bytes: usableBytes(parseSpace(space), uid === 0), inodes: all === "0" ? undefined : Number(inodes) };
     },
     names: async (path) => (await must("ls", "-A", "--", path)).split("\n").slice(0, NAMES_MAX),
     async text(path) {

@@ -4,6 +4,7 @@ import { createReadStream, statSync } from "node:fs";
 import type { Runner, RunOptions, RunResult } from "@ovnha/runner";
 import { BackupError } from "../../error.ts";
 import { folderOf, type Owner } from "@ovnha/cluster/core";
+import { parseSpace, SPACE_FORMAT, usableBytes } from "@ovnha/cluster/internal";
 import type { HostFile } from "../host-file.ts";
 import { type FileOperation, IN_THE_WAY, NOT_THE_SAME, scriptArguments } from "../host-script.ts";
 import { deviceText, parseLocks } from "../locks.ts";
@@ -123,12 +124,13 @@ export class Host {
     return hash === "missing" ? undefined : hash;
   }
 
-  /** Returns the free bytes of the file system with this folder. */
+  /** Returns the bytes that {@link files} can write to a directory. Root's reserve counts if root writes there. */
   async freeBytes(folder: string): Promise<number> {
-    const { exitCode, stdout, stderr } = await this.run(["stat", "-f", "-c", "%a|%S", "--", folder]);
+    const script = `stat -f -c ${SPACE_FORMAT} -- "$1" && if [ -O "$1" ]; then id -u; fi`;
+    const { exitCode, stdout, stderr } = await this.run(["sh", "-c", script, "ovnha", folder]);
     if (exitCode !== 0) throw this.error("IO", folder, `cannot read the free space of ${folder}: ${stderr.trim()}`);
-    const [blocks = 0, size = 0] = stdout.trim().split("|").map(Number);
-    return blocks * size;
+    const [space = "", writerUid] = stdout.split("\n");
+    return usableBytes(parseSpace(space), writerUid === "0");
   }
 
   /** Whether files can be created in the folder with the rights that {@link files} uses. */

@@ -3,6 +3,7 @@ import { ClusterError } from "../../error.ts";
 import type { DiskFacts } from "../types.ts";
 import { baseName, folderOf } from "../../site/profile.ts";
 import { parseIdentityRecords } from "./identity-records.ts";
+import { parseSpace, usableBytes } from "./usable-space.ts";
 
 /** A file as stat(1) describes it. */
 export type FileStat = {
@@ -54,19 +55,22 @@ export function readHostReport(text: string, path: string, isPod: boolean, seesN
     stat,
     pid,
     clockMs,
-    facts: { ...server, ...stale, ...copy, ...(identity && { identity }), ...spaceOf(lines("space")) },
+    facts: { ...server, ...stale, ...copy, ...(identity && { identity }), ...spaceOf(lines) },
   };
 }
 
-/** The lines are about the folder of the database, if it exists, and then about the root. */
-function spaceOf(lines: readonly string[]): Pick<DiskFacts, "freeBytes" | "isVolatile" | "volume"> {
-  const [own, root] = lines.map((line) => /^(\S+) (\d+) (\d+) (\d+) (.*)$/.exec(line));
+/** The `space` lines are about the database directory, if it exists, and then about the root directory. */
+function spaceOf(lines: Lines): Pick<DiskFacts, "freeBytes" | "isVolatile" | "volume"> {
+  const [own, root] = lines("space").map((line) => /^(\S+) ([0-9a-f]+(?::\d+){4}) (.*)$/.exec(line));
   if (!own || root === undefined) return {};
-  const [, id, blocks, free, blockBytes, type = ""] = own;
+  const [, id, counts = "", type = ""] = own;
+  const space = parseSpace(counts);
+  // A server recreates its file at each compaction, so the owner of the file is the server's user.
+  const serverUid = lines("file")[0]?.split(" ").at(-1) ?? lines("owner")[0];
   return {
-    freeBytes: Number(free) * Number(blockBytes),
+    freeBytes: usableBytes(space, serverUid === "0"),
     isVolatile: VOLATILE.includes(type),
-    volume: { type, sizeBytes: Number(blocks) * Number(blockBytes), isRoot: id === root?.[1] },
+    volume: { type, sizeBytes: space.blocks * space.bsize, isRoot: id === root?.[1] },
   };
 }
 

@@ -1,8 +1,9 @@
 /** The POSIX shell scripts that examine a database file on its host. They change nothing. Paths are arguments, never code. */
 import { RECORD_BYTES_MAX } from "./identity-records.ts";
+import { SPACE_FORMAT } from "./usable-space.ts";
 
-/** The format of stat(1) for what changes with every write: id, mode, size and two times. */
-const STAMP = "%d:%i %f %s %Y %z";
+/** The format of stat(1) for what changes with every write: id, mode, size and two times. The owner comes last. */
+const STAMP = "%d:%i %f %s %Y %z %u";
 
 /**
  * Arguments: the database file, the control socket, the file's stamp at the last reading, the offset up to which it is known, and the
@@ -71,7 +72,8 @@ for kind in site accepted; do
   case $text in *[[:cntrl:]]*) ;; *) printf '%s %s\\n' "$kind" "$text" ;; esac
 done
 date '+clock %s'
-stat -f -c 'space %i %b %a %S %T' -- "$folder/" /
+stat -f -c 'space %i ${SPACE_FORMAT} %T' -- "$folder/" /
+[ "$found" != none ] || stat -c 'owner %u' -- "$folder/"
 # A server had the file open before and after stat(1), so the rest would add nothing.
 if [ "$found" != none ] && [ "$holder" -ef "$file" ]; then
   printf 'open %s %s\\n' "\${found%% *}" "$holder"
