@@ -7,7 +7,12 @@ import { createProgram } from "../../packages/cli/src/program.ts";
 import { shipped } from "../../packages/cli/src/protect/shipped.ts";
 import { fakeTerminal, run } from "../../packages/cli/test/support/terminal.ts";
 import { assess, parseSite } from "../../packages/cluster/src/index.ts";
-import { readHostState, SURVEY_SCRIPT } from "../../packages/operations/src/protect/host-scripts.ts";
+import {
+  PUT_PROGRAM,
+  PUT_UNIT,
+  readHostState,
+  SURVEY_SCRIPT,
+} from "../../packages/operations/src/protect/host-scripts.ts";
 import { type InstallFacts, planInstall } from "../../packages/operations/src/protect/plan.ts";
 import { planUndo } from "../../packages/operations/src/protect/undo.ts";
 import { PROGRAM, UNIT_FOLDER } from "../../packages/operations/src/protect/units.ts";
@@ -88,7 +93,10 @@ describe.each(["debian", "rpm", "rpm-northd"])("the units for %s", (profile) => 
     const { warnings, steps } = planInstall(factsOf(profile));
     expect(warnings).toEqual([]);
     const paths = [PROGRAM, ...files.map((name) => `${UNIT_FOLDER}/${name}`)];
-    expect(steps.flatMap(({ commands }) => commands.flat())).toEqual(expect.arrayContaining(paths));
+    const writes = steps
+      .flatMap(({ commands }) => commands)
+      .filter(([, , text]) => text?.endsWith(PUT_UNIT) || text?.endsWith(PUT_PROGRAM));
+    expect(writes.map((command) => command[4]).sort()).toEqual(paths.sort());
   });
 
   test("protect --undo removes all of them, and the program", () => {

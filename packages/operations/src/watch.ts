@@ -7,5 +7,5 @@ export { type DrillPlan, planDrill, type PlanDrillOptions } from "./planners/dri
 export type { DrillPause, DrillRecord } from "./memory/drill-record.ts";
 export { planProtection, protect, type PlanProtectionOptions, type ProtectOptions } from "./protect/edge/protect.ts";
 export { findUnprotected, type Unprotected, type UnprotectedOptions } from "./protect/edge/unprotected.ts";
-export type { ProtectionPlan, ProtectionStep } from "./protect/plan.ts";
+export type { ProtectionPlan, ProtectionStep } from "./protect/types.ts";
 export type { ProtectionFiles } from "./protect/units.ts";

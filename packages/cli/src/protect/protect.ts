@@ -19,8 +19,9 @@ type Flags = SiteFlags & ConfirmFlags & { readonly undo?: boolean };
 
 const HELP = `
 Run it as root on a host with systemd. That host gets the keeper, nightly
-backups and the exporter. Every member needs Node.js, and gets the disk guard,
-which keeps a server with an empty disk from starting. No server is restarted.
+backups and the exporter. Every member gets the disk guard, which keeps a server
+with an empty disk from starting. No server is restarted. A host without
+Node.js 20.19 or newer is skipped and named, and the exit code is then 3.
 Run it again after an upgrade of ovnha, or after you have added a member.`;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {

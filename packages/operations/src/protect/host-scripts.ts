@@ -18,8 +18,8 @@ node --version | tag node
 sha256sum < ${PROGRAM} | cut -c-64 | tag program
 tag identity < "$1"
 systemctl list-units --state=active --plain --no-legend 'ovn*' | cut -d' ' -f1 | tag active
-grep -rlF ${PROGRAM} ${UNIT_FOLDER} | tag runs
-grep -rlF check-dirs ${UNIT_FOLDER} | tag checks
+grep -rlF --exclude='.ovnha-*' ${PROGRAM} ${UNIT_FOLDER} | tag runs
+grep -rlF --exclude='.ovnha-*' check-dirs ${UNIT_FOLDER} | tag checks
 for file in ${UNIT_FOLDER}/*.wants/ovnha-* ${UNIT_FOLDER}/*.requires/ovnha-*; do
   [ ! -L "$file" ] || echo "enabled \${file##*/}"
 done
@@ -93,8 +93,29 @@ echo "$2  $new" | sha256sum --check --quiet
 /** Arguments: the path and the text. A server does not start if a unit that it requires is empty or missing after a power cut. */
 export const PUT_UNIT: string = `
 new=\${1%/*}/.ovnha-new
+trap 'rm -f "$new"' EXIT
 printf '%s %s\\n%s' '${MARK}' "$(printf %s "$2" | sha256sum | cut -c-16)" "$2" > "$new"
 sync "$new"; mv "$new" "$1"; sync "\${1%/*}"`;
+
+/** Names the hidden hard link that keeps a file during an update. Renaming it back needs no free space. */
+const PREVIOUS = `previous() { echo "\${1%/*}/.\${1##*/}.previous"; }`;
+
+/** Arguments of the next three scripts: the paths of the files that an update replaces. */
+export const DISCARD_PREVIOUS: string = `${PREVIOUS}
+for file; do rm -f "$(previous "$file")"; done`;
+
+export const SAVE_PREVIOUS: string = `${DISCARD_PREVIOUS}
+for file; do ln "$file" "$(previous "$file")"; done`;
+
+export const RESTORE_PREVIOUS: string = `${PREVIOUS}
+for file; do
+  saved=$(previous "$file")
+  if [ "$saved" -ef "$file" ]; then rm "$saved"
+  elif [ -e "$saved" ]; then mv "$saved" "$file"; sync "\${file%/*}"; fi
+done`;
+
+/** Arguments: units. The failed update may have used up their start limit. */
+export const RESTART_UNITS = 'systemctl reset-failed "$@" 2>/dev/null || :; systemctl restart "$@"';
 
 /** A server does not start if its drop-in requires a unit whose file is gone. */
 const REMOVE_UNITS = `
@@ -104,7 +125,7 @@ for file in $2; do
 done
 systemctl disable --quiet $1; sync -f ${UNIT_FOLDER}
 systemctl reset-failed $1 2>/dev/null || :
-cd ${UNIT_FOLDER}; rm -f $2; systemctl daemon-reload`;
+cd ${UNIT_FOLDER}; for file in $2; do rm -f "$file" ".$file.previous"; done; systemctl daemon-reload`;
 
 /** Returns the command that disables units, and removes their files only when the links are gone from the disk. It stops no unit. */
 export function removeUnits({ units, files }: UnitSet): string[] {
@@ -123,6 +144,12 @@ const FAIL =
 export const RUN_UNITS: string = `${FAIL}
 for unit; do systemctl start --quiet "$unit" || fail "$unit" 'did not succeed'; done`;
 
+/** Arguments: guard units that have just run. A guard also succeeds if its check crashes, but with another exit status. */
+export const CHECK_GUARD_RAN: string = `${FAIL}
+for unit; do
+  [ "$(systemctl show --value -p ExecMainStatus "$unit")" = 0 ] || fail "$unit" 'could not run its check'
+done`;
+
 /** Arguments: a unit, and a file that it will write. Without a file, the unit only has to outlast its start. */
 export const AWAIT_UNIT: string = `${FAIL}
 for second in $(seq 120); do
@@ -133,4 +160,5 @@ done
 fail "$1" 'has not finished its first round in 120 s'`;
 
 /** Argument: a file. Its folder is removed too if nothing else is in it. */
-export const REMOVE = `rm -f "$1"; rmdir "\${1%/*}" 2>/dev/null || :`;
+export const REMOVE: string = `${DISCARD_PREVIOUS}
+rm -f "$1"; rmdir "\${1%/*}" 2>/dev/null || :`;

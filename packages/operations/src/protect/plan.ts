@@ -5,43 +5,23 @@ import { parseSite } from "@ovnha/cluster/internal";
 import { IDENTITY_PATH } from "../survey/facts.ts";
 import {
   AWAIT_UNIT,
+  CHECK_GUARD_RAN,
   CHECK_IDENTITY,
   hasNode,
   type HostState,
   PUT_PROGRAM,
   PUT_UNIT,
   removeUnits,
+  RESTART_UNITS,
   RUN_UNITS,
   script,
 } from "./host-scripts.ts";
 import { BACKUP, BACKUPS, EXPORTER, guardOf, KEEPER, PROGRAM, REHEARSAL, UNIT_FOLDER } from "./units.ts";
 import { type ProtectionFiles, siteLine, type UnitSet, unitText } from "./units.ts";
+import { type InstallStep, withRollback } from "./rollback.ts";
+import type { Command, ProtectionPlan } from "./types.ts";
 
-type Command = readonly string[];
-
-export type ProtectionStep = {
-  /** The name of a member, or `here`. */
-  readonly at: string;
-  readonly title: string;
-  readonly commands: readonly Command[];
-  /** The path of a file of this machine, which the commands get as their input. */
-  readonly input?: string | undefined;
-  /** They run if a command fails, so that no unit stays that does not work. */
-  readonly onFailure?: readonly Command[] | undefined;
-};
-
-export type ProtectionPlan = {
-  /** Why the plan must not be carried out, each with its remedy. */
-  readonly blockers: readonly string[];
-  /** What the plan leaves as it is, although the operator may expect otherwise. */
-  readonly warnings: readonly string[];
-  /** The servers that were found healthy. The plan is valid only while they run. */
-  readonly serverIds?: readonly string[] | undefined;
-  /** An undo leaves out hosts that do not answer, and names them in the warnings. */
-  readonly isPartial?: boolean | undefined;
-  /** None if nothing is left to do. */
-  readonly steps: readonly ProtectionStep[];
-};
+type PlanPart = Partial<Omit<ProtectionPlan, "steps">> & { readonly steps?: readonly InstallStep[] };
 
 /** This machine, a member, or both. */
 export type ProtectedHost = HostState & {
@@ -68,23 +48,21 @@ export const BACKUPS_LINE: string = `backups: ${BACKUPS} # added by ovnha protec
 const PLAIN_PATH = /^\/[\w@+:,./-]+$/;
 
 /** Joins plans, and keeps their order. */
-export function joinPlans(parts: readonly Partial<ProtectionPlan>[]): ProtectionPlan {
+export function joinPlans(parts: readonly PlanPart[]): ProtectionPlan & PlanPart {
   return {
     blockers: parts.flatMap((part) => part.blockers ?? []),
     warnings: parts.flatMap((part) => part.warnings ?? []),
     steps: parts.flatMap((part) => part.steps ?? []),
+    ...(parts.some(({ isPartial }) => isPartial) ? { isPartial: true } : {}),
   };
 }
 
 /** Returns the plan that installs what is missing or outdated. */
 export function planInstall(facts: InstallFacts): ProtectionPlan {
   const { site, hosts } = facts;
-  const members = hosts.map((host) => (host.member === undefined ? {} : arm(facts, host, host.member)));
-  const services = hosts.map((host) => (host.isHere ? startServices(facts, host) : {}));
-  const programs = hosts.map((host, index) =>
-    putProgram(facts, host, joinPlans([members[index] ?? {}, services[index] ?? {}])),
-  );
-  const plan = joinPlans([...programs, ...members, ...services]);
+  // One host is finished before the next is touched, so a faulty update stops at the first. The keeper comes last.
+  const hereLast = hosts.toSorted((first, second) => Number(first.isHere) - Number(second.isHere));
+  const plan = joinPlans(hereLast.map((host) => planHost(facts, host)));
   const files = site.members.flatMap(({ serves, databases }) => serves.map((key) => databases[key].file));
   const odd = [...new Set([site.path, site.backups, site.identity, ...files])]
     .filter((path) => path !== undefined && !PLAIN_PATH.test(path))
@@ -111,17 +89,29 @@ function findDoubts({ verdict, observation }: InstallFacts): string[] {
   });
 }
 
-function putProgram({ shipped }: InstallFacts, host: ProtectedHost, work: ProtectionPlan): Partial<ProtectionPlan> {
-  if (work.steps.length + host.usingProgram.length === 0) return {};
-  if (!hasNode(host)) {
-    const found = host.node === undefined ? "no Node.js" : `Node.js ${host.node}`;
-    return {
-      blockers: [`${host.name}: systemd finds ${found}. Install 20.19 or newer in /usr/bin or /usr/local/bin.`],
-    };
-  }
-  if (host.program === shipped.sha256) return {};
+function planHost(facts: InstallFacts, host: ProtectedHost): PlanPart {
+  const guard = host.member === undefined ? {} : arm(facts, host, host.member);
+  const work = joinPlans([guard, host.isHere ? startServices(facts, host) : {}]);
+  if (work.steps.length + host.usingProgram.length === 0) return work;
+  if (!hasNode(host)) return { warnings: [...work.warnings, missingNodeText(host)], isPartial: true };
+  return { ...work, steps: withRollback([...putProgram(facts, host), ...work.steps]) };
+}
+
+function missingNodeText({ name, node, member, isHere }: ProtectedHost): string {
+  const found = node === undefined ? "no Node.js" : `Node.js ${node}`;
+  const skipped = [
+    ...(member === undefined ? [] : ["the disk guard"]),
+    ...(isHere ? ["the keeper", "backups", "restore tests", "the exporter"] : []),
+  ];
+  const remedy = "Install Node.js 20.19 or newer in /usr/bin or /usr/local/bin, and run `ovnha protect` again.";
+  return `${name}: systemd finds ${found}. Skipped on this host: ${skipped.join(", ")}. ${remedy}`;
+}
+
+function putProgram({ shipped }: InstallFacts, host: ProtectedHost): InstallStep[] {
+  if (host.program === shipped.sha256) return [];
   const commands = [script(PUT_PROGRAM, PROGRAM, shipped.sha256)];
-  return { steps: [{ at: host.name, title: `Copy the program to ${PROGRAM}`, commands, input: shipped.program }] };
+  const replaces = host.program === undefined ? [] : [PROGRAM];
+  return [{ at: host.name, title: `Copy the program to ${PROGRAM}`, commands, input: shipped.program, replaces }];
 }
 
 type Installation = UnitSet & {
@@ -135,7 +125,7 @@ type Installation = UnitSet & {
   readonly cleanUp: readonly Command[];
 };
 
-function install({ shipped }: InstallFacts, host: ProtectedHost, wanted: Installation): Partial<ProtectionPlan> {
+function install({ shipped }: InstallFacts, host: ProtectedHost, wanted: Installation): PlanPart {
   const { files, units, title, proof } = wanted;
   const at = host.name;
   const isEnabled = units.every((unit) => host.enabled.includes(unit));
@@ -157,11 +147,15 @@ function install({ shipped }: InstallFacts, host: ProtectedHost, wanted: Install
     ["systemctl", "enable", "--quiet", ...units],
     ["sync", "-f", UNIT_FOLDER],
   ];
-  return { steps: [{ at, title, commands, onFailure: [...wanted.cleanUp, removeUnits(wanted)] }] };
+  const replaces = files.filter((name) => name in host.own).map((name) => `${UNIT_FOLDER}/${name}`);
+  const onFailure = [...wanted.cleanUp, ...(replaces.length === 0 ? [removeUnits(wanted)] : [])];
+  // The servers require a guard, so a guard is never restarted.
+  const resume = wanted.isWorking && !wanted.isGuard ? [script(RESTART_UNITS, ...units)] : [];
+  return { steps: [{ at, title, commands, onFailure, replaces, resume }] };
 }
 
 /** A start of the guard never affects a server that runs. A stop would, so no plan has one. */
-function arm(facts: InstallFacts, host: ProtectedHost, member: SiteMember): Partial<ProtectionPlan> {
+function arm(facts: InstallFacts, host: ProtectedHost, member: SiteMember): PlanPart {
   const guard = guardOf(facts.site, member, host.active);
   if (guard === undefined && host.enabled.some((unit) => unit.startsWith("ovnha-check-dirs")))
     return { warnings: [`${host.name}: a server does not run in its unit, so the disk guard was not checked.`] };
@@ -181,17 +175,21 @@ function arm(facts: InstallFacts, host: ProtectedHost, member: SiteMember): Part
     isGuard: true,
     title: "Arm the disk guard: run it once, and let the servers require it",
     isWorking: ids.every((id) => host.identity.includes(id)),
-    proof: [script(RUN_UNITS, ...guard.units), script(CHECK_IDENTITY, identity, ...ids)],
+    proof: [
+      script(RUN_UNITS, ...guard.units),
+      script(CHECK_GUARD_RAN, ...guard.units),
+      script(CHECK_IDENTITY, identity, ...ids),
+    ],
     // The member may have been wiped since the plan was made.
     cleanUp: host.identity === "" ? [["rm", "-f", identity]] : [],
   });
 }
 
-function startServices(facts: InstallFacts, host: ProtectedHost): ProtectionPlan {
+function startServices(facts: InstallFacts, host: ProtectedHost): PlanPart {
   const { site, decisionFile } = facts;
   const folder = site.backups ?? BACKUPS;
   const changes = { [BACKUPS]: folder, "[Service]\n": `[Service]\n${siteLine(site.path)}` };
-  const start = (set: UnitSet, title: string, proof: Command[], leftovers: Command[] = []): Partial<ProtectionPlan> => {
+  const start = (set: UnitSet, title: string, proof: Command[], leftovers: Command[] = []): PlanPart => {
     const isWorking = set.units.every((unit) => host.active.includes(unit));
     const stop = ["systemctl", "stop", ...set.units];
     return install(facts, host, {
@@ -224,7 +222,7 @@ function startServices(facts: InstallFacts, host: ProtectedHost): ProtectionPlan
 }
 
 /** `doctor`, `recover` and the keeper find the backups only through the site file. */
-function nameBackups({ text = "", path }: InstallFacts["site"], host: ProtectedHost): Partial<ProtectionPlan> {
+function nameBackups({ text = "", path }: InstallFacts["site"], host: ProtectedHost): PlanPart {
   const line = `${text.endsWith("\n") ? "" : "\n"}${BACKUPS_LINE}\n`;
   try {
     parseSite(text + line, path);

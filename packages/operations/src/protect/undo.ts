@@ -2,7 +2,8 @@
 import { baseName, DATABASE_KEYS } from "@ovnha/cluster/core";
 import { IDENTITY_PATH } from "../survey/facts.ts";
 import { REMOVE, removeUnits, script } from "./host-scripts.ts";
-import { BACKUPS_LINE, joinPlans, type ProtectedHost, type ProtectionFacts, type ProtectionPlan } from "./plan.ts";
+import { BACKUPS_LINE, joinPlans, type ProtectedHost, type ProtectionFacts } from "./plan.ts";
+import type { ProtectionPlan } from "./types.ts";
 import { BACKUP, EXPORTER, GUARD_OF_BOTH, guardOf, guardOfEach, KEEPER, PROGRAM, REHEARSAL } from "./units.ts";
 import type { UnitSet } from "./units.ts";
 

@@ -3,8 +3,16 @@ import { readdirSync, readFileSync } from "node:fs";
 import { assess, parseSite } from "@ovnha/cluster";
 import { changeRow, idOf, SampleCluster } from "@ovnha/testkit/sample-cluster";
 import { describe, expect, test } from "vitest";
-import { readHostState } from "../../src/protect/host-scripts.ts";
-import { type InstallFacts, planInstall, type ProtectedHost, type ProtectionPlan } from "../../src/protect/plan.ts";
+import {
+  PUT_UNIT,
+  readHostState,
+  removeUnits,
+  RESTART_UNITS,
+  RESTORE_PREVIOUS,
+  script,
+} from "../../src/protect/host-scripts.ts";
+import { type InstallFacts, planInstall, type ProtectedHost } from "../../src/protect/plan.ts";
+import type { ProtectionPlan } from "../../src/protect/types.ts";
 import { planUndo } from "../../src/protect/undo.ts";
 import { PROGRAM, UNIT_FOLDER } from "../../src/protect/units.ts";
 
@@ -40,7 +48,7 @@ const commandsAt = ({ steps }: ProtectionPlan, name: string): (readonly string[]
 
 /** The texts of the units that a plan writes on a host. */
 function written(plan: ProtectionPlan, name: string): Record<string, string> {
-  const puts = commandsAt(plan, name).filter((command) => command[4]?.startsWith(`${UNIT_FOLDER}/`));
+  const puts = commandsAt(plan, name).filter((command) => command[2]?.endsWith(PUT_UNIT));
   return Object.fromEntries(puts.map(([, , , , path = "", text = ""]) => [path.slice(UNIT_FOLDER.length + 1), text]));
 }
 
@@ -89,7 +97,8 @@ describe("the units", () => {
 
   test("follow the site's own folders", () => {
     const text = written(planInstall(factsOf("sb: { file: /data/ovnsb_db.db }\nidentity: /id/it.json\n")), "node1");
-    expect(text[GUARD]).toContain("\nRequiresMountsFor=/data /id\n");
+    expect(text[GUARD]).toContain("\nRequiresMountsFor=/data\n");
+    expect(text[GUARD]).toContain('grep -qs "/data/ovn%i_db.db" /id/it.json');
     expect(text[GUARD]).toContain("--moved /var/lib/ovn=/data --db %i --identity /id/it.json --remember\n");
   });
 
@@ -107,8 +116,6 @@ describe("the units", () => {
 
 describe("a plan is refused", () => {
   test.each([
-    [/node2: systemd finds no Node/, changing(factsOf(), "node2", { node: undefined })],
-    [/here: systemd finds Node.js v20.18.9/, changing(factsOf(), "here", { node: "v20.18.9" })],
     [/node3: \S+ was written or edited/, changing(factsOf(), "node3", { foreign: [`${UNIT_FOLDER}/${GUARD}`] })],
     [/cannot name "\/my backups"/, factsOf("backups: /my backups\n")],
     [/names no folder for backups/, factsOf("...\n")],
@@ -153,6 +160,43 @@ describe("a later run", () => {
     expect(gist(plan)).toEqual(["node1 Arm"]);
     expect(written(plan, "node1")).toEqual({});
     expect(plan.steps[0]?.onFailure).toBeUndefined();
+  });
+});
+
+describe("a host without a recent Node.js", () => {
+  test.each([
+    ["node2", undefined, /node2: systemd finds no Node.*: the disk guard\. Install/],
+    ["here", "v20.18.9", /here: systemd finds Node.js v20.18.9.*: the keeper, backups, restore tests, the exporter\./],
+  ])("is skipped and named, and the others are protected: %s", (name, node, warning) => {
+    expect(planInstall(changing(factsOf(""), name, { node }))).toEqual({
+      blockers: [],
+      warnings: [expect.stringMatching(warning)],
+      isPartial: true,
+      steps: planInstall(factsOf("")).steps.filter(({ at }) => at !== name),
+    });
+  });
+});
+
+describe("a failed step", () => {
+  const done = installed(factsOf());
+  const { steps } = planInstall({ ...done, shipped: { ...done.shipped, sha256: "newer" } });
+
+  test("of a first installation removes its units", () => {
+    const removal = removeUnits({ files: [GUARD], units: ["ovnha-check-dirs@sb.service"] });
+    expect(planInstall(factsOf()).steps[1]?.onFailure).toContainEqual(removal);
+  });
+
+  test("of an update restores the guard and the program, before any other host is changed", () => {
+    expect(steps.slice(0, 3).map(({ at }) => at)).toEqual(["node1", "node1", "node2"]);
+    expect(steps[1]?.onFailure).toEqual([
+      script(RESTORE_PREVIOUS, PROGRAM, `${UNIT_FOLDER}/${GUARD}`),
+      ["systemctl", "daemon-reload"],
+    ]);
+  });
+
+  test("of an update restarts the previous keeper, even if a later unit has failed", () => {
+    for (const { onFailure } of steps.slice(-4))
+      expect(onFailure).toContainEqual(script(RESTART_UNITS, "ovnha-keep.service"));
   });
 });
 

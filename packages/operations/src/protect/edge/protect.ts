@@ -13,14 +13,8 @@ import { stateFolder } from "../../memory/edge/state-files.ts";
 import { PlanError } from "../../plan/error.ts";
 import { commandText } from "../../plan/text.ts";
 import { IDENTITY_PATH } from "../../survey/facts.ts";
-import {
-  joinPlans,
-  planInstall,
-  type ProtectedHost,
-  type ProtectionPlan,
-  type ProtectionStep,
-  serverIdsOf,
-} from "../plan.ts";
+import { joinPlans, planInstall, type ProtectedHost, serverIdsOf } from "../plan.ts";
+import type { ProtectionPlan, ProtectionStep } from "../types.ts";
 import { planUndo } from "../undo.ts";
 import { guardOf, type ProtectionFiles } from "../units.ts";
 import { hostAt, isForPractice, readHosts } from "./hosts.ts";
@@ -119,7 +113,7 @@ async function askGuard(site: Site, host: ProtectedHost, signal: AbortSignal | u
   // The member may not have ovnha yet, which the usual remedy needs.
   const forget = `if the running server is the right one, delete ${identity} there`;
   return findings
-    .filter(({ severity, code }) => severity === "refuse" || code === "IDENTITY_INSIDE")
+    .filter(({ severity, path }) => severity === "refuse" || path === identity)
     .map(
       ({ code, message, remedy }) =>
         `${host.name}: the disk guard objects: ${message}; ${code === "IDENTITY_CHANGED" ? forget : remedy}.`,
@@ -159,7 +153,8 @@ export async function protect(
   }
 }
 
-async function carryOut(site: Site, { at, title, commands, input, onFailure = [] }: ProtectionStep): Promise<void> {
+async function carryOut(site: Site, step: ProtectionStep): Promise<void> {
+  const { at, title, commands, input, onFailure = [], failureNote = "The units of this step were removed." } = step;
   const host = hostAt(site, at);
   const run = async (command: readonly string[]): Promise<void> => {
     const options = { timeoutMs: COMMAND_MS, ownGroup: true, input: input && createReadStream(input) };
@@ -172,8 +167,8 @@ async function carryOut(site: Site, { at, title, commands, input, onFailure = []
     const lines = [`${at}: "${title}" failed: ${(cause as Error).message}`];
     for (const command of onFailure)
       await run(command).catch((error: Error) => lines.push(`Taking the step back failed too: ${error.message}`));
-    if (onFailure.length > 0 && lines.length === 1) lines.push("The units of this step were removed.");
-    lines.push("The earlier steps stay. Repair the cause, and run the command again.");
+    if (onFailure.length > 0 && lines.length === 1) lines.push(failureNote);
+    lines.push("Fix the cause and run the command again; it does only what is still missing.");
     throw new PlanError("TOOL_FAILED", lines.join("\n"), { cause });
   }
 }

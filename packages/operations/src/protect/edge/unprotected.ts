@@ -47,7 +47,7 @@ export async function findUnprotected(site: Site, options: UnprotectedOptions = 
   if (site.path === undefined || isForPractice(site) || databasesOf(site).length === 0) return [];
 
   const { hosts } = await readHosts(site, ASK_MS, signal);
-  const unarmed = hosts.filter((host) => isUnarmed(site, host)).map(({ name }) => name);
+  const unarmed = hosts.filter((host) => isUnarmed(site, host));
   const keepers = hosts.filter((host) => runs(host, KEEPER));
   const backsUpElsewhere = hosts.some((host) => !host.isHere && runs(host, BACKUP));
   const stoppedKeeper = findStopped(hosts, KEEPER, "no-keeper");
@@ -55,8 +55,7 @@ export async function findUnprotected(site: Site, options: UnprotectedOptions = 
   const found: Unprotected[] = [];
   const add = (code: Unprotected["code"], text: string, without: string): unknown =>
     found.push({ code, text, command: canProtect ? PROTECT : without });
-  if (unarmed.length > 0)
-    add("no-guard", `No disk guard is armed on ${unarmed.join(", ")}. An empty disk can start a second cluster.`, "");
+  if (unarmed.length > 0) add("no-guard", unarmedText(unarmed), "");
   if (site.backups === undefined && !backsUpElsewhere)
     add("no-backups", 'The site file has no key "backups", which names the folder for them.', "");
   else found.push(...findStopped(hosts, BACKUP, "no-backups"));
@@ -68,6 +67,13 @@ export async function findUnprotected(site: Site, options: UnprotectedOptions = 
   if (keepers.length > 0 && !keepers.some((host) => keeperReads(host, path))) return found;
   const line = `keeper: { may: [${KEEPER_RIGHTS.join(", ")}] }`;
   return [...found, ...missingRights(site, ` To give it all rights, set this key in ${site.path}:\n${line}`, "")];
+}
+
+function unarmedText(hosts: readonly ProtectedHost[]): string {
+  const namesOf = (some: readonly ProtectedHost[]): string => some.map(({ name }) => name).join(", ");
+  const text = `No disk guard is armed on ${namesOf(hosts)}. An empty disk can start a second cluster.`;
+  const withoutNode = hosts.filter((host) => host.isRoot && !hasNode(host));
+  return withoutNode.length === 0 ? text : `${text} First install Node.js 20.19 or newer on ${namesOf(withoutNode)}.`;
 }
 
 function runs({ active }: ProtectedHost, { units }: UnitSet): boolean {
@@ -96,7 +102,7 @@ function isUnarmed(site: Site, host: ProtectedHost): boolean {
   if (member === undefined || guard === undefined) return false;
   const isEnabled = [guard, GUARD_OF_BOTH].some(({ units }) => units.every((unit) => enabled.includes(unit)));
   const isRemembered = member.serves.every((key) => identity.includes(member.databases[key].file));
-  // A guard that cannot run lets its server start unchecked.
+  // A guard that cannot run neither compares identities nor learns new ones.
   const isSkipped = guard.files.some((name) => name in own) && (program === undefined || !hasNode(host));
   return !isEnabled || (isRoot && (!isRemembered || isSkipped));
 }

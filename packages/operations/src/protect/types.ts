@@ -1,0 +1,29 @@
+/** A plan of `protect`, or of its undo. */
+
+export type Command = readonly string[];
+
+export type ProtectionStep = {
+  /** The name of a member, or `here`. */
+  readonly at: string;
+  readonly title: string;
+  readonly commands: readonly Command[];
+  /** The path of a file of this machine, which the commands get as their input. */
+  readonly input?: string | undefined;
+  /** They run if a command fails, so that no unit stays that does not work. */
+  readonly onFailure?: readonly Command[] | undefined;
+  /** Tells the operator what `onFailure` has done. */
+  readonly failureNote?: string | undefined;
+};
+
+export type ProtectionPlan = {
+  /** Why the plan must not be carried out, each with its remedy. */
+  readonly blockers: readonly string[];
+  /** What the plan leaves as it is, although the operator may expect otherwise. */
+  readonly warnings: readonly string[];
+  /** The servers that were found healthy. The plan is valid only while they run. */
+  readonly serverIds?: readonly string[] | undefined;
+  /** The plan leaves out hosts, and names them in the warnings: they lack a recent Node.js, or do not answer an undo. */
+  readonly isPartial?: boolean | undefined;
+  /** None if nothing is left to do. */
+  readonly steps: readonly ProtectionStep[];
+};
