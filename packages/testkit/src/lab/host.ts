@@ -58,10 +58,10 @@ export class Host {
     await this.#inHub("bash", `${SCRIPTS}/host.sh`, "make", this.name, this.address, this.#hasSshd ? "sshd" : "none");
   }
 
-  /** Cuts the power, and gives the host a new, empty disk at /var/lib/ovn. */
-  async wipe(): Promise<void> {
+  /** Cuts the power, and gives the host a new, empty disk at /var/lib/ovn, with a share that only root can use. */
+  async wipe(reservedPercent = 0): Promise<void> {
     await this.powerOff();
-    await this.#inHub("bash", `${SCRIPTS}/host.sh`, "format", this.name);
+    await this.#inHub("bash", `${SCRIPTS}/host.sh`, "format", this.name, `${reservedPercent}`);
   }
 
   /** The folder of the databases is empty until {@link mountDisk}. The host must be off for both. */

@@ -54,7 +54,7 @@ make() {
 format() {
   if [ -e disk.img ]; then umount --lazy var/lib/ovn && rm disk.img; fi
   truncate -s 32M disk.img
-  mkfs.ext4 -q -m 0 disk.img
+  mkfs.ext4 -q -m "${1:-0}" disk.img
   mount -o loop disk.img var/lib/ovn
 }
 

@@ -8,6 +8,7 @@ import { type Lab, pauseMs } from "../lab.ts";
 import { followSteps, LIMIT_S, SITE_FILE } from "../operator.ts";
 import { mustMeetOutageGoal } from "../outage-goal.ts";
 import { KEYS } from "../server.ts";
+import { withOldNode } from "./protect-failures.ts";
 import type { Trial } from "./trial.ts";
 
 const PROTECT = ["protect", "--yes"];
@@ -100,12 +101,9 @@ async function breaking(host: Host, unit: string, work: () => Promise<void>): Pr
 }
 
 async function refusals(lab: Lab): Promise<void> {
-  const [m2, m3] = [lab.member("m2"), lab.member("m3")];
-  const nodes = ["/usr/local/bin/node", ...(existsSync("/usr/bin/node") ? ["/usr/bin/node"] : [])];
-  for (const node of nodes) await m2.run("mount", "--bind", "/dev/null", node);
+  const m3 = lab.member("m3");
   writeFileSync(m3.path(GUARD), "[Service]\nExecStart=/bin/true\n");
-  await ends(lab, PROTECT, 1, /m2: systemd finds no Node\.js.*m3: \S+ was written or edited by hand/s);
-  await m2.run("umount", ...nodes);
+  await ends(lab, PROTECT, 1, /m3: \S+ was written or edited by hand/s);
   rmSync(m3.path(GUARD));
 
   const sudoers = readFileSync(m3.path("etc/sudoers"));
@@ -140,15 +138,6 @@ async function refusals(lab: Lab): Promise<void> {
   await expectNothingInstalled(lab);
 }
 
-/** Node.js 18 ends with 1 before the program begins, as the stand-in does. A healthy server must start all the same. */
-async function withOldNode(lab: Lab, host: Host): Promise<void> {
-  writeFileSync(host.path("root/node"), '#!/bin/sh\n[ "$1" = --version ] && echo v18.20.5\n', { mode: 0o755 });
-  await host.run("mount", "--bind", "/root/node", "/usr/local/bin/node");
-  await host.run("systemctl", "start", "ovn-ovsdb-server-nb");
-  assert.equal((await unprotected(lab))[0], `No disk guard is armed on ${host.name}`);
-  await host.run("umount", "/usr/local/bin/node");
-}
-
 async function lifeCycle(lab: Lab): Promise<void> {
   const { operator } = lab;
   operator.siteText = operator.siteText.replace(/^backups: .*\n/m, "");
@@ -170,7 +159,10 @@ async function lifeCycle(lab: Lab): Promise<void> {
   await operator.host.run("systemctl", "start", "ovnha-rehearse.service");
   await operator.host.run("node", "-e", 'fetch("http://127.0.0.1:9476/metrics")');
 
-  await withOldNode(lab, m2);
+  await withOldNode(m2, async () => {
+    await m2.run("systemctl", "start", "ovn-ovsdb-server-nb");
+    assert.equal((await unprotected(lab))[0], "No disk guard is armed on m2");
+  });
 
   const written = readFileSync(m2.path(GUARD));
   appendFileSync(m2.path(GUARD), "# mine\n");

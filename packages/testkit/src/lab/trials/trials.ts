@@ -9,10 +9,13 @@ import { INTERRUPTIONS, RECOVER, recoverInterrupted } from "../interruptions.ts"
 import { type Lab, NETWORK, pauseMs } from "../lab.ts";
 import type { Operator } from "../operator.ts";
 import { KEYS } from "../server.ts";
+import { ADVICE_TRIALS } from "./advice.ts";
+import { DISK_GUARD_TRIALS } from "./disk-guard.ts";
 import { KEEPER_TRIALS } from "./keeper.ts";
 import { KOLLA_TRIALS } from "./kolla.ts";
 import { NEWER_PORT_TRIALS } from "./newer-port.ts";
 import { PROTECT_TRIALS } from "./protect.ts";
+import { PROTECT_FAILURE_TRIALS } from "./protect-failures.ts";
 import type { Trial } from "./trial.ts";
 import { UPGRADE_TRIALS } from "./upgrade.ts";
 
@@ -67,6 +70,9 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
   ...KOLLA_TRIALS,
   ...NEWER_PORT_TRIALS,
   ...PROTECT_TRIALS,
+  ...PROTECT_FAILURE_TRIALS,
+  ...DISK_GUARD_TRIALS,
+  ...ADVICE_TRIALS,
   ...UPGRADE_TRIALS,
   undelete: {
     about: "the guests' router is deleted, and clients go on writing; undelete brings its path back",

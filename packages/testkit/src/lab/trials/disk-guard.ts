@@ -1,0 +1,61 @@
+/** Trials of the disk guard's rule: it blocks a start only when starting would be worse. */
+import assert from "node:assert/strict";
+import { readFileSync, writeFileSync } from "node:fs";
+import type { Host } from "../host.ts";
+import type { Lab } from "../lab.ts";
+import type { Trial } from "./trial.ts";
+
+const DATA_DIRECTORY = "/var/lib/ovn";
+
+/** Moves the databases to a disk with blocks reserved for root. The lab's usual disks have none. */
+async function addRootReserve(lab: Lab, host: Host): Promise<void> {
+  await host.powerOff();
+  const paths = Object.values(host.databaseFiles).map((file) => host.path(file));
+  const files = paths.map((path) => ({ path, content: readFileSync(path) }));
+  await host.wipe(25);
+  for (const { path, content } of files) writeFileSync(path, content, { mode: 0o640 });
+  await host.boot();
+  await lab.connected();
+}
+
+/** Fills the data disk as an unprivileged user, so only the blocks that ext4 reserves for root stay free. */
+async function fillToReserve(host: Host): Promise<void> {
+  const filler = `${DATA_DIRECTORY}/filler`;
+  await host.run("install", "--owner", "ops", "/dev/null", filler);
+  const fill = 'for size in 1M 1k 1k; do dd if=/dev/zero of="$0" bs=$size oflag=append conv=notrunc,fsync; done; true';
+  await host.run("setpriv", "--reuid", "ops", "--regid", "ops", "--clear-groups", "sh", "-c", fill, filler);
+  // A sync returns a few blocks, which root's own logs would soon use up.
+  await host.run("dd", "if=/dev/zero", `of=${filler}-root`, "bs=1M", "count=1", "conv=fsync");
+  assert.equal((await host.run("stat", "-f", "-c", "%a", DATA_DIRECTORY)).trim(), "0");
+}
+
+async function rebootWithFullDisks(lab: Lab): Promise<void> {
+  const hosts = [lab.member("m2"), lab.member("m3")];
+  await Promise.all(hosts.map((host) => host.powerOff()));
+  await Promise.all(hosts.map((host) => host.boot()));
+  for (const host of hosts) {
+    const result = await host.run("systemctl", "show", "-P", "Result", "ovnha-check-dirs@nb");
+    lab.note(await host.run("journalctl", "-b", "-o", "cat", "-u", "ovnha-check-dirs@nb"));
+    assert.equal(result.trim(), "success", `the disk guard blocked the start on ${host.name}`);
+  }
+  await lab.connected();
+  await lab.moreWrites();
+  await lab.server("m3", "nb").service("stop");
+  await lab.operator.must("recover", "--yes");
+}
+
+export const DISK_GUARD_TRIALS: Readonly<Record<string, Trial>> = {
+  "guard-reserved-space": {
+    about: "after protect, only root's reserve is free on m2 and m3; both reboot, and recover starts a server there",
+    losesNoPacket: true,
+    async setUp(lab) {
+      for (const name of ["m2", "m3"]) await addRootReserve(lab, lab.member(name));
+    },
+    async damage(lab) {
+      await lab.operator.must("protect", "--yes");
+      for (const name of ["m2", "m3"]) await fillToReserve(lab.member(name));
+      await lab.moreWrites();
+    },
+    act: rebootWithFullDisks,
+  },
+};
