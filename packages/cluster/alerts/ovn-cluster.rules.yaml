@@ -62,7 +62,7 @@ groups:
           command: ovnha doctor
         annotations:
           summary: "The next failure stops {{ $labels.database }}"
-          description: "Stop no member. Start the missing members."
+          description: "Stop no member. Run `ovnha recover`, which checks the files of the missing members before it starts them."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/reference/findings.md#no-fault-tolerance"
       - alert: OvnClusterGhost
         expr: ovn_cluster_voters_ghost > 0

@@ -1,12 +1,13 @@
 /** `ovnha convert`: gives both databases the schemas of the OVN that is installed. */
 import { DATABASE_NAMES } from "@ovnha/cluster/core";
+import { RESTART_NORTHD } from "@ovnha/cluster/internal";
 import { type ConversionOptions, type ConversionPlan, convertSchemas, planConversion } from "@ovnha/operations/site";
 import type { Command } from "commander";
 import type { CommandContext } from "../command.ts";
 import { completeCommands } from "../report/advice.ts";
 import { memoryOf } from "../site/memory.ts";
 import type { SiteFlags } from "../site/options.ts";
-import { resolveSite } from "../site/site.ts";
+import { quoted, resolveSite, siteArguments } from "../site/site.ts";
 import { addConfirmOptions, confirm, type ConfirmFlags } from "../terminal/confirm.ts";
 import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
@@ -46,8 +47,18 @@ async function run(flags: Flags, terminal: Terminal): Promise<number> {
   const onProgress = (text: string): void => (flags.json === true ? terminal.err : terminal.out)(`${text}\n`);
   const backups = declined === undefined ? await convertSchemas(site, plan, { ...options, onProgress }) : undefined;
   if (flags.json === true) printJson(terminal, { plan, result: backups && { outcome: "done", backups } });
-  else if (backups !== undefined) print(terminal, "Done. Now restart ovn-northd with the new release.\n");
+  else if (backups !== undefined) print(terminal, nextStepText(plan, flags));
   return declined ?? EXIT.good;
+}
+
+/** Returns the last lines of a conversion, which say how ovn-northd gets to run the new version. */
+export function nextStepText({ northdRestart = [] }: Pick<ConversionPlan, "northdRestart">, flags: SiteFlags): string {
+  const done = "Done. ovn-northd runs the old version until it is restarted.";
+  if (northdRestart.length === 0) return completeCommands(`${done} ${RESTART_NORTHD}\n`, flags);
+  const lines = northdRestart.map(([program, name, ...args]) =>
+    [`  ${program} ${name}${siteArguments(flags)}`, ...args.map(quoted)].join(" "),
+  );
+  return `${done}\nIts unit also stops both databases, so use these commands, one at a time:\n${lines.join("\n")}\n`;
 }
 
 function planText({ conversions, blockers }: ConversionPlan): string {

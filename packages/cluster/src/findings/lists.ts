@@ -72,9 +72,9 @@ export const removedWhileDown: FindingDefinition<"removed-while-down"> = {
   explanation: "It was removed while it was down, so it does not know it. It cannot take part in the cluster.",
   remedy: {
     kind: "rejoin",
-    text: "If the member should return, run `ovnha recover`: it moves the file aside, and lets the server join with a new id. Otherwise stop it, and remove it from the site file.",
+    text: "If the member should return, run `ovnha recover`: it moves the file aside, and lets the server join with a new id. Otherwise stop only this database server, and remove it from the site file.",
     untilConfirmed:
-      "Keep the file. If the member should return, run `ovnha recover`: it shows its plan first. Otherwise stop it, and remove it from the site file.",
+      "Keep the file. If the member should return, run `ovnha recover`: it shows its plan first. Otherwise stop only this database server, and remove it from the site file.",
   },
   sources: ["status"],
   sightings: 2,

@@ -15,7 +15,7 @@ export const clonedFile: FindingDefinition<"cloned-file"> = {
     "A database file or a whole disk was copied to another member. Two servers with one id can vote twice in one term.",
   remedy: {
     kind: "inspect",
-    text: "Do not remove the id, because the original uses it. A person must decide whether the site file names one server twice. If it does not, the member that does not own this Raft address has a copy: stop it, and move its file away. Then run `ovnha recover`.",
+    text: "Do not remove the id, because the original uses it. A person must decide whether the site file names one server twice. If it does not, the member that does not own this Raft address has a copy: stop only this database server, and move its file away. Then run `ovnha recover`.",
   },
   sources: ["status", "server", "file"],
   sightings: 1,

@@ -66,7 +66,10 @@ const schemaMismatch: NoticeDefinition = {
       return { text: parts.join(" "), remedy: "A person must repair the database first. Do not convert it before." };
     const { members = [] } = observation.databases.find(({ database }) => database === first.database) ?? {};
     if (new Set(members.flatMap((seen) => releaseOf(seen) ?? []).map(branchOf)).size > 1)
-      return { text: parts.join(" "), remedy: "A person must restart the older servers first. Do not convert before." };
+      return {
+        text: parts.join(" "),
+        remedy: "A person must restart the older servers first, with `ovnha restart`. Do not convert before.",
+      };
     if (health === "ok")
       return {
         text: parts.join(" "),

@@ -24,7 +24,8 @@ import {
 
 const values = z.record(text, argument);
 
-const LINES = 'must be a list of commands, each a list of arguments, such as [["systemctl", "stop", "ovn-central"]]';
+const LINES =
+  'must be a list of commands, each a list of arguments, such as [["systemctl", "stop", "ovn-ovsdb-server-nb"]]';
 const commands: z.ZodType<Command[]> = z.array(
   z.tuple([prose], argument, LINES) as unknown as z.ZodType<Command>,
   LINES,
@@ -32,7 +33,7 @@ const commands: z.ZodType<Command[]> = z.array(
 const command = z.tuple(
   [text],
   argument,
-  'must be a list of arguments, such as ["systemctl", "restart", "ovn-controller"]',
+  'must be a list of arguments, such as ["ovn-appctl", "-t", "ovn-controller", "sb-cluster-state-reset"]',
 ) as unknown as z.ZodType<Command>;
 
 const ssh = z.union([

@@ -10,6 +10,7 @@ import {
   type Site,
   type SiteMember,
 } from "@ovnha/cluster/core";
+import { RESTART_NORTHD } from "@ovnha/cluster/internal";
 import { serverRef } from "../plan/server.ts";
 import { isInDatabasePod } from "../plan/site.ts";
 import { type Action, type FactRef, type Proof, type ServerRef, type Step, step } from "../plan/step.ts";
@@ -107,10 +108,7 @@ function northdRemedy({ profile }: Site): string {
   if (profile.northd === true)
     return "the databases work, so leave them as they are; the next recovery starts or resets ovn-northd";
   const resets = profile.clients.filter(({ who }) => who === "ovn-northd").map(({ command }) => commandText(command));
-  const cure =
-    resets.length === 0
-      ? "restart it on one host at a time, because its service can stop the databases of that host too"
-      : `reset every instance (${resets.join("; ")})`;
+  const cure = resets.length === 0 ? `restart it. ${RESTART_NORTHD}` : `reset every instance (${resets.join("; ")})`;
   return `the databases work, so leave them as they are; start ovn-northd, or if it runs, ${cure}`;
 }
 

@@ -10,6 +10,7 @@ import { compareVersions } from "../../planners/findings.ts";
 import { judge } from "../../survey/conditions.ts";
 import { placesOf } from "../../survey/edge/places.ts";
 import { droppedBy } from "../losses.ts";
+import { northdRestartCommands } from "../northd-restart.ts";
 import { askClient, installedSchema, type ServerAt, servedSchema } from "./servers.ts";
 
 export type ConversionOptions = Pick<PassOptions, "accept" | "track" | "signal">;
@@ -19,6 +20,8 @@ export type ConversionPlan = {
   readonly conversions: readonly Conversion[];
   /** Why nothing may be converted. */
   readonly blockers: readonly Blocker[];
+  /** The command lines that safely restart ovn-northd after the conversion. Empty if the members' units are not known. */
+  readonly northdRestart?: readonly (readonly string[])[] | undefined;
 };
 
 type Conversion = {
@@ -41,7 +44,9 @@ type Blocker = {
 export async function planConversion(site: Site, options: ConversionOptions = {}): Promise<ConversionPlan> {
   const { reasons } = await passGate(site, { ...options, keepsMemory: true });
   const blockers = healthBlockers(reasons);
-  return blockers.length > 0 ? { conversions: [], blockers } : planNow(site, await look(site, options), options);
+  if (blockers.length > 0) return { conversions: [], blockers };
+  const plan = await planNow(site, await look(site, options), options);
+  return plan.conversions.length === 0 ? plan : { ...plan, northdRestart: northdRestartCommands(site) };
 }
 
 export function look(site: Site, { signal }: ConversionOptions): Promise<Observation> {
@@ -97,7 +102,11 @@ async function planDatabase(
 ): Promise<Conversion | Blocker | undefined> {
   const at = servers.find(({ member }) => member.name === leader);
   if (at === undefined)
-    return { code: "NOT_HEALTHY", text: "it is not a cluster", remedy: "restart its server with ovn-ctl" };
+    return {
+      code: "NOT_HEALTHY",
+      text: "it is not a cluster",
+      remedy: "restart the service of that database server; its start script converts the file",
+    };
   const onEach = (values: readonly (string | undefined)[]): string =>
     servers.map(({ member }, index) => `${values[index] ?? "unknown"} on ${member.name}`).join(", ");
   const [served, ...schemas] = await Promise.all([servedSchema(at), ...servers.map(installedSchema)]);

@@ -26,7 +26,7 @@ export async function switchNorthd(action: NorthdAction, context: Context): Prom
   if (answer === "stopped" || (typeof answer !== "string" && answer[0] !== undefined)) return [];
   const text = `ovn-northd on ${at} has not answered the command ${verb}`;
   if (verb === "resume") return [text];
-  const remedy = `stop ovn-northd on ${at}, but only if the other members keep a quorum: its service can stop both databases of ${at} too`;
+  const remedy = `stop ovn-northd on ${at}, but only if the other members keep a quorum: its service can stop both databases of ${at} too, which \`ovnha recover\` then starts again`;
   throw new PlanError("REFUSED", `${text}, and could erase Southbound`, { remedy });
 }
 
