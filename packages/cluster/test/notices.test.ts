@@ -235,7 +235,7 @@ test.each(FAULTS)("%s leads from doctor back to doctor only to wait", (_name, mo
 test.each(FAULTS.filter(([name]) => /northd-(hung|cut-off)/.test(name) && !name.startsWith("info")))(
   "%s warns that a restart of ovn-northd stops the databases",
   (_name, more) => {
-    expect(noticesOf(factsOf(more))[0]?.remedy).toMatch(/stops both databases.*`ovnha recover` after/);
+    expect(noticesOf(factsOf(more))[0]?.remedy).toMatch(/can stop both databases.*`ovnha recover` after/);
   },
 );
 

@@ -28,8 +28,7 @@ type Flags = RiskFlags & {
 
 const HELP = `
 For ExecStartPre and init containers: a code other than 0 keeps the servers off.
-Give each server a check of its own with --db. If they share a unit or a pod,
-use --together. Without either, a fault of one database keeps both off.
+Check each server alone with --db. If they share a unit or pod, use --together.
 Example: ovnha backup check-dirs --profile debian --db nb --remember \\
            --identity /var/lib/ovnha/identity.json`;
 
@@ -43,7 +42,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .option("--identity <file>", "remembers who this member is; not in a checked folder")
     .option("--remember", "write that file if all is well")
     .option("--moved <from=to>", "a folder that is elsewhere here; can be repeated", readMoved)
-    .option("--refusal-code <code>", "exit code of a refusal (default: 1, as for a crash)", readExitCode)
+    .option("--refusal-code <n>", "exit code of a refusal (default: 1, as for a crash)", readExitCode)
     .option("--json", "print JSON")
     .addHelpText("after", HELP)
     .action(async (member: string | undefined, flags: Flags) => {

@@ -70,7 +70,7 @@ export const PROTECT_FAILURE_TRIALS: Readonly<Record<string, Trial>> = {
       await withOldNode(m2, () => installPartly(lab));
       await lab.operator.must("protect", "--yes");
       await failUpdate(lab, "check-dirs", [...lab.members, lab.operator.host]);
-      await failUpdate(lab, "metrics", [lab.operator.host]);
+      await failUpdate(lab, "keep", [lab.operator.host]);
       await withOldNode(m2, () => startWithBrokenGuard(lab, m2));
     },
   },
