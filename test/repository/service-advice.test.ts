@@ -94,12 +94,12 @@ describe("the next step after convert", () => {
   test.each([
     ["debian", [`${gated} ovn-central`]],
     ["rpm-northd", [`${gated} ovn-northd`]],
-    ["rpm", [`${gated} ovn-northd`, "  ovnha recover --site 'my site.yaml'"]],
   ])("restarts the right unit inside the gate: %s", (profile, commands) => {
     expect(printed(profile).match(/^ {2}.*/gm)).toEqual(commands);
   });
 
   test.each([
+    ["rpm", {}],
     ["upstream", {}],
     ["kolla", {}],
     ["microovn", {}],

@@ -4,31 +4,25 @@ import type { Site, SiteMember } from "@ovnha/cluster/core";
 type Command = readonly string[];
 
 /**
- * When `ovn-northd.service` stops, it stops both databases of its host. Each of these units starts the databases again,
- * except with `rpm`, where they have units of their own and the result depends on the operator's options.
+ * When `ovn-northd.service` stops, it stops both databases of its host. A restart of these units starts them again.
+ * The profile `rpm` has no such unit: what happens to its databases depends on the operator's options.
  */
-const UNITS: Readonly<Record<string, { readonly unit: string; readonly startsDatabases: boolean }>> = {
-  debian: { unit: "ovn-central", startsDatabases: true },
-  rpm: { unit: "ovn-northd", startsDatabases: false },
-  "rpm-northd": { unit: "ovn-northd", startsDatabases: true },
-};
+const UNITS: Readonly<Record<string, string>> = { debian: "ovn-central", "rpm-northd": "ovn-northd" };
 
 /** Returns the command lines, in order. The list is empty unless the units of every member are known. */
 export function northdRestartCommands(site: Site): Command[] {
-  const perMember = site.members.filter(({ serves }) => serves.length > 0).map((member) => restartOn(site, member));
-  return perMember.some((commands) => commands.length === 0) ? [] : perMember.flat();
+  const commands = site.members.filter(({ serves }) => serves.length > 0).map((member) => restartOn(site, member));
+  return commands.every((command) => command !== undefined) ? commands : [];
 }
 
-function restartOn({ profile }: Site, member: SiteMember): Command[] {
-  const known = UNITS[profile.name];
+function restartOn({ profile }: Site, member: SiteMember): Command | undefined {
+  const unit = UNITS[profile.name];
   const prefix = commandPrefix(member);
   const hasPackagedUnits = JSON.stringify(member.northd?.start) === JSON.stringify(profile.northdCommands?.start);
   // The units would also start a database that this member does not serve, possibly as a new, empty cluster.
   const servesBoth = member.serves.length === 2;
-  if (known === undefined || prefix === undefined || !hasPackagedUnits || !servesBoth) return [];
-  const gate = ["ovnha", "gate", member.name, "--wait", "--no-reboot"];
-  const restart = [...gate, "--", ...prefix, "systemctl", "restart", known.unit];
-  return known.startsDatabases ? [restart] : [restart, ["ovnha", "recover"]];
+  if (unit === undefined || prefix === undefined || !hasPackagedUnits || !servesBoth) return undefined;
+  return ["ovnha", "gate", member.name, "--wait", "--no-reboot", "--", ...prefix, "systemctl", "restart", unit];
 }
 
 /** Returns the words that run a command as root on the member's host. */

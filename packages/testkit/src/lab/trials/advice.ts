@@ -1,8 +1,10 @@
 /** Trials in which the operator does exactly what a command prints as the next step. */
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
+import { textOf } from "../../processes.ts";
+import { waitFor } from "../../wait-for.ts";
 import type { Host } from "../host.ts";
-import type { Lab } from "../lab.ts";
+import { type Lab, pauseMs } from "../lab.ts";
 import { followSteps, LIMIT_S } from "../operator.ts";
 import type { Trial } from "./trial.ts";
 
@@ -16,8 +18,8 @@ async function installNewerSchema(host: Host): Promise<void> {
 }
 
 async function followConvert(lab: Lab): Promise<void> {
-  const northdPid = (host: Host): Promise<string> => host.run("cat", "/run/ovn/ovn-northd.pid");
-  const pidsBefore = await Promise.all(lab.members.map(northdPid));
+  const northdPid = (host: Host): string => textOf(host.path("run/ovn/ovn-northd.pid"));
+  const pidsBefore = lab.members.map(northdPid);
   const output = await lab.operator.must("convert", "--yes");
   const commands = output.match(/^ +ovnha .*/gm) ?? [];
   for (const command of commands) {
@@ -28,9 +30,12 @@ async function followConvert(lab: Lab): Promise<void> {
   }
   // Without a printed command, an operator uses the obvious one.
   if (commands.length === 0) for (const host of lab.members) await host.service("restart", "ovn-northd");
+  // `systemctl` returns before the parts of ovn-central have restarted.
+  for (const [index, host] of lab.members.entries()) {
+    const isRestarted = (): boolean => !["", pidsBefore[index]].includes(northdPid(host));
+    await waitFor(isRestarted, { what: `a new ovn-northd on ${host.name}`, pauseMs });
+  }
   await lab.connected();
-  for (const [index, host] of lab.members.entries())
-    assert.notEqual(await northdPid(host), pidsBefore[index], `ovn-northd on ${host.name} was not restarted`);
 }
 
 export const ADVICE_TRIALS: Readonly<Record<string, Trial>> = {
