@@ -2,7 +2,7 @@
 import { cpSync, mkdirSync, readdirSync, renameSync } from "node:fs";
 import { RECOVER } from "../lab/interruptions.ts";
 import { AGENTS, agentsOn } from "./agents.ts";
-import { install, keeperLog, lastEvent, NODE, TIDY_MS } from "./chart.ts";
+import { install, keeperLog, NODE, TIDY_MS } from "./chart.ts";
 import { addVolume, BACKUPS, fetchPackage } from "./keeper.ts";
 import type { KubernetesLab } from "./lab.ts";
 import type { Trial } from "./trial.ts";
@@ -43,7 +43,7 @@ export const ALL_WIPED: Trial = {
     const missing = NETWORK_STEPS.filter((title) => !output.replace(/\s+/g, " ").includes(title));
     if (missing.length > 0) throw new Error(`ovnha restore has left out: ${missing.join("; ")}`);
     await lab
-      .until("the keeper to be idle again", () => lastEvent(lab) === "idle")
+      .until("the keeper to be idle again", () => keeperState(lab) === "idle")
       .finally(() => lab.note(keeperLog(lab)));
     const complaints = await oracle.judge(TIDY_MS);
     if (complaints.length > 0) throw new Error(complaints.join("; "));
@@ -61,8 +61,13 @@ async function untilContained(lab: KubernetesLab): Promise<void> {
   await lab.until("the keeper to act", () => / acting: /.test(keeperLog(lab)));
   await lab.until(
     "the keeper to stop the empty cluster and raise an alert",
-    async () => lastEvent(lab) === "needs-person" && !(await isServing(lab)),
+    async () => keeperState(lab) === "needs-person" && !(await isServing(lab)),
   );
+}
+
+/** Other events, such as a change of quorum, can follow the last change of state. */
+function keeperState(lab: KubernetesLab): string | undefined {
+  return [...keeperLog(lab).matchAll(/^\S+ (idle|waiting|acting|stopped|needs-person): /gm)].at(-1)?.[1];
 }
 
 async function isServing(lab: KubernetesLab): Promise<boolean> {
