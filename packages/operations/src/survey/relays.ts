@@ -1,12 +1,17 @@
 /** Tells relays from Raft members. A relay has no file and no vote, so no plan needs it or waits for it. */
 import {
+  assess,
   DATABASE_KEYS,
   DATABASE_NAMES,
   type DatabaseKey,
   type DatabaseObservation,
+  emptyHistory,
+  type History,
   type Observation,
+  remember,
   type Site,
   type SiteMember,
+  type Verdict,
   viewDatabase,
 } from "@ovnha/cluster/core";
 import type { PlanFinding } from "../plan/plan.ts";
@@ -98,6 +103,21 @@ export function markRelays(observation: Observation, relays: readonly FoundRelay
     ),
   });
   return { ...observation, databases: observation.databases.map(mark) };
+}
+
+/**
+ * Like `track`, but the history leaves out stopped relays that the site file does not mark. A cluster ID is learned only when every
+ * member reports it, so such a relay would keep the cluster unknown.
+ */
+export function trackSite(
+  site: Site,
+  history: History | undefined,
+  observation: Observation,
+): { readonly history: History; readonly verdict: Verdict } {
+  const before = history ?? emptyHistory();
+  const verdict = assess(observation, { expected: site.expected, history: before });
+  const marked = markRelays(observation, findRelays(site, observation, { history }));
+  return { history: remember(before, marked, verdict), verdict };
 }
 
 /** Returns the site and its hosts without these relays. A host that has only relays stays if it runs ovn-northd. */

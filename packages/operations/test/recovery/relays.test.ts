@@ -3,9 +3,9 @@ import type { MemberObservation } from "@ovnha/cluster/core";
 import { expect, test } from "vitest";
 import { planRecovery, planReplace, planRestore } from "../../src/index.ts";
 import { decide } from "../../src/planners/recover/decide.ts";
-import { findRelays, quorumMembers } from "../../src/survey/relays.ts";
+import { findRelays, quorumMembers, trackSite } from "../../src/survey/relays.ts";
 import type { Survey } from "../../src/survey/survey.ts";
-import { addressOf, SB } from "../rehearse/states.ts";
+import { addressOf, CLUSTER, SB } from "../rehearse/states.ts";
 import { site, spares, surveyOf } from "./surveys.ts";
 
 /** Adds a Southbound server whose host cannot be reached. */
@@ -53,6 +53,14 @@ test.each(RELAYS)("%s changes no replacement", (_, entry) => {
   const [withRelay, { observation, hosts }] = withEntry(entry, oneWiped);
   const { steps, blockers } = planReplace(site, oneWiped.observation, oneWiped.hosts, "m3");
   expect(planReplace(withRelay, observation, hosts, "m3")).toMatchObject({ steps, blockers });
+});
+
+test.each(RELAYS)("%s does not keep the saved state from learning the cluster", (_, entry) => {
+  const [withRelay, { observation }] = withEntry(
+    entry,
+    surveyOf((state) => state),
+  );
+  expect(trackSite(withRelay, undefined, observation).history.databases[SB]?.clusterId).toBe(CLUSTER);
 });
 
 test("an entry that may be a Raft member is not taken for a relay", () => {

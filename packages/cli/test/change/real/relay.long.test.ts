@@ -34,7 +34,11 @@ const REBUILDS: Record<string, (lab: Loopback) => Promise<void>> = {
   async keeper(lab) {
     const site = { ...lab.site, keeper: { may: ["rebuild"] as const, evidenceSeconds: 2 } };
     const decisions: string[] = [];
-    const keeper = new Keeper({ workFolder: lab.folder, onDecision: ({ text }) => void decisions.push(text) });
+    const keeper = new Keeper({
+      workFolder: lab.folder,
+      stateFolder: join(lab.folder, "state"),
+      onDecision: ({ text }) => void decisions.push(text),
+    });
     for (let round = 0; round < 3; round++) await keeper.round(site);
     await wipeTwo(lab);
     const result = await waitFor(() => keeper.round(site), { what: "an action", deadlineMs: 120_000 }).catch(() => {});

@@ -19,6 +19,7 @@ import { decisionSchema, drillsSchema, knownSchema, type LastDecision } from "..
 import { newAcceptance } from "../member-updates.ts";
 import { publishAcceptance } from "./publish.ts";
 import { readState, stateFolder, writeState } from "./state-files.ts";
+import { findRelays, markRelays, trackSite } from "../../survey/relays.ts";
 
 /** The files besides the one of each database. Names of schemas cannot contain a hyphen, and OVN has no schema "keeper". */
 const FILES = { accepted: "accepted-clusters", drills: "last-drills", decision: "keeper" };
@@ -71,7 +72,7 @@ export class SiteMemory {
     // Another operator may have rebuilt or accepted a cluster.
     const accepted = await this.#accepted();
     const before = await followClusters(this.#site, { version: 1, databases }, observation, undefined, accepted);
-    const tracked = track(before, observation, { expected: this.#site.expected });
+    const tracked = trackSite(this.#site, before, observation);
     for (const [database, text] of stored) {
       const known = tracked.history.databases[database] ?? {};
       if (JSON.stringify(knownPart(known)) !== text) await this.#write(database, known);
@@ -102,7 +103,7 @@ export class SiteMemory {
   ): Promise<string[]> {
     const extras = isLocal ? (["memory"] as const) : (["memory", "disk"] as const);
     const observation = await observe(this.#site, { databases, extras, fileBytesMax: 0, signal });
-    const { history } = track(undefined, observation);
+    const { history } = track(undefined, markRelays(observation, findRelays(this.#site, observation, {})));
     const failures: string[] = [];
     const unshared: string[] = [];
     for (const seen of observation.databases) {
