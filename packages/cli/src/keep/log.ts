@@ -40,14 +40,14 @@ export class KeeperLog {
 
   /** Prints an event, and posts it unless it is routine. */
   event(reported: KeeperEvent, site: Site): void {
-    const { event, decision } = reported;
+    const { event, decision, isRepeat = false } = reported;
     const text = this.#textOf(reported, site);
     if (event === "error") {
       this.error(text);
       return;
     }
     this.line(event, text, decision?.code);
-    if (event === "waiting" || (event === "idle" && !this.#hasPostedProblem)) return;
+    if (isRepeat || event === "waiting" || (event === "idle" && !this.#hasPostedProblem)) return;
     this.#post(event, text);
   }
 

@@ -8,7 +8,7 @@ export const GAP_MS_MAX = 60_000;
 /** How long each need has been observed without a break. It is not stored: a keeper that starts collects its own evidence. */
 export interface KeeperEvidence {
   readonly last: Observation;
-  /** The time since the last observation in which nothing was wrong. */
+  /** The time since the last observation in which nothing was wrong, or since another operation began. */
   readonly wrongMs: number;
   readonly seen: ReadonlyMap<string, { readonly forMs: number; readonly sightings: number }>;
 }
@@ -26,7 +26,8 @@ export function collectEvidence(
     const now = past ? { forMs: past.forMs + gapMs, sightings: past.sightings + 1 } : { forMs: 0, sightings: 1 };
     return [need, now] as const;
   });
-  const wrongMs = needs.length === 0 ? 0 : (before?.wrongMs ?? 0) + Math.min(gapMs, GAP_MS_MAX);
+  const hasOperationBegun = isSuspended && (before?.seen.size ?? 0) > 0;
+  const wrongMs = needs.length === 0 || hasOperationBegun ? 0 : (before?.wrongMs ?? 0) + Math.min(gapMs, GAP_MS_MAX);
   return { last: { ...observation, databases: [] }, wrongMs, seen: new Map(seen) };
 }
 

@@ -39,13 +39,16 @@ function unfinishedKeeperPlans({ facts }: KeeperContext): PlanRecord[] {
 
 /** Returns whether a paused ovn-northd is the result of a keeper's action, and not of an operator's command. */
 function ownsPause(context: KeeperContext): boolean {
-  const { actions, hosts } = context.facts;
+  const { actions, hosts, cleanedUp } = context.facts;
   const isOperators = ({ kind, plan }: PlanRecord): boolean =>
     kind !== "keeper" && !actions.some(({ id }) => id === plan);
   if (unfinishedRecords(hosts.records ?? []).some(isOperators)) return false;
   if (unfinishedKeeperPlans(context).some(({ isPaused }) => isPaused)) return true;
   const newestMs = (some: readonly PastAction[]): number => Math.min(...some.map(({ ageMs }) => ageMs));
-  const containedMs = newestMs(actions.filter(({ key }) => key.startsWith(KEYS.contain)));
+  const unchecked = actions.filter(({ id = "" }) => cleanedUp?.includes(id) !== true);
+  const containedMs = newestMs(unchecked.filter(({ key }) => key.startsWith(KEYS.contain)));
+  // A plan succeeds even if an instance could not be resumed yet, so only a survey shows that the pause has ended.
+  if (cleanedUp !== undefined && containedMs < DAY_MS) return true;
   const resumedMs = newestMs(
     actions.filter(({ key, outcome }) => (key === KEYS.resume || key === KEYS.rebuild) && outcome === "done"),
   );

@@ -33,7 +33,7 @@ export function decideKeeper(
   const isOverdue = evidence.wrongMs > 1_000 * limitsOf(site).evidenceSeconds + OVERDUE_MS;
   if (decision.state !== "waiting" || !isOverdue) return { decision, evidence };
   const text = `a problem persists, and the keeper is still waiting: ${decision.text}`;
-  return { decision: { state: "needs-person", code: "overdue", text, nextCommand: "recover" }, evidence };
+  return { decision: { state: "needs-person", code: "overdue", text, nextCommand: "doctor" }, evidence };
 }
 
 interface Needs {

@@ -1,11 +1,13 @@
 /** The last stage of a round: turns what happened into events, one for each change of state. */
-import type { KeeperDecision, KeeperResult } from "./types.ts";
+import type { ActingDecision, KeeperDecision, KeeperResult } from "./types.ts";
 
 export interface KeeperEvent {
   readonly event: KeeperDecision["state"] | KeeperResult["outcome"] | "no-quorum" | "quorum" | "rescued" | "error";
   readonly text: string;
   /** For an event that is named after a state: the decision. */
   readonly decision?: KeeperDecision | undefined;
+  /** The event belongs to a retry, and was reported for an earlier attempt in this outage. */
+  readonly isRepeat?: boolean | undefined;
 }
 
 export interface ReportOptions {
@@ -27,19 +29,21 @@ export class Reporter {
     this.#options = options;
   }
 
-  /** Reports a decision, unless it repeats one of the same incident. A server in a crash loop alternates between a few faults. */
+  /** Reports a decision, unless it repeats one of the same outage. A server in a crash loop alternates between a few faults. */
   decision(decision: KeeperDecision): void {
-    const { state, code, text, nextCommand } = decision;
-    const topic = [state, code ?? text, nextCommand].join(" ");
-    const isRepeated = state === "idle" ? this.#reported.at(-1) === topic : this.#reported.includes(topic);
-    if (isRepeated && state !== "acting") return;
-    this.#reported = state === "idle" ? [topic] : [...this.#reported, topic].slice(-REPORTED_MAX);
-    this.#options.onEvent?.({ event: state, text, decision });
+    const { state, text } = decision;
+    const isRepeat = this.#remember(topicOf(decision));
+    if (!isRepeat || state === "acting") this.#options.onEvent?.({ event: state, text, decision, isRepeat });
   }
 
-  result({ outcome, text }: KeeperResult): void {
+  result({ key }: ActingDecision, { outcome, text }: KeeperResult): void {
     if (outcome === "done") this.#reported = [];
-    this.#options.onEvent?.({ event: outcome, text });
+    this.#options.onEvent?.({ event: outcome, text, isRepeat: this.#remember(`${outcome} ${key}`) });
+  }
+
+  /** Forgets what was reported, because the databases are healthy. The current decision is still not reported twice in a row. */
+  endOutage(current: KeeperDecision): void {
+    this.#reported = this.#reported.slice(-1).filter((topic) => topic === topicOf(current));
   }
 
   /** Reports a change of a database's quorum. `hasQuorum` is undefined if the round could not tell. */
@@ -54,4 +58,16 @@ export class Reporter {
         : { event: "no-quorum", text: `${database} has no quorum and cannot commit writes` },
     );
   }
+
+  /** Returns whether the topic was reported before. */
+  #remember(topic: string): boolean {
+    if (this.#reported.includes(topic)) return true;
+    this.#reported = [...this.#reported, topic].slice(-REPORTED_MAX);
+    return false;
+  }
+}
+
+/** The text of a refusal names members and counts that change from round to round, so its code identifies it. */
+function topicOf({ state, code, text, nextCommand }: KeeperDecision): string {
+  return [state, state === "stopped" ? text : (code ?? text), nextCommand].join(" ");
 }

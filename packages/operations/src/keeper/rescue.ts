@@ -1,7 +1,7 @@
 /** Decides when to make an emergency copy. Whatever wiped one member may wipe the others before the keeper can repair anything. */
 import type { FileFacts } from "@ovnha/cluster/core";
 import { clustersOf } from "../survey/clusters.ts";
-import { newestFirst, type Server } from "../survey/server.ts";
+import type { Server } from "../survey/server.ts";
 import type { Situation } from "../survey/situation.ts";
 import { hasQuorum } from "./quorum.ts";
 
@@ -11,7 +11,7 @@ export interface RescueSource {
   readonly clusterId: string;
   readonly member: string;
   readonly file: FileFacts;
-  /** The index of its last log entry. */
+  /** The index of its last committed entry. */
   readonly index: number;
 }
 
@@ -50,7 +50,7 @@ function newestFile(situation: Situation): RescueSource[] {
   const { database, clusterId, isKnown, servers, leader } = situation;
   // A backup of a newly bootstrapped cluster would mislead a restore. Such a cluster has a leader, or runs beside the real one.
   const isCertain = isKnown || (leader === undefined && clustersOf(servers).size === 1);
-  const [newest] = survivorsOf(situation).sort(newestFirst);
+  const [newest] = survivorsOf(situation).sort((a, b) => (b.file?.commitIndex ?? 0) - (a.file?.commitIndex ?? 0));
   if (!isCertain || clusterId === undefined || newest?.file === undefined) return [];
-  return [{ database, clusterId, member: newest.name, file: newest.file, index: newest.log.index }];
+  return [{ database, clusterId, member: newest.name, file: newest.file, index: newest.file.commitIndex ?? 0 }];
 }

@@ -1,8 +1,9 @@
 /** Finds the Northbound files that an action takes out of service. They may hold acknowledged writes that the real cluster lacks. */
 import { DATABASE_NAMES, diskOf, type Site } from "@ovnha/cluster/core";
+import type { SetAsideWrites } from "@ovnha/cluster/internal";
 import type { Plan } from "../plan/plan.ts";
-import { pathsOf } from "../plan/site.ts";
-import { hostFacts } from "../survey/facts.ts";
+import { memberOf, pathsOf } from "../plan/site.ts";
+import { hostFacts, type RestoreFacts } from "../survey/facts.ts";
 import type { Survey } from "../survey/survey.ts";
 
 export interface MemberFile {
@@ -40,4 +41,15 @@ export function discardedBy(site: Site, plan: Plan, { observation, hosts }: Surv
     return [...movedEarlier, { member, path: move?.to ?? path, sizeBytes, clusterId }];
   });
   return { clusterIds, files };
+}
+
+/** Returns the entry with its current path. An operator or a standby keeper may have moved the file since the containment. */
+export function followMove(site: Site, writes: SetAsideWrites, hosts: RestoreFacts | undefined): SetAsideWrites {
+  const { member, path, clusterId } = writes;
+  if (path !== memberOf(site, member)?.databases.nb.file) return writes;
+  const plans = (hosts?.records ?? []).filter(({ accidental }) => accidental?.includes(clusterId));
+  const moved = hostFacts(hosts, member, "nb")?.aside?.find(
+    (file) => file.state === "old" && plans.some(({ plan }) => plan === file.plan),
+  );
+  return { ...writes, path: moved?.path ?? path };
 }

@@ -20,6 +20,8 @@ export type KeeperFacts = Omit<RecoveryFacts, "hosts"> & {
   /** From `surveyRecovery`. Without it, the plan of a decision can be read and simulated, but not executed. */
   readonly hosts?: RecoveryFacts["hosts"] | undefined;
   readonly actions: readonly PastAction[];
+  /** The IDs of the actions after which a survey has found ovn-northd running. A later pause is an operator's. */
+  readonly cleanedUp?: readonly string[] | undefined;
   /** A description of whatever holds the operation lock or the gate. */
   readonly otherOperation?: string | undefined;
   /** That operation is a hold of the gate, and not a plan. */

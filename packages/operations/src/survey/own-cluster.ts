@@ -5,6 +5,7 @@ import { clustersOf, likeliestCluster } from "./clusters.ts";
 import type { SourceFacts } from "./facts.ts";
 import type { Lineage } from "./lineage.ts";
 import { isSameAddress, type Server } from "./server.ts";
+import type { SiteRecord } from "./shared-identity.ts";
 import type { Evidence } from "./survey.ts";
 
 /** An accidental cluster has at most this part of the rows of the real one. */
@@ -30,6 +31,8 @@ export interface Candidates {
   readonly nowMs: number;
   /** Northbound has an accidental cluster. Whatever ovn-northd has written to a new Southbound beside it is worth nothing. */
   readonly isDerivedFromAccident: boolean;
+  /** What a keeper has recorded on the members. */
+  readonly siteRecord: SiteRecord | undefined;
 }
 
 export function identify(candidates: Candidates): Identity {
@@ -111,12 +114,14 @@ function isAccident(id: string, real: string, candidates: Candidates): boolean {
 }
 
 /** A young site can be smaller than an accident that clients have filled. Only a rebuild makes the real cluster the newer one. */
-function isOlder(id: string, real: string, { key, servers, lineage, evidence }: Candidates): boolean {
+function isOlder(id: string, real: string, { key, servers, lineage, evidence, siteRecord }: Candidates): boolean {
   const [own, other] = [evidence.clusters?.[key]?.[id], evidence.clusters?.[key]?.[real]];
   const rows = key === "nb" ? evidence.rows?.nb?.[id] : own?.totalRows;
   if (rows === 0 || other?.began === "with rows" || lineage.wasChosen(real)) return false;
   // A cluster that has all the members cannot have replaced one that was backed up after its birth.
-  const backups = clustersOf(servers).has(real) ? [] : (evidence.backups ?? []);
+  // The exception is a cluster that a keeper saw appear, because that is when the keeper takes its emergency backup.
+  const wasSeenAppearing = siteRecord?.clusterId === real && siteRecord.others.includes(id);
+  const backups = clustersOf(servers).has(real) || wasSeenAppearing ? [] : (evidence.backups ?? []);
   const takenMs = backups.flatMap(({ database, cid, takenMs }) => (database === key && cid === real ? takenMs : []));
   const bornMs = own?.bornMs ?? Number.NaN;
   return bornMs < (other?.bornMs ?? Number.NaN) || (own?.began === "empty" && takenMs.some((ms) => bornMs < ms));

@@ -75,7 +75,15 @@ function situationOf(
   const siteRecord = siteRecordOf(seen);
   const lineage = new Lineage(hosts?.records, key, past?.ancestors === undefined ? siteRecord : past);
   const nowMs = observation.endedMs;
-  const identity = identify({ key, servers: found, lineage, evidence: options, nowMs, isDerivedFromAccident });
+  const identity = identify({
+    key,
+    servers: found,
+    lineage,
+    evidence: options,
+    nowMs,
+    isDerivedFromAccident,
+    siteRecord,
+  });
   const { clusterId } = identity;
   const pinned = clusterId === undefined ? expected : { ...expected, clusterIds: { [database]: clusterId } };
   const judged = judge({ ...observation, databases: [seen] }, { ...options, expected: pinned }).get(database);

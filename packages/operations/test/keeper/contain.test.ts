@@ -91,6 +91,13 @@ describe("contain", () => {
       expect(last((state) => state, more).state).toBe("idle");
   });
 
+  test("owns a pause until a survey has shown that it ended, and no longer", () => {
+    const contained = { ...did("contain m1"), ageMs: 1_000 };
+    const actions = [contained, did("rebuild", "done", "0000bbbb")];
+    expect(stepsOf(last((state) => state, { ...PAUSED, actions, cleanedUp: [] }))).toEqual(["resume"]);
+    expect(last((state) => state, { ...PAUSED, actions: [contained], cleanedUp: [contained.id] }).state).toBe("idle");
+  });
+
   test("calls a person if it cannot end its pause", () => {
     const actions = [did("contain m1"), ...[1, 2, 3].map(() => did("resume ovn-northd", "failed"))];
     expect(last((state) => state, { ...PAUSED, actions }).state).toBe("needs-person");

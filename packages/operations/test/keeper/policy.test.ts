@@ -131,6 +131,13 @@ describe("evidence", () => {
     expect(states(down, { seconds })).toMatch(/^(waiting ){20,}(needs-person ?)+$/);
   });
 
+  test("of a long outage causes no new alert when an operator starts to repair it", () => {
+    const [site, facts] = surveyed(new SampleCluster(3).kill(3).observation(AT_MS), APART);
+    const { evidence } = decideKeeper(site, { ...facts, actions: [] });
+    const during = { ...facts, actions: [], otherOperation: "a recovery" };
+    expect(decideKeeper(site, during, { ...evidence, wrongMs: 3_600_000 }).decision.state).toBe("waiting");
+  });
+
   test("is not collected while an operator holds the gate", () => {
     expect(last(down, { otherOperation: "the gate is held" })).toMatchObject({
       state: "waiting",

@@ -16,7 +16,10 @@ test("a crash loop reports each reason once, and the next outage reports it agai
     { state: "needs-person", code: "members-visible", text },
     { state: "waiting", code: "other-operation", text },
   ]);
-  for (const decision of [idle, idle, ...crashLoop, idle, idle, ...crashLoop]) reporter.decision(decision);
+  for (const decision of [idle, idle, ...crashLoop, idle, idle, ...crashLoop]) {
+    if (decision === idle) reporter.endOutage(decision);
+    reporter.decision(decision);
+  }
   const outage = ["idle", "members-visible", "other-operation"];
   expect(events).toEqual([...outage, ...outage]);
 });

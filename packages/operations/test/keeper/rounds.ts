@@ -46,7 +46,9 @@ export const healthy = onDisks(
 export const VOLUMES = learnVolumes({}, healthy.observation, seen());
 
 export type Case = More &
-  Partial<Pick<KeeperFacts, "actions" | "volumes" | "halfDone" | "observed" | "otherOperation" | "isGateHeld">> & {
+  Partial<
+    Pick<KeeperFacts, "actions" | "volumes" | "halfDone" | "observed" | "otherOperation" | "isGateHeld" | "cleanedUp">
+  > & {
     may?: readonly KeeperRight[];
     m1?: typeof DISK;
   };
@@ -62,6 +64,7 @@ export function decisions(fault: (state: State) => State, given: Case = {}): Kee
     observed,
     otherOperation,
     isGateHeld,
+    cleanedUp,
     ...more
   } = given;
   const survey = onDisks(surveyOf(fault, { history: seen(), ...more }), (name) => (name === "m1" ? m1 : DISK));
@@ -69,7 +72,17 @@ export function decisions(fault: (state: State) => State, given: Case = {}): Kee
   return [0, 1, 2, 3, 4].map((round) => {
     const atMs = survey.observation.endedMs + 20_000 * round;
     const observation = { ...survey.observation, startedMs: atMs, endedMs: atMs };
-    const facts = { ...survey, observation, actions, volumes, halfDone, observed, otherOperation, isGateHeld };
+    const facts = {
+      ...survey,
+      observation,
+      actions,
+      volumes,
+      halfDone,
+      observed,
+      otherOperation,
+      isGateHeld,
+      cleanedUp,
+    };
     const next = decideKeeper({ ...site, keeper: { may, evidenceSeconds: 60 } }, facts, evidence);
     evidence = next.evidence;
     return next.decision;

@@ -23,7 +23,8 @@ describe.skipIf(realOvs() === "skip")("ovnha keep", { timeout: 400_000 }, () => 
     await keeper.until("idle");
     await fault(lab, "wiped", "m1");
     await keeper.until("rescued");
-    await lab.write();
+    const last = await lab.write();
+    await waitFor(async () => (await writesOn(lab.server("m3"))).includes(last), { what: "the commit to reach m3" });
     await fault(lab, "wiped", "m2");
     await keeper.until("no-quorum");
     await keeper.until("rescued", 2);
@@ -53,6 +54,21 @@ describe.skipIf(realOvs() === "skip")("ovnha keep", { timeout: 400_000 }, () => 
     expect(JSON.parse(doctor.out).notices).toContainEqual(
       expect.objectContaining({ code: "keeper-set-aside", text: expect.stringContaining(path) }),
     );
+  });
+
+  test("still recognizes the empty cluster if its emergency backup is the younger of the two", async () => {
+    await using lab = await startLoopback({ databases: ["nb"], switches: 30 });
+    await install(lab, []);
+    await fault(lab, "second-bootstrap", "m1");
+    await lab.server("m1").transact(writeOf("nb", "stray_1"));
+    await using keeper = startKeeper(lab.path, lab.environment);
+    await keeper.until("rescued");
+    for (const member of ["m2", "m3"]) await fault(lab, "wiped", member);
+
+    const operator = { environment: lab.environment, variationsMax: 2 };
+    const recovered = await runWith(operator, "recover", "--yes", "--site", lab.path);
+    expect(recovered, JSON.stringify(recovered)).toMatchObject({ code: 0 });
+    expect(await writesOn(await lab.leader())).toEqual(expect.arrayContaining(lab.acknowledged.nb));
   });
 
   test("does not rebuild while a member that the site file lacks has newer data", async () => {

@@ -7,13 +7,13 @@ import type { KeeperFacts } from "../types.ts";
 import { type Entry, readLedger } from "./ledger.ts";
 import type { SavedState } from "./saved-state.ts";
 
-export type Activity = Pick<KeeperFacts, "otherOperation" | "isGateHeld" | "halfDone"> & {
+export type Activity = Pick<KeeperFacts, "otherOperation" | "isGateHeld" | "halfDone" | "cleanedUp"> & {
   readonly actions: readonly Entry[];
 };
 
 /** Reads the ledger and the operation lock from the members. */
 export async function readActivity(site: Site, state: SavedState): Promise<Activity> {
-  const [{ entries }, locks, { rebuilt }] = await Promise.all([
+  const [{ entries }, locks, { rebuilt, cleanedUp }] = await Promise.all([
     readLedger(site),
     operationsUnderWay(site),
     state.read(),
@@ -28,6 +28,7 @@ export async function readActivity(site: Site, state: SavedState): Promise<Activ
   const other = locks.find((lock) => !own.includes(lock));
   return {
     actions: [...entries, ...forgotten],
+    cleanedUp,
     otherOperation: other?.text,
     isGateHeld: other?.state === "holding",
     halfDone: own.flatMap(({ plan }) => plan ?? []),

@@ -14,6 +14,7 @@ import { SiteFiles } from "../../survey/edge/site-files.ts";
 import { surveySite } from "../../survey/edge/survey-site.ts";
 import type { Survey } from "../../survey/survey.ts";
 import { learnClusters } from "../observed-clusters.ts";
+import { followMove } from "../set-aside.ts";
 import type { KeeperFacts } from "../types.ts";
 import { learnVolumes } from "../volumes.ts";
 import { type Activity, readActivity } from "./activity.ts";
@@ -63,6 +64,7 @@ export class KeeperExaminer {
     this.#history = history;
     this.#previous = sample;
     const { volumes, observed } = await this.#state.update((state) => ({
+      setAside: state.setAside.map((writes) => followMove(site, writes, hosts)),
       volumes: learnVolumes(state.volumes, sample, history),
       observed: learnClusters(state.observed, sample, history),
     }));

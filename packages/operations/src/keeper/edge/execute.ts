@@ -2,9 +2,11 @@
 import { rm } from "node:fs/promises";
 import type { Site } from "@ovnha/cluster/core";
 import { describeSetAside, type SetAsideWrites } from "@ovnha/cluster/internal";
-import { execute } from "../../execute/edge/execute.ts";
+import { execute, type Result } from "../../execute/edge/execute.ts";
 import type { Progress } from "../../execute/edge/run.ts";
 import type { Plan } from "../../plan/plan.ts";
+import { unfinishedRecords } from "../../plan/record.ts";
+import { removeRecord } from "../../survey/edge/records.ts";
 import { placesOf } from "../../survey/edge/places.ts";
 import type { Survey } from "../../survey/survey.ts";
 import { rebuiltCluster } from "../observed-clusters.ts";
@@ -66,12 +68,29 @@ async function runPlan({ site, decision, survey, state, signal, onProgress }: Ex
   if (result.outcome === "not begun") return { outcome: "refused", text: `${text}: ${result.reason}` };
   if (result.outcome === "declined") return { outcome: "refused", text: `${text}: another keeper may have acted` };
 
-  const hasFailed = result.outcome === "stopped" && !result.isTakenBack && hasChangedCluster(plan, result.state);
-  const outcome = result.outcome !== "stopped" ? "done" : hasFailed ? "failed" : "refused";
+  const outcome = outcomeOf(decision, result);
   if (action === "rebuild" && outcome !== "refused") await recordRebuild(state, plan, outcome === "done");
   // If this write fails, the entry stays `begun`, which counts toward the limits too.
   await record(outcome).catch(() => {});
-  return { outcome, text: result.outcome === "stopped" ? `${text}: ${result.reason}` : text };
+  if (outcome === "refused") await removeRepeatedRecord(site, plan, survey);
+  if (outcome === "done") return { outcome, text };
+  return { outcome, text: `${text}: ${result.outcome === "stopped" ? result.reason : result.notes.join("; ")}` };
+}
+
+function outcomeOf({ action, plan }: ActingDecision, result: Result): KeeperResult["outcome"] {
+  if (result.outcome === "stopped")
+    return !result.isTakenBack && hasChangedCluster(plan, result.state) ? "failed" : "refused";
+  // The resume step does not fail. It leaves a note for each instance that is still paused.
+  return action === "resume" && result.notes.length > 0 ? "refused" : "done";
+}
+
+/** An action can fail at the pause for days. The record of its first attempt says all that those of the retries would. */
+async function removeRepeatedRecord(site: Site, plan: Plan, { hosts }: Survey): Promise<void> {
+  const isRepeated = unfinishedRecords(hosts.records ?? []).some(
+    ({ kind, isPaused, accidental = [] }) =>
+      kind === "keeper" && isPaused && (plan.accidental ?? []).every((id) => accidental.includes(id)),
+  );
+  if (isRepeated && plan.kind === "keeper") await removeRecord(placesOf(site, undefined, undefined), plan.id);
 }
 
 /** Saves the rebuild for the daily limit. A verified cluster counts as observed, in case the next rounds cannot reach it. */

@@ -54,9 +54,6 @@ export class Keeper {
   #quiet: { readonly examined: Examined; readonly siteJson: string; readonly atMs: number; polls: number } | undefined;
   #uncertainRounds = 0;
   #needsSurvey = false;
-  /** The IDs of the actions after which a survey of the hosts has found nothing left to do. */
-  #cleanedUp: readonly string[] = [];
-  #rescuing: Promise<void> = Promise.resolve();
   /** Refused attempts, for the backoff. Those that never got the operation lock are missing from the ledger. */
   #refusals: readonly { readonly id: string; readonly key: string; readonly atMs: number }[] = [];
   /** A repair that the simulation has found unsafe. It is not tried again for as long as it is needed. */
@@ -70,16 +67,15 @@ export class Keeper {
     this.#reporter = new Reporter(options);
   }
 
-  /** Runs one round with the site as it is now. Returns a result if it began an action. Call it every few seconds. */
+  /**
+   * Runs one round with the site as it is now. Returns a result if it began an action. Call it every few seconds.
+   * An emergency backup may continue after the round, until it is complete or the signal is raised.
+   */
   async round(written: Site): Promise<KeeperResult | undefined> {
-    try {
-      const examined = (await this.#lastIfUnchanged(written)) ?? (await this.#examine(written));
-      if (examined.decision.state === "acting") return await this.#act(examined.site, examined.decision);
-      await this.#announce(examined);
-      return undefined;
-    } finally {
-      await this.#rescuing;
-    }
+    const examined = (await this.#lastIfUnchanged(written)) ?? (await this.#examine(written));
+    if (examined.decision.state === "acting") return this.#act(examined.site, examined.decision);
+    await this.#announce(examined);
+    return undefined;
   }
 
   /** Returns the acknowledged writes that this keeper has set aside in the last 24 hours. */
@@ -107,23 +103,38 @@ export class Keeper {
     const facts = await this.#examiner.addFiles(site, found);
     const examined = { site, facts, decision: this.#decide(site, facts) };
 
-    const isIdle = examined.decision.state === "idle";
-    if (isIdle) this.#rescuer.endOutage();
-    const unchecked = maySurvey ? facts.actions.filter(mayHaveLeftovers).map(({ id }) => id) : [];
-    if (isSurveyed && isIdle) this.#cleanedUp = unchecked;
-    this.#needsSurvey = !isIdle || unchecked.some((id) => !this.#cleanedUp.includes(id));
+    const isOutage = hasOutage(examined);
+    if (!isOutage) {
+      this.#rescuer.endOutage();
+      this.#reporter.endOutage(examined.decision);
+    }
+    this.#needsSurvey = isOutage || (await this.#hasUncheckedActions(examined));
     if (maySurvey && this.#needsSurvey && !isSurveyed) {
-      if (!isIdle) this.#reporter.decision({ state: "waiting", text: "found a fault; inspecting the hosts" });
+      if (isOutage) this.#reporter.decision({ state: "waiting", text: "found a fault; inspecting the hosts" });
       // A split brain cannot wait for the next round.
       return this.#examine(written);
     }
-    const isUncertain = isIdle && facts.verdict !== undefined && hasUnconfirmedFinding(facts.verdict);
-    this.#uncertainRounds = isUncertain ? this.#uncertainRounds + 1 : 0;
-    const isSettled =
-      facts.otherOperation === undefined && (!isUncertain || this.#uncertainRounds > UNCERTAIN_ROUNDS_MAX);
-    if (isIdle && isSettled)
+    if (this.#isSettled(examined))
       this.#quiet = { examined, siteJson: JSON.stringify(written), atMs: performance.now(), polls: 0 };
     return examined;
+  }
+
+  /** Returns whether an action may still have left something behind. If a survey has found nothing, that is saved. */
+  async #hasUncheckedActions({ facts, decision }: Examined): Promise<boolean> {
+    const ids = facts.actions.filter(mayHaveLeftovers).map(({ id }) => id);
+    const isPaused = Object.values(facts.hosts?.northd ?? {}).includes("paused");
+    const isClean =
+      facts.hosts !== undefined && facts.otherOperation === undefined && (decision.state === "idle" || !isPaused);
+    const { cleanedUp } = await this.#state.update(() => (isClean ? { cleanedUp: ids } : {}));
+    return ids.some((id) => !cleanedUp.includes(id));
+  }
+
+  /** Returns whether the next rounds may rely on this examination. */
+  #isSettled({ facts, decision }: Examined): boolean {
+    const isIdle = decision.state === "idle" && facts.otherOperation === undefined;
+    const isUncertain = isIdle && facts.verdict !== undefined && hasUnconfirmedFinding(facts.verdict);
+    this.#uncertainRounds = isUncertain ? this.#uncertainRounds + 1 : 0;
+    return isIdle && (!isUncertain || this.#uncertainRounds > UNCERTAIN_ROUNDS_MAX);
   }
 
   /** Does what needs no evidence and no permission: reports the quorum, frees disk space, and begins an emergency backup. */
@@ -133,7 +144,7 @@ export class Keeper {
     // A plan moves files on purpose, and keeps them. A reboot inside the gate can wipe a disk like any other.
     if (facts.otherOperation !== undefined && facts.isGateHeld !== true) return;
     await removeStaleCopies(this.#options.workFolder);
-    this.#rescuing = this.#rescuing.then(() => this.#rescuer.rescue(site, rescueNeed(situations)));
+    this.#rescuer.start(site, rescueNeed(situations));
   }
 
   #decide(site: Site, facts: Facts): KeeperDecision {
@@ -154,7 +165,7 @@ export class Keeper {
   async #act(site: Site, first: ActingDecision): Promise<KeeperResult | undefined> {
     const { signal, onProgress, workFolder } = this.#options;
     const isUrgent = !ACTIONS[first.action].needsEvidence;
-    if (!isUrgent) await this.#rescuing;
+    if (!isUrgent) await this.#rescuer.finish();
     const survey = await this.#examiner.survey(site, ownWorkFolder(workFolder), isUrgent);
     // The time that the survey took is not a gap in the evidence.
     this.#evidence &&= { ...this.#evidence, last: survey.observation };
@@ -166,7 +177,7 @@ export class Keeper {
     if (ACTIONS[decision.action].needsEvidence) this.#evidence = undefined;
     const result = await executeAction({ site, decision, survey, state: this.#state, signal, onProgress });
     if (result.outcome === "refused") this.#noteRefusal(decision);
-    this.#reporter.result(result);
+    this.#reporter.result(decision, result);
     return result;
   }
 
@@ -195,4 +206,9 @@ export class Keeper {
     await this.#options.onDecision?.(decision, budget);
     this.#reporter.decision(decision);
   }
+}
+
+/** Returns whether the databases or a plan need attention. A notice such as an expiring certificate can last for days without that. */
+function hasOutage({ facts: { notices = [] }, decision }: Examined): boolean {
+  return decision.state !== "idle" && !notices.some(({ code }) => code === decision.code && code !== "plan-unfinished");
 }

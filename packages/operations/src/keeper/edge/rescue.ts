@@ -1,6 +1,6 @@
 /** Saves the newest surviving database files as an ordinary backup. */
 import { access, constants, mkdir, rm, statfs } from "node:fs/promises";
-import { takeBackup, type TakenSet, verifyBackup } from "@ovnha/backup";
+import { takeBackup, type TakenSet, type VerifyReport, verifyBackup } from "@ovnha/backup";
 import { manifestName, siteName, verifiedName } from "@ovnha/backup/core";
 import { HERE, type Site } from "@ovnha/cluster/core";
 import { rescuedFolder } from "../../memory/edge/rescued.ts";
@@ -22,23 +22,44 @@ export class Rescuer {
   /** The triggers of this outage that have been dealt with. */
   readonly #handled = new Set<string>();
   #failures = 0;
+  #running: Promise<void> | undefined;
 
   constructor(options: MemoryOptions & ReportOptions, state: SavedState) {
     this.#options = options;
     this.#state = state;
   }
 
+  /** Begins a copy in the background, unless one is running. The keeper must keep watching, because a split brain may follow. */
+  start(site: Site, need: RescueNeed | undefined): void {
+    this.#running ??= this.#rescue(site, need)
+      // Only the caller's `onEvent` can throw here, and there is nowhere else to report that.
+      .catch(() => {})
+      .finally(() => {
+        this.#running = undefined;
+      });
+  }
+
+  /** Waits for the running copy. */
+  async finish(): Promise<void> {
+    await this.#running;
+  }
+
   /** Makes a copy if there is a new trigger. It reports a failure as an event, because the repair must go on. */
-  async rescue(site: Site, need: RescueNeed | undefined): Promise<void> {
+  async #rescue(site: Site, need: RescueNeed | undefined): Promise<void> {
     const { onEvent, signal, stateFolder } = this.#options;
     if (need === undefined || need.triggers.every((trigger) => this.#handled.has(trigger))) return;
     if ((site.backups ?? stateFolder) === undefined || !(await this.#hasNewData(need.sources))) return;
     try {
       const into = await this.#chooseFolder(site, need.sources);
-      await this.#replaceEarlierCopies(await copyFiles(placesOf(site, undefined, signal), need.sources, into));
+      const failures = await this.#verifyAndReplace(
+        await copyFiles(placesOf(site, undefined, signal), need.sources, into),
+      );
       this.#markHandled(need);
       const files = need.sources.map(({ database, member }) => `${database} from ${member}`).join(" and ");
-      onEvent?.({ event: "rescued", text: `saved an emergency backup of ${files} in ${into}` });
+      onEvent?.({
+        event: "rescued",
+        text: [`saved an emergency backup of ${files} in ${into}`, ...failures].join(". "),
+      });
     } catch (error) {
       if (++this.#failures >= FAILURES_MAX) this.#markHandled(need);
       if (signal?.aborted === true) return;
@@ -46,7 +67,7 @@ export class Rescuer {
     }
   }
 
-  /** Called when the site is healthy again, so that the next outage gets its own copy. */
+  /** Called when the databases are healthy again, so that the next outage gets its own copy. */
   endOutage(): void {
     this.#handled.clear();
   }
@@ -79,19 +100,29 @@ export class Rescuer {
     throw new Error(`it needs write access and ${Math.ceil(neededBytes / 2 ** 20)} MiB of free space in ${tried}`);
   }
 
-  /** Keeps one emergency copy for each cluster. The earlier copy stays if the new one is damaged or has lost many rows. */
-  async #replaceEarlierCopies({ backups }: TakenSet): Promise<void> {
+  /**
+   * Verifies the new copies, and removes the earlier copies of the same clusters if all of them pass. Returns a sentence for each
+   * copy that is damaged or has lost many rows.
+   */
+  async #verifyAndReplace({ backups }: TakenSet): Promise<string[]> {
     const { signal } = this.#options;
+    const reports: VerifyReport[] = [];
+    for (const { path } of backups) reports.push(await verifyBackup(path, { record: true, signal }));
+    const failed = reports.filter(({ ok }) => !ok);
+    if (failed.length > 0)
+      return failed.map(({ path }) => `${path} did not pass verification; check it with ovnha backup verify`);
+
     for (const { path, manifest } of backups) {
       const { cid: clusterId = "", index = 0 } = manifest.cluster ?? {};
-      const copy = { clusterId, index, path };
       const earlier = (await this.#state.read()).rescued[manifest.database];
-      const { ok } = await verifyBackup(path, { record: true, signal });
-      await this.#state.update(({ rescued }) => ({ rescued: { ...rescued, [manifest.database]: copy } }));
-      if (!ok || earlier?.clusterId !== clusterId) continue;
+      await this.#state.update(({ rescued }) => ({
+        rescued: { ...rescued, [manifest.database]: { clusterId, index, path } },
+      }));
+      if (earlier?.clusterId !== clusterId) continue;
       for (const file of [verifiedName(earlier.path), manifestName(earlier.path), siteName(earlier.path), earlier.path])
         await rm(file, { force: true });
     }
+    return [];
   }
 }
 
@@ -112,8 +143,8 @@ async function copyFiles(
   const next = sources[fetched.length];
   if (next === undefined) {
     const databases = sources.map(({ database }, at) => ({ database, file: fetched[at] }));
-    // A follower may not have learned that its last entries were committed and acknowledged.
-    const reading = { filesOnly: true, includeUncommitted: true, signal: places.host(HERE).signal };
+    // Backups are ranked by index alone, so uncommitted entries of a deposed leader could outrank a newer file. They are left out.
+    const reading = { filesOnly: true, signal: places.host(HERE).signal };
     return takeBackup({ site: places.site, databases, into, gzip: 1, ...reading });
   }
   const { member, file } = next;

@@ -20,11 +20,13 @@ export interface KeeperState {
   readonly observed: ObservedClusters;
   /** The last emergency copy of each database, by schema name. */
   readonly rescued: Readonly<Record<string, RescuedCopy>>;
+  /** See `KeeperFacts.cleanedUp`. */
+  readonly cleanedUp: readonly string[];
   readonly setAside: readonly SetAsideWrites[];
 }
 
 const FILE = "keeper-recollection";
-const EMPTY: KeeperState = { volumes: {}, observed: {}, rescued: {}, setAside: [] };
+const EMPTY: KeeperState = { volumes: {}, observed: {}, rescued: {}, cleanedUp: [], setAside: [] };
 
 const volume = z.object({
   type: z.string(),
@@ -44,6 +46,7 @@ const schema = z.object({
   rebuilt: z.object({ id: z.string(), atMs: z.number() }).optional(),
   observed: z.record(z.string(), observedCluster).default({}),
   rescued: z.record(z.string(), rescuedCopy).default({}),
+  cleanedUp: z.array(z.string()).default([]),
   setAside: z.array(setAsideSchema).default([]),
 });
 

@@ -36,6 +36,16 @@ export async function readRecords({ site, host }: Places): Promise<PlanRecord[]>
   return mergeRecords((await Promise.all(found)).flat());
 }
 
+/** Removes the record of a plan from all members that answer. */
+export async function removeRecord({ site, host }: Places, plan: string): Promise<void> {
+  const removals = site.members.flatMap((member) =>
+    foldersOf(member).map((folder) =>
+      host(member.name).files(folder, [["remove", `${folder}/${RECORD_PREFIX}${plan}`]], LIMITS),
+    ),
+  );
+  await Promise.allSettled(removals);
+}
+
 /** Stores a record on these members. Returns those that could be reached, whether or not their disk had room for it. */
 export async function writeRecord(
   { host }: Places,
