@@ -1,7 +1,8 @@
 /** The saved state of a site, as the keeper's examination uses it. */
-import { emptyHistory, type History, type Observation, type Site, track } from "@ovnha/cluster/core";
+import { emptyHistory, type History, type Observation, type Site } from "@ovnha/cluster/core";
 import { SiteMemory, type Tracked } from "../../memory/edge/site-memory.ts";
 import { followClusters } from "../../survey/edge/records.ts";
+import { trackSite } from "../../survey/relays.ts";
 
 export interface MemoryOptions {
   /** The directory of a `SiteMemory`, such as `stateFolder(site)`. Default: the keeper forgets the clusters when it exits. */
@@ -28,10 +29,9 @@ export class KeeperMemory extends SiteMemory {
   override async track(history: History | undefined, observation: Observation): Promise<Tracked> {
     const { stateFolder, signal, track: customTrack } = this.#options;
     if (customTrack === undefined && stateFolder !== undefined) return super.track(history, observation);
-    const { expected } = this.#site;
     const custom = await customTrack?.(history, observation);
     const before = custom?.before ?? (await followClusters(this.#site, history ?? emptyHistory(), observation, signal));
-    const tracked = track(before, observation, { expected });
+    const tracked = trackSite(this.#site, before, observation);
     return { verdict: tracked.verdict, history: custom?.history ?? tracked.history, before };
   }
 

@@ -2,7 +2,7 @@
 import { z } from "zod";
 import { forbidsConversion } from "../start-options.ts";
 import type { SiteLimits } from "../types.ts";
-import type { Observation } from "../../types.ts";
+import { type Observation, serverRowOf } from "../../types.ts";
 import { DATABASE_KEYS, type DatabaseKey } from "../../../site/profile.ts";
 import { DATABASE_OF } from "../../../site/targets.ts";
 import { type Asked, askRows, askScript, type Reach } from "./questions.ts";
@@ -14,6 +14,7 @@ const VXLAN_KEYS = 4_095;
 const PORT_KEYS = { vxlan: { size: 2_047, high: 1_843 }, geneve: { size: 32_767, high: 29_491 } } as const;
 /** The addresses of the network, of the router and for broadcasts are never assigned. */
 const RESERVED_ADDRESSES = 3;
+const DYNAMIC_PORTS = { table: "Logical_Switch_Port", where: [["addresses", "includes", "dynamic"]] };
 
 /** Arguments: the database, the schema file, the pid file, the control socket, and the socket for clients. */
 const SCRIPT = `
@@ -41,7 +42,8 @@ export function askLimits(reach: Reach, before?: Observation): Asked<SiteLimits>
     (reach.targets.get(DATABASE_OF[key]) ?? []).map((to) => ({ key, to })),
   );
   const servers = targets.map(({ key, to }) => askServer(reach, key, to));
-  const dynamic = { table: "Logical_Switch_Port", columns: ["_uuid"], where: [["addresses", "includes", "dynamic"]] };
+  // Every member may get this query. A select returns equal rows only once, so its reply is small even with many such ports.
+  const dynamic = { ...DYNAMIC_PORTS, columns: ["type"] };
   const northRows = askRows(reach, DATABASE_OF.nb, [{ table: "NB_Global", columns: ["options"] }, dynamic], before);
   const keys = { table: "Datapath_Binding", columns: ["tunnel_key"], where: [["tunnel_key", "<=", VXLAN_KEYS]] };
   // Only a switch with a high key can be nearly full, so most sites need not list their ports.
@@ -60,9 +62,8 @@ export function askLimits(reach: Reach, before?: Observation): Asked<SiteLimits>
     const [north = [], south = []] = await Promise.all([northRows(observation), southRows(observation)]);
     const size = Number(rowsOf({ options: map }, north[0])[0]?.options.get("max_tunid"));
     const ofKeys = size <= VXLAN_KEYS ? [{ name: "Tunnel keys", used: south[1]?.length ?? 0, size }] : [];
-    const ports = new Set(rowsOf({ _uuid: uuid }, north[1]).map((row) => row._uuid));
     const [portKeys, crowded = []] = size <= VXLAN_KEYS ? [PORT_KEYS.vxlan, south[2]] : [PORT_KEYS.geneve, south[3]];
-    const hasPools = ports.size > 0 || crowded.length > 0;
+    const hasPools = (north[1]?.length ?? 0) > 0 || crowded.length > 0;
     // A server that did not answer the observation would keep this waiting.
     const hasAnswered = ({ database, member }: Target): boolean =>
       observation.databases.some(
@@ -75,7 +76,10 @@ export function askLimits(reach: Reach, before?: Observation): Asked<SiteLimits>
         ),
       ),
       connections: south[0] && rowsOf({ target: z.string() }, south[0]).map(({ target }) => target),
-      pools: [...ofKeys, ...(hasPools ? await poolsOfSwitches(reach, observation, ports, portKeys.size) : [])],
+      pools: [
+        ...ofKeys,
+        ...(hasPools ? await poolsOfSwitches(reach, preferFollowers(observation), portKeys.size) : []),
+      ],
     };
   };
 }
@@ -109,16 +113,24 @@ export async function askServer(
   };
 }
 
+/** Leaves out each leader that has a connected follower. Listing all ports can block a leader for long enough to cause an election. */
+function preferFollowers(observation: Observation): Observation {
+  const databases = observation.databases.map((seen) => {
+    const followers = seen.members.filter((member) => {
+      const row = serverRowOf(member);
+      return row?.model === "clustered" && row.connected && !row.leader;
+    });
+    return followers.length === 0 ? seen : { ...seen, members: followers };
+  });
+  return { ...observation, databases };
+}
+
 /** Counts the ports of each switch, and those that ask for a dynamic address if it has a subnet for them. */
-async function poolsOfSwitches(
-  reach: Reach,
-  seen: Observation,
-  dynamic: ReadonlySet<string>,
-  portKeys: number,
-): Promise<SiteLimits["pools"]> {
+async function poolsOfSwitches(reach: Reach, seen: Observation, portKeys: number): Promise<SiteLimits["pools"]> {
   const shape = { name: z.string(), other_config: map, ports: setOf(uuid) };
   const select = { table: "Logical_Switch", columns: Object.keys(shape) };
-  const tables = await askRows(reach, DATABASE_OF.nb, [select], seen)(seen);
+  const tables = await askRows(reach, DATABASE_OF.nb, [select, { ...DYNAMIC_PORTS, columns: ["_uuid"] }], seen)(seen);
+  const dynamic = new Set(rowsOf({ _uuid: uuid }, tables?.[1]).map((row) => row._uuid));
   return rowsOf(shape, tables?.[0]).flatMap(({ name, other_config: config, ports }) => {
     const prefix = Number(/^[\d.]+\/(\d+)$/.exec(config.get("subnet") ?? "")?.[1]);
     const size = 2 ** (32 - prefix) - RESERVED_ADDRESSES;
