@@ -17,6 +17,8 @@ import { count, duration, print } from "../terminal/text.ts";
 
 type Examined = Pick<Examination, "causes" | "notices">;
 
+const REJECTED_CAUSE = "pods-rejected: the API server rejects the pods that a repair needs; its answer is below";
+
 /** One line for each cause, as `doctor` names it. A cause that hits both databases has one line. */
 function causeLines({ causes, notices }: Examined): string[] {
   const findings = causes.flatMap(({ finding: { severity, code, title, members } }) =>
@@ -33,7 +35,8 @@ export function printSummary(terminal: Terminal, plan: RecoveryPlan, examined: E
     for (const [index, line] of lines.entries())
       print(terminal, `${bold((index === 0 ? label : "").padEnd(7))}${line}\n`);
   };
-  say("Cause", causeLines(examined));
+  const isRejected = [...blockers, ...questions].some(({ code }) => code === "PODS_REJECTED");
+  say("Cause", [...(isRejected ? [REJECTED_CAUSE] : []), ...causeLines(examined)]);
   if (plan.isDone) {
     print(terminal, `Nothing to recover in ${plan.databases.join(" and ")}.\n`);
     const notes = plan.warnings

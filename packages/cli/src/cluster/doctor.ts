@@ -48,6 +48,8 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     });
 }
 
+/** These warnings are about a future outage, so they do not hide the list of missing protections. */
+const LACK_OF_PROTECTION: readonly string[] = ["backup-stale", "leader-checker-unsafe"];
 const AFTER_REJECTION = "first follow the advice under pods-rejected at the top, and then run this command";
 
 async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
@@ -65,8 +67,8 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
   const rejected = notices.find(({ code }) => code === "pods-rejected");
   const next = recoveryStep(verdict, recovery, flags);
   const conclusion = conclude(report, next && rejected ? { ...next, text: AFTER_REJECTION } : next);
-  // During a fault or an operation, the last lines must be about that. A missing backup is a lack of protection too.
-  const hasFault = notices.some(({ severity, code }) => severity !== "info" && code !== "backup-stale");
+  // During a fault or an operation, the last lines must be about that.
+  const hasFault = notices.some(({ severity, code }) => severity !== "info" && !LACK_OF_PROTECTION.includes(code));
   const isCalm = exitOfHealth(verdict.health) === EXIT.good && !hasFault && operations.length === 0;
   const asked = { memory: memoryOf(site, terminal), signal: terminal.signal };
   const unprotected = isCalm ? typedUnprotected(await findUnprotected(site, asked), flags) : undefined;

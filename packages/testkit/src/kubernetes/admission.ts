@@ -38,23 +38,23 @@ export const ADMISSION: Trial = {
     await foundingStory(lab);
     oracle.before();
 
-    await mustReport(lab, RECOVER, WEBHOOK_ANSWER);
-    await mustReport(lab, ["restore", "backups", "--yes"], WEBHOOK_ANSWER);
-    await mustReport(lab, ["doctor"], WEBHOOK_ANSWER);
+    const commands = [RECOVER, ["restore", "backups", "--yes"], ["doctor"]];
+    await Promise.all(commands.map((command) => mustReport(lab, command, WEBHOOK_ANSWER)));
     mustShow(restart.output, WEBHOOK_ANSWER);
     mustShow(whileHealthy.output, /webhook-fail-closed.*validatingwebhookconfiguration\/policy/);
     await lab.kubectl("delete", "validatingwebhookconfiguration", "policy");
 
     await lab.kubectl("label", "namespace", NAMESPACE, `${POD_SECURITY}=baseline`);
-    await mustReport(lab, RECOVER, /violates PodSecurity/);
+    await mustReport(lab, ["doctor"], /violates PodSecurity/);
     await lab.kubectl("label", "namespace", NAMESPACE, `${POD_SECURITY}-`);
 
     await lab.kubectl("create", "quota", "few-pods", "--hard=pods=1");
     await lab.kubectl("wait", "quota/few-pods", "--for=jsonpath={.status.used.pods}", "--timeout=200s");
-    await mustReport(lab, RECOVER, /exceeded quota: few-pods/);
+    await mustReport(lab, RECOVER, /Cause pods-rejected.*exceeded quota: few-pods/);
     await lab.kubectl("delete", "quota", "few-pods");
 
-    await lab.operator.must(...RECOVER);
+    // The controller has kept writing to the new cluster. On a slow machine it is now too large to be discarded without consent.
+    await lab.operator.must(...RECOVER, "--accept", "second-cluster");
   },
 };
 
