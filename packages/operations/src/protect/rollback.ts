@@ -22,8 +22,10 @@ export function withRollback(steps: readonly InstallStep[]): ProtectionStep[] {
       ...step.commands,
       ...(index === steps.length - 1 ? [script(DISCARD_PREVIOUS, ...paths)] : []),
     ];
+    // A unit that an earlier step has added may use options that the previous program lacks.
+    const added = steps.slice(0, index).filter(({ replaces = [] }) => replaces.length === 0);
     const onFailure = [
-      ...(step.onFailure ?? []),
+      ...[step, ...added].flatMap((one) => one.onFailure ?? []),
       script(RESTORE_PREVIOUS, ...paths),
       ["systemctl", "daemon-reload"],
       ...steps.slice(0, index + 1).flatMap(({ resume = [] }) => resume),

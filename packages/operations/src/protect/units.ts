@@ -54,6 +54,7 @@ export function guardOf(site: Site, member: SiteMember, active: readonly string[
   const changes = {
     [`${DATABASES}/`]: `${folder}/`,
     [`RequiresMountsFor=${DATABASES}\n`]: `RequiresMountsFor=${folder}\n`,
+    [mountUnitsAbove(IDENTITY_PATH)]: mountUnitsAbove(identity),
     [IDENTITY_PATH]: identity,
     "--profile debian": flags.join(" "),
     "ovn-ovsdb-server-%i.service": server,
@@ -77,4 +78,15 @@ export function unitText(shipped: string, sha256: string, changes: Readonly<Reco
   for (const [from, to] of Object.entries({ "/usr/local/bin/ovnha": PROGRAM, ...changes }))
     text = text.replaceAll(from, () => to);
   return text;
+}
+
+/** Returns the names of the mount units that could hold a file, escaped as systemd.unit(5) describes. */
+function mountUnitsAbove(path: string): string {
+  const escapeByte = (byte: number): string => `\\x${byte.toString(16).padStart(2, "0")}`;
+  const escapeText = (text: string): string => [...new TextEncoder().encode(text)].map(escapeByte).join("");
+  const parts = folderOf(path)
+    .split("/")
+    .filter((part) => part !== "")
+    .map((part) => part.replace(/[^\w:.]+/g, escapeText));
+  return parts.map((_part, index) => `${parts.slice(0, index + 1).join("-")}.mount`).join(" ");
 }

@@ -98,6 +98,7 @@ describe("the units", () => {
   test("follow the site's own folders", () => {
     const text = written(planInstall(factsOf("sb: { file: /data/ovnsb_db.db }\nidentity: /id/it.json\n")), "node1");
     expect(text[GUARD]).toContain("\nRequiresMountsFor=/data\n");
+    expect(text[GUARD]).toContain("\nAfter=id.mount\n");
     expect(text[GUARD]).toContain('grep -qs "/data/ovn%i_db.db" /id/it.json');
     expect(text[GUARD]).toContain("--moved /var/lib/ovn=/data --db %i --identity /id/it.json --remember\n");
   });
