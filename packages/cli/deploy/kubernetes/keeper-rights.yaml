@@ -31,8 +31,6 @@ spec:
       - { apiGroups: [batch], apiVersions: [v1], operations: [CREATE, DELETE], resources: [jobs] }
   matchConditions:
     - { name: ovnha, expression: "request.userInfo.username == 'system:serviceaccount:kube-system:ovnha'" }
-    # Before a repair, the keeper tests with dry runs whether a webhook would reject its pods. They store nothing.
-    - { name: not-admission-test, expression: "!(request.dryRun && request.name == 'ovnha-dry-run')" }
   validations:
     - expression: "request.name.startsWith(request.resource.resource == 'jobs' ? 'ovnha-files-' : 'ovnha-hold-')"
       message: ovnha may make only the pods ovnha-hold and the Jobs ovnha-files

@@ -129,10 +129,7 @@ describe.skipIf(!isInstalled).sequential("on an API server", { timeout: 120_000 
     expect(kubectl(`${AS_OVNHA} delete pod etcd-master-1`)).toMatch(/only the pods of ovn-central/);
     for (const line of ["label node master-1 a-", "scale deployment ovnha --replicas=0", "get deployment ovnha"])
       expect(kubectl(`${AS_OVNHA} ${line}`)).toMatch(/is forbidden/);
-    for (const create of ["run", "create job"]) {
-      must(`${AS_OVNHA} ${create} ovnha-dry-run --image=none --dry-run=server`);
-      expect(kubectl(`${AS_OVNHA} ${create} ovnha-dry-run --image=none`)).toMatch(/may make only/);
-    }
+    must(`${AS_OVNHA} run ovnha-hold-dry-run --image=none --dry-run=server`);
     must(`${AS_OVNHA} create job ovnha-files-1 --image=none`);
     must(`${AS_OVNHA} delete job --ignore-not-found --wait=false ovnha-files-1`);
     must(`${AS_OVNHA} delete pod --selector=app=ovn-central --field-selector=spec.nodeName=master-1`);

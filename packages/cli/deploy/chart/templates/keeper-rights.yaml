@@ -27,8 +27,6 @@ spec:
       - { apiGroups: [batch], apiVersions: [v1], operations: [CREATE, DELETE], resources: [jobs] }
   matchConditions:
     - { name: ovnha, expression: "request.userInfo.username == 'system:serviceaccount:{{ .Release.Namespace }}:ovnha'" }
-    # Before a repair, the keeper tests with dry runs whether a webhook would reject its pods. They store nothing.
-    - { name: not-admission-test, expression: "!(request.dryRun && request.name == 'ovnha-dry-run')" }
   validations:
     {{- if include "ovnha.recovers" . }}
     - expression: >-

@@ -6,21 +6,22 @@ import { FREEZE, HOLD, sampleHold } from "./holds.ts";
 import type { Manifest } from "./own-pods.ts";
 import type { Workload } from "./workloads.ts";
 
-/** The name of the objects in a server-side dry run. They are never stored. */
-export const DRY_RUN_NAME = "ovnha-dry-run";
+/** The name of a pod in a server-side dry run. The chart's admission policy allows the keeper only pods with this prefix. */
+export const DRY_RUN_NAME = "ovnha-hold-dry-run";
 
 /** What to do when the API server rejects a pod. */
 export const REJECTION_REMEDY: string =
   "exempt this namespace from the admission webhook, quota or Pod Security level that the answer names. If the webhook is down, set its failurePolicy to Ignore until the network works again";
 
 /** Returns one object of each kind that a repair creates. A Job's pod is listed too, because it is admitted separately. */
-export function repairObjects({ members }: Site, central: Workload): Manifest[] {
+export function repairObjects({ members }: Site, central: Workload, hasFilePods = false): Manifest[] {
   const places = members.flatMap(({ host, tools }) => [host, tools]).filter((place) => place.kind === "pod");
   const node = places.find((place) => place.node !== undefined)?.node ?? DRY_RUN_NAME;
   const hold = sampleHold(central, node);
-  if (!members.some(({ host }) => host.kind === "pod")) return [hold];
+  // File pods that exist were admitted, and a quota may have no room for another.
+  if (hasFilePods || !members.some(({ host }) => host.kind === "pod")) return [hold];
   const spec = places.find(({ filePod }) => filePod !== undefined)?.filePod ?? filePodOf(central, node, undefined);
-  return [sampleFilePod(spec), hold, fileJob(DRY_RUN_NAME, {}, spec)];
+  return [sampleFilePod(spec), hold, fileJob(`${FILES}-dry-run`, {}, spec)];
 }
 
 /** Returns the pod that a Job would create from this spec, for a server-side dry run. */

@@ -47,6 +47,11 @@ const removals = new Map<string, PodSpec>();
 /** Older Jobs have ended by themselves. */
 const REMOVALS_MAX = 64;
 
+/** Returns whether this process has created Jobs for file pods, which may still be running. */
+export function hasFileJobs(): boolean {
+  return removals.size > 0;
+}
+
 function removeAll(): void {
   const byCluster = new Map<string, Command>();
   for (const [name, spec] of removals) {

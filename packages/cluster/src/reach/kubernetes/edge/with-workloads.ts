@@ -11,6 +11,7 @@ import { clusterOf, liveSite, type PlacedPod } from "../live-site.ts";
 import type { Cluster } from "../own-pods.ts";
 import { lackText, roleText, TO_REPAIR } from "../rights.ts";
 import { rejectionOf } from "./dry-run.ts";
+import { hasFileJobs } from "./file-pod-runner.ts";
 import { kubectlGet } from "./kubectl-get.ts";
 import { missingRights } from "./missing-rights.ts";
 import { hostedSite, withFilesOfStoppedPods } from "./on-volumes.ts";
@@ -70,8 +71,8 @@ async function fitted(site: Site, at: Cluster, { signal, onNote }: WorkloadOptio
   });
   if (workloads === undefined || isHosted !== (workloads.central.kind === "StatefulSet")) return site;
   const leaderChecker = unsafeLeaderChecker([...listed, { spec: workloads.central.podSpec }]);
-  const dryRun = (of: Site): Promise<string | undefined> =>
-    rejectionOf(at, repairObjects(of, workloads.central), signal);
+  const dryRun = (of: Site, hasFilePods = false): Promise<string | undefined> =>
+    rejectionOf(at, repairObjects(of, workloads.central, hasFilePods), signal);
   if (isHosted) {
     const hosted = await hostedSite(site, workloads, pods, { at, signal, onNote });
     return withObstacles(hosted, { leaderChecker, podRejection: hosted.platform && (await dryRun(hosted)) });
@@ -82,7 +83,7 @@ async function fitted(site: Site, at: Cluster, { signal, onNote }: WorkloadOptio
       `${workloads.controller.name} is scaled to 0; unless a plan has recorded that it did so, it stays that way`,
     );
   const live = liveSite(site, at, workloads, pods);
-  let podRejection = await dryRun(live);
+  let podRejection = await dryRun(live, hasFileJobs());
   // A quota may have room for the first pod only.
   if (podRejection === undefined && !(await startFilePods(live, signal))) podRejection = await dryRun(live);
   return withObstacles(live, { leaderChecker, podRejection });
