@@ -13,7 +13,7 @@ import {
   renderRunbook,
   runbook,
 } from "../../src/index.ts";
-import { CLUSTER, hostsOf, NB, observed, outcomeOf, SB, State, siteOf } from "../rehearse/states.ts";
+import { CLUSTER, hostsOf, idOf, NB, observed, outcomeOf, SB, State, siteOf } from "../rehearse/states.ts";
 import { spares } from "./surveys.ts";
 
 const siteWith = (obstacles: RepairObstacles): Site => ({
@@ -75,6 +75,13 @@ describe("a leader checker that deletes files", () => {
     const facts = surveyOf((state) => state.cluster(CLUSTER, [1, 2], 5_000_000_010).with("power cut", 1));
     expect(planRecovery(affected, facts).rebuilt).toEqual([NB, SB]);
     expect(planRecovery(fixed, facts).rebuilt).toEqual([]);
+  });
+
+  test("recover does not start a pod for Southbound if it would also start another Northbound", () => {
+    const facts = surveyOf((state) => (state.database === NB ? state.with("bootstrap", 3) : state).with("dead", 3));
+    const plan = planRecovery(affected, { ...facts, rows: { nb: { [CLUSTER]: 500, [idOf(203)]: 0 } } });
+    expect(plan.questions.map(({ code }) => code)).toContain("LEADER_CHECKER");
+    expect(plan.steps.flatMap(({ effects = [] }) => effects).filter(({ member }) => member === "m3")).toEqual([]);
   });
 
   test("allows an ordinary restore", async () => {

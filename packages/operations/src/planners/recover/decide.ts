@@ -20,7 +20,13 @@ import { isVoting, keepCluster } from "./keep-cluster.ts";
 import { guardOldRows, lostContent } from "./lost-content.ts";
 import { chooseRepair } from "./member-repair.ts";
 import { comparisonOf, mayRival } from "./other-clusters.ts";
-import { avoidLeaderChecker, followsRebuild, isUnsafeToStart, unlessPodsRejected } from "./obstacles.ts";
+import {
+  avoidLeaderChecker,
+  followsRebuild,
+  isUnsafeToStart,
+  keepsOtherNorthbound,
+  unlessPodsRejected,
+} from "./obstacles.ts";
 import { fitPods } from "./pods.ts";
 import { rebuildCluster } from "./rebuild-cluster.ts";
 import { type MemberRepair, withoutRecover } from "./repair.ts";
@@ -37,7 +43,8 @@ export function decide(
   const isWaiting = isAwaited(evidence.hosts?.records);
   // The end of that wait needs both databases, because it resumes ovn-northd.
   const isChanged = (key: DatabaseKey): boolean => isWaiting || only?.includes(key) !== false;
-  const isOpen = north?.isOpen === true || (!isChanged("nb") && (north?.givenUp?.length ?? 0) > 0);
+  const isOpen =
+    north?.isOpen === true || keepsOtherNorthbound(all) || (!isChanged("nb") && (north?.givenUp?.length ?? 0) > 0);
   const isRebuilt = isChanged("nb") && north?.rebuild !== undefined;
   // A confirmation is about the Northbound that the operator has seen, and not about one that this plan makes or starts.
   const isHeld = isWaiting

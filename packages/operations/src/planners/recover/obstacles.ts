@@ -67,6 +67,15 @@ function withoutUnsafeRemovals(
 }
 
 /**
+ * Returns whether a postponed renewal leaves another Northbound cluster in a pod that Southbound needs. Starting that pod for
+ * Southbound would start the other cluster too.
+ */
+export function keepsOtherNorthbound([north, south]: readonly Decision[]): boolean {
+  if (north?.key !== "nb" || !north.questions.some(({ code }) => code === "LEADER_CHECKER")) return false;
+  return (north.givenUp ?? []).some(({ name }) => !north.proved?.includes(name) && south?.proved?.includes(name));
+}
+
+/**
  * Makes the API server's answer the only question if it rejects the pods that the recovery needs. Any other conclusion was drawn
  * without all disks, and could tell the operator to discard the wrong cluster.
  */
