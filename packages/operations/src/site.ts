@@ -7,6 +7,7 @@ export { followClusters } from "./survey/edge/records.ts";
 export { surveySite } from "./survey/edge/survey-site.ts";
 export type { Survey } from "./survey/survey.ts";
 export { type ChartBackupOptions, withChartBackups } from "./memory/edge/chart-backups.ts";
+export { withRescuedBackups } from "./memory/edge/rescued.ts";
 export { SiteMemory } from "./memory/edge/site-memory.ts";
 export { stateFolder, writeHistory } from "./memory/edge/state-files.ts";
 export { findUnacceptedClusters } from "./memory/edge/unaccepted-clusters.ts";

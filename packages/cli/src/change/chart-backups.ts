@@ -2,13 +2,13 @@
 import { basename, dirname, resolve } from "node:path";
 import type { Site } from "@ovnha/cluster";
 import { CHART_BACKUPS_PREFIX } from "@ovnha/cluster/internal";
-import { withChartBackups } from "@ovnha/operations/site";
+import { withChartBackups, withRescuedBackups } from "@ovnha/operations/site";
 import { memoryOf } from "../site/memory.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { print } from "../terminal/text.ts";
 
-/** Calls {@link withChartBackups}, and shows its progress and notes. */
-export function reachBackups(site: Site, terminal: Terminal): Promise<Site> {
+/** Looks for the chart's backups and the keeper's emergency backups, and shows progress and notes. */
+export async function reachBackups(site: Site, terminal: Terminal): Promise<Site> {
   const { progress, signal } = terminal;
   if (site.profile.pods !== undefined) progress.show("looking for the Helm chart's backups …");
   const onNote = (text: string): void => {
@@ -16,7 +16,8 @@ export function reachBackups(site: Site, terminal: Terminal): Promise<Site> {
     print({ ...terminal, out: terminal.err }, `note: ${text}\n`);
   };
   const stateFolder = memoryOf(site, terminal).folder;
-  return withChartBackups(site, { stateFolder, signal, onNote }).finally(progress.clear);
+  const withChart = await withChartBackups(site, { stateFolder, signal, onNote }).finally(progress.clear);
+  return withRescuedBackups(withChart, stateFolder);
 }
 
 /** Whether a backup was copied from the chart. The site file beside it has paths that exist only in the chart's pods. */

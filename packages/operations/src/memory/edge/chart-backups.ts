@@ -1,5 +1,6 @@
 /** Makes the backups of the Helm chart available on the operator's machine. */
 import { existsSync } from "node:fs";
+import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { downloadBackups } from "@ovnha/backup/internal";
 import type { Site } from "@ovnha/cluster/core";
@@ -24,17 +25,21 @@ export type ChartBackupOptions = {
 export async function withChartBackups(site: Site, options: ChartBackupOptions = {}): Promise<Site> {
   const { signal, onNote } = options;
   if (site.backups !== undefined && existsSync(site.backups)) return site;
+  const parent = options.stateFolder ?? stateFolder(site);
   try {
     const volumes = await reachChartVolumes(site, signal);
     if (volumes === undefined) return site;
     // One site file can be used with several contexts, whose backups must not be mixed.
-    const into = join(options.stateFolder ?? stateFolder(site), `${CHART_BACKUPS_PREFIX}${volumes.uid}`);
+    const into = join(parent, `${CHART_BACKUPS_PREFIX}${volumes.uid}`);
     const from = [volumes.backups, `${volumes.state}/ovnha/*/rescued`];
     await downloadBackups(volumes.runner, { from, into, signal, onNote });
     return { ...site, backups: into };
   } catch (error) {
     if (signal?.aborted === true) throw error;
     onNote?.(`cannot read the Helm chart's backups: ${(error as Error).message}`);
+    const copies = (await readdir(parent).catch(() => [])).filter((name) => name.startsWith(CHART_BACKUPS_PREFIX));
+    for (const name of copies)
+      onNote?.(`this machine has an earlier copy, which ovnha restore can read: ${join(parent, name)}`);
     return site;
   }
 }

@@ -1,25 +1,31 @@
 /** Where a keeper puts its emergency copies if it cannot use the site's backup directory. */
 import { join } from "node:path";
 import { listBackups } from "@ovnha/backup";
-import type { Site } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, databasesOf, type Site } from "@ovnha/cluster/core";
 
 /** Returns the path of that directory, which may not exist. */
 export function rescuedFolder(stateFolder: string): string {
   return join(stateFolder, "rescued");
 }
 
-/** Returns the site with that directory as its backup directory, if it has a newer verified backup than the site's own. */
+/** Returns the site with the keeper's directory of emergency backups as its `backups`, if those are newer than the site's own. */
 export async function withRescuedBackups(site: Site, stateFolder: string | undefined): Promise<Site> {
   if (stateFolder === undefined) return site;
   const backups = rescuedFolder(stateFolder);
-  const rescuedMs = await newestVerifiedMs(backups);
+  const rescuedMs = await newestVerifiedMs(site, backups);
   if (rescuedMs === 0) return site;
-  return site.backups === undefined || rescuedMs > (await newestVerifiedMs(site.backups)) ? { ...site, backups } : site;
+  return site.backups === undefined || rescuedMs > (await newestVerifiedMs(site, site.backups))
+    ? { ...site, backups }
+    : site;
 }
 
-/** Returns when the newest verified backup in a directory was taken, or 0 if there is none. */
-async function newestVerifiedMs(folder: string): Promise<number> {
+/** Returns the latest time up to which a directory has a verified backup of every database, or 0 if one has none. */
+async function newestVerifiedMs(site: Site, folder: string): Promise<number> {
   const listed = await listBackups(folder).catch(() => undefined);
-  const verified = (listed?.backups ?? []).filter((backup) => backup.verified !== undefined);
-  return verified.reduce((newest, { manifest }) => Math.max(newest, Date.parse(manifest.createdAt)), 0);
+  const times = databasesOf(site).map((key) =>
+    (listed?.backups ?? [])
+      .filter(({ manifest, verified }) => verified !== undefined && manifest.database === DATABASE_NAMES[key])
+      .reduce((newest, { manifest }) => Math.max(newest, Date.parse(manifest.createdAt)), 0),
+  );
+  return times.length === 0 ? 0 : Math.min(...times);
 }
