@@ -2,7 +2,7 @@
 import type { Line } from "../observe/log-lines.ts";
 import type { Context, Subject } from "./definition.ts";
 import { inStatus } from "./evidence.ts";
-import { isRecurring, QUIET_MS } from "./expiry.ts";
+import { isRecurring } from "./expiry.ts";
 import { nameOf } from "../quorum/view.ts";
 
 const FLAP_WINDOW_MS = 600_000;
@@ -61,7 +61,7 @@ function repeatedInterruptions({ view, history, logs, nowMs, wallMs }: Context):
   const samples = history?.samples.filter(({ atMs }) => atMs > nowMs - FLAP_WINDOW_MS) ?? [];
   const falls = (values: readonly number[]): number =>
     values.filter((value, index) => value < (values[index - 1] ?? value)).length;
-  const sinceMs = wallMs - Math.max(QUIET_MS, nowMs - (samples[0]?.atMs ?? nowMs));
+  const sinceMs = wallMs - (nowMs - (samples[0]?.atMs ?? nowMs));
   const interruptions = view.configured.flatMap((server) => {
     const links = samples.map(({ linked }) => Number(linked?.includes(server.key) !== false));
     const counts = samples.flatMap(({ members }) => members[nameOf(server)]?.disconnections ?? []);

@@ -127,6 +127,7 @@ describe("over time", () => {
 
   it.each([
     ["before the observations", 4, [-300, -200, -100, 10]],
+    ["just before the observations", 4, [-20, 10, 30]],
     ["during the observations", 40, [100, 250, 390]],
   ])("restarts %s do not confirm the connections of a health check as flapping", (_, turns, restartSeconds) => {
     let tracked = track(undefined, new SampleCluster().observation());
