@@ -1,58 +1,10 @@
 /** Trials in which nobody types a command: a keeper with all rights runs on the operator's machine. */
-import { waitFor } from "../../wait-for.ts";
-import { textOf } from "../../processes.ts";
+import assert from "node:assert/strict";
 import { settle } from "../damage.ts";
 import type { Host } from "../host.ts";
-import { type Lab, pauseMs } from "../lab.ts";
-import type { Operator } from "../operator.ts";
+import type { Lab } from "../lab.ts";
+import { keeperTrial, RunningKeeper, SHORT_EVIDENCE_S } from "./running-keeper.ts";
 import type { Trial } from "./trial.ts";
-
-const RIGHTS = "[start, remove-ids, rejoin, hand-over, contain, rebuild]";
-const LIMIT_MS = 400_000;
-/** For the trials that are about what the keeper leaves alone. */
-const SHORT_EVIDENCE_S = 15;
-
-class RunningKeeper {
-  readonly #lab: Lab;
-  readonly #operator: Operator;
-  #reported = 0;
-  #matched = 0;
-
-  constructor(lab: Lab, operator: Operator = lab.operator) {
-    this.#lab = lab;
-    this.#operator = operator;
-  }
-
-  get log(): string {
-    return textOf(this.#operator.host.path("log/keeper"));
-  }
-
-  async install(evidenceSeconds: number): Promise<this> {
-    this.#operator.siteText += `keeper: { may: ${RIGHTS}, evidenceSeconds: ${evidenceSeconds} }\n`;
-    await this.start();
-    await this.says(/idle/);
-    return this;
-  }
-
-  async start(): Promise<void> {
-    await this.#operator.host.powerOn();
-    await this.#operator.host.run("sh", "-c", "setsid --fork ovnha keep </dev/null >>/var/log/keeper 2>&1");
-  }
-
-  /** Waits for a text after the one that the last call has found. */
-  async says(pattern: RegExp): Promise<void> {
-    const find = (): boolean => {
-      const { log } = this;
-      const end = log.lastIndexOf("\n") + 1;
-      if (end > this.#reported) this.#lab.note(`${this.#operator.host.name}: ${log.slice(this.#reported, end - 1)}`);
-      this.#reported = end;
-      const found = pattern.exec(log.slice(this.#matched).replaceAll("\n ", "  "));
-      if (found !== null) this.#matched += found.index + found[0].length;
-      return found !== null;
-    };
-    await waitFor(find, { what: `the keeper to say ${pattern}`, deadlineMs: LIMIT_MS, pauseMs });
-  }
-}
 
 /** The keeper's machine loses its power too, so the keeper knows only what it has stored. */
 async function powerCut(lab: Lab, change: (host: Host) => Promise<void>, names: readonly string[]): Promise<void> {
@@ -64,26 +16,6 @@ async function powerCut(lab: Lab, change: (host: Host) => Promise<void>, names: 
 
 const wipe = (host: Host): Promise<void> => host.wipe();
 
-/** The damage of a trial installs the keeper, and its action goes on with it. */
-function keeperTrial(
-  about: string,
-  evidenceSeconds: number,
-  damage: (lab: Lab, keeper: RunningKeeper) => Promise<unknown>,
-  act: (lab: Lab, keeper: RunningKeeper) => Promise<void>,
-): Trial {
-  const keepers = new WeakMap<Lab, RunningKeeper>();
-  return {
-    about,
-    losesNoPacket: true,
-    async damage(lab) {
-      const keeper = await new RunningKeeper(lab).install(evidenceSeconds);
-      keepers.set(lab, keeper);
-      await damage(lab, keeper);
-    },
-    act: (lab) => act(lab, keepers.get(lab) as RunningKeeper),
-  };
-}
-
 function healing(...wiped: readonly string[]): Trial {
   return keeperTrial(
     `a power cut wipes ${wiped.join(" and ")}, clients write, and the keeper alone heals the site`,
@@ -92,11 +24,11 @@ function healing(...wiped: readonly string[]): Trial {
     async (lab, keeper) => {
       const startMs = performance.now();
       await keeper.start();
-      if (wiped.includes("m1")) await keeper.says(/done: .*stop\s+the\s+accidental/);
+      if (wiped.includes("m1")) await keeper.says(/done: .*stop the accidental/);
       await keeper.says(/done: .*rebuild/);
       await lab.moreWrites();
       lab.note(`writes are back ${Math.round((performance.now() - startMs) / 1_000)} s after the keeper's start`);
-      await keeper.says(/idle/);
+      await keeper.says(/^idle/);
     },
   );
 }
@@ -105,13 +37,13 @@ async function foundingWithStandby(lab: Lab): Promise<void> {
   lab.colleague.siteText = lab.operator.siteText;
   const second = new RunningKeeper(lab, lab.colleague);
   await second.start();
-  await second.says(/idle/);
+  await second.says(/^idle/);
   await lab.colleague.host.powerOff();
   await powerCut(lab, wipe, ["m1", "m2"]);
 }
 
-function neverRebuilt({ log }: RunningKeeper): void {
-  if (/acting: .*rebuild/.test(log)) throw new Error("the keeper has begun a rebuild");
+function neverRebuilt({ events }: RunningKeeper): void {
+  if (events.some((event) => /^acting: .*rebuild/.test(event))) throw new Error("the keeper has begun a rebuild");
 }
 
 export const KEEPER_TRIALS: Readonly<Record<string, Trial>> = {
@@ -129,7 +61,7 @@ export const KEEPER_TRIALS: Readonly<Record<string, Trial>> = {
     },
     async (_lab, keeper) => {
       await keeper.start();
-      await keeper.says(/done: .*stop\s+the\s+accidental/);
+      await keeper.says(/done: .*stop the accidental/);
       await keeper.says(/done: .*replace m1/);
     },
   ),
@@ -139,7 +71,7 @@ export const KEEPER_TRIALS: Readonly<Record<string, Trial>> = {
     (lab) => powerCut(lab, (host) => host.unmountDisk(), ["m1", "m2"]),
     async (lab, keeper) => {
       await keeper.start();
-      await keeper.says(/needs-person: .*not\s+be\s+mounted/);
+      await keeper.says(/needs-person: .*not be mounted/);
       for (const host of ["m1", "m2"].map((name) => lab.member(name))) {
         await host.powerOff();
         await host.mountDisk();
@@ -160,7 +92,7 @@ export const KEEPER_TRIALS: Readonly<Record<string, Trial>> = {
     },
     async (lab, keeper) => {
       await keeper.start();
-      await keeper.says(/needs-person: .*has\s+seen\s+entry/);
+      await keeper.says(/needs-person: .*has seen entry/);
       neverRebuilt(keeper);
       await lab.operator.must("recover", "--yes");
     },
@@ -181,7 +113,7 @@ export const KEEPER_TRIALS: Readonly<Record<string, Trial>> = {
     },
   ),
   "keeper-killed": keeperTrial(
-    "the keeper's machine dies when it has moved the old files, and a second keeper finishes its rebuild",
+    "the keeper's machine dies when it has moved the old files, and a second keeper finishes its rebuild; no database copies remain",
     SHORT_EVIDENCE_S,
     foundingWithStandby,
     async (lab, keeper) => {
@@ -192,10 +124,15 @@ export const KEEPER_TRIALS: Readonly<Record<string, Trial>> = {
       await Promise.all([keeper.start(), second.start()]);
       await keeper.says(/step: Put the new files/);
       await lab.operator.host.powerOff();
+      assert.notDeepEqual(keeper.workDirectories, [], "the killed keeper left no database copies to clean up");
       lab.colleague.siteText = siteText;
       // If the new files were in place before the power went, only their servers are left to start.
       await second.says(/done: .*(rebuild|start m)/);
-      await second.says(/idle/);
+      await second.says(/^idle/);
+      await keeper.start();
+      await keeper.says(/^idle/);
+      const left = [...keeper.workDirectories, ...second.workDirectories];
+      assert.deepEqual(left, [], `database copies remain in ${left.join(", ")}`);
     },
   ),
   "two-keepers": keeperTrial(
@@ -205,8 +142,10 @@ export const KEEPER_TRIALS: Readonly<Record<string, Trial>> = {
     async (lab, keeper) => {
       const both = [keeper, new RunningKeeper(lab, lab.colleague)];
       await Promise.all(both.map((one) => one.start()));
-      for (const one of both) for (const pattern of [/no-quorum/, /idle/]) await one.says(pattern);
-      const rebuilds = both.flatMap(({ log }) => log.match(/step: Move the old files/g) ?? []);
+      for (const one of both) for (const pattern of [/^no-quorum/, /^idle/]) await one.says(pattern);
+      const rebuilds = both
+        .flatMap(({ events }) => events)
+        .filter((event) => event.startsWith("step: Move the old files"));
       if (rebuilds.length !== 1) throw new Error(`the old files were moved ${rebuilds.length} times`);
     },
   ),

@@ -12,6 +12,7 @@ import { KEYS } from "../server.ts";
 import { ADVICE_TRIALS } from "./advice.ts";
 import { DISK_GUARD_TRIALS } from "./disk-guard.ts";
 import { KEEPER_TRIALS } from "./keeper.ts";
+import { KEEPER_NORTHD_TRIALS } from "./keeper-northd.ts";
 import { KOLLA_TRIALS } from "./kolla.ts";
 import { NEWER_PORT_TRIALS } from "./newer-port.ts";
 import { PROTECT_TRIALS } from "./protect.ts";
@@ -67,6 +68,7 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
     },
   },
   ...KEEPER_TRIALS,
+  ...KEEPER_NORTHD_TRIALS,
   ...KOLLA_TRIALS,
   ...NEWER_PORT_TRIALS,
   ...PROTECT_TRIALS,

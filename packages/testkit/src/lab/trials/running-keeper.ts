@@ -1,0 +1,97 @@
+/** Runs a keeper with all actions allowed on an operator's machine, and follows its events. */
+import { readdirSync } from "node:fs";
+import { textOf } from "../../processes.ts";
+import { waitFor } from "../../wait-for.ts";
+import { SCRIPTS } from "../hub.ts";
+import { type Lab, pauseMs } from "../lab.ts";
+import type { Operator } from "../operator.ts";
+import type { Trial } from "./trial.ts";
+
+const ALLOWED_ACTIONS = "[start, remove-ids, rejoin, hand-over, contain, rebuild]";
+const LIMIT_MS = 400_000;
+/** For the trials that do not measure the length of an outage. */
+export const SHORT_EVIDENCE_S = 15;
+
+export class RunningKeeper {
+  readonly #lab: Lab;
+  readonly #operator: Operator;
+  #reported = 0;
+  #matched = 0;
+
+  constructor(lab: Lab, operator: Operator = lab.operator) {
+    this.#lab = lab;
+    this.#operator = operator;
+  }
+
+  /** Every event so far, in the form "name: text". Other output, such as a stack trace, is included unchanged. */
+  get events(): string[] {
+    const lines = textOf(this.#operator.host.path("log/keeper")).split("\n").slice(0, -1);
+    return lines.map((line) => {
+      if (!line.startsWith('{"')) return line;
+      const { event, text } = JSON.parse(line) as { readonly event: string; readonly text: string };
+      return `${event}: ${text}`;
+    });
+  }
+
+  /** Every alert that the Alertmanager mock has received, in the form "name: summary". */
+  get alerts(): string[] {
+    return textOf(this.#lab.chassis.path("log/alerts")).split("\n").slice(0, -1);
+  }
+
+  /** The temporary directories in which keepers on this machine hold database copies. */
+  get workDirectories(): string[] {
+    const paths = readdirSync(this.#operator.host.path("root/.local/state"), { recursive: true, encoding: "utf8" });
+    return paths.filter((path) => /\/keeper-\d+$/.test(path));
+  }
+
+  async install(evidenceSeconds: number): Promise<this> {
+    const { chassis } = this.#lab;
+    await chassis.run("sh", "-c", `setsid --fork node ${SCRIPTS}/alertmanager.mjs </dev/null >/var/log/alerts 2>&1`);
+    this.#operator.siteText += `keeper:
+  may: ${ALLOWED_ACTIONS}
+  evidenceSeconds: ${evidenceSeconds}
+  alertmanager: http://${chassis.address}:9093
+`;
+    await this.start();
+    await this.says(/^idle/);
+    return this;
+  }
+
+  async start(): Promise<void> {
+    await this.#operator.host.powerOn();
+    await this.#operator.host.run("sh", "-c", "setsid --fork ovnha keep --json </dev/null >>/var/log/keeper 2>&1");
+  }
+
+  /** Waits for a matching event after the one that the previous call returned. */
+  says(pattern: RegExp): Promise<string> {
+    const find = (): string | undefined => {
+      const { events } = this;
+      for (const event of events.slice(this.#reported)) this.#lab.note(`${this.#operator.host.name}: ${event}`);
+      this.#reported = events.length;
+      const found = events.findIndex((event, index) => index >= this.#matched && pattern.test(event));
+      if (found >= 0) this.#matched = found + 1;
+      return events[found];
+    };
+    return waitFor(find, { what: `the keeper to say ${pattern}`, deadlineMs: LIMIT_MS, pauseMs });
+  }
+}
+
+/** Returns a trial that starts a keeper on the healthy site, and passes it to `damage` and `act`. */
+export function keeperTrial(
+  about: string,
+  evidenceSeconds: number,
+  damage: (lab: Lab, keeper: RunningKeeper) => Promise<unknown>,
+  act: (lab: Lab, keeper: RunningKeeper) => Promise<void>,
+): Trial {
+  const keepers = new WeakMap<Lab, RunningKeeper>();
+  return {
+    about,
+    losesNoPacket: true,
+    async damage(lab) {
+      const keeper = await new RunningKeeper(lab).install(evidenceSeconds);
+      keepers.set(lab, keeper);
+      await damage(lab, keeper);
+    },
+    act: (lab) => act(lab, keepers.get(lab) as RunningKeeper),
+  };
+}
