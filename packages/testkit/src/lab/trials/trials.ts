@@ -13,6 +13,7 @@ import { ADVICE_TRIALS } from "./advice.ts";
 import { DISK_GUARD_TRIALS } from "./disk-guard.ts";
 import { KEEPER_TRIALS } from "./keeper.ts";
 import { KEEPER_NORTHD_TRIALS } from "./keeper-northd.ts";
+import { KEEPER_RESCUE } from "./keeper-rescue.ts";
 import { KOLLA_TRIALS } from "./kolla.ts";
 import { NEWER_PORT_TRIALS } from "./newer-port.ts";
 import { PROTECT_TRIALS } from "./protect.ts";
@@ -69,6 +70,7 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
   },
   ...KEEPER_TRIALS,
   ...KEEPER_NORTHD_TRIALS,
+  "keeper-rescues": KEEPER_RESCUE,
   ...KOLLA_TRIALS,
   ...NEWER_PORT_TRIALS,
   ...PROTECT_TRIALS,
