@@ -17,6 +17,7 @@ import type { Precondition } from "./preconditions/precondition.ts";
 import {
   filesIntact,
   noLeader,
+  noOldDisk,
   noNewerCluster,
   noUnknownServer,
   noOperatorPlan,
@@ -93,6 +94,7 @@ export const ACTIONS: Readonly<Record<ActionName, ActionRule>> = {
       sourceIsMemberFile,
       filesIntact,
       sourceHasLastCommit,
+      noOldDisk,
       noNewerCluster,
       noUnknownServer,
       sameFileSystems,

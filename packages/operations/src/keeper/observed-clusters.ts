@@ -1,10 +1,18 @@
 /** What a keeper learns about the site's cluster in each round, to decide later whether a surviving file has the newest data. */
-import { type History, type MemberObservation, type Observation, serverRowOf } from "@ovnha/cluster/core";
+import {
+  type History,
+  type MemberObservation,
+  type Observation,
+  type ServerRow,
+  serverRowOf,
+} from "@ovnha/cluster/core";
 import { memberServerIds, statusesOfCluster, unknownServerIds } from "../survey/unknown-servers.ts";
 
 export interface ObservedCluster {
   /** The highest log index that a server has applied, and when the keeper first saw it, in ms since 1970. */
   readonly commit?: { readonly index: number; readonly atMs: number } | undefined;
+  /** The last log index that each server had applied while it was connected, by server ID. */
+  readonly applied: Readonly<Record<string, number>>;
   /** The short IDs of the servers that have run on the site's members, the newest last. */
   readonly memberServers: readonly string[];
   /** The short IDs of servers elsewhere that had a Raft connection to a member that did not list them. */
@@ -14,7 +22,7 @@ export interface ObservedCluster {
 /** By cluster ID. */
 export type ObservedClusters = Readonly<Record<string, ObservedCluster>>;
 
-const NOTHING_OBSERVED: ObservedCluster = { memberServers: [], unknownServers: [] };
+const NOTHING_OBSERVED: ObservedCluster = { applied: {}, memberServers: [], unknownServers: [] };
 const CLUSTERS_MAX = 8;
 const SERVERS_MAX = 32;
 
@@ -25,7 +33,12 @@ export function learnClusters(before: ObservedClusters, observation: Observation
     if (clusterId === undefined) return [];
     const past = before[clusterId] ?? NOTHING_OBSERVED;
     const commit = lastCommit(past, clusterId, members, observation.endedMs);
-    return [[clusterId, { commit, ...serversSeen(past, clusterId, members) }] as const];
+    return [
+      [
+        clusterId,
+        { commit, applied: appliedIndexes(past, clusterId, members), ...serversSeen(past, clusterId, members) },
+      ] as const,
+    ];
   });
   const others = Object.entries(before).filter(([id]) => !updates.some(([updated]) => updated === id));
   return Object.fromEntries([...others, ...updates].slice(-CLUSTERS_MAX));
@@ -42,9 +55,7 @@ function lastCommit(
   members: readonly MemberObservation[],
   atMs: number,
 ): ObservedCluster["commit"] {
-  const rows = members
-    .flatMap((seen) => serverRowOf(seen) ?? [])
-    .filter((row) => row.cid === clusterId && row.connected);
+  const rows = connectedRows(clusterId, members);
   const hasLeader = rows.some(({ leader }) => leader);
   // A follower alone shows only a lower bound, which says nothing if the keeper has never seen the leader.
   if (commit === undefined && !hasLeader) return undefined;
@@ -54,11 +65,24 @@ function lastCommit(
   return isObsolete || index > (commit?.index ?? 0) ? { index, atMs } : commit;
 }
 
+function appliedIndexes(
+  past: ObservedCluster,
+  clusterId: string,
+  members: readonly MemberObservation[],
+): ObservedCluster["applied"] {
+  const current = connectedRows(clusterId, members).map(({ sid = "", index = 0 }) => [sid, index] as const);
+  return Object.fromEntries([...new Map([...Object.entries(past.applied), ...current])].slice(-SERVERS_MAX));
+}
+
+function connectedRows(clusterId: string, members: readonly MemberObservation[]): ServerRow[] {
+  return members.flatMap((seen) => serverRowOf(seen) ?? []).filter((row) => row.cid === clusterId && row.connected);
+}
+
 function serversSeen(
   past: ObservedCluster,
   clusterId: string,
   members: readonly MemberObservation[],
-): Omit<ObservedCluster, "commit"> {
+): Omit<ObservedCluster, "commit" | "applied"> {
   const memberServers = [...new Set([...past.memberServers, ...memberServerIds(members)])].slice(-SERVERS_MAX);
   const unlisted = unknownServerIds(members, clusterId);
   // A leader has every committed entry, so a server that was seen earlier can have nothing newer.

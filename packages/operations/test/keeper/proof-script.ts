@@ -62,4 +62,4 @@ console.log(
 console.log(`It prolonged an outage in: ${keeper.longerOutage.join(", ") || "none"}`);
 const isSensitive = tally.count.destroyed.length > 0 && tally.leader.longerOutage.length > 0;
 const hasUsedRights = keeper.contained.length > 0 && keeper.rebuilt.length > 0;
-process.exitCode = harmed.length === 0 && isSensitive && hasUsedRights ? 0 : 1;
+process.exitCode = harmed.length + keeper.wrongRebuild.length === 0 && isSensitive && hasUsedRights ? 0 : 1;

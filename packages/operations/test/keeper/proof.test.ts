@@ -28,6 +28,7 @@ test.each([
   ["the log was cut before the outage", 1895],
   ["a member that the site file lacks is connected to the survivor", 6433],
   ["such a member was connected only before the outage", 2757],
+  ["the survivors return with old disks that do not list such a member", 5694],
 ])("the keeper does no harm if %s", (_about, seed) => {
   expect(harmedIn(compare([seed], { keeper }).keeper)).toEqual([]);
 });

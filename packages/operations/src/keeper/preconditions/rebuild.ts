@@ -66,6 +66,22 @@ export const sourceHasLastCommit: Precondition = {
   }),
 };
 
+export const noOldDisk: Precondition = {
+  code: "no-old-disk",
+  rule: "No surviving file ends before an entry that the keeper saw its server apply. If one disk was restored from a snapshot, the source may have been too, and may not list every member.",
+  violations: eachRebuilt(({ clusterId = "", servers }, { facts }) => {
+    const applied = facts.observed?.[clusterId]?.applied ?? {};
+    return aboutMembers(
+      servers.filter(
+        ({ file, isJoining, id = "", log }) =>
+          file?.format === "clustered" && !isJoining && log.index < (applied[id] ?? 0),
+      ),
+      (names) =>
+        `the file of ${names} is older than it was before the outage, as if its disk was restored from a snapshot`,
+    );
+  }),
+};
+
 export const noNewerCluster: Precondition = {
   code: "no-newer-cluster",
   rule: "No backup from after the last observed commit has an unknown cluster ID. Such a backup shows that someone has rebuilt the cluster since.",
