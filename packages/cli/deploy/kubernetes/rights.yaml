@@ -3,6 +3,22 @@ apiVersion: v1
 kind: ServiceAccount
 metadata: { name: ovnha, namespace: "kube-system" }
 ---
+# The keeper and the exporter report admission webhooks that would block a repair. Webhooks select namespaces by their labels.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata: { name: ovnha-webhooks }
+rules:
+  - apiGroups: [admissionregistration.k8s.io]
+    resources: [validatingwebhookconfigurations, mutatingwebhookconfigurations]
+    verbs: [list]
+  - { apiGroups: [""], resources: [namespaces], resourceNames: ["kube-system"], verbs: [get] }
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata: { name: ovnha-webhooks }
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: ovnha-webhooks }
+subjects: [{ kind: ServiceAccount, name: ovnha, namespace: "kube-system" }]
+---
 # What the exporter, the gate and a keeper that only proposes need: to find the database pods, and to run commands in them.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role

@@ -115,6 +115,8 @@ describe.skipIf(!isInstalled).sequential("on an API server", { timeout: 120_000 
     // The request was allowed, and went as far as it can without a kubelet.
     expect(kubectl(`${AS_OVNHA} exec ovn-central-master-1 -- true`)).toMatch(/no preferred addresses/);
     must(`${AS_OVNHA} get pods --selector=app=ovn-central --field-selector=spec.nodeName=master-1`);
+    must(`${AS_OVNHA} get validatingwebhookconfigurations,mutatingwebhookconfigurations`);
+    must(`${AS_OVNHA} get namespace kube-system`);
     must(`${AS_OVNHA} auth can-i --quiet get pods --subresource=log`);
     for (const right of ["delete pods", "create pods", "get secrets", "patch nodes", "list pods --all-namespaces"])
       expect(kubectl(`${AS_OVNHA} auth can-i --quiet ${right}`), right).toMatch(/^1 /);

@@ -19,6 +19,12 @@ import { containersOf, linesOf, PATCH, rightsIn, SERVICES } from "./files.ts";
 
 /** The output of a container is read only while it is down. */
 const FOR_A_CRASH = "get pods/log";
+/** Not every examination reads the webhooks, and the namespace is read only if there are some. */
+const FOR_WEBHOOKS = [
+  "list validatingwebhookconfigurations everywhere",
+  "list mutatingwebhookconfigurations everywhere",
+  "get namespaces everywhere",
+];
 
 /** What kubectl needs for a call. `api-server.long.test.ts` compares the roles with a real API server. */
 function needsOf(call: string): string[] {
@@ -26,6 +32,7 @@ function needsOf(call: string): string[] {
   if (/^--namespace=kube-system get pods --selector=/.test(call)) return ["list pods"];
   if (/^--namespace=kube-system exec (--stdin )?ovn-central-/.test(call))
     return ["get pods", "get pods/exec", "create pods/exec"];
+  if (/^--namespace=kube-system get validatingwebhookconfigurations,/.test(call)) return FOR_WEBHOOKS;
   return [`unknown call: ${call}`];
 }
 
@@ -128,12 +135,14 @@ describe.skipIf(realOvs() === "skip").sequential("the command lines of deploy/",
 
   test("exporter and keeper need exactly the rights of rights.yaml", async () => {
     await runFile("watch.yaml");
-    expect(needed().add(FOR_A_CRASH)).toEqual(new Set(rightsIn("rights.yaml")));
+    expect(new Set([...needed(), FOR_A_CRASH, ...FOR_WEBHOOKS])).toEqual(new Set(rightsIn("rights.yaml")));
   });
 
   test("the gate needs exactly those of drain-gate.yaml too", async () => {
     await runFile("drain-gate.yaml");
-    expect(needed().add(FOR_A_CRASH)).toEqual(new Set(rightsIn("rights.yaml", "drain-gate.yaml")));
+    expect(new Set([...needed(), FOR_A_CRASH, ...FOR_WEBHOOKS])).toEqual(
+      new Set(rightsIn("rights.yaml", "drain-gate.yaml")),
+    );
   });
 
   test.for([

@@ -22,6 +22,22 @@ metadata: { name: ovnha, namespace: {{ quote .Release.Namespace }} }
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: ovnha }
 subjects: [{ kind: ServiceAccount, name: ovnha, namespace: {{ quote .Release.Namespace }} }]
 ---
+# The keeper and the exporter report admission webhooks that would block a repair. Webhooks select namespaces by their labels.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata: { name: ovnha-webhooks }
+rules:
+  - apiGroups: [admissionregistration.k8s.io]
+    resources: [validatingwebhookconfigurations, mutatingwebhookconfigurations]
+    verbs: [list]
+  - { apiGroups: [""], resources: [namespaces], resourceNames: [{{ quote .Release.Namespace }}], verbs: [get] }
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata: { name: ovnha-webhooks }
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: ovnha-webhooks }
+subjects: [{ kind: ServiceAccount, name: ovnha, namespace: {{ quote .Release.Namespace }} }]
+---
 # A role cannot select pods by a part of their name, and kube-system also has etcd and the API server. Needs Kubernetes 1.30.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
