@@ -29,6 +29,10 @@ rules:
   - { apiGroups: [""], resources: [pods/exec], verbs: [get, create] }
   # The last lines of a database container that is down say why it is. No admission policy can limit this to those pods.
   - { apiGroups: [""], resources: [pods/log], verbs: [get] }
+  - apiGroups: [apps]
+    resources: [deployments, statefulsets, daemonsets]
+    resourceNames: [ovn-central, kube-ovn-controller, kube-ovn-monitor, kube-ovn-cni, kube-ovn-pinger]
+    verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -12,7 +12,7 @@ import {
 import { join } from "node:path";
 import { realOvs, runCommand, waitFor } from "@ovnha/testkit";
 import { type KubeOvn, startKubeOvn } from "@ovnha/testkit/kube-ovn";
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
 import { runOvnha } from "../../src/program.ts";
 import { fakeTerminal } from "../support/terminal.ts";
 import { containersOf, linesOf, PATCH, rightsIn, SERVICES } from "./files.ts";
@@ -25,6 +25,7 @@ const FOR_WEBHOOKS = [
   "list mutatingwebhookconfigurations everywhere",
   "get namespaces everywhere",
 ];
+const FOR_WORKLOADS = ["get deployments", "get statefulsets", "get daemonsets"];
 
 /** What kubectl needs for a call. `api-server.long.test.ts` compares the roles with a real API server. */
 function needsOf(call: string): string[] {
@@ -33,6 +34,7 @@ function needsOf(call: string): string[] {
   if (/^--namespace=kube-system exec (--stdin )?ovn-central-/.test(call))
     return ["get pods", "get pods/exec", "create pods/exec"];
   if (/^--namespace=kube-system get validatingwebhookconfigurations,/.test(call)) return FOR_WEBHOOKS;
+  if (/^--namespace=kube-system get deployment\/ovn-central /.test(call)) return FOR_WORKLOADS;
   return [`unknown call: ${call}`];
 }
 
@@ -128,19 +130,23 @@ describe.skipIf(realOvs() === "skip").sequential("the command lines of deploy/",
   });
   afterAll(() => kube?.[Symbol.asyncDispose]());
 
-  test("the backup job needs no kubectl", async () => {
+  test("the backup job needs no kubectl", async ({ onTestFinished }) => {
+    onTestFinished(() => void vi.unstubAllEnvs());
+    for (const { name, value } of containersOf("backup.yaml").flatMap(({ env = [] }) => env)) vi.stubEnv(name, value);
     await runFile("backup.yaml");
     expect(needed()).toEqual(new Set());
   });
 
   test("exporter and keeper need exactly the rights of rights.yaml", async () => {
     await runFile("watch.yaml");
-    expect(new Set([...needed(), FOR_A_CRASH, ...FOR_WEBHOOKS])).toEqual(new Set(rightsIn("rights.yaml")));
+    expect(new Set([...needed(), FOR_A_CRASH, ...FOR_WEBHOOKS, ...FOR_WORKLOADS])).toEqual(
+      new Set(rightsIn("rights.yaml")),
+    );
   });
 
   test("the gate needs exactly those of drain-gate.yaml too", async () => {
     await runFile("drain-gate.yaml");
-    expect(new Set([...needed(), FOR_A_CRASH, ...FOR_WEBHOOKS])).toEqual(
+    expect(new Set([...needed(), FOR_A_CRASH, ...FOR_WEBHOOKS, ...FOR_WORKLOADS])).toEqual(
       new Set(rightsIn("rights.yaml", "drain-gate.yaml")),
     );
   });

@@ -12,9 +12,7 @@ rules:
   - { apiGroups: [""], resources: [pods/exec], verbs: [get, create] }
   # The last lines of a database container that is down say why it is. No admission policy can limit this to those pods.
   - { apiGroups: [""], resources: [pods/log], verbs: [get] }
-  {{- if not .Values.siteConfigMap }}
   {{- include "ovnha.workloads" . | nindent 2 }}
-  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
