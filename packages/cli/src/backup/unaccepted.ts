@@ -7,6 +7,8 @@ export async function unacceptedBackups(
   { backups }: TakenSet,
   { site, into, signal }: Pick<TakeOptions, "into" | "signal"> & { readonly site?: Site | undefined },
 ): Promise<Map<string, string>> {
+  // The chart's backup job has no credentials for the members' pods.
+  if (process.env["OVNHA_NO_TUNNEL"] === "1") return new Map();
   // A scheduled backup of an unchanged cluster needs no access to the members' hosts.
   const earlier =
     into === undefined || into === "-" ? [] : (await listBackups(into)).backups.filter(({ verified }) => verified);
