@@ -105,6 +105,13 @@ describe("after an interrupted recovery", () => {
     expect(plan.warnings.map(({ remedy }) => remedy)).toContainEqual(expect.stringContaining("ovnha recover"));
   });
 
+  test("a restore of both databases ends the pause of a keeper's containment, and one of Southbound does not", () => {
+    const contained = { northd, records: [record({ kind: "keeper", stage: "done", isPaused: true })] };
+    const both = planRestore(makeSite(), { ...makeFacts(() => WIPED, [SOURCE, SB]), ...contained });
+    expect(ids(both)).toEqual(expect.arrayContaining(["resume", "prove.northd"]));
+    expect(ids(planned(SB, () => WIPED, contained))).not.toContain("resume");
+  });
+
   test("an instance that no plan has paused stays paused", () => {
     const plan = planned(SB, (name) => running(name, CID), { records: [], northd: { ...northd, n1: "active" } });
     expect(ids(plan)).not.toContain("resume");

@@ -246,7 +246,10 @@ function restoreSteps(
   // An instance keeps the rows of the former Northbound, and would write them to the restored Southbound.
   const pause = restored.includes("nb") && profile.control === "each" ? pausable(context, facts) : [];
   const states = Object.values(facts.northd ?? {});
-  const wasPaused = finished.some(({ isPaused }) => isPaused) && profile.control === "each";
+  // A keeper's containment finishes with ovn-northd paused. A restore of both databases leaves no other cluster, so it ends that pause.
+  const containments =
+    databases.length === DATABASE_KEYS.length ? (facts.records ?? []).filter(({ kind }) => kind === "keeper") : [];
+  const wasPaused = [...finished, ...containments].some(({ isPaused }) => isPaused) && profile.control === "each";
   const resume = site.members.filter(
     (member) => pause.includes(member) || (wasPaused && facts.northd?.[member.name] === "paused"),
   );
