@@ -7,7 +7,7 @@ import { missingRights } from "./missing-rights.ts";
 /** The API server waits up to 30 s for a webhook. */
 const DRY_RUN_MS = 45_000;
 const ANSWER_CHARACTERS_MAX = 800;
-const TO_CREATE_PODS: readonly Right[] = [{ verb: "create", resource: "pods", group: "" }];
+export const TO_CREATE_PODS: readonly Right[] = [{ verb: "create", resource: "pods", group: "" }];
 
 /**
  * Returns the API server's answer for the first of these pods and Jobs that it rejects. Returns undefined if it admits all of

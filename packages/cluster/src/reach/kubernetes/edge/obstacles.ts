@@ -7,8 +7,9 @@ import { DRY_RUN_NAME, failClosedWebhooks, repairObjects } from "../admission.ts
 import { unsafeLeaderChecker } from "../leader-checker.ts";
 import { clusterOf } from "../live-site.ts";
 import type { Cluster } from "../own-pods.ts";
-import { rejectionOf } from "./dry-run.ts";
+import { rejectionOf, TO_CREATE_PODS } from "./dry-run.ts";
 import { kubectlGet } from "./kubectl-get.ts";
+import { missingRights } from "./missing-rights.ts";
 import { readWorkloads } from "./read-workloads.ts";
 
 /** Returns how kubectl reaches a Kube-OVN site, or undefined for any other site. */
@@ -16,11 +17,13 @@ export function kubeOvnClusterOf(site: Site): Cluster | undefined {
   return [KUBE_OVN.name, KUBE_OVN_HCP.name].includes(site.profile.name) ? clusterOf(site) : undefined;
 }
 
-/** Reads all obstacles, with about seven kubectl processes. It creates nothing. */
+/** Reads all obstacles, with about eight kubectl processes. It creates nothing. */
 export async function readObstacles(site: Site, signal?: AbortSignal): Promise<RepairObstacles> {
   const at = kubeOvnClusterOf(site);
   if (at === undefined) return {};
   const rejection = async (): Promise<string | undefined> => {
+    // A read-only account would otherwise cause denied attempts to create privileged pods, which audits flag.
+    if ((await missingRights(at, TO_CREATE_PODS)).length > 0) return undefined;
     const workloads = await readWorkloads(at, signal);
     return workloads && rejectionOf(at, repairObjects(site, workloads.central), signal);
   };
