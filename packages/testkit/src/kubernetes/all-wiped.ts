@@ -1,5 +1,5 @@
 /** All masters are wiped under the chart's keeper, and the operator's machine has never seen the site. */
-import { cpSync, mkdirSync, readdirSync, renameSync } from "node:fs";
+import { cpSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { RECOVER } from "../lab/interruptions.ts";
 import { AGENTS, agentsOn } from "./agents.ts";
 import { install, keeperLog, NODE, TIDY_MS } from "./chart.ts";
@@ -23,7 +23,7 @@ export const ALL_WIPED: Trial = {
     await lab.kubectl("wait", "--for", "condition=complete", "--timeout", "5m", "job/last-backup");
     await lab.kubectl("delete", "job", "last-backup", "--cascade=foreground");
     // The oracle requires every write that a file in the operator's home directory contains.
-    cpSync(lab.node(NODE).path(BACKUPS), lab.operator.machine.path("home/backups"), { recursive: true });
+    copyBackups(lab);
     await Promise.all(lab.nodes.map((node) => node.powerOff()));
     for (const { name } of lab.nodes) await lab.wipe(name);
     await Promise.all(lab.nodes.map((node) => node.powerOn()));
@@ -49,6 +49,16 @@ export const ALL_WIPED: Trial = {
     if (complaints.length > 0) throw new Error(complaints.join("; "));
   },
 };
+
+/** `restore` writes a fresh backup to the directory in the backup's site file, and the operator shares /var with the real machine. */
+function copyBackups(lab: KubernetesLab): void {
+  const copy = lab.operator.machine.path("home/backups");
+  cpSync(lab.node(NODE).path(BACKUPS), copy, { recursive: true });
+  for (const name of readdirSync(copy).filter((each) => each.endsWith(".site.yaml"))) {
+    const text = readFileSync(`${copy}/${name}`, "utf8");
+    writeFileSync(`${copy}/${name}`, text.replace(BACKUPS, `${lab.operator.home}/backups`));
+  }
+}
 
 function moveFiles(lab: KubernetesLab, from: string, to: string): void {
   const [source, target] = [lab.node(NODE).path(from), lab.node(NODE).path(to)];
