@@ -33,7 +33,13 @@ describe.skipIf(realOvs() === "skip")("ovnha keep", { timeout: 400_000 }, () => 
     const findAdvice = () => /ovnha (restore .*)/.exec(keeper.events("needs-person").at(-1)?.text ?? "")?.[1];
     const command = (await waitFor(findAdvice, { what: "the advice to restore", deadlineMs: 120_000 })).split(" ");
     expect(readdirSync(command[1] ?? "").filter((name) => name.endsWith(".db.gz"))).toHaveLength(1);
-    const restored = await runWith({ environment: lab.environment, variationsMax: 2 }, ...command, "--yes");
+    const restored = await runWith(
+      { environment: lab.environment, variationsMax: 2 },
+      ...command,
+      "--work",
+      `${lab.folder}/work`,
+      "--yes",
+    );
     expect(restored, JSON.stringify(restored)).toMatchObject({ code: 0 });
     expect(await writesOn(await lab.leader())).toEqual(expect.arrayContaining(lab.acknowledged.nb));
     await keeper.until("idle", 2);
