@@ -66,6 +66,8 @@ export const KEEPER_NORTHD_TRIALS: Readonly<Record<string, Trial>> = {
     async (lab, keeper) => {
       await keeper.start();
       await mustContain(lab, keeper);
+      // Stopping the other Southbound needs the pause, which fails until the frozen instance continues.
+      for (let attempt = 0; attempt < 3; attempt++) await keeper.says(/^refused: .*stop the accidental/);
       for (const host of lab.members.slice(1)) await signalNorthd(host, "CONT");
       await mustReportSetAside(lab, keeper, await keeper.says(/^done: .*nb.*replace m1/));
       await keeper.says(/^idle/);
