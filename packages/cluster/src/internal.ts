@@ -31,7 +31,7 @@ export { CHART_BACKUPS_PREFIX } from "./reach/kubernetes/chart-volumes.ts";
 export { reachChartVolumes } from "./reach/kubernetes/edge/chart-volumes.ts";
 export { type OwnPod, ownPodsOf, throughFilePods } from "./reach/kubernetes/edge/own-pods.ts";
 export { kubectlGet } from "./reach/kubernetes/edge/kubectl-get.ts";
-export { REJECTION_REMEDY } from "./reach/kubernetes/admission.ts";
+export { REJECTION_REMEDY } from "./notices/kubernetes.ts";
 export {
   centralPodRejection,
   kubeOvnClusterOf,

@@ -1,6 +1,9 @@
 /** Notices about what in a Kube-OVN cluster can obstruct a repair. */
-import { REJECTION_REMEDY } from "../reach/kubernetes/admission.ts";
 import type { NoticeDefinition } from "./types.ts";
+
+/** What to do when the API server rejects a pod. */
+export const REJECTION_REMEDY: string =
+  "exempt this namespace from the admission webhook, quota or Pod Security level that the answer names. If the webhook is down, set its failurePolicy to Ignore until the network works again";
 
 const WEBHOOKS_SHOWN_MAX = 10;
 

@@ -160,13 +160,13 @@ async function answer(world: World, [program = "", ...args]: readonly string[]):
     case "true":
       return ok();
     case "sh":
+      if (args[1]?.startsWith("stat -f")) return ok("ef53:4096:2000000:1000000:1000000\n");
       // The survey asks for missing programs, and for ovn-northd.
       return ok(args[1]?.includes("ovn-northd.pid") ? "pid none\n" : "");
     case "id":
       // Not root: then the path to a folder does not matter.
       return ok("1000\n");
     case "stat":
-      if (args.includes("-f")) return ok("1000000|4096\n");
       return existsSync(last) ? ok(statLine(last)) : fail(`stat: cannot statx '${last}': No such file or directory`);
     case "cat":
       return existsSync(last) ? ok(readFileSync(last, "utf8")) : fail(`cat: ${last}: No such file or directory`);

@@ -9,10 +9,6 @@ import type { Workload } from "./workloads.ts";
 /** The name of a pod in a server-side dry run. The chart's admission policy allows the keeper only pods with this prefix. */
 export const DRY_RUN_NAME = "ovnha-hold-dry-run";
 
-/** What to do when the API server rejects a pod. */
-export const REJECTION_REMEDY: string =
-  "exempt this namespace from the admission webhook, quota or Pod Security level that the answer names. If the webhook is down, set its failurePolicy to Ignore until the network works again";
-
 /** Returns one object of each kind that a repair creates. A Job's pod is listed too, because it is admitted separately. */
 export function repairObjects({ members }: Site, central: Workload, hasFilePods = false): Manifest[] {
   const places = members.flatMap(({ host, tools }) => [host, tools]).filter((place) => place.kind === "pod");
