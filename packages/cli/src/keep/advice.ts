@@ -31,5 +31,5 @@ function whereAndWhat(command: string, { site, flags, environment }: AdviceConte
     return `on your own machine: ovnha ${command}${siteArguments({ namespace: pod.namespace })}`;
   const siteFile = (flags.site ?? environment["OVNHA_SITE"]) && site.path ? { site: site.path } : {};
   const source = backups === undefined ? "" : ` ${quoted(backups)}`;
-  return `on ${hostname()}: ovnha ${command}${source}${siteArguments({ ...flags, ...siteFile })}`;
+  return `on host ${hostname()}: ovnha ${command}${source}${siteArguments({ ...flags, ...siteFile })}`;
 }

@@ -66,7 +66,7 @@ export class KeeperLog {
 
   /** Raises an alert, because the keeper sees no outage without its site file. The next decision ends it. Returns its text. */
   invalidSiteFile(reason: string): string {
-    const text = `the keeper watches and repairs nothing until you correct the site file: ${reason}`;
+    const text = `the keeper cannot watch or repair the site until you correct the site file: ${reason}`;
     this.#alertmanager.set({ alertname: "OvnKeeperNeedsPerson" }, text);
     this.#wasSiteFileInvalid = true;
     return text;

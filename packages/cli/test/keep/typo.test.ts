@@ -32,7 +32,7 @@ test("a misspelt right fires an alert until it is corrected", { timeout: 120_000
     what: "an alert",
   });
   expect(fired.labels.alertname).toBe("OvnKeeperNeedsPerson");
-  expect(fired.annotations.summary).toMatch(/watches and repairs nothing.*did you mean rebuild/);
+  expect(fired.annotations.summary).toMatch(/cannot watch or repair the site.*did you mean rebuild/);
 
   allow("rebuild");
   await keeper.until("idle", 2);

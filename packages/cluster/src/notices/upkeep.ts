@@ -145,7 +145,7 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
     title: "the keeper has set aside acknowledged writes",
     explanation:
       "Clients wrote to a cluster that wiped members had bootstrapped. The real cluster lacks those rows until the clients write them again. This is reported for 24 hours.",
-    remedy: "To list the rows, copy the file and open it with `ovnha file show`.",
+    remedy: "To list the rows, copy the file and run `ovnha file show FILE TABLE`.",
     command: ["ovnha", "file", "show", "--help"],
     alerts: { OvnKeeperWritesSetAside: [] },
     check: ({ keeper }) => occurrence((keeper?.setAside ?? []).map((writes) => `${describeSetAside(writes)}.`)),

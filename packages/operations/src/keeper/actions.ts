@@ -56,7 +56,7 @@ const REPAIR = {
 export const ACTIONS: Readonly<Record<ActionName, ActionRule>> = {
   contain: {
     description:
-      "Pauses ovn-northd, and stops a cluster that wiped members have bootstrapped. The files stay in place. If an ovn-northd does not respond, the Northbound servers are stopped first, without that pause.",
+      "Pauses ovn-northd, and stops [a cluster that wiped members have bootstrapped](../operate/recovery.md#two-clusters), which has at most a third of the real cluster's rows. The files stay in place. If an ovn-northd does not respond, the Northbound servers are stopped first, without that pause.",
     allowedBy: ["contain"],
     preconditions: [...ALWAYS, noInterruptedRebuild, stopsOtherNorthbound, pauseIsVisible, planIsAutomatic],
     needsEvidence: false,
@@ -118,7 +118,7 @@ export const ACTIONS: Readonly<Record<ActionName, ActionRule>> = {
   rejoin: {
     ...REPAIR,
     description:
-      "Removes the old server ID of a member that has lost its data, and joins the member again with a new file.",
+      "Removes the old server ID of a member that has lost its data, and joins the member again with a new file. Events call this `replace`.",
     allowedBy: ["rejoin"],
   },
   "hand-over": {

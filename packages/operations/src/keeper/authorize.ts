@@ -26,11 +26,7 @@ export function authorize(context: KeeperContext, candidate: Candidate, evidence
   const { evidenceSeconds, actionsPerDay } = limitsOf(site);
   const { title } = plan;
   const { failures, isDue } = backoffOf(key, attempts);
-  const wait = (reason: string): KeeperDecision => {
-    if (failures < BACKOFF.alertAfter) return { state: "waiting", text: reason };
-    const text = `this action has failed ${failures} times: ${title}`;
-    return { state: "needs-person", code: "keeps-failing", text, nextCommand: "doctor" };
-  };
+  const wait = (text: string): KeeperDecision => failureAlert(failures, title) ?? { state: "waiting", text };
 
   if (needsEvidence && !isConfirmed(evidence, needOf(candidate), evidenceSeconds))
     return wait(`collecting evidence for: ${title}`);
@@ -50,4 +46,11 @@ export function authorize(context: KeeperContext, candidate: Candidate, evidence
 
   if (!isDue) return wait(`pausing after an unsuccessful attempt at: ${title}`);
   return { state: "acting", right, action, key, plan, losses, text: title };
+}
+
+/** Returns the alert for an action that has failed this many times in a row, or undefined if that is too few. */
+export function failureAlert(failures: number, description: string): KeeperDecision | undefined {
+  if (failures < BACKOFF.alertAfter) return undefined;
+  const text = `this action has failed ${failures} times: ${description}`;
+  return { state: "needs-person", code: "keeps-failing", text, nextCommand: "doctor" };
 }

@@ -1,6 +1,7 @@
 /** The second stage of a round: turns the recovery planner's decisions into candidate actions. */
 import { planRecovery } from "../planners/recover/plan.ts";
 import { summarize } from "../planners/recover/summary.ts";
+import type { Decision } from "../steps/decision.ts";
 import { ACTIONS } from "./actions.ts";
 import { KEYS } from "./attempts.ts";
 import { proposeContainment } from "./containment.ts";
@@ -40,6 +41,12 @@ function proposeRebuild({ site, facts, recovery, interruptedRebuilds }: KeeperCo
     key: KEYS.rebuild,
     plan: { ...plan, title, blockers },
     decisions: recovery,
-    losses: plan.losses,
+    losses: summarize(recovery.map(withoutSetAside)).losses,
   };
+}
+
+/** Leaves out the losses that name a discarded cluster. The result reports its rows, counted after it was stopped. */
+function withoutSetAside(decision: Decision): Decision {
+  const { losses, accidental = [] } = decision;
+  return { ...decision, losses: losses.filter((loss) => !accidental.some((id) => loss.includes(id.slice(0, 8)))) };
 }

@@ -45,8 +45,7 @@ export function proposeRepair(context: KeeperContext, part: RepairPart): Candida
   const members = Object.fromEntries(changed.map(({ key: of, proved = [] }) => [of, proved]));
   const proof = proofSteps(site, { members, databasesOnly: true });
   const plan = keeperPlan(context, decisions, summarize(decisions).actions.join("; "), [...steps, ...proof]);
-  const { losses } = summarize(decisions.filter(({ repair }) => repair?.renewals.length));
-  return { ...part, losses, plan: { ...plan, blockers: missingCommands(site, decisions) } };
+  return { ...part, plan: { ...plan, blockers: missingCommands(site, decisions) } };
 }
 
 /** Proposes a leadership transfer for each database whose only fault is a slow disk on its leader. */

@@ -43,13 +43,17 @@ export function discardedBy(site: Site, plan: Plan, { observation, hosts }: Surv
   return { clusterIds, files };
 }
 
-/** Returns the entry with its current path. An operator or a standby keeper may have moved the file since the containment. */
-export function followMove(site: Site, writes: SetAsideWrites, hosts: RestoreFacts | undefined): SetAsideWrites {
+/**
+ * Returns the entry with its current path, or nothing if a later wipe has deleted the file. An operator or a standby keeper may
+ * have moved the file since the containment.
+ */
+export function followMove(site: Site, writes: SetAsideWrites, hosts: RestoreFacts | undefined): SetAsideWrites[] {
   const { member, path, clusterId } = writes;
-  if (path !== memberOf(site, member)?.databases.nb.file) return writes;
+  const aside = hostFacts(hosts, member, "nb")?.aside;
+  if (aside === undefined) return [writes];
+  if (path !== memberOf(site, member)?.databases.nb.file)
+    return aside.some((file) => file.path === path) ? [writes] : [];
   const plans = (hosts?.records ?? []).filter(({ accidental }) => accidental?.includes(clusterId));
-  const moved = hostFacts(hosts, member, "nb")?.aside?.find(
-    (file) => file.state === "old" && plans.some(({ plan }) => plan === file.plan),
-  );
-  return { ...writes, path: moved?.path ?? path };
+  const moved = aside.find((file) => file.state === "old" && plans.some(({ plan }) => plan === file.plan));
+  return [{ ...writes, path: moved?.path ?? path }];
 }

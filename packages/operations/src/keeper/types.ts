@@ -53,7 +53,7 @@ export type KeeperDecision = {
       readonly plan: Plan;
       /** The action's name in docs/reference/keeper-rules.md. */
       readonly action: ActionName;
-      /** What the plan loses, as `ovnha recover` prints it. */
+      /** What the plan loses, apart from the rows that it sets aside. */
       readonly losses: readonly string[];
     }
 );

@@ -38,6 +38,9 @@ ${rows(purposes)}
 
 ## Preconditions
 
+The keeper considers only actions that \`ovnha recover\` would plan without a flag. If there is none, it reports \`no-open-question\`
+with the question that \`ovnha recover\` would ask.
+
 | code | what must be true | for the actions |
 |---|---|---|
 ${rows(rules)}

@@ -139,7 +139,7 @@ async function fromHost(start: SiteStart, options: DiscoverOptions, missing: Mis
   if (found === undefined)
     throw new ClusterError(
       "UNREACHABLE",
-      `${runner.name}: there is no OVN database server: no control socket ${socketsOf(profiles)}; name the socket if it is elsewhere${refusal === undefined ? "" : `. This user cannot look into all of these folders, and ${refusal}`}`,
+      `${runner.name}: there is no OVN database server: no control socket ${socketsOf(profiles)}; name the socket if it is elsewhere. In an outage, do not start a server for this: copy the site file from another machine, or the one beside a backup${refusal === undefined ? "" : `. This user cannot look into all of these folders, and ${refusal}`}`,
     );
   const isUnknown = recognized?.isCertain !== true;
   if (isUnknown) missing.push(UNKNOWN_PLATFORM);

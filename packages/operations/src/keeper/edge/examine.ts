@@ -64,7 +64,7 @@ export class KeeperExaminer {
     this.#history = history;
     this.#previous = sample;
     const { volumes, observed } = await this.#state.update((state) => ({
-      setAside: state.setAside.map((writes) => followMove(site, writes, hosts)),
+      setAside: state.setAside.flatMap((writes) => followMove(site, writes, hosts)),
       volumes: learnVolumes(state.volumes, sample, history),
       observed: learnClusters(state.observed, sample, history),
     }));

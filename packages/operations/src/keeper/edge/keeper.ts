@@ -9,6 +9,7 @@ import { situationsOf } from "../../survey/situation.ts";
 import type { Survey } from "../../survey/survey.ts";
 import { ACTIONS } from "../actions.ts";
 import { countActionsToday, DAY_MS, mayHaveLeftovers } from "../attempts.ts";
+import { failureAlert } from "../authorize.ts";
 import { retiredAddresses } from "../context.ts";
 import type { KeeperEvidence } from "../evidence.ts";
 import { limitsOf, mayDo } from "../limits.ts";
@@ -16,6 +17,7 @@ import { decideKeeper } from "../policy.ts";
 import { hasQuorum } from "../quorum.ts";
 import { Reporter, type ReportOptions } from "../report.ts";
 import { rescueNeed } from "../rescue.ts";
+import { backoffOf } from "../retry.ts";
 import type { ActingDecision, KeeperDecision, KeeperResult, PastAction } from "../types.ts";
 import { type Facts, KeeperExaminer } from "./examine.ts";
 import { executeAction } from "./execute.ts";
@@ -147,15 +149,16 @@ export class Keeper {
     this.#rescuer.start(site, rescueNeed(situations));
   }
 
-  #decide(site: Site, facts: Facts): KeeperDecision {
+  /** Returns the ledger, and the refusals that are missing from it. */
+  #attempts({ actions }: Facts): PastAction[] {
     const unrecorded = this.#refusals
-      .filter(({ id }) => !facts.actions.some((action) => action.id === id))
+      .filter(({ id }) => !actions.some((action) => action.id === id))
       .map(({ id, key, atMs }): PastAction => ({ id, key, outcome: "refused", ageMs: performance.now() - atMs }));
-    const { decision, evidence } = decideKeeper(
-      site,
-      { ...facts, actions: [...facts.actions, ...unrecorded] },
-      this.#evidence,
-    );
+    return [...actions, ...unrecorded];
+  }
+
+  #decide(site: Site, facts: Facts): KeeperDecision {
+    const { decision, evidence } = decideKeeper(site, { ...facts, actions: this.#attempts(facts) }, this.#evidence);
     this.#evidence = evidence;
     if (decision.state !== "acting" || decision.key !== this.#unsafe?.key) this.#unsafe = undefined;
     return this.#unsafe?.alert ?? decision;
@@ -175,9 +178,13 @@ export class Keeper {
 
     // A repair is followed by new evidence, whatever its result. The urgent actions do not touch the site's own cluster.
     if (ACTIONS[decision.action].needsEvidence) this.#evidence = undefined;
+    const { failures } = backoffOf(decision.key, this.#attempts(survey));
     const result = await executeAction({ site, decision, survey, state: this.#state, signal, onProgress });
     if (result.outcome === "refused") this.#noteRefusal(decision);
     this.#reporter.result(decision, result);
+    // If two actions fail in turn, every round has one that is due, and no decision would raise this alert.
+    const alert = result.outcome === "done" ? undefined : failureAlert(failures + 1, result.text);
+    if (alert !== undefined) await this.#announce({ site, facts: survey, decision: alert });
     return result;
   }
 

@@ -13,14 +13,17 @@ import type { SavedState } from "./saved-state.ts";
 
 /** The directory may share a disk with a member, which needs room for a compaction or a rebuild. In multiples of the files' size. */
 const FREE_SPACE_FACTOR = 4;
-/** A failed copy is retried in the next rounds, and after this many failures only when the outage changes. */
+/** A failed copy is retried in the next rounds, and after this many failures only with a new trigger or refresh. */
 const FAILURES_MAX = 5;
+/** A member can stay wiped for hours while the others take writes, so the copy is refreshed after this time, in ms. */
+const REFRESH_MS = 300_000;
 
 export class Rescuer {
   readonly #options: MemoryOptions & ReportOptions;
   readonly #state: SavedState;
   /** The triggers of this outage that have been dealt with. */
   readonly #handled = new Set<string>();
+  #handledAtMs = 0;
   #failures = 0;
   #running: Promise<void> | undefined;
 
@@ -47,6 +50,7 @@ export class Rescuer {
   /** Makes a copy if there is a new trigger. It reports a failure as an event, because the repair must go on. */
   async #rescue(site: Site, need: RescueNeed | undefined): Promise<void> {
     const { onEvent, signal, stateFolder } = this.#options;
+    if (performance.now() - this.#handledAtMs > REFRESH_MS) this.#handled.clear();
     if (need === undefined || need.triggers.every((trigger) => this.#handled.has(trigger))) return;
     if ((site.backups ?? stateFolder) === undefined || !(await this.#hasNewData(need.sources))) return;
     try {
@@ -74,6 +78,7 @@ export class Rescuer {
 
   #markHandled({ triggers }: RescueNeed): void {
     for (const trigger of triggers) this.#handled.add(trigger);
+    this.#handledAtMs = performance.now();
     this.#failures = 0;
   }
 

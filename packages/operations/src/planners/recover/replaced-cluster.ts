@@ -37,7 +37,10 @@ export function askAboutReplacement(situation: Situation, server: Server, id: st
 }
 
 /** Returns the first clause of a remedy, which says where the keeper has its backups. It is empty if no keeper has recorded that. */
-export function backupLocation({ siteRecord }: Situation): string {
+export function backupLocation({ siteRecord, servers }: Situation): string {
   const { backups } = siteRecord ?? {};
-  return backups === undefined ? "" : `the keeper's backups are in ${backups.directory} on ${backups.host}; `;
+  if (backups === undefined) return "";
+  const isInPods = servers.some(({ member }) => member.tools.kind === "pod");
+  const hint = isInPods ? "inside its pod, if it runs in one" : "log in there, or copy that directory";
+  return `the keeper's backups are in ${backups.directory} on ${backups.host} (${hint}); `;
 }

@@ -68,6 +68,7 @@ export const KEEPER_NORTHD_TRIALS: Readonly<Record<string, Trial>> = {
       await mustContain(lab, keeper);
       // Stopping the other Southbound needs the pause, which fails until the frozen instance continues.
       for (let attempt = 0; attempt < 3; attempt++) await keeper.says(/^refused: .*stop the accidental/);
+      await keeper.says(/^needs-person: .*failed 3 times/);
       for (const host of lab.members.slice(1)) await signalNorthd(host, "CONT");
       await mustReportSetAside(lab, keeper, await keeper.says(/^done: .*nb.*replace m1/));
       await keeper.says(/^idle/);
