@@ -35,6 +35,8 @@ function needsOf(call: string): string[] {
     return ["get pods", "get pods/exec", "create pods/exec"];
   if (/^--namespace=kube-system get validatingwebhookconfigurations,/.test(call)) return FOR_WEBHOOKS;
   if (/^--namespace=kube-system get deployment\/ovn-central /.test(call)) return FOR_WORKLOADS;
+  // Every authenticated user may create a SelfSubjectAccessReview.
+  if (/^--namespace=kube-system create .*\{\.status\.allowed\}/.test(call)) return [];
   return [`unknown call: ${call}`];
 }
 
