@@ -2,6 +2,9 @@
  * Every trial ends with a working network. `npm run lab -- NAME` runs one, and prints what happens.
  * OVNHA_TRIALS names some of them, separated by commas; each "any" stands for one more, chosen by the commit.
  */
+import { mkdtempSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { untimed } from "../../src/lab/outage-goal.ts";
 import { sampleOf } from "../../src/lab/pairs/cases.ts";
@@ -20,6 +23,11 @@ describe.skipIf(!canLab()).concurrent("trial", () => {
       const trial = TRIALS[name] ?? expect.fail(`there is no trial "${name}"`);
       await using lab = await startLab({ hasTls: trial.hasTls });
       const { worse, short } = await runTrial(lab, trial);
+      if (worse.length > 0) {
+        const folder = mkdtempSync(join(tmpdir(), `lab-${name}-`));
+        lab.copyTo(folder);
+        lab.note(`logs and disks: ${folder}`);
+      }
       expect({ worse, short: untimed(short) }, [...worse, ...short, lab.transcript].join("\n")).toEqual(NO_COMPLAINT);
     });
 });
