@@ -11,6 +11,8 @@ export { schemaOf } from "./inspect/edge/inspect.ts";
 export { findRows } from "./history/edge/history.ts";
 export type { FoundRow } from "./history/find-rows.ts";
 
-// For the other packages of this project, which read what lies beside a backup.
+// For the other packages of this project.
+export { readPendingTransaction } from "./history/edge/pending-transaction.ts";
+export type { PendingTransaction } from "./history/pending-transaction.ts";
 export { type Archive, archiveOf } from "./form/edge/archive.ts";
 export { contentsOf } from "./form/edge/walk.ts";

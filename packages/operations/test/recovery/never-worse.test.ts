@@ -112,7 +112,9 @@ describe("a rebuild", () => {
   it("names the time of the last write that it keeps, because that file may be old", () => {
     const lossesAt = (lastWriteMs: number): readonly string[] =>
       recoveryOf(withFile(alone(), 1, { modifiedMs: AT_MS, lastWriteMs }).observation()).losses;
-    expect(lossesAt(86_400_000)).toEqual(["[sb] writes after 1970-01-02 00:00:00 UTC, if a lost file had any"]);
+    expect(lossesAt(86_400_000)).toEqual([
+      "[sb] writes after 1970-01-02 00:00:00 UTC, if a lost file had any (ports that they created go offline)",
+    ]);
     expect(lossesAt(1e99)[0]).toContain("an unknown time");
   });
 

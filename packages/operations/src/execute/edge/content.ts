@@ -13,10 +13,13 @@ import { storedPieces } from "@ovnha/backup/internal";
 import { digestFile, ioError } from "@ovnha/backup";
 import { unreadable } from "../../survey/edge/source.ts";
 import { isThere, removeDrafts } from "./local.ts";
+import { findPendingDeletion } from "./pending-deletion.ts";
 
 type Of<K extends Action["kind"]> = Extract<Action, { readonly kind: K }>;
 type Outcome = { readonly facts: Facts; readonly notes: readonly string[]; readonly warnings?: readonly string[] };
 type Made = Pick<Flattened, "rows" | "skipped" | "schemaVersion">;
+/** `pendingDeletion`: the log index of an uncommitted deletion of ports that was left out. */
+type Converted = Flattened & { readonly pendingDeletion: number | undefined };
 
 /**
  * Copies the source, and makes the standalone file that is restored. Only the copy is read: another user may be able to
@@ -26,7 +29,7 @@ export async function convertSource(
   { from, to, expect, includeUncommitted }: Of<"convert">,
   signal: AbortSignal | undefined,
 ): Promise<Outcome> {
-  let flattened: Flattened | undefined;
+  let flattened: Converted | undefined;
   if (!(await isThere(to))) {
     // A file that the plan has fetched into its work folder is a copy already.
     const isOwn = expect.sha256 === undefined && dirname(from) === dirname(to);
@@ -42,12 +45,17 @@ export async function convertSource(
   }
   const { rows, skipped, schemaVersion } = await checkStandalone(to, expect, flattened, signal);
   const made = await digestFile(to, signal);
+  const warnings = skipped.map(
+    ({ index, reason }) =>
+      `${expect.databaseName}: log entry ${index} is left out, as ovsdb-server leaves it out: ${reason}`,
+  );
+  if (flattened?.pendingDeletion !== undefined)
+    warnings.push(
+      `${expect.databaseName}: log entry ${flattened.pendingDeletion} is left out, because it deletes ports or datapaths and is not marked as committed. If Northbound no longer has them, ovn-northd deletes them again.`,
+    );
   return {
     facts: { [hashOf(to).fact]: made.sha256, [rowsIn(to).fact]: JSON.stringify(rows) },
-    warnings: skipped.map(
-      ({ index, reason }) =>
-        `${expect.databaseName}: log entry ${index} is left out, as ovsdb-server leaves it out: ${reason}`,
-    ),
+    warnings,
     notes: [
       `${to}: ${sumOf(Object.values(rows))} rows, schema ${schemaVersion ?? "without a version"}, SHA-256 ${made.sha256}`,
     ],
@@ -94,13 +102,15 @@ async function makeStandalone(
   expect: ExpectedContent,
   includeUncommitted: boolean,
   signal: AbortSignal | undefined,
-): Promise<Flattened | undefined> {
+): Promise<Converted | undefined> {
   using file = await openSource(from, copy, to, expect.contentBytes, signal);
   if (file.file.packing !== undefined) return await writeUnpacked(file, to, signal).then(() => undefined);
   // A member's file must be surveyed in any case, and the inspection then needs no pass of its own.
   if (expect.term !== undefined) await file.survey({ signal });
   const found = await inspect(file, { signal });
   if (found.format === "standalone" && found.damage === undefined) return link(copy, to).then(() => undefined);
+  const pendingDeletion = includeUncommitted ? await findPendingDeletion(file, signal) : undefined;
+  const lastIndex = pendingDeletion === undefined ? undefined : pendingDeletion - 1;
   // A file that was fetched has no hash in the plan. It must be the one that was surveyed, and reach as far.
   const accept = ({ index, stoppedBy }: Pick<Flattened, "index" | "stoppedBy">): void => {
     // The survey only counts the rows of the first transaction, so the plan has promised them.
@@ -109,7 +119,9 @@ async function makeStandalone(
         path: from,
         remedy: "use another backup",
       });
-    const isOther = found.format !== "clustered" || found.clusterId !== expect.clusterId || index < (expect.index ?? 0);
+    const reached = found.format === "clustered" && index === lastIndex ? found.logEnd - 1 : index;
+    const isOther =
+      found.format !== "clustered" || found.clusterId !== expect.clusterId || reached < (expect.index ?? 0);
     if (expect.sha256 !== undefined || expect.clusterId === undefined || !isOther) return;
     throw new PlanError(
       "INCONSISTENT",
@@ -125,7 +137,8 @@ async function makeStandalone(
   };
   const comment = `converted from ${basename(from)} for a restore`;
   // Leaves out what a later leader has overwritten, and what follows damage: the plan refuses damage that was not accepted.
-  return await flatten(file, to, { includeUncommitted, untilBad: true, comment, accept, signal });
+  const options = { includeUncommitted, index: lastIndex, untilBad: true, comment, accept, signal };
+  return { ...(await flatten(file, to, options)), pendingDeletion };
 }
 
 /** Opens the source `from` or its copy. It is unpacked beside `to`, but never to more than its manifest says. */

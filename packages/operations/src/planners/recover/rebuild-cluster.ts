@@ -176,9 +176,9 @@ function lossesOf(source: Server | SourceFacts, away: readonly { readonly name: 
   // A server without a leader goes on writing votes, so the time of its file can be much later than that of its rows.
   const { modifiedMs = 0, lastWriteMs = modifiedMs } =
     "takenMs" in source ? { modifiedMs: source.takenMs, lastWriteMs: undefined } : (source.file ?? {});
-  return [
-    `writes after ${timeText(lastWriteMs)}, if ${away.length === 0 ? "a lost file had" : `${namesOf(away)} took`} any`,
-  ];
+  const holder = away.length === 0 ? "a lost file had" : `${namesOf(away)} took`;
+  // A survivor can lag behind the members that were lost, whose last writes the chassis may have seen.
+  return [`writes after ${timeText(lastWriteMs)}, if ${holder} any (ports that they created go offline)`];
 }
 
 /** No server can read past damage, so the end of such a log is not known. */

@@ -16,6 +16,7 @@ import { KEEPER_NORTHD_TRIALS } from "./keeper-northd.ts";
 import { KEEPER_RESCUE } from "./keeper-rescue.ts";
 import { KOLLA_TRIALS } from "./kolla.ts";
 import { NEWER_PORT_TRIALS } from "./newer-port.ts";
+import { OUTDATED_NORTHD } from "./outdated-northd.ts";
 import { PROTECT_TRIALS } from "./protect.ts";
 import { PROTECT_FAILURE_TRIALS } from "./protect-failures.ts";
 import type { Trial } from "./trial.ts";
@@ -73,6 +74,7 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
   "keeper-rescues": KEEPER_RESCUE,
   ...KOLLA_TRIALS,
   ...NEWER_PORT_TRIALS,
+  "outdated-northd": OUTDATED_NORTHD,
   ...PROTECT_TRIALS,
   ...PROTECT_FAILURE_TRIALS,
   ...DISK_GUARD_TRIALS,
