@@ -4,10 +4,12 @@ import type { Node, PropertySignature } from "typescript";
 import { expect, test } from "vitest";
 import { ts } from "./compiler.ts";
 
-const HEAD = `# Options of the client
+const HEAD = `# OVSDB client options
 
-[The client](../library/client.md) explains how to use them. This page is generated from the declarations in \`packages/ovsdb/src/\`.
-Times are in milliseconds.
+This page lists the options for connections, TLS and transactions. For examples, see the [client tutorial](../client-tutorial.md) and the
+[client guide](../library/client.md). All times are in milliseconds.
+
+The tables are generated from the type declarations in \`packages/ovsdb/src/\`.
 `;
 
 /** The heading of each table, the file below packages/ovsdb/src, and the types that it lists. */
