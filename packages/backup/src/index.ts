@@ -9,6 +9,8 @@ export {
   type TakeProgress,
 } from "./take/edge/take-backup.ts";
 export { takeArchive } from "./take/edge/archive.ts";
+export { followBackup, type FollowOptions } from "./follow/edge/follow-backup.ts";
+export type { FollowEvent } from "./follow/events.ts";
 export type { Manifest } from "./store/manifest.ts";
 export { type BackupFolder, type ListedBackup, listBackups } from "./store/edge/list.ts";
 export { listHandMade } from "./store/edge/hand-made.ts";

@@ -1,4 +1,6 @@
 /** `@ovnha/backup/internal`: for the other packages of this project. It is not kept compatible. */
+export { type ListedStream, listStreams, readStreamState } from "./follow/edge/streams.ts";
+export { coversMoment, STREAM_DIRECTORY, type StreamGap, type StreamState } from "./follow/state.ts";
 export { downloadBackups } from "./store/edge/download.ts";
 export { readSmallFile } from "./store/edge/read-small.ts";
 export { backupOf } from "./store/edge/search.ts";

@@ -10,7 +10,7 @@ export { type ChartBackupOptions, withChartBackups } from "./memory/edge/chart-b
 export { withRescuedBackups } from "./memory/edge/rescued.ts";
 export { SiteMemory } from "./memory/edge/site-memory.ts";
 export { stateFolder, writeHistory } from "./memory/edge/state-files.ts";
-export { findUnacceptedClusters } from "./memory/edge/unaccepted-clusters.ts";
+export { findUnacceptedClusters, isSiteCluster } from "./memory/edge/unaccepted-clusters.ts";
 export { parseHistory } from "./memory/formats.ts";
 export { examine, Examiner } from "./examine/edge/examine.ts";
 export type { Examination, ExamineOptions } from "./examine/edge/examination.ts";

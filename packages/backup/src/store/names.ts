@@ -3,6 +3,7 @@
 export const MANIFEST_SUFFIX = ".manifest.json";
 export const VERIFIED_SUFFIX = ".verified.json";
 export const SITE_SUFFIX = ".site.yaml";
+const STREAM_SUFFIX = ".stream.json";
 /** Hidden files that a backup is written to until it is complete. */
 const PARTIAL = /^\..+\.partial-[0-9a-f]{8}$/;
 const BACKUP = /-[0-9]{8}T[0-9]{6}\.[0-9]{3}Z\.db(\.gz)?$/;
@@ -37,9 +38,14 @@ export function siteName(fileName: string): string {
   return `${fileName}${SITE_SUFFIX}`;
 }
 
-/** Returns the backup of a manifest, a mark or a copy of the site file. Undefined for any other name or path. */
+/** Returns the name or path of the state file of a continuous backup. */
+export function streamStateName(fileName: string): string {
+  return `${fileName}${STREAM_SUFFIX}`;
+}
+
+/** Returns the backup of a manifest, a mark, a state file or a copy of the site file. Undefined for any other name or path. */
 export function backupOfCompanion(fileName: string): string | undefined {
-  const suffix = [MANIFEST_SUFFIX, VERIFIED_SUFFIX, SITE_SUFFIX].find((end) => fileName.endsWith(end));
+  const suffix = [MANIFEST_SUFFIX, VERIFIED_SUFFIX, SITE_SUFFIX, STREAM_SUFFIX].find((end) => fileName.endsWith(end));
   return suffix === undefined ? undefined : fileName.slice(0, -suffix.length);
 }
 

@@ -17,6 +17,9 @@ export type TakeFlags = SiteFlags &
     readonly into?: string;
     readonly file?: readonly string[];
     readonly gzip?: boolean;
+    readonly follow?: boolean;
+    /** In bytes. */
+    readonly keepSize?: number;
     readonly json?: boolean;
   };
 

@@ -12,12 +12,14 @@ import { totalRows, mayBeOld } from "@ovnha/backup/core";
 import type { Command } from "commander";
 import type { CommandContext } from "../command.ts";
 import { addSiteOptions } from "../site/options.ts";
+import { bytes } from "../terminal/arguments.ts";
 import { UsageError } from "../terminal/errors.ts";
 import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
 import { addRiskOption } from "../terminal/risk.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { duration, print, size, table } from "../terminal/text.ts";
+import { follow } from "./follow.ts";
 import { printLossRemedy, verdictOf } from "./report.ts";
 import { findSources, type Sources, type TakeFlags } from "./sources.ts";
 import { unacceptedBackups } from "./unaccepted.ts";
@@ -26,6 +28,8 @@ const HELP = `
 Each backup is checked at once, and gets a manifest and a copy of the site file.
 With --into -, the set goes to standard output as one tar archive, once it is
 verified; verify, rehearse and restore read that from standard input with -.
+With --follow, the files go to the subdirectory "continuous", and are synced
+twice a second. The command runs until it is stopped, also through an outage.
 Risks: rows-lost (they were deleted on purpose), disconnected (read a member
 that is cut off, a standby or a relay), uncommitted (include perhaps uncommitted
 entries of a file).`;
@@ -38,9 +42,18 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .option("--into <folder>", "the folder, or - (default: backups of the site file)")
     .option("--file <files...>", "members' database files, if no server can be used")
     .option("--gzip", "compress")
+    .option("--follow", "keep running, and append every change (continuous backup)")
+    .option("--keep-size <size>", "with --follow, disk use per database (default: 1G)", bytes)
     .option("--json", "print JSON")
     .addHelpText("after", HELP)
-    .action(async (flags: TakeFlags) => end(await (flags.into === "-" ? takeToOutput : take)(flags, terminal)));
+    .action(async (flags: TakeFlags) => end(await run(flags, terminal)));
+}
+
+function run(flags: TakeFlags, terminal: Terminal): Promise<number> {
+  if (flags.follow === true) return follow(flags, terminal);
+  if (flags.keepSize !== undefined)
+    throw new UsageError("--keep-size needs --follow; to delete ordinary backups, use ovnha backup rotate");
+  return flags.into === "-" ? takeToOutput(flags, terminal) : take(flags, terminal);
 }
 
 async function optionsOf(flags: TakeFlags, terminal: Terminal): Promise<TakeOptions & Sources> {

@@ -2,13 +2,17 @@
 import { listBackups, type TakenSet, type TakeOptions } from "@ovnha/backup";
 import type { Site } from "@ovnha/cluster/core";
 
+/** Returns whether the records on the members can be read. The chart's backup pods have no credentials for that. */
+export function canReadHosts({ members }: Site): boolean {
+  return process.env["OVNHA_NO_TUNNEL"] !== "1" && members.some(({ host }) => host.kind !== "none");
+}
+
 /** Returns a message for each such backup, by its path. */
 export async function unacceptedBackups(
   { backups }: TakenSet,
   { site, into, signal }: Pick<TakeOptions, "into" | "signal"> & { readonly site?: Site | undefined },
 ): Promise<Map<string, string>> {
-  // The chart's backup job has no credentials for the members' pods.
-  if (process.env["OVNHA_NO_TUNNEL"] === "1") return new Map();
+  if (site === undefined || !canReadHosts(site)) return new Map();
   // A scheduled backup of an unchanged cluster needs no access to the members' hosts.
   const earlier =
     into === undefined || into === "-" ? [] : (await listBackups(into)).backups.filter(({ verified }) => verified);
@@ -16,8 +20,7 @@ export async function unacceptedBackups(
     ({ manifest: { cluster, source } }) =>
       source.kind === "server" && cluster && !earlier.some(({ manifest }) => manifest.cluster?.cid === cluster.cid),
   );
-  if (first.length === 0 || site === undefined || site.members.every(({ host }) => host.kind === "none"))
-    return new Map();
+  if (first.length === 0) return new Map();
   const { findUnacceptedClusters } = await import("@ovnha/operations/site");
   // The backup exists already, and must not fail because the hosts cannot be asked.
   const unaccepted = await findUnacceptedClusters(site, signal).catch((): string[] => []);

@@ -41,6 +41,8 @@ export type Members = {
   };
   /** The id that the cluster must have: `cid:` of the remotes, or what the site expects. */
   readonly cid: string | undefined;
+  /** One address for each member, other than a relay, whose rows can be read from here. */
+  readonly remotes: readonly string[];
   ask(): Promise<MemberAnswer[]>;
 };
 
@@ -74,7 +76,11 @@ export function membersOf(servers: Servers, database: string, options: AskOption
       throw new BackupError(cause.code === "ABORTED" ? "ABORTED" : "ARGUMENT", cause.message, { cause });
     }
   };
-  return { way, cid, ask };
+  const remotes = accesses.flatMap(({ databases }, index) => {
+    const { remote = [], isRelay } = databases?.[database] ?? {};
+    return isRelay === true || unreadable[index] !== undefined ? [] : [remote].flat().slice(0, 1);
+  });
+  return { way, cid, remotes, ask };
 }
 
 type Found = {

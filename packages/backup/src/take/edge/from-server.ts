@@ -64,7 +64,7 @@ export async function takeFromServer(
       await using session = new RowSession(member.remote, { ...options, ...members.way });
       // After one member has failed, the cluster may depend on all the others.
       const inBatches = !canPause(member, candidate === choice.candidates[0] ? answers : [member]);
-      const taken = await takeFrom(session, candidate, database, partial, { ...options, inBatches });
+      const taken = await takeFromSession(session, candidate, database, partial, { ...options, inBatches });
       const source: BackupSource = {
         kind: "server",
         place: member.remote,
@@ -120,9 +120,14 @@ function isOfMember(error: unknown): boolean {
 }
 
 type Read = Omit<Taken, "source">;
-type ReadOptions = FromServerOptions & { readonly inBatches: boolean };
+type ReadOptions = FromServerOptions & {
+  readonly inBatches: boolean;
+  /** Called when a batched snapshot has fixed its moment, before it reads any row. */
+  readonly onBatches?: (() => void) | undefined;
+};
 
-async function takeFrom(
+/** Reads a snapshot from one member. */
+export async function takeFromSession(
   session: RowSession,
   candidate: Candidate,
   database: string,
@@ -168,6 +173,7 @@ async function readOnce(
     };
     const columns = persistentColumns(schema);
     const batched = options.inBatches ? await BatchedSnapshot.start(session, schema, columns) : undefined;
+    if (batched !== undefined) options.onBatches?.();
     const { lastTransaction } =
       batched === undefined
         ? await session.snapshotTexts(database, columns, write)

@@ -17,6 +17,8 @@ export type RowSessionOptions = {
   /** Time without a byte from the server after which it counts as lost, in ms. Default: 120,000. */
   readonly silenceMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
+  /** Like `onMessage`, but for the whole life of the connection. */
+  readonly observer?: Parameters<Dialer>[1]["message"] | undefined;
 };
 
 /** Called with each row. An error that it throws ends the reading. */
@@ -67,6 +69,7 @@ export class RowSession implements AsyncDisposable {
             ...events,
             opened: (info) => events.opened(info),
             message: (message, bytes) => {
+              options.observer?.(message, bytes);
               this.onMessage?.(message, bytes);
               events.message(message, bytes);
             },
@@ -84,8 +87,8 @@ export class RowSession implements AsyncDisposable {
   }
 
   /** Returns what the server reports about a database now. @throws BackupError `NO_SOURCE` if it does not serve it */
-  async serverRow(database: string): Promise<ServerRow> {
-    const row = await selectServer(this.session, database, this.#connectMs).catch((cause: unknown) => {
+  async serverRow(database: string, timeoutMs: number = this.#connectMs): Promise<ServerRow> {
+    const row = await selectServer(this.session, database, timeoutMs).catch((cause: unknown) => {
       if (!(cause instanceof ClusterError)) throw cause;
       throw new BackupError("NO_SOURCE", `${this.remote}: ${cause.message}`, { cause });
     });
@@ -158,7 +161,7 @@ export class RowSession implements AsyncDisposable {
       }
     };
     this.#sink = (context, table, uuid, update) => {
-      if (context.method !== undefined || context.id === undefined) return false;
+      if (context.method !== undefined || context.id === undefined || context.id === null) return false;
       replyId ??= context.id;
       if (context.id !== replyId) return false;
       take(table, uuid, update);

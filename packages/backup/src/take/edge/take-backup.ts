@@ -170,7 +170,7 @@ export async function takeBackup(options: TakeOptions): Promise<TakenSet> {
 }
 
 /** A command can have a password in a form that nobody recognizes, so the copy is as private as the site file. */
-async function copyOf(site: Site | undefined): Promise<{ text: string; mode: number } | undefined> {
+export async function copyOf(site: Site | undefined): Promise<{ text: string; mode: number } | undefined> {
   const text = site?.text === undefined ? undefined : withoutSecrets(site.text);
   const found = site?.path === undefined ? undefined : await stat(site.path).catch(() => ({ mode: 0 }));
   return text === undefined
@@ -251,7 +251,8 @@ function invalid(message: string, remedy?: string): BackupError {
   return new BackupError("ARGUMENT", message, { remedy });
 }
 
-function sourcesOf({ site, databases, tls, filesOnly }: TakeOptions): Source[] {
+/** Returns where each database is read from. @throws BackupError `ARGUMENT` */
+export function sourcesOf({ site, databases, tls, filesOnly }: TakeOptions): Source[] {
   const given: readonly DatabaseSource[] =
     databases ?? (site === undefined ? [] : databasesOf(site).map((key) => ({ database: DATABASE_NAMES[key] })));
   if (given.length === 0) throw invalid("no database to back up", "pass a site, or databases");
@@ -290,7 +291,8 @@ async function createLastPart(folder: string): Promise<boolean> {
   }
 }
 
-async function folderOf({
+/** Returns the backup directory, and whether it was created. */
+export async function folderOf({
   site,
   into = site?.backups,
   createFolder,

@@ -1,0 +1,124 @@
+/** The file to which a continuous backup is appending, and its state file. */
+import { randomBytes } from "node:crypto";
+import { rename, rm } from "node:fs/promises";
+import { basename, dirname, join } from "node:path";
+import type { JsonObject } from "@ovnha/ovsdb/core";
+import { BackupError } from "../../error.ts";
+import { writePartial } from "../../store/edge/publish.ts";
+import { partialName, streamStateName } from "../../store/names.ts";
+import { globalTableOf } from "../identity.ts";
+import { formatStreamState, type StreamGap, type StreamState, withGap } from "../state.ts";
+import { fileTransaction } from "../transaction.ts";
+import type { RecordLog } from "./record-log.ts";
+
+/** If the file was not known to be current for this long, the dates of the changes in that time are not reliable. */
+const GAP_MS = 2_000;
+
+/** Returns a hidden, temporary name beside a file. */
+export function draftPath(path: string): string {
+  return join(dirname(path), partialName(basename(path), randomBytes(4).toString("hex")));
+}
+
+export class StreamFile implements Disposable {
+  readonly path: string;
+  readonly schemaText: string;
+  /** The ID of the last transaction in the file. */
+  transaction: string;
+  /** Set if appending to the file is no longer safe. */
+  hasFailed: boolean = false;
+  readonly #log: RecordLog;
+  /** Describes all appended changes, whether or not they are synced. */
+  #state: StreamState;
+  #saved: StreamState | undefined;
+  /** The size of the file when it was last known to be current. */
+  #confirmedBytes: number;
+  #syncing: Promise<unknown> = Promise.resolve();
+
+  constructor(path: string, log: RecordLog, state: StreamState, schemaText: string, transaction: string) {
+    this.path = path;
+    this.schemaText = schemaText;
+    this.transaction = transaction;
+    this.#log = log;
+    this.#state = state;
+    this.#confirmedBytes = state.snapshotBytes;
+  }
+
+  get state(): StreamState {
+    return this.#state;
+  }
+
+  /** Appends one update, which stands for at least one Raft log entry. */
+  append(tables: JsonObject, transaction: string): void {
+    const names = Object.keys(tables);
+    if (names.length > 0) {
+      const changes = fileTransaction(tables, Date.now());
+      this.#log.append(changes);
+      const globalRows = Object.entries(changes[globalTableOf(names) ?? ""] ?? {});
+      const globalRow = globalRows.find(([, row]) => row !== null)?.[0] ?? this.#state.globalRow;
+      this.#state = { ...this.#state, globalRow, index: this.#state.index + 1 };
+    }
+    this.transaction = transaction;
+  }
+
+  /** Records that all changes up to a log index were appended. */
+  reachIndex(index: number): void {
+    if (index > this.#state.index) this.#state = { ...this.#state, index };
+  }
+
+  /** Records that all changes before a time were appended. Returns a gap if some of them may have arrived late. */
+  reachTime(currentMs: number, nowMs: number): StreamGap | undefined {
+    const { currentMs: fromMs, gaps } = this.#state;
+    if (currentMs <= fromMs) return undefined;
+    const isLate = nowMs - fromMs > GAP_MS && this.#log.sizeBytes > this.#confirmedBytes;
+    const gap = isLate ? { fromMs, toMs: nowMs } : undefined;
+    this.#confirmedBytes = this.#log.sizeBytes;
+    this.#state = { ...this.#state, currentMs, gaps: gap === undefined ? gaps : withGap(gaps, gap) };
+    return gap;
+  }
+
+  /** Makes the appended changes durable, and then saves the state that describes them. Returns that state if it is new. */
+  sync(): Promise<StreamState | undefined> {
+    const result = this.#syncing.then(() => this.#sync());
+    this.#syncing = result.catch(() => undefined);
+    return result;
+  }
+
+  async #sync(): Promise<StreamState | undefined> {
+    if (this.hasFailed) return undefined;
+    if (this.#log.wasTamperedWith) {
+      this.hasFailed = true;
+      throw new BackupError("IO", `another process has deleted or changed ${this.path}, so a new file is needed`);
+    }
+    if (this.#state === this.#saved) return undefined;
+    this.#log.flush();
+    const state = { ...this.#state, syncedBytes: this.#log.sizeBytes };
+    this.#state = state;
+    if (state.syncedBytes !== this.#saved?.syncedBytes) {
+      await this.#log.sync().catch((error: unknown) => {
+        // The kernel may have dropped the data, and a second fsync would succeed all the same.
+        this.hasFailed = true;
+        throw error;
+      });
+    }
+    await replaceFile(streamStateName(this.path), formatStreamState(state));
+    this.#saved = state;
+    return state;
+  }
+
+  /** Closes the file. Wait for `sync` first. */
+  [Symbol.dispose](): void {
+    this.hasFailed = true;
+    this.#log[Symbol.dispose]();
+  }
+}
+
+async function replaceFile(path: string, text: string): Promise<void> {
+  const draft = draftPath(path);
+  try {
+    await writePartial(draft, text);
+    await rename(draft, path);
+  } catch (error) {
+    await rm(draft, { force: true });
+    throw error;
+  }
+}

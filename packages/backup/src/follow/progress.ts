@@ -1,0 +1,39 @@
+/** Compares a continuous backup with the log indexes that the members report. */
+import type { MemberAnswer } from "../take/choose-member.ts";
+
+/** A member's latest answer. `askedMs` is when the question was sent, in ms since 1970. */
+export type MemberReport = MemberAnswer & { readonly askedMs: number };
+
+/** A log index that the backup must reach. */
+export type Checkpoint = {
+  readonly index: number;
+  /** When the index was seen, in ms since 1970. */
+  readonly seenMs: number;
+  /** No later entry was committed before this time. Undefined if no leader has answered. */
+  readonly currentMs: number | undefined;
+};
+
+/** Returns the highest index that any member of the cluster reports. An isolated leader does not know that it was replaced. */
+export function checkpointOf(reports: readonly MemberReport[], clusterId: string, nowMs: number): Checkpoint {
+  const own = reports.filter(({ row }) => row?.cid === clusterId);
+  return {
+    index: Math.max(0, ...own.map(({ row }) => row?.index ?? 0)),
+    seenMs: nowMs,
+    currentMs: own.find(isLeader)?.askedMs,
+  };
+}
+
+export function isLeader({ row }: MemberAnswer): boolean {
+  return row?.leader === true && row.connected;
+}
+
+/**
+ * Returns the members on which a backup at `index` could resume, the best first. The leader is preferred, because it cannot fall
+ * behind a write that it has acknowledged. A member without a quorum is still useful: all that it has applied is committed.
+ */
+export function resumeCandidates(reports: readonly MemberReport[], clusterId: string, index: number): MemberReport[] {
+  const isAhead = ({ row }: MemberReport): boolean => (row?.index ?? 0) > index;
+  return reports
+    .filter(({ row }) => row?.cid === clusterId && row.hasSchema)
+    .sort((a, b) => Number(isAhead(b)) - Number(isAhead(a)) || Number(isLeader(b)) - Number(isLeader(a)));
+}

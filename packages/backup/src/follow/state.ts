@@ -1,0 +1,73 @@
+/** The state file beside each file of a continuous backup: which cluster it follows, and how far it reaches. */
+import { z } from "zod";
+
+/** The subdirectory of the backup directory that holds the continuous backup. */
+export const STREAM_DIRECTORY = "continuous";
+
+/** A period in which changes were not recorded as they happened. Both times are in ms since 1970. */
+export type StreamGap = { readonly fromMs: number; readonly toMs: number };
+
+export type StreamState = {
+  readonly format: "ovnha-stream";
+  readonly formatVersion: 1;
+  readonly database: string;
+  readonly clusterId: string;
+  /** The UUID of the row in `NB_Global` or `SB_Global`. It survives a rebuild, but not a bootstrap. */
+  readonly globalRow?: string | undefined;
+  /** The time of the snapshot with which the file begins, in ms since 1970. */
+  readonly startMs: number;
+  /** The file has every change that was committed before this time, in ms since 1970. It also advances while nothing changes. */
+  readonly currentMs: number;
+  /** The file has every change up to this Raft log index, and possibly later ones. */
+  readonly index: number;
+  /** The size of the schema and the snapshot. */
+  readonly snapshotBytes: number;
+  /** The file is intact up to this size. After a crash, it can end with an incomplete record beyond that. */
+  readonly syncedBytes: number;
+  /** Oldest first. A gap that ends at `startMs` is the time since the previous file. */
+  readonly gaps: readonly StreamGap[];
+};
+
+const GAPS_MAX = 100;
+const LAST_DATE_MS = 8.64e15;
+
+const time = z.number().min(0).max(LAST_DATE_MS);
+const count = z.number().int().min(0);
+const stateSchema: z.ZodType<StreamState> = z.object({
+  format: z.literal("ovnha-stream"),
+  formatVersion: z.literal(1),
+  database: z.string(),
+  clusterId: z.string(),
+  globalRow: z.string().optional(),
+  startMs: time,
+  currentMs: time,
+  index: count,
+  snapshotBytes: count,
+  syncedBytes: count,
+  gaps: z.array(z.object({ fromMs: time, toMs: time })),
+});
+
+/** Parses a state file. Returns undefined for any other text; the database file is then an ordinary standalone file. */
+export function parseStreamState(text: string): StreamState | undefined {
+  try {
+    return stateSchema.safeParse(JSON.parse(text)).data;
+  } catch {
+    return undefined;
+  }
+}
+
+export function formatStreamState(state: StreamState): string {
+  return `${JSON.stringify(state, undefined, 2)}\n`;
+}
+
+/** Appends a gap. A full list merges its two oldest gaps, so it never claims a moment that was not recorded. */
+export function withGap(gaps: readonly StreamGap[], gap: StreamGap): StreamGap[] {
+  const [first, second, ...later] = gaps;
+  if (gaps.length < GAPS_MAX || first === undefined || second === undefined) return [...gaps, gap];
+  return [{ fromMs: first.fromMs, toMs: second.toMs }, ...later, gap];
+}
+
+/** Returns whether the file can reproduce the rows of a moment, given in ms since 1970. */
+export function coversMoment({ startMs, currentMs, gaps }: StreamState, atMs: number): boolean {
+  return startMs <= atMs && atMs <= currentMs && !gaps.some(({ fromMs, toMs }) => fromMs < atMs && atMs < toMs);
+}

@@ -1,0 +1,79 @@
+/** `ovnha backup take --follow`: runs a continuous backup until it is stopped. */
+import { type FollowEvent, followBackup, type FollowOptions } from "@ovnha/backup";
+import type { Site } from "@ovnha/cluster/core";
+import { UsageError } from "../terminal/errors.ts";
+import { EXIT } from "../terminal/exit.ts";
+import { printJsonLine } from "../terminal/json.ts";
+import type { Terminal } from "../terminal/terminal.ts";
+import { duration, print } from "../terminal/text.ts";
+import { findSources, type TakeFlags } from "./sources.ts";
+import { canReadHosts } from "./unaccepted.ts";
+
+type ShownEvent = Exclude<FollowEvent, { readonly type: "synced" }>;
+
+const REASONS: Readonly<Record<Extract<FollowEvent, { readonly type: "file" }>["reason"], string>> = {
+  start: "",
+  "cannot-resume": ", because no member could resume the previous file",
+  schema: ", because the schema has changed",
+  "new-cluster": ", because the cluster was rebuilt",
+  "log-size": ", because the previous file's changes have outgrown its snapshot",
+  "file-failed": ", because the previous file could not be written",
+};
+
+export async function follow(flags: TakeFlags, terminal: Terminal): Promise<number> {
+  refuseConflicts(flags);
+  const sources = await findSources(flags, terminal);
+  await followBackup({
+    ...sources,
+    createFolder: flags.into !== undefined,
+    keepBytes: flags.keepSize,
+    isSiteCluster: clusterCheck(sources.site, terminal.signal),
+    signal: terminal.signal,
+    onEvent: (event) => {
+      if (event.type !== "synced") (flags.json === true ? printEventJson : printEvent)(terminal, event);
+    },
+  });
+  return EXIT.good;
+}
+
+function refuseConflicts({ into, file, gzip, accept = [] }: TakeFlags): void {
+  const conflicts = { "--into -": into === "-", "--file": file, "--gzip": gzip, "--accept": accept.length > 0 };
+  const [flag] = Object.entries(conflicts).find(([, isGiven]) => isGiven) ?? [];
+  if (flag !== undefined)
+    throw new UsageError(
+      `--follow cannot be combined with ${flag}: it appends a running cluster's changes to uncompressed files in a directory. Leave out one of the two`,
+    );
+}
+
+function clusterCheck(site: Site | undefined, signal: AbortSignal): FollowOptions["isSiteCluster"] {
+  if (site === undefined || !canReadHosts(site)) return undefined;
+  return async (_database, clusterId) => {
+    const { isSiteCluster } = await import("@ovnha/operations/site");
+    return await isSiteCluster(site, clusterId, signal);
+  };
+}
+
+function printEventJson(terminal: Terminal, event: ShownEvent): void {
+  const error = event.type === "problem" ? { code: event.error.code, message: event.error.message } : undefined;
+  printJsonLine(terminal, { time: new Date().toISOString(), ...event, error });
+}
+
+function printEvent(terminal: Terminal, event: ShownEvent): void {
+  const out = event.type === "problem" ? terminal.err : terminal.out;
+  print({ ...terminal, out }, `${new Date().toISOString()} ${event.database}: ${eventText(event)}\n`);
+}
+
+function eventText(event: ShownEvent): string {
+  switch (event.type) {
+    case "file":
+      return `started ${event.path}${REASONS[event.reason]}`;
+    case "resumed":
+      return `now following ${event.remote}`;
+    case "gap":
+      return `caught up after a gap of ${duration(event.toMs - event.fromMs)}; restore --at cannot use moments in the gap`;
+    case "removed":
+      return `deleted the expired file ${event.path}`;
+    case "problem":
+      return `warning: ${event.error.message}. The backup keeps trying.`;
+  }
+}
