@@ -87,6 +87,11 @@ export interface SourceFacts {
   readonly at: string;
   readonly path: string;
   readonly kind: "backup" | "standalone file" | "clustered file";
+  /**
+   * True for a file of the continuous backup. That is a standalone file with every change up to `index` and `takenMs`. Its
+   * `sizeBytes` counts the synced part, and a plan also uses the complete records after that part.
+   */
+  readonly isContinuous?: boolean | undefined;
   readonly databaseName: string;
   readonly schemaVersion: string | undefined;
   readonly sizeBytes: number;

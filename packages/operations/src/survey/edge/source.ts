@@ -9,7 +9,7 @@ import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey, HERE } from "@ovnha/cl
 import { type Manifest, manifestName, parseManifest, parseMark, siteName, verifiedName } from "@ovnha/backup/core";
 import { parseSite } from "@ovnha/cluster";
 import type { SourceFacts } from "../facts.ts";
-import { aboutFile, readSmallFile } from "@ovnha/backup/internal";
+import { aboutFile, readSmallFile, readStreamState, type StreamState } from "@ovnha/backup/internal";
 import { type BackupError, digestFile, fromDbFile, verifyBackup } from "@ovnha/backup";
 
 export interface SourceOptions {
@@ -26,8 +26,8 @@ export interface SourceOptions {
 type TimedOptions = SourceOptions & { readonly nowMs: number };
 
 /**
- * Reads a backup with its manifest, a standalone file, or a copy of a member's file, in any form that `openDbFile` opens.
- * Its `problems` say what is wrong with it.
+ * Reads a backup with its manifest, a file of the continuous backup, a standalone file, or a copy of a member's file, in any form
+ * that `openDbFile` opens. Its `problems` say what is wrong with it.
  *
  * @throws PlanError `NOT_FOUND`, `IO`, or `DAMAGED` if not even the database's name can be read.
  */
@@ -40,6 +40,8 @@ export async function readSource(path: string, given: SourceOptions = {}): Promi
       path: full,
       remedy: "check the path; ovnha backup list FOLDER shows the backups in a folder",
     });
+  const stream = await readStreamState(full);
+  if (stream !== undefined) return continuousFile(full, stream, options);
   const manifest = await readManifest(full);
   if (manifest === undefined) return bareFile(full, options);
   return backup(full, manifest, await digestFile(full, options.signal), options);
@@ -129,6 +131,43 @@ async function verifiedAt(
   return undefined;
 }
 
+/** The state must be read before the file, which can grow. Only the synced part is hashed, because it never changes. */
+async function continuousFile(path: string, state: StreamState, { nowMs, signal }: TimedOptions): Promise<SourceFacts> {
+  const { syncedBytes } = state;
+  const { found, sha256, rows, contentBytes, problems } = await readOnce(path, signal, syncedBytes).catch(
+    (error: unknown) => {
+      throw error instanceof DbFileError ? unreadable(error, path) : error;
+    },
+  );
+  if (found.format !== "standalone" || found.name !== state.database)
+    problems.push(`it is not the standalone ${state.database} file that its state file describes`);
+  const key = keyOf(found.name, path);
+  return {
+    database: key,
+    addresses: await addressesBeside(path, key),
+    at: HERE,
+    path,
+    kind: "standalone file",
+    isContinuous: true,
+    databaseName: found.name,
+    schemaVersion: found.format === "joining" ? undefined : found.schemaVersion,
+    sizeBytes: Math.min(syncedBytes, found.sizeBytes),
+    contentBytes,
+    sha256,
+    // A damaged file does not reach as far as its state says.
+    takenMs: problems.length === 0 ? state.currentMs : state.startMs,
+    index: problems.length === 0 ? state.index : undefined,
+    rows,
+    verifiedMs: problems.length === 0 ? nowMs : undefined,
+    problems,
+    cid: state.clusterId,
+    term: undefined,
+    uncommitted: 0,
+    left: false,
+    setId: undefined,
+  };
+}
+
 /** A file without a manifest is verified by reading all of it. Size and hash are those of the unpacked database. */
 async function bareFile(path: string, { nowMs, signal }: TimedOptions): Promise<SourceFacts> {
   const { found, sha256, rows, contentBytes, problems } = await readBare(path, signal);
@@ -204,12 +243,13 @@ export function unreadable(error: DbFileError, path: string): PlanError {
 }
 
 /** Everything from one opened file: what a server appends meanwhile is not looked at. */
-async function readOnce(path: string, signal: AbortSignal | undefined): Promise<BareFile> {
+async function readOnce(path: string, signal: AbortSignal | undefined, syncedBytes?: number): Promise<BareFile> {
   using file = await openDbFile(path, { signal });
   const found = await inspect(file, { signal });
   const problems: string[] = [];
+  if (syncedBytes !== undefined) problems.push(...syncedPartProblems(found, syncedBytes));
   // An incomplete copy looks like the file of a server that crashed, so only the operator can decide.
-  if (found.damage?.isTorn === true)
+  else if (found.damage?.isTorn === true)
     problems.push(
       `its last record, at offset ${found.damage.offset}, is not complete. If a crash cut it off, no acknowledged change is missing, and you can accept this. If this is a copy, compare its size with the original`,
     );
@@ -221,8 +261,20 @@ async function readOnce(path: string, signal: AbortSignal | undefined): Promise<
       : await countRows(file, { signal, includeUncommitted: true, untilBad: true });
   if (counted?.stoppedBy !== undefined) problems.push(counted.stoppedBy.message);
   const hash = createHash("sha256");
-  for await (const piece of file.pieces({ signal })) hash.update(piece);
+  let bytesLeft = syncedBytes ?? Number.POSITIVE_INFINITY;
+  for await (const piece of file.pieces({ signal })) {
+    hash.update(piece.subarray(0, Math.max(0, bytesLeft)));
+    bytesLeft -= piece.length;
+  }
   return { found, sha256: hash.digest("hex"), rows: counted?.rows, contentBytes: bytesOf(counted), problems };
+}
+
+/** A crash can leave anything after the synced part of a continuous backup's file, so damage counts only within that part. */
+function syncedPartProblems({ sizeBytes, damage }: Inspection, syncedBytes: number): string[] {
+  if (sizeBytes < syncedBytes)
+    return [`it is truncated: it has ${sizeBytes} bytes, and the continuous backup had synced ${syncedBytes}`];
+  if (damage === undefined || damage.offset >= syncedBytes) return [];
+  return [`damaged at offset ${damage.offset}: what follows is lost`];
 }
 
 /** Bytes of a row in a standalone file besides its columns. */
