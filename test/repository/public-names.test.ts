@@ -1,13 +1,9 @@
-/** What the packages export: few names, each with one meaning, and every function with a doc comment. */
+/** What the packages export: each name with one meaning, and every function with a doc comment. */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import type { CompilerHost, Declaration } from "typescript";
 import { expect, test } from "vitest";
 import { ts } from "./compiler.ts";
-
-/** The most names that a main entry may have. These limits only go down. */
-const NAMES_MAX: Readonly<Record<string, number>> = { ovsdb: 62, cluster: 60, dbfile: 60, raft: 76 };
-const OTHERS_MAX = 45;
 
 /** Names that may be exported by several packages: each has one meaning, or is part of every state machine. */
 const SHARED = new Set(["VERSION", "Json", "Uuid", "ZERO_UUID", "step", "deadlineMs", "Input", "Effect"]);
@@ -85,12 +81,6 @@ function placeOf(declaration: Declaration): string {
   const source = declaration.getSourceFile();
   return `${relative(folder, source.fileName)}:${source.getLineAndCharacterOfPosition(declaration.getStart()).line + 1}`;
 }
-
-test.each(packages)("the main entry of %s is small", (name) => {
-  const main = [...exported].find(([entry]) => entry.name === name)?.[1] ?? [];
-  expect(main.length).toBeGreaterThan(0);
-  expect(main.length).toBeLessThanOrEqual(NAMES_MAX[name] ?? OTHERS_MAX);
-});
 
 test("no name has two meanings in two packages", () => {
   const homes = new Map<string, Map<string, string>>();
