@@ -29,6 +29,7 @@ const LIMITS: Readonly<Record<string, number>> = {
   sync: 540,
   updates: 840,
   backup: 240,
+  follow: 720,
   verify: 120,
   restore: 180,
   recover: 9_000,

@@ -25,11 +25,8 @@ import { findSources, type Sources, type TakeFlags } from "./sources.ts";
 import { unacceptedBackups } from "./unaccepted.ts";
 
 const HELP = `
-Each backup is checked at once, and gets a manifest and a copy of the site file.
-With --into -, the set goes to standard output as one tar archive, once it is
-verified; verify, rehearse and restore read that from standard input with -.
-With --follow, the files go to the subdirectory "continuous", and are synced
-twice a second. The command runs until it is stopped, also through an outage.
+Each backup is verified, and gets a manifest and a copy of the site file.
+With --into -, the verified set goes to standard output as one tar archive.
 Risks: rows-lost (they were deleted on purpose), disconnected (read a member
 that is cut off, a standby or a relay), uncommitted (include perhaps uncommitted
 entries of a file).`;
@@ -42,8 +39,8 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .option("--into <folder>", "the folder, or - (default: backups of the site file)")
     .option("--file <files...>", "members' database files, if no server can be used")
     .option("--gzip", "compress")
-    .option("--follow", "keep running, and append every change (continuous backup)")
-    .option("--keep-size <size>", "with --follow, disk use per database (default: 1G)", bytes)
+    .option("--follow", "continuous backup: append changes until stopped")
+    .option("--keep-size <size>", "disk use of --follow per database (default: 1G)", bytes)
     .option("--json", "print JSON")
     .addHelpText("after", HELP)
     .action(async (flags: TakeFlags) => end(await run(flags, terminal)));

@@ -29,7 +29,10 @@ export function noSourceError(answers: readonly MemberAnswer[]): BackupError {
     return new BackupError("UNSUPPORTED", "a continuous backup needs a clustered database", {
       remedy: "schedule ordinary backups for a standalone server",
     });
-  const reasons = chooseMembers(answers).refused.map(({ remote, reason }) => `${remote}: ${reason}`);
+  const reasons = answers.map(({ remote, row, problem = "no answer" }) => {
+    if (row !== undefined) return `${remote}: ${row.connected ? "answers" : "disconnected from its cluster"}`;
+    return problem.startsWith(remote) ? problem : `${remote}: ${problem}`;
+  });
   return new BackupError("NO_SOURCE", `no cluster with a quorum can be reached (${reasons.join("; ")})`, {
     remedy: "run ovnha doctor",
   });

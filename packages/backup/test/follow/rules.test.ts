@@ -1,0 +1,62 @@
+/** The pure rules of a continuous backup. */
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { continuesSite } from "../../src/follow/identity.ts";
+import { expiredFiles } from "../../src/follow/retention.ts";
+import { coversMoment, formatStreamState, parseStreamState, type StreamGap, withGap } from "../../src/follow/state.ts";
+import { fileTransaction } from "../../src/follow/transaction.ts";
+
+const STATE = {
+  format: "ovnha-stream",
+  formatVersion: 1,
+  database: "OVN_Northbound",
+  clusterId: "a",
+  startMs: 100,
+  currentMs: 10_000,
+  index: 7,
+  snapshotBytes: 10,
+  syncedBytes: 20,
+  gaps: [],
+} as const;
+
+test("a state file is read back, and any other text is ignored", () => {
+  expect(parseStreamState(formatStreamState(STATE))).toEqual(STATE);
+  for (const text of ["", "{", "null", JSON.stringify({ ...STATE, formatVersion: 2 })])
+    expect(parseStreamState(text)).toBeUndefined();
+});
+
+test("a file covers its own period, except for every gap that it ever had", () => {
+  const all = Array.from({ length: 300 }, (_none, n) => ({ fromMs: 200 + 10 * n, toMs: 205 + 10 * n }));
+  const state = { ...STATE, gaps: all.reduce<StreamGap[]>(withGap, []) };
+  expect(state.gaps).toHaveLength(100);
+  expect(all.filter(({ fromMs }) => coversMoment(state, fromMs + 1))).toEqual([]);
+  expect([99, 100, 10_000, 10_001].map((ms) => coversMoment(state, ms))).toEqual([false, true, true, false]);
+});
+
+test.each([
+  ["the same cluster", { clusterId: "a", index: 1 }, true],
+  ["a manual rebuild", { clusterId: "b", globalRow: "g", index: 2 }, true],
+  ["a rebuild by ovnha", { clusterId: "b", index: 1.7e14 }, true],
+  ["a refilled bootstrap", { clusterId: "b", globalRow: "h", index: 500_000 }, false],
+  ["an empty bootstrap", { clusterId: "b", index: 2 }, false],
+])("%s", (_name, cluster, expected) => {
+  expect(continuesSite(cluster, { clusterId: "a", globalRow: "g" })).toBe(expected);
+});
+
+test("rotation keeps the protected files, and otherwise stays within the limit", () => {
+  const file = fc.record({ state: fc.record({ clusterId: fc.constantFrom("a", "b"), syncedBytes: fc.nat(100) }) });
+  const property = fc.property(fc.array(file, { maxLength: 20 }), fc.nat(500), (files, keepBytes) => {
+    const expired = expiredFiles(files, keepBytes, 1e9);
+    const previous = files.find(({ state }) => state.clusterId !== files[0]?.state.clusterId);
+    const kept = files.filter((each) => !expired.includes(each) && each !== previous);
+    const sizeOf = (some: typeof files) => some.reduce((sum, { state }) => sum + state.syncedBytes, 0);
+    for (const each of [files[0], files[1], previous]) expect(expired).not.toContain(each);
+    expect(sizeOf(kept)).toBeLessThanOrEqual(Math.max(keepBytes, sizeOf(files.slice(0, 2))));
+    if (sizeOf(files) <= keepBytes) expect(expired).toEqual([]);
+  });
+  fc.assert(property);
+});
+
+test.each([[{ T: 1 }], [{ T: { u: 1 } }], [{ T: { u: { initial: {} } } }]])("the update %j is refused", (tables) => {
+  expect(() => fileTransaction(tables, 0)).toThrow(expect.objectContaining({ code: "INCONSISTENT" }));
+});
