@@ -9,13 +9,14 @@ import { memoryOf } from "../site/memory.ts";
 import type { SiteFlags } from "../site/options.ts";
 import { resolveSite, siteArguments } from "../site/site.ts";
 import { addConfirmOptions, confirm, type ConfirmFlags } from "../terminal/confirm.ts";
+import { UsageError } from "../terminal/errors.ts";
 import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { print } from "../terminal/text.ts";
 import { shipped } from "./shipped.ts";
 
-type Flags = SiteFlags & ConfirmFlags & { readonly undo?: boolean };
+type Flags = SiteFlags & ConfirmFlags & { readonly undo?: boolean; readonly continuous?: boolean };
 
 const HELP = `
 Run it as root on a host with systemd. That host gets the keeper, nightly
@@ -26,6 +27,7 @@ Run it again after an upgrade of ovnha, or after you have added a member.`;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   addConfirmOptions(command.option("--site <file>", "the site file, which describes the cluster"))
+    .option("--continuous", "also run the continuous backup; later runs keep it")
     .option("--undo", "remove what protect has installed; the backups stay")
     .option("--json", "print JSON")
     .addHelpText("after", HELP)
@@ -33,10 +35,13 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
 }
 
 async function run(flags: Flags, terminal: Terminal): Promise<number> {
+  const { continuous } = flags;
+  if (flags.undo === true && continuous === true)
+    throw new UsageError("--undo removes all units, not only the continuous backup; leave out --continuous");
   const site = await resolveSite(flags, terminal);
   const options = { memory: memoryOf(site, terminal), signal: terminal.signal };
   const isUndo = flags.undo === true;
-  const plan = await planProtection(site, { ...options, install: isUndo ? "undo" : shipped() });
+  const plan = await planProtection(site, { ...options, continuous, install: isUndo ? "undo" : shipped() });
   const show = (to: Terminal): void => print(to, completeCommands(planText(plan), flags));
   if (flags.json !== true) show(terminal);
   const hasSteps = plan.steps.length > 0;

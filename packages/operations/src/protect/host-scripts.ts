@@ -159,6 +159,20 @@ for second in $(seq 120); do
 done
 fail "$1" 'has not finished its first round in 120 s'`;
 
+/** Arguments: the continuous backup's unit, its directory, and databases. Files from before this call do not count. */
+export const AWAIT_STREAMS: string = `${FAIL}
+unit=$1 directory=$2 since=$(date +%s.%N) seconds=0; shift 2
+for database; do
+  until [ -n "$(find "$directory/" -name "$database-*.stream.json" -newermt "@$since" 2>/dev/null)" ]; do
+    systemctl is-active --quiet "$unit" || fail "$unit" 'has exited'
+    [ "$seconds" -lt 300 ] || fail "$unit" "has not backed up $database in 300 s"
+    sleep 1; seconds=$((seconds + 1))
+  done
+done`;
+
+/** Argument: the continuous backup's stop marker. A missing or full backup disk must not block an undo. */
+export const MARK_STOPPED = 'touch "$1" || :';
+
 /** Argument: a file. Its folder is removed too if nothing else is in it. */
 export const REMOVE: string = `${DISCARD_PREVIOUS}
 rm -f "$1"; rmdir "\${1%/*}" 2>/dev/null || :`;

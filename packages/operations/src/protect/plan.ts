@@ -2,13 +2,16 @@
 import { baseName, DATABASE_OF, type Observation, serverRowOf } from "@ovnha/cluster/core";
 import type { Site, SiteMember, Verdict } from "@ovnha/cluster/core";
 import { parseSite } from "@ovnha/cluster/internal";
+import { stopMarkerIn, streamDirectoryIn } from "../examine/continuous-backup.ts";
 import { IDENTITY_PATH } from "../survey/facts.ts";
 import {
+  AWAIT_STREAMS,
   AWAIT_UNIT,
   CHECK_GUARD_RAN,
   CHECK_IDENTITY,
   hasNode,
   type HostState,
+  MARK_STOPPED,
   PUT_PROGRAM,
   PUT_UNIT,
   removeUnits,
@@ -16,7 +19,17 @@ import {
   RUN_UNITS,
   script,
 } from "./host-scripts.ts";
-import { BACKUP, BACKUPS, EXPORTER, guardOf, KEEPER, PROGRAM, REHEARSAL, UNIT_FOLDER } from "./units.ts";
+import {
+  BACKUP,
+  BACKUPS,
+  CONTINUOUS_BACKUP,
+  EXPORTER,
+  guardOf,
+  KEEPER,
+  PROGRAM,
+  REHEARSAL,
+  UNIT_FOLDER,
+} from "./units.ts";
 import { type ProtectionFiles, siteLine, type UnitSet, unitText } from "./units.ts";
 import { type InstallStep, withRollback } from "./rollback.ts";
 import type { Command, ProtectionPlan } from "./types.ts";
@@ -41,6 +54,7 @@ export type InstallFacts = ProtectionFacts & {
   readonly shipped: ProtectionFiles & { readonly sha256: string };
   readonly observation: Observation;
   readonly verdict: Verdict;
+  readonly continuous?: boolean | undefined;
 };
 
 export const BACKUPS_LINE: string = `backups: ${BACKUPS} # added by ovnha protect`;
@@ -214,11 +228,47 @@ function startServices(facts: InstallFacts, host: ProtectedHost): PlanPart {
     site.backups === undefined ? nameBackups(site, host) : {},
     start(KEEPER, `Start the keeper, which reads ${site.path}`, keeperDecides, [["rm", "-f", decisionFile]]),
     start(BACKUP, backupTitle, hasTimer ? [] : firstBackup),
+    startContinuousBackup(facts, host, changes),
     start(REHEARSAL, "Rehearse a restore every week, on a scratch server", []),
     start(EXPORTER, "Serve metrics on port 9476 of all addresses, without a password", [
       script(AWAIT_UNIT, ...EXPORTER.units),
     ]),
   ]);
+}
+
+/** Installs the continuous backup on request, and updates one that an earlier run has installed. */
+function startContinuousBackup(facts: InstallFacts, host: ProtectedHost, changes: Installation["changes"]): PlanPart {
+  const { site, observation } = facts;
+  const { files, units } = CONTINUOUS_BACKUP;
+  const isInstalled = files.every((name) => name in host.own);
+  if (facts.continuous !== true && !isInstalled) return {};
+  const standalone = observation.databases.find(({ members }) =>
+    members.some((seen) => serverRowOf(seen)?.model === "standalone"),
+  );
+  if (standalone !== undefined) {
+    const text = `A continuous backup needs clustered databases, but ${standalone.database} is standalone.`;
+    return facts.continuous === true ? { blockers: [`${text} Leave out --continuous.`] } : { warnings: [text] };
+  }
+  const backups = site.backups ?? BACKUPS;
+  const directory = streamDirectoryIn(backups);
+  const databases = observation.databases.map(({ database }) => database);
+  // The process reads the site file only once. With the addresses in the unit, protect restarts it when they change.
+  const addresses = JSON.stringify(site.members.map((member) => member.addresses));
+  const isWorking = units.every((unit) => host.active.includes(unit));
+  const stop = ["systemctl", "stop", ...units];
+  return install(facts, host, {
+    ...CONTINUOUS_BACKUP,
+    title: `Back up every change to ${directory}`,
+    changes: { ...changes, "[Unit]\n": `# Members: ${addresses}\n[Unit]\n` },
+    isWorking,
+    before: isWorking ? [stop] : [],
+    proof: [
+      ["systemctl", "restart", ...units],
+      script(AWAIT_STREAMS, ...units, directory, ...databases),
+      ["rm", "-f", stopMarkerIn(backups)],
+    ],
+    cleanUp: isInstalled ? [stop] : [stop, script(MARK_STOPPED, stopMarkerIn(backups))],
+  });
 }
 
 /** `doctor`, `recover` and the keeper find the backups only through the site file. */

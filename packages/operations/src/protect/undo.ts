@@ -1,13 +1,25 @@
 /** Decides what `protect --undo` removes: only files that `protect` wrote, and that nothing else needs. */
 import { baseName, DATABASE_KEYS } from "@ovnha/cluster/core";
+import { stopMarkerIn } from "../examine/continuous-backup.ts";
 import { IDENTITY_PATH } from "../survey/facts.ts";
-import { REMOVE, removeUnits, script } from "./host-scripts.ts";
+import { MARK_STOPPED, REMOVE, removeUnits, script } from "./host-scripts.ts";
 import { BACKUPS_LINE, joinPlans, type ProtectedHost, type ProtectionFacts } from "./plan.ts";
 import type { ProtectionPlan } from "./types.ts";
-import { BACKUP, EXPORTER, GUARD_OF_BOTH, guardOf, guardOfEach, KEEPER, PROGRAM, REHEARSAL } from "./units.ts";
+import {
+  BACKUP,
+  BACKUPS,
+  CONTINUOUS_BACKUP,
+  EXPORTER,
+  GUARD_OF_BOTH,
+  guardOf,
+  guardOfEach,
+  KEEPER,
+  PROGRAM,
+  REHEARSAL,
+} from "./units.ts";
 import type { UnitSet } from "./units.ts";
 
-const SERVICES: readonly UnitSet[] = [KEEPER, BACKUP, REHEARSAL, EXPORTER];
+const SERVICES: readonly UnitSet[] = [KEEPER, BACKUP, CONTINUOUS_BACKUP, REHEARSAL, EXPORTER];
 const GUARDS: readonly UnitSet[] = [guardOfEach(DATABASE_KEYS), GUARD_OF_BOTH];
 
 /** Returns the plan that removes the units. It needs no healthy cluster. */
@@ -36,7 +48,7 @@ function undoOn({ site, decisionFile }: ProtectionFacts, host: ProtectedHost): P
     const forget = isNeededBy(host.usingIdentity) ? [] : [script(REMOVE, site.identity ?? IDENTITY_PATH)];
     const stop = [
       ["systemctl", "stop", ...units],
-      ["rm", "-f", state],
+      set === CONTINUOUS_BACKUP ? script(MARK_STOPPED, stopMarkerIn(site.backups ?? BACKUPS)) : ["rm", "-f", state],
     ];
     const commands = [...(isGuard ? forget : stop), removeUnits({ units, files })];
     const title = isGuard
@@ -44,7 +56,8 @@ function undoOn({ site, decisionFile }: ProtectionFacts, host: ProtectedHost): P
       : `Stop and remove ${files.join(" and ")}`;
     return { at, title, commands };
   });
-  if (host.isHere && foreignOf(BACKUP).length === 0 && site.text?.split("\n").includes(BACKUPS_LINE)) {
+  const keepsBackingUp = [BACKUP, CONTINUOUS_BACKUP].some((set) => foreignOf(set).length > 0);
+  if (host.isHere && !keepsBackingUp && site.text?.split("\n").includes(BACKUPS_LINE)) {
     const commands = [["sed", "--in-place", "--follow-symlinks", `\\|^${BACKUPS_LINE}$|d`, site.path]];
     steps.push({ at, title: `Remove "backups" from ${site.path}; the backups stay in ${site.backups}`, commands });
   }

@@ -16,6 +16,7 @@ const timer = (name: string): UnitSet => ({ files: [`${name}.service`, `${name}.
 
 export const KEEPER: UnitSet = service("ovnha-keep");
 export const BACKUP: UnitSet = timer("ovnha-backup");
+export const CONTINUOUS_BACKUP: UnitSet = service("ovnha-continuous-backup");
 export const REHEARSAL: UnitSet = timer("ovnha-rehearse");
 export const EXPORTER: UnitSet = service("ovnha-metrics");
 export const GUARD_OF_BOTH: UnitSet = service("ovnha-check-dirs");

@@ -4,6 +4,7 @@ import { assess, parseSite } from "@ovnha/cluster";
 import { changeRow, idOf, SampleCluster } from "@ovnha/testkit/sample-cluster";
 import { describe, expect, test } from "vitest";
 import {
+  MARK_STOPPED,
   PUT_UNIT,
   readHostState,
   removeUnits,
@@ -198,6 +199,43 @@ describe("a failed step", () => {
   test("of an update restarts the previous keeper, even if a later unit has failed", () => {
     for (const { onFailure } of steps.slice(-4))
       expect(onFailure).toContainEqual(script(RESTART_UNITS, "ovnha-keep.service"));
+  });
+});
+
+describe("the continuous backup", () => {
+  const UNIT = "ovnha-continuous-backup.service";
+  const MARK = script(MARK_STOPPED, "/srv/ovn/continuous/stopped");
+  const done = { ...installed({ ...factsOf(), continuous: true }), continuous: undefined };
+
+  test("is added on request without touching other units, and is removed if it fails", () => {
+    const plan = planInstall({ ...installed(factsOf()), continuous: true });
+    expect(written(plan, "here")).toEqual({ [UNIT]: expect.stringContaining("\nReadWritePaths=/srv/ovn\n") });
+    expect(plan.steps[0]?.onFailure?.slice(1)).toEqual([MARK, removeUnits({ files: [UNIT], units: [UNIT] })]);
+  });
+
+  test("is updated and rolled back without the option", () => {
+    expect(planInstall(done).steps).toEqual([]);
+    const plan = planInstall({ ...done, shipped: { ...done.shipped, sha256: "newer" } });
+    expect(written(plan, "here")[UNIT]).toContain("newer");
+    expect(plan.steps.at(-1)?.onFailure).toContainEqual(script(RESTART_UNITS, UNIT));
+    expect(plan.steps.flatMap(({ onFailure }) => onFailure)).not.toContainEqual(MARK);
+  });
+
+  test("is restarted after a membership change", () => {
+    const plan = planInstall({ ...done, site: { ...done.site, members: done.site.members.slice(1) } });
+    expect(commandsAt(plan, "here")).toContainEqual(["systemctl", "restart", UNIT]);
+  });
+
+  test("is refused for a standalone server", () => {
+    const cluster = new SampleCluster();
+    changeRow(cluster, 1, { model: "standalone" });
+    const { blockers } = planInstall({ ...factsOf(undefined, cluster), continuous: true });
+    expect(blockers).toContainEqual(expect.stringContaining("Leave out --continuous"));
+  });
+
+  test("is marked as stopped by the undo, so that its files raise no alert", () => {
+    const step = planUndo(done).steps.find(({ title }) => title.includes(UNIT));
+    expect(step?.commands.slice(0, 2)).toEqual([["systemctl", "stop", UNIT], MARK]);
   });
 });
 

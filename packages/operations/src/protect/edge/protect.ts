@@ -27,6 +27,8 @@ const COMMAND_MS = 3_700_000;
 export type PlanProtectionOptions = {
   /** What to install, or `undo` for the plan that removes it. */
   readonly install: ProtectionFiles | "undo";
+  /** Also installs the continuous backup. Once installed, it is updated and removed with the other units. */
+  readonly continuous?: boolean | undefined;
   /** Default: the memory that `ovnha` has of this site. */
   readonly memory?: SiteMemory | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -34,12 +36,12 @@ export type PlanProtectionOptions = {
 
 /** Returns the plan that installs the keeper, the backups and the exporter here, and the disk guard on every member. It changes nothing. */
 export async function planProtection(given: Site, options: PlanProtectionOptions): Promise<ProtectionPlan> {
-  const { install, memory, signal } = options;
+  const { install, continuous, memory, signal } = options;
   const refusal = refusalOf(given);
   if (refusal !== undefined || given.path === undefined)
     return joinPlans([{ blockers: [refusal ?? "The units need a site file. Write one with `ovnha init`."] }]);
   const site = { ...given, path: given.path };
-  const own = await ownObstacle(site.path, install);
+  const own = await ownObstacle(site.path, options);
   if (own !== undefined) return joinPlans([{ blockers: [own] }]);
   const { hosts, failures } = await readHosts(install === "undo" ? site : withoutAgent(site), SURVEY_MS, signal);
   const blockers = hosts.flatMap(obstaclesOf);
@@ -62,7 +64,7 @@ export async function planProtection(given: Site, options: PlanProtectionOptions
     memory,
     signal,
   });
-  const plan = planInstall({ ...facts, shipped, observation, verdict });
+  const plan = planInstall({ ...facts, shipped, observation, verdict, continuous });
   if (plan.blockers.length > 0) return plan;
   const changed = hosts.filter(({ name }) => plan.steps.some(({ at }) => at === name));
   const refusals = await Promise.all(changed.map((host) => askGuard(site, host, signal)));
@@ -87,8 +89,9 @@ function withoutAgent(site: Site): Site {
   return { ...site, members };
 }
 
-async function ownObstacle(path: string, install: PlanProtectionOptions["install"]): Promise<string | undefined> {
-  const command = ["sudo", "ovnha", "protect", ...(install === "undo" ? ["--undo"] : []), "--site", path];
+async function ownObstacle(path: string, { install, continuous }: PlanProtectionOptions): Promise<string | undefined> {
+  const flags = install === "undo" ? ["--undo"] : continuous === true ? ["--continuous"] : [];
+  const command = ["sudo", "ovnha", "protect", ...flags, "--site", path];
   if (process.getuid?.() !== 0) return `Only root can change units. Use: ${commandText(command)}`;
   if (install === "undo" || (await stat(path)).uid === 0) return undefined;
   const chown = commandText(["sudo", "chown", "root:", path]);
