@@ -92,6 +92,8 @@ export interface SourceFacts {
    * `sizeBytes` counts the synced part, and a plan also uses the complete records after that part.
    */
   readonly isContinuous?: boolean | undefined;
+  /** For a file of the continuous backup: the time of its snapshot, in ms since 1970. */
+  readonly startMs?: number | undefined;
   readonly databaseName: string;
   readonly schemaVersion: string | undefined;
   readonly sizeBytes: number;

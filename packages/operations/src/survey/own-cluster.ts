@@ -50,7 +50,9 @@ export function identify(candidates: Candidates): Identity {
   const real =
     assumed === undefined || pinned !== undefined
       ? undefined
-      : (recordedOwnCluster(assumed, candidates) ?? others.find((other) => isAccident(assumed, other, candidates)));
+      : (recordedOwnCluster(assumed, candidates) ??
+        others.find((other) => isAccident(assumed, other, candidates)) ??
+        followedCluster(assumed, candidates));
   const clusterId = real ?? assumed;
   const accidental = [...present].filter((id) => clusterId !== undefined && isAccident(id, clusterId, candidates));
   return { clusterId, isKnown: known !== undefined || real !== undefined, accidental };
@@ -75,6 +77,23 @@ export function recordedOwnCluster(
   return present.has(own) ? undefined : own;
 }
 
+/**
+ * Returns the cluster that the continuous backup followed until `id` was bootstrapped in its place. Controllers can refill an
+ * empty cluster, so its size does not count here. Discarding `id` still needs the evidence of `isAccident`, or a flag.
+ */
+function followedCluster(id: string, candidates: Candidates): string | undefined {
+  const { key, servers, evidence } = candidates;
+  // An operator may let ovn-northd fill a new Southbound, so only a Northbound that needs its backup shows a wipe.
+  if (!sparesOf("nb", evidence).some(({ isContinuous }) => isContinuous)) return undefined;
+  return sparesOf(key, evidence).find(
+    ({ isContinuous, cid = "" }) =>
+      isContinuous === true &&
+      !clustersOf(servers).has(cid) &&
+      wasBootstrappedOver(id, cid, candidates) &&
+      !isOlder(id, cid, candidates),
+  )?.cid;
+}
+
 /** The cluster whose files an unfinished plan has moved away. Without a record, the one that lists most members. */
 function movedCluster(key: DatabaseKey, { hosts, setAside = [] }: Evidence): string | undefined {
   const [recorded] = unfinishedRecords(hosts?.records ?? []).flatMap(({ successions }) =>
@@ -91,22 +110,31 @@ export function sparesOf(key: DatabaseKey, { setAside = [], backups = [] }: Evid
   return [...setAside, ...backups].filter(({ database }) => database === key);
 }
 
-/** Whether the cluster `id` was born on wiped disks of the cluster `real`, and has a small part of its rows. */
-function isAccident(id: string, real: string, candidates: Candidates): boolean {
-  const { key, servers, lineage, evidence, nowMs, isDerivedFromAccident } = candidates;
+/** Whether the cluster `id` was recently bootstrapped at the addresses of the cluster `real`, and nobody has chosen it. */
+function wasBootstrappedOver(id: string, real: string, candidates: Candidates): boolean {
+  const { key, servers, lineage, evidence, nowMs } = candidates;
   const facts = evidence.clusters?.[key]?.[id];
   if (id === real || facts?.bornMs === undefined || facts.began === "with rows") return false;
   if (lineage.wasChosen(id) || evidence.accepted?.includes(id) === true) return false;
-  const realWorks = servers.some(({ clusterId, view }) => clusterId === real && view.row?.leader === true);
-  const isYoung = Math.abs(nowMs - facts.bornMs) < YOUNG_MS || (realWorks && facts.began === "empty");
+  const isYoung = Math.abs(nowMs - facts.bornMs) < YOUNG_MS || (hasLeader(real, servers) && facts.began === "empty");
   if (!isYoung || !hasTakenPlaces(id, real, candidates)) return false;
   // An old backup may be of an earlier installation on the same hosts.
-  if (!clustersOf(servers).has(real) && facts.bornMs - lastSeenMs(real, candidates) > YOUNG_MS) return false;
+  return clustersOf(servers).has(real) || facts.bornMs - lastSeenMs(real, candidates) <= YOUNG_MS;
+}
+
+function hasLeader(id: string, servers: readonly Server[]): boolean {
+  return servers.some(({ clusterId, view }) => clusterId === id && view.row?.leader === true);
+}
+
+/** Whether the cluster `id` was born on wiped disks of the cluster `real`, and has a small part of its rows. */
+function isAccident(id: string, real: string, candidates: Candidates): boolean {
+  const { key, servers, lineage, evidence, isDerivedFromAccident } = candidates;
+  if (!wasBootstrappedOver(id, real, candidates)) return false;
   if (isBeingGivenUp(id, real, candidates)) return true;
   if (isOlder(id, real, candidates)) return false;
   // Every chassis registers with a new Southbound, and ovn-northd fills it, so its size says little. One that an undo has
   // put back is not new.
-  if (key === "sb" && (realWorks || isDerivedFromAccident) && !lineage.wasPutBack(id, real)) return true;
+  if (key === "sb" && (hasLeader(real, servers) || isDerivedFromAccident) && !lineage.wasPutBack(id, real)) return true;
   const size = (of: string): number | undefined =>
     key === "nb" ? evidence.rows?.nb?.[of] : familyRows(of, candidates);
   const [own, others] = [size(id), size(real) ?? familyRows(real, candidates)];
@@ -122,7 +150,10 @@ function isOlder(id: string, real: string, { key, servers, lineage, evidence, si
   // The exception is a cluster that a keeper saw appear, because that is when the keeper takes its emergency backup.
   const wasSeenAppearing = siteRecord?.clusterId === real && siteRecord.others.includes(id);
   const backups = clustersOf(servers).has(real) || wasSeenAppearing ? [] : (evidence.backups ?? []);
-  const takenMs = backups.flatMap(({ database, cid, takenMs }) => (database === key && cid === real ? takenMs : []));
+  // The continuous backup keeps growing while members are wiped one by one, so the start of its file counts.
+  const takenMs = backups.flatMap(({ database, cid, takenMs, startMs = takenMs }) =>
+    database === key && cid === real ? startMs : [],
+  );
   const bornMs = own?.bornMs ?? Number.NaN;
   return bornMs < (other?.bornMs ?? Number.NaN) || (own?.began === "empty" && takenMs.some((ms) => bornMs < ms));
 }

@@ -152,6 +152,16 @@ export function isInconsistent({ view: { seen } }: Server): boolean {
   return seen.storage?.ok === true && !seen.storage.value.ok && seen.storage.value.text.includes("inconsistent");
 }
 
+/**
+ * Returns the highest index up to which a log can match the cluster's. An isolated leader appends entries that are never committed,
+ * so a log that ends in an earlier term than a known commit lacks that commit, however long it is.
+ */
+export function validUntil({ database, clusterId, options }: Situation, { index, term }: Server["log"]): number {
+  const { clusterId: knownId, committed } = options.history?.databases[database] ?? {};
+  if (knownId !== clusterId || committed === undefined || term === undefined || term >= committed.term) return index;
+  return Math.min(index, committed.index - 1);
+}
+
 /** Whether the members' own files may be too few, or too broken, to bring the cluster back. */
 export function mayNeedSource(situation: Situation): boolean {
   const { servers, listed } = situation;

@@ -41,7 +41,7 @@ export interface Survey {
   readonly rows?: ByCluster<number> | undefined;
   /** Only of databases of which more than one cluster was found. */
   readonly clusters?: ByCluster<ClusterFacts> | undefined;
-  /** The best backups of the databases that may need one. */
+  /** The best backups of the databases that may need one. Files of the continuous backup come first. */
   readonly backups?: readonly SourceFacts[] | undefined;
   /** The backups without a manifest, of the databases of which no member has a usable file. The last modified is first. */
   readonly handMade?: readonly HandMadeFile[] | undefined;

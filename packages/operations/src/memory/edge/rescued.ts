@@ -2,6 +2,7 @@
 import { join } from "node:path";
 import { listBackups } from "@ovnha/backup";
 import { DATABASE_NAMES, databasesOf, type Site } from "@ovnha/cluster/core";
+import type { SearchedSite } from "../../survey/edge/continuous.ts";
 
 /** Returns the path of that directory, which may not exist. */
 export function rescuedFolder(stateFolder: string): string {
@@ -14,9 +15,8 @@ export async function withRescuedBackups(site: Site, stateFolder: string | undef
   const backups = rescuedFolder(stateFolder);
   const rescuedMs = await newestVerifiedMs(site, backups);
   if (rescuedMs === 0) return site;
-  return site.backups === undefined || rescuedMs > (await newestVerifiedMs(site, site.backups))
-    ? { ...site, backups }
-    : site;
+  const searched: SearchedSite = { configuredBackups: site.backups, ...site, backups };
+  return site.backups === undefined || rescuedMs > (await newestVerifiedMs(site, site.backups)) ? searched : site;
 }
 
 /** Returns the latest time up to which a directory has a verified backup of every database, or 0 if one has none. */

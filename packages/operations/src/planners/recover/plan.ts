@@ -11,6 +11,7 @@ import type { Evidence, Survey } from "../../survey/survey.ts";
 import { findRelays, markRelays, relayWarnings, withoutRelays } from "../../survey/relays.ts";
 import { newerPortsLoss, type StageOptions, stageBlockers, UNTRANSLATED_PORTS } from "../northbound-first.ts";
 import { CASES } from "./cases.ts";
+import { asBackup, isBehindLastCommit } from "./continuous.ts";
 import { decide } from "./decide.ts";
 import { erasedSouth } from "./lost-content.ts";
 import { northdNeeds } from "./northd.ts";
@@ -103,7 +104,7 @@ function planForMembers(site: Site, facts: RecoveryFacts, options: RecoveryOptio
       ...picture.shared.actions,
       ...line(cases.slice(Math.max(0, firstOfDatabase))),
     ],
-    losses: [...own.losses, ...trafficLoss(site, decisions)],
+    losses: [...own.losses, ...trafficLoss(site, facts, decisions)],
     questions: isIdle || unstaged.length === 0 ? questions : [],
     kind: "recovery",
     workFolder: hosts.workFolder,
@@ -112,11 +113,14 @@ function planForMembers(site: Site, facts: RecoveryFacts, options: RecoveryOptio
 }
 
 function isFromBackup({ rebuild }: Decision): boolean {
-  return rebuild !== undefined && "kind" in rebuild.source && rebuild.source.kind === "backup";
+  return asBackup(rebuild?.source) !== undefined;
 }
 
-function trafficLoss(site: Site, decisions: readonly Decision[]): string[] {
-  const first = decisions.find(isFromBackup);
+function trafficLoss(site: Site, facts: RecoveryFacts, decisions: readonly Decision[]): string[] {
+  const first = decisions.find(({ rebuild }) => {
+    const backup = asBackup(rebuild?.source);
+    return backup !== undefined && (backup.isContinuous !== true || isBehindLastCommit(backup, facts));
+  });
   if (first === undefined || decisions.some(({ isHeld }) => isHeld)) return [];
   return [first.key === "nb" ? newerPortsLoss(site) : UNTRANSLATED_PORTS];
 }

@@ -2,6 +2,7 @@
 import type { PlanFinding } from "../../plan/plan.ts";
 import { unfinishedRecords } from "../../plan/record.ts";
 import type { SourceFacts } from "../../survey/facts.ts";
+import { asBackup, continuousLoss, damagedContinuousFiles } from "./continuous.ts";
 import { isDenied } from "./contradictions.ts";
 import { askAboutStranger } from "./keep-cluster.ts";
 import { clientRows } from "../../survey/client-rows.ts";
@@ -39,7 +40,8 @@ export function rebuildCluster(situation: Situation, given: readonly MemberRepai
   const isMisled = foreign.some(({ server }) => idsAt(situation, server).length > 0) || repairs.length === 0;
   if (open.length > 0 || (isMisled && foreign.length > 0)) return { questions: [...open, ...aboutForeign] };
   if (source === undefined || repairs.length === 0) return { questions: [noContent(situation), ...aboutForeign] };
-  const later = "takenMs" in source && source.kind === "backup" ? laterBackup(situation, source) : [];
+  const backup = asBackup(source);
+  const later = backup === undefined ? [] : laterBackup(situation, backup);
   if (later.length > 0) return { questions: [...later, ...aboutForeign] };
   const members = repairs.map(({ server }) => server);
   const away = given.filter(isAway).map(({ server }) => server);
@@ -51,11 +53,12 @@ export function rebuildCluster(situation: Situation, given: readonly MemberRepai
     rebuild: { source, members, away: away.map(({ name }) => name), highestIndex },
     proved: members.map(({ name }) => name),
     losses: [
-      ...(restore === undefined ? lossesOf(source, unread) : [restoreLoss(restore)]),
+      ...(restore === undefined ? lossesOf(situation, source, unread) : [restoreLoss(restore)]),
       ...missed.map((file) => `any newer writes in ${file}`),
       ...("takenMs" in source ? (source.passedOver ?? []) : []).map(
         (newer) => `a newer backup is passed over: ${newer}`,
       ),
+      ...damagedContinuousFiles(situation.key, options),
       ...newerHandMade(situation, source),
       ...behindDamage(members),
       ...onUnknownServers(situation),
@@ -141,9 +144,10 @@ function newerHandMade(situation: Situation, source: Server | SourceFacts): stri
 function laterBackup({ options, key, lineage, accidental }: Situation, own: SourceFacts): PlanFinding[] {
   const known = [...lineage.generations(own.cid ?? ""), ...accidental];
   const later = options.backups?.find(
-    ({ database, cid = "", rows = {} }) => database === key && !known.includes(cid) && clientRows(key, rows) > 0,
+    ({ database, cid = "", rows = {}, takenMs }) =>
+      database === key && takenMs > own.takenMs && !known.includes(cid) && clientRows(key, rows) > 0,
   );
-  if (later === undefined || later.takenMs <= own.takenMs) return [];
+  if (later === undefined) return [];
   const text = `the newest backup, ${later.path}, has another cluster id than ${own.path}`;
   return [{ code: "AMBIGUOUS", text, remedy: "choose one of them, and run: ovnha restore FILE" }];
 }
@@ -168,7 +172,12 @@ function mustBeKnown(situation: Situation, repair: MemberRepair): MemberRepair {
   return ask(server, problem, "NO_FILE", "check its host, and the ssh entry for it in the site file");
 }
 
-function lossesOf(source: Server | SourceFacts, away: readonly { readonly name: string }[]): string[] {
+function lossesOf(
+  { options }: Situation,
+  source: Server | SourceFacts,
+  away: readonly { readonly name: string }[],
+): string[] {
+  if ("takenMs" in source && source.isContinuous === true) return [continuousLoss(source, options)];
   if ("takenMs" in source && source.kind === "backup") {
     const rows = Object.values(source.rows ?? {}).reduce((sum, count) => sum + count, 0);
     return [`writes since ${timeText(source.takenMs)} (the backup has ${rows} rows)`];

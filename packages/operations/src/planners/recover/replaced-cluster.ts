@@ -3,7 +3,9 @@ import { unfinishedRecords } from "../../plan/record.ts";
 import { recordedOwnCluster } from "../../survey/own-cluster.ts";
 import type { Server } from "../../survey/server.ts";
 import type { Situation } from "../../survey/situation.ts";
+import { continuousBackupOf } from "./continuous.ts";
 import { ask, type MemberRepair } from "./repair.ts";
+import { timeText } from "./time-text.ts";
 
 /**
  * Whether a plan has moved away files that may have the site's newest rows. Files of the clusters that completed rebuilds have
@@ -23,7 +25,11 @@ export function askAboutReplacement(situation: Situation, server: Server, id: st
   const { key, database, options, clusterId: own = "" } = situation;
   const content = `${options.rows?.[key]?.[id] ?? "the"} rows of cluster ${id}`;
   const detail = `${content}; no member has a file of cluster ${own} any more`;
-  const restore = `run \`ovnha restore BACKUP\` with the newest backup from before the loss, and add --accept second-cluster only if it asks for that`;
+  const continuous = continuousBackupOf(options, key, own);
+  const restore =
+    continuous !== undefined
+      ? `add --accept second-cluster to set this cluster aside and restore the continuous backup, which ends at ${timeText(continuous.takenMs)}`
+      : `run \`ovnha restore BACKUP\` with the newest backup from before the loss, and add --accept second-cluster only if it asks for that`;
   if (recordedOwnCluster(id, { ...situation, evidence: options }) !== undefined) {
     const remedy = `do not start or accept this cluster, which was bootstrapped on wiped disks; ${backupLocation(situation)}${restore}`;
     return ask(server, "new cluster from a wiped disk", "SECOND_CLUSTER", remedy, detail);

@@ -3,7 +3,7 @@ import { unfinishedRecords } from "../../plan/record.ts";
 import type { SourceFacts } from "../../survey/facts.ts";
 import { sparesOf } from "../../survey/own-cluster.ts";
 import { isSameAddress, newestFirst, type Server } from "../../survey/server.ts";
-import type { Situation } from "../../survey/situation.ts";
+import { type Situation, validUntil } from "../../survey/situation.ts";
 
 export interface Chosen {
   readonly source: Server | SourceFacts | undefined;
@@ -40,8 +40,9 @@ export function chooseSource(situation: Situation): Chosen {
   const [log] = [...inUse, ...ranked.filter(({ term }) => term !== undefined)].sort(
     (a, b) => b.generation - a.generation || (b.term ?? 0) - (a.term ?? 0) || b.index - a.index,
   );
+  const reach = (one: Ranked): number => (one.generation === own ? validUntil(situation, one) : one.index);
   const [best] = [...(log === undefined ? [] : [log]), ...ranked.filter(({ term }) => term === undefined)].sort(
-    (a, b) => b.generation - a.generation || b.index - a.index,
+    (a, b) => b.generation - a.generation || reach(b) - reach(a),
   );
   const indexes = [...servers.map(({ log }) => log.index), ...spares.map(({ index = 0 }) => index)];
   const highestIndex = Math.max(lineage.highestIndex, ...indexes);

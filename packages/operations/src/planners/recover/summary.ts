@@ -71,6 +71,7 @@ export function actionsOf({ repair, rebuild, works, servers, proved }: Decision)
   if (rebuild !== undefined) {
     const { source } = rebuild;
     if (!("takenMs" in source)) return [`rebuild from the file of ${source.name}`];
+    if (source.isContinuous === true) return [`restore the continuous backup ${baseName(source.path)}`];
     if (source.kind === "backup") return [`restore ${baseName(source.path)}`];
     return [`rebuild from the file in ${source.path.split("/").slice(-3, -1).join("/")} on ${source.at}`];
   }

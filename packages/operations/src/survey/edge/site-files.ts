@@ -1,4 +1,5 @@
 /** The part of a survey that reads whole files: the rows of rival clusters, files that were set aside, and backups. */
+import type { ListedStream } from "@ovnha/backup/internal";
 import { type DatabaseKey, HERE } from "@ovnha/cluster/core";
 import { clientRows } from "../client-rows.ts";
 import { clustersOf } from "../clusters.ts";
@@ -7,6 +8,7 @@ import { newestFirst } from "../server.ts";
 import { mayNeedSource, type Situation, situationsOf } from "../situation.ts";
 import type { ClusterFacts, HandMadeFile, Survey } from "../survey.ts";
 import { type Counted, readCluster } from "./cluster-facts.ts";
+import { continuousFilesOf, filesAheadOfMembers, filesOfOtherCluster, readFirstIntact } from "./continuous.ts";
 import type { Places } from "./places.ts";
 import {
   asideFiles,
@@ -27,6 +29,8 @@ export class SiteFiles {
   readonly #handMade = new Map<DatabaseKey, HandMadeFile[]>();
   /** By what was looked for. */
   readonly #backups = new Map<string, SourceFacts | undefined>();
+  /** By database and cluster ID. `position` is how far the backup had got when it was read. */
+  readonly #continuous = new Map<string, { readonly position: string; readonly file: SourceFacts | undefined }>();
 
   constructor(places: Places) {
     this.#places = places;
@@ -54,11 +58,12 @@ export class SiteFiles {
   }
 
   #addedTo(survey: Survey): Survey {
+    const backups = [...[...this.#continuous.values()].map(({ file }) => file), ...this.#backups.values()];
     return {
       ...survey,
       rows: this.#byCluster(({ rows }) => rows),
       clusters: this.#byCluster(({ facts }): ClusterFacts => facts),
-      backups: [...new Map([...this.#backups.values()].flatMap((one) => (one ? [[one.path, one]] : []))).values()],
+      backups: [...new Map(backups.flatMap((one) => (one ? [[one.path, one]] : []))).values()],
       handMade: [...this.#handMade.values()].flat(),
       setAside: [...this.#setAside.values()].flatMap(({ sources }) => sources),
       unread: [...this.#setAside.values()].flatMap(({ unread }) => unread),
@@ -77,23 +82,29 @@ export class SiteFiles {
   async #readRivals(situation: Situation, hosts: RestoreFacts): Promise<void> {
     const { key, servers, clusterId = "", lineage } = situation;
     const present = [...clustersOf(servers).keys()];
-    const backup = otherBackup(await backupsOf(this.#places.site, situation), situation);
+    const backups = await backupsOf(this.#places.site, situation);
+    const backup = otherBackup(backups, situation);
+    const followed = filesOfOtherCluster(await continuousFilesOf(this.#places.site, situation), backups, situation);
     const isAlone = present.every((id) => id === clusterId);
     // The members may have been started without a file, after a plan had moved the real ones away.
     const mayHideFiles =
       asideFiles(situation, hosts).length > 0 && !lineage.wasChosen(clusterId) && mayBeNew(situation);
     // The source of a restore counts like any backup, also if the site file does not name its folder.
     const source = hosts.sources.find(({ database, cid }) => database === key && !present.includes(cid ?? ""));
-    if (isAlone && !mayHideFiles && backup === undefined && source === undefined) return;
+    if (isAlone && !mayHideFiles && backup === undefined && source === undefined && followed.length === 0) return;
     if (isAlone && lineage.wasChosen(clusterId)) return;
     await this.#countPresent(situation, hosts);
     if (source !== undefined) await this.#addBackup(`${key} ${source.path}`, async () => source);
+    await this.#addContinuous(followed.filter(({ state }) => !present.includes(state.clusterId)));
     if (backup !== undefined) await this.#addBackup(`${key} ${backup.path}`, () => readBackup(backup, this.#signal));
     if (mayHideFiles) await this.#readSetAside(situation, hosts);
   }
 
   async #readSources(situation: Situation, hosts: RestoreFacts): Promise<void> {
     const backups = await backupsOf(this.#places.site, situation);
+    // While a leader commits, the continuous backup is ahead of every observation, and would be read again each time.
+    if (situation.leader === undefined)
+      await this.#addContinuous(filesAheadOfMembers(await continuousFilesOf(this.#places.site, situation), situation));
     await this.#addBackup(`${situation.key} ${situation.clusterId}`, () => ownBackup(backups, situation, this.#signal));
     if (!this.#handMade.get(situation.key)?.length)
       this.#handMade.set(situation.key, await handMadeOf(this.#places.site, situation, this.#signal));
@@ -134,6 +145,22 @@ export class SiteFiles {
     if (this.#backups.has(name)) return;
     const backup = await read();
     this.#backups.set(name, backup);
+    this.#countBackup(backup);
+  }
+
+  /** Reads the best of these files. It is read again if it has grown, because the last sync can follow the outage. */
+  async #addContinuous(files: readonly ListedStream[]): Promise<void> {
+    const [best] = files;
+    if (best === undefined) return;
+    const { database, clusterId, index, syncedBytes } = best.state;
+    const [name, position] = [`${database} ${clusterId}`, `${best.path} ${index} ${syncedBytes}`];
+    if (this.#continuous.get(name)?.position === position) return;
+    const file = await readFirstIntact(files, this.#signal);
+    this.#continuous.set(name, { position, file });
+    if (file?.problems.length === 0) this.#countBackup(file);
+  }
+
+  #countBackup(backup: SourceFacts | undefined): void {
     if (backup?.cid === undefined || this.#counted.has(`${backup.database} ${backup.cid}`)) return;
     const { database, cid, rows = {}, takenMs } = backup;
     const totalRows = Object.values(rows).reduce((sum, count) => sum + count, 0);

@@ -149,6 +149,7 @@ async function continuousFile(path: string, state: StreamState, { nowMs, signal 
     path,
     kind: "standalone file",
     isContinuous: true,
+    startMs: state.startMs,
     databaseName: found.name,
     schemaVersion: found.format === "joining" ? undefined : found.schemaVersion,
     sizeBytes: Math.min(syncedBytes, found.sizeBytes),

@@ -6,7 +6,7 @@ import type { Site } from "@ovnha/cluster/core";
 import { type Inspection, inspect } from "@ovnha/dbfile";
 import { type AsideFile, hostFacts, type RestoreFacts, type SourceFacts } from "../facts.ts";
 import { sharesAddress } from "../server.ts";
-import { isListed, type Situation } from "../situation.ts";
+import { isListed, type Situation, validUntil } from "../situation.ts";
 import type { HandMadeFile, UnreadFile } from "../survey.ts";
 import { withMemberFile } from "./member-file.ts";
 import type { Places } from "./places.ts";
@@ -74,19 +74,15 @@ export async function ownBackup(
   situation: Situation,
   signal: AbortSignal | undefined,
 ): Promise<SourceFacts | undefined> {
-  const { clusterId, lineage, servers } = situation;
+  const { clusterId, lineage } = situation;
   const cidOf = ({ manifest }: ListedBackup): string => manifest.cluster?.cid ?? "";
   const all = [...new Set(backups.map(cidOf))];
   const family = clusterId === undefined ? lineage.generations(all[0] ?? "") : lineage.generations(clusterId);
   if (clusterId === undefined && all.some((cid) => !family.includes(cid))) return undefined;
-  const usable = servers.filter((server) => isListed(situation, server) && server.flaw === undefined);
   const newer = backups
     .filter((backup) => family.includes(cidOf(backup)))
     .sort((a, b) => family.indexOf(cidOf(b)) - family.indexOf(cidOf(a)))
-    .filter((backup) => {
-      const later = family.indexOf(cidOf(backup)) - family.indexOf(clusterId ?? "");
-      return usable.every(({ log }) => (later || (backup.manifest.cluster?.index ?? 0) - log.index) > 0);
-    });
+    .filter((backup) => isAheadOfMembers(situation, family, cidOf(backup), backup.manifest.cluster?.index ?? 0));
   const failed: string[] = [];
   for (const backup of newer.slice(0, BACKUPS_MAX)) {
     const source = await readBackup(backup, signal);
@@ -100,8 +96,16 @@ export async function ownBackup(
   return undefined;
 }
 
+/** Returns whether a log index of a cluster in `family` is more recent than every usable member file. */
+export function isAheadOfMembers(situation: Situation, family: readonly string[], cid: string, index: number): boolean {
+  const later = family.indexOf(cid) - family.indexOf(situation.clusterId ?? "");
+  return situation.servers
+    .filter((server) => isListed(situation, server) && server.flaw === undefined)
+    .every(({ log }) => (later || index - validUntil(situation, log)) > 0);
+}
+
 export async function readBackup(
-  { path }: ListedBackup,
+  { path }: Pick<ListedBackup, "path">,
   signal: AbortSignal | undefined,
 ): Promise<SourceFacts | undefined> {
   const source = await readSource(path, { signal }).catch(() => undefined);

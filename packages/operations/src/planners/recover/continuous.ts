@@ -1,0 +1,46 @@
+/** What a recovery says about the continuous backup. */
+import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/core";
+import type { SourceFacts } from "../../survey/facts.ts";
+import type { Server } from "../../survey/server.ts";
+import type { Evidence } from "../../survey/survey.ts";
+import { timeText } from "./time-text.ts";
+
+/** Returns the source if it is an ordinary backup or a file of the continuous backup. */
+export function asBackup(source: Server | SourceFacts | undefined): SourceFacts | undefined {
+  if (source === undefined || !("takenMs" in source)) return undefined;
+  return source.kind === "backup" || source.isContinuous === true ? source : undefined;
+}
+
+/** Returns the intact file of the continuous backup that the survey has read for a cluster. */
+export function continuousBackupOf(
+  { backups = [] }: Evidence,
+  key: DatabaseKey,
+  clusterId: string | undefined,
+): SourceFacts | undefined {
+  return backups.find(
+    ({ isContinuous, database, cid, problems }) =>
+      isContinuous === true && database === key && cid === clusterId && problems.length === 0,
+  );
+}
+
+/** Returns whether this machine has seen a commit that the file may lack. */
+export function isBehindLastCommit({ database, cid, index = 0, takenMs }: SourceFacts, { history }: Evidence): boolean {
+  const { clusterId, committed } = history?.databases[DATABASE_NAMES[database]] ?? {};
+  if (committed === undefined) return false;
+  return clusterId === cid ? committed.index > index : committed.atMs > takenMs;
+}
+
+/** Describes what a restore from this file loses. The file does not show whether the cluster outlived the backup. */
+export function continuousLoss(source: SourceFacts, evidence: Evidence): string {
+  const writes = `writes after ${timeText(source.takenMs)}, where the continuous backup ends`;
+  return isBehindLastCommit(source, evidence)
+    ? `${writes} (this machine has seen later commits)`
+    : `${writes}, if there were any (ports that they created go offline)`;
+}
+
+/** Names the damaged files of the continuous backup, which may have had newer rows than the source. */
+export function damagedContinuousFiles(key: DatabaseKey, { backups = [] }: Evidence): string[] {
+  return backups
+    .filter(({ isContinuous, database, problems }) => isContinuous === true && database === key && problems.length > 0)
+    .map(({ path, problems }) => `any newer writes in ${path}, which cannot be used: ${problems[0]}`);
+}
