@@ -19,7 +19,8 @@ type Flags = KubernetesFlags & { readonly site?: string; readonly interval: numb
 const HELP = `
 It only proposes, unless the site file allows more:
   keeper: { may: [start, remove-ids, rejoin, hand-over, contain, rebuild] }
-Only with "rebuild" does it make a new cluster, and never from a backup.
+With "rebuild", it makes a new cluster from a surviving member's file.
+Add "restore" to let it use the continuous backup when all members are wiped.
 When a member is wiped or the quorum is lost, it saves an emergency backup.`;
 
 const INTERVAL_MS = { least: 100, most: 30_000 };

@@ -7,8 +7,9 @@
  * - `hand-over`: makes a leader with a slow disk hand its leadership over.
  * - `contain`: pauses ovn-northd, and stops a cluster that wiped members have created. Its files are kept.
  * - `rebuild`: makes a new cluster from a member's whole file, if too few files are left for a majority.
+ * - `restore`: makes a new cluster from the continuous backup, if no member has the data any more.
  */
-export const KEEPER_RIGHTS = ["start", "remove-ids", "rejoin", "hand-over", "contain", "rebuild"] as const;
+export const KEEPER_RIGHTS = ["start", "remove-ids", "rejoin", "hand-over", "contain", "rebuild", "restore"] as const;
 export type KeeperRight = (typeof KEEPER_RIGHTS)[number];
 
 export interface KeeperLimits {
@@ -20,6 +21,8 @@ export interface KeeperLimits {
   readonly evidenceSeconds?: number | undefined;
   /** Default: 6. */
   readonly actionsPerDay?: number | undefined;
+  /** The keeper does not restore a continuous backup that ended longer ago than this, plus `evidenceSeconds`. Default: 3600. */
+  readonly restoreMaxAgeSeconds?: number | undefined;
   /** Receives a POST with JSON for each new decision. */
   readonly webhook?: string | undefined;
   /** The address of an Alertmanager, such as `http://10.0.0.9:9093`. It hears of a lost quorum, and of a keeper that needs a person. */

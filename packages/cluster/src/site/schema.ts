@@ -266,6 +266,14 @@ export const siteSchema: z.ZodType<SiteFile> = z.strictObject({
       retired: z.array(retiredHost).optional().describe("hosts that are gone for good, such as 10.0.0.3"),
       evidenceSeconds: z.number().int().min(5).optional().describe("how long a need must last. Default: 300"),
       actionsPerDay: z.number().int().min(1).max(50).optional().describe("the most actions in 24 hours. Default: 6"),
+      restoreMaxAgeSeconds: z
+        .number()
+        .int()
+        .min(60)
+        .optional()
+        .describe(
+          "how long ago the continuous backup may have ended for the action restore, plus evidenceSeconds. Default: 3600",
+        ),
       webhook: z
         .url({ protocol: /^https?$/, error: "must be an http or https URL, such as https://alerts.example/ovn" })
         .optional()

@@ -27,6 +27,13 @@ import {
   sourceIsMemberFile,
 } from "./preconditions/rebuild.ts";
 import { noSideEffect, REPAIRABLE } from "./preconditions/repair.ts";
+import {
+  allMembersInSite,
+  backupHasLastCommit,
+  backupIsRecent,
+  hasContinuousBackup,
+  noMemberHasData,
+} from "./preconditions/restore.ts";
 import { ONCE_A_DAY, type RetryPolicy, UNTIL_DONE } from "./retry.ts";
 import type { ActionName } from "./types.ts";
 
@@ -97,6 +104,33 @@ export const ACTIONS: Readonly<Record<ActionName, ActionRule>> = {
       noOldDisk,
       noNewerCluster,
       noUnknownServer,
+      sameFileSystems,
+      otherRepairsAllowed,
+    ],
+    needsEvidence: true,
+    obeysDailyLimit: true,
+    retry: ONCE_A_DAY,
+  },
+  restore: {
+    description:
+      "Creates a new cluster from the continuous backup, when no member has the data any more. It runs the plan of `ovnha recover`, and shares its daily attempt with `rebuild`.",
+    allowedBy: ["restore"],
+    preconditions: [
+      ...ALWAYS,
+      planIsAutomatic,
+      noOperatorPlan,
+      noMaintenance,
+      noLeader,
+      noMemberHasData,
+      hasContinuousBackup,
+      filesIntact,
+      backupHasLastCommit,
+      backupIsRecent,
+      sourceHasLastCommit,
+      noOldDisk,
+      noNewerCluster,
+      noUnknownServer,
+      allMembersInSite,
       sameFileSystems,
       otherRepairsAllowed,
     ],

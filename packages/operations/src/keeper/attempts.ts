@@ -8,6 +8,7 @@ export const KEYS = {
   contain: "contain",
   resume: "resume ovn-northd",
   closeRecords: "close records",
+  /** Also the key of a restore. The two share their daily attempt, and either finishes an interrupted plan of the other. */
   rebuild: "rebuild",
 } as const;
 

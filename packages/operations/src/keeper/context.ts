@@ -18,7 +18,7 @@ export interface KeeperContext {
   readonly repairs: readonly Decision[];
   /** The Raft addresses of the hosts in `keeper.retired`. */
   readonly retired: readonly string[];
-  /** The plan IDs of rebuilds that a keeper has begun and not finished. */
+  /** The plan IDs of rebuilds and restores that a keeper has begun and not finished. */
   readonly interruptedRebuilds: readonly string[];
   /** The ledger. A rebuild that failed halfway has left no server running, so it appears as interrupted. */
   readonly attempts: readonly PastAction[];
@@ -33,7 +33,8 @@ export function contextOf(site: Site, given: KeeperFacts): KeeperContext {
   const evidence = mayDo(site, "contain") ? facts : { history, rows, hosts };
   const repairs = decide(site, observation, { ...evidence, stopped: retired });
   const hasSameInput = evidence === facts && retired.length === 0;
-  const recovery = hasSameInput || !mayDo(site, "contain", "rebuild") ? repairs : decide(site, observation, facts);
+  const recovery =
+    hasSameInput || !mayDo(site, "contain", "rebuild", "restore") ? repairs : decide(site, observation, facts);
 
   const unfinished = [...halfDone, ...unfinishedRecords(hosts.records ?? []).map(({ plan }) => plan)];
   const interruptedRebuilds = actions.flatMap(({ key, id = "" }) =>

@@ -13,6 +13,8 @@ export interface ObservedCluster {
   readonly commit?: { readonly index: number; readonly atMs: number } | undefined;
   /** The last log index that each server had applied while it was connected, by server ID. */
   readonly applied: Readonly<Record<string, number>>;
+  /** The Raft addresses in the cluster's configuration. After every member is wiped, no file shows them. */
+  readonly addresses?: readonly string[] | undefined;
   /** The short IDs of the servers that have run on the site's members, the newest last. */
   readonly memberServers: readonly string[];
   /** The short IDs of servers elsewhere that had a Raft connection to a member that did not list them. */
@@ -36,7 +38,12 @@ export function learnClusters(before: ObservedClusters, observation: Observation
     return [
       [
         clusterId,
-        { commit, applied: appliedIndexes(past, clusterId, members), ...serversSeen(past, clusterId, members) },
+        {
+          commit,
+          applied: appliedIndexes(past, clusterId, members),
+          addresses: listedAddresses(past, clusterId, members),
+          ...serversSeen(past, clusterId, members),
+        },
       ] as const,
     ];
   });
@@ -45,8 +52,8 @@ export function learnClusters(before: ObservedClusters, observation: Observation
 }
 
 /** Returns the record of a cluster that a rebuild has just created and verified. Its files begin at this log index. */
-export function rebuiltCluster(index: number, atMs: number): ObservedCluster {
-  return { ...NOTHING_OBSERVED, commit: { index, atMs } };
+export function rebuiltCluster(index: number, atMs: number, addresses?: readonly string[]): ObservedCluster {
+  return { ...NOTHING_OBSERVED, commit: { index, atMs }, addresses };
 }
 
 function lastCommit(
@@ -72,6 +79,22 @@ function appliedIndexes(
 ): ObservedCluster["applied"] {
   const current = connectedRows(clusterId, members).map(({ sid = "", index = 0 }) => [sid, index] as const);
   return Object.fromEntries([...new Map([...Object.entries(past.applied), ...current])].slice(-SERVERS_MAX));
+}
+
+/** Only a leader's list shows that a server was removed. */
+function listedAddresses(
+  past: ObservedCluster,
+  clusterId: string,
+  members: readonly MemberObservation[],
+): ObservedCluster["addresses"] {
+  const statuses = statusesOfCluster(members, clusterId);
+  const leaders = statuses.filter(({ role }) => role === "leader");
+  const listed = (leaders.length > 0 ? leaders : statuses).flatMap(({ servers = [] }) =>
+    servers.map(({ address }) => address),
+  );
+  if (listed.length === 0) return past.addresses;
+  const earlier = leaders.length > 0 ? [] : (past.addresses ?? []);
+  return [...new Set([...earlier, ...listed])].slice(-SERVERS_MAX);
 }
 
 function connectedRows(clusterId: string, members: readonly MemberObservation[]): ServerRow[] {

@@ -2,7 +2,8 @@
 import type { Site } from "@ovnha/cluster/core";
 import { ACTIONS } from "./actions.ts";
 import { authorize, checkPreconditions, needOf } from "./authorize.ts";
-import { contextOf, type KeeperContext } from "./context.ts";
+import { chooseContext } from "./choose-context.ts";
+import type { KeeperContext } from "./context.ts";
 import { collectEvidence, isConfirmed, type KeeperEvidence } from "./evidence.ts";
 import { limitsOf, mayDo } from "./limits.ts";
 import { findProblem, type Problem } from "./problem.ts";
@@ -17,14 +18,14 @@ const MANUAL_ACTION = "person";
 
 /**
  * Decides what a keeper does after one observation, which needs the extras `disk` and `log`. The site has the wanted members and
- * the limits. `contain` and `rebuild` need all the facts of `surveyRecovery`. Returns the evidence for the next call too.
+ * the limits. `contain`, `rebuild` and `restore` need all the facts of `surveyRecovery`. Returns the evidence for the next call too.
  */
 export function decideKeeper(
   site: Site,
   facts: KeeperFacts,
   before?: KeeperEvidence,
 ): { readonly decision: KeeperDecision; readonly evidence: KeeperEvidence } {
-  const context = contextOf(site, facts);
+  const context = chooseContext(site, facts);
   const needs = findNeeds(context);
   const names = [...[...needs.urgent, ...needs.repairs].map(needOf), ...(needs.problem ? [MANUAL_ACTION] : [])];
   const evidence = collectEvidence(before, facts.observation, names, facts.otherOperation !== undefined);

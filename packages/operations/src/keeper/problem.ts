@@ -28,7 +28,7 @@ export function findProblem(context: KeeperContext, refusal: Refusal | undefined
 function adviceFor({ recovery, facts }: KeeperContext): Pick<Problem, "nextCommand" | "backups"> {
   // Southbound is left open for as long as Northbound has no source.
   const isLost = recovery.some(needsBackup) && recovery.every((one) => needsBackup(one) || one.isOpen);
-  const [backup] = facts.backups ?? [];
+  const backup = facts.backups?.find(({ kind }) => kind === "backup");
   return isLost ? { nextCommand: "restore", backups: backup && folderOf(backup.path) } : { nextCommand: "recover" };
 }
 

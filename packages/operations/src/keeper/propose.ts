@@ -1,4 +1,5 @@
 /** The second stage of a round: turns the recovery planner's decisions into candidate actions. */
+import { asBackup } from "../planners/recover/continuous.ts";
 import { planRecovery } from "../planners/recover/plan.ts";
 import { summarize } from "../planners/recover/summary.ts";
 import type { Decision } from "../steps/decision.ts";
@@ -20,24 +21,32 @@ export function propose(context: KeeperContext): Candidate[] {
   return [...allowed, ...proposeRecovery(context)];
 }
 
-function proposeRecovery(context: KeeperContext): Candidate[] {
+/** Returns the repairs that the site needs, without the urgent actions. */
+export function proposeRecovery(context: KeeperContext): Candidate[] {
   const { site, recovery, repairs, interruptedRebuilds } = context;
   const needsRebuild = interruptedRebuilds.length > 0 || recovery.some(({ rebuild }) => rebuild !== undefined);
-  if (needsRebuild && mayDo(site, "rebuild")) return [proposeRebuild(context)];
+  const needsBackup = recovery.some(({ rebuild }) => asBackup(rebuild?.source) !== undefined);
+  if (needsBackup && mayDo(site, "restore")) return [proposeRebuild(context, "restore")];
+  if (needsRebuild && mayDo(site, "rebuild")) return [proposeRebuild(context, "rebuild")];
+  // An interrupted restore is finished from the files that it has already sent to the members.
+  if (interruptedRebuilds.length > 0 && mayDo(site, "restore")) return [proposeRebuild(context, "restore")];
   if (repairs.every(({ problems }) => problems.length === 0)) return proposeHandOvers(context);
   return repairParts(repairs).map((part) => proposeRepair(context, part));
 }
 
 /** Proposes the unchanged plan of `ovnha recover`. */
-function proposeRebuild({ site, facts, recovery, interruptedRebuilds }: KeeperContext): Candidate {
+function proposeRebuild(
+  { site, facts, recovery, interruptedRebuilds }: KeeperContext,
+  action: "rebuild" | "restore",
+): Candidate {
   // With a list of notices, the plan restarts no ovn-controller unless a notice reports stale clients.
   const survey = { ...facts, notices: facts.notices ?? [] };
   const plan = planRecovery(site, survey, { unfinished: interruptedRebuilds, resetClients: true });
   // Evidence is collected per title, and this title is the same before and after a containment.
-  const title = summarize(recovery).actions.join("; ") || "finish the interrupted rebuild";
+  const title = summarize(recovery).actions.join("; ") || `finish the interrupted ${action}`;
   const blockers = [...plan.blockers, ...plan.questions];
   return {
-    action: "rebuild",
+    action,
     key: KEYS.rebuild,
     plan: { ...plan, title, blockers },
     decisions: recovery,

@@ -73,6 +73,7 @@ export type ActionName =
   | "resume"
   | "close-records"
   | "rebuild"
+  | "restore"
   | "start"
   | "remove-ids"
   | "rejoin"

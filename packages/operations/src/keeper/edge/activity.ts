@@ -23,7 +23,7 @@ export async function readActivity(site: Site, state: SavedState): Promise<Activ
     rebuilt === undefined || entries.some(({ id }) => id === rebuilt.id)
       ? []
       : [{ id: rebuilt.id, key: KEYS.rebuild, outcome: "done", ageMs: Math.abs(Date.now() - rebuilt.atMs) }];
-  const rebuilds = mayDo(site, "rebuild") ? entries.filter(({ key }) => key === KEYS.rebuild) : [];
+  const rebuilds = mayDo(site, "rebuild", "restore") ? entries.filter(({ key }) => key === KEYS.rebuild) : [];
   const own = locks.filter((lock) => lock.state === "unfinished" && rebuilds.some(({ id }) => id === lock.plan));
   const other = locks.find((lock) => !own.includes(lock));
   return {

@@ -9,6 +9,7 @@ import { unfinishedRecords } from "../../plan/record.ts";
 import { removeRecord } from "../../survey/edge/records.ts";
 import { placesOf } from "../../survey/edge/places.ts";
 import type { Survey } from "../../survey/survey.ts";
+import { KEYS } from "../attempts.ts";
 import { rebuiltCluster } from "../observed-clusters.ts";
 import { hasChangedCluster } from "../outcome.ts";
 import type { ActingDecision, KeeperResult } from "../types.ts";
@@ -46,7 +47,7 @@ export async function executeAction(execution: Execution): Promise<KeeperResult>
 }
 
 async function runPlan({ site, decision, survey, state, signal, onProgress }: Execution): Promise<KeeperResult> {
-  const { plan, key, text, action } = decision;
+  const { plan, key, text } = decision;
   const { actions, history } = survey;
   const record = (outcome: Entry["outcome"]): Promise<void> =>
     writeLedger(site, { id: plan.id, key, outcome }, actions);
@@ -60,7 +61,7 @@ async function runPlan({ site, decision, survey, state, signal, onProgress }: Ex
     isRecorded = true;
     return true;
   };
-  const options = { site, history, signal, onProgress, confirm, takesBack: action === "rebuild" };
+  const options = { site, history, signal, onProgress, confirm, takesBack: key === KEYS.rebuild };
   const result = await execute(plan, options).catch((error: unknown) => {
     if (isRecorded || signal?.aborted === true) throw error;
     return { outcome: "not begun", reason: (error as Error).message } as const;
@@ -69,7 +70,7 @@ async function runPlan({ site, decision, survey, state, signal, onProgress }: Ex
   if (result.outcome === "declined") return { outcome: "refused", text: `${text}: another keeper may have acted` };
 
   const outcome = outcomeOf(decision, result);
-  if (action === "rebuild" && outcome !== "refused") await recordRebuild(state, plan, outcome === "done");
+  if (key === KEYS.rebuild && outcome !== "refused") await recordRebuild(state, plan, outcome === "done");
   // If this write fails, the entry stays `begun`, which counts toward the limits too.
   await record(outcome).catch(() => {});
   if (outcome === "refused") await removeRepeatedRecord(site, plan, survey);
@@ -98,7 +99,10 @@ async function recordRebuild(state: SavedState, { id, createdMs, steps }: Plan, 
   const created = (isVerified ? steps : [])
     .flatMap((step) => step.do)
     .filter((action) => action.kind === "create-cluster")
-    .map(({ cid, finished }) => [cid, rebuiltCluster(finished?.index ?? 1, Date.now())] as const);
+    .map(
+      ({ cid, finished }) =>
+        [cid, rebuiltCluster(finished?.index ?? 1, Date.now(), finished && Object.values(finished.servers))] as const,
+    );
   await state.update(({ observed }) => ({
     rebuilt: { id, atMs: createdMs },
     observed: { ...observed, ...Object.fromEntries(created) },

@@ -97,7 +97,7 @@ export class Keeper {
     const { signal, workFolder } = this.#options;
     this.#quiet = undefined;
     // A survey starts pods on Kubernetes, so it runs only while something is wrong, and only if the keeper may act on it.
-    const maySurvey = mayDo(written, "start", "rejoin", "contain", "rebuild");
+    const maySurvey = mayDo(written, "start", "rejoin", "contain", "rebuild", "restore");
     const isSurveyed = maySurvey && this.#needsSurvey;
     const site = isSurveyed ? await withWorkloads(written, { signal }) : written;
     const found = await this.#examiner.examine(site, isSurveyed ? ownWorkFolder(workFolder) : undefined);

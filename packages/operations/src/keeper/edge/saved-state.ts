@@ -37,6 +37,7 @@ const volume = z.object({
 const observedCluster = z.object({
   commit: z.object({ index: z.number(), atMs: z.number() }).optional(),
   applied: z.record(z.string(), z.number()),
+  addresses: z.array(z.string()).optional(),
   memberServers: z.array(z.string()),
   unknownServers: z.array(z.string()),
 });

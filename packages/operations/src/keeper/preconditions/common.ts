@@ -2,6 +2,7 @@
 import type { StepEffect } from "../../plan/effect.ts";
 import type { Plan } from "../../plan/plan.ts";
 import { isByHand } from "../../plan/step.ts";
+import { KEYS } from "../attempts.ts";
 import { aboutMembers, type Precondition } from "./precondition.ts";
 
 export const podsAdmitted: Precondition<unknown> = {
@@ -44,10 +45,10 @@ export const planIsAutomatic: Precondition = {
 export const noMaintenance: Precondition = {
   code: "no-maintenance",
   rule: "On Kubernetes, the database Deployment is not scaled to 0, and no affected node has lost its label. An operator may have removed the pods on purpose.",
-  violations({ site: { platform } }, { action, plan }) {
+  violations({ site: { platform } }, { key, plan }) {
     if ((platform?.scaleUp.length ?? 0) > 0) return ["the database Deployment is scaled to 0"];
     return (platform?.unlabelled ?? [])
-      .filter((name) => action === "rebuild" || serverEffects(plan).some(({ member }) => member === name))
+      .filter((name) => key === KEYS.rebuild || serverEffects(plan).some(({ member }) => member === name))
       .map((name) => `${name} has no database pod, and its node may lack the label for one`);
   },
 };

@@ -1,5 +1,6 @@
 /** Preconditions for replacing a lost cluster with a new one. Together they show that no newer data exists than the source file. */
 import type { KnownCluster } from "@ovnha/cluster/core";
+import { asBackup } from "../../planners/recover/continuous.ts";
 import { isRebuilt, type Rebuilt } from "../../planners/recover/rebuild-steps.ts";
 import { hostFacts } from "../../survey/facts.ts";
 import type { KeeperContext } from "../context.ts";
@@ -26,13 +27,23 @@ export const noLeader: Precondition = {
 
 export const sourceIsMemberFile: Precondition = {
   code: "source-is-member-file",
-  rule: "The newest data is in a member's current file, or in a file that the keeper's own interrupted rebuild has moved. Restoring a backup is an operator's decision.",
-  violations: eachRebuilt(({ database, rebuild: { source } }, { interruptedRebuilds }) => {
-    if (!("takenMs" in source)) return [];
-    if (source.kind === "backup") return [`the newest rows of ${database} are only in a backup`];
-    return interruptedRebuilds.length > 0 ? [] : [`the newest file of ${database} was set aside by an earlier plan`];
-  }),
+  rule: "The newest data is in a member's current file, or in a file that the keeper's own interrupted rebuild has moved. A more recent ordinary backup prevents a rebuild. A more recent continuous backup does not, and the result then names it.",
+  violations: eachRebuilt(notMemberFile),
 };
+
+/** Returns why the source does not count as a member's file. */
+export function notMemberFile(
+  { database, rebuild: { source } }: Rebuilt,
+  { interruptedRebuilds }: KeeperContext,
+): string[] {
+  if (!("takenMs" in source)) return [];
+  if (source.isContinuous === true)
+    return [
+      `the newest rows of ${database} are only in the continuous backup, and keeper.may does not allow a restore`,
+    ];
+  if (source.kind === "backup") return [`the newest rows of ${database} are only in a backup`];
+  return interruptedRebuilds.length > 0 ? [] : [`the newest file of ${database} was set aside by an earlier plan`];
+}
 
 export const filesIntact: Precondition = {
   code: "files-intact",
@@ -47,9 +58,9 @@ export const filesIntact: Precondition = {
 
 export const sourceHasLastCommit: Precondition = {
   code: "source-has-last-commit",
-  rule: "This keeper has observed the cluster while it worked, and the source file contains the last commit that it observed.",
+  rule: "This keeper has observed the cluster while it worked, and a member file that is used as the source contains the last commit that it observed.",
   violations: eachRebuilt((decision, context) => {
-    if (wasCheckedBefore(decision, context)) return [];
+    if (asBackup(decision.rebuild.source) !== undefined || wasCheckedBefore(decision, context)) return [];
     const { database, clusterId } = decision;
     const { member, index, term } = sourceOf(decision);
     const { clusterId: knownId, committed } = knownOf(decision, context);
@@ -138,7 +149,7 @@ export const otherRepairsAllowed: Precondition = {
 };
 
 /** Applies a check to each database that would get a new cluster. */
-function eachRebuilt(
+export function eachRebuilt(
   check: (decision: Rebuilt, context: KeeperContext) => readonly string[],
 ): Precondition["violations"] {
   return (context) => context.recovery.filter(isRebuilt).flatMap((decision) => check(decision, context));
@@ -158,7 +169,7 @@ function sourceOf({ rebuild: { source } }: Rebuilt): SourcePosition {
 }
 
 /** Returns the saved cluster and its last commit. The client ports show later commits than the history has, but not their term. */
-function knownOf({ database }: Rebuilt, { facts }: KeeperContext): KnownCluster {
+export function knownOf({ database }: Rebuilt, { facts }: KeeperContext): KnownCluster {
   const known: KnownCluster = facts.history?.databases[database] ?? {};
   const polled = facts.observed?.[known.clusterId ?? ""]?.commit;
   if (polled === undefined || polled.index <= (known.committed?.index ?? 0)) return known;

@@ -1,0 +1,39 @@
+/** Keeps a continuous backup from preventing a rebuild. The backup follows the leader, so it is often ahead of a survivor. */
+import type { Site } from "@ovnha/cluster/core";
+import { continuousBackupOf } from "../planners/recover/continuous.ts";
+import type { Decision } from "../steps/decision.ts";
+import type { SourceFacts } from "../survey/facts.ts";
+import { checkPreconditions } from "./authorize.ts";
+import { contextOf, type KeeperContext } from "./context.ts";
+import { mayDo } from "./limits.ts";
+import { proposeRecovery } from "./propose.ts";
+import type { ActionName, KeeperFacts } from "./types.ts";
+
+/** Returns the context for a decision. It omits the continuous backup if the keeper cannot restore that, but can rebuild without it. */
+export function chooseContext(site: Site, facts: KeeperFacts): KeeperContext {
+  const complete = contextOf(site, facts);
+  const files = complete.recovery.flatMap(({ key, clusterId }) => continuousBackupOf(facts, key, clusterId) ?? []);
+  if (files.length === 0 || !mayDo(site, "rebuild") || isPossible(complete, "restore")) return complete;
+
+  const reduced = contextOf(site, { ...facts, backups: facts.backups?.filter((backup) => !files.includes(backup)) });
+  const hasSameClusters = reduced.recovery.every(({ clusterId }, at) => clusterId === complete.recovery[at]?.clusterId);
+  if (!hasSameClusters || !isPossible(reduced, "rebuild")) return complete;
+  return { ...reduced, recovery: reduced.recovery.map((decision) => withUnusedEntries(decision, files)) };
+}
+
+function isPossible(context: KeeperContext, action: ActionName): boolean {
+  return proposeRecovery(context).some(
+    (candidate) => candidate.action === action && checkPreconditions(context, candidate) === undefined,
+  );
+}
+
+/** Adds the entries that only the continuous backup has to the losses, so that the operator can find them. */
+function withUnusedEntries(decision: Decision, files: readonly SourceFacts[]): Decision {
+  const { key, rebuild, losses } = decision;
+  if (rebuild === undefined) return decision;
+  const { index: lastIndex = 0 } = "takenMs" in rebuild.source ? rebuild.source : rebuild.source.log;
+  const unused = files
+    .filter(({ database, index = 0 }) => database === key && index > lastIndex)
+    .map(({ path, index }) => `the changes after entry ${lastIndex}, which ${path} has up to entry ${index}`);
+  return { ...decision, losses: [...losses, ...unused] };
+}

@@ -1,0 +1,115 @@
+/** Preconditions for restoring the continuous backup. Together they show that it has the most recent data that is left. */
+import { hostOf } from "@ovnha/cluster/core";
+import { asBackup, continuousBackupOf } from "../../planners/recover/continuous.ts";
+import type { Rebuilt } from "../../planners/recover/rebuild-steps.ts";
+import { timeText } from "../../planners/recover/time-text.ts";
+import { clustersOf } from "../../survey/clusters.ts";
+import type { SourceFacts } from "../../survey/facts.ts";
+import { isSameAddress } from "../../survey/server.ts";
+import type { KeeperContext } from "../context.ts";
+import { limitsOf, mayDo } from "../limits.ts";
+import { aboutMembers, type Precondition } from "./precondition.ts";
+import { eachRebuilt, knownOf, notMemberFile } from "./rebuild.ts";
+
+export const noMemberHasData: Precondition = {
+  code: "no-member-has-data",
+  rule: "No member has a file of the lost cluster. If `keeper.may` also lists `rebuild`, such a file may exist, and each database gets the more recent of that file and the continuous backup.",
+  violations: eachRebuilt(({ database, servers, clusterId = "" }, { site, interruptedRebuilds }) => {
+    if (mayDo(site, "rebuild") || interruptedRebuilds.length > 0) return [];
+    return aboutMembers(
+      clustersOf(servers).get(clusterId) ?? [],
+      (names) => `a file of ${database} has survived on ${names}, and keeper.may does not allow a rebuild`,
+    );
+  }),
+};
+
+export const hasContinuousBackup: Precondition = {
+  code: "has-continuous-backup",
+  rule: "Each database that needs a backup has an intact continuous backup of the lost cluster. That includes Southbound, because an older copy would take newer ports offline. An ordinary backup is used only if it is even more recent.",
+  violations: eachRebuilt((decision, context) => {
+    if (asBackup(decision.rebuild.source) === undefined) return notMemberFile(decision, context);
+    if (fileFor(decision, context) !== undefined) return [];
+    return [`the lost ${decision.database} cluster has no intact continuous backup`];
+  }),
+};
+
+export const backupHasLastCommit: Precondition = {
+  code: "backup-has-last-commit",
+  rule: "This keeper has observed the cluster while it worked, and the continuous backup reaches the last commit that it observed.",
+  violations: eachRestored((file, decision, context) => {
+    const { database } = decision;
+    const { clusterId, committed } = knownOf(decision, context);
+    if (committed === undefined && wasAuthorized(file, context)) return [];
+    if (committed === undefined || clusterId !== file.cid)
+      return [
+        `this keeper has never observed the lost ${database} cluster working, so it cannot tell whether the continuous backup is current`,
+      ];
+    if (committed.cutTo !== undefined)
+      return [`${database} has lost committed entries before, so its last commit is not known`];
+    if ((file.index ?? 0) >= committed.index) return [];
+    return [
+      `the continuous backup of ${database} ends at entry ${file.index}, but the keeper has seen entry ${committed.index} committed`,
+    ];
+  }),
+};
+
+export const backupIsRecent: Precondition = {
+  code: "backup-is-recent",
+  rule: "The continuous backup was current at most `restoreMaxAgeSeconds` plus `evidenceSeconds` ago. If the keeper and the backup were down or cut off together, the cluster may have kept working without them.",
+  violations: eachRestored((file, { database }, context) => {
+    const { restoreMaxAgeSeconds, evidenceSeconds } = limitsOf(context.site);
+    const ageMs = Math.abs(context.facts.observation.endedMs - file.takenMs);
+    if (ageMs <= 1_000 * (restoreMaxAgeSeconds + evidenceSeconds) || wasAuthorized(file, context)) return [];
+    return [
+      `the continuous backup of ${database} ends at ${timeText(file.takenMs)}, which is outside keeper.restoreMaxAgeSeconds (${restoreMaxAgeSeconds})`,
+    ];
+  }),
+};
+
+export const allMembersInSite: Precondition = {
+  code: "all-members-in-site",
+  rule: "Every server that the keeper last saw in the cluster's configuration is a member in the site file, or is listed in `keeper.retired`. Any other server has a disk that the keeper has not read.",
+  violations: eachRestored((file, { database, servers, clusterId = "" }, context) => {
+    const addresses = context.facts.observed?.[clusterId]?.addresses;
+    if (addresses === undefined)
+      return wasAuthorized(file, context)
+        ? []
+        : [`this keeper has never seen which servers the ${database} cluster had`];
+    const retired = context.site.keeper?.retired?.map((host) => host.toLowerCase()) ?? [];
+    return addresses
+      .filter((address) => !servers.some((server) => isSameAddress(server.address, address)))
+      .filter((address) => !retired.includes(hostOf(address) ?? address))
+      .map(
+        (address) =>
+          `the ${database} server at ${address} may still have the data, but it is not in the site file; add its host there first`,
+      );
+  }),
+};
+
+function fileFor({ key, clusterId, rebuild }: Rebuilt, { facts }: KeeperContext): SourceFacts | undefined {
+  const backup = asBackup(rebuild.source);
+  return backup && continuousBackupOf(facts, key, clusterId ?? backup.cid);
+}
+
+/** Applies a check to the continuous backup of each database that would be restored. */
+function eachRestored(
+  check: (file: SourceFacts, decision: Rebuilt, context: KeeperContext) => readonly string[],
+): Precondition["violations"] {
+  return eachRebuilt((decision, context) => {
+    const file = fileFor(decision, context);
+    return file === undefined ? [] : check(file, decision, context);
+  });
+}
+
+/** Returns whether the file is as recent as the source that a keeper has checked for an interrupted attempt. */
+function wasAuthorized(file: SourceFacts, { facts, interruptedRebuilds }: KeeperContext): boolean {
+  return (facts.hosts.records ?? [])
+    .filter(({ plan }) => interruptedRebuilds.includes(plan))
+    .flatMap(({ successions }) => successions)
+    .some(
+      ({ database, source }) =>
+        database === file.database &&
+        source?.clusterId === file.cid &&
+        (source?.index ?? Infinity) <= (file.index ?? 0),
+    );
+}
