@@ -5,6 +5,8 @@ import { join } from "node:path";
 import { COPY_PREFIX } from "../../survey/edge/member-file.ts";
 
 const WORK_PREFIX = "keeper-";
+/** No survey needs its copy of a file for this long. */
+const COPY_AGE_MAX_MS = 3_600_000;
 
 /** Returns the directory in which this process prepares the files of a plan. */
 export function ownWorkFolder(parent: string): string {
@@ -16,17 +18,19 @@ export function ownWorkFolder(parent: string): string {
  * because a process in another container cannot be seen from here.
  */
 export async function removeStaleCopies(workFolder: string): Promise<void> {
-  await removeStale(workFolder, new RegExp(`^${WORK_PREFIX}(\\d+)$`));
-  await removeStale(tmpdir(), new RegExp(`^${COPY_PREFIX}(\\d+)-\\w{6}$`));
+  await removeStale(workFolder, new RegExp(`^${WORK_PREFIX}(\\d+)$`), Number.POSITIVE_INFINITY);
+  // A survey takes no operation lock, so a recent copy may be in use. Those of a killed predecessor are older than this process.
+  const unusedBeforeMs = Date.now() - Math.min(1_000 * process.uptime(), COPY_AGE_MAX_MS);
+  await removeStale(tmpdir(), new RegExp(`^${COPY_PREFIX}(\\d+)-\\w{6}$`), unusedBeforeMs);
 }
 
-/** The first group of `pattern` is the process ID. */
-async function removeStale(parent: string, pattern: RegExp): Promise<void> {
+/** The first group of `pattern` is the process ID. Only directories last changed before `beforeMs` are removed. */
+async function removeStale(parent: string, pattern: RegExp, beforeMs: number): Promise<void> {
   for (const name of await readdir(parent).catch(() => [])) {
     const pid = pattern.exec(name)?.[1];
     const path = join(parent, name);
     const found = pid === undefined ? undefined : await lstat(path).catch(() => undefined);
-    if (found?.isDirectory() !== true || found.uid !== process.getuid?.()) continue;
+    if (found?.isDirectory() !== true || found.uid !== process.getuid?.() || found.mtimeMs >= beforeMs) continue;
     // What cannot be removed now is tried again in the next round.
     if (hasExited(Number(pid), found.mtimeMs)) await rm(path, { recursive: true, force: true }).catch(() => {});
   }
