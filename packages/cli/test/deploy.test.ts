@@ -118,10 +118,17 @@ describe("examples of deployment", () => {
     ]);
   });
 
-  test("docs/operate/install.md names commands, files and units that exist", async () => {
-    const guide = text("../../../docs/operate/install.md");
-    const lines = [...guide.matchAll(/^```sh\n(.*?)^```/gms)].flatMap(([, block = ""]) => block.split("\n"));
-    expect(lines.flatMap(commandLines).map(([name]) => name)).toEqual(["init", "protect", "status", "init"]);
+  test("the installation guide and the deployment reference name commands, files and units that exist", async () => {
+    const guide = text("../../../docs/operate/install.md") + text("README.md");
+    const lines = [...guide.matchAll(/^ *```sh\n(.*?)^ *```/gms)].flatMap(([, block = ""]) => block.split("\n"));
+    expect(lines.flatMap(commandLines).map(([name]) => name)).toEqual([
+      "init",
+      "protect",
+      "status",
+      "backup",
+      "recover",
+      "init",
+    ]);
     await check(lines.flatMap(commandLines));
     const files = [...guide.matchAll(/deploy\/([\w/.@-]+\w)/g)].map(([, name = ""]) => name);
     const units = lines
