@@ -28,7 +28,7 @@ extraEnv: []
 skipPreflight: false
 
 # The key "keeper" of the site file. Kubernetes gives the keeper only the rights that "may" needs. For example:
-#   may: [start, remove-ids, rejoin, hand-over, contain, rebuild]
+#   may: [start, remove-ids, rejoin, hand-over, contain, rebuild, restore]
 #   evidenceSeconds: 60
 #   webhook: https://alerts.example/ovn
 #   alertmanager: http://10.0.0.9:9093
@@ -37,6 +37,10 @@ keeper:
 
 # Without hostPath.node, both volumes are claims, which must work while the pod network is down. An empty storageClass means the default one.
 backups:
+  # Also backs up every change as it happens. The keeper's action "restore" needs this.
+  continuous: false
+  # The continuous backup's disk use per database, such as 500M or 4G. Default: 1G
+  continuousKeepSize: ""
   schedule: "17 2 * * *"
   keep: daily=7,weekly=4,monthly=12
   size: 20Gi

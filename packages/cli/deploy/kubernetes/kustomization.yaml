@@ -1,5 +1,5 @@
 # kubectl apply --kustomize THIS-FOLDER: exporter, keeper and backups for Kube-OVN.
-# All steps: https://github.com/ovnha/ovnha/blob/main/docs/operate/install.md#kubernetes
+# All steps: https://github.com/ovnha/ovnha/blob/main/packages/cli/deploy/README.md#without-helm
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources: [rights.yaml, watch.yaml, backup.yaml]

@@ -88,6 +88,9 @@ spec:
             requests:
               cpu: 100m
               memory: 256Mi
+          env:
+            - name: OVNHA_EXPECT_CONTINUOUS_BACKUP
+              value: "1"
           securityContext:
             readOnlyRootFilesystem: true
             allowPrivilegeEscalation: false
@@ -115,6 +118,9 @@ spec:
             requests:
               cpu: 100m
               memory: 256Mi
+          env:
+            - name: OVNHA_EXPECT_CONTINUOUS_BACKUP
+              value: "1"
           securityContext:
             readOnlyRootFilesystem: true
             allowPrivilegeEscalation: false
@@ -125,6 +131,30 @@ spec:
             - { name: ssh, mountPath: /home/node/.ssh, readOnly: true }
             - { name: backups, mountPath: /var/backups/ovn, readOnly: true }
             - { name: state, mountPath: /var/lib/ovnha, subPath: keeper }
+            - { name: scratch, mountPath: /tmp }
+        # It shares the keeper's pod, so that the keeper sees its files on any kind of volume.
+        - name: continuous-backup
+          args: [backup, take, --follow]
+          # It uses only the client ports, so it does not depend on the API server.
+          image: "registry.example/ovnha:0.2.0"
+          imagePullPolicy: IfNotPresent
+          resources:
+            limits:
+              memory: 1Gi
+            requests:
+              cpu: 100m
+              memory: 256Mi
+          env:
+            - name: OVNHA_NO_TUNNEL
+              value: "1"
+          securityContext:
+            readOnlyRootFilesystem: true
+            allowPrivilegeEscalation: false
+            capabilities: { drop: [ALL] }
+          volumeMounts:
+            - { name: site, mountPath: /etc/ovnha, readOnly: true }
+            - { name: tls, mountPath: /var/run/tls, readOnly: true }
+            - { name: backups, mountPath: /var/backups/ovn }
             - { name: scratch, mountPath: /tmp }
       volumes:
         - { name: site, configMap: { name: "ovnha" } }

@@ -19,6 +19,7 @@ const OF_MANIFESTS = [
   "siteConfigMap=ovnha",
   "state.claim=false",
   "backups.atInstall=false",
+  "backups.continuous=true",
   "gate.enabled=true",
   "keeper.may={start,rejoin}",
 ];
@@ -77,6 +78,7 @@ describe.skipIf(!HAS_HELM)("with Helm", { timeout: 60_000 }, () => {
   test("hostPath needs no claim, and placement, resources and environment reach every pod", () => {
     const values = [
       "hostPath.node=worker1",
+      "backups.continuous=true",
       "gate.enabled=true",
       "nodeSelector.disk=ssd",
       "tolerations[0].key=mine",
@@ -113,11 +115,27 @@ describe.skipIf(!HAS_HELM)("with Helm", { timeout: 60_000 }, () => {
       "siteConfigMap",
     ];
     const added = Object.keys(parse(text("chart/values.yaml"))).filter((key) => !released.includes(key));
+    added.push("backups.continuous", "backups.continuousKeepSize");
     const rendered = render(["gate.enabled=true", ...added.map((key) => `${key}=null`)]);
     expect(rendered).toBe(render(["gate.enabled=true"]));
     const claims = objectsOf(rendered).filter(({ kind }) => kind === "PersistentVolumeClaim");
     expect(claims.map(({ metadata }) => metadata.name)).toEqual(["ovn-backups", "ovnha-state"]);
   });
+
+  test.each(["hostPath.node=worker1", "backups.existingClaim=mine"])(
+    "with %s, the continuous backup is optional, and shares the keeper's volume",
+    (storage) => {
+      expect(render([storage])).not.toMatch(/continuous/i);
+      const objects = objectsOf(render([storage, "backups.continuous=true", "backups.continuousKeepSize=4G"]));
+      const [keeper, exporter, backup] = objects.find(({ kind }) => kind === "Deployment").spec.template.spec
+        .containers;
+      expect(backup.args).toEqual(["backup", "take", "--follow", "--keep-size", "4G"]);
+      for (const { volumeMounts } of [keeper, backup])
+        expect(volumeMounts).toContainEqual({ name: "backups", mountPath: "/var/backups/ovn" });
+      for (const { env } of [keeper, exporter])
+        expect(env).toEqual([{ name: "OVNHA_EXPECT_CONTINUOUS_BACKUP", value: "1" }]);
+    },
+  );
 
   test("names that look like numbers or truth values stay text", () => {
     const names = "--set-string=backups.existingClaim=2026,siteConfigMap=true";
@@ -166,6 +184,7 @@ describe.skipIf(!HAS_HELM)("with Helm", { timeout: 60_000 }, () => {
     ["hostPath.path=/srv/ovnha", /--set hostPath.node=NODE/],
     ["hostPath.node=a,hostPath.path=backups", /hostPath\/path/],
     ["hostPath.node=a,hostPath.path=/srv/../etc/origin/backups", /is in \/etc\/origin,/],
+    ["backups.continuousKeepSize=much", /backups\/continuousKeepSize/],
     ["keeper=null", /missing property 'keeper'/],
     ["backups.keep=dayly=7", /backups.keep has "dayly=7"/],
     ["gate.enable=true", /'enable' not allowed/],

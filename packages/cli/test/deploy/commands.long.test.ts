@@ -80,6 +80,7 @@ describe.skipIf(realOvs() === "skip").sequential("the command lines of deploy/",
     for (const args of linesOf(name)) {
       await using running = start(args);
       if (args[0] === "keep") await running.printed(/ idle: /);
+      else if (args.includes("--follow")) await running.printed(/bound: started.*bound: started/s);
       else if (args[0] === "metrics") {
         const [url] = await running.printed(/http:\S+\/metrics/);
         expect(await (await fetch(url)).text()).toMatch(/^ovn_cluster_health/m);

@@ -6,7 +6,7 @@
 
 {{- /* Not empty if the keeper carries out steps of "ovnha recover" that stop the controllers. */}}
 {{- define "ovnha.recovers" -}}
-{{ if or (has "contain" .Values.keeper.may) (has "rebuild" .Values.keeper.may) }}true{{ end }}
+{{ if or (has "contain" .Values.keeper.may) (has "rebuild" .Values.keeper.may) (has "restore" .Values.keeper.may) }}true{{ end }}
 {{- end }}
 
 {{- /* Not empty if the keeper stops pods or reaches files. */}}

@@ -55,11 +55,15 @@ spec:
         {{- include "ovnha.findSite" . | nindent 8 }}
             - { name: settings, mountPath: /run/settings, readOnly: true }
         {{- end }}
+      {{- $observer := dict "Values" .Values }}
+      {{- if .Values.backups.continuous }}
+      {{- $_ := set $observer "env" (list (dict "name" "OVNHA_EXPECT_CONTINUOUS_BACKUP" "value" "1")) }}
+      {{- end }}
       containers:
         - name: keeper
           # Each round runs kubectl several times for each member.
           args: [keep, --interval, {{ if include "ovnha.recovers" . }}10s{{ else }}20s{{ end }}]
-          {{- include "ovnha.container" . | nindent 10 }}
+          {{- include "ovnha.container" $observer | nindent 10 }}
           volumeMounts:
             - { name: site, mountPath: /etc/ovnha, readOnly: true }
             - { name: tls, mountPath: /var/run/tls, readOnly: true }
@@ -75,7 +79,7 @@ spec:
             httpGet: { path: /healthz, port: metrics }
             timeoutSeconds: 10
             failureThreshold: 6
-          {{- include "ovnha.container" . | nindent 10 }}
+          {{- include "ovnha.container" $observer | nindent 10 }}
           volumeMounts:
             - { name: site, mountPath: /etc/ovnha, readOnly: true }
             - { name: tls, mountPath: /var/run/tls, readOnly: true }
@@ -83,6 +87,19 @@ spec:
             - { name: backups, mountPath: /var/backups/ovn, readOnly: true }
             - { name: state, mountPath: /var/lib/ovnha, subPath: keeper }
             - { name: scratch, mountPath: /tmp }
+        {{- if .Values.backups.continuous }}
+        # It shares the keeper's pod, so that the keeper sees its files on any kind of volume.
+        - name: continuous-backup
+          args: [backup, take, --follow{{ with .Values.backups.continuousKeepSize }}, --keep-size, {{ quote . }}{{ end }}]
+          # It uses only the client ports, so it does not depend on the API server.
+          {{- $env := list (dict "name" "OVNHA_NO_TUNNEL" "value" "1") }}
+          {{- include "ovnha.container" (dict "Values" .Values "env" $env) | nindent 10 }}
+          volumeMounts:
+            - { name: site, mountPath: /etc/ovnha, readOnly: true }
+            - { name: tls, mountPath: /var/run/tls, readOnly: true }
+            - { name: backups, mountPath: /var/backups/ovn }
+            - { name: scratch, mountPath: /tmp }
+        {{- end }}
       volumes:
         {{- include "ovnha.siteVolume" . | nindent 8 }}
         {{- if not .Values.siteConfigMap }}
