@@ -24,12 +24,14 @@ const PER_CLUSTER = 3;
 
 type Backup = { readonly manifest: Manifest; readonly verified: VerifiedMark | undefined };
 
-export type RemoteBackup = Backup & {
+export type RemoteFile = {
   readonly path: string;
   readonly bytes: number;
-  /** The small files beside the backup. The manifest is last, because it makes a copy visible. */
+  /** The small files beside the backup. The manifest or state file is last, because it makes a copy visible. */
   readonly companions: readonly { readonly name: string; readonly text: string }[];
 };
+
+export type RemoteBackup = Backup & RemoteFile;
 
 /** Parses the output of {@link LIST_SCRIPT}. `problems` has a sentence for each backup that cannot be used. */
 export function parseListing(output: string): { backups: RemoteBackup[]; problems: string[] } {

@@ -1,12 +1,12 @@
 /** Copying backups through a runner, with a real shell. */
-import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { appendFileSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { localRunner, type Runner } from "@ovnha/runner";
 import { temporaryFolder } from "@ovnha/testkit";
 import { fakeMember } from "@ovnha/testkit/fake-member";
 import { beforeEach, expect, test } from "vitest";
 import { listBackups, takeBackup, verifyBackup } from "../../src/index.ts";
-import { downloadBackups } from "../../src/internal.ts";
+import { downloadBackups, listStreams } from "../../src/internal.ts";
 
 const REAL = "aaaaaaaa-0000-4000-8000-000000000000";
 const EMPTY = "bbbbbbbb-0000-4000-8000-000000000000";
@@ -78,4 +78,56 @@ test("an incomplete transfer fails and leaves no file", async () => {
   };
   await expect(download(truncating)).rejects.toThrow(/received 5 of \d+ bytes/);
   expect(readdirSync(into)).toEqual([]);
+});
+
+/** Adds a file of the continuous backup that covers the second `index` of 1970. */
+function addStream(clusterId: string, index: number): string {
+  mkdirSync(join(remote, "continuous"), { recursive: true });
+  const path = join(remote, `continuous/Lab-19700101T0000${index}.000Z.db`);
+  const times = { startMs: index * 1_000, currentMs: index * 1_000 + 999, gaps: [] };
+  const state = { format: "ovnha-stream", formatVersion: 1, database: "Lab", clusterId, index, ...times };
+  writeFileSync(path, "snapshot");
+  writeFileSync(`${path}.stream.json`, JSON.stringify({ ...state, snapshotBytes: 8, syncedBytes: 8 }));
+  return path;
+}
+
+test("copies each cluster's most recent continuous backup files, and the file that covers a moment", async () => {
+  const copied = async (atMs?: number): Promise<number[]> => {
+    await downloadBackups(localRunner(), { from: [remote], into, atMs });
+    return (await listStreams(into)).map(({ state }) => state.index);
+  };
+  for (const index of [10, 20, 30, 40]) addStream(REAL, index);
+  addStream(EMPTY, 50);
+  expect(await copied(10_500)).toEqual([50, 40, 30, 10]);
+  expect(await copied()).toEqual([50, 40, 30]);
+});
+
+test("transfers only the new bytes of a growing file, and replaces a damaged copy", async () => {
+  const original = addStream(REAL, 10);
+  const copy = join(into, "continuous", basename(original));
+  await download();
+  appendFileSync(original, " change");
+  let transferred = "";
+  await download({
+    name: "pod",
+    async run(program, args, options) {
+      if (options?.onStdout !== undefined) {
+        appendFileSync(original, " later");
+        transferred += (await localRunner().run(program, args)).stdout;
+      }
+      return localRunner().run(program, args, options);
+    },
+  });
+  expect([transferred, readFileSync(copy, "utf8")]).toEqual([" change", "snapshot change"]);
+  writeFileSync(copy, "damaged");
+  await download();
+  expect(readFileSync(copy, "utf8")).toBe("snapshot change later");
+});
+
+test("a truncated continuous backup is named, and does not replace an intact copy", async () => {
+  const original = addStream(REAL, 10);
+  await download();
+  writeFileSync(original, "snap");
+  expect((await download()).notes).toEqual([expect.stringContaining("truncated to 4 of 8 bytes")]);
+  expect(readFileSync(join(into, "continuous", basename(original)), "utf8")).toBe("snapshot");
 });

@@ -1,5 +1,6 @@
 /** The Helm chart's backups as the default source of a command. */
 import { basename, dirname, resolve } from "node:path";
+import { STREAM_DIRECTORY } from "@ovnha/backup/internal";
 import type { Site } from "@ovnha/cluster";
 import { CHART_BACKUPS_PREFIX } from "@ovnha/cluster/internal";
 import { withChartBackups, withRescuedBackups } from "@ovnha/operations/site";
@@ -8,7 +9,7 @@ import type { Terminal } from "../terminal/terminal.ts";
 import { print } from "../terminal/text.ts";
 
 /** Looks for the chart's backups and the keeper's emergency backups, and shows progress and notes. */
-export async function reachBackups(site: Site, terminal: Terminal): Promise<Site> {
+export async function reachBackups(site: Site, terminal: Terminal, atMs?: number): Promise<Site> {
   const { progress, signal } = terminal;
   if (site.profile.pods !== undefined) progress.show("looking for the Helm chart's backups …");
   const onNote = (text: string): void => {
@@ -16,11 +17,13 @@ export async function reachBackups(site: Site, terminal: Terminal): Promise<Site
     print({ ...terminal, out: terminal.err }, `note: ${text}\n`);
   };
   const stateFolder = memoryOf(site, terminal).folder;
-  const withChart = await withChartBackups(site, { stateFolder, signal, onNote }).finally(progress.clear);
+  const withChart = await withChartBackups(site, { stateFolder, atMs, signal, onNote }).finally(progress.clear);
   return withRescuedBackups(withChart, stateFolder);
 }
 
 /** Whether a backup was copied from the chart. The site file beside it has paths that exist only in the chart's pods. */
 export function isChartBackup(path: string): boolean {
-  return basename(dirname(resolve(path))).startsWith(CHART_BACKUPS_PREFIX);
+  const directory = dirname(resolve(path));
+  const backups = basename(directory) === STREAM_DIRECTORY ? dirname(directory) : directory;
+  return basename(backups).startsWith(CHART_BACKUPS_PREFIX);
 }

@@ -1,12 +1,15 @@
 /** Copies the recent backups of another host or a pod into a local directory. */
 import { randomBytes } from "node:crypto";
-import { writeFileSync } from "node:fs";
+import { createReadStream, writeFileSync } from "node:fs";
 import { mkdir, open, rename, rm } from "node:fs/promises";
 import { basename, join } from "node:path";
 import type { Runner } from "@ovnha/runner";
 import { BackupError } from "../../error.ts";
-import { manifestName, partialName, siteName, verifiedName } from "../names.ts";
-import { LIST_SCRIPT, parseListing, type RemoteBackup, restoreCandidates } from "../remote.ts";
+import { listStreams } from "../../follow/edge/streams.ts";
+import { STREAM_DIRECTORY } from "../../follow/state.ts";
+import { manifestName, partialName, siteName, streamStateName, verifiedName } from "../names.ts";
+import { LIST_SCRIPT, parseListing, type RemoteFile, restoreCandidates } from "../remote.ts";
+import { LIST_STREAMS_SCRIPT, parseStreamListing, streamCandidates } from "../remote-streams.ts";
 import { digestFile } from "./digest.ts";
 import { listBackups } from "./list.ts";
 
@@ -14,6 +17,8 @@ export type DownloadOptions = {
   /** Shell patterns of the remote directories, without spaces. Missing directories are skipped. */
   readonly from: readonly string[];
   readonly into: string;
+  /** Also copies the continuous backup's files that cover this moment, in ms since 1970. */
+  readonly atMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
   /** Called for each backup that is skipped because it cannot be read. */
   readonly onNote?: ((text: string) => void) | undefined;
@@ -29,12 +34,9 @@ const BYTES_PER_MS_MIN = 100;
  * and not when the remote directory loses it, because it may then be the last copy.
  * @throws BackupError `IO`; RunnerError
  */
-export async function downloadBackups(runner: Runner, { from, into, signal, onNote }: DownloadOptions): Promise<void> {
-  const limits = { timeoutMs: COMMAND_MS, outputBytesMax: LISTING_BYTES_MAX, signal };
-  const listing = await runner.run("sh", ["-c", LIST_SCRIPT, "ovnha", ...from], limits);
-  if (listing.exitCode !== 0)
-    throw new BackupError("IO", `cannot list the backups in ${runner.name}: ${listing.stderr.trim().slice(-500)}`);
-  const { backups, problems } = parseListing(listing.stdout);
+export async function downloadBackups(runner: Runner, options: DownloadOptions): Promise<void> {
+  const { into, signal, onNote } = options;
+  const { backups, problems } = parseListing(await list(runner, LIST_SCRIPT, options));
   for (const problem of problems) onNote?.(`skipping a backup in ${runner.name}: ${problem}`);
 
   await mkdir(into, { recursive: true, mode: 0o700 });
@@ -42,22 +44,80 @@ export async function downloadBackups(runner: Runner, { from, into, signal, onNo
     const name = basename(backup.path);
     const existing = await digestFile(join(into, name), signal).catch(() => undefined);
     if (existing?.sha256 !== backup.manifest.file.sha256)
-      await replaceFile(into, name, (fd) => receive(runner, backup, fd, signal));
-    for (const companion of backup.companions)
-      await replaceFile(into, companion.name, async (fd) => writeFileSync(fd, companion.text));
+      await replaceFile(into, name, (fd) => receive(runner, backup, 0, fd, signal));
+    await writeCompanions(into, backup);
   }
   await removeSuperseded(into);
+  await downloadStreams(runner, options);
 }
 
+/** Copies the continuous backup. Its files only grow, so an intact earlier copy needs only the new bytes. */
+async function downloadStreams(runner: Runner, options: DownloadOptions): Promise<void> {
+  const { into, atMs, signal, onNote } = options;
+  const { streams, problems } = parseStreamListing(await list(runner, LIST_STREAMS_SCRIPT, options));
+  for (const problem of problems) onNote?.(`skipping a backup in ${runner.name}: ${problem}`);
+
+  const directory = join(into, STREAM_DIRECTORY);
+  for (const stream of streamCandidates(streams, atMs)) {
+    await mkdir(directory, { recursive: true, mode: 0o700 });
+    const name = basename(stream.path);
+    const copy = join(directory, name);
+    const offset = await reusableBytes(runner, stream, copy, signal);
+    if (offset < stream.bytes)
+      await replaceFile(directory, name, async (fd) => {
+        if (offset > 0)
+          for await (const chunk of createReadStream(copy, { end: offset - 1, signal })) writeFileSync(fd, chunk);
+        await receive(runner, stream, offset, fd, signal);
+      });
+    await writeCompanions(directory, stream);
+  }
+  const copies = await listStreams(into);
+  const kept = new Set(streamCandidates(copies, atMs));
+  for (const { path } of copies.filter((copy) => !kept.has(copy)))
+    for (const file of [path, streamStateName(path), siteName(path)]) await rm(file, { force: true });
+}
+
+/** Returns the size of the local copy if the remote file begins with the same bytes, and otherwise 0. */
+async function reusableBytes(
+  runner: Runner,
+  { path }: RemoteFile,
+  copy: string,
+  signal: AbortSignal | undefined,
+): Promise<number> {
+  const local = await digestFile(copy, signal).catch(() => undefined);
+  if (local === undefined) return 0;
+  const args = ["-c", 'head -c "$2" "$1" | sha256sum', "ovnha", path, String(local.bytes)];
+  const { stdout } = await runner.run("sh", args, { timeoutMs: transferMs(local.bytes), signal });
+  return stdout.startsWith(local.sha256) ? local.bytes : 0;
+}
+
+async function list(runner: Runner, script: string, { from, signal }: DownloadOptions): Promise<string> {
+  const limits = { timeoutMs: COMMAND_MS, outputBytesMax: LISTING_BYTES_MAX, signal };
+  const { exitCode, stdout, stderr } = await runner.run("sh", ["-c", script, "ovnha", ...from], limits);
+  if (exitCode === 0) return stdout;
+  throw new BackupError("IO", `cannot list the backups in ${runner.name}: ${stderr.trim().slice(-500)}`);
+}
+
+async function writeCompanions(directory: string, { companions }: RemoteFile): Promise<void> {
+  for (const { name, text } of companions) await replaceFile(directory, name, async (fd) => writeFileSync(fd, text));
+}
+
+function transferMs(bytes: number): number {
+  return COMMAND_MS + Math.ceil(bytes / BYTES_PER_MS_MIN);
+}
+
+/** Appends the bytes of a remote file from `offset` to its listed size. */
 async function receive(
   runner: Runner,
-  { path, bytes }: RemoteBackup,
+  { path, bytes }: RemoteFile,
+  offset: number,
   fd: number,
   signal: AbortSignal | undefined,
 ): Promise<void> {
-  let received = 0;
-  const { exitCode, stderr } = await runner.run("head", ["-c", String(bytes), path], {
-    timeoutMs: COMMAND_MS + Math.ceil(bytes / BYTES_PER_MS_MIN),
+  let received = offset;
+  const args = ["-c", 'head -c "$2" "$1" | tail -c "+$3"', "ovnha", path, String(bytes), String(offset + 1)];
+  const { exitCode, stderr } = await runner.run("sh", args, {
+    timeoutMs: transferMs(bytes),
     signal,
     // A synchronous write makes a slow disk slow down the sender.
     onStdout: (chunk) => {

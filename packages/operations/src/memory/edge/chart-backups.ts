@@ -10,6 +10,8 @@ import { stateFolder } from "./state-files.ts";
 export type ChartBackupOptions = {
   /** The copies go into a subdirectory of this directory. Default: `stateFolder(site)`. */
   readonly stateFolder?: string | undefined;
+  /** Also copies the continuous backup's files that cover this moment, in ms since 1970. */
+  readonly atMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
   /** Called with the reason if some or all of the backups cannot be read. */
   readonly onNote?: ((text: string) => void) | undefined;
@@ -23,7 +25,7 @@ export type ChartBackupOptions = {
  * A failure is only reported to `onNote`, because most recoveries need no backup.
  */
 export async function withChartBackups(site: Site, options: ChartBackupOptions = {}): Promise<Site> {
-  const { signal, onNote } = options;
+  const { atMs, signal, onNote } = options;
   if (site.backups !== undefined && existsSync(site.backups)) return site;
   const parent = options.stateFolder ?? stateFolder(site);
   try {
@@ -32,7 +34,7 @@ export async function withChartBackups(site: Site, options: ChartBackupOptions =
     // One site file can be used with several contexts, whose backups must not be mixed.
     const into = join(parent, `${CHART_BACKUPS_PREFIX}${volumes.uid}`);
     const from = [volumes.backups, `${volumes.state}/ovnha/*/rescued`];
-    await downloadBackups(volumes.runner, { from, into, signal, onNote });
+    await downloadBackups(volumes.runner, { from, into, atMs, signal, onNote });
     return { ...site, backups: into };
   } catch (error) {
     if (signal?.aborted === true) throw error;
