@@ -87,7 +87,11 @@ export async function install(lab: KubernetesLab, { isUpgraded }: Outage): Promi
   if (isUpgraded) await helm(lab, "upgrade", "ovnha", "deploy/chart", "--reuse-values", ...rights);
   await lab.until("the keeper to be idle", () => / limits: .*rebuild\n\S+ idle: /.test(keeperLog(lab)));
   await lab.kubectl("exec", "deployment/ovnha", "--", "ovnha", "status");
-  // Kubernetes removes it after Helm has returned, and the oracle must not take it for a part of the site.
+  await firstBackupRemoved(lab);
+}
+
+/** Kubernetes removes the first backup's pod after Helm has returned, and the oracle must not take it for a part of the site. */
+export async function firstBackupRemoved(lab: KubernetesLab): Promise<void> {
   await lab.until("the pod of the first backup to go", async () =>
     (await lab.api.list("pods")).every(({ metadata }) => !metadata.name.startsWith("ovnha-first-backup")),
   );

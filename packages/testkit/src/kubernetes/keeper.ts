@@ -1,4 +1,4 @@
-/** Installs the keeper in the cluster, with the manifests and the commands of docs/operate/install.md. */
+/** Installs the keeper in the cluster, with the manifests and the commands of packages/cli/deploy/README.md. */
 import { chmodSync, cpSync, mkdirSync, writeFileSync } from "node:fs";
 import { basename } from "node:path";
 import { fileURLToPath } from "node:url";

@@ -17,6 +17,7 @@ import type { KubernetesLab } from "./lab.ts";
 import { LEADER_CHECKER } from "./leader-checker.ts";
 import { OPENSTACK_HELM } from "./openstack-helm.ts";
 import type { Oracle } from "./oracle.ts";
+import { KEEPER_RESTORES } from "./keeper-restores.ts";
 import { RESCUE } from "./rescue.ts";
 import { RIGHTS } from "./rights.ts";
 import { RUNBOOK } from "./runbook.ts";
@@ -157,6 +158,7 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
   ...DEPLOYED,
   ...CHART,
   "keeper-rescues": RESCUE,
+  "keeper-restores": KEEPER_RESTORES,
   runbook: RUNBOOK,
   ...LEADER_CHECKER,
   admission: ADMISSION,

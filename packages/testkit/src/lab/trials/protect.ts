@@ -138,6 +138,23 @@ async function refusals(lab: Lab): Promise<void> {
   await expectNothingInstalled(lab);
 }
 
+/** The first attempt fails, and must leave no unit. Once the unit is installed, protect looks after it without the flag. */
+async function addContinuousBackup(lab: Lab): Promise<void> {
+  const { host } = lab.operator;
+  const unit = "ovnha-continuous-backup.service";
+  const command = [...PROTECT, "--continuous"];
+  await breaking(host, unit, () => ends(lab, command, 3, /"Back up every change.* failed/s));
+  assert(!existsSync(host.path(`etc/systemd/system/${unit}`)), "a continuous backup that cannot run was left");
+  await ends(lab, ["doctor"], 0, /ovnha protect --continuous/);
+  await ends(lab, command, 0, /Back up every change.*Done/s);
+  await host.run("systemctl", "stop", unit);
+  await ends(lab, PROTECT, 0, /Back up every change.*Done/s);
+  const scrape = 'fetch("http://127.0.0.1:9476/metrics").then((reply) => reply.text()).then(console.log)';
+  const hasLags = async (): Promise<boolean> =>
+    (await host.run("node", "-e", scrape)).match(/^ovn_backup_continuous_lag_seconds\S+ \d/gm)?.length === KEYS.length;
+  await waitFor(hasLags, { what: "the exporter to report both lags", deadlineMs: PATIENCE_MS, pauseMs: () => 2_000 });
+}
+
 async function lifeCycle(lab: Lab): Promise<void> {
   const { operator } = lab;
   operator.siteText = operator.siteText.replace(/^backups: .*\n/m, "");
@@ -157,7 +174,7 @@ async function lifeCycle(lab: Lab): Promise<void> {
   await ends(lab, PROTECT, 0, /^Nothing is left to do/m);
   assert.deepEqual(await unprotected(lab), ["Without the rights"]);
   await operator.host.run("systemctl", "start", "ovnha-rehearse.service");
-  await operator.host.run("node", "-e", 'fetch("http://127.0.0.1:9476/metrics")');
+  await addContinuousBackup(lab);
 
   await withOldNode(m2, async () => {
     await m2.run("systemctl", "start", "ovn-ovsdb-server-nb");
@@ -183,6 +200,7 @@ async function lifeCycle(lab: Lab): Promise<void> {
   await ends(lab, UNDO, 0, /^Nothing is left to do/m);
   await expectNothingInstalled(lab);
   assert.equal(operator.siteText, site);
+  await operator.host.run("test", "-e", "/var/backups/ovn/continuous/stopped");
   assert.deepEqual(await processes(lab), before, "a process of OVN was replaced");
   await ends(lab, ["backup", "list", "/var/backups/ovn"], 0, /OVN_Northbound/);
   await ends(lab, ["doctor"], 0, /Nothing is wrong/);

@@ -1,0 +1,125 @@
+/** A trial in which all masters are wiped at once, and the chart's keeper restores from the continuous backup. */
+import assert from "node:assert/strict";
+import { randomUUID } from "node:crypto";
+import { setTimeout as pause } from "node:timers/promises";
+import { recordsBelow } from "../lab/oracle/evidence.ts";
+import { without } from "../lab/oracle/verdict.ts";
+import { DATABASES, KEYS } from "../lab/server.ts";
+import { AGENTS, agentsOn } from "./agents.ts";
+import { NAMESPACE } from "./api.ts";
+import { mustLackNothing } from "./audit.ts";
+import { firstBackupRemoved, helm, NODE, TIDY_MS } from "./chart.ts";
+import { KeeperPod } from "./keeper-pod.ts";
+import { fetchPackage, IMAGE } from "./keeper.ts";
+import type { KubernetesLab } from "./lab.ts";
+import type { Oracle } from "./oracle.ts";
+import type { Trial } from "./trial.ts";
+
+const STREAMS = "/var/backups/ovnha/ovn-backups/continuous";
+/** The values of docs/operate/install.md. */
+const VALUES = [
+  `image=${IMAGE}`,
+  `hostPath.node=${NODE}`,
+  "backups.continuous=true",
+  "keeper.may={start,remove-ids,rejoin,hand-over,contain,rebuild,restore}",
+  "keeper.evidenceSeconds=60",
+];
+/** Only the writes of this last period before the power cut may be lost. */
+const LOSS_MS = 1_000;
+const WRITE_PAUSE_MS = 100;
+const WRITES_BEFORE_CUT = 50;
+
+type Write = { readonly name: string; readonly acknowledgedMs: number };
+
+export const KEEPER_RESTORES: Trial = {
+  about: "clients write, all three masters are wiped, and the chart's keeper restores from the continuous backup",
+  async install(lab) {
+    await fetchPackage(lab);
+    await helm(lab, "install", "ovnha", "deploy/chart", ...VALUES.flatMap((value) => ["--set", value]));
+    await new KeeperPod(lab, NODE).says(/^idle/);
+    await firstBackupRemoved(lab);
+  },
+  async act(lab, oracle) {
+    const keeper = new KeeperPod(lab, NODE);
+    await lab.withoutApi(() => mustFollow(lab));
+    await loseAllMasters(lab, oracle, keeper).finally(() => lab.note(keeper.log));
+    const lastWrite = await mustFollow(lab);
+    lab.note(await lab.kubectl("logs", "deployment/ovnha", "--container=continuous-backup"));
+    const metrics = await lab.kubectl("exec", "deployment/ovnha", "--container=exporter", "--", "ovnha", "metrics");
+    assert.equal(metrics.match(/^ovn_backup_continuous_lag_seconds\S+ \d/gm)?.length, KEYS.length, "no lag metric");
+    await mustDownload(lab, lastWrite);
+  },
+};
+
+async function loseAllMasters(lab: KubernetesLab, oracle: Oracle, keeper: KeeperPod): Promise<void> {
+  const ports = lab.acknowledged();
+  const { writes, cutMs } = await cutPowerDuringWrites(lab);
+  for (const { name } of lab.nodes) await lab.wipe(name);
+  await Promise.all(lab.nodes.map((node) => node.powerOn()));
+  lab.note("the power was cut, all masters are wiped, and all have booted");
+  await lab.until("the agents", () => lab.nodes.every((node) => agentsOn(node).length === AGENTS.length));
+  oracle.before();
+
+  const result = await keeper.says(/^(done: .*restore|failed|stopped|needs-person)/, cutMs);
+  assert.equal(result.name, "done", `the keeper has not restored: ${result.text}`);
+  const restored = [...(await namesIn(lab, "Logical_Switch_Port")), ...(await namesIn(lab, "Address_Set"))];
+  const due = writes.filter(({ acknowledgedMs }) => acknowledgedMs < cutMs - LOSS_MS).map(({ name }) => name);
+  const lost = without([...ports, ...due], restored);
+  assert.deepEqual(lost, [], `${lost.length} writes from more than a second before the cut are lost`);
+  const back = writes.filter(({ name }) => restored.includes(name));
+  lab.note(`${back.length} of ${writes.length} timed writes are back, ${due.length} of them required`);
+
+  const complaints = await oracle.judge(TIDY_MS);
+  assert.deepEqual(complaints, [], complaints.join("; "));
+  await keeper.says(/^idle/, result.atMs);
+  mustLackNothing(lab);
+}
+
+/** The controller writes only every few seconds, which is too rarely to measure a loss of one second. */
+async function cutPowerDuringWrites(lab: KubernetesLab): Promise<{ writes: Write[]; cutMs: number }> {
+  const writes: Write[] = [];
+  while (writes.length < WRITES_BEFORE_CUT) {
+    await pause(WRITE_PAUSE_MS);
+    writes.push(await write(lab));
+  }
+  const cutMs = Date.now();
+  await Promise.all(lab.nodes.map((node) => node.powerOff()));
+  return { writes, cutMs };
+}
+
+/** Adds an address set, which ovn-northd copies to Southbound. */
+async function write(lab: KubernetesLab): Promise<Write> {
+  const name = `write_${randomUUID().replaceAll("-", "")}`;
+  await lab.server("master1", "nb").transact([{ op: "insert", table: "Address_Set", row: { name } }]);
+  return { name, acknowledgedMs: Date.now() };
+}
+
+async function namesIn(lab: KubernetesLab, table: string): Promise<string[]> {
+  return (await lab.server("master1", "nb").select(table, ["name"])).map((row) => String(row["name"]));
+}
+
+/** Waits until a new write is in the continuous backup of both databases, and returns its name. */
+async function mustFollow(lab: KubernetesLab): Promise<string> {
+  const { name } = await write(lab);
+  await lab.until("a write to reach the continuous backup", () => hasWrite(lab.node(NODE).path(STREAMS), name));
+  lab.note("the continuous backup follows both databases");
+  return name;
+}
+
+async function mustDownload(lab: KubernetesLab, name: string): Promise<void> {
+  const { operator } = lab;
+  const { output } = await operator.ovnha([
+    "restore",
+    "--namespace",
+    NAMESPACE,
+    "--accept",
+    "still-alive",
+    "--dry-run",
+  ]);
+  assert(hasWrite(operator.machine.path("home"), name), "restore has not downloaded the continuous backup");
+  assert.match(output, /continuous/, "restore has not chosen the continuous backup");
+}
+
+function hasWrite(directory: string, name: string): boolean {
+  return KEYS.every((key) => recordsBelow(directory, DATABASES[key].name).includes(name));
+}
