@@ -297,6 +297,16 @@ groups:
           summary: "The last backup of {{ $labels.database }} has less than half of the earlier rows"
           description: "If the rows were not deleted on purpose, copy the older backups before a rotation removes them."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/operate/monitoring.md#backups"
+      - alert: OvnBackupLagging
+        expr: ovn_backup_continuous_lag_seconds > 30
+        for: 1m
+        labels:
+          severity: warning
+          command: ovnha doctor
+        annotations:
+          summary: "The continuous backup of {{ $labels.database }} is behind, or has no file"
+          description: "Recent changes are not backed up. Read the log of the unit ovnha-continuous-backup or the container continuous-backup."
+          runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/operate/monitoring.md#the-continuous-backup"
       - alert: OvnNorthdDown
         expr: ovn_northd_up == 0
         for: 10s

@@ -27,7 +27,7 @@ export { askReading } from "./observe/surroundings/edge/translation.ts";
 export { globalRowOf } from "./observe/surroundings/global-row.ts";
 export { clientRemotesOf } from "./reach/edge/access.ts";
 export { clientCommand } from "./reach/edge/query.ts";
-export { CHART_BACKUPS_PREFIX } from "./reach/kubernetes/chart-volumes.ts";
+export { CHART_BACKUPS_PREFIX, parseChartDeployment } from "./reach/kubernetes/chart-volumes.ts";
 export { reachChartVolumes } from "./reach/kubernetes/edge/chart-volumes.ts";
 export { type OwnPod, ownPodsOf, throughFilePods } from "./reach/kubernetes/edge/own-pods.ts";
 export { kubectlGet } from "./reach/kubernetes/edge/kubectl-get.ts";

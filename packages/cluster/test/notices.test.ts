@@ -142,6 +142,10 @@ const FAULTS: readonly [string, Partial<NoticeFacts>][] = [
   ["critical plan-unfinished", { leftovers: { plans: [], pods: [FREEZE], hasRecords: false } }],
   ["critical content-differs", { differing: ["OVN_Northbound"] }],
   ["warning backup-stale", backups(backup(1, 2 * DAY_MS))],
+  [
+    "warning backup-lagging",
+    { backups: backups(backup(1, 0)).backups.map((each) => ({ ...each, continuous: { lagMs: 31_000 } })) },
+  ],
   ["warning backup-shrank", backups(backup(10, 0), backup(100, DAY_MS))],
   ["warning pods-rejected", { kubernetes: { podRejection: "exceeded quota" } }],
   [
@@ -216,8 +220,8 @@ test("every notice that reads a log has a rule for a pasted one", () => {
 
 /** The tests of the command line follow these commands on real programs. */
 const FOLLOWED = ["plan-unfinished", "northd-down", "northd-stale", "descriptors-low", "backup-stale"];
-/** Their remedies are instructions for a manual change in Kubernetes. */
-const MANUAL = ["pods-rejected", "leader-checker-unsafe"];
+/** Their remedies are instructions for a manual change. */
+const MANUAL = ["pods-rejected", "leader-checker-unsafe", "backup-lagging"];
 
 test.each(FAULTS)("%s has advice that a test follows, or leaves the decision to a person", (_name, more) => {
   for (const { code, severity, remedy } of noticesOf(factsOf(more)))

@@ -65,6 +65,7 @@ async function keep(first: Site, path: string, flags: Flags, terminal: Terminal)
       void log.flush(site);
     },
     onQuorum: (database, hasQuorum) => log.quorum(database, hasQuorum),
+    onNotices: (notices) => log.notices(notices),
     onProgress: (progress) => {
       if (progress.type === "step") log.line("step", progress.step.title);
     },

@@ -1,5 +1,6 @@
 /** Delivers the keeper's events to the terminal and the webhook, and its alerts to Alertmanager. */
 import type { Site } from "@ovnha/cluster";
+import type { FoundNotice } from "@ovnha/cluster/core";
 import { describeSetAside, type SetAsideWrites } from "@ovnha/cluster/internal";
 import type { KeeperDecision } from "@ovnha/operations/core";
 import type { KeeperEvent } from "@ovnha/operations/watch";
@@ -30,6 +31,7 @@ export class KeeperLog {
   #alert: string | undefined;
   #lastState: KeeperDecision["state"] | undefined;
   #wasSiteFileInvalid = false;
+  #wasBackupLagging = false;
   /** The webhook has heard of a problem, so it gets the next `idle` too. */
   #hasPostedProblem = false;
 
@@ -77,6 +79,13 @@ export class KeeperLog {
       { alertname: "OvnClusterNoQuorum", database },
       hasQuorum ? undefined : `${database} has no quorum`,
     );
+  }
+
+  /** Alerts if two examinations in a row find the continuous backup behind. After a boot or a restore, it needs a moment. */
+  notices(notices: readonly FoundNotice[]): void {
+    const lag = notices.find(({ code }) => code === "backup-lagging");
+    this.#alertmanager.set({ alertname: "OvnBackupLagging" }, this.#wasBackupLagging ? lag?.text : undefined);
+    this.#wasBackupLagging = lag !== undefined;
   }
 
   setAside(writes: readonly SetAsideWrites[]): void {

@@ -17,5 +17,8 @@ export function printUnprotected(terminal: Terminal, found: readonly Unprotected
   print(terminal, `\n${colours(terminal).bold("Not protected yet")}:\n`);
   for (const { text } of found) print(terminal, `  ${text.replaceAll("\n", "\n    ")}\n`);
   const commands = new Set(found.flatMap(({ command }) => (command === "" ? [] : `  ${command}\n`)));
+  // "protect --continuous" also does everything that "protect" does.
+  for (const command of commands)
+    if (command.includes(" --continuous")) commands.delete(command.replace(" --continuous", ""));
   if (commands.size > 0) terminal.out(`Command:\n${[...commands].join("")}`);
 }

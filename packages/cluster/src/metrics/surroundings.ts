@@ -13,6 +13,11 @@ export const SURROUNDING_METRICS: readonly MetricDefinition[] = [
   metric("ovn_backup_age_limit_seconds", "The greatest age that the site file allows for it", "database"),
   metric("ovn_backup_size_bytes", "Size of the last good backup", "database"),
   metric("ovn_backup_rows", "Rows in the last good backup", "database"),
+  metric(
+    "ovn_backup_continuous_lag_seconds",
+    "Time since the continuous backup was last up to date; +Inf if it has no file, absent if none is set up",
+    "database",
+  ),
   metric("ovn_northd_up", "1 if ovn-northd runs on a member, 0 if it can work on none; absent if unknown"),
   metric("ovn_northd_state", "1 for the state: active, standby, paused, stopped, silent or unknown", "member", "state"),
   metric("ovn_northd_nb_cfg", "NB_Global: nb_cfg, which clients raise to wait for a change"),
@@ -41,11 +46,13 @@ const seconds = (ms: number | undefined): number | undefined => (ms === undefine
 /** Sets the metrics of the sources that are given. */
 export function putSurroundings(put: Put, surroundings: SiteSamples): void {
   const { backups = [], northd, chassis, certificates = [], drill, keeper, sources = {} } = surroundings;
-  for (const { database, ageMaxMs, last } of backups) {
+  for (const { database, ageMaxMs, last, continuous } of backups) {
     put("ovn_backup_timestamp_seconds", { database }, seconds(last?.atMs ?? 0));
     put("ovn_backup_age_limit_seconds", { database }, seconds(ageMaxMs));
     put("ovn_backup_size_bytes", { database }, last?.bytes);
     put("ovn_backup_rows", { database }, last?.rows);
+    if (continuous !== undefined)
+      put("ovn_backup_continuous_lag_seconds", { database }, seconds(continuous.lagMs ?? Number.POSITIVE_INFINITY));
   }
   if (northd !== undefined) {
     if (northd.isUp !== undefined) put("ovn_northd_up", {}, Number(northd.isUp));

@@ -42,6 +42,7 @@ type NoticeCode =
   | "content-differs"
   | "backup-stale"
   | "backup-shrank"
+  | "backup-lagging"
   | "drill-failed"
   | "drill-overdue"
   | "keeper-needs-person"

@@ -8,6 +8,8 @@ export const SLOW_WRITE_MS = 1_000;
 /** The last backup is compared with those of so many days, if one of them has enough rows. */
 const SHRANK_DAYS = 2;
 const SHRANK_ROWS_LEAST = 100;
+/** Longer than a leader election, during which the continuous backup cannot confirm that it is up to date. */
+const BACKUP_LAG_S = 30;
 const DRILL_DAYS = 35;
 const KEEPER_SILENT_S = { waiting: 300, acting: 3_600 };
 /** A keeper that runs repeats its decision within this time, in ms. */
@@ -90,6 +92,28 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
           const most = recent.reduce((greatest, { rows }) => Math.max(greatest, rows), 0);
           if (last === undefined || most < SHRANK_ROWS_LEAST || last.rows >= most / 2) return [];
           return `The last backup of ${database} has ${last.rows} rows, and an earlier one has ${most}.`;
+        }),
+      ),
+  },
+  {
+    code: "backup-lagging",
+    severity: "warning",
+    title: `the continuous backup is more than ${BACKUP_LAG_S} s behind, or has no file`,
+    explanation: "Its process has stopped, cannot reach the cluster, or cannot write. Later changes are not backed up.",
+    remedy:
+      "Read the log of the unit ovnha-continuous-backup or the container continuous-backup, and take an ordinary backup meanwhile. If you stopped it on purpose, create the file continuous/stopped in the backup directory.",
+    command: ["ovnha", "backup", "take"],
+    alerts: { OvnBackupLagging: [`ovn_backup_continuous_lag_seconds > ${BACKUP_LAG_S}`] },
+    check: ({ backups = [], backupFolder, verdict, duration }) =>
+      occurrence(
+        backups.flatMap(({ database, continuous }) => {
+          const isDown = verdict.databases.some((one) => one.database === database && isBroken(one));
+          if (continuous === undefined || isDown) return [];
+          const { lagMs } = continuous;
+          if (lagMs === undefined) return `The continuous backup in ${backupFolder} has no file of ${database}.`;
+          return lagMs > BACKUP_LAG_S * 1_000
+            ? `The continuous backup of ${database} is ${duration(lagMs)} behind.`
+            : [];
         }),
       ),
   },

@@ -122,6 +122,14 @@ export const CASES: readonly Case[] = [
     ...["OvnExporterDown", "OvnExporterSourceFails", "OvnClusterNotObserved"],
   ),
   when("a backup of an emptied database", "3m", { ovn_backup_rows: "1000 1000 3x10" }, "OvnBackupShrank"),
+  when("a dead continuous backup", "3m", { ovn_backup_continuous_lag_seconds: "1+60x10" }, "OvnBackupLagging"),
+  when(
+    "a continuous backup without a file",
+    "2m",
+    { ovn_backup_continuous_lag_seconds: "+Inf +Inf +Inf" },
+    "OvnBackupLagging",
+  ),
+  when("a continuous backup that starts or fails over", "3m", { ovn_backup_continuous_lag_seconds: "+Inf 1 20 40" }),
   when("only standbys", "6m", { [northd("a", "standby")]: 1, [northd("b", "stopped")]: 1 }, "OvnNorthdNotActive"),
   when("the active one may be on a host that does not answer", "6m", {
     [northd("a", "standby")]: 1,

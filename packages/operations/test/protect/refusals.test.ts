@@ -104,6 +104,20 @@ describe.sequential("on hosts that answer as given", () => {
   ])("if the units run %s, this is not protected: %j", async (_, codes, member, here, backups) => {
     expect(Object.keys(await unprotected(member, here, backups))).toEqual(codes);
   });
+
+  test.each([
+    ["", { command: "ovnha protect --continuous" }],
+    ["text:ovnha-continuous-backup.service .\n", { text: expect.stringContaining("enable --now ovnha-continuous") }],
+    ["active ovnha-continuous-backup.service\n", undefined],
+  ])("with %j, the advice about a continuous backup is %j", async (state, advice) => {
+    answer(SYSTEMD + state);
+    const cluster = {
+      ...site,
+      members: ["m1", "m2", "m3"].flatMap((name) => site.members.map((member) => ({ ...member, name }))),
+    };
+    const found = await findUnprotected(cluster, { memory: new SiteMemory(site, join(folder, "state")) });
+    expect(found.filter(({ code }) => code === "no-continuous-backup")).toMatchObject(advice ? [advice] : []);
+  });
 });
 
 test.skipIf(process.platform !== "linux")(

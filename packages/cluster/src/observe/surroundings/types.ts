@@ -68,6 +68,8 @@ export type BackupSample = {
   readonly last: { readonly atMs: number; readonly bytes: number; readonly rows: number } | undefined;
   /** The good backups before it. */
   readonly earlier?: readonly { readonly atMs: number; readonly rows: number }[] | undefined;
+  /** Present if a continuous backup is expected. `lagMs` is undefined if it has no file of this database. */
+  readonly continuous?: { readonly lagMs: number | undefined } | undefined;
 };
 
 export type NorthdSample = {

@@ -18,6 +18,7 @@ export const READER_PATHS: ChartPaths = { backups: "/volumes/backups", state: "/
 
 export type ChartDeployment = {
   readonly uid: string;
+  readonly hasContinuousBackup: boolean;
   readonly volumes: readonly (Manifest & { readonly name: string })[];
   readonly affinity?: unknown;
   readonly nodeSelector?: unknown;
@@ -26,6 +27,7 @@ export type ChartDeployment = {
 
 const podSchema = z.object({
   volumes: z.array(z.looseObject({ name: z.string() })),
+  containers: z.array(z.object({ name: z.string() })).default([]),
   affinity: z.unknown().optional(),
   nodeSelector: z.unknown().optional(),
   securityContext: z.looseObject({}).optional(),
@@ -39,7 +41,9 @@ const deploymentSchema = z.object({
 export function parseChartDeployment(object: unknown): ChartDeployment | undefined {
   const { data } = deploymentSchema.safeParse(object);
   if (!data?.spec.template.spec.volumes.some(({ name }) => name === "backups")) return undefined;
-  return { uid: data.metadata.uid, ...data.spec.template.spec };
+  const { containers, ...pod } = data.spec.template.spec;
+  const hasContinuousBackup = containers.some(({ name }) => name === "continuous-backup");
+  return { uid: data.metadata.uid, hasContinuousBackup, ...pod };
 }
 
 /**

@@ -5,6 +5,7 @@ import type { Observation, Site } from "@ovnha/cluster";
 import { DATABASE_OF } from "@ovnha/cluster/core";
 import type { BackupSample } from "@ovnha/cluster/metrics";
 import { localRunner, RunnerError } from "@ovnha/runner";
+import { readStreamLags } from "./stream-lag.ts";
 
 const HOUR_MS = 3_600_000;
 /** A nightly backup may be two hours late. */
@@ -26,17 +27,29 @@ export async function readBackups(
     // A backup from a host with a wrong clock must not count as new for years.
     .filter(({ atMs }) => atMs <= endedMs + HOUR_MS)
     .sort((first, second) => second.atMs - first.atMs);
+  const lagOf = await readStreamLags(site.backups);
   return databases.flatMap(({ database }) => {
     if (database !== DATABASE_OF.nb && database !== DATABASE_OF.sb) return [];
     const [last, ...earlier] = good
       .filter(({ manifest }) => manifest.database === database)
       .map(({ manifest, atMs }) => ({ atMs, bytes: manifest.file.bytes, rows: totalRows(manifest) }));
-    return [{ database, ageMaxMs, last, earlier }];
+    return [{ database, ageMaxMs, last, earlier, continuous: lagOf?.(database) }];
   });
 }
 
+/** Returns whether a continuous backup is set up in the site's backup directory. An unreadable directory may have one. */
+export async function expectsContinuousBackup({ backups }: Site, signal: AbortSignal | undefined): Promise<boolean> {
+  if (backups === undefined) return false;
+  try {
+    await checkMount(backups, signal);
+    return (await readStreamLags(backups)) !== undefined;
+  } catch {
+    return true;
+  }
+}
+
 /** A thread that waits for a dead file server keeps this process from ending. A child process can be killed instead. */
-async function checkMount(folder: string, signal: AbortSignal): Promise<void> {
+async function checkMount(folder: string, signal: AbortSignal | undefined): Promise<void> {
   try {
     await localRunner().run("df", ["-P", folder], { timeoutMs: MOUNT_MS, signal });
   } catch (cause) {

@@ -1,5 +1,5 @@
 /** A keeper of a real cluster. A round has five stages: examine, propose, authorize, execute and report. */
-import type { Site } from "@ovnha/cluster/core";
+import type { FoundNotice, Site } from "@ovnha/cluster/core";
 import type { SetAsideWrites } from "@ovnha/cluster/internal";
 import { withWorkloads } from "@ovnha/cluster/kubernetes";
 import { hasUnconfirmedFinding } from "../../examine/edge/examine.ts";
@@ -31,6 +31,8 @@ export interface KeeperOptions extends MemoryOptions, ReportOptions {
   readonly workFolder: string;
   /** Called in every round; with `acting` before the first change. */
   readonly onDecision?: ((decision: KeeperDecision, budget: KeeperBudget) => void | Promise<void>) | undefined;
+  /** Called after each examination. The notices include warnings that the keeper does not act on, such as a lagging backup. */
+  readonly onNotices?: ((notices: readonly FoundNotice[]) => void) | undefined;
   readonly onProgress?: ((progress: Progress) => void) | undefined;
 }
 
@@ -116,6 +118,7 @@ export class Keeper {
       // A split brain cannot wait for the next round.
       return this.#examine(written);
     }
+    this.#options.onNotices?.(facts.notices ?? []);
     if (this.#isSettled(examined))
       this.#quiet = { examined, siteJson: JSON.stringify(written), atMs: performance.now(), polls: 0 };
     return examined;

@@ -1,17 +1,18 @@
 /** What is not protected yet, as far as this machine can know. It is information, and no part of the health. */
 import { resolve } from "node:path";
 import { databasesOf, HERE, type Site } from "@ovnha/cluster/core";
-import { KEEPER_RIGHTS, kubectlGet } from "@ovnha/cluster/internal";
+import { KEEPER_RIGHTS, kubectlGet, parseChartDeployment } from "@ovnha/cluster/internal";
+import { expectsContinuousBackup } from "../../examine/edge/backups.ts";
 import { SiteMemory } from "../../memory/edge/site-memory.ts";
 import { mayDo } from "../../keeper/limits.ts";
 import { hasNode } from "../host-scripts.ts";
 import type { ProtectedHost } from "../plan.ts";
-import { BACKUP, GUARD_OF_BOTH, guardOf, KEEPER, siteLine, type UnitSet } from "../units.ts";
+import { BACKUP, CONTINUOUS_BACKUP, GUARD_OF_BOTH, guardOf, KEEPER, siteLine, type UnitSet } from "../units.ts";
 import { isForPractice, readHosts } from "./hosts.ts";
 
 export type Unprotected = {
   /** Stable; safe to switch on. */
-  readonly code: "keeper-rights" | "no-guard" | "no-backups" | "no-keeper" | "no-chart";
+  readonly code: "keeper-rights" | "no-guard" | "no-backups" | "no-continuous-backup" | "no-keeper" | "no-chart";
   readonly text: string;
   /** The command that adds the protection. Empty if the text says what to do. */
   readonly command: string;
@@ -23,8 +24,12 @@ export type UnprotectedOptions = {
   readonly signal?: AbortSignal | undefined;
 };
 
-export const INSTALL_CHART = "helm install ovnha deploy/chart --set image=IMAGE";
+export const INSTALL_CHART = "helm install ovnha deploy/chart --set image=IMAGE --set backups.continuous=true";
 const PROTECT = "ovnha protect";
+const NO_CONTINUOUS_BACKUP = {
+  code: "no-continuous-backup",
+  text: "There is no continuous backup. If all members lose their disks, every write since the last backup is lost.",
+} as const;
 const ASK_MS = 10_000;
 
 /** Returns what is known to lack protection. A host that does not answer is left out. It sends one command to each member. */
@@ -35,12 +40,18 @@ export async function findUnprotected(site: Site, options: UnprotectedOptions = 
   if (pod !== undefined) {
     if (site.profile.name !== "kube-ovn") return [];
     const namespace = `--namespace ${pod.namespace ?? "kube-system"}`;
+    const upgrade = `helm upgrade ovnha deploy/chart ${namespace} --reuse-values`;
+    const noStream = { ...NO_CONTINUOUS_BACKUP, command: `${upgrade} --set backups.continuous=true` };
     // Only the keeper's own pod has the site file of the chart.
-    const allow = `helm upgrade ovnha deploy/chart ${namespace} --reuse-values --set 'keeper.may={${KEEPER_RIGHTS}}'`;
-    if (hasDecided) return missingRights(site, "", allow);
+    const allow = `${upgrade} --set 'keeper.may={${KEEPER_RIGHTS}}'`;
+    if (hasDecided)
+      return [...((await expectsContinuousBackup(site, signal)) ? [] : [noStream]), ...missingRights(site, "", allow)];
     const asked = kubectlGet(pod, ["deployment/ovnha", "--ignore-not-found"], signal);
     // Without the right to ask, nothing is known.
-    if ((await asked.catch(() => undefined))?.length !== 0) return [];
+    const deployments = await asked.catch(() => undefined);
+    if (deployments === undefined) return [];
+    if (deployments.length > 0)
+      return parseChartDeployment(deployments[0])?.hasContinuousBackup === false ? [noStream] : [];
     const text = "There is no Deployment ovnha. The chart in the package adds the keeper, backups and the exporter.";
     return [{ code: "no-chart", text, command: `${INSTALL_CHART} ${namespace}` }];
   }
@@ -59,7 +70,14 @@ export async function findUnprotected(site: Site, options: UnprotectedOptions = 
   if (site.backups === undefined && !backsUpElsewhere)
     add("no-backups", 'The site file has no key "backups", which names the folder for them.', "");
   else found.push(...findStopped(hosts, BACKUP, "no-backups"));
-  found.push(...stoppedKeeper);
+  const stoppedStream = findStopped(hosts, CONTINUOUS_BACKUP, NO_CONTINUOUS_BACKUP.code);
+  const hasStreamUnit = stoppedStream.length > 0 || hosts.some((host) => runs(host, CONTINUOUS_BACKUP));
+  // A single member may be a standalone server, which cannot be followed.
+  if (!hasStreamUnit && site.members.length > 1 && !(await expectsContinuousBackup(site, signal))) {
+    const byHand = site.backups === undefined ? "" : "ovnha backup take --follow";
+    found.push({ ...NO_CONTINUOUS_BACKUP, command: canProtect ? `${PROTECT} --continuous` : byHand });
+  }
+  found.push(...stoppedStream, ...stoppedKeeper);
   if (!hasDecided && keepers.length + stoppedKeeper.length === 0)
     add("no-keeper", "No keeper was found on this machine or on a member.", "ovnha keep");
   // This file says nothing about the rights of a keeper that reads another one.
