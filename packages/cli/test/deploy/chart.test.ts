@@ -168,6 +168,7 @@ describe.skipIf(!HAS_HELM)("with Helm", { timeout: 60_000 }, () => {
     [["rejoin"], true, false],
     [["contain"], true, true],
     [["rebuild"], true, true],
+    [["restore"], true, true],
   ])("a keeper that may %j: creates pods %s; stops the controllers %s", (may, creates, recovers) => {
     const all = JSON.stringify(objectsOf(render([`keeper.may={${may}}`])));
     expect(all.includes('"verbs":["create","delete"')).toBe(creates);
