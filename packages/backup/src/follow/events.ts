@@ -3,7 +3,7 @@ import type { BackupError } from "../error.ts";
 import type { StreamGap } from "./state.ts";
 
 /** Why a file was started. `cannot-resume` means that no member could send the changes since the previous file's end. */
-export type NewFileReason = "start" | "cannot-resume" | "schema" | "new-cluster" | "log-size" | "file-failed";
+export type NewFileReason = "start" | "cannot-resume" | "schema" | "new-cluster" | "log-size" | "file-failed" | "clock";
 
 export type FollowEvent = { readonly database: string } & (
   | { readonly type: "file"; readonly path: string; readonly reason: NewFileReason; readonly clusterId: string }

@@ -4,7 +4,7 @@ import type { StreamState } from "./state.ts";
 export type ClusterIdentity = Pick<StreamState, "clusterId" | "globalRow">;
 
 /** A cluster that ovnha has rebuilt begins above this log index. A bootstrapped cluster begins at 1. */
-const REBUILT_INDEX_MIN = 1e9;
+export const REBUILT_INDEX_MIN = 1e9;
 
 /** Returns the table with a database's single configuration row, such as `NB_Global`. */
 export function globalTableOf(tables: Iterable<string>): string | undefined {
@@ -15,10 +15,7 @@ export function globalTableOf(tables: Iterable<string>): string | undefined {
  * Returns whether a cluster is the known one, or was made from a copy of the site's data. Row counts cannot show this, because
  * controllers refill an empty database within seconds.
  */
-export function continuesSite(
-  cluster: ClusterIdentity & { readonly index: number },
-  known: ClusterIdentity | undefined,
-): boolean {
-  if (cluster.clusterId === known?.clusterId || cluster.index >= REBUILT_INDEX_MIN) return true;
+export function continuesSite(cluster: ClusterIdentity, known: ClusterIdentity | undefined): boolean {
+  if (cluster.clusterId === known?.clusterId) return true;
   return cluster.globalRow !== undefined && cluster.globalRow === known?.globalRow;
 }

@@ -1,5 +1,6 @@
 /** Compares a continuous backup with the log indexes that the members report. */
-import type { MemberAnswer } from "../take/choose-member.ts";
+import { majorityOf } from "@ovnha/cluster/core";
+import { type MemberAnswer, voterCount } from "../take/choose-member.ts";
 
 /** A member's latest answer. `askedMs` is when the question was sent, in ms since 1970. */
 export type MemberReport = MemberAnswer & { readonly askedMs: number };
@@ -7,19 +8,18 @@ export type MemberReport = MemberAnswer & { readonly askedMs: number };
 /** A log index that the backup must reach. */
 export type Checkpoint = {
   readonly index: number;
-  /** When the index was seen, in ms since 1970. */
-  readonly seenMs: number;
-  /** No later entry was committed before this time. Undefined if no leader has answered. */
+  /** No later entry was committed before this time. Undefined unless a leader and a majority have answered. */
   readonly currentMs: number | undefined;
 };
 
 /** Returns the highest index that any member of the cluster reports. An isolated leader does not know that it was replaced. */
-export function checkpointOf(reports: readonly MemberReport[], clusterId: string, nowMs: number): Checkpoint {
-  const own = reports.filter(({ row }) => row?.cid === clusterId);
+export function checkpointOf(reports: readonly MemberReport[], clusterId: string): Checkpoint {
+  const own = reports.filter(({ row }) => row?.cid === clusterId).sort((a, b) => b.askedMs - a.askedMs);
+  const leader = own.find(isLeader);
+  const lastOfMajority = own[majorityOf(Math.max(1, voterCount(reports))) - 1];
   return {
     index: Math.max(0, ...own.map(({ row }) => row?.index ?? 0)),
-    seenMs: nowMs,
-    currentMs: own.find(isLeader)?.askedMs,
+    currentMs: leader && lastOfMajority && Math.min(leader.askedMs, lastOfMajority.askedMs),
   };
 }
 

@@ -1,7 +1,7 @@
 /** Limits the disk use of one database's continuous backup. */
 import type { StreamState } from "./state.ts";
 
-type Stored = { readonly state: Pick<StreamState, "clusterId" | "syncedBytes"> };
+type Stored = { readonly state: Pick<StreamState, "clusterId" | "index" | "snapshotBytes" | "syncedBytes"> };
 
 const FILES_MAX = 200;
 /** The share of the available space that the files of one database may fill. */
@@ -9,8 +9,9 @@ const SPACE_SHARE = 0.25;
 const RESERVE_BYTES = 32 * 2 ** 20;
 
 /**
- * Returns the files to delete, given all files with the newest first. The two newest files are always kept, and so is the last
- * file of the previous cluster, which has the rows from before a restore.
+ * Returns the files to delete, given all files with the newest first. These are always kept: the newest; the one with the highest
+ * log index, in case the clock was wrong; and the last file of the previous cluster, which has the rows from before a restore.
+ * The second newest is kept unless the next snapshot needs its space.
  */
 export function expiredFiles<File extends Stored>(
   files: readonly File[],
@@ -19,11 +20,19 @@ export function expiredFiles<File extends Stored>(
 ): File[] {
   const usedBytes = files.reduce((sum, { state }) => sum + state.syncedBytes, 0);
   const limitBytes = Math.min(keepBytes, (usedBytes + freeBytes) * SPACE_SHARE);
-  const ofPreviousCluster = files.find(({ state }) => state.clusterId !== files[0]?.state.clusterId);
+  const [newest, second] = files;
+  const own = files.filter(({ state }) => state.clusterId === newest?.state.clusterId);
+  const hasRoom = snapshotBytesMax(freeBytes) > (newest?.state.snapshotBytes ?? 0);
+  const kept = [
+    newest,
+    own.toSorted((a, b) => b.state.index - a.state.index)[0],
+    files.find((file) => !own.includes(file)),
+    hasRoom ? second : undefined,
+  ];
   let totalBytes = 0;
   return files.filter((file, age) => {
     totalBytes += file.state.syncedBytes;
-    return age >= 2 && file !== ofPreviousCluster && (totalBytes > limitBytes || age >= FILES_MAX);
+    return !kept.includes(file) && (totalBytes > limitBytes || age >= FILES_MAX);
   });
 }
 

@@ -1,8 +1,17 @@
 /** Whatever happens to the cluster or to the backup's process, ovsdb-tool reads the server's rows from the file. */
 import { once } from "node:events";
-import { mkdirSync, statSync } from "node:fs";
+import { mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type OvsdbCluster, type RawJson, rawCall, realOvs, startCluster, startProcess, waitFor } from "@ovnha/testkit";
+import {
+  type OvsdbCluster,
+  type RawJson,
+  rawCall,
+  realOvs,
+  runCommand,
+  startCluster,
+  startProcess,
+  waitFor,
+} from "@ovnha/testkit";
 import { fillLab } from "@ovnha/testkit/lab-database";
 import { sampleSize } from "@ovnha/testkit/sample-size";
 import fc from "fast-check";
@@ -49,18 +58,40 @@ const schedule = fc.record({
   writesPerFault: fc.constantFrom(10, 120),
 });
 
+/** The writer's counter as one transaction has left it, and when that transaction was acknowledged. */
+type Acknowledged = { count: number; atMs: number };
+const NEXT = { op: "mutate", table: "Lab_Global", where: [], mutations: [["n", "+=", 1]] };
+const READ = { op: "select", table: "Lab_Global", where: [], columns: ["n"] };
+
+/** Every file, not only the newest, must have each write that was acknowledged before the time that its state claims. */
+async function expectHonestStates(cluster: OvsdbCluster, into: string, acknowledged: readonly Acknowledged[]) {
+  const prefix = join(cluster.dir, "synced.db");
+  for (const { path, state } of await listStreams(into)) {
+    writeFileSync(prefix, readFileSync(path).subarray(0, state.syncedBytes));
+    const [{ rows }] = JSON.parse(await runCommand("ovsdb-tool", ["query", prefix, JSON.stringify(["Lab", READ])]));
+    // The snapshot's own time comes from a follower, and no leader has confirmed it.
+    const claimed = acknowledged.filter(({ atMs }) => atMs < state.currentMs && state.currentMs > state.startMs);
+    expect(rows[0].n).toBeGreaterThanOrEqual(claimed.at(-1)?.count ?? 0);
+  }
+}
+
 /** Writes until it is stopped. Transactions may fail, because the comparison is with the server. */
-function startWriter(cluster: OvsdbCluster, transactions: readonly object[][]) {
+function startWriter(cluster: OvsdbCluster, transactions: readonly object[][], acknowledged: Acknowledged[]) {
   let answered = 0;
   let isStopped = false;
   const done = (async () => {
-    for (let turn = 0; !isStopped; turn++) {
+    // It ends with an answered transaction, so that none is still under way during the comparison.
+    for (let turn = 0, failures = 0; !isStopped || (failures > 0 && failures < 20); turn++) {
       const members = cluster.members.filter(({ paused }) => !paused);
-      const params = ["Lab", COUNT, ...(transactions[turn % transactions.length] ?? [])] as RawJson[];
-      await rawCall(members[turn % members.length]?.remote ?? "", "transact", params, 2_000).then(
-        () => answered++,
+      const params = ["Lab", NEXT, READ, COUNT, ...(transactions[turn % transactions.length] ?? [])] as RawJson[];
+      const reply = await rawCall(members[turn % members.length]?.remote ?? "", "transact", params, 2_000).catch(
         () => undefined,
       );
+      failures = reply === undefined ? failures + 1 : 0;
+      if (reply === undefined) continue;
+      answered++;
+      const text = JSON.stringify(reply);
+      if (!text.includes('"error"')) acknowledged.push({ count: JSON.parse(text)[1].rows[0].n, atMs: Date.now() });
     }
   })();
   return {
@@ -106,7 +137,10 @@ async function disturb(cluster: OvsdbCluster, fault: (typeof FAULTS)[number], mo
 test.skipIf(realOvs() === "skip")("the file equals the server after each fault", { timeout: 600_000 }, async () => {
   const property = fc.asyncProperty(schedule, async ({ transactions, faults, writesPerFault }) => {
     await using cluster = await startCluster({ schema: SCHEMA });
-    await fillLab(cluster.member(await cluster.waitForLeader()).remote);
+    const { remote } = cluster.member(await cluster.waitForLeader());
+    await fillLab(remote);
+    await rawCall(remote, "transact", ["Lab", { op: "insert", table: "Lab_Global", row: {} }]);
+    const acknowledged: Acknowledged[] = [];
     const into = join(cluster.dir, "backups");
     mkdirSync(into);
     let killBackup = startBackup(cluster, into);
@@ -114,8 +148,9 @@ test.skipIf(realOvs() === "skip")("the file equals the server after each fault",
       await expectCurrent(cluster, into);
       for (const fault of faults) {
         {
-          await using writer = startWriter(cluster, transactions);
+          await using writer = startWriter(cluster, transactions, acknowledged);
           await disturb(cluster, fault, () => writer.more(writesPerFault));
+          await expectHonestStates(cluster, into, acknowledged);
           if (fault === "kill backup") {
             await killBackup();
             const files = await listStreams(into);

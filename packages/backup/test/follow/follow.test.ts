@@ -73,7 +73,7 @@ describe.skipIf(realOvs() === "skip")("a continuous backup", () => {
     expect((await listStreams(backup.into)).filter((each) => coversMoment(each.state, missedMs))).toEqual([]);
   });
 
-  test("starts a new file after a schema change, a rebuild, and the deletion of its directory", async () => {
+  test("starts a new file after a schema change, a rebuild, and a move of its directory", async () => {
     await using cluster = await startFilled(1);
     await using backup = startFollowing(cluster.remote);
     await expectCurrent(cluster, backup.into);
@@ -88,8 +88,7 @@ describe.skipIf(realOvs() === "skip")("a continuous backup", () => {
     await write(cluster);
     await expectCurrent(cluster, backup.into);
     await waitFor(() => backup.reasons().length === 3, { what: "the third file" });
-    renameSync(join(backup.into, "continuous"), join(backup.into, "doomed"));
-    rmSync(join(backup.into, "doomed"), { recursive: true });
+    renameSync(join(backup.into, "continuous"), join(backup.into, "moved"));
     await expectCurrent(cluster, backup.into);
     await backup.stop();
     expect(backup.reasons()).toEqual(["start", "schema", "new-cluster", "file-failed"]);
@@ -141,6 +140,41 @@ describe.skipIf(realOvs() === "skip")("a continuous backup", () => {
     expect(await listStreams(into)).toEqual([]);
     isConfirmed = true;
     await expectCurrent(cluster, into);
+  });
+
+  test("records a gap inside a file that it resumes late", async () => {
+    await using cluster = await startFilled(1);
+    await using proxy = await startProxy(cluster.remote);
+    await using backup = startFollowing(proxy.remote);
+    const { path } = await expectCurrent(cluster, backup.into);
+    // The connection stays open, as it does to a host that has lost power.
+    proxy.stall();
+    await write(cluster);
+    const missedMs = Date.now();
+    await backup.problem("NO_SOURCE");
+    proxy.heal();
+    const later = async () => (await listStreams(backup.into)).find(({ state }) => state.currentMs > missedMs);
+    const stream = await waitFor(later, { what: "the backup to catch up" });
+    expect([stream.path, coversMoment(stream.state, missedMs)]).toEqual([path, false]);
+  });
+
+  test("moves to a rebuilt cluster although its old connection is still open", async () => {
+    await using old = await startFilled(1);
+    await using first = startFollowing(old.remote);
+    const { path } = await expectCurrent(old, first.into);
+    await first.stop();
+    await using rebuilt = await startCluster({ schema: SCHEMA, members: 1, fromStandalone: path });
+    await using proxy = await startProxy(rebuilt.remote);
+    await proxy.refuse();
+    await using oldProxy = await startProxy(old.remote);
+    await using backup = startFollowing(`${oldProxy.remote},${proxy.remote}`);
+    await expectCurrent(old, backup.into);
+    oldProxy.stall();
+    await proxy.accept();
+    await write(rebuilt);
+    await expectCurrent(rebuilt, backup.into);
+    await backup.stop();
+    expect(backup.reasons()).toEqual(["start", "new-cluster"]);
   });
 
   test("reports a standalone server", async () => {

@@ -2,6 +2,8 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { continuesSite } from "../../src/follow/identity.ts";
+import { checkpointOf, type MemberReport } from "../../src/follow/progress.ts";
+import { nextAttemptMs, repeatedAttempt } from "../../src/follow/snapshot-pace.ts";
 import { expiredFiles } from "../../src/follow/retention.ts";
 import { coversMoment, formatStreamState, parseStreamState, type StreamGap, withGap } from "../../src/follow/state.ts";
 import { fileTransaction } from "../../src/follow/transaction.ts";
@@ -34,17 +36,23 @@ test("a file covers its own period, except for every gap that it ever had", () =
 });
 
 test.each([
-  ["the same cluster", { clusterId: "a", index: 1 }, true],
-  ["a manual rebuild", { clusterId: "b", globalRow: "g", index: 2 }, true],
-  ["a rebuild by ovnha", { clusterId: "b", index: 1.7e14 }, true],
-  ["a refilled bootstrap", { clusterId: "b", globalRow: "h", index: 500_000 }, false],
-  ["an empty bootstrap", { clusterId: "b", index: 2 }, false],
+  ["the same cluster", { clusterId: "a" }, true],
+  ["a manual rebuild", { clusterId: "b", globalRow: "g" }, true],
+  ["a refilled bootstrap", { clusterId: "b", globalRow: "h" }, false],
+  ["an empty bootstrap", { clusterId: "b" }, false],
 ])("%s", (_name, cluster, expected) => {
   expect(continuesSite(cluster, { clusterId: "a", globalRow: "g" })).toBe(expected);
 });
 
 test("rotation keeps the protected files, and otherwise stays within the limit", () => {
-  const file = fc.record({ state: fc.record({ clusterId: fc.constantFrom("a", "b"), syncedBytes: fc.nat(100) }) });
+  const file = fc.record({
+    state: fc.record({
+      clusterId: fc.constantFrom("a", "b"),
+      syncedBytes: fc.nat(100),
+      index: fc.constant(1),
+      snapshotBytes: fc.constant(1),
+    }),
+  });
   const property = fc.property(fc.array(file, { maxLength: 20 }), fc.nat(500), (files, keepBytes) => {
     const expired = expiredFiles(files, keepBytes, 1e9);
     const previous = files.find(({ state }) => state.clusterId !== files[0]?.state.clusterId);
@@ -59,4 +67,28 @@ test("rotation keeps the protected files, and otherwise stays within the limit",
 
 test.each([[{ T: 1 }], [{ T: { u: 1 } }], [{ T: { u: { initial: {} } } }]])("the update %j is refused", (tables) => {
   expect(() => fileTransaction(tables, 0)).toThrow(expect.objectContaining({ code: "INCONSISTENT" }));
+});
+
+test("on a small disk, only the newest file and the one with the highest index stay", () => {
+  const files = [5, 4, 9, 3].map((index) => ({ state: { ...STATE, index } }));
+  expect(expiredFiles(files, 1e9, 0).map(({ state }) => state.index)).toEqual([4, 3]);
+});
+
+test("only a leader together with a majority confirms a time", () => {
+  const report = (askedMs: number, index: number, leader: boolean) =>
+    ({ remote: "", askedMs, row: { cid: "a", index, leader, connected: true } }) as MemberReport;
+  const silent = { remote: "", askedMs: 99 };
+  expect(checkpointOf([report(30, 7, true), silent, silent], "a").currentMs).toBeUndefined();
+  expect(checkpointOf([report(30, 7, false), report(20, 7, false), silent], "a").currentMs).toBeUndefined();
+  expect(checkpointOf([report(30, 7, true), report(20, 9, false), report(1, 2, false)], "a")).toEqual({
+    index: 9,
+    currentMs: 20,
+  });
+});
+
+test("repeated snapshots back off even if they succeed, but never delay one for another reason", () => {
+  const last = { clusterId: "a", reason: "log-size", endMs: 0, tookMs: 8_000, failures: 0, repeats: 0 } as const;
+  expect([0, 1, 9].map((repeats) => nextAttemptMs({ ...last, repeats }))).toEqual([8_000, 16_000, 60_000]);
+  expect(repeatedAttempt(last, last, 1)).toBe(last);
+  expect(repeatedAttempt(last, { clusterId: "a", reason: "cannot-resume" }, 1)).toBeUndefined();
 });

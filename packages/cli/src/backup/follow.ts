@@ -17,6 +17,7 @@ const REASONS: Readonly<Record<Extract<FollowEvent, { readonly type: "file" }>["
   schema: ", because the schema has changed",
   "new-cluster": ", because the cluster was rebuilt",
   "log-size": ", because the previous file's changes have outgrown its snapshot",
+  clock: ", because the clock was set back",
   "file-failed": ", because the previous file could not be written",
 };
 

@@ -1,10 +1,14 @@
 /** Chooses the cluster and the member from which a continuous backup starts a new file. */
+import { readdir } from "node:fs/promises";
 import { listRows } from "@ovnha/dbfile/stream";
 import { BackupError } from "../../error.ts";
 import { listBackups } from "../../store/edge/list.ts";
+import { isBackupName } from "../../store/names.ts";
 import { canPause } from "../../take/can-pause.ts";
 import { type Candidate, chooseMembers, type MemberAnswer } from "../../take/choose-member.ts";
-import { type ClusterIdentity, continuesSite, globalTableOf } from "../identity.ts";
+import { type ClusterIdentity, continuesSite, globalTableOf, REBUILT_INDEX_MIN } from "../identity.ts";
+import { silenceLimitMs } from "../snapshot-pace.ts";
+import type { StreamState } from "../state.ts";
 import { Feed } from "./feed.ts";
 import type { FollowJob } from "./job.ts";
 
@@ -38,33 +42,58 @@ export function noSourceError(answers: readonly MemberAnswer[]): BackupError {
   });
 }
 
+export type SourceRequest = {
+  readonly candidate: Candidate;
+  /** Returns the members' latest answers. */
+  readonly answers: () => readonly MemberAnswer[];
+  /** The state of the last file. */
+  readonly previous: StreamState | undefined;
+  /** How many attempts have just failed. */
+  readonly failures: number;
+};
+
 /**
- * Connects to a candidate, and verifies that it belongs to the site's cluster. `previous` describes the last file.
+ * Connects to a candidate, and verifies that it belongs to the site's cluster.
  * @throws BackupError `REFUSED` for any other cluster
  */
-export async function openSource(
-  job: FollowJob,
-  candidate: Candidate,
-  answers: readonly MemberAnswer[],
-  previous: ClusterIdentity | undefined,
-): Promise<SnapshotSource> {
-  const { member, row } = candidate;
-  const clusterId = row.cid ?? "";
-  const feed = new Feed(member.remote, job.database, { ...job.members.way, signal: job.signal });
+export async function openSource(job: FollowJob, request: SourceRequest): Promise<SnapshotSource> {
+  const { previous, failures } = request;
+  const { remote } = request.candidate.member;
+  const clusterId = request.candidate.row.cid ?? "";
+  const silenceMs = silenceLimitMs(previous?.snapshotBytes ?? 0, failures);
+  const feed = new Feed(remote, job.database, { ...job.members.way, silenceMs, signal: job.signal });
   try {
     const cluster = { clusterId, index: await feed.open(clusterId), globalRow: await feed.readGlobalRow() };
-    const known = previous ?? (await identityOfLastBackup(job, clusterId));
-    const otherId = known?.clusterId ?? job.members.cid ?? clusterIdsOf(answers).find((id) => id !== clusterId);
-    const isOwn =
-      clusterId === job.members.cid ||
-      continuesSite(cluster, known) ||
-      ((await job.isSiteCluster?.(job.database, clusterId)) ?? otherId === undefined);
-    if (!isOwn) throw otherClusterError(clusterId, otherId);
-    return { ...cluster, feed, candidate, inBatches: !canPause(member, answers) };
+    await requireSiteCluster(job, cluster, request);
+    // That check can take seconds, in which the member may have become the leader.
+    const answers = request.answers();
+    const candidate = snapshotCandidates(answers).find(({ member }) => member.remote === remote);
+    if (candidate === undefined) throw new BackupError("NO_SOURCE", `${remote} is no longer part of a quorum`);
+    // After one member has failed, the cluster may depend on all the others.
+    return { ...cluster, feed, candidate, inBatches: failures > 0 || !canPause(candidate.member, answers) };
   } catch (error) {
     feed.close();
     throw error;
   }
+}
+
+async function requireSiteCluster(
+  job: FollowJob,
+  cluster: ClusterIdentity & { readonly index: number },
+  { previous, answers }: SourceRequest,
+): Promise<void> {
+  const { clusterId, index } = cluster;
+  const known = previous ?? (await identityOfLastBackup(job, clusterId));
+  if (clusterId === job.members.cid || continuesSite(cluster, known)) return;
+
+  const otherId = known?.clusterId ?? job.members.cid ?? clusterIdsOf(answers()).find((id) => id !== clusterId);
+  // A file whose state cannot be read still shows that this site has had a cluster before.
+  const hasFiles = (await readdir(job.directory)).some(
+    (name) => name.startsWith(`${job.database}-`) && isBackupName(name),
+  );
+  const isPlausible = index >= REBUILT_INDEX_MIN || (otherId === undefined && !hasFiles);
+  const isOwn = (await job.isSiteCluster?.(job.database, clusterId)) ?? isPlausible;
+  if (!isOwn) throw otherClusterError(clusterId, otherId);
 }
 
 function otherClusterError(clusterId: string, expectedId: string | undefined): BackupError {

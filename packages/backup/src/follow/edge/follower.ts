@@ -8,6 +8,8 @@ import type { Candidate } from "../../take/choose-member.ts";
 import type { NewFileReason } from "../events.ts";
 import type { MemberReport } from "../progress.ts";
 import { reserveBytes } from "../retention.ts";
+import { nextAttemptMs, repeatedAttempt, type SnapshotAttempt } from "../snapshot-pace.ts";
+import type { StreamGap } from "../state.ts";
 import { noSourceError, openSource, snapshotCandidates } from "./choose-source.ts";
 import type { FollowJob } from "./job.ts";
 import { MemberWatch } from "./member-watch.ts";
@@ -19,10 +21,11 @@ import { listStreams } from "./streams.ts";
 
 const STEP_MS = 100;
 const SYNC_MS = 500;
-const OVERLAP_STEPS_MAX = 20;
 const REPEAT_PROBLEM_MS = 60_000;
-/** A snapshot is expensive for the server, so the pause after a failed one doubles up to the maximum. */
-const SNAPSHOT_PAUSE = { minMs: 500, maxMs: 60_000 };
+/** A file counts as up to date within this lag. A larger one without a quorum is reported, also if the feed is still open. */
+const LAG_MS = { current: 1_000, reported: 5_000 };
+/** How long the old file keeps growing while the new one catches up. */
+const OVERLAP_MS = 60_000;
 
 export class Follower {
   readonly #job: FollowJob;
@@ -30,7 +33,9 @@ export class Follower {
   #stream: Stream | undefined;
   /** The snapshot that is being read. The current file keeps growing meanwhile. */
   #starting: Promise<void> | undefined;
-  #retry: { readonly clusterId: string | undefined; readonly failures: number; readonly atMs: number } | undefined;
+  /** The previous file, while it overlaps the current one. */
+  #retiring: Stream | undefined;
+  #lastAttempt: SnapshotAttempt | undefined;
   #hasSpace: boolean = true;
   /** When each kind of problem was last reported. */
   readonly #reportedMs: Map<string, number> = new Map();
@@ -46,6 +51,7 @@ export class Follower {
       this.#watch.run(this.#job.signal),
       this.#every(STEP_MS, () => this.#step()),
       this.#every(SYNC_MS, () => this.#sync(this.#stream?.file)),
+      this.#every(SYNC_MS, () => this.#sync(this.#retiring?.file)),
       this.#every(SYNC_MS, () => this.#checkSpace()),
     ]);
     await this.#starting;
@@ -66,84 +72,92 @@ export class Follower {
   }
 
   #step(): void {
+    const { database, emit } = this.#job;
     const { reports, hasAskedAll } = this.#watch;
-    const stream = this.#stream;
-    if (!this.#hasSpace || stream?.file.hasFailed) stream?.disconnect();
-    else stream?.step(reports, Date.now());
+    this.#stepStream(this.#retiring, reports);
+    const gap = this.#stepStream(this.#stream, reports);
+    if (gap !== undefined && this.#retiring === undefined) emit({ type: "gap", database, ...gap });
+    if (this.#starting !== undefined || !hasAskedAll || !this.#hasSpace) return;
 
-    const reason = this.#reasonForNewFile();
-    if (reason === undefined || this.#starting !== undefined || !hasAskedAll || !this.#hasSpace) return;
-    const candidates = snapshotCandidates(reports);
-    const retry = this.#retry?.clusterId === candidates[0]?.row.cid ? this.#retry : undefined;
-    const failures = retry?.failures ?? 0;
     // A snapshot keeps its server busy, so the member that feeds the current file comes last.
-    const isInUse = ({ member }: Candidate): boolean => member.remote === stream?.remote;
-    const candidate = candidates.sort((a, b) => Number(isInUse(a)) - Number(isInUse(b)))[failures % candidates.length];
-    if (candidate === undefined) throw noSourceError(reports);
-    if (retry === undefined || performance.now() >= retry.atMs)
-      this.#starting = this.#tryNewFile(candidate, reports, reason, failures);
+    const isInUse = ({ member }: Candidate): boolean => member.remote === this.#stream?.remote;
+    const candidates = snapshotCandidates(reports).sort((a, b) => Number(isInUse(a)) - Number(isInUse(b)));
+    if (candidates.length === 0 && lagMsOf(this.#stream) > LAG_MS.reported) throw noSourceError(reports);
+    const reason = this.#reasonForNewFile(candidates);
+    if (reason === undefined) return;
+    const last = repeatedAttempt(this.#lastAttempt, { clusterId: candidates[0]?.row.cid, reason }, performance.now());
+    const candidate = candidates[(last?.failures ?? 0) % candidates.length];
+    if (candidate !== undefined && (last === undefined || performance.now() >= nextAttemptMs(last)))
+      this.#starting = this.#tryNewFile(candidate, reason, last);
   }
 
-  #reasonForNewFile(): NewFileReason | undefined {
+  #stepStream(stream: Stream | undefined, reports: readonly MemberReport[]): StreamGap | undefined {
+    if (this.#hasSpace && stream?.file.hasFailed === false) return stream.step(reports);
+    stream?.disconnect();
+    return undefined;
+  }
+
+  #reasonForNewFile(candidates: readonly Candidate[]): NewFileReason | undefined {
     const stream = this.#stream;
     if (stream === undefined) return "start";
+    const { clusterId, syncedBytes, snapshotBytes } = stream.file.state;
+    // The feed can still be open, to a survivor that was left out of a rebuild.
+    if (candidates.every(({ row }) => row.cid !== clusterId)) return "new-cluster";
     if (stream.file.hasFailed) return "file-failed";
-    if (stream.isInterrupted(Date.now())) return "cannot-resume";
-    const { syncedBytes, snapshotBytes } = stream.file.state;
+    if (stream.isInterrupted) return "cannot-resume";
+    if (lagMsOf(stream) < -LAG_MS.current) return "clock";
     return syncedBytes - snapshotBytes > Math.max(snapshotBytes, this.#job.logBytesMin) ? "log-size" : undefined;
   }
 
-  async #tryNewFile(
-    candidate: Candidate,
-    reports: readonly MemberReport[],
-    reason: NewFileReason,
-    earlierFailures: number,
-  ): Promise<void> {
-    let failures = 0;
+  async #tryNewFile(candidate: Candidate, reason: NewFileReason, last: SnapshotAttempt | undefined): Promise<void> {
+    const startMs = performance.now();
+    let failures = last?.failures ?? 0;
     try {
-      await this.#newFile(candidate, reports, reason);
+      await this.#newFile(candidate, reason, failures);
+      failures = 0;
     } catch (error) {
-      failures = earlierFailures + 1;
+      failures++;
       this.#report(error);
     }
-    const pauseMs = Math.min(SNAPSHOT_PAUSE.maxMs, SNAPSHOT_PAUSE.minMs * 2 ** failures);
-    this.#retry = { clusterId: candidate.row.cid, failures, atMs: performance.now() + pauseMs };
+    const endMs = performance.now();
+    const repeats = last === undefined ? 0 : last.repeats + 1;
+    this.#lastAttempt = { clusterId: candidate.row.cid, reason, endMs, tookMs: endMs - startMs, failures, repeats };
     this.#starting = undefined;
   }
 
-  async #newFile(candidate: Candidate, reports: readonly MemberReport[], reason: NewFileReason): Promise<void> {
+  async #newFile(candidate: Candidate, reason: NewFileReason, failures: number): Promise<void> {
     const { database, backups, emit } = this.#job;
     await createStreamDirectory(this.#job);
     await this.#rotate();
     const old = this.#stream;
-    const stored = (await listStreams(backups)).find(({ state }) => state.database === database)?.state;
-    const previous = old?.file.state ?? stored;
-    const source = await openSource(this.#job, candidate, reports, previous);
-    // After a rollover the two files overlap, so there is no gap between them.
-    const endMs = reason === "log-size" ? undefined : previous?.currentMs;
-    const file = await startFile(this.#job, source, endMs);
+    const previous =
+      old?.file.state ?? (await listStreams(backups)).find(({ state }) => state.database === database)?.state;
+    const source = await openSource(this.#job, { candidate, answers: () => this.#watch.reports, previous, failures });
+    const overlaps = reason === "log-size" && old?.isInterrupted === false;
+    const file = await startFile(this.#job, source, { previous, overlaps });
     this.#stream = new Stream(this.#job, file, source.feed);
     this.#reportedMs.clear();
-    const { path, state } = file;
-    emit({
-      type: "file",
-      database,
-      path,
-      clusterId: state.clusterId,
-      reason: changeBetween(old?.file, file) ?? reason,
-    });
-    for (const gap of state.gaps) emit({ type: "gap", database, ...gap });
-    if (old !== undefined && reason === "log-size") await this.#awaitOverlap(old, state.startMs);
+    const { clusterId, gaps } = file.state;
+    const hasNewSchema = reason === "cannot-resume" && old?.file.schemaText !== file.schemaText;
+    emit({ type: "file", database, path: file.path, clusterId, reason: hasNewSchema ? "schema" : reason });
+    for (const gap of gaps) emit({ type: "gap", database, ...gap });
+    if (overlaps) await this.#overlap(old, this.#stream);
     await this.#finish(old);
     await this.#rotate();
   }
 
-  /** Keeps the old file going until it is known to reach the start of the new one. */
-  async #awaitOverlap(old: Stream, startMs: number): Promise<void> {
-    for (let step = 0; step < OVERLAP_STEPS_MAX && old.file.state.currentMs < startMs; step++) {
+  /** Keeps the old file going until the new one is up to date. The snapshot has delayed the member that feeds the new one. */
+  async #overlap(old: Stream, next: Stream): Promise<void> {
+    const endMs = performance.now() + OVERLAP_MS;
+    const hasCaughtUp = (): boolean => {
+      const { startMs, currentMs, gaps } = next.file.state;
+      const isCovered = old.file.state.currentMs >= (gaps.at(-1)?.toMs ?? startMs);
+      return isCovered && currentMs > startMs && lagMsOf(next) < LAG_MS.current;
+    };
+    this.#retiring = old;
+    while (!hasCaughtUp() && !old.isInterrupted && !this.#job.signal.aborted && performance.now() < endMs)
       await delay(STEP_MS);
-      old.step(this.#watch.reports, Date.now());
-    }
+    this.#retiring = undefined;
   }
 
   async #finish(stream: Stream | undefined): Promise<void> {
@@ -189,10 +203,8 @@ export class Follower {
   }
 }
 
-function changeBetween(old: StreamFile | undefined, file: StreamFile): NewFileReason | undefined {
-  if (old === undefined) return undefined;
-  if (old.state.clusterId !== file.state.clusterId) return "new-cluster";
-  return old.schemaText === file.schemaText ? undefined : "schema";
+function lagMsOf(stream: Stream | undefined): number {
+  return stream === undefined ? Number.POSITIVE_INFINITY : Date.now() - stream.file.state.currentMs;
 }
 
 /** Creates the subdirectory, but never the backup directory: if that is missing, its disk may not be mounted. */

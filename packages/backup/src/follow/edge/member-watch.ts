@@ -30,7 +30,8 @@ export class MemberWatch {
     const nowMs = Date.now();
     return this.#members.remotes.map((remote) => {
       const report = this.#latest.get(remote);
-      const isValid = report !== undefined && (report.row === undefined || nowMs - report.askedMs <= FRESH_MS);
+      const isValid =
+        report !== undefined && (report.row === undefined || Math.abs(nowMs - report.askedMs) <= FRESH_MS);
       return isValid ? report : { remote, askedMs: nowMs, problem: "it does not answer" };
     });
   }

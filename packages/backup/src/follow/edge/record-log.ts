@@ -1,5 +1,5 @@
 /** Appends records to a file, so that a failed write leaves no part of a record behind. */
-import { closeSync, fstatSync, fsync, ftruncateSync, openSync, readSync, writeSync } from "node:fs";
+import { closeSync, fstatSync, fsync, ftruncateSync, openSync, readSync, statSync, writeSync } from "node:fs";
 import { promisify } from "node:util";
 import { formatRecord } from "@ovnha/dbfile/core";
 import { type JsonObject, stringifyJson } from "@ovnha/ovsdb/core";
@@ -25,10 +25,10 @@ export class RecordLog implements Disposable {
     return this.#writtenBytes + this.#bufferedBytes;
   }
 
-  /** Whether someone else has deleted the file, or changed its size. */
-  get wasTamperedWith(): boolean {
-    const { nlink, size } = fstatSync(this.#fd);
-    return nlink === 0 || size !== this.#writtenBytes;
+  /** Returns whether a path still names this file, and no other process has changed its size. */
+  isIntactAt(path: string): boolean {
+    const { ino, size } = fstatSync(this.#fd);
+    return statSync(path, { throwIfNoEntry: false })?.ino === ino && size === this.#writtenBytes;
   }
 
   /** Adds a record. If this throws, the record was not added, and all earlier ones are kept. */

@@ -17,20 +17,22 @@ import { draftPath, StreamFile } from "./stream-file.ts";
 
 const CATCH_UP_MS = 5_000;
 
+type Predecessor = { readonly previous: StreamState | undefined; readonly overlaps: boolean };
+
 /**
  * Returns a new, synced file to which the source's feed is appending. The file gets its name only when it is complete.
- * `previousEndMs` is the time up to which the previous file reaches, if that file has stopped growing.
+ * `previous` is the state of the file before it. `overlaps` says that this file is still growing, so there is no gap.
  */
 export async function startFile(
   job: FollowJob,
   source: SnapshotSource,
-  previousEndMs: number | undefined,
+  { previous, overlaps }: Predecessor,
 ): Promise<StreamFile> {
   const path = join(job.directory, backupName(job.database, new Date(), false));
   const draft = draftPath(path);
   let file: StreamFile | undefined;
   try {
-    file = await writeDraft(job, source, { path, draft }, previousEndMs);
+    file = await writeDraft(job, source, { path, draft }, { previous, overlaps });
     file.reachIndex(await source.feed.readIndex(source.clusterId));
     await file.sync();
     if (job.siteCopy !== undefined) await writePartial(siteName(path), job.siteCopy.text, job.siteCopy.mode);
@@ -52,11 +54,11 @@ async function writeDraft(
   { database, directory, signal }: FollowJob,
   { feed, candidate, inBatches, clusterId, globalRow }: SnapshotSource,
   { path, draft }: { readonly path: string; readonly draft: string },
-  previousEndMs: number | undefined,
+  { previous, overlaps }: Predecessor,
 ): Promise<StreamFile> {
   const freeBytes = await freeBytesIn(directory);
   const bytesMax = snapshotBytesMax(freeBytes);
-  if (bytesMax <= 0) throw lowSpaceError(directory, freeBytes);
+  if (bytesMax <= (previous?.snapshotBytes ?? 0)) throw lowSpaceError(directory, freeBytes);
   const spoolPath = draftPath(path);
   using spool = new RecordLog(spoolPath, "wx+");
   await rm(spoolPath);
@@ -86,7 +88,7 @@ async function writeDraft(
     log = new RecordLog(draft, "r+");
     log.appendFrom(spool, spoolOffset);
     const startMs = taken.createdAt.getTime();
-    const fromMs = previousEndMs ?? startMs;
+    const fromMs = overlaps ? startMs : (previous?.currentMs ?? startMs);
     const state: StreamState = {
       format: "ovnha-stream",
       formatVersion: 1,

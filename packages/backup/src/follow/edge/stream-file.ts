@@ -85,9 +85,13 @@ export class StreamFile implements Disposable {
 
   async #sync(): Promise<StreamState | undefined> {
     if (this.hasFailed) return undefined;
-    if (this.#log.wasTamperedWith) {
+    // The file gets its name after the first sync.
+    if (this.#saved !== undefined && !this.#log.isIntactAt(this.path)) {
       this.hasFailed = true;
-      throw new BackupError("IO", `another process has deleted or changed ${this.path}, so a new file is needed`);
+      throw new BackupError(
+        "IO",
+        `another process has moved, deleted or changed ${this.path}, so a new file is needed`,
+      );
     }
     if (this.#state === this.#saved) return undefined;
     this.#log.flush();

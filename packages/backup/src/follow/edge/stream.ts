@@ -1,38 +1,43 @@
 /** Keeps one file of a continuous backup connected to the best member of its cluster. */
-import { ZERO_UUID } from "@ovnha/ovsdb/core";
+import { type JsonObject, ZERO_UUID } from "@ovnha/ovsdb/core";
 import { type Checkpoint, checkpointOf, isLeader, type MemberReport, resumeCandidates } from "../progress.ts";
+import type { StreamGap } from "../state.ts";
 import { Feed } from "./feed.ts";
 import type { FollowJob } from "./job.ts";
 import type { StreamFile } from "./stream-file.ts";
 
-/** How long the file may stay behind another member before that member is tried. */
-const BEHIND_MS = 200;
-/** How long it may stay behind before only a new snapshot helps. */
-const STALLED_MS = 5_000;
+/** How often the feed is asked for its log index. This also detects a host that has lost power without closing the connection. */
+const PROBE_MS = 250;
+/** How long the feed may stay silent, or behind another member, before another member is tried. */
+const SLOW_MS = 200;
+/** How long the file may make no progress while it is behind, before only a new snapshot helps. */
+const STALLED_MS = 3_000;
 /** The pause between two attempts on one member. */
 const RETRY_MS = 1_000;
-/** How long an attempt may delay a new snapshot. */
-const ATTEMPT_MS = 2_000;
-/** A change can arrive on the old connection while the request is under way. The request is then repeated. */
-const REQUESTS_MAX = 10;
+/** How long the old feed's changes are held back while another member is asked to resume. */
+const HOLD_MS = 200;
 
-type Attempt = { readonly feed: Feed; readonly startMs: number; isPending: boolean };
+/** `startMs` and all other durations here use the monotonic clock. */
+type Request = { readonly feed: Feed; readonly startMs: number; isPending: boolean };
 
 export class Stream {
   readonly file: StreamFile;
   readonly #job: FollowJob;
   #feed: Feed;
-  /** The feed on which a question for the log index is pending. */
-  #asked: Feed | undefined;
-  /** The oldest checkpoint that the file has not reached. */
-  #checkpoint: Checkpoint | undefined;
+  #probe: Request | undefined;
   /** The latest attempt to resume on each member. */
-  readonly #attempts: Map<string, Attempt> = new Map();
+  readonly #attempts: Map<string, Request> = new Map();
+  /** The oldest checkpoint that the file has not reached. */
+  #checkpoint: (Checkpoint & { readonly seenMs: number }) | undefined;
+  #lastChangeMs: number = performance.now();
+  /** The changes that are being held back. */
+  #held: [tables: JsonObject, transaction: string][] | undefined;
 
   constructor(job: FollowJob, file: StreamFile, feed: Feed) {
     this.#job = job;
     this.file = file;
     this.#feed = feed;
+    feed.onChange = (tables, transaction) => this.#onChange(tables, transaction);
   }
 
   /** The member that is sending the changes. */
@@ -41,105 +46,137 @@ export class Stream {
   }
 
   /** Whether changes have stopped arriving, and no member has been able to resume. */
-  isInterrupted(nowMs: number): boolean {
+  get isInterrupted(): boolean {
     const isResuming = [...this.#attempts.values()].some(
-      ({ isPending, startMs }) => isPending && nowMs - startMs < ATTEMPT_MS,
+      ({ isPending, startMs }) => isPending && ageOf(startMs) < STALLED_MS,
     );
-    const isBehind = this.#behindMs(nowMs) > STALLED_MS;
-    return isBehind || (this.#feed.isClosed && !isResuming);
+    const stalledMs = Math.min(ageOf(this.#checkpoint?.seenMs), ageOf(this.#lastChangeMs));
+    return !isResuming && (this.#feed.isClosed || stalledMs > STALLED_MS);
   }
 
-  /** Compares the file with the members' reports, and starts to resume elsewhere if that is needed. It never waits. */
-  step(reports: readonly MemberReport[], nowMs: number): void {
-    const { clusterId, index } = this.file.state;
-    this.#askForIndex();
-    this.#passCheckpoint(nowMs);
-    this.#checkpoint ??= checkpointOf(reports, clusterId, nowMs);
-    this.#passCheckpoint(nowMs);
-
-    const isBehind = this.#behindMs(nowMs) > BEHIND_MS;
-    const followsLeader = reports.some((report) => report.remote === this.remote && isLeader(report));
-    const isBetter = (report: MemberReport): boolean => {
-      if (this.#feed.isClosed) return true;
-      if (isBehind) return (report.row?.index ?? 0) > index;
-      return isLeader(report) && !followsLeader;
-    };
-    const next = resumeCandidates(reports, clusterId, index).find(
-      (report) => isBetter(report) && this.#mayTry(report.remote, nowMs),
-    );
-    if (next !== undefined && this.file.transaction !== ZERO_UUID) void this.#resume(next.remote, nowMs);
+  /**
+   * Compares the file with the members' reports, and starts to resume elsewhere if that is needed. It never waits. Returns a gap
+   * that has just ended.
+   */
+  step(reports: readonly MemberReport[]): StreamGap | undefined {
+    this.#sendProbe();
+    const gap = this.#passCheckpoint();
+    this.#checkpoint ??= { ...checkpointOf(reports, this.file.state.clusterId), seenMs: performance.now() };
+    const next = this.#betterMember(reports);
+    if (next !== undefined && this.file.transaction !== ZERO_UUID) void this.#resume(next.remote);
+    return gap;
   }
 
   /** Stops appending. A later `step` resumes. */
   disconnect(): void {
+    this.#releaseHeld();
     this.#feed.close();
     for (const { feed } of this.#attempts.values()) feed.close();
   }
 
-  #behindMs(nowMs: number): number {
-    return nowMs - (this.#checkpoint?.seenMs ?? nowMs);
+  #betterMember(reports: readonly MemberReport[]): MemberReport | undefined {
+    const { clusterId, index } = this.file.state;
+    const probe = this.#probe?.feed === this.#feed && this.#probe.isPending ? this.#probe : undefined;
+    const isSilent = Math.min(ageOf(probe?.startMs), ageOf(this.#lastChangeMs)) > SLOW_MS;
+    const followsLeader = reports.some((report) => report.remote === this.remote && isLeader(report));
+    const isBetter = (report: MemberReport): boolean => {
+      if (this.#feed.isClosed) return true;
+      if (report.remote === this.remote) return false;
+      const isAhead = ageOf(this.#checkpoint?.seenMs) > SLOW_MS && (report.row?.index ?? 0) > index;
+      return isAhead || (isLeader(report) && (isSilent || !followsLeader));
+    };
+    return resumeCandidates(reports, clusterId, index).find((report) => {
+      const last = this.#attempts.get(report.remote);
+      return isBetter(report) && (last === undefined || (!last.isPending && ageOf(last.startMs) >= RETRY_MS));
+    });
   }
 
-  #mayTry(remote: string, nowMs: number): boolean {
-    if (remote === this.remote && !this.#feed.isClosed) return false;
-    const last = this.#attempts.get(remote);
-    return last === undefined || (!last.isPending && Math.abs(nowMs - last.startMs) >= RETRY_MS);
-  }
-
-  #passCheckpoint(nowMs: number): void {
+  #passCheckpoint(): StreamGap | undefined {
     const checkpoint = this.#checkpoint;
+    if (checkpoint === undefined || checkpoint.index > this.file.state.index) return undefined;
     // Without a monitor, the index proves nothing: the cluster may have gone back to an earlier state.
-    if (checkpoint === undefined || this.#feed.isClosed || checkpoint.index > this.file.state.index) return;
+    if (this.#feed.isClosed) return undefined;
     this.#checkpoint = undefined;
-    const gap = checkpoint.currentMs === undefined ? undefined : this.file.reachTime(checkpoint.currentMs, nowMs);
-    if (gap !== undefined) this.#job.emit({ type: "gap", database: this.#job.database, ...gap });
+    return checkpoint.currentMs === undefined ? undefined : this.file.reachTime(checkpoint.currentMs, Date.now());
   }
 
-  /** Elections and merged updates advance the log without one notification for each entry. */
-  #askForIndex(): void {
+  /** Elections and merged updates advance the log without one notification for each entry, so the index must be asked for. */
+  #sendProbe(): void {
     const feed = this.#feed;
-    if (feed.isClosed || feed === this.#asked || this.#checkpoint === undefined) return;
-    this.#asked = feed;
-    void feed
-      .readIndex(this.file.state.clusterId)
-      .then((index) => this.file.reachIndex(index))
-      .catch(() => feed.close())
-      .finally(() => {
-        if (this.#asked === feed) this.#asked = undefined;
-      });
+    const last = this.#probe;
+    if (feed.isClosed || (last?.feed === feed && (last.isPending || ageOf(last.startMs) < PROBE_MS))) return;
+    const probe = { feed, startMs: performance.now(), isPending: true };
+    this.#probe = probe;
+    feed.readIndex(this.file.state.clusterId).then(
+      (index) => {
+        probe.isPending = false;
+        if (this.#held === undefined) this.file.reachIndex(index);
+      },
+      () => feed.close(),
+    );
   }
 
-  /** Moves to another member if that one knows the file's last transaction. Until then, the old connection stays in use. */
-  async #resume(remote: string, startMs: number): Promise<void> {
+  #onChange(tables: JsonObject, transaction: string): void {
+    this.#lastChangeMs = performance.now();
+    if (this.#held === undefined) this.file.append(tables, transaction);
+    else this.#held.push([tables, transaction]);
+  }
+
+  #releaseHeld(): void {
+    const held = this.#held ?? [];
+    this.#held = undefined;
+    try {
+      for (const [tables, transaction] of held) this.file.append(tables, transaction);
+    } catch {
+      // No later change may follow a missing one. The next sync reports a disk error.
+      this.#feed.close();
+    }
+  }
+
+  /**
+   * Moves to another member if that one knows the file's last transaction. Otherwise the old feed stays in use. Its changes are
+   * held back during the request, because the reply continues from the transaction that was requested.
+   */
+  async #resume(remote: string): Promise<void> {
     const { file } = this;
     const { database, members, signal, emit } = this.#job;
     const feed = new Feed(remote, database, { ...members.way, signal });
-    const attempt = { feed, startMs, isPending: true };
+    const attempt = { feed, startMs: performance.now(), isPending: true };
     this.#attempts.set(remote, attempt);
+    let timer: NodeJS.Timeout | undefined;
     try {
       await feed.open(file.state.clusterId);
-      for (let request = 0; request < REQUESTS_MAX && feed.schemaText === file.schemaText; request++) {
-        const since = file.transaction;
-        feed.onMonitorReply = ({ isFound, tables, transaction }) => {
-          if (!isFound || file.transaction !== since) return;
-          file.append(tables, transaction);
-          feed.onChange = (changes, id) => file.append(changes, id);
-          this.#feed.close();
-          this.#feed = feed;
-          this.#checkpoint = undefined;
-          emit({ type: "resumed", database, path: file.path, remote });
-        };
-        await feed.monitor(since);
-        if (feed === this.#feed) return file.reachIndex(await feed.readIndex(file.state.clusterId));
-        if (file.transaction === since) break;
-        await feed.cancelMonitor();
-      }
-      feed.close();
+      if (feed.schemaText !== file.schemaText) return;
+      const since = file.transaction;
+      this.#held ??= [];
+      timer = setTimeout(() => this.#releaseHeld(), HOLD_MS);
+      feed.onMonitorReply = ({ isFound, tables, transaction }) => {
+        if (!isFound || file.transaction !== since) return;
+        file.append(tables, transaction);
+        this.#switchTo(feed);
+        emit({ type: "resumed", database, path: file.path, remote });
+      };
+      await feed.monitor(since);
     } catch {
       // Another member or a new snapshot follows. If those fail too, their error is reported.
-      feed.close();
     } finally {
+      clearTimeout(timer);
+      this.#releaseHeld();
+      if (feed !== this.#feed) feed.close();
       attempt.isPending = false;
     }
   }
+
+  #switchTo(feed: Feed): void {
+    this.#feed.close();
+    this.#feed = feed;
+    this.#held = undefined;
+    this.#checkpoint = undefined;
+    feed.onChange = (tables, transaction) => this.#onChange(tables, transaction);
+    this.#sendProbe();
+  }
+}
+
+function ageOf(startMs: number | undefined): number {
+  return startMs === undefined ? 0 : performance.now() - startMs;
 }

@@ -9,8 +9,8 @@ const BINDING_TABLES = ["Datapath_Binding", "Port_Binding"];
  * Returns the log index of a final, uncommitted transaction that deletes datapaths or port bindings.
  *
  * When a majority fails, a standby ovn-northd can get the lock on the surviving leader. If its copy of Northbound is outdated, it
- * deletes ports that are in use. No chassis has seen that deletion, so only a rebuild would make it take effect. If the deletion
- * was correct, ovn-northd repeats it.
+ * deletes ports that are in use. Without a quorum, only a rebuild would make that deletion take effect. If a deletion was
+ * correct, and lacks only its commit mark, ovn-northd repeats it.
  */
 export async function findPendingDeletion(file: DbFile, signal: AbortSignal | undefined): Promise<number | undefined> {
   try {
