@@ -29,7 +29,9 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       withFile(path, table, terminal, async (open) => {
         const { file, beginsMs } = open;
         const options = { includeUncommitted: true, signal: terminal.signal };
-        const uuid = UUID.test(row) ? row : (await chooseRow(terminal, file, { table, row }, options))?.uuid;
+        // A uuid can also be a name, as for the ports of Neutron.
+        const found = await chooseRow(terminal, file, { table, row }, options);
+        const uuid = found?.uuid ?? (UUID.test(row) ? row : undefined);
         const { changes, leftOut } = await newest(uuid === undefined ? [] : history(file, { table, uuid }, options));
         end(changes.length > 0 ? EXIT.good : EXIT.warning);
         if (json === true)

@@ -63,6 +63,14 @@ const changed = {
 };
 const [early, late] = [put("early.db", [made]), put("late.db", [made, changed])];
 
+test("file history finds a row whose name is a uuid, by that name and by its own uuid", async () => {
+  const path = put("uuid-name.db", [{ Logical_Switch: { [id("51")]: { name: id("6f") } } }]);
+  for (const row of [id("6f"), id("51")]) {
+    const { code, out } = await run("file", "history", path, "Logical_Switch", row, "--json");
+    expect([code, parsed(out)["uuid"]]).toEqual([0, id("51")]);
+  }
+});
+
 test("show counts the rows, now and earlier, and says where the log begins", async () => {
   expect(parsed((await run("file", "show", late, "--json")).out)["tables"]).toEqual({ Logical_Switch: 3 });
   expect((await run("file", "show", late, "--at", "2026-01-01 09:04")).out).toMatch(/^Logical_Router +1$/m);
