@@ -67,6 +67,18 @@ export function parseEndpoint(text: string): (Ip & { readonly port: number }) | 
   return ip === undefined || Number(port) > 65_535 ? undefined : { ...ip, port: Number(port) };
 }
 
+/** Returns one text for all spellings of a MAC address, an IP address or `IP:PORT`. A prefix length is dropped. */
+export function canonicalAddress(text: string): string | undefined {
+  if (STRICT_IPV4.test(text)) return text;
+  if (isMac(text)) return macOfPortAddress(text)?.replace(/\d+/g, (byte) => Number(byte).toString(16).padStart(2, "0"));
+  const network = parseNetwork(text);
+  if (network !== undefined) return formatIp(network);
+  const endpoint = parseEndpoint(text);
+  if (endpoint === undefined) return undefined;
+  if (endpoint.port === 0) return formatIp(endpoint);
+  return `${endpoint.bits === 32 ? formatIp(endpoint) : `[${formatIp(endpoint)}]`}:${endpoint.port}`;
+}
+
 /** Where a length can follow, Open vSwitch accepts leading zeros, and takes each number modulo 256. */
 function parseLooseIpv4(text: string): Ip | undefined {
   if (!/^\d+(?:\.\d+){3}$/.test(text)) return undefined;

@@ -6,7 +6,8 @@ import { elementsOf, type Reference, settle } from "./inventory.ts";
 import { KEY_MARK, MARK, OWNER_MARK, PARENT_MARK, PARENT_UUID_MARK, writeRecord } from "./marks.ts";
 import { describeOwner, isRecord, type Matching, mayTake, NOT_PLAIN, OWNER_NAME, type Wanted } from "./match.ts";
 import { asJson } from "./plan.ts";
-import { type Column, canonical, keyColumns, quoted, type Shape, whyRefused } from "./shape.ts";
+import { type Column, quoted, type Shape, whyRefused } from "./shape.ts";
+import { canonical, keyColumns } from "./tables.ts";
 import { isAsBefore, snapshotOf } from "./snapshot.ts";
 
 export type Planning = { readonly matching: Matching; readonly drafts: Drafts; readonly newUuid: () => string };

@@ -7,7 +7,8 @@ import type { Link } from "./inventory.ts";
 import { KEY_MARK } from "./marks.ts";
 import type { Matching } from "./match.ts";
 import type { OtherParties, PlannedChange, Reconciliation } from "./plan.ts";
-import { keyColumns, quoted } from "./shape.ts";
+import { quoted } from "./shape.ts";
+import { keyColumns } from "./tables.ts";
 import type { Found } from "./strangers.ts";
 
 export type Lists = Pick<Reconciliation, "changes"> & OtherParties;

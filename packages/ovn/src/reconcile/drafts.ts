@@ -4,8 +4,8 @@ import { elementsOf, type Inventory, type Link, type Stored, type Values } from 
 import { KEY_MARK, type Marks, OWNER_MARK, ROW_MARK, readRowMark } from "./marks.ts";
 import type { Wanted } from "./match.ts";
 import type { ColumnChange } from "./plan.ts";
-import { type Column, keyColumns, type Shape } from "./shape.ts";
-import { GLOBAL } from "./tables.ts";
+import type { Column, Shape } from "./shape.ts";
+import { keyColumns, GLOBAL } from "./tables.ts";
 
 /** A row of the database, or a desired row that it lacks. */
 export type Target = Stored | Wanted;

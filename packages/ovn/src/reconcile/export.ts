@@ -4,8 +4,8 @@ import { contentsOf, parentsOf, isBorrowed, writersIn } from "./holders.ts";
 import type { Inventory, Stored } from "./inventory.ts";
 import { KEY_MARK } from "./marks.ts";
 import { asJson } from "./plan.ts";
-import { type Column, keyColumns, quoted } from "./shape.ts";
-import { GLOBAL } from "./tables.ts";
+import { type Column, quoted } from "./shape.ts";
+import { keyColumns, GLOBAL } from "./tables.ts";
 
 /** Says whether a row without an owner is exported. `name` is its name or its cidr, and "" for a row of DNS. */
 export type ExportFilter = (table: string, name: string) => boolean;

@@ -3,12 +3,19 @@
  * address set, `@` for a port group, `"` for a port, and `%` for a meter.
  */
 import type { Shape } from "./shape.ts";
+import type { TextEntry } from "./tables.ts";
+
+/** The address sets that ovn-northd makes in the Southbound database, besides those of port groups. */
+export const RESERVED_SET = /^(?:svc_monitor_mac|_rtr_lb_\d+_ip[46])$/;
 
 const NONE: readonly string[] = [];
 const IN_MATCH = /[$@][\w.]+|"(?:[^"\\]|\\.)*"/g;
 
 /** Returns the mentions in a row of the database, or in a desired row. */
-export function mentionsOf({ entry: { mentions } }: Shape, row: Readonly<Record<string, unknown>>): readonly string[] {
+export function mentionsOf(
+  { entry: { mentions } }: { readonly entry: TextEntry },
+  row: Readonly<Record<string, unknown>>,
+): readonly string[] {
   let found = NONE;
   for (const [sign, column, key] of mentions ?? []) {
     let value = row[column];
@@ -22,7 +29,7 @@ export function mentionsOf({ entry: { mentions } }: Shape, row: Readonly<Record<
 }
 
 /** Returns the mentions that mean the row with this name. */
-export function namesOf({ name: table, entry }: Shape, name: string): readonly string[] {
+export function namesOf({ name: table, entry }: Pick<Shape, "name" | "entry">, name: string): readonly string[] {
   if (entry.isPort) return [`"${name}`];
   if (table === "Port_Group") return [`@${name}`, `$${name}_ip4`, `$${name}_ip6`];
   if (table === "Address_Set") return [`$${name}`];

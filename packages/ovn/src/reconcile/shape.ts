@@ -2,8 +2,7 @@
 import { type ColumnCodec, type ColumnSchema, columnCodec, columnKind, type DatabaseSchema } from "@ovnha/ovsdb/core";
 import { NORTHBOUND_RELEASES, Northbound } from "../schema/northbound.ts";
 import { describeSchema } from "../schema/releases.ts";
-import { canonicalPrefix } from "./addresses.ts";
-import { TABLES, type TableEntry, TEXTS, type TextEntry } from "./tables.ts";
+import { canonical, keyColumns, TABLES, type TableEntry, TEXTS, type TextEntry } from "./tables.ts";
 
 export type Column = {
   readonly name: string;
@@ -106,14 +105,6 @@ export function whyRefused(served: DatabaseSchema, shape: Shape, name: string, v
   return `${found}; leave it out, or upgrade${since === undefined ? "" : ` to OVN ${since.name}`}`;
 }
 
-/** Returns the key columns of a row. */
-export function keyColumns(
-  { entry: { key, keyIf } }: Shape,
-  row: Readonly<Record<string, unknown>>,
-): readonly string[] {
-  return keyIf !== undefined && row[keyIf.column] === keyIf.is ? keyIf.key : key;
-}
-
 /** Returns the key of a row as text. `nameOf` gives the name for the value of a reference. */
 export function keyOf(
   shape: Shape,
@@ -131,13 +122,6 @@ export function keyOf(
       parts.push(`${name}=${quoted(String(value))}`);
   }
   return parts.join(" ");
-}
-
-/** Returns one text for all spellings of a value. */
-export function canonical({ entry }: Shape, column: string, value: unknown): unknown {
-  const spelling = entry.spellings?.[column];
-  if (spelling === "policy") return value ?? "dst-ip";
-  return spelling === "prefix" && typeof value === "string" ? canonicalPrefix(value) : value;
 }
 
 /** As {@link keyOf}, but equal for all spellings of a row. */

@@ -1,4 +1,5 @@
 /** What the reconciler knows of OVN beyond the schema. It manages the tables that have an entry here, and no others. */
+import { canonicalPrefix } from "./addresses.ts";
 
 export type TableEntry = {
   /** The columns that tell one row from another: within its parent, unless the table is a root or they have an index. */
@@ -104,3 +105,18 @@ export const TEXTS: Readonly<Record<string, TextEntry>> = {
 
 /** The table that has one row, which never has an owner. */
 export const GLOBAL = "NB_Global";
+
+/** Returns the key columns of a row. */
+export function keyColumns(
+  { entry: { key, keyIf } }: { readonly entry: TableEntry },
+  row: Readonly<Record<string, unknown>>,
+): readonly string[] {
+  return keyIf !== undefined && row[keyIf.column] === keyIf.is ? keyIf.key : key;
+}
+
+/** Returns one text for all spellings of a value. */
+export function canonical({ entry }: { readonly entry: TextEntry }, column: string, value: unknown): unknown {
+  const spelling = entry.spellings?.[column];
+  if (spelling === "policy") return value ?? "dst-ip";
+  return spelling === "prefix" && typeof value === "string" ? canonicalPrefix(value) : value;
+}

@@ -5,11 +5,9 @@ import { type Drafts, isStored, type Target, targetOf } from "./drafts.ts";
 import { elementsOf, type Stored } from "./inventory.ts";
 import { KEY_MARK } from "./marks.ts";
 import type { Matching, Wanted } from "./match.ts";
+import { RESERVED_SET } from "./mentions.ts";
 import { canonicalKeyOf, type Column, quoted, type Shape } from "./shape.ts";
 import { type Subject, VALUE_RULES } from "./value-rules.ts";
-
-/** The address sets that ovn-northd makes in the Southbound database, besides those of port groups. */
-const RESERVED_SET = /^(?:svc_monitor_mac|_rtr_lb_\d+_ip[46])$/;
 
 /** Call it when all changes are drafted. @throws DesiredStateError */
 export function validate(planning: Planning): void {
