@@ -11,6 +11,7 @@ import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { print } from "../terminal/text.ts";
+import { printNeutronSync } from "./neutron.ts";
 import { rehearsed } from "./rehearsed.ts";
 
 export type ChangeFlags = SiteFlags & ConfirmFlags & { readonly json?: boolean };
@@ -156,7 +157,8 @@ function printResult(terminal: Terminal, plan: Plan, result: Result, { site, goO
   for (const note of result.notes) say(note);
   switch (result.outcome) {
     case "done":
-      return printDone(terminal, plan, result.canUndo, site);
+      printDone(terminal, plan, result.canUndo, site);
+      return printNeutronSync(terminal, plan.warnings);
     case "undone":
       return say("Undone: the cluster has its old files again.");
     case "declined":

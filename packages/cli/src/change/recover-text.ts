@@ -14,6 +14,7 @@ import { ownRemedy, type Stopped } from "./operate.ts";
 import type { RecoveryFlags } from "./recover-facts.ts";
 import type { StageFlags } from "./restore-parts.ts";
 import { count, duration, print } from "../terminal/text.ts";
+import { printNeutronSync } from "./neutron.ts";
 
 type Examined = Pick<Examination, "causes" | "notices">;
 
@@ -119,6 +120,7 @@ export function printEnd(
   if (plan.rebuilt.some((database) => site.expected?.clusterIds?.[database] !== undefined))
     say("Write the new ids, which ovnha status shows, as expected.clusterIds into the site file.");
   if (plan.questions.length === 0) say("Recovered.");
+  printNeutronSync(terminal, plan.warnings);
   printQuestions(terminal, plan.questions, flags);
   if (plan.rebuilt.length > 0 && plan.questions.length === 0)
     terminal.out(

@@ -26,16 +26,19 @@ function wrapLine(line: string, columns: number): string {
   const hanging = " ".repeat(label?.length ?? indent.length + 2);
   let width = 0;
   // A command within a sentence counts as one word.
-  return line.replace(/ *(?:\(?`ovnha [^`]+`[^ ]*|"?ovnha [a-z]+(?: --[a-z-]+)*[^ ]*|[^ ]+)/g, (word) => {
-    const length = widthOf(word);
-    if (width <= indent.length || width + length <= columns) {
-      width += length;
-      return word;
-    }
-    const trimmed = word.trimStart();
-    width = hanging.length + widthOf(trimmed);
-    return `\n${hanging}${trimmed}`;
-  });
+  return line.replace(
+    / *(?:\(?`(?:ovnha|neutron-ovn-db-sync-util) [^`]+`[^ ]*|"?ovnha [a-z]+(?: --[a-z-]+)*[^ ]*|[^ ]+)/g,
+    (word) => {
+      const length = widthOf(word);
+      if (width <= indent.length || width + length <= columns) {
+        width += length;
+        return word;
+      }
+      const trimmed = word.trimStart();
+      width = hanging.length + widthOf(trimmed);
+      return `\n${hanging}${trimmed}`;
+    },
+  );
 }
 
 /** Returns the number of columns that a text takes, without its colours. */

@@ -153,6 +153,7 @@ export type PlanCode =
   | "LOCK_UNKNOWN"
   | "STILL_ALIVE"
   | "NOT_RESYNCHRONIZED"
+  | "NEUTRON_SYNC"
   | "NOT_THE_MEMBER"
   | "NO_COMMANDS"
   | "TOOL_MISSING"

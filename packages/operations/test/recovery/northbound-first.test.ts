@@ -10,6 +10,14 @@ const known = { ...rivals(), history: remembers(CLUSTER), backups: spares({}) };
 const allWiped = surveyOf((state) => state.cluster(OTHER, [1, 2, 3]), known);
 const codes = (findings: readonly { code: string }[]) => findings.map(({ code }) => code);
 
+it("a recovery from a backup of Neutron's Northbound names the synchronization tool", () => {
+  const backups = known.backups.map((backup) => ({ ...backup, isNeutron: backup.database === "nb" }));
+  const neutron = surveyOf((state) => state.cluster(OTHER, [1, 2, 3]), { ...known, backups });
+  const warning = plan(neutron).warnings.find(({ code }) => code === "NEUTRON_SYNC");
+  expect(warning?.remedy).toContain("neutron-ovn-db-sync-util");
+  expect(codes(plan(allWiped).warnings)).not.toContain("NEUTRON_SYNC");
+});
+
 describe("the first stage", () => {
   it("is offered by a plan from a backup, and not by one from a member's file", () => {
     expect(plan(allWiped).losses.join()).toContain("add --northbound-first");

@@ -9,6 +9,7 @@ import { standaloneFile } from "../../steps/new-files.ts";
 import { proofSteps } from "../../steps/proof.ts";
 import type { Evidence, Survey } from "../../survey/survey.ts";
 import { findRelays, markRelays, relayWarnings, withoutRelays } from "../../survey/relays.ts";
+import { neutronWarnings } from "../neutron.ts";
 import { newerPortsLoss, type StageOptions, stageBlockers, UNTRANSLATED_PORTS } from "../northbound-first.ts";
 import { CASES } from "./cases.ts";
 import { asBackup, isBehindLastCommit } from "./continuous.ts";
@@ -91,6 +92,7 @@ function planForMembers(site: Site, facts: RecoveryFacts, options: RecoveryOptio
     blockers: isIdle ? questions : unstaged.length > 0 ? unstaged : refusals,
     steps,
   });
+  const sources = decisions.flatMap(({ rebuild }) => (rebuild && "kind" in rebuild.source ? [rebuild.source] : []));
   const firstOfDatabase = cases.findIndex(({ says }) => says === undefined);
   const line = (some: typeof cases): string[] =>
     [some.flatMap(({ says }) => says?.(picture) ?? []).join("; ")].filter(Boolean);
@@ -107,6 +109,7 @@ function planForMembers(site: Site, facts: RecoveryFacts, options: RecoveryOptio
     losses: [...own.losses, ...trafficLoss(site, facts, decisions)],
     questions: isIdle || unstaged.length === 0 ? questions : [],
     kind: "recovery",
+    warnings: [...own.warnings, ...neutronWarnings(sources)],
     workFolder: hosts.workFolder,
     rebuilt: decisions.filter(isRebuilt).map(({ database }) => database),
   };

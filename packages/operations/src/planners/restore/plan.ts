@@ -25,6 +25,7 @@ import {
   stageBlockers,
   UNTRANSLATED_PORTS,
 } from "../northbound-first.ts";
+import { neutronWarnings } from "../neutron.ts";
 import { checkBehind } from "./check-behind.ts";
 import { judgeAlive, judgeCluster, lostChecks } from "./check-cluster.ts";
 import { checkNorthbound, checkOrigin, clustersOnHosts } from "./check-origin.ts";
@@ -126,7 +127,7 @@ export function planRestore(written: Site, hosts: RestoreFacts, options: Restore
     ...(finished.length === 0 ? {} : { supersedes: finished.map(({ plan }) => plan) }),
     isDone: false,
     blockers: findings.blockers,
-    warnings: [...findings.warnings, ...relayWarnings(hosts.relays)],
+    warnings: [...findings.warnings, ...relayWarnings(hosts.relays), ...neutronWarnings(sources)],
     steps: isFirstStage ? firstStage(steps) : steps,
     witnesses: [],
     profile: site.profile.name,

@@ -11,6 +11,7 @@ import { parseSite } from "@ovnha/cluster";
 import type { SourceFacts } from "../facts.ts";
 import { aboutFile, readSmallFile, readStreamState, type StreamState } from "@ovnha/backup/internal";
 import { type BackupError, digestFile, fromDbFile, verifyBackup } from "@ovnha/backup";
+import { isNeutronFile } from "./neutron-keys.ts";
 
 export interface SourceOptions {
   /**
@@ -40,6 +41,12 @@ export async function readSource(path: string, given: SourceOptions = {}): Promi
       path: full,
       remedy: "check the path; ovnha backup list FOLDER shows the backups in a folder",
     });
+  const source = await readByKind(full, options);
+  const isNeutron = source.database === "nb" && (await isNeutronFile(full, options.signal));
+  return isNeutron ? { ...source, isNeutron } : source;
+}
+
+async function readByKind(full: string, options: TimedOptions): Promise<SourceFacts> {
   const stream = await readStreamState(full);
   if (stream !== undefined) return continuousFile(full, stream, options);
   const manifest = await readManifest(full);
