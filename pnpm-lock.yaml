@@ -293,6 +293,9 @@ importers:
       '@ovnha/dbfile':
         specifier: workspace:^
         version: link:../dbfile
+      '@ovnha/ovn':
+        specifier: workspace:^
+        version: link:../ovn
       '@ovnha/ovsdb':
         specifier: workspace:^
         version: link:../ovsdb

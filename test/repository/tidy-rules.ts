@@ -32,7 +32,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   backup: ["@ovnha/ovsdb", "@ovnha/dbfile", "@ovnha/runner", "@ovnha/cluster"],
   operations: [
     ...["@ovnha/ovsdb", "@ovnha/dbfile", "@ovnha/runner", "@ovnha/cluster", "@ovnha/backup"],
-    "@ovnha/simulator/core",
+    ...["@ovnha/simulator/core", "@ovnha/ovn/internal"],
   ],
   cli: ["@ovnha/"],
   testkit: ["@ovnha/"],
@@ -74,11 +74,12 @@ const ALL_EDGE = new Set(["testkit", "cli"]);
 /** Every build replaces this file with a constant, so pure files may import it. The simulator's browser.test.ts checks that. */
 const CONSTANT_WHEN_BUILT = "packages/simulator/src/edge/page-script.ts";
 const TESTKIT = "@ovnha/testkit";
-/** Tests of a server need a client and an observer, and tests of the twin and of `ovn` need servers. */
+/** Tests of a server need a client and an observer, and tests of the twin and of `ovn` need servers. Undelete is tested on OVN's schema. */
 const FOR_TESTS: Readonly<Record<string, readonly string[]>> = {
   server: ["@ovnha/ovsdb", "@ovnha/cluster"],
   simulator: ["@ovnha/server"],
   ovn: ["@ovnha/server"],
+  operations: ["@ovnha/ovn"],
 };
 
 const IMPURE_GLOBALS = new Set(["performance", "process", "Buffer", "setTimeout", "setInterval", "setImmediate"]);

@@ -15,4 +15,5 @@ export type { FoundRow } from "./history/find-rows.ts";
 export { readPendingTransaction } from "./history/edge/pending-transaction.ts";
 export type { PendingTransaction } from "./history/pending-transaction.ts";
 export { type Archive, archiveOf } from "./form/edge/archive.ts";
+export { nameOf as describeRow } from "./history/row-names.ts";
 export { contentsOf } from "./form/edge/walk.ts";

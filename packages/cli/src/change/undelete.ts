@@ -20,7 +20,7 @@ import { count, print } from "../terminal/text.ts";
 
 type Flags = SiteFlags & ConfirmFlags & RiskFlags & { readonly from?: readonly string[]; readonly at?: number };
 
-const RISKS = ["MISSING_TARGET", "ADDRESS_TAKEN"] as const;
+const RISKS = ["MISSING_TARGET", "ADDRESS_TAKEN", "CONFLICT"] as const;
 const NAMES_MAX = 8;
 
 const HELP = `
@@ -30,7 +30,7 @@ To find out what is gone: ovnha file diff BACKUP live
 Example: ovnha undelete Logical_Router edge`;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
-  addRiskOption(addConfirmOptions(command), RISKS.map(riskName).join(" or "), RISKS.map(riskName))
+  addRiskOption(addConfirmOptions(command), RISKS.map(riskName).join(", "), RISKS.map(riskName))
     .argument("<table>", "of Northbound, such as Logical_Router")
     .argument("<row>", "its name, or the first 8 characters of its uuid")
     .option("--site <file>", "the site file, which describes the cluster")
@@ -58,22 +58,24 @@ async function run(table: string, row: string, flags: Flags, terminal: Terminal)
   if (declined === undefined) await undelete(site, plan, { signal });
   if (flags.json === true)
     printJson(terminal, { plan, result: declined === undefined ? { outcome: "done" } : undefined });
-  else if (declined === undefined) print(terminal, `Done: ${count(plan.rows.length, "row")} written, and read back.\n`);
+  else if (declined === undefined) {
+    print(terminal, `Done: ${count(plan.rows.length, "row")} written, and read back.\n`);
+    if (plan.next !== undefined) print(terminal, `Next step: ${plan.next.remedy}.\n`);
+  }
   return declined ?? EXIT.good;
 }
 
-function planText({ found, rows, references, blockers, warnings }: UndeletePlan): string {
+function planText({ found, rows, references, blockers, warnings, next }: UndeletePlan): string {
   const [first] = rows;
   const lines: string[] = [];
   if (found !== undefined && first !== undefined) {
-    const { place, deleted, stateMs } = found;
-    lines.push(`${first.table} ${first.name ?? ""} (${first.uuid})`.replace("  ", " "));
+    const { place, deleted, stateMs, isContinuous } = found;
+    const unknownClient = isContinuous
+      ? "a client that the continuous backup does not record"
+      : "a client that left no comment";
+    lines.push(`${first.table} ${first.name ?? first.description ?? ""} (${first.uuid})`.replace("  ", " "));
     if (deleted === undefined) lines.push(`  was deleted after ${dateText(stateMs)}; no log shows when, or by what`);
-    else
-      lines.push(
-        `  was deleted at ${dateText(deleted.dateMs)}`,
-        `  by ${deleted.comment ?? "a client that left no comment"}`,
-      );
+    else lines.push(`  was deleted at ${dateText(deleted.dateMs)}`, `  by ${deleted.comment ?? unknownClient}`);
     lines.push(
       `  Its state of ${dateText(stateMs)} is in ${place}.`,
       "Rows that come back:",
@@ -86,9 +88,14 @@ function planText({ found, rows, references, blockers, warnings }: UndeletePlan)
       );
   }
   lines.push(...warnings.map((text) => `warning: ${text}`));
+  if (next !== undefined) lines.push(`warning: ${next.text}`);
   for (const { code, text, remedy } of blockers) lines.push(`REFUSED ${code}: ${text}`, `  remedy: ${remedy}`);
   if (blockers.length > 0) lines.push("Nothing was written.");
   return lines.map((line) => `${visibleLine(line)}\n`).join("");
+}
+
+function rowText({ uuid, name, description }: UndeletePlan["rows"][number]): string {
+  return name ?? uuid.slice(0, 8) + (description === undefined ? "" : ` (${description})`);
 }
 
 /** Returns a line for each kind of rows, with their first names. */
@@ -97,9 +104,7 @@ function grouped<Row extends UndeletePlan["rows"][number]>(
   kindOf: (row: Row) => string,
 ): string[] {
   return [...new Set(rows.map(kindOf))].map((kind) => {
-    const own = new Map(
-      rows.filter((row) => kindOf(row) === kind).map(({ uuid, name }) => [uuid, name ?? uuid.slice(0, 8)]),
-    );
+    const own = new Map(rows.filter((row) => kindOf(row) === kind).map((row) => [row.uuid, rowText(row)]));
     const more = own.size > NAMES_MAX ? `, and ${own.size - NAMES_MAX} more` : "";
     return `  ${kind}: ${[...own.values()].slice(0, NAMES_MAX).join(", ")}${more}`;
   });

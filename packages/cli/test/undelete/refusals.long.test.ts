@@ -4,26 +4,7 @@ import { realOvs, waitFor } from "@ovnha/testkit";
 import { describe, expect, test } from "vitest";
 import type { OvnSite } from "../monitor/ovn-site.ts";
 import { runWith } from "../support/terminal.ts";
-import { compact, rowsOf, startSite, write } from "./site.ts";
-
-const flat = (text: string) => text.replace(/\s+/g, " ");
-
-async function refused(site: OvnSite, words: string, expected: string): Promise<string> {
-  const before = await rowsOf(site);
-  const { code, out, err } = await site.ovnha("undelete", ...words.split(" "), "--yes");
-  expect([code, flat(out + err)]).toEqual([1, expect.stringContaining(expected)]);
-  expect([...(await rowsOf(site)).keys()].sort()).toEqual([...before.keys()].sort());
-  return flat(out);
-}
-
-async function undeleted(site: OvnSite, words: string): Promise<string> {
-  const { code, out, err } = await site.ovnha("undelete", ...words.split(" "), "--yes");
-  expect(code, out + err).toBe(0);
-  return flat(out);
-}
-
-/** Runs the command that a refusal has printed. */
-const follow = (site: OvnSite, text: string) => undeleted(site, /`ovnha undelete (\S+ \S+)/.exec(text)![1]!);
+import { compact, flat, follow, refused, startSite, undeleted, write } from "./site.ts";
 
 describe.skipIf(realOvs() === "skip")("undelete", { timeout: 60_000 }, () => {
   test("says when and by what a row was deleted, and refuses a name that is taken or ambiguous", async () => {

@@ -1,6 +1,7 @@
 /** A site with a folder of backups, and what tests of `undelete` ask about it. */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { rawCall, runCommand } from "@ovnha/testkit";
+import { expect } from "vitest";
 import { OvnSite } from "../monitor/ovn-site.ts";
 
 const NB = "OVN_Northbound";
@@ -50,3 +51,23 @@ export async function rowsOf(site: OvnSite): Promise<Map<string, string>> {
   };
   return new Map([...rows.keys()].map((uuid) => [uuid, rowText(uuid)]));
 }
+
+export const flat = (text: string): string => text.replace(/\s+/g, " ");
+
+export async function refused(site: OvnSite, words: string, expected: string): Promise<string> {
+  const before = await rowsOf(site);
+  const { code, out, err } = await site.ovnha("undelete", ...words.split(" "), "--yes");
+  expect([code, flat(out + err)]).toEqual([1, expect.stringContaining(expected)]);
+  expect([...(await rowsOf(site)).keys()].sort()).toEqual([...before.keys()].sort());
+  return flat(out);
+}
+
+export async function undeleted(site: OvnSite, words: string): Promise<string> {
+  const { code, out, err } = await site.ovnha("undelete", ...words.split(" "), "--yes");
+  expect(code, out + err).toBe(0);
+  return flat(out);
+}
+
+/** Runs the command that a refusal has printed. */
+export const follow = (site: OvnSite, text: string): Promise<string> =>
+  undeleted(site, /`ovnha undelete (\S+ \S+)/.exec(text)![1]!);

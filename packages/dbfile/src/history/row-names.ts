@@ -27,15 +27,15 @@ export function textIn(value: Json | undefined): string | undefined {
 }
 
 /** Returns the name of a row, or makes one of the columns that tell it from other rows. */
-export function nameOf(table: TableSchema, row: JsonObject): string | undefined {
+export function nameOf(table: Pick<TableSchema, "name"> & Partial<TableSchema>, row: JsonObject): string | undefined {
   const name = textIn(row["name"]);
   if (name !== undefined) return name;
   // ovn-northd notes the name of a switch or router in its datapath.
   const ids = table.name === "Datapath_Binding" ? row["external_ids"] : undefined;
   const pairs = Array.isArray(ids) && Array.isArray(ids[1]) ? ids[1] : [];
   for (const pair of pairs) if (Array.isArray(pair) && pair[0] === "name") return textIn(pair[1]);
-  const parts = (KNOWN_BY.get(table.name) ?? table.indexes[0] ?? []).map((column) => {
-    const type = table.columns.get(column)?.type;
+  const parts = (KNOWN_BY.get(table.name) ?? table.indexes?.[0] ?? []).map((column) => {
+    const type = table.columns?.get(column)?.type;
     // A file leaves out a number that is 0.
     const value = row[column] ?? (type?.key.type === "integer" && type.min === 1 ? 0 : undefined);
     return typeof value === "number" ? String(value) : textIn(value);

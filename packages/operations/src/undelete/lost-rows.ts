@@ -1,6 +1,7 @@
 /** What belonged to a row while it existed: its children, and the references of other rows to them. */
 import type { DatabaseContent, TableRows } from "@ovnha/dbfile";
-import type { AnyRow, Atom, BaseType, ColumnSchema, Value } from "@ovnha/ovsdb/core";
+import { describeRow } from "@ovnha/dbfile/stream";
+import type { AnyRow, Atom, BaseType, ColumnSchema, JsonObject, TableSchema, Value } from "@ovnha/ovsdb/core";
 
 export type TableRow = { readonly table: string; readonly row: AnyRow };
 
@@ -23,6 +24,8 @@ export type LostRows = {
   readonly rows: ReadonlyMap<string, TableRow>;
   /** From other rows to these. */
   readonly incoming: readonly Reference[];
+  /** The rows that define or use names, and that were deleted shortly before. */
+  readonly deletedBefore: readonly TableRow[];
 };
 
 /** Returns the elements of a value, each with its partner if the value is a map. */
@@ -59,7 +62,7 @@ export function isChild({ tables }: DatabaseContent, { table, isStrong }: Refere
   return isStrong && tables.get(table)?.schema.isRoot === false;
 }
 
-export function lostRows(content: DatabaseContent, first: TableRow): LostRows {
+export function lostRows(content: DatabaseContent, first: TableRow, deletedBefore: readonly TableRow[]): LostRows {
   const rows = new Map([[first.row._uuid as string, first]]);
   for (const parent of rows.values())
     for (const reference of referencesOf(content, parent).filter((one) => isChild(content, one))) {
@@ -77,7 +80,7 @@ export function lostRows(content: DatabaseContent, first: TableRow): LostRows {
       if (rows.has(row._uuid)) continue;
       for (const one of referencesOf(content, { table: table.name, row })) if (rows.has(one.uuid)) incoming.push(one);
     }
-  return { content, first, rows, incoming };
+  return { content, first, rows, incoming, deletedBefore };
 }
 
 /** Returns the name of a row, if its table has names. */
@@ -85,7 +88,19 @@ export function nameOf({ name }: AnyRow): string | undefined {
   return typeof name === "string" && name !== "" ? name : undefined;
 }
 
-/** Such as `Logical_Router edge`. */
-export function labelOf({ table, row }: TableRow): string {
-  return `${table} ${nameOf(row) ?? row._uuid.slice(0, 8)}`;
+/** Returns the main columns of a row that has no name, as `file show` prints them. */
+export function descriptionOf({ table, row }: TableRow, schema?: TableSchema): string | undefined {
+  // Only single strings and numbers are read, which are the same in a decoded row as in JSON.
+  return nameOf(row) === undefined ? describeRow(schema ?? { name: table }, row as JsonObject) : undefined;
+}
+
+/** Such as `Logical_Router edge`, or `NAT dd50743a (snat 192.0.2.5 10.0.0.0/24)`. */
+export function labelOf(one: TableRow): string {
+  const description = descriptionOf(one);
+  const label = `${one.table} ${nameOf(one.row) ?? one.row._uuid.slice(0, 8)}`;
+  return description === undefined ? label : `${label} (${description})`;
+}
+
+export function undeleteCommand({ table, row }: TableRow): string {
+  return `\`ovnha undelete ${table} ${row._uuid.slice(0, 8)}\``;
 }

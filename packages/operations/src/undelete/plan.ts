@@ -1,10 +1,22 @@
 /** Plans the one transaction that brings a deleted row back, with its children and the references to them. */
 import { columnCodec, type DatabaseSchema, encodeAtom, type Json, type JsonObject } from "@ovnha/ovsdb/core";
-import { elementsOf, isChild, labelOf, type LostRows, nameOf, type Reference, referencesOf } from "./lost-rows.ts";
-import type { TableRow } from "./lost-rows.ts";
-import { addressRivals, type LiveRows, nameRivals, PORTS, rivalColumns } from "./rivals.ts";
+import { findBrokenNames, nameColumns } from "./broken-names.ts";
+import { type Conflict, conflictColumns, findConflicts, isInRuleList } from "./conflicts.ts";
+import {
+  descriptionOf,
+  elementsOf,
+  isChild,
+  labelOf,
+  type LostRows,
+  nameOf,
+  type Reference,
+  referencesOf,
+  type TableRow,
+  undeleteCommand,
+} from "./lost-rows.ts";
+import { addressRivals, isDynamic, type LiveRows, nameRivals, PORTS, rivalColumns } from "./rivals.ts";
 
-export type UndeleteRisk = "MISSING_TARGET" | "ADDRESS_TAKEN";
+export type UndeleteRisk = "MISSING_TARGET" | "ADDRESS_TAKEN" | "CONFLICT";
 
 export type UndeleteBlocker = {
   readonly code: UndeleteRisk | "NOT_FOUND" | "AMBIGUOUS" | "EXISTS" | "NAME_TAKEN";
@@ -12,7 +24,13 @@ export type UndeleteBlocker = {
   readonly remedy: string;
 };
 
-export type NamedRow = { readonly table: string; readonly uuid: string; readonly name: string | undefined };
+export type NamedRow = {
+  readonly table: string;
+  readonly uuid: string;
+  readonly name: string | undefined;
+  /** The main columns of a row that has no name, such as the prefix and next hop of a route. */
+  readonly description?: string | undefined;
+};
 
 export type UndeleteChanges = {
   /** The rows that come back; the first is the one that was asked for. */
@@ -32,14 +50,16 @@ const LARGE_ROWS = 5_000;
 const LARGE = "so large a transaction keeps each server busy for a second or more, so an election may follow";
 
 export const byUuid = (uuid: string): Json => [["_uuid", "==", ["uuid", uuid]]];
-const named = ({ table, row }: TableRow): NamedRow => ({ table, uuid: row._uuid, name: nameOf(row) });
 const isLimited = ({ column: { type } }: Reference): boolean => type.value !== undefined || Number.isFinite(type.max);
 
 /** Returns the columns of the present database that {@link planChanges} needs, by table. */
 export function neededColumns({ content, rows, incoming }: LostRows, schema: DatabaseSchema): Map<string, string[]> {
   const lost = [...rows.values()];
+  const tables = [...new Set(lost.map(({ table }) => table))];
   const parts = [
-    ...[...new Set(lost.map(({ table }) => table))].flatMap((table) => rivalColumns(schema, table)),
+    ...conflictColumns(tables),
+    ...nameColumns(lost),
+    ...tables.flatMap((table) => rivalColumns(schema, table)),
     ...lost.flatMap((one) => referencesOf(content, one).map(({ table }) => [table, []] as const)),
     ...incoming.map((one) => [one.from.table, isLimited(one) ? [one.column.name] : []] as const),
   ];
@@ -73,13 +93,22 @@ export function planChanges(
   draft.refuseNames(isByUuid);
   for (const { lost: own, rival, what } of addressRivals(lost, returning, live)) {
     const text = `${labelOf(rival)} now has ${what}, the address of ${labelOf(own)}`;
-    draft.risk(
-      "ADDRESS_TAKEN",
-      `${own.table} ${rival.table}`,
-      text,
-      "both could lose traffic; find out which needs it",
-    );
+    const effect = isDynamic(rival, what)
+      ? "ovn-northd could move the running port to another IP address, and leave both ports with one MAC address"
+      : "both could lose traffic";
+    draft.risk("ADDRESS_TAKEN", `${own.table} ${rival.table}`, text, `${effect}; find out which needs it`);
   }
+  for (const conflict of findConflicts(lost, returning, restored, live)) draft.noteConflict(conflict);
+  for (const { kind, text, remedy, disablesRule } of findBrokenNames(lost, returning, live)) {
+    if (disablesRule) draft.risk("MISSING_TARGET", kind, text, `first ${remedy}`);
+    else draft.warnings.add(kind, { text: `${text}; ${remedy}` });
+  }
+  const named = (one: TableRow): NamedRow => ({
+    table: one.table,
+    uuid: one.row._uuid,
+    name: nameOf(one.row),
+    description: descriptionOf(one, content.schema.tables.get(one.table)),
+  });
   return {
     rows: returning.map(named),
     references: restored.map(({ from, column, uuid }) => ({ ...named(from), column: column.name, to: uuid })),
@@ -193,7 +222,8 @@ class Draft {
       warn("newer", `keeps its newer ${column.name}, in place of ${labelOf(target)}`);
     else {
       const encoded = (): Json => columnCodec(from.table, present, "auto").encode(now[column.name]);
-      this.#guard(from.table, from.row._uuid, isLimited(reference) ? { [column.name]: encoded() } : {});
+      const mustNotChange = isLimited(reference) || isInRuleList(reference);
+      this.#guard(from.table, from.row._uuid, mustNotChange ? { [column.name]: encoded() } : {});
       return true;
     }
     return false;
@@ -205,7 +235,9 @@ class Draft {
     const { first, incoming } = this.#lost;
     const parent = incoming.find(({ isStrong, uuid }) => isStrong && uuid === first.row._uuid)?.from;
     const text = `${labelOf(first)} cannot exist without ${parent === undefined ? "a parent" : labelOf(parent)}`;
-    const remedy = parent === undefined ? "make it again by hand" : `first run ${undeleteCommand(parent)}`;
+    let remedy = parent === undefined ? "make it again by hand" : `first run ${undeleteCommand(parent)}`;
+    if (parent !== undefined && this.#exists(parent.table, parent.row._uuid))
+      remedy = "the parent refers to a newer row; to go back to the old row, remove that reference first";
     this.blockers.add("parent", { code: "MISSING_TARGET", text, remedy });
   }
 
@@ -225,6 +257,13 @@ class Draft {
     if (name === undefined) return;
     const rows = [...namesakes].map((uuid) => ({ _uuid: ["uuid", uuid] }));
     this.guards.set("name", wait(first.table, [["name", "==", name]], ["_uuid"], rows));
+  }
+
+  noteConflict({ lost, present, subject, hasCoexisted }: Conflict): void {
+    const kind = `${lost.table} ${subject}`;
+    const text = `${labelOf(present)} has the same ${subject} as ${labelOf(lost)}`;
+    if (hasCoexisted) this.warnings.add(kind, { text: `${text}; both existed before the deletion too` });
+    else this.risk("CONFLICT", kind, text, "to go back to the old row, delete or change the newer row first");
   }
 
   risk(code: UndeleteRisk, kind: string, text: string, remedy: string): void {
@@ -264,8 +303,4 @@ class Draft {
 
 function wait(table: string, where: Json, columns: readonly string[], rows: readonly JsonObject[]): JsonObject {
   return { op: "wait", timeout: 0, table, where, columns, until: "==", rows };
-}
-
-function undeleteCommand({ table, row }: TableRow): string {
-  return `\`ovnha undelete ${table} ${row._uuid.slice(0, 8)}\``;
 }

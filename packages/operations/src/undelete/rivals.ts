@@ -1,4 +1,5 @@
 /** Finds the present rows that have taken a name or an address of a deleted one. Its return could cost them their traffic. */
+import { canonicalAddress, uniqueNames } from "@ovnha/ovn/internal";
 import type { AnyRow, DatabaseSchema } from "@ovnha/ovsdb/core";
 import { elementsOf, type LostRows, nameOf, type TableRow } from "./lost-rows.ts";
 
@@ -8,10 +9,11 @@ export type LiveRows = {
   readonly tables: ReadonlyMap<string, ReadonlyMap<string, AnyRow>>;
 };
 
+export type TableColumns = readonly [table: string, columns: readonly string[]];
+
 export type Rival = { readonly lost: TableRow; readonly rival: TableRow; readonly what: string };
 
 const [SWITCH, SWITCH_PORT, ROUTER_PORT] = ["Logical_Switch", "Logical_Switch_Port", "Logical_Router_Port"];
-/** ovn-northd binds both kinds of ports in one table, by their names. */
 export const PORTS: readonly string[] = [SWITCH_PORT, ROUTER_PORT];
 /** Neutron takes the addresses of gateways, floating addresses and those of guests from one pool. */
 const ADDRESS_COLUMNS: Readonly<Record<string, readonly string[]>> = {
@@ -24,7 +26,7 @@ const MAC = /^[0-9a-f]{1,2}(:[0-9a-f]{1,2}){5}$/;
 const WITH_PORT = /^(?:([\d.]+)|\[(.+)\]):\d+$/;
 
 /** Returns the tables and columns that must be read to find the rivals of a row of this table. */
-export function rivalColumns(schema: DatabaseSchema, table: string): (readonly [string, readonly string[]])[] {
+export function rivalColumns(schema: DatabaseSchema, table: string): TableColumns[] {
   const own = [table, ["name", ...(schema.tables.get(table)?.indexes.flat() ?? [])]] as const;
   if (!(table in ADDRESS_COLUMNS)) return [own];
   const holders = Object.entries(ADDRESS_COLUMNS).map(([other, columns]) => [other, ["name", ...columns]] as const);
@@ -33,19 +35,18 @@ export function rivalColumns(schema: DatabaseSchema, table: string): (readonly [
 
 /** A name need not be unique for the server, but ovn-nbctl and the clients find a switch or a router by it. */
 export function nameRivals({ first }: LostRows, returning: readonly TableRow[], live: LiveRows): Rival[] {
-  return rivalsBy(returning, live, ({ table, row }) => {
+  const rivals = rivalsBy(returning, live, ({ table, row }) => {
     const indexes = live.schema.tables.get(table)?.indexes ?? [];
     // The name has a key of its own, which must not be counted twice.
     const others = indexes.filter((columns) => `${columns}` !== "name");
     const keys = others.map((columns) => `${table} ${JSON.stringify(columns.map((name) => `${row[name]}`))}`);
     const name = nameOf(row);
-    const group = PORTS.includes(table)
-      ? "port"
-      : table === first.table || others.length < indexes.length
-        ? table
-        : undefined;
-    return name === undefined || group === undefined ? keys : [...keys, `${group} ${name}`];
+    const isUnique = name !== undefined && (table === first.table || others.length < indexes.length);
+    // ovn-northd merges both kinds of ports into one table, and address sets with those of port groups.
+    const shared = uniqueNames(table, row).map((mention) => `name ${mention}`);
+    return [...keys, ...shared, ...(isUnique ? [`${table} ${name}`] : [])];
   });
+  return [...new Map(rivals.map((one) => [`${one.lost.row._uuid} ${one.rival.row._uuid}`, one])).values()];
 }
 
 /** Rows that had the same address at that time are no rivals. Nor are ports on two switches, unless it is a MAC address. */
@@ -63,11 +64,18 @@ export function addressRivals(lost: LostRows, returning: readonly TableRow[], li
   });
 }
 
+/** Returns whether ovn-northd has assigned this address to the port. */
+export function isDynamic({ row }: TableRow, address: string): boolean {
+  return String(row["dynamic_addresses"] ?? "")
+    .split(" ")
+    .some((word) => canonicalAddress(word) === address);
+}
+
 function wordsOf({ table, row }: TableRow): string[] {
   return (ADDRESS_COLUMNS[table] ?? [])
-    .flatMap((column) => elementsOf(row[column]).flatMap(([text]) => String(text).toLowerCase().split(" ")))
+    .flatMap((column) => elementsOf(row[column]).flatMap(([text]) => String(text).toLowerCase().split(/\s+/)))
     .filter((word) => /[.:]/.test(word))
-    .map((word) => word.replace(/\/\d+$/, ""));
+    .map((word) => canonicalAddress(word) ?? word);
 }
 
 function addressesOf(one: TableRow): string[] {

@@ -1,14 +1,12 @@
 /** Clients often delete an object in several steps. This finds what the steps around the deletion of a row have taken. */
-import type { DbFile, Replayed } from "@ovnha/dbfile";
+import type { DatabaseContent, DbFile, Replayed } from "@ovnha/dbfile";
 import type { FoundRow } from "@ovnha/dbfile/stream";
 import { type JsonObject, stringifyJson } from "@ovnha/ovsdb/core";
 import { transactionsOf } from "../../survey/edge/member-logs.ts";
-import { labelOf, type LostRows, referencesOf } from "../lost-rows.ts";
+import { isChild, labelOf, type LostRows, referencesOf, type TableRow, undeleteCommand } from "../lost-rows.ts";
+import type { LiveRows } from "../rivals.ts";
+import { BYTES_MAX, STEPS_MS } from "./deleted-before.ts";
 
-/** Earlier writes are taken for other work. In ms. */
-const STEPS_MS = 60_000;
-/** A larger part of a transaction is a snapshot or an import. */
-const BYTES_MAX = 16 << 20;
 const NAMED_MAX = 5;
 const REFERENCE = /\["uuid","([0-9a-f-]{36})"\]/g;
 
@@ -18,6 +16,7 @@ export async function otherLosses(
   { content, first, rows, incoming }: LostRows,
   state: Pick<Replayed, "index" | "dateMs">,
   deleted: NonNullable<FoundRow["deleted"]>,
+  readUuids: (tables: readonly string[]) => Promise<LiveRows>,
   signal: AbortSignal | undefined,
 ): Promise<string[]> {
   const own: string = first.row._uuid;
@@ -27,7 +26,7 @@ export async function otherLosses(
   ]);
   // An operator who has chosen an earlier state knows of the steps.
   const sinceMs = deleted.index === state.index + 1 ? (deleted.dateMs ?? 0) - STEPS_MS : Number.POSITIVE_INFINITY;
-  const together = new Set<string>();
+  const together: TableRow[] = [];
   const removedMs = new Map<string, number>();
   const deletedFrom = new Map<string, string>();
   for await (const { index, dateMs = 0, isDiff, tables } of transactionsOf(file, signal)) {
@@ -36,7 +35,8 @@ export async function otherLosses(
     for (const { name: table, span } of tables.filter(({ span }) => span.end - span.start <= BYTES_MAX))
       for (const [uuid, change] of Object.entries(file.json(span) as JsonObject)) {
         if (change === null) deletedFrom.set(uuid, table);
-        if (change === null && !isStep && !rows.has(uuid)) together.add(uuid);
+        const row = change === null && !isStep && !rows.has(uuid) ? content.tables.get(table)?.get(uuid) : undefined;
+        if (row !== undefined) together.push({ table, row });
         // A record has the differences of sets. So the last one that names a reference which is gone has removed it.
         const targets = isStep ? [...stringifyJson(change).matchAll(REFERENCE)].map(([, target = ""]) => target) : [];
         for (const other of uuid === own ? targets : targets.includes(own) ? [uuid] : [])
@@ -54,9 +54,24 @@ export async function otherLosses(
     return labels.join(", ") + (uuids.length > NAMED_MAX ? `, and ${uuids.length - NAMED_MAX} more` : "");
   };
   const warnings: string[] = [];
-  if (together.size > 0) warnings.push(`the same transaction deleted ${listed([...together])}; undelete that too`);
+  const live = together.length > 0 ? await readUuids(together.map(({ table }) => table)) : undefined;
+  const missing = withoutChildren(
+    content,
+    together.filter(({ table, row }) => !live?.tables.get(table)?.has(row._uuid)),
+  );
+  if (missing.length > 0) {
+    const commands = missing.slice(0, NAMED_MAX).map(undeleteCommand).join(" and ");
+    warnings.push(`the same transaction deleted ${listed(missing.map(({ row }) => row._uuid))}; run ${commands}`);
+  }
   if (removedMs.size === 0) return warnings;
   const before = new Date([...removedMs.values()].reduce((a, b) => Math.min(a, b)) - 1).toISOString();
   const lost = `in the minute before, it was parted from ${listed([...removedMs.keys()])}`;
   return [...warnings, `${lost}; to bring that back too, add --at ${before}`];
+}
+
+/** Leaves out the rows that come back with one of the others. */
+function withoutChildren(content: DatabaseContent, rows: readonly TableRow[]): TableRow[] {
+  const references = rows.flatMap((one) => referencesOf(content, one));
+  const children = new Set(references.filter((one) => isChild(content, one)).map(({ uuid }) => uuid));
+  return rows.filter(({ row }) => !children.has(row._uuid));
 }

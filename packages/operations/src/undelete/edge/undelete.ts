@@ -1,6 +1,6 @@
 /** Finds a deleted row of Northbound in the members' logs or in the backups, and brings it back on the running cluster. */
 import { BackupError } from "@ovnha/backup";
-import { readLiveRows } from "@ovnha/backup/internal";
+import { readLiveRows, readStreamState, type StreamState } from "@ovnha/backup/internal";
 import { DATABASE_NAMES, nearestWord, type Site } from "@ovnha/cluster/core";
 import { clientRemotesOf } from "@ovnha/cluster/internal";
 import { dialerOf } from "@ovnha/cluster/kubernetes";
@@ -10,10 +10,13 @@ import { type Database, openDatabase, OutcomeUnknownError } from "@ovnha/ovsdb";
 import { type AnyRow, type DatabaseSchema, isUuid, type JsonObject, RowCodec, type Uuid } from "@ovnha/ovsdb/core";
 import { refusalIn } from "../../execute/probe/edge/write.ts";
 import { PlanError } from "../../plan/error.ts";
+import type { PlanFinding } from "../../plan/plan.ts";
+import { NEUTRON_UNDELETE } from "../../planners/neutron.ts";
+import { timeText } from "../../planners/recover/time-text.ts";
 import { FileSearch, type OpenedFile, ownServers, stateAt } from "../../survey/edge/member-logs.ts";
+import { hasNeutronKeys } from "../../survey/edge/neutron-keys.ts";
 import { placesOf } from "../../survey/edge/places.ts";
 import { readSource } from "../../survey/edge/source.ts";
-import { backupsOf } from "../../survey/edge/spares.ts";
 import { type SiteSurveyOptions, surveySite } from "../../survey/edge/survey-site.ts";
 import { situationsOf } from "../../survey/situation.ts";
 import { lostRows } from "../lost-rows.ts";
@@ -27,6 +30,8 @@ import {
 } from "../plan.ts";
 import { ambiguous, notAtThatTime, notFound, refusal, stillThere, UUID_START_MIN } from "../refusals.ts";
 import type { LiveRows } from "../rivals.ts";
+import { backupFiles } from "./backup-files.ts";
+import { readDeletedBefore } from "./deleted-before.ts";
 import { otherLosses } from "./other-losses.ts";
 
 export type UndeleteRequest = Pick<SiteSurveyOptions, "history" | "accepted" | "records" | "signal"> & {
@@ -50,7 +55,11 @@ export type UndeletePlan = UndeleteChanges & {
     readonly deleted: FoundRow["deleted"];
     /** The time of the last write before that state. */
     readonly stateMs: number | undefined;
+    /** The file belongs to the continuous backup, which does not record the comments of clients. */
+    readonly isContinuous?: boolean;
   };
+  /** What the operator must do afterwards: on a Neutron database, the synchronization. */
+  readonly next?: PlanFinding;
 };
 
 type Planned = Omit<UndeletePlan, "clusterId">;
@@ -108,12 +117,11 @@ export async function planUndelete(site: Site, request: UndeleteRequest): Promis
     partial.push(planned);
     return undefined;
   }, signal);
-  const backups = async (): Promise<string[]> => (await backupsOf(site, situation)).map(({ path }) => path);
   const whole =
     from !== undefined
       ? await search.inFiles(from)
       : ((await search.inLogs(placesOf(site, undefined, signal), situation)) ??
-        (exists === undefined ? await search.inFiles(await backups()) : undefined));
+        (exists === undefined ? await search.inFiles(await backupFiles(site, situation)) : undefined));
   const stateMs = ({ found }: Planned): number => (found === undefined ? Number.MAX_VALUE : (found.stateMs ?? 0));
   const [planned] = [...(whole === undefined ? [] : [whole]), ...partial].sort((a, b) => stateMs(b) - stateMs(a));
   const plan: Planned = planned ?? refusal(exists ?? untimely ?? notFound(table, row, search.searched));
@@ -140,17 +148,36 @@ async function planFrom(
   const state = await stateAt(file, { index: deleted && deleted.index - 1, dateMs: atMs, signal });
   const row = state?.content.tables.get(table)?.get(uuid);
   if (state === undefined || row === undefined) return "not then";
-  const lost = lostRows(state.content, { table, row });
+  const deletedBefore = deleted === undefined ? [] : await readDeletedBefore(file, state.content, deleted, signal);
+  const lost = lostRows(state.content, { table, row }, deletedBefore);
   const live = await readLive(database, neededColumns(lost, database.schema));
   const changes = planChanges(lost, live, accept, name !== wanted);
+  const readUuids = (tables: readonly string[]): Promise<LiveRows> =>
+    readLive(database, new Map(tables.filter((one) => database.schema.tables.has(one)).map((one) => [one, []])));
+  const stream = await readStreamState(file.path);
   const warnings = [
+    ...(stream === undefined ? [] : gapWarnings(stream, deleted?.dateMs, atMs)),
     ...(isBehind ? [`${place} lacks the newest writes, so the row may have had a later state`] : []),
     ...(deleted === undefined
       ? ["what was changed in these rows after this copy does not come back"]
-      : await otherLosses(file, lost, state, deleted, signal)),
+      : await otherLosses(file, lost, state, deleted, readUuids, signal)),
     ...changes.warnings,
   ];
-  return { ...changes, warnings, found: { place, deleted, stateMs: state.dateMs } };
+  return {
+    ...changes,
+    warnings,
+    found: { place, deleted, stateMs: state.dateMs, ...(stream !== undefined && { isContinuous: true }) },
+    ...((await hasNeutronKeys(file, signal)) && { next: NEUTRON_UNDELETE }),
+  };
+}
+
+/** Warns if the wanted state falls into a gap. The continuous backup records all changes of a gap as one transaction. */
+function gapWarnings({ gaps }: StreamState, deletedMs = Number.POSITIVE_INFINITY, atMs = deletedMs): string[] {
+  const wantedMs = Math.min(deletedMs, atMs);
+  const gap = gaps.find(({ fromMs, toMs }) => fromMs < wantedMs && wantedMs <= toMs);
+  if (gap === undefined) return [];
+  const period = `from ${timeText(gap.fromMs)} to ${timeText(gap.toMs)}`;
+  return [`the continuous backup has a gap ${period}, so the rows come back as they were before that gap`];
 }
 
 /**
