@@ -184,7 +184,7 @@ export function controlAll(
 }
 
 const FIRST_ELECTION =
-  "to spare the election timer, bash beside a new server sends become_leader to its Raft port; the message cannot depose a leader";
+  "to elect a leader sooner, ovnha sends become_leader, and vote_reply after a split vote, to the new Raft ports; neither can depose a leader";
 
 /** One member that cannot start, as with a full disk, must not keep the others from serving. A later step reports it. */
 function startAllStep(context: PlanContext, targets: readonly Target[], resetsOnUndo: boolean): Step {
@@ -195,7 +195,7 @@ function startAllStep(context: PlanContext, targets: readonly Target[], resetsOn
     targets.filter((target) => target.key === key).map(({ member }) => serverRef(member, key));
   const { actions, effects } = controlAll(context, targets, "start", isFinished && profile.control === "each");
   const stop = controlAll(context, targets, "stop");
-  const isHastened = isFinished && targets.some(({ member, key }) => member.addresses[key]?.startsWith("tcp:"));
+  const isHastened = isFinished && targets.some(({ member, key }) => /^(tcp|ssl):/.test(member.addresses[key] ?? ""));
   return step({
     id: "start",
     phase: "start",

@@ -1,75 +1,110 @@
 /**
- * Spares a new cluster the wait for its election timer. Its servers wait that long for a leader, and the plan knows that there
- * has never been one. So one of them receives the message with which a leader hands over, and holds an election at once.
- *
- * The message has the term of the new files. A server that has seen any election ignores it, so it cannot depose a leader. If it
- * does not arrive, the timer elects one.
+ * Makes a new cluster elect its first leader without waiting for the election timer, also after a split vote. If the messages
+ * do not arrive, the timer elects a leader. See docs/design/rebuild.md.
  */
 import { randomUUID } from "node:crypto";
 import type { Plan } from "../../plan/plan.ts";
 import { hasQuorum } from "../../plan/server.ts";
-import type { Check, ServerRef, Step } from "../../plan/step.ts";
-import { askServer } from "../../survey/edge/servers.ts";
+import type { Check, Step } from "../../plan/step.ts";
+import { askServer, askStatus } from "../../survey/edge/servers.ts";
+import { type ElectionMessage, type ElectionState, nextElectionMessages, type Voter } from "../election-messages.ts";
 import type { Context } from "./context.ts";
+import { canSendTo, type RaftNotification, type RaftPort, sendToRaftPort } from "./raft-port.ts";
 
-const FIRST_TERM = 1;
-/** How long an election may take before the next member is asked, in ms. */
+/** How long an election may take before the next message is sent, in ms. */
 const ELECTION_MS = 1_000;
-const SEND_MS = 5_000;
-/** It runs beside the server, because the Raft port is often closed to other machines. POSIX sh cannot open a socket. */
-const SEND = 'printf %s "$1" > "/dev/tcp/$2/$3"';
+/** Enough for three split votes. After that, the election timers run undisturbed. */
+const MESSAGES_PER_MEMBER_MAX = 6;
 
-type Candidate = { readonly server: ServerRef; readonly sid: string; readonly host: string; readonly port: string };
+type NewMember = RaftPort & { readonly sid: string; readonly cid: string };
 
 /** Returns a function to call while the step waits for the leaders of new clusters. For other steps it does nothing. */
-export function firstElections(plan: Plan, step: Step, context: Context): () => Promise<unknown> {
-  const calls = step.after.flatMap((check) => (check.kind === "majority" ? [electionIn(plan, check, context)] : []));
+export function firstElections(
+  plan: Pick<Plan, "steps">,
+  step: Pick<Step, "after">,
+  context: Context,
+): () => Promise<unknown> {
+  const calls = step.after
+    .flatMap((check) => (check.kind === "majority" ? [newMembers(plan, check)] : []))
+    .map((members) => electionAmong(members, context));
   return () => Promise.all(calls.map((call) => call()));
 }
 
-function electionIn(
-  { steps }: Plan,
+/** Returns all members of the cluster if the plan creates it, and otherwise none. */
+function newMembers(
+  { steps }: Pick<Plan, "steps">,
   { servers, cid }: Extract<Check, { readonly kind: "majority" }>,
-  context: Context,
-): () => Promise<void> {
-  const candidates = steps
+): NewMember[] {
+  const files = steps
     .flatMap((step) => step.do)
-    .flatMap((action): Candidate[] => {
-      if (action.kind !== "create-cluster" || action.cid !== cid || action.finished === undefined) return [];
-      const server = servers.find(({ member }) => member === action.member);
-      // A port with TLS accepts only the certificates of members.
-      const [, host, port] = /^tcp:\[?([^[\]/]+?)\]?:(\d+)$/.exec(action.address) ?? [];
-      return server === undefined || host === undefined || port === undefined
-        ? []
-        : [{ server, sid: action.sid, host, port }];
-    });
+    .filter((action) => action.kind === "create-cluster")
+    .filter((action) => action.cid === cid && action.finished !== undefined);
+  const members = files.flatMap(({ member, sid, cid, address }) => {
+    const server = servers.find((one) => one.member === member);
+    return server === undefined ? [] : [{ server, sid, cid, address }];
+  });
+  return members.length === files.length ? members : [];
+}
+
+function electionAmong(members: readonly NewMember[], context: Context): () => Promise<void> {
+  const reachable = new Set(members.filter(({ address }) => canSendTo(address, context)));
+  const sent: ElectionMessage[] = [];
   let nextMs = 0;
   return async () => {
-    if (candidates.length === 0 || performance.now() < nextMs) return;
-    const ask = (server: ServerRef) =>
-      askServer(context.tools(server.member), server, context.tls).catch(() => undefined);
-    const ready = (await Promise.all(servers.map(ask))).flatMap((facts) =>
-      facts?.cid === cid && facts ? [facts] : [],
-    );
-    if (!hasQuorum(ready, servers.length) || ready.some(({ connected }) => connected)) return;
-    const at = candidates.findIndex(({ sid }) => ready.some((facts) => facts.sid === sid));
-    for (const candidate of at === -1 ? [] : candidates.splice(at, 1)) {
-      await handOver(candidate, cid, context);
-      nextMs = performance.now() + ELECTION_MS;
-    }
+    if (reachable.size === 0 || sent.length >= MESSAGES_PER_MEMBER_MAX * members.length) return;
+    if (performance.now() < nextMs) return;
+    const messages = nextElectionMessages(await leaderlessVoters(members, reachable, context), sent);
+    sent.push(...messages);
+    const sending = members.map(async (member) => {
+      const message = messages.find(({ to }) => to === member.sid);
+      if (message === undefined) return;
+      if (!(await sendToRaftPort(member, encode(message, member.cid), context))) reachable.delete(member);
+      else if (message.kind === "transfer") nextMs = performance.now() + ELECTION_MS;
+    });
+    await Promise.all(sending);
   };
 }
 
-async function handOver(
-  { server, sid, host, port }: Candidate,
-  cid: string | undefined,
+/** Returns the state of every member if a majority runs and has no leader, and otherwise nothing. */
+async function leaderlessVoters(
+  members: readonly NewMember[],
+  reachable: ReadonlySet<NewMember>,
   context: Context,
-): Promise<void> {
-  const params = [{ cluster: cid, to: sid, from: randomUUID(), term: FIRST_TERM, comment: "ovnha: first election" }];
-  const message = JSON.stringify({ id: null, method: "become_leader", params });
-  const command = [...server.toolPrefix, "bash", "-c", SEND, "ovnha", message, host, port];
-  await context
-    .tools(server.member)
-    .exec(command, { timeoutMs: SEND_MS })
-    .catch(() => context.signal?.throwIfAborted());
+): Promise<Voter[]> {
+  const facts = await Promise.all(
+    members.map(({ server }) => askServer(context.tools(server.member), server, context.tls).catch(() => undefined)),
+  );
+  const running = members.filter(({ sid, cid }, at) => facts[at]?.cid === cid && facts[at].sid === sid);
+  const hasLeader = members.some(({ cid }, at) => facts[at]?.cid === cid && facts[at].connected);
+  if (hasLeader || !hasQuorum(running, members.length)) return [];
+  return await Promise.all(
+    members.map(async (member) => ({
+      sid: member.sid,
+      isReachable: running.includes(member) && reachable.has(member),
+      state: running.includes(member) ? await electionState(member, members.length, context) : undefined,
+    })),
+  );
+}
+
+async function electionState(
+  { server, sid }: NewMember,
+  clusterSize: number,
+  context: Context,
+): Promise<ElectionState | undefined> {
+  const status = await askStatus(context.tools(server.member), server).catch(() => undefined);
+  // A plan can be resumed long after the start. If the membership has changed since, its votes cannot be counted.
+  if (status?.serverId?.uuid !== sid || status.servers?.length !== clusterSize) return undefined;
+  const { term, role, vote } = status;
+  if (term === undefined || role === undefined || vote === undefined) return undefined;
+  const votedFor = vote === "self" ? sid : vote;
+  return { term, isFollower: role === "follower", vote: vote === "unknown" ? undefined : votedFor };
+}
+
+function encode({ kind, to, term }: ElectionMessage, cluster: string): RaftNotification {
+  const from = randomUUID();
+  const common = { cluster, to, from, term, comment: "ovnha: first election" };
+  // A server adopts the term of a vote reply, and ignores the vote itself if the sender is not a member.
+  return kind === "transfer"
+    ? { method: "become_leader", params: [common] }
+    : { method: "vote_reply", params: [{ ...common, vote: from }] };
 }

@@ -3,7 +3,7 @@ import { type Json, openSession, type TlsSource } from "@ovnha/ovsdb";
 import { ownClock } from "@ovnha/runner";
 import { PlanError } from "../../plan/error.ts";
 import type { Host } from "@ovnha/backup";
-import { readServerAnswer, readStatusAnswer, serverQuestion } from "@ovnha/cluster/core";
+import { type ClusterStatus, readServerAnswer, readStatusAnswer, serverQuestion } from "@ovnha/cluster/core";
 import { clientCommand } from "@ovnha/cluster/internal";
 import type { ConfiguredServer, ServerFacts } from "../../plan/server.ts";
 import type { ServerRef } from "../../plan/step.ts";
@@ -81,8 +81,8 @@ export async function askServer(tools: Host, server: ServerRef, tls?: TlsSource)
   return { model, connected, leader, cid, sid, index };
 }
 
-/** Returns the servers that a member has configured, from its cluster/status. */
-export async function configuredServers(tools: Host, server: ServerRef): Promise<ConfiguredServer[]> {
+/** Returns a member's cluster/status, or undefined if the server prints something else. */
+export async function askStatus(tools: Host, server: ServerRef): Promise<ClusterStatus | undefined> {
   const command = [
     ...server.toolPrefix,
     ...["ovs-appctl", "--timeout=10", "-t", server.control, "cluster/status", server.databaseName],
@@ -91,7 +91,13 @@ export async function configuredServers(tools: Host, server: ServerRef): Promise
   if (exitCode !== 0)
     throw new PlanError("TOOL_FAILED", `${serverText(server)}: cluster/status fails: ${stderr.trim()}`);
   const answer = readStatusAnswer(stdout);
-  return (answer.type === "status" ? (answer.status.servers ?? []) : []).map(({ short, address, isSelf }) => ({
+  return answer.type === "status" ? answer.status : undefined;
+}
+
+/** Returns the servers that a member has configured, from its cluster/status. */
+export async function configuredServers(tools: Host, server: ServerRef): Promise<ConfiguredServer[]> {
+  const status = await askStatus(tools, server);
+  return (status?.servers ?? []).map(({ short, address, isSelf }) => ({
     shortId: short,
     address,
     self: isSelf,
