@@ -35,6 +35,8 @@ umask 077
 there() { [ -e "$1" ] || [ -L "$1" ]; }
 die() { code=$1; shift; printf '%s\\n' "$*" >&2; exit "$code"; }
 flush() { sync -- "$@" 2>/dev/null || sync; }
+# OpenSSL uses the processor's SHA instructions, and many builds of sha256sum do not.
+sha256_of() { openssl dgst -sha256 -r 2>/dev/null < "$1" || sha256sum < "$1"; }
 folder_of() { case $1 in */*) folder=\${1%/*} ;; *) folder=. ;; esac; }
 line_of() { dd "if=$1" bs=8192 count=1 2>/dev/null | tr -d '\\000\\n'; }
 # Kube-OVN's start script sets mode 600 on the visible folders of plans, and their files would then seem to be missing.
@@ -72,13 +74,13 @@ while [ $# -gt 0 ]; do
     if [ -d "$1" ] && [ -w "$1" ]; then echo yes; else echo no; fi
     shift ;;
   hash)
-    if there "$1"; then sum=$(sha256sum < "$1") || exit 1; echo "\${sum%% *}"; else echo missing; fi
+    if there "$1"; then sum=$(sha256_of "$1") || exit 1; echo "\${sum%% *}"; else echo missing; fi
     shift ;;
   put)
     part=$1.partial
     rm -f -- "$part"
     set -C
-    { cat > "$part" && sum=$(sha256sum < "$part"); } || { rm -f -- "$part"; exit 1; }
+    { cat > "$part" && sum=$(sha256_of "$part"); } || { rm -f -- "$part"; exit 1; }
     set +C
     sum=\${sum%% *}
     [ "$sum" = "$2" ] || { rm -f -- "$part"; die ${NOT_THE_SAME} "$1 arrived with the SHA-256 $sum instead of $2"; }

@@ -23,6 +23,7 @@ import { refuseLost } from "./content-of.ts";
 import type { CreateClusterOptions } from "./create.ts";
 import { flatten } from "./flatten.ts";
 import { drawUuid } from "./create.ts";
+import { whileSyncing } from "./while-syncing.ts";
 
 export type ClusterFilesOptions = FromFile &
   Pick<CreateClusterOptions, "clusterId" | "entryId" | "index" | "electionTimerMs" | "signal"> & {
@@ -94,8 +95,11 @@ async function writeMembers(
       await settled(drafts.map((draft) => draft.add(piece)));
     await settled(drafts.map((draft) => draft.finish()));
     const written = drafts.map((draft, at) => draft.open(paths[at] ?? ""));
-    for (const one of written) await checkRecords(one, signal);
-    await compare(piecesOf(file.file, shared, signal), written);
+    const files = handles.map((handle, at) => ({ handle, path: paths[at] ?? "" }));
+    await whileSyncing(files, async () => {
+      for (const one of written) await checkRecords(one, signal);
+      await compare(piecesOf(file.file, shared, signal), written);
+    });
   });
 }
 

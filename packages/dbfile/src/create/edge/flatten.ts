@@ -15,6 +15,7 @@ import type { RowsOptions } from "../../replay/replay-in-place.ts";
 import { wordsText } from "../../rows/table-rows.ts";
 import { parseInSlices } from "../../scan/slices.ts";
 import { createStandalone } from "./create.ts";
+import { whileSyncing } from "./while-syncing.ts";
 
 export type FlattenOptions = RowsOptions &
   OpenFileOptions & {
@@ -66,7 +67,7 @@ async function copyRows(
     await writer.write(transactionBytes(rows, { ...(comment && { _comment: comment }), _date: Date.now() }, signal));
     // The handle stays with its owner, so this file is not closed.
     const written = new DbFile(readableOf(handle.fd, { path, sizeBytes: writer.sizeBytes, modifiedMs: 0 }));
-    counts = (await quickCheck(written, { signal }))?.rows;
+    counts = (await whileSyncing([{ path, handle }], () => quickCheck(written, { signal })))?.rows;
     if (counts === undefined) throw unproved;
   };
   await placeNew(path, write).catch((error: unknown) => {

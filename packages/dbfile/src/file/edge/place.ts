@@ -116,7 +116,8 @@ function existsError(path: string): DbFileError {
   );
 }
 
-function ioError(path: string, error: unknown): DbFileError {
+/** Describes a failed operation on a new file. */
+export function ioError(path: string, error: unknown): DbFileError {
   return new DbFileError("IO", `${path}: ${(error as Error).message}`, { cause: error });
 }
 
