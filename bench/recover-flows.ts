@@ -8,5 +8,6 @@ const [FLOWS = 200_000] = numbersOf("FLOWS", [200_000]);
 const TIMER_MS = 10_000;
 
 export async function run(): Promise<Row[]> {
-  return await compareRecoveries({ sb: await makeSouthbound({ flows: FLOWS, ports: 0 }) }, TIMER_MS, ratioOf(0.8));
+  const goal = { ...ratioOf(0.8), inEveryRound: true };
+  return await compareRecoveries({ sb: await makeSouthbound({ flows: FLOWS, ports: 0 }) }, TIMER_MS, goal);
 }

@@ -18,7 +18,12 @@ const RIVAL = "script by hand: stop, cluster-to-standalone, create-cluster, star
 const [ROUNDS = 5] = numbersOf("ROUNDS", [5]);
 
 /** `holds` receives our time and the script's, in ms. */
-export type Goal = { readonly bar: string; readonly holds: (ours: number, theirs: number) => boolean };
+export type Goal = {
+  readonly bar: string;
+  readonly holds: (ours: number, theirs: number) => boolean;
+  /** Each round gets a row and must meet the goal, because a median hides an occasional split vote. */
+  readonly inEveryRound?: boolean;
+};
 
 export function ratioOf(most: number): Goal {
   return { bar: `≤ ${most.toFixed(2)}`, holds: (ours, theirs) => ours <= most * theirs };
@@ -52,9 +57,11 @@ export async function compareRecoveries(contents: Contents, timerMs: number, goa
       `recover, ${size}, round ${round}: ovnha ${text(mine)} (${endedText(result)}); script ${text(byHand)}`,
     );
   }
-  const row = (until: string, of: keyof Times | "wallMs"): Row => {
-    const mine = median(ours.map((one) => one[of]));
-    const rival = median(theirs.map((one) => one[of === "wallMs" ? "allMs" : of]));
+  const row = (until: string, of: keyof Times | "wallMs", round?: number): Row => {
+    const figure = (times: readonly number[]): number =>
+      round === undefined ? median(times) : (times[round] ?? Number.NaN);
+    const mine = figure(ours.map((one) => one[of]));
+    const rival = figure(theirs.map((one) => one[of === "wallMs" ? "allMs" : of]));
     return {
       promise: `recover, two of three disks wiped, ${size}, no row lost: until ${until}`,
       rival: RIVAL,
@@ -69,5 +76,9 @@ export async function compareRecoveries(contents: Contents, timerMs: number, goa
     northd === undefined
       ? [row("all members are connected", "allMs")]
       : [row("a change is translated", "translatedMs"), row("all members are connected too", "allMs")];
-  return [...back, row("the command ends", "wallMs"), memoryRow("recover", size, ours)];
+  const rounds =
+    goal.inEveryRound === true
+      ? ours.map((_times, round) => row(`all members are connected, round ${round + 1}`, "allMs", round))
+      : [];
+  return [...back, ...rounds, row("the command ends", "wallMs"), memoryRow("recover", size, ours)];
 }
