@@ -13,6 +13,7 @@ import {
 import type { Agent } from "@ovnha/simulator/core";
 import { decideKeeper, type KeeperDecision, type KeeperEvidence, type PastAction } from "../../src/core.ts";
 import { ACTIONS } from "../../src/keeper/actions.ts";
+import { KEYS } from "../../src/keeper/attempts.ts";
 import { learnClusters, type ObservedClusters } from "../../src/keeper/observed-clusters.ts";
 import { learnVolumes, type Volumes } from "../../src/keeper/volumes.ts";
 import type { Step } from "../../src/plan/step.ts";
@@ -187,11 +188,12 @@ class SimulatedKeeper {
     witness.begins(key);
     record(seen, "begun");
     const execution = new Execution(plan, { site, hosts, history, onStep }, seen);
-    const outcome = yield* execution.run(action === "rebuild");
+    const outcome = yield* execution.run(key === KEYS.rebuild);
     witness.acting = undefined;
     const entry = record(execution.seen, outcome);
-    if (action === "rebuild" && outcome !== "refused") this.#memory.rebuilt = [plan.id, entry];
+    if (key === KEYS.rebuild && outcome !== "refused") this.#memory.rebuilt = [plan.id, entry];
     if (outcome === "done" && action === "rebuild") witness.deeds.add("rebuilt");
+    if (outcome === "done" && action === "restore") witness.deeds.add("restored");
     if (outcome === "done" && action === "contain") witness.deeds.add("contained");
   }
 

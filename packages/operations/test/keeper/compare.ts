@@ -45,6 +45,7 @@ const MEASURES = {
   contained: ({ deeds }) => deeds.has("contained"),
   containedWrites: ({ deeds, writes }) => deeds.has("contained") && writes.some(({ cluster }) => cluster === "second"),
   rebuilt: ({ deeds }) => deeds.has("rebuilt"),
+  restored: ({ deeds }) => deeds.has("restored"),
   interrupted: ({ deeds }) => deeds.has("interrupted"),
   interruptedRebuild: ({ deeds }) => deeds.has("interrupted rebuild"),
   finishedRebuild: ({ deeds, isWhole }) => deeds.has("interrupted rebuild") && isWhole,

@@ -138,7 +138,7 @@ export class Execution {
       case "fetch":
         return this.#keep(action.to, this.#read(action.at, action.from));
       case "convert": {
-        const image = this.#work.get(action.from);
+        const image = this.#work.get(action.from) ?? this.#around.hosts.continuous.get(action.from)?.image;
         const { clusterId, index = 0 } = action.expect;
         const isExpected = image && clusterOf(image) === clusterId && (endOf(image)?.index ?? 0) >= index;
         return this.#keep(action.to, isExpected ? image : undefined);

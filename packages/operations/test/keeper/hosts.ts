@@ -22,6 +22,11 @@ export class Hosts {
   readonly world: World;
   /** The site's own clusters, the oldest first, each with the writes that it has taken over. */
   readonly generations = new Map<string, readonly number[]>();
+  /** The files of the continuous backup, which is on a disk of its own. There is one for each cluster, the oldest first. */
+  readonly continuous = new Map<
+    string,
+    { readonly image: Image; readonly startMs: number; readonly currentMs: number }
+  >();
   readonly #folders = new Map<string, Folder>();
   readonly #hidden = new Map<string, Hidden>();
   readonly #unmounted = new Set<string>();
@@ -118,7 +123,7 @@ export function clusterOf({ header }: Image): string | undefined {
 
 type Entry = Extract<Image["records"][number], { readonly type: "entry" }>;
 
-function logOf({ header, records }: Image): Entry[] {
+export function logOf({ header, records }: Image): Entry[] {
   const log: Entry[] = [];
   for (const record of records) {
     if (record.type !== "entry") continue;

@@ -1,5 +1,6 @@
 /** Runs one schedule, and finds out what became of the cluster. A second cluster that a start script made is no substitute for it. */
 import { type Agent, prepareWorld, type StepAction } from "@ovnha/simulator/core";
+import { runContinuousBackup } from "./continuous.ts";
 import { clusterOf, Hosts } from "./hosts.ts";
 import type { Schedule } from "./schedules.ts";
 import { type Deed, membersOf, numberOf, Witness } from "./witness.ts";
@@ -40,6 +41,7 @@ export function play(schedule: Schedule, contender: Contender): Fate {
   const hosts = new Hosts(world);
   const witness: Witness = new Witness(hosts);
   for (const { atMs, member, isMounted } of mounts) world.later(atMs, () => hosts.setMounted(member, isMounted));
+  if (schedule.backup !== undefined) runContinuousBackup(hosts, schedule.backup);
   for (const step of scenario.steps)
     if ("at" in step) for (const name of wipedBy(step.action, "all")) world.later(step.at.ms, () => hosts.wipe(name));
   const running = () =>

@@ -1,5 +1,6 @@
 /** `npm run proof:keeper [-- SCHEDULES]`: prints the tables of docs/verification.md. Fails if the keeper does new harm, or its rivals do none. */
-import { CONTENDERS, compare, EXPLAINED, harmedIn, type Tally } from "./compare.ts";
+import { CONTENDERS, compare, EXPLAINED, harmedIn, seedsFrom, type Tally } from "./compare.ts";
+import { FIRST_WITH_BACKUP } from "./schedules.ts";
 
 const wanted = Number(process.argv[2] ?? 10_000);
 if (!Number.isInteger(wanted) || wanted < 1) throw new Error("give the number of schedules, such as 1000");
@@ -12,7 +13,7 @@ const DIFFERENCES = {
   destroyedByOperator: "… after an operator's removal that otherwise fails",
   lostWrites: "an acknowledged write is lost that otherwise survives",
   lostMember: "a member loses its file or its vote",
-  wrongRebuild: "a rebuild is wrong",
+  wrongRebuild: "a rebuild or a restore is wrong",
   lostNewWrites: "a write is lost that is otherwise never acknowledged",
   longerOutage: "over 10 s more without a leader",
   saved: "a cluster survives that was lost",
@@ -24,8 +25,9 @@ const DEEDS: Readonly<Record<Exclude<keyof Tally, keyof typeof DIFFERENCES>, str
   contained: "contains an accidental cluster",
   containedWrites: "… to which clients have written",
   rebuilt: "rebuilds the cluster",
+  restored: "restores the continuous backup",
   interrupted: "ends in the middle of a plan",
-  interruptedRebuild: "… of a rebuild",
+  interruptedRebuild: "… of a rebuild or a restore",
   finishedRebuild: "… and the cluster is whole at the end",
 };
 
@@ -39,6 +41,10 @@ for (let count = 1; count <= wanted; count++) {
   if (count % 500 === 0) console.error(`${count} of ${wanted} schedules are done`);
 }
 
+const countWithBackup = Math.ceil(wanted / 10);
+console.error(`${countWithBackup} schedules with a continuous backup follow`);
+const withBackup = compare(seedsFrom(FIRST_WITH_BACKUP, countWithBackup), { keeper: CONTENDERS.keeper }).keeper;
+
 const number = (value: number): string => value.toLocaleString("en");
 
 function printRows(titles: Partial<Record<keyof Tally, string>>, columns: readonly Tally[]): void {
@@ -49,17 +55,20 @@ function printRows(titles: Partial<Record<keyof Tally, string>>, columns: readon
 
 const { keeper } = tally;
 const [all, first] = [number(wanted), number(Math.min(wanted, RIVALS_MAX))];
+const backupColumn = `with a continuous backup, of ${number(countWithBackup)}`;
 console.log(
-  `| schedules in which | \`ovnha keep\`, of ${all} | checker that deletes, of ${first} | checker that stops, of ${first} |`,
+  `| schedules in which | \`ovnha keep\`, of ${all} | ${backupColumn} | checker that deletes, of ${first} | checker that stops, of ${first} |`,
 );
-printRows(DIFFERENCES, [keeper, tally.count, tally.leader]);
-console.log(`\n| schedules in which the keeper | of ${all} |`);
-printRows(DEEDS, [keeper]);
-const harmed = harmedIn(keeper).filter((seed) => !EXPLAINED.includes(seed));
+printRows(DIFFERENCES, [keeper, withBackup, tally.count, tally.leader]);
+console.log(`\n| schedules in which the keeper | of ${all} | ${backupColumn} |`);
+const both = [keeper, withBackup];
+printRows(DEEDS, both);
+const harmed = both.flatMap(harmedIn).filter((seed) => !EXPLAINED.includes(seed));
 console.log(
   `\nThe keeper did harm that docs/verification.md does not explain in the schedules: ${harmed.join(", ") || "none"}`,
 );
-console.log(`It prolonged an outage in: ${keeper.longerOutage.join(", ") || "none"}`);
+console.log(`It prolonged an outage in: ${both.flatMap((one) => one.longerOutage).join(", ") || "none"}`);
 const isSensitive = tally.count.destroyed.length > 0 && tally.leader.longerOutage.length > 0;
-const hasUsedRights = keeper.contained.length > 0 && keeper.rebuilt.length > 0;
-process.exitCode = harmed.length + keeper.wrongRebuild.length === 0 && isSensitive && hasUsedRights ? 0 : 1;
+const hasUsedRights = keeper.contained.length > 0 && keeper.rebuilt.length > 0 && withBackup.restored.length > 0;
+const wrong = both.flatMap((one) => one.wrongRebuild);
+process.exitCode = harmed.length + wrong.length === 0 && isSensitive && hasUsedRights ? 0 : 1;

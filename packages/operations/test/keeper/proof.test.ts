@@ -29,17 +29,31 @@ test.each([
   ["a member that the site file lacks is connected to the survivor", 6433],
   ["such a member was connected only before the outage", 2757],
   ["the survivors return with old disks that do not list such a member", 5694],
+  ["the continuous backup has died before all members are wiped", 100_011],
+  ["the continuous backup lags", 100_104],
 ])("the keeper does no harm if %s", (_about, seed) => {
   expect(harmedIn(compare([seed], { keeper }).keeper)).toEqual([]);
 });
 
-test("a keeper that ignores the commits that it has seen rebuilds from a stale survivor", () => {
+test("the keeper stops the empty cluster of wiped members, and restores the continuous backup", () => {
+  const tally = compare([100_007], { keeper }).keeper;
+  expect(harmedIn(tally)).toEqual([]);
+  expect(tally).toMatchObject({ contained: [100_007], restored: [100_007], saved: [100_007] });
+});
+
+test.each([
+  ["rebuilds from a stale survivor", 85],
+  ["restores a continuous backup that has died", 100_011],
+  ["restores a continuous backup that lags", 100_104],
+])("a keeper that ignores the commits that it has seen %s", (_about, seed) => {
   const planted = misled((facts) => {
     const known = facts.history?.databases[NB];
     const committed = { index: 0, term: 0, atMs: 0 };
-    return { ...facts, observed: {}, history: known && { version: 1, databases: { [NB]: { ...known, committed } } } };
+    const clusters = Object.entries(facts.observed ?? {}).map(([id, seen]) => [id, { ...seen, commit: undefined }]);
+    const observed = Object.fromEntries(clusters);
+    return { ...facts, observed, history: known && { version: 1, databases: { [NB]: { ...known, committed } } } };
   });
-  expect(compare([85], { planted }).planted.wrongRebuild).toEqual([85]);
+  expect(compare([seed], { planted }).planted.wrongRebuild).toEqual([seed]);
 });
 
 test("a keeper that takes every folder for mounted rebuilds a cluster that would have come back", () => {

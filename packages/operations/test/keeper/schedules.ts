@@ -4,6 +4,7 @@ import { majorityOf, type Site } from "@ovnha/cluster/core";
 import { drawsOf, readScenario, type Scenario } from "@ovnha/simulator/core";
 import { DAY_MS } from "../../src/keeper/attempts.ts";
 import type { AgentOptions, Kill } from "./agent.ts";
+import type { BackupFaults } from "./continuous.ts";
 
 export interface Schedule extends AgentOptions {
   readonly seed: number;
@@ -13,7 +14,12 @@ export interface Schedule extends AgentOptions {
   readonly mounts: readonly Mount[];
   /** The names of its episodes. */
   readonly episodes: readonly string[];
+  /** Undefined if the site has no continuous backup. */
+  readonly backup?: BackupFaults | undefined;
 }
+
+/** From this seed on, the site has a continuous backup, the keeper may restore it, and every schedule has an outage. */
+export const FIRST_WITH_BACKUP = 100_001;
 
 type Mount = { readonly atMs: number; readonly member: string; readonly isMounted: boolean };
 
@@ -129,10 +135,10 @@ type Twist = "late mount" | "slow boot" | "partition" | "stopped survivor" | "is
 
 /** The founding story: all hosts lose power, and a majority comes back with empty folders. A twist hides or ages a file. */
 const outage =
-  (twist?: Twist): Episode =>
+  (twist?: Twist, wiped: (members: number) => number = majorityOf): Episode =>
   (story, begin) => {
     const rest = [...story.hosts];
-    const empty = Array.from({ length: majorityOf(rest.length) }, () => rest.splice(story.draw(rest.length), 1)).flat();
+    const empty = Array.from({ length: wiped(rest.length) }, () => rest.splice(story.draw(rest.length), 1)).flat();
     const [spared] = twist === "late mount" || twist === "slow boot" ? empty : [];
     const script = story.pick(SCRIPTS);
     const at = twist === "stopped survivor" || twist === "isolated survivor" ? begin + story.span() / 3 : begin;
@@ -161,6 +167,32 @@ const OUTAGES: Readonly<Record<string, Episode>> = {
   "outage with an old disk": outage("old disk"),
 };
 
+const everyMember = (members: number): number => members;
+
+const TOTAL_OUTAGES: Readonly<Record<string, Episode>> = {
+  "all wiped": outage(undefined, everyMember),
+  "all empty, with a late mount": outage("late mount", everyMember),
+  "all wiped but a host that boots slowly": outage("slow boot", everyMember),
+  "all wiped, one after another": (story, begin) => {
+    const script = story.pick(SCRIPTS);
+    for (const member of story.hosts) {
+      const at = begin + story.span() / 4;
+      story.at(at, { stop: member, how: "powerloss" });
+      story.at(at, { wipe: member });
+      story.at(at + story.span() / 4, { start: member, ...script(member) });
+    }
+  },
+};
+
+/** A fifth of the backups lag by up to 20 s, and a fifth die before the outage. */
+function backupOf({ draw }: Story, outageAt: number): BackupFaults {
+  const kind = draw(5);
+  return {
+    lagMs: kind === 0 ? draw(20_000) : 0,
+    diesAtMs: kind === 1 ? draw(Math.floor(outageAt * 1_000)) : Number.POSITIVE_INFINITY,
+  };
+}
+
 function killOf({ draw }: Story): Kill | undefined {
   const kind = draw(4);
   const after = { downMs: draw(30_000), forgets: draw(4) === 0 };
@@ -173,10 +205,12 @@ export function scheduleOf(seed: number): Schedule {
   const { draw, hosts, edits, mounts, silences } = story;
   const members = [...hosts];
   const times = Array.from({ length: 2 + draw(3) }, () => 12 + draw(LAST_FAULT * 1_000) / 1_000).sort((a, b) => a - b);
-  // Half of the schedules have an outage.
-  const outageAt = times[draw(2 * times.length)];
+  const hasBackup = seed >= FIRST_WITH_BACKUP;
+  // Half of the schedules without a backup have an outage.
+  const outageAt = times[draw(hasBackup ? times.length : 2 * times.length)];
+  const outages = hasBackup && draw(4) > 0 ? TOTAL_OUTAGES : OUTAGES;
   const episodes = times.map((at) => {
-    const [name, episode] = story.pick(Object.entries(at === outageAt ? OUTAGES : EPISODES));
+    const [name, episode] = story.pick(Object.entries(at === outageAt ? outages : EPISODES));
     if (hosts.length > 0) episode(story, at, story.pick(hosts));
     return name;
   });
@@ -194,7 +228,7 @@ export function scheduleOf(seed: number): Schedule {
     const made = edits.filter(({ at }) => at * 1_000 <= nowMs);
     const retired = made.flatMap(({ retire }) => retire ?? []);
     const wanted = [...members, ...made.flatMap(({ add }) => add ?? [])].filter((name) => !retired.includes(name));
-    return siteOf(wanted, retired);
+    return siteOf(wanted, retired, hasBackup);
   };
   return {
     seed,
@@ -208,6 +242,7 @@ export function scheduleOf(seed: number): Schedule {
     past: { rows: story.pick([0, 900, 900, 900]), ageMs: story.pick([DAY_MS, 100 * DAY_MS]) },
     on: draw(3) === 0 ? members[draw(members.length)] : undefined,
     kill: killOf(story),
+    backup: hasBackup ? backupOf(story, outageAt ?? 0) : undefined,
   };
 }
 
@@ -215,11 +250,11 @@ const sites = new Map<string, Site>();
 const addressOf = (name: string): string => `10.0.0.${name.slice(1)}`;
 
 /** A keeper with all rights, which acts ten times sooner than by default. */
-export function siteOf(members: readonly string[], retired: readonly string[] = []): Site {
+export function siteOf(members: readonly string[], retired: readonly string[] = [], mayRestore: boolean = false): Site {
   const text = JSON.stringify({
     members: members.map((name) => ({ name, address: addressOf(name), ssh: name, sb: false })),
     keeper: {
-      may: ["start", "remove-ids", "rejoin", "hand-over", "contain", "rebuild"],
+      may: ["start", "remove-ids", "rejoin", "hand-over", "contain", "rebuild", ...(mayRestore ? ["restore"] : [])],
       retired: retired.map(addressOf),
       evidenceSeconds: 30,
     },

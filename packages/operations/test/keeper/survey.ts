@@ -2,12 +2,14 @@
 import {
   diskOf,
   EMPTY_DATABASE,
+  HERE,
   type History,
   type MemberObservation,
   type Observation,
   type Site,
 } from "@ovnha/cluster/core";
 import { mergeRecords, type PlanRecord } from "../../src/plan/record.ts";
+import { isAheadOfMembers } from "../../src/survey/edge/spares.ts";
 import { type AsideFile, type MemberFacts, type SourceFacts, uuidsFor } from "../../src/survey/facts.ts";
 import { Lineage } from "../../src/survey/lineage.ts";
 import { mayNeedSource, situationsOf } from "../../src/survey/situation.ts";
@@ -89,11 +91,32 @@ export function survey(
     [...hosts.folder(at).files].flatMap(([path, image]) => (clusterOf(image) ? [{ at, path, image }] : [])),
   );
   const present = [...presentIn(observation).values()];
-  if (present.length <= 1 && aside.length === 0) return found;
+  const backedUp = [...hosts.continuous.values()].map(({ image }) => image);
+  if (present.length <= 1 && aside.length + backedUp.length === 0) return found;
   const inUse = present.flatMap((name) => hosts.host(name).disk.image() ?? []);
-  const counted = { ...found, ...count([...aside.map(({ image }) => image), ...inUse], hosts, past) };
-  const isRead = aside.length > 0 && situationsOf(site, observation, counted).some(mayNeedSource);
-  return isRead ? { ...counted, setAside: aside.map(spareOf) } : counted;
+  const counted = { ...found, ...count([...backedUp, ...aside.map(({ image }) => image), ...inUse], hosts, past) };
+  const backups = continuousFiles(site, counted, hosts);
+  const isRead = aside.length > 0 && situationsOf(site, observation, { ...counted, backups }).some(mayNeedSource);
+  return isRead ? { ...counted, backups, setAside: aside.map(spareOf) } : { ...counted, backups };
+}
+
+/** Returns the last file of the continuous backup if `SiteFiles` would read it. */
+function continuousFiles(site: Site, found: Survey, hosts: Hosts): SourceFacts[] {
+  return [...hosts.continuous].slice(-1).flatMap(([path, { image, startMs, currentMs }]) => {
+    const addresses = site.members.flatMap((member) => member.addresses.nb ?? []);
+    const file = { ...spareOf({ at: HERE, path, image }), addresses };
+    const { cid = "", index = 0 } = file;
+    const isNeeded = situationsOf(site, found.observation, found).some((situation) => {
+      const family = situation.lineage.generations(situation.clusterId ?? "");
+      if (!family.includes(cid)) return !presentIn(found.observation).has(cid);
+      return (
+        situation.leader === undefined && mayNeedSource(situation) && isAheadOfMembers(situation, family, cid, index)
+      );
+    });
+    return isNeeded
+      ? { ...file, kind: "standalone file", isContinuous: true, term: undefined, startMs, takenMs: currentMs }
+      : [];
+  });
 }
 
 function withAside(member: MemberFacts, hosts: Hosts): MemberFacts {

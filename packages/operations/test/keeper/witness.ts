@@ -4,7 +4,7 @@ import type { Plan } from "../../src/plan/plan.ts";
 import { clusterOf, endOf, type Hosts, type Image, type World } from "./hosts.ts";
 
 /** `wrong rebuild`: see `judgeRebuild`. `interrupted`: the keeper has ended while it carried out a plan. */
-export type Deed = "contained" | "rebuilt" | "wrong rebuild" | "interrupted" | "interrupted rebuild";
+export type Deed = "contained" | "rebuilt" | "restored" | "wrong rebuild" | "interrupted" | "interrupted rebuild";
 type Write = World["clients"]["acknowledged"][number];
 
 export const numberOf = ({ eid }: Write): number => Number.parseInt(eid.slice(-8), 16);
