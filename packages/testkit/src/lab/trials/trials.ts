@@ -14,6 +14,7 @@ import { DISK_GUARD_TRIALS } from "./disk-guard.ts";
 import { KEEPER_TRIALS } from "./keeper.ts";
 import { KEEPER_NORTHD_TRIALS } from "./keeper-northd.ts";
 import { KEEPER_RESCUE } from "./keeper-rescue.ts";
+import { KEEPER_RESTORE } from "./keeper-restore.ts";
 import { KOLLA_TRIALS } from "./kolla.ts";
 import { NEWER_PORT_TRIALS } from "./newer-port.ts";
 import { OUTDATED_NORTHD } from "./outdated-northd.ts";
@@ -72,6 +73,7 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
   ...KEEPER_TRIALS,
   ...KEEPER_NORTHD_TRIALS,
   "keeper-rescues": KEEPER_RESCUE,
+  "keeper-restores": KEEPER_RESTORE,
   ...KOLLA_TRIALS,
   ...NEWER_PORT_TRIALS,
   "outdated-northd": OUTDATED_NORTHD,
