@@ -1,6 +1,7 @@
 /** Arguments as people write them. Each parser says how to write the value if it cannot read it. */
 import { parseDuration, parseSize } from "@ovnha/cluster/core";
 import { InvalidArgumentError, Option } from "commander";
+import { parseTimestamp } from "./moment-text.ts";
 
 type Parser<T> = (text: string) => T;
 
@@ -21,16 +22,12 @@ export function time(text: string): number {
   throw new InvalidArgumentError("Not a time: write a number and a unit, such as 500ms, 40s, 1m30s, 36h, 30d.");
 }
 
-const MOMENT = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d(?::\d\d(?:\.\d{1,3})?)?) ?(Z|UTC|[+-]\d\d:?\d\d)?$/i;
-
 /** Returns the milliseconds since 1970 of `10m ago`, or of a date and a time. Without a zone it is UTC, as in all our output. */
 export function moment(text: string): number {
   const agoMs = text.endsWith("ago") ? parseDuration(text.slice(0, -"ago".length).trim()) : undefined;
   if (agoMs !== undefined) return Date.now() - agoMs;
-  const [, day = "", clock, zone = "Z"] = MOMENT.exec(text) ?? [];
-  const ms = Date.parse(`${day}T${clock}${zone.toUpperCase().replace("UTC", "Z")}`);
-  // Date.parse takes February 30 for a day of March.
-  if (!Number.isNaN(ms) && new Date(`${day}T00:00Z`).toISOString().startsWith(day)) return ms;
+  const ms = parseTimestamp(text);
+  if (ms !== undefined) return ms;
   throw new InvalidArgumentError(
     'Not a moment: write "2026-12-27 09:01:39" (UTC), add a zone such as +01:00, or write "10m ago".',
   );
