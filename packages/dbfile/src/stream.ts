@@ -17,3 +17,4 @@ export type { PendingTransaction } from "./history/pending-transaction.ts";
 export { type Archive, archiveOf } from "./form/edge/archive.ts";
 export { nameOf as describeRow } from "./history/row-names.ts";
 export { contentsOf } from "./form/edge/walk.ts";
+export { refuseLostSnapshot } from "./survey/lost-snapshot.ts";

@@ -7,6 +7,7 @@ import { runPaced } from "../../file/edge/pace.ts";
 import { SLICE_BYTES } from "../../scan/slices.ts";
 import type { DatabaseContent } from "../../rows/database-content.ts";
 import { openDbFile } from "../../file/edge/db-file.ts";
+import { refuseLostSnapshot } from "../../survey/lost-snapshot.ts";
 import { replay } from "../../replay/edge/replay.ts";
 
 /**
@@ -19,8 +20,10 @@ export async function readContent(
   signal: AbortSignal | undefined,
 ): Promise<Content & { readonly damage: Damage | undefined }> {
   using file = await openDbFile(source, { signal });
-  const { damage } = await file.survey({ signal });
+  const survey = await file.survey({ signal });
+  const { damage } = survey;
   refuseLost(source, damage);
+  refuseLostSnapshot(source, survey);
   const { content } = await replay(file, { signal, includeUncommitted });
   return {
     damage,

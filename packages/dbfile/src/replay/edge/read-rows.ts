@@ -5,6 +5,7 @@ import { type DbFile, type DbFileOrPath, type OpenFileOptions, withDbFile } from
 import { newBudget } from "../../file/edge/memory.ts";
 import { runPaced } from "../../file/edge/pace.ts";
 import { wordsText } from "../../rows/table-rows.ts";
+import { refuseLostSnapshot } from "../../survey/lost-snapshot.ts";
 import { FileRows } from "../file-rows.ts";
 import { indexAt, refuseJoining, type Replayed, type Reread } from "../replay.ts";
 import { replayInPlace, type ReplayedRows, type RowsOptions } from "../replay-in-place.ts";
@@ -22,6 +23,7 @@ export async function withRows<T>(
   const { includeUncommitted, untilBad, signal } = options;
   const survey = await file.survey({ signal });
   refuseJoining(survey);
+  refuseLostSnapshot(file.path, survey);
   const reread: Reread = (of) => file.reread(of);
   const index = await runPaced(indexAt(survey, reread, options), signal);
   try {
@@ -54,7 +56,7 @@ export type CountedRows = Pick<Replayed, "index" | "dateMs" | "skipped" | "stopp
  * Counts the rows that `replay` would return. It keeps only the rows that the log behind the snapshot changes or depends on. It
  * needs the memory of `replay` with `rowsInFile` if the log is larger than the snapshot, has a schema, or has an entry that ovsdb-server skips.
  *
- * @throws DbFileError as `replay` does.
+ * @throws DbFileError as `replay` does, and `DAMAGED` if the first transaction of a standalone file cannot be read.
  */
 export async function countRows(target: DbFileOrPath, options: CountRowsOptions = {}): Promise<CountedRows> {
   const { signal, onRow } = options;

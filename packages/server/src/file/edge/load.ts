@@ -1,6 +1,7 @@
 /** The content with which a database starts: a schema with rows, a backup, or a database file. */
 import { randomUUID } from "node:crypto";
 import { type DbFile, DbFileError, openDbFile, replay } from "@ovnha/dbfile";
+import { refuseLostSnapshot } from "@ovnha/dbfile/stream";
 import {
   type AnySchema,
   type DatabaseSchema,
@@ -67,14 +68,11 @@ async function readCopy(
   path: string,
   adapt: (schema: DatabaseSchema) => DatabaseSchema,
 ): Promise<Database> {
-  const { format, records, damage } = await file.survey();
-  if (damage?.isTorn === true && format === "standalone" && records === 1)
-    throw new DbFileError(
-      "DAMAGED",
-      `${path} is cut off before the end of its first rows: ${damage.message}; copy it again, or use another backup`,
-      { path, offset: damage.offset },
-    );
-  if (damage?.isTorn === true) warnTorn(path, damage.lostBytes);
+  const survey = await file.survey();
+  if (survey.damage?.isTorn === true) {
+    refuseLostSnapshot(path, survey);
+    warnTorn(path, survey.damage.lostBytes);
+  }
   return readDatabase(file, adapt);
 }
 

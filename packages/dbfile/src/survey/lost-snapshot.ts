@@ -1,0 +1,21 @@
+/** Tells a file that has lost all its rows from one that has lost only its last write. */
+import { DbFileError } from "../error.ts";
+import type { Survey } from "./survey.ts";
+
+/**
+ * Throws if the first transaction of a standalone file cannot be read. A backup or a compacted file has all its rows in that
+ * record, so the readable part would look like an empty database.
+ *
+ * @throws DbFileError `DAMAGED`
+ */
+export function refuseLostSnapshot(
+  path: string,
+  { format, records, damage }: Pick<Survey, "format" | "records" | "damage">,
+): void {
+  if (damage === undefined || format !== "standalone" || records > 1) return;
+  throw new DbFileError(
+    "DAMAGED",
+    `${path} is ${damage.isTorn ? "cut off" : "damaged"} before the end of its first rows: ${damage.message}; copy it again, or use another backup`,
+    { path, offset: damage.offset },
+  );
+}
