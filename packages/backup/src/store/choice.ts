@@ -1,11 +1,13 @@
 /** Chooses among the backups that were found in one place. */
 import type { FoundDatabase } from "@ovnha/dbfile/core";
+import { coversMoment, type StreamState } from "../follow/state.ts";
 import { type Manifest, mayBeOld } from "./manifest.ts";
 import { backupOfCompanion } from "./names.ts";
 
 /**
  * `newest`: one of each database, from the newest whole set. `certain`: the same, but a time of modification never decides,
- * because every copy changes it.
+ * because every copy changes it. `newest` adds the most recent files of the continuous backup; `certain` takes those only if
+ * there is no backup with a manifest.
  */
 export type Wanted = "all" | "newest" | "certain";
 
@@ -23,12 +25,39 @@ export type Choice = {
 
 type Backup = { readonly path: string; readonly manifest: Manifest; readonly damagedAt: string | undefined };
 type Broken = { readonly path: string; readonly problem: string };
-type Found = { backups: readonly Backup[]; broken: readonly Broken[]; handMade: readonly FoundDatabase[] };
+type Stream = { readonly path: string; readonly state: StreamState };
+type Found = {
+  continuous?: readonly Stream[];
+  backups: readonly Backup[];
+  broken: readonly Broken[];
+  handMade: readonly FoundDatabase[];
+};
 
 export const NOTHING: Choice = { paths: [], passedOver: [], mayBeOld: [], leftOut: [], undecided: [] };
 
 /** The lists have the newest first. `isNamed`: the operator has named the place, and so accepts files without a manifest. */
-export function choose({ backups, broken, handMade }: Found, wanted: Wanted, isNamed: boolean): Choice {
+export function choose(found: Found, wanted: Wanted, isNamed: boolean, atMs?: number): Choice {
+  const { backups, broken, handMade, continuous = [] } = found;
+  const periodic = choosePeriodic(found, wanted, isNamed);
+  if (continuous.length === 0) return periodic;
+  const pathsOf = (streams: readonly Stream[]): string[] => streams.map(({ path }) => path);
+  if (wanted === "all") {
+    // A search for a deleted row takes the first file that has it, so the more recent files come first.
+    const recent = continuous.filter(({ state }) =>
+      backups.every(({ manifest }) => Date.parse(manifest.createdAt) <= state.currentMs),
+    );
+    return { ...periodic, paths: [...new Set([...pathsOf(recent), ...periodic.paths, ...pathsOf(continuous)])] };
+  }
+  // If no file covers the moment, the reader refuses the most recent one, and names the nearest moments.
+  const covering = continuous.filter(({ state }) => atMs !== undefined && coversMoment(state, atMs));
+  const chosen = firstOfEach([...covering, ...continuous], ({ state }) => state.database);
+  if (wanted === "newest") return { ...periodic, paths: [...periodic.paths, ...pathsOf(chosen)] };
+  if (backups.length > 0 && atMs === undefined) return periodic;
+  const others = broken.filter(({ path }) => !pathsOf(chosen).includes(path));
+  return { ...NOTHING, paths: pathsOf(chosen), passedOver: brokenSince(others, chosen), leftOut: handMade };
+}
+
+function choosePeriodic({ backups, broken, handMade }: Found, wanted: Wanted, isNamed: boolean): Choice {
   const usable = handMade.filter(({ problem }) => problem === undefined);
   const taking = (own: readonly { path: string }[], files: readonly FoundDatabase[]): Choice => {
     const taken = new Set(files);

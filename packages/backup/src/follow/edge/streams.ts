@@ -12,8 +12,12 @@ export type ListedStream = { readonly path: string; readonly state: StreamState 
  * Lists the continuous backup in a backup directory, the most recently started file first.
  * @throws BackupError `IO`. A missing directory is not an error.
  */
-export async function listStreams(backups: string): Promise<ListedStream[]> {
-  const directory = join(backups, STREAM_DIRECTORY);
+export function listStreams(backups: string): Promise<ListedStream[]> {
+  return listStreamsIn(join(backups, STREAM_DIRECTORY));
+}
+
+/** Like {@link listStreams}, for the directory that holds the files themselves. */
+export async function listStreamsIn(directory: string): Promise<ListedStream[]> {
   const names = await namesIn(directory).catch((error: unknown) => {
     if (error instanceof BackupError && error.code === "NOT_FOUND") return [];
     throw error;

@@ -3,14 +3,21 @@ import { lstat } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { FoundDatabase } from "@ovnha/dbfile/core";
 import { BackupError } from "../../error.ts";
+import { type ListedStream, listStreamsIn } from "../../follow/edge/streams.ts";
+import { STREAM_DIRECTORY } from "../../follow/state.ts";
 import { type Choice, choose, NOTHING, type Wanted } from "../choice.ts";
+import { mostRecentFirst, syncedDamage } from "../continuous.ts";
 import { backupOfCompanion, manifestName } from "../names.ts";
 import { momentOf, newestFirst } from "../order.ts";
 import { databasesIn, listHandMade, looseNames, unreadFile } from "./hand-made.ts";
 import { type BackupFolder, listBackups } from "./list.ts";
 import { aboutFile, isFolder } from "./stored.ts";
 
-export type FoundBackups = BackupFolder & { readonly handMade: readonly FoundDatabase[] };
+export type FoundBackups = BackupFolder & {
+  readonly handMade: readonly FoundDatabase[];
+  /** The files of the continuous backup, ordered by database, the most recent first. Absent if there are none. */
+  readonly continuous?: readonly ListedStream[];
+};
 type SearchOptions = { readonly signal?: AbortSignal | undefined };
 
 const NAMES_MAX = 100_000;
@@ -37,12 +44,22 @@ export async function searchBackups(place: string, { signal }: SearchOptions = {
       parts.push({ handMade: [unreadFile(path, 0, error.message)] });
     });
     if (own === undefined) return;
-    parts.push(own);
-    if (own.backups.length > 0) parts.push({ handMade: await listHandMade(path, { signal }) });
-    else for (const name of await looseNames(path, signal)) if (!OF_A_PLAN.test(name)) await visit(join(path, name));
+    const continuous = await listStreamsIn(path);
+    const isOther = (file: string): boolean => !continuous.some((stream) => stream.path === file);
+    // A running continuous backup always has drafts, and removes them itself.
+    parts.push(continuous.length === 0 ? own : { ...own, debris: [], continuous });
+    parts.push({ broken: await truncatedStreams(continuous) });
+    const hasManifests = own.backups.length > 0;
+    if (hasManifests)
+      parts.push({ handMade: (await listHandMade(path, { signal })).filter((file) => isOther(file.path)) });
+    for (const name of await looseNames(path, signal)) {
+      const isSearched = hasManifests ? name === STREAM_DIRECTORY : !OF_A_PLAN.test(name);
+      if (isSearched && isOther(join(path, name))) await visit(join(path, name));
+    }
   };
   await visit(place);
   const broken = new Map(parts.flatMap((part) => part.broken ?? []).map((one) => [one.path, one]));
+  const streams = parts.flatMap((part) => part.continuous ?? []);
   return {
     backups: newestFirst(
       parts.flatMap((part) => part.backups ?? []),
@@ -52,7 +69,18 @@ export async function searchBackups(place: string, { signal }: SearchOptions = {
     broken: [...broken.values()],
     debris: parts.flatMap((part) => part.debris ?? []),
     handMade: parts.flatMap((part) => part.handMade ?? []).sort((a, b) => b.modifiedMs - a.modifiedMs),
+    ...(streams.length > 0 && { continuous: mostRecentFirst(streams, Date.now()) }),
   };
+}
+
+async function truncatedStreams(streams: readonly ListedStream[]): Promise<BackupFolder["broken"]> {
+  const broken: { path: string; problem: string }[] = [];
+  for (const { path, state } of streams) {
+    const file = await aboutFile(path);
+    const problem = file && syncedDamage({ sizeBytes: file.sizeBytes, damage: undefined }, state);
+    if (problem !== undefined) broken.push({ path, problem });
+  }
+  return broken;
 }
 
 /**
@@ -61,21 +89,29 @@ export async function searchBackups(place: string, { signal }: SearchOptions = {
  */
 export async function chooseBackups(
   places: readonly string[],
-  options: SearchOptions & { readonly wanted?: Wanted | undefined; readonly isNamed?: boolean | undefined } = {},
+  options: SearchOptions & {
+    readonly wanted?: Wanted | undefined;
+    readonly isNamed?: boolean | undefined;
+    /** Prefers the continuous backup, and of that the files that cover this moment, in ms since 1970. */
+    readonly atMs?: number | undefined;
+  } = {},
 ): Promise<Choice> {
-  const { wanted = "certain", isNamed = true, signal } = options;
+  const { wanted = "certain", isNamed = true, atMs, signal } = options;
   const choices: Choice[] = [];
   for (const given of places) {
     const path = await backupOf(given);
     const found = (await isFolder(path, signal)) ? await searchBackups(path, options) : undefined;
-    const folders = [...new Set(found?.backups.map((backup) => dirname(backup.path)))];
+    const kinds = [found?.backups ?? [], found?.continuous ?? []];
+    const folders = kinds
+      .map((files) => [...new Set(files.map((file) => dirname(file.path)))])
+      .find(({ length }) => length > 1);
     // They may be of different sites.
-    if (wanted === "certain" && folders.length > 1)
+    if (wanted === "certain" && folders !== undefined)
       throw new BackupError(
         "ARGUMENT",
         `${path} has backups in ${folders.length} folders; name one, such as ${folders[0]}`,
       );
-    choices.push(found === undefined ? { ...NOTHING, paths: [path] } : choose(found, wanted, isNamed));
+    choices.push(found === undefined ? { ...NOTHING, paths: [path] } : choose(found, wanted, isNamed, atMs));
   }
   const all = <T>(of: (choice: Choice) => readonly T[]): T[] => [...new Set(choices.flatMap(of))];
   return {

@@ -1,6 +1,8 @@
 /** Chooses the database file that a backup is read from, and finds out which of its entries are committed. */
 import { type Inspection, inspect, rank, type RankedFile } from "@ovnha/dbfile";
 import { BackupError } from "../../error.ts";
+import type { StreamState } from "../../follow/state.ts";
+import { syncedDamage } from "../../store/continuous.ts";
 
 export type ChosenFile = {
   readonly path: string;
@@ -60,8 +62,13 @@ export async function chooseFile(
  * @throws BackupError `NO_SOURCE` for a file that has lost complete records, or that ovsdb-server refuses, unless `accept` is
  * `any`
  */
-export function warningsAbout(about: Exclude<Inspection, { format: "joining" }>, accept: Accept): string[] {
-  const { path, damage, refusal } = about;
+export function warningsAbout(
+  about: Exclude<Inspection, { format: "joining" }>,
+  accept: Accept,
+  stream?: StreamState,
+): string[] {
+  const { path, refusal } = about;
+  const damage = stream === undefined ? about.damage : undefined;
   const refuse = (problem: string): void => {
     if (accept === "any") return;
     throw new BackupError("NO_SOURCE", `${path}: ${problem}`, {
@@ -74,8 +81,15 @@ export function warningsAbout(about: Exclude<Inspection, { format: "joining" }>,
     warnings.push("taken from one member's file: what the others have committed since then is not in it");
     if (about.left) warnings.push("this member was removed from its cluster, so its rows are those of that time");
   }
+  const streamDamage = stream && syncedDamage(about, stream);
+  if (streamDamage !== undefined) {
+    refuse(streamDamage);
+    warnings.push(streamDamage);
+  }
   if (damage?.isTorn === true)
-    warnings.push(`the last write to the file was interrupted and is left out: ${damage.message}`);
+    warnings.push(
+      `the last write to the file was interrupted and is left out: ${damage.message}; if this is a copy, compare its size with the original`,
+    );
   if (damage?.isTorn === false) {
     const lost = `the file is damaged: ${damage.message}; the ${damage.lostBytes} bytes from there on cannot be used`;
     refuse(lost);

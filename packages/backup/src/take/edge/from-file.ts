@@ -1,7 +1,9 @@
 /** Reads one database from a member's file into a file that has a temporary name. */
 import { type DbFile, DbFileError, type Inspection, openDbFile } from "@ovnha/dbfile";
-import { countRows, type CountRowsOptions } from "@ovnha/dbfile/stream";
+import { countRows, type CountRowsOptions, refuseLostSnapshot } from "@ovnha/dbfile/stream";
 import { BackupError } from "../../error.ts";
+import { readStreamState } from "../../follow/edge/streams.ts";
+import type { StreamState } from "../../follow/state.ts";
 import { type ChosenFile, chooseFile, warningsAbout, inspectSource } from "./choose-file.ts";
 import { ioError } from "../../store/edge/io-error.ts";
 import type { Taken } from "./from-server.ts";
@@ -44,6 +46,7 @@ export async function takeFromFile(source: FileSource, partial: string, options:
   const chosen = await translated(source.files.join(", "), () =>
     chooseFile(source.files, options.accept, options.signal),
   );
+  const stream = await readStreamState(chosen.path);
   using file = await translated(chosen.path, () => openDbFile(chosen.path));
   let copy: RowCopy | undefined;
   const sink: Sink = {
@@ -55,7 +58,7 @@ export async function takeFromFile(source: FileSource, partial: string, options:
   };
   try {
     const { about, rows, index, warnings } = await translated(chosen.path, () =>
-      readContent(file, chosen, source.database, options, sink),
+      readContent(file, { ...chosen, stream }, source.database, options, sink),
     );
     copy?.report();
     const { writer, schema, nbCfg, garbledRow } = copy as RowCopy;
@@ -104,14 +107,15 @@ function acceptGarbled(row: string, path: string, { accept }: FromFileOptions): 
 /** Passes the rows to `sink`. */
 async function readContent(
   file: DbFile,
-  chosen: ChosenFile,
+  chosen: ChosenFile & { readonly stream: StreamState | undefined },
   database: string,
   options: FromFileOptions,
   sink: Sink,
 ): Promise<Content> {
   const { accept, includeUncommitted, signal } = options;
   const about = await inspectSource(chosen.path, file, database, signal);
-  const warnings = warningsAbout(about, accept);
+  refuseLostSnapshot(chosen.path, about);
+  const warnings = warningsAbout(about, accept, chosen.stream);
   const committed = about.format === "clustered" ? committedIn(about, chosen) : undefined;
   // Damage hides later notes about what is committed, so all of the readable part is included.
   const isAll = committed === undefined || includeUncommitted || about.damage?.isTorn === false;
@@ -122,6 +126,7 @@ async function readContent(
     ...(isAll ? {} : { index: committed }),
     signal,
   });
+  if (Object.keys(rows).length === 0) refuseEmpty(about, accept);
   if (stoppedBy !== undefined)
     warnings.push(`everything from the first bad record on is missing: ${stoppedBy.message}`);
   for (const entry of skipped.slice(0, SKIPPED_MAX))
@@ -135,6 +140,20 @@ async function readContent(
       `the backup leaves out ${unproved}; its newest entry is ${index}. If the whole cluster is lost, clients may have received confirmations for them: give the files of all members, and include these entries (--accept uncommitted)`,
     );
   return { about, rows, index, warnings };
+}
+
+/** A copy that ends exactly between two records shows no damage, so an intact file without rows is suspect too. */
+function refuseEmpty({ path, damage }: Inspection, accept: FromFileOptions["accept"]): void {
+  if (damage !== undefined)
+    throw new BackupError("DAMAGED", `the readable part of ${path} has no rows: ${damage.message}`, {
+      path,
+      remedy: "copy it again, or use the file of another member",
+    });
+  if (accept !== "any")
+    throw new BackupError("NO_SOURCE", `${path} has no committed rows, so it may be an incomplete copy`, {
+      path,
+      remedy: "copy it again; to back up an empty database, add --accept disconnected",
+    });
 }
 
 /** Returns the last index that this file or the files of other members show to be committed. */

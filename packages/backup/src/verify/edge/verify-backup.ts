@@ -14,6 +14,7 @@ import { rename, rm, stat } from "node:fs/promises";
 import { randomBytes } from "node:crypto";
 import { basename, dirname, join } from "node:path";
 import { BackupError } from "../../error.ts";
+import { readStreamState } from "../../follow/edge/streams.ts";
 import type { Manifest } from "../../store/manifest.ts";
 import { MANIFEST_SUFFIX, manifestName, partialName, verifiedName } from "../../store/names.ts";
 import { type DamagedMark, formatMark, type VerifiedMark } from "../../store/mark.ts";
@@ -27,6 +28,7 @@ import { syncFolder, writePartial } from "../../store/edge/publish.ts";
 import type { Servers } from "../../take/edge/ask.ts";
 import { compareLive, type LiveComparison } from "./compare-live.ts";
 import { digestContent, openBackup } from "./open-backup.ts";
+import { syncedPart } from "./synced-part.ts";
 
 export type VerifyOptions = {
   /** Compares the backup with the live database of a site, or of these remotes. A difference is not an error. */
@@ -72,6 +74,7 @@ export const BYTES_MAX: number = 16 * 2 ** 30;
  * Checks size, hash, compression, every record, schema, values, references, indexes and row counts. `path`: the backup or its
  * manifest. It can be any file that `openDbFile` opens, also that of a member. The rows stay in the file. A backup without
  * problems needs about 50 bytes of memory for each row, and twice as much with `live` or to describe a problem.
+ * Of a file of the continuous backup, which may be growing, the synced part is checked, and no mark is written.
  *
  * Damage is in the report, and is not thrown. @throws BackupError `NOT_FOUND`, `IO`, `ABORTED`, `NO_SOURCE` if no server of `live`
  * can be read
@@ -80,13 +83,21 @@ export async function verifyBackup(path: string, options: VerifyOptions = {}): P
   return (await examineBackup(path, options, undefined)).report;
 }
 
-/** Does {@link verifyBackup} for each path, and reads each folder only once. */
+/** Does {@link verifyBackup} for each path, and reads each folder only once. Skips continuous backup files that expire meanwhile. */
 export async function* verifyBackups(
   paths: Iterable<string>,
   options: VerifyOptions = {},
 ): AsyncGenerator<VerifyReport, void> {
   const folders: VerifiedByFolder = new Map();
-  for (const path of paths) yield (await examineBackup(path, options, undefined, folders)).report;
+  const files: { path: string; mayExpire: boolean }[] = [];
+  for (const path of paths) files.push({ path, mayExpire: (await readStreamState(path)) !== undefined });
+  for (const { path, mayExpire } of files) {
+    const examined = await examineBackup(path, options, undefined, folders).catch(async (error: unknown) => {
+      const isGone = error instanceof BackupError && error.code === "NOT_FOUND";
+      if (!(mayExpire && isGone && (await readStreamState(path)) === undefined)) throw error;
+    });
+    if (examined !== undefined) yield examined.report;
+  }
 }
 
 /** The manifests of the verified backups in each folder, by the names of their files. */
@@ -112,6 +123,7 @@ export async function examineBackup(
   const { bytesMax = BYTES_MAX, signal, scratch } = options;
   const startMs = performance.now();
   const problems = new Problems(options.problemsMax ?? 100);
+  const stream = await readStreamState(path);
   const before = await stateOf(path);
   const about = await aboutFile(path);
   if (about !== undefined && about.sizeBytes > bytesMax)
@@ -119,18 +131,19 @@ export async function examineBackup(
       path,
       remedy: "raise bytesMax",
     });
-  const manifest = await manifestOf(path, problems);
+  const manifest = stream === undefined ? await manifestOf(path, problems) : undefined;
   const isLost = about === undefined && (manifest !== undefined || !problems.ok);
   if (isLost) problems.add("MANIFEST", "the file does not exist, although its manifest does");
   // What lies deeper in an archive than its list of entries goes has only the hash of the unpacked database.
   const isHashed = !isLost && (about !== undefined || (await archiveAround(path, signal)) === undefined);
-  let digest = isHashed ? await digestFile(path, signal).catch(unlessDamage) : undefined;
+  let digest = isHashed && stream === undefined ? await digestFile(path, signal).catch(unlessDamage) : undefined;
   if (manifest !== undefined && digest !== undefined) checkFile(manifest, digest, problems);
   let summary: Summary | undefined;
   let live: LiveComparison | undefined;
   let liveSkipped: string | undefined;
   let level: VerifiedMark["level"] = "verified";
-  using file = isLost ? undefined : await openBackup(path, manifest, problems, { bytesMax, scratch, signal });
+  using opened = isLost ? undefined : await openBackup(path, manifest, problems, { bytesMax, scratch, signal });
+  const file = opened !== undefined && stream !== undefined ? syncedPart(opened, stream, problems) : opened;
   if (file !== undefined) {
     const fail = (error: unknown): never => {
       throw failureOf(error, path) ?? error;
@@ -141,6 +154,8 @@ export async function examineBackup(
     const content = needsRows ? await readContent(file, problems, signal) : undefined;
     if (content !== undefined) summary ??= await checkFully(content, problems, signal).catch(fail);
     if (manifest !== undefined && summary !== undefined) checkContentAgainst(manifest, summary, problems);
+    if (manifest === undefined && problems.ok && summary !== undefined && ![...summary.rows.values()].some(Boolean))
+      problems.add("ROWS", "it has no rows; if it is a copy, compare its size with the original", {}, "warning");
     if (content !== undefined) {
       if (options.live !== undefined)
         ({ live, liveSkipped } = await compareIfServed(content, options.live, signal).catch(fail));
@@ -148,7 +163,7 @@ export async function examineBackup(
     }
   }
   digest ??= { bytes: 0, sha256: "" };
-  if ((await stateOf(path)) !== before)
+  if (stream === undefined && (await stateOf(path)) !== before)
     throw new BackupError("INCONSISTENT", `${path} changed during the check`, {
       path,
       remedy: "check it again when no process writes to it",

@@ -1,0 +1,46 @@
+/** Chooses among the files of a continuous backup, and describes what they cover. */
+import type { Inspection } from "@ovnha/dbfile/core";
+import { coversMoment, type StreamState } from "../follow/state.ts";
+import { newestFirst } from "./order.ts";
+
+type Stream = { readonly path: string; readonly state: StreamState };
+
+/** Sorts files by database, the most recent data first. Files of one cluster can overlap, so their log index decides. */
+export function mostRecentFirst(streams: readonly Stream[], nowMs: number): Stream[] {
+  return newestFirst(
+    streams,
+    ({ state }) => ({ database: state.database, createdMs: state.currentMs, cid: state.clusterId, index: state.index }),
+    nowMs,
+  );
+}
+
+/** Describes damage in the synced part of a file. A crash can leave anything after that part, which is not damage. */
+export function syncedDamage(
+  { sizeBytes, damage }: Pick<Inspection, "sizeBytes" | "damage">,
+  { syncedBytes }: StreamState,
+): string | undefined {
+  if (sizeBytes < syncedBytes)
+    return `it is truncated: it has ${sizeBytes} bytes, and the continuous backup had synced ${syncedBytes}`;
+  return damage !== undefined && damage.offset < syncedBytes ? damage.message : undefined;
+}
+
+/** Names the file that covers a moment, or else the nearest moments that are covered. The files are of one database. */
+export function coverageHint(streams: readonly Stream[], atMs: number): string {
+  const covering = streams.find(({ state }) => coversMoment(state, atMs));
+  if (covering !== undefined) return `that moment is in ${covering.path}`;
+  const bounds = streams
+    .flatMap(({ path, state }) =>
+      [state.startMs, state.currentMs, ...state.gaps.flatMap(({ fromMs, toMs }) => [fromMs, toMs])]
+        .filter((ms) => coversMoment(state, ms))
+        .map((ms) => ({ path, ms })),
+    )
+    .sort((a, b) => a.ms - b.ms);
+  const nearest = { earlier: bounds.findLast(({ ms }) => ms < atMs), later: bounds.find(({ ms }) => ms > atMs) };
+  return Object.entries(nearest)
+    .flatMap(([side, bound]) =>
+      bound === undefined
+        ? []
+        : `the nearest ${side} moment in the continuous backup is ${new Date(bound.ms).toISOString()} (${bound.path})`,
+    )
+    .join("; ");
+}
