@@ -14,6 +14,7 @@ export { findUnacceptedClusters, isSiteCluster } from "./memory/edge/unaccepted-
 export { parseHistory } from "./memory/formats.ts";
 export { examine, Examiner } from "./examine/edge/examine.ts";
 export type { Examination, ExamineOptions } from "./examine/edge/examination.ts";
+export { withAlternative } from "./planners/restore/edge/alternative.ts";
 export { readSourceAt, type SourceAt, type SourceAtOptions } from "./planners/restore/edge/source-at.ts";
 export { planUndelete, undelete, type UndeletePlan, type UndeleteRequest } from "./undelete/edge/undelete.ts";
 export { convertSchemas } from "./convert/edge/convert.ts";

@@ -47,10 +47,10 @@ export async function chosenBackups(
 /** Like {@link chosenBackups}, for known places. `isNamed`: the operator has named them, and so accepts files without a manifest. */
 export async function chooseIn(
   places: readonly string[],
-  { wanted, isNamed }: { readonly wanted: Wanted; readonly isNamed: boolean },
+  { wanted, isNamed, atMs }: { readonly wanted: Wanted; readonly isNamed: boolean; readonly atMs?: number | undefined },
   terminal: Terminal,
 ): Promise<Choice> {
-  const choice = await chooseBackups(places, { wanted, isNamed, signal: terminal.signal });
+  const choice = await chooseBackups(places, { wanted, isNamed, atMs, signal: terminal.signal });
   const { paths, passedOver, mayBeOld, leftOut, undecided } = choice;
   const say = (text: string): void => terminal.err(`ovnha: ${text}\n`);
   for (const newer of passedOver) say(`a newer backup is passed over: ${newer}`);

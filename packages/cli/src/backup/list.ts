@@ -10,6 +10,7 @@ import { printJson } from "../terminal/json.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { print, size, table } from "../terminal/text.ts";
 import { backupFolder } from "./folder.ts";
+import { printContinuous } from "./list-continuous.ts";
 
 const HEAD = ["taken", "database", "rows", "size", "cluster", "entry", "checked", "file"];
 const DISPENSABLE = ["entry", "cluster", "size", "database", "taken"];
@@ -41,8 +42,10 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
         relative(folder, path),
       ]);
       if (rows.length > 0) terminal.out(table(terminal, HEAD, rows, { dispensable: DISPENSABLE }));
+      if (found.continuous !== undefined) printContinuous(terminal, folder, found.continuous);
       if (found.handMade.length > 0) printHandMade(terminal, found.handMade);
-      else if (rows.length === 0) print(terminal, `${folder} has no backup; take one with: ovnha backup take\n`);
+      else if (rows.length === 0 && found.continuous === undefined)
+        print(terminal, `${folder} has no backup; take one with: ovnha backup take\n`);
       for (const { path, problem } of found.broken) terminal.err(`broken: ${path}: ${problem}\n`);
       for (const { path } of found.debris) terminal.err(`left by an interrupted backup: ${path}\n`);
     });

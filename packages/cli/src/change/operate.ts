@@ -204,7 +204,9 @@ function printDone(terminal: Terminal, plan: Plan, canUndo: CanUndo, site: Site)
   if (workFolder === undefined) return;
   const withOldFiles = members.flatMap(({ name, hadFiles }) => (hadFiles ? name : [])).join(", ");
   if (kind !== "replace")
-    say(`Keep the folders ${asideName(site, id)} on the members until a backup of the new cluster is verified.`);
+    say(
+      `Keep the folders ${asideName(site, id)} on the members until a backup of the new cluster is verified, and for as long as you may need writes that only the old cluster had.`,
+    );
   else if (withOldFiles !== "")
     say(`The old files of ${withOldFiles} are kept in ${asideName(site, id)}/old beside the databases.`);
   if (canUndo !== false)

@@ -3,11 +3,13 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Site } from "@ovnha/cluster";
-import { readSourceAt, type SourceAt } from "@ovnha/operations/site";
+import { PlanError } from "@ovnha/operations/core";
+import { readSourceAt, type SourceAt, type SourceAtOptions } from "@ovnha/operations/site";
 import { dateText } from "../file/text.ts";
 import { memoryOf } from "../site/memory.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { print } from "../terminal/text.ts";
+import { reachBackups } from "./chart-backups.ts";
 
 export class SourcesAt implements Disposable {
   readonly #folder = mkdtempSync(join(tmpdir(), "ovnha-"));
@@ -21,20 +23,35 @@ export class SourcesAt implements Disposable {
     this.#terminal = terminal;
   }
 
-  /** Without a path, it reads the members' logs. */
+  /** Without a path, it reads the members' logs, and then the continuous backup. */
   async read(path?: string): Promise<Omit<SourceAt, "place" | "lastWriteMs" | "warnings">> {
     const terminal = this.#terminal;
     const known = await memoryOf(this.#site, terminal).recall();
     const options = { ...known, atMs: this.#atMs, folder: this.#folder, path, signal: terminal.signal };
-    const { place, lastWriteMs, warnings, ...source } = await readSourceAt(this.#site, options).finally(
+    const { place, lastWriteMs, mayEndEarly, warnings, ...source } = await this.#find(options).finally(
       terminal.progress.clear,
     );
-    const text = `${source.databaseName} as of ${dateText(this.#atMs)}, from ${place}; its last write is of ${dateText(lastWriteMs)}`;
+    const text =
+      mayEndEarly === true
+        ? `${source.databaseName} as of ${dateText(lastWriteMs)}, from ${place}, which ends before ${dateText(this.#atMs)}`
+        : `${source.databaseName} as of ${dateText(this.#atMs)}, from ${place}; its last write is of ${dateText(lastWriteMs)}`;
     print(
       { ...terminal, out: terminal.err },
       `${text}. Every later write is lost; for single rows, use ovnha undelete.\n${warnings.map((warning) => `warning: ${warning}\n`).join("")}`,
     );
     return source;
+  }
+
+  /** Downloads the Helm chart's backups only if the members' logs do not cover the moment. */
+  async #find(options: SourceAtOptions): Promise<SourceAt> {
+    try {
+      return await readSourceAt(this.#site, options);
+    } catch (error) {
+      if (options.path !== undefined || !(error instanceof PlanError) || error.code !== "NOT_FOUND") throw error;
+      const site = await reachBackups(this.#site, this.#terminal);
+      if (site.backups === this.#site.backups) throw error;
+      return await readSourceAt(site, options);
+    }
   }
 
   [Symbol.dispose](): void {

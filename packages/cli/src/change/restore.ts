@@ -13,10 +13,10 @@ import {
   renderPlan,
   type RestorePlan,
 } from "@ovnha/operations";
-import { rehearseInSurvey, surveySite } from "@ovnha/operations/site";
+import { rehearseInSurvey, surveySite, withAlternative } from "@ovnha/operations/site";
 import { ACCEPTABLE, PlanError } from "@ovnha/operations/core";
 import { type Command, Option } from "commander";
-import { chooseIn, chosenBackups, noBackupFolder } from "../backup/folder.ts";
+import { chooseIn, noBackupFolder } from "../backup/folder.ts";
 import { withInput } from "../backup/input.ts";
 import { memoryOf } from "../site/memory.ts";
 import type { CommandContext } from "../command.ts";
@@ -82,7 +82,7 @@ type Inputs = Partial<Choice> & { readonly site: Site };
 /** Chooses the backups at the given paths. Without a path, they are those of the site file or of the Helm chart. */
 async function findInputs(given: readonly string[], flags: Flags, terminal: Terminal): Promise<Inputs> {
   if (given.length > 0) {
-    const choice = await chosenBackups(given, "certain", terminal);
+    const choice = await chooseIn(given, { wanted: "certain", isNamed: true, atMs: flags.at }, terminal);
     return { ...choice, site: await siteFor(choice.paths, flags, terminal) };
   }
   const site = (await namedSite(flags, terminal)) ?? (await orKubeOvn(noBackupFolder(), terminal)).site;
@@ -105,7 +105,8 @@ async function begin(given: readonly string[], flags: Flags, terminal: Terminal)
   const sources = usesLogs && past !== undefined ? [await past.read()] : [];
   for (const path of paths) {
     terminal.progress.show(`checking ${path} …`);
-    const source = await (past?.read(path) ?? readSource(path, { signal }));
+    const source = await (past?.read(path) ??
+      withAlternative(await readSource(path, { signal }), given.includes(path)));
     sources.push(path === paths[0] ? { ...source, passedOver } : source);
   }
   const databases = sources.map(({ database }) => database);

@@ -1,8 +1,15 @@
 /** The file, table and row that a command line names. */
-import { isFolder } from "@ovnha/backup/internal";
+import {
+  isFolder,
+  type LogStart,
+  readLogStart,
+  readStreamState,
+  type StreamState,
+  syncedDamage,
+} from "@ovnha/backup/internal";
 import { nearestWord } from "@ovnha/cluster/core";
 import { type DbFile, DbFileError, openDbFile } from "@ovnha/dbfile";
-import { findRows, type FoundRow, schemaOf } from "@ovnha/dbfile/stream";
+import { findRows, type FoundRow, refuseLostSnapshot, schemaOf } from "@ovnha/dbfile/stream";
 import { type DatabaseSchema, parseSchema } from "@ovnha/ovsdb/core";
 import { onFile } from "../backup/on-file.ts";
 import { UsageError } from "../terminal/errors.ts";
@@ -20,11 +27,12 @@ const NO_LIVE = `there is no file "${LIVE}", and only file diff reads the cluste
 Copy the database file of a member, or ask the members' logs for a deleted row:
   ovnha undelete TABLE ROW --dry-run`;
 
-/** `beginsMs` is the time of the oldest state in the file. */
-export type OpenFile = {
+export type OpenFile = LogStart & {
   readonly file: DbFile;
   readonly schema: DatabaseSchema;
-  readonly beginsMs: number | undefined;
+  /** Set for a file of the continuous backup. */
+  readonly stream: StreamState | undefined;
+  readonly isDamaged: boolean;
 };
 
 /** Opens a file for `work`, and warns of what is not read. The error about a misspelt `table` gets a suggestion. */
@@ -36,14 +44,18 @@ export function withFile<T>(
 ): Promise<T> {
   const { signal, err } = terminal;
   return onFile(path, async () => {
+    const stream = await readStreamState(path);
     using file = await openDbFile(path, { signal }).catch((error: unknown) => explain(error, path, terminal));
     const survey = await file.survey({ signal });
     const schema = parseSchema(await schemaOf(file));
-    if (survey.damage !== undefined) err(`warning: the end of ${path} is left out: ${survey.damage.message}\n`);
+    refuseLostSnapshot(path, survey);
+    const damage =
+      stream === undefined ? survey.damage?.message : syncedDamage({ ...survey, sizeBytes: file.sizeBytes }, stream);
+    if (damage !== undefined) err(`warning: the end of ${path} is left out: ${damage}\n`);
     if (survey.format === "clustered" && survey.commitIndex < survey.logEnd - 1)
       err(`warning: the last entries of ${path} may not be committed; only file history shows them\n`);
-    const beginsMs = survey.format === "joining" ? undefined : survey.firstDateMs;
-    return await work({ file, schema, beginsMs }).catch((error: unknown) => {
+    const start = await readLogStart(file, signal);
+    return await work({ file, schema, stream, isDamaged: damage !== undefined, ...start }).catch((error: unknown) => {
       const meant = table === undefined ? undefined : nearestWord(table, [...schema.tables.keys()]);
       if (meant === undefined || meant === table || !(error instanceof DbFileError)) throw error;
       throw new DbFileError("NOT_FOUND", `${path} has no table ${JSON.stringify(table)}; did you mean ${meant}?`);

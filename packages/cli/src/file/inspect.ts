@@ -1,4 +1,5 @@
 /** `ovnha file inspect`: ids, members, log, commit index and damage of database files. */
+import { readStreamState, syncedDamage } from "@ovnha/backup/internal";
 import { inspect, type Inspection } from "@ovnha/dbfile";
 import type { Command } from "commander";
 import type { CommandContext } from "../command.ts";
@@ -20,12 +21,25 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .action(async (paths: readonly string[], { json }: { readonly json?: boolean }) => {
       const files: Inspection[] = [];
       for (const { path } of await databaseFiles(paths, terminal))
-        files.push(await onFile(path, () => inspect(path, { signal: terminal.signal })));
+        files.push(await onFile(path, () => inspectFile(path, terminal.signal)));
       const isGood = files.every(({ damage, refusal }) => damage === undefined && refusal === undefined);
       end(isGood ? EXIT.good : EXIT.warning);
       if (json === true) return printJson(terminal, { files });
       print(terminal, files.map(inspectionText).join("\n"));
     });
+}
+
+/** The state file of a continuous backup reveals a cut between two records, and excuses an incomplete, unsynced tail. */
+async function inspectFile(path: string, signal: AbortSignal): Promise<Inspection> {
+  const stream = await readStreamState(path);
+  const file = await inspect(path, { signal });
+  if (stream === undefined) return file;
+  const message = syncedDamage(file, stream);
+  if (message === undefined) return { ...file, damage: undefined };
+  return {
+    ...file,
+    damage: { kind: "length", offset: file.sizeBytes, lostBytes: 0, ...file.damage, isTorn: false, message },
+  };
 }
 
 function inspectionText(file: Inspection): string {

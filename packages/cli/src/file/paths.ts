@@ -19,9 +19,13 @@ export async function databaseFiles(paths: readonly string[], terminal: Terminal
 }
 
 async function inFolder(folder: string, { signal, err }: Terminal): Promise<NamedFile[]> {
-  const { backups, broken, handMade } = await searchBackups(folder, { signal });
+  const { backups, broken, handMade, continuous = [] } = await searchBackups(folder, { signal });
   for (const { path, problem } of broken) err(`broken: ${path}: ${problem}\n`);
-  const files = [...backups.map(({ path, manifest }) => ({ path, database: manifest.database })), ...handMade];
+  const files = [
+    ...backups.map(({ path, manifest }) => ({ path, database: manifest.database })),
+    ...continuous.map(({ path, state }) => ({ path, database: state.database })),
+    ...handMade,
+  ];
   if (files.length === 0) throw new UsageError(`${folder} is a folder without a database file; name the files`);
   return files.toSorted((a, b) => a.path.localeCompare(b.path));
 }

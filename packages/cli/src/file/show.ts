@@ -9,6 +9,7 @@ import { printJson, printJsonRows } from "../terminal/json.ts";
 import { visibleLine } from "../terminal/output.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { print, table as tableText } from "../terminal/text.ts";
+import { checkMoment } from "./check-moment.ts";
 import { chooseRow, missingText, type OpenFile, withFile } from "./find.ts";
 import { dateText, listText, plainColumns } from "./text.ts";
 
@@ -27,9 +28,10 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .option("--json", "print JSON")
     .addHelpText("after", HELP)
     .action((path: string, table: string | undefined, row: string | undefined, flags: Flags) =>
-      withFile(path, table, terminal, (open) =>
-        table === undefined ? showTables(open, flags, terminal) : showRows(open, table, row, flags, terminal),
-      ).then(end),
+      withFile(path, table, terminal, async (open) => {
+        if (flags.at !== undefined) await checkMoment(open, flags.at, terminal);
+        return table === undefined ? showTables(open, flags, terminal) : showRows(open, table, row, flags, terminal);
+      }).then(end),
     );
 }
 

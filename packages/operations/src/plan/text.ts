@@ -8,7 +8,8 @@ export function commandText(command: Command | readonly string[]): string {
   return command.map(quote).join(" ");
 }
 
-function quote(word: string): string {
+/** Quotes a word for a shell, if it needs that. */
+export function quote(word: string): string {
   if (/^[A-Za-z0-9_@%+:,./=-]+$/.test(word)) return word;
   if (!CONTROL.test(word)) return `'${word.replaceAll("'", `'\\''`)}'`;
   return `$'${visible(word.replace(/[\\']/g, (character) => `\\${character}`))}'`;

@@ -124,6 +124,8 @@ export interface SourceFacts {
   readonly addresses?: readonly string[] | undefined;
   /** The newer backups that cannot be used, each with the reason. */
   readonly passedOver?: readonly string[] | undefined;
+  /** The most recent backup of the other kind, continuous or periodic. `isDeclined`: the operator has named the source's file. */
+  readonly alternative?: Pick<SourceFacts, "path" | "takenMs" | "cid" | "index"> & { readonly isDeclined: boolean };
   /** The pair that it was taken in. */
   readonly setId: string | undefined;
 }
@@ -131,6 +133,8 @@ export interface SourceFacts {
 /** What else is known to hold rows of a database: what the members have now, and the newest backup beside the source. */
 export interface RowReference {
   readonly database: DatabaseKey;
+  /** Known only for a file that a member uses. */
+  readonly schemaVersion?: string | undefined;
   /** For people, such as `the server of node-1`. */
   readonly what: string;
   /** Rows by table; tables without rows may be missing. */

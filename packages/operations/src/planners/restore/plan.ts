@@ -28,9 +28,11 @@ import {
 import { neutronWarnings } from "../neutron.ts";
 import { checkBehind } from "./check-behind.ts";
 import { judgeAlive, judgeCluster, lostChecks } from "./check-cluster.ts";
+import { checkContinuous } from "./check-continuous.ts";
 import { checkNorthbound, checkOrigin, clustersOnHosts } from "./check-origin.ts";
 import { checkOthers } from "./check-others.ts";
 import { judgeRows } from "./check-rows.ts";
+import { checkSchema } from "./check-schema.ts";
 import { finishedPlans } from "./left-over.ts";
 import type { RestoreOptions } from "./options.ts";
 
@@ -82,6 +84,8 @@ export function planRestore(written: Site, hosts: RestoreFacts, options: Restore
   findings.blockers.push(...stageBlockers(site, facts.records, options, { restoresNorthbound }));
   const judging = { nowMs: atMs, sourceAgeMsMax, accept, databases, includeUncommitted };
   judgeSources(facts.sources, findings, judging);
+  checkContinuous(site, facts, findings);
+  checkSchema(facts, findings);
   judgeRows(facts, findings);
   judgeMembers(site, facts, findings, judging, workFolder);
   judgeCluster(context, facts, findings, restored, cleared);
@@ -143,7 +147,7 @@ export function planRestore(written: Site, hosts: RestoreFacts, options: Restore
       database: source.database,
       at: source.at,
       path: source.path,
-      what: `${source.kind}, schema ${source.schemaVersion ?? "without a version"}, of ${new Date(source.takenMs).toISOString()}`,
+      what: `${source.isContinuous === true ? "continuous backup" : source.kind}, schema ${source.schemaVersion ?? "without a version"}, of ${new Date(source.takenMs).toISOString()}`,
       sha256: source.sha256,
     })),
     clients: isFinished ? [] : site.profile.clients,

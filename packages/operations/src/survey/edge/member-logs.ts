@@ -11,6 +11,8 @@ import {
   type Replayed,
 } from "@ovnha/dbfile";
 import { BackupError } from "@ovnha/backup/core";
+import { readLogStart, readStreamState, type StreamState, syncedDamage } from "@ovnha/backup/internal";
+import { refuseLostSnapshot } from "@ovnha/dbfile/stream";
 import { newestFirst, type Server, STANDALONE } from "../server.ts";
 import type { Situation } from "../situation.ts";
 import { withMemberFile } from "./member-file.ts";
@@ -23,6 +25,10 @@ export type OpenedFile = {
   readonly place: string;
   /** It is a member's log that lacks entries which its cluster has committed. */
   readonly isBehind: boolean;
+  /** The earliest moment that it covers, in ms since 1970. */
+  readonly beginsMs: number | undefined;
+  /** Set for a file of the continuous backup. */
+  readonly stream: StreamState | undefined;
 };
 
 /** Returns undefined if the file does not have what is wanted. */
@@ -118,17 +124,20 @@ export class FileSearch<T> {
 
   async #read(path: string, place: string, committed = 0): Promise<T | undefined> {
     const signal = this.#signal;
+    const stream = await readStreamState(path);
     using file = await openDbFile(path, { signal });
-    const survey = await file.survey({ signal });
+    const { beginsMs } = await readLogStart(file, signal);
     const about = await inspect(file, { signal });
     if (about.format === "joining") throw new BackupError("NO_SOURCE", "its server has not joined, so it has no rows");
     const isCluster = about.format === "clustered";
-    // The copy of a running server's file can end within a record. That of a backup then has no rows at all.
-    if (about.damage !== undefined && !(about.damage.isTorn && (isCluster || about.transactions > 0)))
+    refuseLostSnapshot(path, about);
+    const damage = stream && syncedDamage(about, stream);
+    if (damage !== undefined) throw new BackupError("DAMAGED", damage);
+    // The copy of a running server's file can end within a record.
+    if (stream === undefined && about.damage?.isTorn === false)
       throw new BackupError("DAMAGED", `it is damaged at offset ${about.damage.offset}`);
     const isBehind = isCluster && about.logEnd <= committed;
-    const found = await this.#look({ file, about, place, isBehind });
-    const beginsMs = survey.format === "joining" ? undefined : survey.firstDateMs;
+    const found = await this.#look({ file, about, place, isBehind, beginsMs, stream });
     if (found === undefined) this.searched.push({ place, beginsMs, endsMs: isBehind ? about.lastDateMs : undefined });
     return found;
   }

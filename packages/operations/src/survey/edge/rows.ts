@@ -59,12 +59,20 @@ export function countRows(
   host: Host,
   path: string,
   sizeBytes: number,
-): Promise<Pick<RowReference, "rows" | "index"> | undefined> {
+): Promise<Pick<RowReference, "rows" | "index" | "schemaVersion"> | undefined> {
   const { signal } = host;
   return withMemberFile(host, path, sizeBytes, async (file) => {
     try {
-      const { rows, index } = await countInFile(file, { signal, includeUncommitted: true, untilBad: true });
-      return { rows, index };
+      let schemaVersion: string | undefined;
+      const { rows, index } = await countInFile(file, {
+        signal,
+        includeUncommitted: true,
+        untilBad: true,
+        onSchema: ({ version }) => {
+          schemaVersion = version;
+        },
+      });
+      return { rows, index, schemaVersion };
     } catch (error) {
       if (error instanceof DbFileError && error.code === "JOINING") return { rows: {} };
       throw error;

@@ -1,116 +1,147 @@
 /** Makes the source of a restore from the state that a log had at an earlier moment. */
-import { dirname, join } from "node:path";
+import { dirname } from "node:path";
 import { type ListedBackup, listBackups } from "@ovnha/backup";
-import { DATABASE_NAMES, type Site } from "@ovnha/cluster/core";
-import { flatten } from "@ovnha/dbfile/stream";
-import { PlanError } from "../../../plan/error.ts";
 import {
-  FileSearch,
-  type OpenedFile,
-  type Searched,
-  stateAt,
-  transactionsOf,
-} from "../../../survey/edge/member-logs.ts";
+  coverageHint,
+  coversMoment,
+  type ListedStream,
+  listStreams,
+  mostRecentFirst,
+  readStreamState,
+  withSiblings,
+} from "@ovnha/backup/internal";
+import { DATABASE_NAMES, type Site } from "@ovnha/cluster/core";
+import { PlanError } from "../../../plan/error.ts";
+import { FileSearch, ownServers, type Searched } from "../../../survey/edge/member-logs.ts";
 import { placesOf } from "../../../survey/edge/places.ts";
 import { readSource } from "../../../survey/edge/source.ts";
-import { backupsOf } from "../../../survey/edge/spares.ts";
+import { asideFiles, backupsOf } from "../../../survey/edge/spares.ts";
 import { type SiteSurveyOptions, surveySite } from "../../../survey/edge/survey-site.ts";
-import type { SourceFacts } from "../../../survey/facts.ts";
 import { situationsOf } from "../../../survey/situation.ts";
 import { timeText } from "../../recover/time-text.ts";
+import { cutAt, type SourceAt } from "./cut-at.ts";
+
+export type { SourceAt };
 
 export type SourceAtOptions = Pick<SiteSurveyOptions, "history" | "accepted" | "records" | "signal"> & {
   /** The moment, in ms since 1970, by the clocks of the members that took the writes. */
   readonly atMs: number;
   /** An existing folder for the new file, which is needed until the restore has read its rows. */
   readonly folder: string;
-  /** A member's file or a standalone file. Default: the members' logs of Northbound. */
+  /** Any database file. Default: the members' logs of Northbound, and then the site's continuous backup. */
   readonly path?: string | undefined;
-};
-
-export type SourceAt = SourceFacts & {
-  /** The file from which it was made, for people. */
-  readonly place: string;
-  /** The time of the last write that it has, in ms since 1970. */
-  readonly lastWriteMs: number;
-  /** Why it may not be the state of that moment. */
-  readonly warnings: readonly string[];
 };
 
 /**
  * Writes the rows of a moment into a standalone file, and returns it as a source for `planRestore`. A backup from before
- * the moment is returned as it is.
+ * the moment is returned as it is, with `mayEndEarly`.
  *
- * @throws PlanError `NOT_FOUND`, with the beginning of each log, if none reaches back so far; `ARGUMENT` for a moment to come.
+ * @throws PlanError `NOT_FOUND`, with the nearest usable moments, if no file covers the moment; `ARGUMENT` for a moment to come.
  */
 export async function readSourceAt(site: Site, options: SourceAtOptions): Promise<SourceAt> {
-  const { atMs, path, signal, history, accepted, records } = options;
+  const { atMs, path } = options;
   if (atMs > Date.now())
     throw new PlanError("ARGUMENT", `${timeText(atMs)} is in the future`, { remedy: "add your zone, such as +01:00" });
-  const search = new FileSearch((opened) => cut(opened, options), signal);
-  const unreached = (reasons: readonly string[], backups: readonly ListedBackup[]): PlanError => {
-    const earlier = backups.find(({ manifest }) => Date.parse(manifest.createdAt) <= atMs);
-    const remedy = earlier === undefined ? "restore an earlier backup" : `the last backup before it is ${earlier.path}`;
-    const why = [...reasons, ...search.searched.map(reachText), ...search.unread].join("; ");
-    const text = `no log reaches back to ${timeText(atMs)}: ${why || `no member has a file of ${DATABASE_NAMES.nb}`}`;
-    return new PlanError("NOT_FOUND", text, { remedy });
-  };
-  if (path === undefined) {
-    const survey = await surveySite(site, { history, accepted, records, signal });
-    const north = situationsOf(site, survey.observation, survey).find(({ key }) => key === "nb");
-    const source = north && (await search.inLogs(placesOf(site, undefined, signal), north));
-    if (source !== undefined) return source;
-    throw unreached([], north === undefined ? [] : await backupsOf(site, north));
+  if (path === undefined) return fromSite(site, options);
+  const state = await readStreamState(path);
+  return state === undefined ? fromFile(path, options) : fromStream({ path, state }, options);
+}
+
+async function fromSite(site: Site, options: SourceAtOptions): Promise<SourceAt> {
+  const { atMs, signal, history, accepted, records } = options;
+  const survey = await surveySite(site, { history, accepted, records, signal });
+  const north = situationsOf(site, survey.observation, survey).find(({ key }) => key === "nb");
+  if (north === undefined) throw unreached(atMs, [], []);
+  // Only the files of a majority are certain to include the last write.
+  const atEnd = ownServers(north).length * 2 > north.servers.length ? "trust" : "skip";
+  const search = new FileSearch((opened) => cutAt(opened, { ...options, atEnd }), signal);
+  const fromLog = await search.inLogs(placesOf(site, undefined, signal), north);
+  if (fromLog !== undefined) return fromLog;
+
+  const listed = site.backups === undefined ? [] : await listStreams(site.backups);
+  const streams = mostRecentFirst(listed, Date.now()).filter(({ state }) => state.database === north.database);
+  const covering = streams.filter(({ state }) => coversMoment(state, atMs));
+  const source = await search.inFiles(covering.map(({ path }) => path));
+  if (source !== undefined) return source;
+
+  const reasons = reasonsOf(search);
+  if (atEnd === "skip" && search.searched.length > 0)
+    reasons.push("most members' files are missing, so a log counts only up to its last write (ovnha file inspect)");
+  throw unreached(atMs, reasons, [
+    coverageHint(
+      streams.filter((stream) => !covering.includes(stream)),
+      atMs,
+    ),
+    setAsideHint(
+      asideFiles(north, survey.hosts).filter(({ state }) => state !== "ready"),
+      atMs,
+    ),
+    backupHint(await backupsOf(site, north), atMs),
+  ]);
+}
+
+async function fromStream(stream: ListedStream, options: SourceAtOptions): Promise<SourceAt> {
+  const { path, state } = stream;
+  const { atMs, signal } = options;
+  if (!coversMoment(state, atMs)) {
+    const backups = await backupsIn(dirname(dirname(path)), state.database);
+    throw new PlanError("NOT_FOUND", `${path} does not cover ${new Date(atMs).toISOString()}`, {
+      remedy: remedyOf([coverageHint(await withSiblings(stream), atMs), backupHint(backups, atMs)]),
+    });
   }
+  const search = new FileSearch((opened) => cutAt(opened, { ...options, atEnd: "skip" }), signal);
+  const source = await search.inFiles([path]);
+  if (source === undefined) throw unreached(atMs, reasonsOf(search), []);
+  return source;
+}
+
+async function fromFile(path: string, options: SourceAtOptions): Promise<SourceAt> {
+  const { atMs, signal } = options;
   const whole = await readSource(path, { signal });
   if (whole.kind !== "backup") {
+    const search = new FileSearch((opened) => cutAt(opened, { ...options, atEnd: "warn" }), signal);
     const source = await search.inFiles([path]);
-    if (source !== undefined) return { ...source, left: whole.left };
-    throw unreached([], []);
+    if (source === undefined) throw unreached(atMs, reasonsOf(search), []);
+    return { ...source, left: whole.left };
   }
   const warnings = ["a backup has no log, so the writes between it and that moment are lost too"];
-  if (whole.takenMs <= atMs) return { ...whole, place: path, lastWriteMs: whole.takenMs, warnings };
-  const beside = (await listBackups(dirname(path)).catch(() => undefined))?.backups ?? [];
-  const others = beside.filter(({ manifest }) => manifest.database === whole.databaseName);
-  throw unreached([`${path} is a backup of ${timeText(whole.takenMs)}`], others);
+  if (whole.takenMs <= atMs) return { ...whole, place: path, lastWriteMs: whole.takenMs, mayEndEarly: true, warnings };
+  const others = await backupsIn(dirname(path), whole.databaseName);
+  throw unreached(atMs, [`${path} is a backup of ${timeText(whole.takenMs)}`], [backupHint(others, atMs)]);
+}
+
+async function backupsIn(directory: string, database: string): Promise<ListedBackup[]> {
+  const listed = await listBackups(directory).catch(() => undefined);
+  return listed?.backups.filter(({ manifest }) => manifest.database === database) ?? [];
+}
+
+function unreached(atMs: number, reasons: readonly string[], hints: readonly (string | undefined)[]): PlanError {
+  const why = reasons.join("; ") || `no member has a file of ${DATABASE_NAMES.nb}`;
+  return new PlanError("NOT_FOUND", `no log reaches back to ${timeText(atMs)}: ${why}`, { remedy: remedyOf(hints) });
+}
+
+function remedyOf(hints: readonly (string | undefined)[]): string {
+  return hints.filter(Boolean).join("; ") || "restore an earlier backup";
+}
+
+function backupHint(backups: readonly ListedBackup[], atMs: number): string | undefined {
+  const earlier = backups.find(({ manifest }) => Date.parse(manifest.createdAt) <= atMs);
+  return earlier && `the last backup before it is ${earlier.path}`;
+}
+
+/** Names the first files that were set aside after the moment. They are never chosen: they can be of a discarded cluster. */
+function setAsideHint(newestFirst: ReturnType<typeof asideFiles>, atMs: number): string | undefined {
+  const nearest = newestFirst.findLast(({ modifiedMs }) => modifiedMs >= atMs) ?? newestFirst[0];
+  if (nearest === undefined) return undefined;
+  const files = newestFirst.filter(({ plan }) => plan === nearest.plan).map(({ at, path }) => `${path} on ${at}`);
+  return `an earlier plan set aside files that may cover it (${files.join(", ")}), so copy one to this machine and run: ovnha restore FILE --at ${new Date(atMs).toISOString()}`;
+}
+
+function reasonsOf({ searched, unread }: FileSearch<SourceAt>): string[] {
+  return [...searched.map(reachText), ...unread];
 }
 
 function reachText({ place, beginsMs, endsMs }: Searched): string {
   const begins = `${place} begins ${beginsMs === undefined ? "with its first write" : `at ${timeText(beginsMs)}`}`;
   return endsMs === undefined ? begins : `${begins}, and lacks the writes after ${timeText(endsMs)}`;
-}
-
-async function cut(
-  opened: OpenedFile,
-  { atMs, folder, path: named, signal }: SourceAtOptions,
-): Promise<SourceAt | undefined> {
-  const { file, about, place, isBehind } = opened;
-  const state = await stateAt(file, { dateMs: atMs, signal });
-  // Before the first dated write, a file has only its schema, and a restore from it would erase the network.
-  if (state?.dateMs === undefined) return undefined;
-  let [later, misdated] = [0, 0];
-  for await (const { index, dateMs = Number.POSITIVE_INFINITY } of transactionsOf(file, signal)) {
-    if (index > state.index) later++;
-    if (index > state.index && dateMs <= atMs) misdated++;
-  }
-  if (later === 0 && isBehind) return undefined;
-  const mayEndEarly = later === 0 && named !== undefined;
-  const warnings = [
-    ...(mayEndEarly ? ["the file has no later write, so it may have been copied before that moment"] : []),
-    ...(misdated > 0
-      ? [`${misdated} of the lost writes are dated before that moment; compare the members' clocks`]
-      : []),
-  ];
-  const path = join(folder, `${about.name}-at-${new Date(atMs).toISOString().replace(/[-:]/g, "")}.db`);
-  await flatten(file, path, {
-    includeUncommitted: true,
-    index: state.index,
-    comment: `as of ${timeText(atMs)}`,
-    signal,
-  });
-  const takenMs = mayEndEarly ? Math.min(atMs, about.modifiedMs) : atMs;
-  const source = { ...(await readSource(path, { signal })), takenMs, place, lastWriteMs: state.dateMs, warnings };
-  if (about.format !== "clustered") return source;
-  const { clusterId: cid, electionTimerMs, members } = about;
-  return { ...source, cid, index: state.index, electionTimerMs, addresses: Object.values(members) };
 }

@@ -1,0 +1,29 @@
+/** Whether a file can answer `ovnha file show --at`. */
+import { coverageHint, coversMoment, withSiblings } from "@ovnha/backup/internal";
+import { DbFileError } from "@ovnha/dbfile";
+import { UsageError } from "../terminal/errors.ts";
+import type { Terminal } from "../terminal/terminal.ts";
+import type { OpenFile } from "./find.ts";
+import { dateText } from "./text.ts";
+
+/** Throws if the file does not cover the moment, and warns if the file may have been copied before it. */
+export async function checkMoment(open: OpenFile, atMs: number, { err, signal }: Terminal): Promise<void> {
+  const { file, stream, isRebuilt, beginsMs } = open;
+  const { path } = file;
+  if (atMs > Date.now()) throw new UsageError(`${dateText(atMs)} is in the future; add your zone, such as +01:00`);
+  const uncovered = (hint: string): DbFileError =>
+    new DbFileError("NOT_FOUND", `${path} does not cover ${dateText(atMs)}; ${hint}`);
+  if (stream !== undefined && !coversMoment(stream, atMs))
+    throw uncovered(coverageHint(await withSiblings({ path, state: stream }), atMs));
+  if (isRebuilt && (beginsMs === undefined || atMs < beginsMs)) {
+    const since = beginsMs === undefined ? "has no write since then" : `begins at ${dateText(beginsMs)}`;
+    throw uncovered(
+      `its cluster was rebuilt, and its log ${since}. Use the continuous backup, or the previous cluster's file in ovnha-restore-ID/old on a member`,
+    );
+  }
+  if (stream !== undefined && !open.isDamaged) return;
+  const survey = await file.survey({ signal });
+  const lastMs = survey.format === "joining" ? undefined : survey.lastDateMs;
+  if (lastMs !== undefined && lastMs < atMs)
+    err(`warning: these are the rows of ${dateText(lastMs)}, the file's last write; the cluster may have later ones\n`);
+}

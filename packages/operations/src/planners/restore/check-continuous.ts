@@ -1,0 +1,53 @@
+/** Explains the choice between a periodic backup and the continuous backup. Only the operator knows which one is right. */
+import { folderOf, type Site } from "@ovnha/cluster/core";
+import { quote } from "../../plan/text.ts";
+import { serving } from "../../steps/context.ts";
+import type { RestoreFacts, SourceFacts } from "../../survey/facts.ts";
+import type { Findings } from "../findings.ts";
+import { timeText } from "../recover/time-text.ts";
+import { isAlive, serversOf } from "./check-cluster.ts";
+
+/** Says what the sources include or lose, and names the command for the other kind of backup. */
+export function checkContinuous(site: Site, facts: RestoreFacts, findings: Findings): void {
+  const { sources } = facts;
+  const continuous = sources.find(({ isContinuous }) => isContinuous);
+  if (continuous !== undefined) {
+    const { path, takenMs, alternative } = continuous;
+    const periodic =
+      alternative === undefined
+        ? ""
+        : `; for the periodic backup of ${timeText(alternative.takenMs)}: ${otherCommand(sources, continuous)}`;
+    findings.warn(
+      "SOURCE_CONTINUOUS",
+      `the continuous backup restores every change up to ${timeText(takenMs)}, including any mistake`,
+      `to go back to before a mistake: ovnha restore ${quote(folderOf(path))} --at TIME${periodic}`,
+    );
+  }
+  for (const source of sources) {
+    const { database: key, databaseName, takenMs, alternative, isContinuous } = source;
+    if (alternative === undefined || !isNewer(alternative, source)) continue;
+    const [chosen, other] = isContinuous === true ? ["continuous", "periodic"] : ["periodic", "continuous"];
+    const text = `this restores the ${chosen} backup of ${databaseName} of ${timeText(takenMs)}, but the ${other} backup has later changes, up to ${timeText(alternative.takenMs)}`;
+    const remedy = `to keep those changes: ${otherCommand(sources, source)}`;
+    // Going back is the purpose of a restore over the working cluster. A newly bootstrapped empty cluster does not count.
+    const isRollback =
+      isAlive(facts, key, serving(site, key).length) &&
+      serversOf(facts, key).every(({ server }) => server.cid === alternative.cid);
+    if (isRollback || alternative.isDeclined) findings.warn("SOURCE_BEHIND", text, remedy);
+    else findings.refuse("SOURCE_BEHIND", text, remedy);
+  }
+}
+
+type Position = Pick<SourceFacts, "cid" | "index" | "takenMs">;
+
+function isNewer(a: Position, b: Position): boolean {
+  return a.cid === b.cid && a.index !== undefined && b.index !== undefined ? a.index > b.index : a.takenMs > b.takenMs;
+}
+
+/** Returns the command in which every source of the same kind as `replaced` is exchanged for its alternative. */
+function otherCommand(sources: readonly SourceFacts[], replaced: SourceFacts): string {
+  const paths = sources.map(({ path, isContinuous, alternative }) =>
+    isContinuous === replaced.isContinuous ? (alternative?.path ?? path) : path,
+  );
+  return `ovnha restore ${paths.map(quote).join(" ")}`;
+}

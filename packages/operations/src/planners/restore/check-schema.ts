@@ -1,0 +1,16 @@
+/** Whether a restore takes back a schema conversion. */
+import type { RestoreFacts } from "../../survey/facts.ts";
+import { compareVersions, type Findings } from "../findings.ts";
+
+/** Compares each source with the members' files, whose schema can be newer than the one that is installed on the hosts. */
+export function checkSchema({ sources, references = [] }: RestoreFacts, findings: Findings): void {
+  for (const { database, databaseName, schemaVersion: restored } of sources) {
+    const present = references.find((file) => file.database === database && file.schemaVersion)?.schemaVersion;
+    if (restored === undefined || present === undefined || compareVersions(restored, present) >= 0) continue;
+    findings.warn(
+      "SCHEMA_OLD",
+      `the restore takes ${databaseName} back from schema ${present} to ${restored}, so clients that need the newer schema will fail`,
+      "convert the schema again after the restore: ovnha convert",
+    );
+  }
+}

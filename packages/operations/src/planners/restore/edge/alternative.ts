@@ -1,0 +1,32 @@
+/** Finds the other kind of backup that a restore could use: the continuous one for a periodic one, and the reverse. */
+import { dirname } from "node:path";
+import { listBackups } from "@ovnha/backup";
+import { listStreams, mostRecentFirst } from "@ovnha/backup/internal";
+import type { SourceFacts } from "../../../survey/facts.ts";
+
+/** Returns the source with its `alternative`, if the backup directory has one. `isNamed`: the operator has named this file. */
+export async function withAlternative(source: SourceFacts, isNamed: boolean): Promise<SourceFacts> {
+  const found = await (source.isContinuous === true ? periodicBackup(source) : continuousBackup(source));
+  return found === undefined ? source : { ...source, alternative: { ...found, isDeclined: isNamed } };
+}
+
+type Found = Omit<NonNullable<SourceFacts["alternative"]>, "isDeclined"> | undefined;
+
+async function continuousBackup({ path, databaseName }: SourceFacts): Promise<Found> {
+  // An unreadable alternative must not prevent the restore.
+  const streams = await listStreams(dirname(path)).catch(() => []);
+  const stream = mostRecentFirst(streams, Date.now()).find(({ state }) => state.database === databaseName);
+  if (stream === undefined) return undefined;
+  const { currentMs: takenMs, clusterId: cid, index } = stream.state;
+  return { path: stream.path, takenMs, cid, index };
+}
+
+async function periodicBackup({ path, databaseName }: SourceFacts): Promise<Found> {
+  const listed = await listBackups(dirname(dirname(path))).catch(() => undefined);
+  const backup = listed?.backups.find(
+    ({ manifest, damagedAt }) => manifest.database === databaseName && damagedAt === undefined,
+  );
+  if (backup === undefined) return undefined;
+  const { createdAt, cluster } = backup.manifest;
+  return { path: backup.path, takenMs: Date.parse(createdAt), cid: cluster?.cid, index: cluster?.index };
+}

@@ -1,0 +1,68 @@
+/** Writes the rows that one file had at an earlier moment. */
+import { join } from "node:path";
+import { coversMoment } from "@ovnha/backup/internal";
+import { flatten } from "@ovnha/dbfile/stream";
+import { type OpenedFile, stateAt, transactionsOf } from "../../../survey/edge/member-logs.ts";
+import { addressesBeside, readSource } from "../../../survey/edge/source.ts";
+import type { SourceFacts } from "../../../survey/facts.ts";
+import { timeText } from "../../recover/time-text.ts";
+
+export type SourceAt = SourceFacts & {
+  /** The file from which it was made, for people. */
+  readonly place: string;
+  /** The time of the last write that it has, in ms since 1970. */
+  readonly lastWriteMs: number;
+  /** True if the file may lack writes between `lastWriteMs` and the requested moment. */
+  readonly mayEndEarly?: boolean | undefined;
+  /** Why it may not be the state of that moment. */
+  readonly warnings: readonly string[];
+};
+
+type CutOptions = {
+  readonly atMs: number;
+  readonly folder: string;
+  /** What it means if the file has no write after the moment: there was none, the result needs a warning, or it is useless. */
+  readonly atEnd: "trust" | "warn" | "skip";
+  readonly signal?: AbortSignal | undefined;
+};
+
+/** Writes the rows into a standalone file in `folder`. Returns undefined if the file does not cover the moment. */
+export async function cutAt(
+  { file, about, place, isBehind, beginsMs, stream }: OpenedFile,
+  { atMs, folder, atEnd, signal }: CutOptions,
+): Promise<SourceAt | undefined> {
+  // Before the first dated write, a file has only its schema, and a restore from it would erase the network.
+  if (beginsMs === undefined || atMs < beginsMs) return undefined;
+  if (stream !== undefined && !coversMoment(stream, atMs)) return undefined;
+  const state = await stateAt(file, { dateMs: atMs, signal });
+  if (state?.dateMs === undefined) return undefined;
+  let [later, misdated] = [0, 0];
+  for await (const { index, dateMs = Number.POSITIVE_INFINITY } of transactionsOf(file, signal)) {
+    if (index > state.index) later++;
+    if (index > state.index && dateMs <= atMs) misdated++;
+  }
+  const endsEarlier = later === 0 && stream === undefined && state.dateMs < atMs;
+  if (endsEarlier && (isBehind || atEnd === "skip")) return undefined;
+  const mayEndEarly = endsEarlier && atEnd === "warn";
+  const path = join(folder, `${about.name}-at-${new Date(atMs).toISOString().replace(/[-:]/g, "")}.db`);
+  const comment = `as of ${timeText(mayEndEarly ? state.dateMs : atMs)}`;
+  await flatten(file, path, { includeUncommitted: true, index: state.index, comment, signal });
+
+  const warnings: string[] = [];
+  if (mayEndEarly) warnings.push("the file has no later write, so it may have been copied before that moment");
+  if (misdated > 0)
+    warnings.push(`${misdated} of the lost writes are dated before that moment; compare the members' clocks`);
+  const source: SourceAt = {
+    ...(await readSource(path, { signal })),
+    takenMs: mayEndEarly ? Math.min(atMs, about.modifiedMs) : atMs,
+    place,
+    lastWriteMs: state.dateMs,
+    mayEndEarly,
+    warnings,
+  };
+  if (stream !== undefined)
+    return { ...source, cid: stream.clusterId, addresses: await addressesBeside(file.path, source.database) };
+  if (about.format !== "clustered") return source;
+  const { clusterId: cid, electionTimerMs, members } = about;
+  return { ...source, cid, index: state.index, electionTimerMs, addresses: Object.values(members) };
+}
