@@ -1,16 +1,27 @@
 /** Chooses among the files of a continuous backup, and describes what they cover. */
 import type { Inspection } from "@ovnha/dbfile/core";
 import { coversMoment, type StreamState } from "../follow/state.ts";
-import { newestFirst } from "./order.ts";
+import { type Moment, newestFirst } from "./order.ts";
 
 type Stream = { readonly path: string; readonly state: StreamState };
 
 /** Sorts files by database, the most recent data first. Files of one cluster can overlap, so their log index decides. */
 export function mostRecentFirst(streams: readonly Stream[], nowMs: number): Stream[] {
-  return newestFirst(
-    streams,
-    ({ state }) => ({ database: state.database, createdMs: state.currentMs, cid: state.clusterId, index: state.index }),
-    nowMs,
+  const positionOf = (stream: Stream): Moment => {
+    const { database, currentMs, clusterId, index } = stream.state;
+    return { database, createdMs: currentMs, cid: clusterId, index: wasRolledBack(stream, streams) ? 0 : index };
+  };
+  return newestFirst(streams, positionOf, nowMs);
+}
+
+/** Returns whether the cluster later worked with a lower index, as it does after all disks were restored from snapshots. */
+export function wasRolledBack({ state }: Stream, files: readonly Stream[]): boolean {
+  return files.some(
+    ({ state: later }) =>
+      later.clusterId === state.clusterId &&
+      later.startMs > state.currentMs &&
+      later.currentMs > later.startMs &&
+      later.index < state.index,
   );
 }
 

@@ -77,7 +77,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     });
 }
 
-type Inputs = Partial<Choice> & { readonly site: Site };
+type Inputs = Partial<Choice> & { readonly site: Site; readonly searched?: Site };
 
 /** Chooses the backups at the given paths. Without a path, they are those of the site file or of the Helm chart. */
 async function findInputs(given: readonly string[], flags: Flags, terminal: Terminal): Promise<Inputs> {
@@ -86,9 +86,10 @@ async function findInputs(given: readonly string[], flags: Flags, terminal: Term
     return { ...choice, site: await siteFor(choice.paths, flags, terminal) };
   }
   const site = (await namedSite(flags, terminal)) ?? (await orKubeOvn(noBackupFolder(), terminal)).site;
-  const { backups } = await reachBackups(site, terminal);
+  const searched = await reachBackups(site, terminal);
+  const { backups } = searched;
   if (backups === undefined) throw noBackupFolder();
-  return { ...(await chooseIn([backups], { wanted: "certain", isNamed: false }, terminal)), site };
+  return { ...(await chooseIn([backups], { wanted: "certain", isNamed: false }, terminal)), site, searched };
 }
 
 async function begin(given: readonly string[], flags: Flags, terminal: Terminal): Promise<number> {
@@ -98,6 +99,7 @@ async function begin(given: readonly string[], flags: Flags, terminal: Terminal)
     site: written,
     paths = [],
     passedOver = [],
+    searched,
   }: Inputs = usesLogs
     ? { site: await reachFiles(await resolveSite(flags, terminal), terminal) }
     : await findInputs(given, flags, terminal);
@@ -105,8 +107,8 @@ async function begin(given: readonly string[], flags: Flags, terminal: Terminal)
   const sources = usesLogs && past !== undefined ? [await past.read()] : [];
   for (const path of paths) {
     terminal.progress.show(`checking ${path} …`);
-    const source = await (past?.read(path) ??
-      withAlternative(await readSource(path, { signal }), given.includes(path)));
+    const selection = { isNamed: given.includes(path), searched };
+    const source = await (past?.read(path) ?? withAlternative(await readSource(path, { signal }), selection));
     sources.push(path === paths[0] ? { ...source, passedOver } : source);
   }
   const databases = sources.map(({ database }) => database);

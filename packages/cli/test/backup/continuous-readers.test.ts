@@ -70,6 +70,12 @@ test("of overlapping files, the highest index is the most recent", async () => {
   expect((await chooseBackups([backups])).paths).toEqual([longest]);
 });
 
+test("after the cluster's index has gone back, the later file is the most recent", async () => {
+  const { backups } = prepare();
+  const latest = writeStream(backups, [30], { index: 5 });
+  expect((await chooseBackups([backups])).paths).toEqual([latest]);
+});
+
 test.each(["OVSDB JSON 99 ", "\0".repeat(500), "garbage\n".repeat(99)])(
   "unsynced tail %# is not damage",
   async (tail) => {

@@ -41,7 +41,10 @@ export function checkContinuous(site: Site, facts: RestoreFacts, findings: Findi
 type Position = Pick<SourceFacts, "cid" | "index" | "takenMs">;
 
 function isNewer(a: Position, b: Position): boolean {
-  return a.cid === b.cid && a.index !== undefined && b.index !== undefined ? a.index > b.index : a.takenMs > b.takenMs;
+  const isLater = a.takenMs > b.takenMs;
+  if (a.cid !== b.cid || a.index === undefined || b.index === undefined) return isLater;
+  // A cluster's index goes back if its disks are restored from snapshots.
+  return a.index > b.index || (a.index < b.index && isLater);
 }
 
 /** Returns the command in which every source of the same kind as `replaced` is exchanged for its alternative. */

@@ -1,6 +1,6 @@
 /** Finds the files of the continuous backup that a recovery may need. */
 import type { ListedBackup } from "@ovnha/backup";
-import { type ListedStream, listStreams } from "@ovnha/backup/internal";
+import { type ListedStream, listStreams, wasRolledBack } from "@ovnha/backup/internal";
 import type { Site } from "@ovnha/cluster/core";
 import type { SourceFacts } from "../facts.ts";
 import { sharesAddress } from "../server.ts";
@@ -30,14 +30,6 @@ export async function continuousFilesOf(site: SearchedSite, situation: Situation
     found.push(...files.filter((file) => !wasRolledBack(file, files)).sort((a, b) => b.state.index - a.state.index));
   }
   return found;
-}
-
-/** Returns whether the cluster later worked with a lower index, as it does after all disks were restored from snapshots. */
-function wasRolledBack({ state }: ListedStream, files: readonly ListedStream[]): boolean {
-  return files.some(
-    ({ state: later }) =>
-      later.startMs > state.currentMs && later.currentMs > later.startMs && later.index < state.index,
-  );
 }
 
 /** Returns the files of the last cluster that was followed, if that is unrelated to the present one and no backup shows a later one. */

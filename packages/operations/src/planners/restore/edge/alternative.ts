@@ -2,19 +2,28 @@
 import { dirname } from "node:path";
 import { listBackups } from "@ovnha/backup";
 import { listStreams, mostRecentFirst } from "@ovnha/backup/internal";
+import type { SearchedSite } from "../../../survey/edge/continuous.ts";
 import type { SourceFacts } from "../../../survey/facts.ts";
 
-/** Returns the source with its `alternative`, if the backup directory has one. `isNamed`: the operator has named this file. */
-export async function withAlternative(source: SourceFacts, isNamed: boolean): Promise<SourceFacts> {
-  const found = await (source.isContinuous === true ? periodicBackup(source) : continuousBackup(source));
+type Selection = {
+  /** The operator has named the source's file. */
+  readonly isNamed: boolean;
+  /** The site whose backups were searched, if the operator has named no source. */
+  readonly searched?: SearchedSite | undefined;
+};
+
+/** Returns the source with its `alternative`, if the backup directory has one. */
+export async function withAlternative(source: SourceFacts, { isNamed, searched }: Selection): Promise<SourceFacts> {
+  const backups = searched?.configuredBackups ?? dirname(source.path);
+  const found = await (source.isContinuous === true ? periodicBackup(source) : continuousBackup(source, backups));
   return found === undefined ? source : { ...source, alternative: { ...found, isDeclined: isNamed } };
 }
 
 type Found = Omit<NonNullable<SourceFacts["alternative"]>, "isDeclined"> | undefined;
 
-async function continuousBackup({ path, databaseName }: SourceFacts): Promise<Found> {
+async function continuousBackup({ databaseName }: SourceFacts, backups: string): Promise<Found> {
   // An unreadable alternative must not prevent the restore.
-  const streams = await listStreams(dirname(path)).catch(() => []);
+  const streams = await listStreams(backups).catch(() => []);
   const stream = mostRecentFirst(streams, Date.now()).find(({ state }) => state.database === databaseName);
   if (stream === undefined) return undefined;
   const { currentMs: takenMs, clusterId: cid, index } = stream.state;

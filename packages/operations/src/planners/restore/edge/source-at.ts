@@ -1,17 +1,10 @@
 /** Makes the source of a restore from the state that a log had at an earlier moment. */
 import { dirname } from "node:path";
 import { type ListedBackup, listBackups } from "@ovnha/backup";
-import {
-  coverageHint,
-  coversMoment,
-  type ListedStream,
-  listStreams,
-  mostRecentFirst,
-  readStreamState,
-  withSiblings,
-} from "@ovnha/backup/internal";
+import { coverageHint, coversMoment, type ListedStream, readStreamState, withSiblings } from "@ovnha/backup/internal";
 import { DATABASE_NAMES, type Site } from "@ovnha/cluster/core";
 import { PlanError } from "../../../plan/error.ts";
+import { continuousFilesOf } from "../../../survey/edge/continuous.ts";
 import { FileSearch, ownServers, type Searched } from "../../../survey/edge/member-logs.ts";
 import { placesOf } from "../../../survey/edge/places.ts";
 import { readSource } from "../../../survey/edge/source.ts";
@@ -58,8 +51,7 @@ async function fromSite(site: Site, options: SourceAtOptions): Promise<SourceAt>
   const fromLog = await search.inLogs(placesOf(site, undefined, signal), north);
   if (fromLog !== undefined) return fromLog;
 
-  const listed = site.backups === undefined ? [] : await listStreams(site.backups);
-  const streams = mostRecentFirst(listed, Date.now()).filter(({ state }) => state.database === north.database);
+  const streams = await continuousFilesOf(site, north);
   const covering = streams.filter(({ state }) => coversMoment(state, atMs));
   const source = await search.inFiles(covering.map(({ path }) => path));
   if (source !== undefined) return source;
