@@ -34,6 +34,6 @@ export type { OvsdbTool, ToolOptions } from "./tool/edge/types.ts";
 export { Host } from "./host/edge/host.ts";
 export { digestFile } from "./store/edge/digest.ts";
 export { ioError } from "./store/edge/io-error.ts";
-export { fromDbFile } from "./take/edge/from-file.ts";
+export { fromDbFile } from "./store/edge/file-error.ts";
 export { runPaced } from "./verify/edge/pace.ts";
 export * from "./deprecated.ts";

@@ -1,9 +1,10 @@
 /** The continuous backup in the output of `ovnha backup list`. */
 import { relative } from "node:path";
 import type { ListedStream } from "@ovnha/backup/internal";
-import { dateText } from "../file/text.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { duration, size } from "../terminal/text.ts";
+
+const dateText = (ms: number): string => new Date(ms).toISOString();
 
 /** Prints each file with its reach and its gaps. The times keep their milliseconds, so that `--at` accepts them as printed. */
 export function printContinuous({ out }: Terminal, directory: string, streams: readonly ListedStream[]): void {

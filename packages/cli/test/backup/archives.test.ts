@@ -231,7 +231,7 @@ test("many large entries are verified, also from the copy of the archive", async
   const into = temporaryFolder();
   const file = join(temporaryFolder(), "db");
   const tables = { [`T${randomBytes(40_000).toString("hex")}`]: { columns: { n: { type: "integer" } } } };
-  await createStandalone({ path: file, schema: { name: "Lab", version: "1.0.0", tables } });
+  await createStandalone({ path: file, schema: { name: "Lab", version: "1.0.0", tables }, rows: [] });
   for (let count = 0; count < 8; count++) await takeBackup({ databases: [{ database: "Lab", file }], into });
   for (const form of ["tar.gz", "zip"] as const) {
     const { backups } = await listBackups(packed(into, form));

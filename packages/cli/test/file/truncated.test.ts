@@ -49,7 +49,8 @@ async function verdicts(source: string): Promise<Record<"accept" | "refuse", str
     salvage: () => command("backup", "take", "--file", source, "--into", into, "--accept", "disconnected"),
     restoreAt: () => readSourceAt(site, { path: source, atMs: minute(5), folder: mkdtempSync(newPath()) }),
     sandbox: async () => (await sandbox("--from", source))[Symbol.asyncDispose](),
-    countRows: () => countRows(source, { untilBad: true }),
+    countRows: () => countRows(source),
+    countReadable: async () => (await countRows(source, { untilBad: true })).stoppedBy === undefined,
     flatten: () => flatten(source, newPath(), { untilBad: true }),
     createCluster: () => createCluster({ source, path: newPath(), localAddress }),
     createClusterFiles: () =>
@@ -93,4 +94,8 @@ test("a cut right after the schema shows no damage, but becomes a backup only on
   expect(await run(...take)).toMatchObject({ code: 3, err: expect.stringContaining("incomplete") });
   expect(await run(...take, "--accept", "disconnected")).toMatchObject({ code: 0 });
   expect((await run("backup", "verify", put(SCHEMA))).out).toContain("it has no rows");
+});
+
+test("a restore reports a cut snapshot as a problem of its source", async () => {
+  expect((await readSource(put(SNAPSHOT.slice(0, -10)))).problems.join()).toContain("copy it again");
 });

@@ -2,20 +2,23 @@
 import { DbFileError } from "../error.ts";
 import type { Survey } from "./survey.ts";
 
+type Surveyed = Pick<Survey, "format" | "records" | "damage">;
+
 /**
- * Throws if the first transaction of a standalone file cannot be read. A backup or a compacted file has all its rows in that
+ * Returns an error if the first transaction of a standalone file cannot be read. A backup or a compacted file has all its rows in that
  * record, so the readable part would look like an empty database.
- *
- * @throws DbFileError `DAMAGED`
  */
-export function refuseLostSnapshot(
-  path: string,
-  { format, records, damage }: Pick<Survey, "format" | "records" | "damage">,
-): void {
-  if (damage === undefined || format !== "standalone" || records > 1) return;
-  throw new DbFileError(
+export function lostSnapshotError(path: string, { format, records, damage }: Surveyed): DbFileError | undefined {
+  if (damage === undefined || format !== "standalone" || records > 1) return undefined;
+  return new DbFileError(
     "DAMAGED",
     `${path} is ${damage.isTorn ? "cut off" : "damaged"} before the end of its first rows: ${damage.message}; copy it again, or use another backup`,
     { path, offset: damage.offset },
   );
+}
+
+/** @throws DbFileError `DAMAGED`, see {@link lostSnapshotError} */
+export function refuseLostSnapshot(path: string, survey: Surveyed): void {
+  const error = lostSnapshotError(path, survey);
+  if (error !== undefined) throw error;
 }

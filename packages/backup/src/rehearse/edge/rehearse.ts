@@ -12,7 +12,7 @@ import { persistentColumns } from "../../take/rows.ts";
 import { Comparison, type Difference, isSame } from "../../verify/comparison.ts";
 import type { Problems } from "../../verify/problem.ts";
 import { ioError } from "../../store/edge/io-error.ts";
-import { fromDbFile } from "../../take/edge/from-file.ts";
+import { fromDbFile } from "../../store/edge/file-error.ts";
 import { ovsdbTool } from "../../tool/edge/tool.ts";
 import { examineBackup, type VerifyOptions, type VerifyReport } from "../../verify/edge/verify-backup.ts";
 import { runPaced } from "../../verify/edge/pace.ts";

@@ -4,7 +4,7 @@ import { open, readdir, stat } from "node:fs/promises";
 import { basename, normalize } from "node:path";
 import { type Archive, archiveOf } from "@ovnha/dbfile/stream";
 import { BackupError } from "../../error.ts";
-import { fromDbFile } from "../../take/edge/from-file.ts";
+import { fromDbFile } from "./file-error.ts";
 import { ioError } from "./io-error.ts";
 
 const PIECE_BYTES = 1024 * 1024;

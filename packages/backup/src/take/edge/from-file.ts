@@ -1,11 +1,11 @@
 /** Reads one database from a member's file into a file that has a temporary name. */
-import { type DbFile, DbFileError, type Inspection, openDbFile } from "@ovnha/dbfile";
+import { type DbFile, type Inspection, openDbFile } from "@ovnha/dbfile";
 import { countRows, type CountRowsOptions, refuseLostSnapshot } from "@ovnha/dbfile/stream";
 import { BackupError } from "../../error.ts";
 import { readStreamState } from "../../follow/edge/streams.ts";
 import type { StreamState } from "../../follow/state.ts";
 import { type ChosenFile, chooseFile, warningsAbout, inspectSource } from "./choose-file.ts";
-import { ioError } from "../../store/edge/io-error.ts";
+import { fromDbFile } from "../../store/edge/file-error.ts";
 import type { Taken } from "./from-server.ts";
 import { RowCopy } from "./row-copy.ts";
 
@@ -142,15 +142,16 @@ async function readContent(
   return { about, rows, index, warnings };
 }
 
-/** A copy that ends exactly between two records shows no damage, so an intact file without rows is suspect too. */
-function refuseEmpty({ path, damage }: Inspection, accept: FromFileOptions["accept"]): void {
+/** A copy that ends exactly between two records shows no damage, so a file with nothing but a schema is suspect too. */
+function refuseEmpty(about: Inspection, accept: FromFileOptions["accept"]): void {
+  const { path, damage } = about;
   if (damage !== undefined)
     throw new BackupError("DAMAGED", `the readable part of ${path} has no rows: ${damage.message}`, {
       path,
       remedy: "copy it again, or use the file of another member",
     });
-  if (accept !== "any")
-    throw new BackupError("NO_SOURCE", `${path} has no committed rows, so it may be an incomplete copy`, {
+  if (about.format === "standalone" && about.transactions === 0 && accept !== "any")
+    throw new BackupError("NO_SOURCE", `${path} has only a schema, so it may be an incomplete copy`, {
       path,
       remedy: "copy it again; to back up an empty database, add --accept disconnected",
     });
@@ -167,29 +168,5 @@ export async function translated<T>(path: string, work: () => Promise<T>): Promi
     return await work();
   } catch (error) {
     throw fromDbFile(error, path);
-  }
-}
-
-/** Returns a `BackupError` for an error of `@ovnha/dbfile`, and any other error as it is. `path`: the file that was read. */
-export function fromDbFile(error: unknown, path: string): unknown {
-  if (!(error instanceof DbFileError)) return ioError(error, path);
-  const options = { cause: error, path: error.path ?? path };
-  if (error.found === "unopened") return new BackupError("UNSUPPORTED", error.message, options);
-  if (error.found === "other") return new BackupError("NOT_DATABASE", error.message, options);
-  switch (error.code) {
-    case "ABORTED":
-      return new BackupError("ABORTED", "reading the file was canceled", options);
-    case "ARGUMENT":
-    case "EXISTS":
-    case "IO":
-    case "LIMIT":
-    case "NOT_FOUND":
-      return new BackupError(error.code, error.message, options);
-    case "JOINING":
-    case "LOCKED":
-    case "WRONG_FORMAT":
-      return new BackupError("ARGUMENT", error.message, options);
-    default:
-      return new BackupError("DAMAGED", error.message, options);
   }
 }

@@ -4,7 +4,7 @@ import { basename } from "node:path";
 import { type DbFile, DbFileError, openDbFile } from "@ovnha/dbfile";
 import type { Digest } from "../../store/edge/digest.ts";
 import type { Manifest } from "../../store/manifest.ts";
-import { fromDbFile } from "../../take/edge/from-file.ts";
+import { fromDbFile } from "../../store/edge/file-error.ts";
 import type { Problems } from "../problem.ts";
 
 type Options = {

@@ -14,6 +14,7 @@ import type { FileRows } from "../../replay/file-rows.ts";
 import type { RowsOptions } from "../../replay/replay-in-place.ts";
 import { wordsText } from "../../rows/table-rows.ts";
 import { parseInSlices } from "../../scan/slices.ts";
+import { refuseLostSnapshot } from "../../survey/lost-snapshot.ts";
 import { createStandalone } from "./create.ts";
 import { whileSyncing } from "./while-syncing.ts";
 
@@ -43,6 +44,7 @@ export async function flatten(source: DbFileOrPath, path: string, options: Flatt
   const write = (file: DbFile): Promise<Flattened> =>
     withRows(file, options, async ({ rows, index, dateMs, skipped, stoppedBy }) => {
       accept?.({ index, stoppedBy });
+      refuseLostSnapshot(file.path, await file.survey({ signal }));
       const { schema } = rows;
       const counts =
         (await copyRows(rows, path, options)) ??

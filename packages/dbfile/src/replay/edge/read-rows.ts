@@ -5,7 +5,7 @@ import { type DbFile, type DbFileOrPath, type OpenFileOptions, withDbFile } from
 import { newBudget } from "../../file/edge/memory.ts";
 import { runPaced } from "../../file/edge/pace.ts";
 import { wordsText } from "../../rows/table-rows.ts";
-import { refuseLostSnapshot } from "../../survey/lost-snapshot.ts";
+import { lostSnapshotError } from "../../survey/lost-snapshot.ts";
 import { FileRows } from "../file-rows.ts";
 import { indexAt, refuseJoining, type Replayed, type Reread } from "../replay.ts";
 import { replayInPlace, type ReplayedRows, type RowsOptions } from "../replay-in-place.ts";
@@ -23,18 +23,19 @@ export async function withRows<T>(
   const { includeUncommitted, untilBad, signal } = options;
   const survey = await file.survey({ signal });
   refuseJoining(survey);
-  refuseLostSnapshot(file.path, survey);
+  const lost = lostSnapshotError(file.path, survey);
+  if (lost !== undefined && untilBad !== true) throw lost;
   const reread: Reread = (of) => file.reread(of);
   const index = await runPaced(indexAt(survey, reread, options), signal);
   try {
     const work = replayInPlace(survey, reread, { index, includeUncommitted }, newBudget());
     const replayed = await runPaced(work, signal);
-    if (replayed !== undefined) return await use(replayed);
+    if (replayed !== undefined) return await use({ ...replayed, stoppedBy: lost ?? replayed.stoppedBy });
   } catch (error) {
     if (!(error instanceof DbFileError) || !["BAD_TRANSACTION", "BAD_SCHEMA"].includes(error.code)) throw error;
   }
   const { content, ...rest } = await replay(file, { index, includeUncommitted, untilBad, rowsInFile: true, signal });
-  return await use({ ...rest, rows: new FileRows(content) });
+  return await use({ ...rest, stoppedBy: lost ?? rest.stoppedBy, rows: new FileRows(content) });
 }
 
 export type CountRowsOptions = RowsOptions &
@@ -57,6 +58,7 @@ export type CountedRows = Pick<Replayed, "index" | "dateMs" | "skipped" | "stopp
  * needs the memory of `replay` with `rowsInFile` if the log is larger than the snapshot, has a schema, or has an entry that ovsdb-server skips.
  *
  * @throws DbFileError as `replay` does, and `DAMAGED` if the first transaction of a standalone file cannot be read.
+ * With `untilBad`, that error is returned as `stoppedBy`.
  */
 export async function countRows(target: DbFileOrPath, options: CountRowsOptions = {}): Promise<CountedRows> {
   const { signal, onRow } = options;
