@@ -134,6 +134,11 @@ function reasonsOf({ searched, unread }: FileSearch<SourceAt>): string[] {
 }
 
 function reachText({ place, beginsMs, endsMs }: Searched): string {
-  const begins = `${place} begins ${beginsMs === undefined ? "with its first write" : `at ${timeText(beginsMs)}`}`;
-  return endsMs === undefined ? begins : `${begins}, and lacks the writes after ${timeText(endsMs)}`;
+  const begins = `${place} begins ${beginsMs === undefined ? "with its first write" : `at ${exactText(beginsMs)}`}`;
+  return endsMs === undefined ? begins : `${begins}, and lacks the writes after ${exactText(endsMs)}`;
+}
+
+/** Keeps the milliseconds, so that `--at` accepts the start of a log as printed. */
+function exactText(ms: number): string {
+  return new Date(ms).toJSON()?.replace(/T(.*)Z/, " $1 UTC") ?? "an unknown time";
 }
