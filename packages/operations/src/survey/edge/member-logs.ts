@@ -130,12 +130,12 @@ export class FileSearch<T> {
     const about = await inspect(file, { signal });
     if (about.format === "joining") throw new BackupError("NO_SOURCE", "its server has not joined, so it has no rows");
     const isCluster = about.format === "clustered";
-    refuseLostSnapshot(path, about);
     const damage = stream && syncedDamage(about, stream);
     if (damage !== undefined) throw new BackupError("DAMAGED", damage);
     // The copy of a running server's file can end within a record.
     if (stream === undefined && about.damage?.isTorn === false)
       throw new BackupError("DAMAGED", `it is damaged at offset ${about.damage.offset}`);
+    refuseLostSnapshot(path, about);
     const isBehind = isCluster && about.logEnd <= committed;
     const found = await this.#look({ file, about, place, isBehind, beginsMs, stream });
     if (found === undefined) this.searched.push({ place, beginsMs, endsMs: isBehind ? about.lastDateMs : undefined });
