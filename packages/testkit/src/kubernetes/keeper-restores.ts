@@ -27,7 +27,7 @@ const VALUES = [
 /** Only the writes of this last period before the power cut may be lost. */
 const LOSS_MS = 1_000;
 const WRITE_PAUSE_MS = 100;
-const WRITES_BEFORE_CUT = 50;
+const WRITING_MS = 4_000;
 
 type Write = { readonly name: string; readonly acknowledgedMs: number };
 
@@ -52,6 +52,9 @@ export const KEEPER_RESTORES: Trial = {
 };
 
 async function loseAllMasters(lab: KubernetesLab, oracle: Oracle, keeper: KeeperPod): Promise<void> {
+  // The backup's node loses power too. If the keeper saw a commit in the last unsynced moment, it must refuse to restore.
+  // The cut therefore falls between two of its rounds.
+  await keeper.nextRound();
   const ports = lab.acknowledged();
   const { writes, cutMs } = await cutPowerDuringWrites(lab);
   for (const { name } of lab.nodes) await lab.wipe(name);
@@ -78,7 +81,7 @@ async function loseAllMasters(lab: KubernetesLab, oracle: Oracle, keeper: Keeper
 /** The controller writes only every few seconds, which is too rarely to measure a loss of one second. */
 async function cutPowerDuringWrites(lab: KubernetesLab): Promise<{ writes: Write[]; cutMs: number }> {
   const writes: Write[] = [];
-  while (writes.length < WRITES_BEFORE_CUT) {
+  while (Date.now() - (writes[0]?.acknowledgedMs ?? Date.now()) < WRITING_MS) {
     await pause(WRITE_PAUSE_MS);
     writes.push(await write(lab));
   }
