@@ -48,7 +48,7 @@ export class SourcesAt implements Disposable {
       return await readSourceAt(this.#site, options);
     } catch (error) {
       if (options.path !== undefined || !(error instanceof PlanError) || error.code !== "NOT_FOUND") throw error;
-      const site = await reachBackups(this.#site, this.#terminal);
+      const site = await reachBackups(this.#site, this.#terminal, options.atMs);
       if (site.backups === this.#site.backups) throw error;
       return await readSourceAt(site, options);
     }

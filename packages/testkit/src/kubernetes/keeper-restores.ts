@@ -120,7 +120,7 @@ async function mustDownload(lab: KubernetesLab, name: string): Promise<void> {
     "--dry-run",
   ]);
   assert(hasWrite(operator.machine.path("home"), name), "restore has not downloaded the continuous backup");
-  assert.match(output, /continuous/, "restore has not chosen the continuous backup");
+  assert.match(output, /ovnha restore \S+\/continuous\//, "restore does not offer the continuous backup");
 }
 
 function hasWrite(directory: string, name: string): boolean {
