@@ -1,6 +1,6 @@
 /** Finds a deleted row of Northbound in the members' logs or in the backups, and brings it back on the running cluster. */
 import { BackupError } from "@ovnha/backup";
-import { readLiveRows, readStreamState, type StreamState } from "@ovnha/backup/internal";
+import { readLiveRows, type StreamState } from "@ovnha/backup/internal";
 import { DATABASE_NAMES, nearestWord, type Site } from "@ovnha/cluster/core";
 import { clientRemotesOf } from "@ovnha/cluster/internal";
 import { dialerOf } from "@ovnha/cluster/kubernetes";
@@ -132,7 +132,7 @@ export async function planUndelete(site: Site, request: UndeleteRequest): Promis
 }
 
 async function planFrom(
-  { file, about, place, isBehind }: OpenedFile,
+  { file, about, place, isBehind, beginsMs = 0, stream }: OpenedFile,
   database: LiveDatabase,
   present: ReadonlyMap<string, AnyRow>,
   { table, row: wanted, atMs, accept = [], signal }: UndeleteRequest,
@@ -145,6 +145,7 @@ async function planFrom(
   if (gone.length > 1) return refusal(ambiguous(table, wanted, gone));
   if (gone[0] === undefined) return undefined;
   const { uuid, name, deleted } = gone[0];
+  if (atMs !== undefined && atMs < beginsMs) return "not then";
   const state = await stateAt(file, { index: deleted && deleted.index - 1, dateMs: atMs, signal });
   const row = state?.content.tables.get(table)?.get(uuid);
   if (state === undefined || row === undefined) return "not then";
@@ -154,7 +155,6 @@ async function planFrom(
   const changes = planChanges(lost, live, accept, name !== wanted);
   const readUuids = (tables: readonly string[]): Promise<LiveRows> =>
     readLive(database, new Map(tables.filter((one) => database.schema.tables.has(one)).map((one) => [one, []])));
-  const stream = await readStreamState(file.path);
   const warnings = [
     ...(stream === undefined ? [] : gapWarnings(stream, deleted?.dateMs, atMs)),
     ...(isBehind ? [`${place} lacks the newest writes, so the row may have had a later state`] : []),
