@@ -26,7 +26,7 @@ const EXAMPLES = {
   "library-simulator-2": { prints: /^Do not follow this plan; wait at least 41 s .*\noutage 41000$/m },
   "library-simulator-3": { prints: /m2 is running again/ },
   "library-simulator-page-1": { prints: /wrote two-down\.html/ },
-  "ovnha-1": { prints: /'web'.*[\da-f]{8}-/s, servers: true },
+  "ovnha-1": { prints: /^initial blog$/m, servers: true, endless: true },
   "ovsdb-1": { prints: /sw0/, servers: true },
   "ovnha-3": { prints: /^OVN_Northbound$/m, servers: true },
   "library-client-3": { prints: /br-int/ },

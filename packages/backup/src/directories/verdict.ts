@@ -1,6 +1,6 @@
 /**
  * Decides whether the servers of a member may start. A blocked server is missing from its quorum, so a finding refuses the
- * start only when starting would be worse. docs/operate/backup.md gives the reason for each finding.
+ * start only when starting would be worse. docs/operate/disk-guard.md gives the reason for each finding.
  */
 import { compareIdentity, type Remembered, type RememberedFile } from "./identity.ts";
 import { classifyMount, type Mount } from "./mounts.ts";
