@@ -74,7 +74,9 @@ export function compare<Name extends string>(
 }
 
 /** The schedules that end worse with the keeper. docs/verification.md explains each. */
-export const EXPLAINED: readonly number[] = [513, 2693, 3992, 5426, 5539, 5846, 5915, 6632, 7572, 8116, 8149, 9766];
+export const EXPLAINED: readonly number[] = [
+  513, 2693, 3992, 5426, 5539, 5846, 5915, 6632, 7572, 8116, 8149, 9766, 100_558,
+];
 
 export function harmedIn({ destroyed, destroyedByOperator, lostWrites, lostMember, wrongRebuild }: Tally): number[] {
   const seeds = [...destroyed, ...destroyedByOperator, ...lostWrites, ...lostMember, ...wrongRebuild];
