@@ -30,7 +30,12 @@ const EXAMPLES = {
   "ovsdb-1": { prints: /sw0/, servers: true },
   "ovnha-3": { prints: /^OVN_Northbound$/m, servers: true },
   "library-client-3": { prints: /br-int/ },
-  "library-client-1": { prints: /name: 'web'.*initial web 1/s, servers: true, endless: true },
+  "library-client-1": {
+    nbctl: ["ls-add web -- lsp-add web web-1"],
+    prints: /name: 'web'.*initial web 1/s,
+    servers: true,
+    endless: true,
+  },
   "library-client-2": { prints: /1.* blue!/, servers: true },
   "client-tutorial-1": { prints: /^connected to tcp:10\.0\.0\.\d:6641\nswitches: \[/m, servers: true },
   "client-tutorial-2": { prints: /^created switch red [\da-f]{8}-/m, servers: true },

@@ -41,18 +41,19 @@ export function choose(found: Found, wanted: Wanted, isNamed: boolean, atMs?: nu
   const periodic = choosePeriodic(found, wanted, isNamed);
   if (continuous.length === 0) return periodic;
   const pathsOf = (streams: readonly Stream[]): string[] => streams.map(({ path }) => path);
+  const recent = continuous.filter(({ state }) =>
+    backups.every(({ manifest }) => Date.parse(manifest.createdAt) <= state.currentMs),
+  );
   if (wanted === "all") {
     // A search for a deleted row takes the first file that has it, so the more recent files come first.
-    const recent = continuous.filter(({ state }) =>
-      backups.every(({ manifest }) => Date.parse(manifest.createdAt) <= state.currentMs),
-    );
     return { ...periodic, paths: [...new Set([...pathsOf(recent), ...periodic.paths, ...pathsOf(continuous)])] };
   }
   // If no file covers the moment, the reader refuses the most recent one, and names the nearest moments.
   const covering = continuous.filter(({ state }) => atMs !== undefined && coversMoment(state, atMs));
   const chosen = firstOfEach([...covering, ...continuous], ({ state }) => state.database);
   if (wanted === "newest") return { ...periodic, paths: [...periodic.paths, ...pathsOf(chosen)] };
-  if (backups.length > 0 && atMs === undefined) return periodic;
+  const hasStoppedEarlier = recent.length === 0 && continuous.every(({ state }) => state.currentMs < (atMs ?? 0));
+  if (backups.length > 0 && (atMs === undefined || hasStoppedEarlier)) return periodic;
   const others = broken.filter(({ path }) => !pathsOf(chosen).includes(path));
   return { ...NOTHING, paths: pathsOf(chosen), passedOver: brokenSince(others, chosen), leftOut: handMade };
 }

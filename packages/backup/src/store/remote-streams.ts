@@ -2,6 +2,7 @@
 import { coversMoment, parseStreamState, STREAM_DIRECTORY, type StreamState } from "../follow/state.ts";
 import { siteName, streamStateName } from "./names.ts";
 import type { RemoteFile } from "./remote.ts";
+import { wasRolledBack } from "./continuous.ts";
 
 /**
  * For each file, prints four fields that end with NUL: path, state, size and site file. The size is read after the state, so
@@ -24,7 +25,7 @@ const FIELDS = 4;
 /** The second file is the fallback if the most recent one is damaged. */
 const PER_CLUSTER = 2;
 
-type Stream = { readonly state: StreamState };
+type Stream = { readonly path: string; readonly state: StreamState };
 export type RemoteStream = RemoteFile & Stream;
 
 /** Parses the output of {@link LIST_STREAMS_SCRIPT}. `problems` has a sentence for each file that cannot be used. */
@@ -51,7 +52,8 @@ export function parseStreamListing(output: string): { streams: RemoteStream[]; p
 
 /** Selects the most recent files of each cluster, and the files that cover the moment `atMs`. */
 export function streamCandidates<T extends Stream>(streams: readonly T[], atMs: number | undefined): T[] {
-  const sorted = streams.toSorted((a, b) => b.state.index - a.state.index || b.state.currentMs - a.state.currentMs);
+  const indexOf = (stream: T): number => (wasRolledBack(stream, streams) ? 0 : stream.state.index);
+  const sorted = streams.toSorted((a, b) => indexOf(b) - indexOf(a) || b.state.currentMs - a.state.currentMs);
   return sorted.filter((stream) => {
     const ofCluster = sorted.filter(({ state }) => state.clusterId === stream.state.clusterId);
     return ofCluster.indexOf(stream) < PER_CLUSTER || (atMs !== undefined && coversMoment(stream.state, atMs));

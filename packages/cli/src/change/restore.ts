@@ -23,6 +23,7 @@ import type { CommandContext } from "../command.ts";
 import { moment } from "../terminal/arguments.ts";
 import { addConfirmOptions, confirm } from "../terminal/confirm.ts";
 import { namedSite, orKubeOvn, quoted, resolveSite, siteArguments } from "../site/site.ts";
+import { completeCommands } from "../report/advice.ts";
 import { UsageError } from "../terminal/errors.ts";
 import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
@@ -132,7 +133,13 @@ async function begin(given: readonly string[], flags: Flags, terminal: Terminal)
     electionTimerMs: typeof timer === "number" ? timer : timerIn(survey.observation),
   });
   const plan = await rehearseInSurvey(planned, site, survey, { signal, variationsMax: terminal.variationsMax });
-  const code = await operate(plan, flags, terminal, {
+  const complete = (findings: RestorePlan["warnings"]): RestorePlan["warnings"] =>
+    findings.map((finding) => ({
+      ...finding,
+      ...(finding.remedy && { remedy: completeCommands(finding.remedy, flags) }),
+    }));
+  const shown = { ...plan, blockers: complete(plan.blockers), warnings: complete(plan.warnings) };
+  const code = await operate(shown, flags, terminal, {
     site,
     takesBack: true,
     freshBackup: freshBackup(plan.workFolder, site),

@@ -1,7 +1,6 @@
 /** Whether a file can answer `ovnha file show --at`. */
 import { coverageHint, coversMoment, withSiblings } from "@ovnha/backup/internal";
 import { DbFileError } from "@ovnha/dbfile";
-import { UsageError } from "../terminal/errors.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import type { OpenFile } from "./find.ts";
 import { dateText } from "./text.ts";
@@ -10,7 +9,7 @@ import { dateText } from "./text.ts";
 export async function checkMoment(open: OpenFile, atMs: number, { err, signal }: Terminal): Promise<void> {
   const { file, stream, isRebuilt, beginsMs } = open;
   const { path } = file;
-  if (atMs > Date.now()) throw new UsageError(`${dateText(atMs)} is in the future; add your zone, such as +01:00`);
+  if (atMs > Date.now()) err(`warning: ${dateText(atMs)} is in the future; add your time zone, such as +01:00\n`);
   const uncovered = (hint: string): DbFileError =>
     new DbFileError("NOT_FOUND", `${path} does not cover ${dateText(atMs)}; ${hint}`);
   if (stream !== undefined && !coversMoment(stream, atMs))

@@ -126,13 +126,16 @@ test("verify and rotate neither add nor remove a file of the continuous backup",
   expect(readdirSync(dirname(newer))).toEqual(before);
 });
 
-test("file show --at refuses the future and the time before a rebuild, and warns after the last write", async () => {
+test("file show --at refuses the time before a rebuild, and warns after the last write and in the future", async () => {
   const member = async (comment: string): Promise<string> => {
     const options = { source: prepare().newer, localAddress: "tcp:127.0.0.1:6643", dateMs: minute(22), comment };
     return (await createCluster({ ...options, path: join(newDirectory(), "nb.db") })).path;
   };
   const [plain, rebuilt] = [await member("compacted"), await member("restored from nb.standalone.db")];
-  expect(await run("file", "show", plain, "--at", "2999-01-01 0:00")).toMatchObject({ code: 64 });
+  expect(await run("file", "show", plain, "--at", "2999-01-01 0:00")).toMatchObject({
+    code: 0,
+    err: expect.stringContaining("future"),
+  });
   expect(await run("file", "show", plain, "--at", iso(30))).toMatchObject({
     code: 0,
     err: expect.stringContaining(iso(22)),

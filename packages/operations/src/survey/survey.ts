@@ -22,7 +22,7 @@ export interface ClusterFacts {
   readonly written: readonly string[];
 }
 
-/** A file that the plan `plan` has left on the member `at`. */
+/** A file that the plan `plan` has left on the member `at`. For the continuous backup, `plan` is empty. */
 export type UnreadFile = {
   readonly database: DatabaseKey;
   readonly at: string;

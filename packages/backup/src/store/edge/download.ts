@@ -59,22 +59,35 @@ async function downloadStreams(runner: Runner, options: DownloadOptions): Promis
 
   const directory = join(into, STREAM_DIRECTORY);
   for (const stream of streamCandidates(streams, atMs)) {
-    await mkdir(directory, { recursive: true, mode: 0o700 });
-    const name = basename(stream.path);
-    const copy = join(directory, name);
-    const offset = await reusableBytes(runner, stream, copy, signal);
-    if (offset < stream.bytes)
-      await replaceFile(directory, name, async (fd) => {
-        if (offset > 0)
-          for await (const chunk of createReadStream(copy, { end: offset - 1, signal })) writeFileSync(fd, chunk);
-        await receive(runner, stream, offset, fd, signal);
-      });
-    await writeCompanions(directory, stream);
+    // A file can expire while it is copied. The other backups are still useful then.
+    await downloadStream(runner, stream, directory, signal).catch((error: Error) => {
+      signal?.throwIfAborted();
+      onNote?.(`skipping ${stream.path}, which may have the most recent data: ${error.message}`);
+    });
   }
   const copies = await listStreams(into);
   const kept = new Set(streamCandidates(copies, atMs));
   for (const { path } of copies.filter((copy) => !kept.has(copy)))
     for (const file of [path, streamStateName(path), siteName(path)]) await rm(file, { force: true });
+}
+
+async function downloadStream(
+  runner: Runner,
+  stream: RemoteFile,
+  directory: string,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  await mkdir(directory, { recursive: true, mode: 0o700 });
+  const name = basename(stream.path);
+  const copy = join(directory, name);
+  const offset = await reusableBytes(runner, stream, copy, signal);
+  if (offset < stream.bytes)
+    await replaceFile(directory, name, async (fd) => {
+      if (offset > 0)
+        for await (const chunk of createReadStream(copy, { end: offset - 1, signal })) writeFileSync(fd, chunk);
+      await receive(runner, stream, offset, fd, signal);
+    });
+  await writeCompanions(directory, stream);
 }
 
 /** Returns the size of the local copy if the remote file begins with the same bytes, and otherwise 0. */

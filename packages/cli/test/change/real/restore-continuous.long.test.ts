@@ -83,7 +83,7 @@ describe.skipIf(realOvs() === "skip")("restore", { timeout: 300_000 }, () => {
     expect(rollback).toContain("this restores the periodic backup of OVN_Northbound");
     await wipe(lab, lab.members);
     const refusal = await exits(1, lab, "restore", backups, "--yes");
-    const files = /to keep those changes: ovnha restore (\S+) (\S+);/.exec(refusal)?.slice(1) ?? [];
+    const files = /to keep those changes: `ovnha restore (\S+) (\S+) --site /.exec(refusal)?.slice(1) ?? [];
     expect(await exits(3, lab, "restore", "--at", "0s ago")).toContain("the nearest earlier moment");
     expect(await exits(0, lab, "restore", ...files, "--yes")).toContain("including any mistake");
     await expectRows(lab, last);

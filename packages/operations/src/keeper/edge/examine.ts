@@ -82,8 +82,9 @@ export class KeeperExaminer {
       hosts === undefined
         ? { rows: await this.#files.countSplit(facts) }
         : await this.#files.add({ ...facts, hosts, accepted: await this.#memory(site).acceptedClusters() });
-    if (Object.keys(counted.rows ?? {}).length === 0) this.#files = undefined;
-    return { ...facts, ...counted };
+    const complete = { ...facts, ...counted };
+    if (Object.keys(complete.rows ?? {}).length === 0 && !complete.backups?.length) this.#files = undefined;
+    return complete;
   }
 
   /** Reads everything again just before an action. `isUrgent`: one sample is enough, because the action rests on files alone. */

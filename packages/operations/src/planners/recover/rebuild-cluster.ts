@@ -1,4 +1,5 @@
 /** The way out when too few usable files are left for a majority: a new cluster from the newest content (ovsdb(7)). */
+import { HERE } from "@ovnha/cluster/core";
 import type { PlanFinding } from "../../plan/plan.ts";
 import { unfinishedRecords } from "../../plan/record.ts";
 import type { SourceFacts } from "../../survey/facts.ts";
@@ -81,21 +82,21 @@ function restoreLoss(plan: string): string {
   return `what the interrupted restore ${plan} was to replace; ovnha recover --undo puts that back instead`;
 }
 
-/** Returns the set-aside files that could not be read, and that may be newer than the source. */
+/** Returns the set-aside and continuous backup files that could not be read, and that may be newer than the source. */
 function missedFiles({ key, options }: Situation, source: Server | SourceFacts | undefined): string[] {
   const unfinished = unfinishedRecords(options.hosts?.records ?? []).map(({ plan }) => plan);
   const isInUse = source !== undefined && !("takenMs" in source);
   return (options.unread ?? [])
     .filter(({ database, plan }) => database === key && (!isInUse || unfinished.includes(plan)))
-    .map(({ at, path }) => `${at}:${path}`);
+    .map(({ at, path }) => (at === HERE ? path : `${at}:${path}`));
 }
 
 function askAboutUnread(files: readonly string[]): PlanFinding {
   return {
     code: "NO_FILE",
-    text: `${files.join(", ")} could not be copied to this machine, and may have the newest rows`,
+    text: `${files.join(", ")} could not be read, and may have the newest rows`,
     remedy:
-      "check the host, and that $TMPDIR here has room for twice the file; to do without it, add --accept newer-file",
+      "check the file, its permissions and its host, and that $TMPDIR here has room for twice the file; to do without it, add --accept newer-file",
     flags: ["--accept", "newer-file"],
   };
 }

@@ -20,7 +20,7 @@ export function checkContinuous(site: Site, facts: RestoreFacts, findings: Findi
     findings.warn(
       "SOURCE_CONTINUOUS",
       `the continuous backup restores every change up to ${timeText(takenMs)}, including any mistake`,
-      `to go back to before a mistake: ovnha restore ${quote(folderOf(path))} --at TIME${periodic}`,
+      `to go back to before a mistake: \`ovnha restore ${quote(folderOf(path))} --at TIME\`${periodic}`,
     );
   }
   for (const source of sources) {
@@ -52,5 +52,5 @@ function otherCommand(sources: readonly SourceFacts[], replaced: SourceFacts): s
   const paths = sources.map(({ path, isContinuous, alternative }) =>
     isContinuous === replaced.isContinuous ? (alternative?.path ?? path) : path,
   );
-  return `ovnha restore ${paths.map(quote).join(" ")}`;
+  return `\`ovnha restore ${paths.map(quote).join(" ")}\``;
 }

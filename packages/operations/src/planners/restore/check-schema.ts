@@ -10,7 +10,7 @@ export function checkSchema({ sources, references = [] }: RestoreFacts, findings
     findings.warn(
       "SCHEMA_OLD",
       `the restore takes ${databaseName} back from schema ${present} to ${restored}, so clients that need the newer schema will fail`,
-      "convert the schema again after the restore: ovnha convert",
+      "convert the schema again after the restore: `ovnha convert`",
     );
   }
 }

@@ -41,7 +41,11 @@ export async function findUnprotected(site: Site, options: UnprotectedOptions = 
     if (site.profile.name !== "kube-ovn") return [];
     const namespace = `--namespace ${pod.namespace ?? "kube-system"}`;
     const upgrade = `helm upgrade ovnha deploy/chart ${namespace} --reuse-values`;
-    const noStream = { ...NO_CONTINUOUS_BACKUP, command: `${upgrade} --set backups.continuous=true` };
+    const noStream = {
+      ...NO_CONTINUOUS_BACKUP,
+      text: `${NO_CONTINUOUS_BACKUP.text} Build IMAGE from this version of ovnha, because older images cannot run one.`,
+      command: `${upgrade} --set image=IMAGE --set backups.continuous=true`,
+    };
     // Only the keeper's own pod has the site file of the chart.
     const allow = `${upgrade} --set 'keeper.may={${KEEPER_RIGHTS}}'`;
     if (hasDecided)
@@ -83,7 +87,11 @@ export async function findUnprotected(site: Site, options: UnprotectedOptions = 
   // This file says nothing about the rights of a keeper that reads another one.
   const path = resolve(site.path);
   if (keepers.length > 0 && !keepers.some((host) => keeperReads(host, path))) return found;
-  const line = `keeper: { may: [${KEEPER_RIGHTS.join(", ")}] }`;
+  // A keeper of an older version rejects a site file that lists restore. It has no continuous backup either.
+  const rights = KEEPER_RIGHTS.filter(
+    (right) => right !== "restore" || hasStreamUnit || site.keeper?.may?.includes(right),
+  );
+  const line = `keeper: { may: [${rights.join(", ")}] }`;
   return [...found, ...missingRights(site, ` To give it all rights, set this key in ${site.path}:\n${line}`, "")];
 }
 

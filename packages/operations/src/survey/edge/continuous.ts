@@ -1,10 +1,20 @@
 /** Finds the files of the continuous backup that a recovery may need. */
+import { readdir, stat } from "node:fs/promises";
+import { join } from "node:path";
 import type { ListedBackup } from "@ovnha/backup";
-import { type ListedStream, listStreams, wasRolledBack } from "@ovnha/backup/internal";
-import type { Site } from "@ovnha/cluster/core";
+import {
+  type ListedStream,
+  listStreams,
+  readStreamState,
+  STREAM_DIRECTORY,
+  wasRolledBack,
+} from "@ovnha/backup/internal";
+import { HERE, type Site } from "@ovnha/cluster/core";
+import { schemaOf } from "@ovnha/dbfile/stream";
 import type { SourceFacts } from "../facts.ts";
 import { sharesAddress } from "../server.ts";
 import type { Situation } from "../situation.ts";
+import type { UnreadFile } from "../survey.ts";
 import { addressesBeside } from "./source.ts";
 import { isAheadOfMembers, readBackup } from "./spares.ts";
 
@@ -13,6 +23,8 @@ export type SearchedSite = Site & { readonly configuredBackups?: string | undefi
 
 /** How many files are read before the search ends. */
 const FILES_MAX = 3;
+/** Allows for the clocks of two machines that write to one backup directory. */
+const CLOCK_SLACK_MS = 60_000;
 
 /** Lists this site's files of one database, the most recent data first. A directory that cannot be read has none. */
 export async function continuousFilesOf(site: SearchedSite, situation: Situation): Promise<ListedStream[]> {
@@ -30,6 +42,41 @@ export async function continuousFilesOf(site: SearchedSite, situation: Situation
     found.push(...files.filter((file) => !wasRolledBack(file, files)).sort((a, b) => b.state.index - a.state.index));
   }
   return found;
+}
+
+/**
+ * Returns the directory or its newest file if that cannot be opened, so that a plan does not fall back to older data without
+ * saying so. Damage further inside a file is reported by `readFirstIntact`.
+ */
+export async function unreadContinuousFiles(
+  site: SearchedSite,
+  { key, database }: Pick<Situation, "key" | "database">,
+): Promise<UnreadFile[]> {
+  const backups = site.configuredBackups ?? site.backups;
+  if (backups === undefined) return [];
+  const unread = (path: string): UnreadFile[] => [{ database: key, at: HERE, path, plan: "" }];
+  const directory = join(backups, STREAM_DIRECTORY);
+  if ((await stat(directory).catch(() => undefined))?.isDirectory() !== true) return [];
+  const names = await readdir(directory).catch(() => undefined);
+  if (names === undefined) return unread(directory);
+  const newest = names.sort().findLast((name) => name.startsWith(`${database}-`) && name.endsWith(".db"));
+  if (newest === undefined) return [];
+  const path = join(directory, newest);
+  const hasSchema = (await schemaOf(path).catch(() => undefined)) !== undefined;
+  return hasSchema && (await readStreamState(path)) !== undefined ? [] : unread(path);
+}
+
+/** Leaves out the backups of a history that the cluster has abandoned, as it does when all disks are restored from snapshots. */
+export function withoutRolledBack(backups: readonly ListedBackup[], files: readonly ListedStream[]): ListedBackup[] {
+  return backups.filter(
+    ({ manifest: { cluster, createdAt } }) =>
+      !files.some(
+        ({ state }) =>
+          state.clusterId === cluster?.cid &&
+          state.currentMs > Date.parse(createdAt) + CLOCK_SLACK_MS &&
+          state.index < (cluster.index ?? 0),
+      ),
+  );
 }
 
 /** Returns the files of the last cluster that was followed, if that is unrelated to the present one and no backup shows a later one. */

@@ -84,9 +84,9 @@ export function countRows(
  * Returns the newest verified backup, of the same cluster if there is one. Backups of a cluster that lost its rows are not
  * verified, so they are never what the source is compared with.
  */
-async function ofBackups({ database, path, kind, cid }: SourceFacts): Promise<RowReference | undefined> {
-  if (kind !== "backup") return undefined;
-  const { backups } = await listBackups(dirname(path));
+async function ofBackups({ database, path, kind, cid, isContinuous }: SourceFacts): Promise<RowReference | undefined> {
+  if (kind !== "backup" && isContinuous !== true) return undefined;
+  const { backups } = await listBackups(isContinuous === true ? dirname(dirname(path)) : dirname(path));
   const others = backups.filter(
     ({ path: other, manifest, verified }) =>
       manifest.database === DATABASE_NAMES[database] && other !== path && verified !== undefined,

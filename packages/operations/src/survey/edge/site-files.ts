@@ -6,9 +6,16 @@ import { clustersOf } from "../clusters.ts";
 import { hostFacts, type RestoreFacts, type SourceFacts } from "../facts.ts";
 import { newestFirst } from "../server.ts";
 import { mayNeedSource, type Situation, situationsOf } from "../situation.ts";
-import type { ClusterFacts, HandMadeFile, Survey } from "../survey.ts";
+import type { ClusterFacts, HandMadeFile, Survey, UnreadFile } from "../survey.ts";
 import { type Counted, readCluster } from "./cluster-facts.ts";
-import { continuousFilesOf, filesAheadOfMembers, filesOfOtherCluster, readFirstIntact } from "./continuous.ts";
+import {
+  continuousFilesOf,
+  filesAheadOfMembers,
+  filesOfOtherCluster,
+  readFirstIntact,
+  unreadContinuousFiles,
+  withoutRolledBack,
+} from "./continuous.ts";
 import type { Places } from "./places.ts";
 import {
   asideFiles,
@@ -26,6 +33,7 @@ export class SiteFiles {
   readonly #places: Places;
   readonly #counted = new Map<string, Counted | undefined>();
   readonly #setAside = new Map<DatabaseKey, SetAside>();
+  readonly #unreadContinuous = new Map<DatabaseKey, UnreadFile[]>();
   readonly #handMade = new Map<DatabaseKey, HandMadeFile[]>();
   /** By what was looked for. */
   readonly #backups = new Map<string, SourceFacts | undefined>();
@@ -66,7 +74,7 @@ export class SiteFiles {
       backups: [...new Map(backups.flatMap((one) => (one ? [[one.path, one]] : []))).values()],
       handMade: [...this.#handMade.values()].flat(),
       setAside: [...this.#setAside.values()].flatMap(({ sources }) => sources),
-      unread: [...this.#setAside.values()].flatMap(({ unread }) => unread),
+      unread: [...this.#setAside.values()].flatMap(({ unread }) => unread).concat(...this.#unreadContinuous.values()),
     };
   }
 
@@ -82,9 +90,10 @@ export class SiteFiles {
   async #readRivals(situation: Situation, hosts: RestoreFacts): Promise<void> {
     const { key, servers, clusterId = "", lineage } = situation;
     const present = [...clustersOf(servers).keys()];
-    const backups = await backupsOf(this.#places.site, situation);
+    const continuous = await continuousFilesOf(this.#places.site, situation);
+    const backups = withoutRolledBack(await backupsOf(this.#places.site, situation), continuous);
     const backup = otherBackup(backups, situation);
-    const followed = filesOfOtherCluster(await continuousFilesOf(this.#places.site, situation), backups, situation);
+    const followed = filesOfOtherCluster(continuous, backups, situation);
     const isAlone = present.every((id) => id === clusterId);
     // The members may have been started without a file, after a plan had moved the real ones away.
     const mayHideFiles =
@@ -101,10 +110,13 @@ export class SiteFiles {
   }
 
   async #readSources(situation: Situation, hosts: RestoreFacts): Promise<void> {
-    const backups = await backupsOf(this.#places.site, situation);
+    const continuous = await continuousFilesOf(this.#places.site, situation);
+    const backups = withoutRolledBack(await backupsOf(this.#places.site, situation), continuous);
     // While a leader commits, the continuous backup is ahead of every observation, and would be read again each time.
-    if (situation.leader === undefined)
-      await this.#addContinuous(filesAheadOfMembers(await continuousFilesOf(this.#places.site, situation), situation));
+    if (situation.leader === undefined) {
+      this.#unreadContinuous.set(situation.key, await unreadContinuousFiles(this.#places.site, situation));
+      await this.#addContinuous(filesAheadOfMembers(continuous, situation));
+    }
     await this.#addBackup(`${situation.key} ${situation.clusterId}`, () => ownBackup(backups, situation, this.#signal));
     if (!this.#handMade.get(situation.key)?.length)
       this.#handMade.set(situation.key, await handMadeOf(this.#places.site, situation, this.#signal));

@@ -1,6 +1,7 @@
 /** Finds the other kind of backup that a restore could use: the continuous one for a periodic one, and the reverse. */
 import { dirname } from "node:path";
 import { listBackups } from "@ovnha/backup";
+import { type Manifest, mayBeOld } from "@ovnha/backup/core";
 import { listStreams, mostRecentFirst } from "@ovnha/backup/internal";
 import type { SearchedSite } from "../../../survey/edge/continuous.ts";
 import type { SourceFacts } from "../../../survey/facts.ts";
@@ -30,10 +31,15 @@ async function continuousBackup({ databaseName }: SourceFacts, backups: string):
   return { path: stream.path, takenMs, cid, index };
 }
 
-async function periodicBackup({ path, databaseName }: SourceFacts): Promise<Found> {
+/** Only a verified backup is offered, because the backup of a newly bootstrapped empty cluster is never marked as verified. */
+async function periodicBackup({ path, databaseName, cid, index = 0 }: SourceFacts): Promise<Found> {
   const listed = await listBackups(dirname(dirname(path))).catch(() => undefined);
+  // The copy of a lagging member is dated when it was made, so its later time does not mean later changes.
+  const isLaggingCopy = ({ source, cluster }: Manifest): boolean =>
+    (source.kind === "file" || mayBeOld(source)) && cluster?.cid === cid && (cluster?.index ?? 0) < index;
   const backup = listed?.backups.find(
-    ({ manifest, damagedAt }) => manifest.database === databaseName && damagedAt === undefined,
+    ({ manifest, verified }) =>
+      manifest.database === databaseName && verified !== undefined && !isLaggingCopy(manifest),
   );
   if (backup === undefined) return undefined;
   const { createdAt, cluster } = backup.manifest;
