@@ -1,9 +1,11 @@
 /** Keeps asking every member for its cluster, role and log index, each over one lasting connection. */
 import { setTimeout as delay } from "node:timers/promises";
+import { OutcomeUnknownError } from "@ovnha/ovsdb";
 import type { Members } from "../../take/edge/ask.ts";
 import { RowSession } from "../../take/edge/row-session.ts";
 import type { MemberReport } from "../progress.ts";
 
+const NO_ANSWER = "it does not answer";
 const POLL_MS = 250;
 /** An older answer no longer counts. */
 const FRESH_MS = 3_000;
@@ -32,7 +34,7 @@ export class MemberWatch {
       const report = this.#latest.get(remote);
       const isValid =
         report !== undefined && (report.row === undefined || Math.abs(nowMs - report.askedMs) <= FRESH_MS);
-      return isValid ? report : { remote, askedMs: nowMs, problem: "it does not answer" };
+      return isValid ? report : { remote, askedMs: nowMs, problem: NO_ANSWER };
     });
   }
 
@@ -52,7 +54,9 @@ export class MemberWatch {
           askedMs = Date.now();
         }
       } catch (error) {
-        this.#latest.set(remote, { remote, askedMs, problem: (error as Error).message });
+        // The question only reads, so the warning that it may have been committed does not apply.
+        const problem = error instanceof OutcomeUnknownError ? NO_ANSWER : (error as Error).message;
+        this.#latest.set(remote, { remote, askedMs, problem });
       }
       const pauseMs = Math.min(RECONNECT.maxMs, Math.max(RECONNECT.minMs, RECONNECT.factor * (Date.now() - askedMs)));
       await delay(pauseMs, undefined, { signal }).catch(() => undefined);
