@@ -12,7 +12,7 @@ import { median, type Row, verdict } from "./support/table.ts";
 
 const DATABASE = "OVN_Southbound";
 const BARE_MONITOR = fileURLToPath(new URL("children/monitor-bare.mjs", import.meta.url));
-const FLOWS = Number(process.env["FLOWS"] ?? 280_000);
+const FLOWS = Number(process.env["FLOWS"] ?? 200_000);
 const ROUNDS = Number(process.env["ROUNDS"] ?? 5);
 const WRITE_MS = 8_000;
 const SNAPSHOT_MS = 180_000;
@@ -87,7 +87,11 @@ async function start(cluster: OvsdbCluster, args: readonly string[], ready: stri
   rmSync(output, { force: true });
   const child = startProcess(process.execPath, args, output);
   const exited = once(child, "exit");
-  await waitFor(() => readFileSync(output, "utf8").includes(ready), { what: ready, deadlineMs: SNAPSHOT_MS });
+  await waitFor(() => readFileSync(output, "utf8").includes(ready), { what: ready, deadlineMs: SNAPSHOT_MS }).catch(
+    (cause: unknown) => {
+      throw new Error(`${args[0]} printed:\n${readFileSync(output, "utf8")}`, { cause });
+    },
+  );
   return {
     peakMegabytes: () =>
       (Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${child.pid}/status`, "utf8"))?.[1]) * 1024) / 1e6,

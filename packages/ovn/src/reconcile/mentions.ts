@@ -6,7 +6,7 @@ import type { Shape } from "./shape.ts";
 import type { TextEntry } from "./tables.ts";
 
 /** The address sets that ovn-northd makes in the Southbound database, besides those of port groups. */
-export const RESERVED_SET = /^(?:svc_monitor_mac|_rtr_lb_\d+_ip[46])$/;
+export const RESERVED_SET: RegExp = /^(?:svc_monitor_mac|_rtr_lb_\d+_ip[46])$/;
 
 const NONE: readonly string[] = [];
 const IN_MATCH = /[$@][\w.]+|"(?:[^"\\]|\\.)*"/g;

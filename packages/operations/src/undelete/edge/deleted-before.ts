@@ -9,7 +9,7 @@ import type { TableRow } from "../lost-rows.ts";
 /** Earlier writes count as unrelated work. In ms. */
 export const STEPS_MS = 60_000;
 /** A larger part of a transaction is a snapshot or an import. */
-export const BYTES_MAX = 16 << 20;
+export const BYTES_MAX: number = 16 << 20;
 const ROWS_MAX = 100_000;
 
 type Deletion = NonNullable<FoundRow["deleted"]>;
