@@ -32,7 +32,11 @@ export function nextAttemptMs({ endMs, tookMs, failures, repeats }: SnapshotAtte
   return endMs + Math.min(PAUSE_MAX_MS, pauseMs);
 }
 
-/** Returns how long a source may stay silent. A server sends nothing while it builds its reply, at 2 MB/s or more. */
-export function silenceLimitMs(snapshotBytes: number, failures: number): number {
-  return (15_000 + snapshotBytes / 2_000) * 2 ** Math.min(failures, 4);
+/**
+ * Returns how long a source may stay silent, given the size of the previous snapshot. A server sends nothing while it builds its
+ * reply, at 2 MB/s or more. Before the first snapshot, the database may have any size.
+ */
+export function silenceLimitMs(snapshotBytes: number | undefined, failures: number): number {
+  const limitMs = snapshotBytes === undefined ? 120_000 : 15_000 + snapshotBytes / 2_000;
+  return limitMs * 2 ** Math.min(failures, 4);
 }

@@ -1,6 +1,8 @@
 /** The pure rules of a continuous backup. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { chooseCandidate } from "../../src/follow/edge/choose-source.ts";
+import type { Candidate } from "../../src/take/choose-member.ts";
 import { continuesSite } from "../../src/follow/identity.ts";
 import { checkpointOf, type MemberReport } from "../../src/follow/progress.ts";
 import { nextAttemptMs, repeatedAttempt } from "../../src/follow/snapshot-pace.ts";
@@ -91,4 +93,16 @@ test("repeated snapshots back off even if they succeed, but never delay one for 
   expect([0, 1, 9].map((repeats) => nextAttemptMs({ ...last, repeats }))).toEqual([8_000, 16_000, 60_000]);
   expect(repeatedAttempt(last, last, 1)).toBe(last);
   expect(repeatedAttempt(last, { clusterId: "a", reason: "cannot-resume" }, 1)).toBeUndefined();
+});
+
+test("a failed snapshot is repeated on the next follower, and never on the leader", () => {
+  const all = ["leader", "in use", "idle"].map(
+    (remote) => ({ member: { remote }, row: { leader: remote === "leader" } }) as Candidate,
+  );
+  expect([0, 1, 2].map((failures) => chooseCandidate(all, "in use", failures)?.member.remote)).toEqual([
+    "idle",
+    "in use",
+    "idle",
+  ]);
+  expect(chooseCandidate(all.slice(0, 1), undefined, 3)).toBe(all[0]);
 });

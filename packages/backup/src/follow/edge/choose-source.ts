@@ -23,6 +23,20 @@ export function snapshotCandidates(answers: readonly MemberAnswer[]): Candidate[
   return clusterIdsOf(answers).flatMap((cid) => chooseMembers(answers, { cid }).candidates);
 }
 
+/**
+ * Takes the followers in turn, beginning with one that does not feed the current file. A snapshot keeps its server busy, so the
+ * leader is used only if it is the only candidate.
+ */
+export function chooseCandidate(
+  candidates: readonly Candidate[],
+  remoteInUse: string | undefined,
+  failures: number,
+): Candidate | undefined {
+  const isInUse = ({ member }: Candidate): boolean => member.remote === remoteInUse;
+  const followers = candidates.filter(({ row }) => !row.leader).sort((a, b) => Number(isInUse(a)) - Number(isInUse(b)));
+  return followers[failures % followers.length] ?? candidates[0];
+}
+
 function clusterIdsOf(answers: readonly MemberAnswer[]): string[] {
   return [...new Set(answers.flatMap(({ row }) => row?.cid ?? []))];
 }
@@ -50,6 +64,8 @@ export type SourceRequest = {
   readonly previous: StreamState | undefined;
   /** How many attempts have just failed. */
   readonly failures: number;
+  /** The last file is still growing, so the snapshot can take its time. */
+  readonly overlaps: boolean;
 };
 
 /**
@@ -57,10 +73,10 @@ export type SourceRequest = {
  * @throws BackupError `REFUSED` for any other cluster
  */
 export async function openSource(job: FollowJob, request: SourceRequest): Promise<SnapshotSource> {
-  const { previous, failures } = request;
+  const { previous, failures, overlaps } = request;
   const { remote } = request.candidate.member;
   const clusterId = request.candidate.row.cid ?? "";
-  const silenceMs = silenceLimitMs(previous?.snapshotBytes ?? 0, failures);
+  const silenceMs = silenceLimitMs(previous?.snapshotBytes, failures);
   const feed = new Feed(remote, job.database, { ...job.members.way, silenceMs, signal: job.signal });
   try {
     const cluster = { clusterId, index: await feed.open(clusterId), globalRow: await feed.readGlobalRow() };
@@ -70,7 +86,7 @@ export async function openSource(job: FollowJob, request: SourceRequest): Promis
     const candidate = snapshotCandidates(answers).find(({ member }) => member.remote === remote);
     if (candidate === undefined) throw new BackupError("NO_SOURCE", `${remote} is no longer part of a quorum`);
     // After one member has failed, the cluster may depend on all the others.
-    return { ...cluster, feed, candidate, inBatches: failures > 0 || !canPause(candidate.member, answers) };
+    return { ...cluster, feed, candidate, inBatches: overlaps || failures > 0 || !canPause(candidate.member, answers) };
   } catch (error) {
     feed.close();
     throw error;

@@ -10,7 +10,7 @@ import type { MemberReport } from "../progress.ts";
 import { reserveBytes } from "../retention.ts";
 import { nextAttemptMs, repeatedAttempt, type SnapshotAttempt } from "../snapshot-pace.ts";
 import type { StreamGap } from "../state.ts";
-import { noSourceError, openSource, snapshotCandidates } from "./choose-source.ts";
+import { chooseCandidate, noSourceError, openSource, snapshotCandidates } from "./choose-source.ts";
 import type { FollowJob } from "./job.ts";
 import { MemberWatch } from "./member-watch.ts";
 import { freeBytesIn, lowSpaceError, rotateStreams } from "./space.ts";
@@ -79,14 +79,12 @@ export class Follower {
     if (gap !== undefined && this.#retiring === undefined) emit({ type: "gap", database, ...gap });
     if (this.#starting !== undefined || !hasAskedAll || !this.#hasSpace) return;
 
-    // A snapshot keeps its server busy, so the member that feeds the current file comes last.
-    const isInUse = ({ member }: Candidate): boolean => member.remote === this.#stream?.remote;
-    const candidates = snapshotCandidates(reports).sort((a, b) => Number(isInUse(a)) - Number(isInUse(b)));
+    const candidates = snapshotCandidates(reports);
     if (candidates.length === 0 && lagMsOf(this.#stream) > LAG_MS.reported) throw noSourceError(reports);
     const reason = this.#reasonForNewFile(candidates);
     if (reason === undefined) return;
     const last = repeatedAttempt(this.#lastAttempt, { clusterId: candidates[0]?.row.cid, reason }, performance.now());
-    const candidate = candidates[(last?.failures ?? 0) % candidates.length];
+    const candidate = chooseCandidate(candidates, this.#stream?.remote, last?.failures ?? 0);
     if (candidate !== undefined && (last === undefined || performance.now() >= nextAttemptMs(last)))
       this.#starting = this.#tryNewFile(candidate, reason, last);
   }
@@ -132,8 +130,14 @@ export class Follower {
     const old = this.#stream;
     const previous =
       old?.file.state ?? (await listStreams(backups)).find(({ state }) => state.database === database)?.state;
-    const source = await openSource(this.#job, { candidate, answers: () => this.#watch.reports, previous, failures });
     const overlaps = reason === "log-size" && old?.isInterrupted === false;
+    const source = await openSource(this.#job, {
+      candidate,
+      answers: () => this.#watch.reports,
+      previous,
+      failures,
+      overlaps,
+    });
     const file = await startFile(this.#job, source, { previous, overlaps });
     this.#stream = new Stream(this.#job, file, source.feed);
     this.#reportedMs.clear();
