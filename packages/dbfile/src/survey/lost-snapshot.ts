@@ -17,7 +17,7 @@ export function lostSnapshotError(path: string, { format, records, damage }: Sur
   );
 }
 
-/** @throws DbFileError `DAMAGED`, see {@link lostSnapshotError} */
+/** @throws DbFileError `DAMAGED`, see `lostSnapshotError` */
 export function refuseLostSnapshot(path: string, survey: Surveyed): void {
   const error = lostSnapshotError(path, survey);
   if (error !== undefined) throw error;
