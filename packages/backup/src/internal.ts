@@ -9,5 +9,6 @@ export { backupOf } from "./store/edge/search.ts";
 export { aboutFile, isFolder, storedPieces } from "./store/edge/stored.ts";
 export { receiveArchive, removedAtExit, type Scratch, scratchFolder } from "./take/edge/archive.ts";
 export { BatchedSnapshot } from "./take/edge/batched-snapshot.ts";
+export { UuidList } from "./take/edge/uuid-list.ts";
 export { readLiveRows } from "./take/edge/live-rows.ts";
 export { type OnRow, RowSession } from "./take/edge/row-session.ts";

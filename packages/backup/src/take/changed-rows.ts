@@ -31,11 +31,10 @@ export class ChangedRows {
   }
 
   /** Returns the UUIDs that a table had in the snapshot, given its current UUIDs. */
-  originalUuids(table: string, current: readonly string[]): string[] {
+  *originalUuids(table: string, current: Iterable<string>): Generator<string> {
     const originals = this.#originals.get(table);
-    const uuids = current.filter((uuid) => originals?.has(uuid) !== true);
-    for (const [uuid, row] of originals ?? []) if (row !== undefined) uuids.push(uuid);
-    return uuids;
+    for (const uuid of current) if (originals?.has(uuid) !== true) yield uuid;
+    for (const [uuid, row] of originals ?? []) if (row !== undefined) yield uuid;
   }
 
   /** Returns the number of rows that a table had in the snapshot, given its current number. */

@@ -52,7 +52,7 @@ test("rows that are deleted between listing and reading stay in the snapshot", a
   const snapshot = await start(session);
   const uuids = await snapshot.uuids("Switch");
   await write({ op: "delete", table: "Switch", where: [] });
-  expect(uuids).not.toEqual([]);
+  expect(uuids.length).toBeGreaterThan(0);
   expect((await collect((onRow) => snapshot.readRows("Switch", uuids, onRow))).rows).toEqual(expected.rows);
 });
 

@@ -23,6 +23,7 @@ const REASONS: Readonly<Record<Extract<FollowEvent, { readonly type: "file" }>["
 
 export async function follow(flags: TakeFlags, terminal: Terminal): Promise<number> {
   refuseConflicts(flags);
+  terminal.limitHeapGrowth?.();
   const sources = await findSources(flags, terminal);
   terminal.progress.setWork?.(undefined);
   await followBackup({

@@ -2,6 +2,7 @@
 import { subscribe } from "node:diagnostics_channel";
 import { once, setMaxListeners } from "node:events";
 import { stripVTControlCharacters } from "node:util";
+import { setFlagsFromString } from "node:v8";
 import { EXIT } from "./exit.ts";
 import { type Advance, Meter, type ProgressLine, TICK_MS } from "./meter.ts";
 import { liveLine, visible, writer } from "./output.ts";
@@ -71,6 +72,8 @@ export function processTerminal(isQuietInPipe = false): Terminal {
     },
     signal: abort.signal,
     outputClosed: closed.signal,
+    // By default, V8 collects garbage only when the heap has grown to as much as four times the live data.
+    limitHeapGrowth: () => setFlagsFromString("--heap-growing-percent=50 --semi-space-growth-factor=1"),
     drained: async () => {
       if (!stdout.writableNeedDrain) return;
       // An error of the stream is reported above.

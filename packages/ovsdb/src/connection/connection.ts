@@ -52,6 +52,8 @@ export interface Connection {
    * request is reset, so that the request is not delivered later.
    */
   close(cause?: OvsdbError): void;
+  /** Stops or resumes reading, if the transport supports that. No message is delivered while the connection is held. */
+  hold?(isHeld: boolean): void;
 }
 
 /** A connection that a listener has accepted. A server needs more control over it than a client does. */

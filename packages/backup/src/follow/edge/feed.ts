@@ -4,6 +4,7 @@ import { BackupError } from "../../error.ts";
 import { RowSession, type RowSessionOptions } from "../../take/edge/row-session.ts";
 import { isObject, persistentColumns } from "../../take/rows.ts";
 import { globalTableOf } from "../identity.ts";
+import { ReadPacer } from "./read-pacer.ts";
 
 /** The reply to `monitor_cond_since`. If the requested transaction was found, `tables` has the changes since then. */
 export type MonitorReply = { readonly isFound: boolean; readonly transaction: string; readonly tables: JsonObject };
@@ -25,10 +26,11 @@ export class Feed {
   readonly #database: string;
   #columns: ReadonlyMap<string, readonly string[]> = new Map();
   #isClosed: boolean = false;
+  #pacer: ReadPacer | undefined;
 
   constructor(remote: string, database: string, options: RowSessionOptions) {
     this.#database = database;
-    this.session = new RowSession(remote, { ...options, observer: (message) => this.#receive(message) });
+    this.session = new RowSession(remote, { ...options, observer: (message, bytes) => this.#receive(message, bytes) });
     void this.session.session.closed.then(() => this.close());
   }
 
@@ -71,8 +73,9 @@ export class Feed {
     await this.#call("monitor_cond_since", [this.#database, MONITOR, Object.fromEntries(requests), since]);
   }
 
-  async cancelMonitor(): Promise<void> {
-    await this.#call("monitor_cancel", [MONITOR]);
+  /** Reads the changes in groups from now on. This delays replies too, so call it after the snapshot. */
+  pace(): void {
+    this.#pacer = new ReadPacer((isHeld) => this.session.hold(isHeld));
   }
 
   /** No callback runs after this. */
@@ -85,8 +88,9 @@ export class Feed {
     return this.session.session.call(method, params);
   }
 
-  #receive(message: Message): void {
+  #receive(message: Message, bytes: number): void {
     if (this.#isClosed) return;
+    if ("method" in message) this.#pacer?.received(bytes);
     try {
       if ("method" in message) this.#onNotification(message.method, message.params);
       else if ("result" in message) this.#onReply(message.result);

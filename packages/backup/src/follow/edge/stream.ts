@@ -38,6 +38,7 @@ export class Stream {
     this.file = file;
     this.#feed = feed;
     feed.onChange = (tables, transaction) => this.#onChange(tables, transaction);
+    feed.pace();
   }
 
   /** The member that is sending the changes. */
@@ -173,6 +174,7 @@ export class Stream {
     this.#held = undefined;
     this.#checkpoint = undefined;
     feed.onChange = (tables, transaction) => this.#onChange(tables, transaction);
+    feed.pace();
     this.#sendProbe();
   }
 }

@@ -11,6 +11,7 @@ import { BackupError } from "../../error.ts";
 import { ChangedRows } from "../changed-rows.ts";
 import { isObject, withoutDefaults } from "../rows.ts";
 import type { OnRow, RowSession, SnapshotResult } from "./row-session.ts";
+import { UuidList } from "./uuid-list.ts";
 
 type Columns = ReadonlyMap<string, readonly string[]>;
 
@@ -18,8 +19,8 @@ const CHANGES_MONITOR = "snapshot changes";
 const TRANSACTION_MONITOR = "snapshot transaction";
 /** Rows can be very large, so batches start small, and grow until they reach one of the two limits. */
 const FIRST_BATCH_ROWS = 50;
-const BATCH_ROWS_MAX = 1_000;
-const BATCH_BYTES = 512 * 1024;
+const BATCH_ROWS_MAX = 250;
+const BATCH_BYTES = 128 * 1024;
 const CHANGES_BYTES_MAX = 256 * 1024 * 1024;
 
 /** A snapshot on one server. Call its methods one at a time, and use the session for nothing else until `finish`. */
@@ -78,10 +79,10 @@ export class BatchedSnapshot {
   }
 
   /** Lists the UUIDs of a table. OVSDB cannot page through a table, so this is the one reply that grows with it. */
-  async uuids(table: string): Promise<string[]> {
-    const current: string[] = [];
+  async uuids(table: string): Promise<UuidList> {
+    const current = new UuidList();
     await this.#session.snapshot(this.#schema.name, new Map([[table, []]]), (_table, uuid) => current.push(uuid));
-    return this.#changed.originalUuids(table, current);
+    return new UuidList(this.#changed.originalUuids(table, current));
   }
 
   /** Counts the rows of a table without listing them. Returns undefined if the connection is read-only. */
@@ -93,7 +94,7 @@ export class BatchedSnapshot {
   }
 
   /** Reads the rows with these UUIDs, without default values, and returns how many of them the snapshot has. */
-  async readRows(table: string, uuids: readonly string[], onRow: OnRow): Promise<number> {
+  async readRows(table: string, uuids: UuidList, onRow: OnRow): Promise<number> {
     const columns = this.#columns.get(table) ?? [];
     let found = 0;
     let size = FIRST_BATCH_ROWS;

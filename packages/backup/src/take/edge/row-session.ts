@@ -41,6 +41,7 @@ export class RowSession implements AsyncDisposable {
   /** Sees each message in the order of arrival, before the call that it answers resolves. */
   onMessage: Parameters<Dialer>[1]["message"] | undefined;
   readonly #connectMs: number;
+  #connection: ReturnType<Dialer> | undefined;
   #sink: RowSink | undefined;
   /** One object for the whole connection; its fields change with what is being read. */
   readonly #offer: RowSink & { takesText: boolean } = Object.assign(
@@ -62,8 +63,8 @@ export class RowSession implements AsyncDisposable {
       connectMs,
       timeoutMs: connectMs,
       signal,
-      transport: (to, events) =>
-        dial(
+      transport: (to, events) => {
+        this.#connection = dial(
           to,
           {
             ...events,
@@ -82,8 +83,15 @@ export class RowSession implements AsyncDisposable {
             },
           },
           this.#offer,
-        ),
+        );
+        return this.#connection;
+      },
     });
+  }
+
+  /** Stops or resumes reading, if the transport supports that. */
+  hold(isHeld: boolean): void {
+    this.#connection?.hold?.(isHeld);
   }
 
   /** Returns what the server reports about a database now. @throws BackupError `NO_SOURCE` if it does not serve it */

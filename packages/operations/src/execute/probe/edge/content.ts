@@ -1,6 +1,6 @@
 /** Compares the content of members by hashes that were taken at the same transaction. */
 import { createHash } from "node:crypto";
-import { BatchedSnapshot, type OnRow, RowSession } from "@ovnha/backup/internal";
+import { BatchedSnapshot, type OnRow, RowSession, UuidList } from "@ovnha/backup/internal";
 import type { TlsSource } from "@ovnha/ovsdb";
 import { parseSchema, ZERO_UUID } from "@ovnha/ovsdb/core";
 import type { Dialer } from "@ovnha/ovsdb/transport";
@@ -80,8 +80,8 @@ async function alignSnapshots(readers: readonly MemberReader[]): Promise<void> {
 async function readTables(readers: readonly MemberReader[]): Promise<void> {
   const followersFirst = readers.toSorted((a, b) => Number(a.isLeader) - Number(b.isLeader));
   for (const table of new Set(readers.flatMap(({ columns }) => [...columns.keys()]))) {
-    const lists = new Map<MemberReader, readonly string[]>();
-    let uuids: readonly string[] = [];
+    const lists = new Map<MemberReader, UuidList>();
+    let uuids = new UuidList();
     // Listing a large table pauses a server, so no two members do it at once.
     for (const reader of followersFirst.filter(({ columns }) => columns.has(table)))
       await reader.withSnapshot(async (snapshot) => {
