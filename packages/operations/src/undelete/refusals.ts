@@ -37,6 +37,7 @@ export function notAtThatTime(table: string, wanted: string, atMs: number): Unde
   return { code: "NOT_FOUND", text, remedy };
 }
 
+/** Routes, ACLs and NAT rules have no name, or rarely one, and operators try their prefix or match instead. */
 export function notFound(
   table: string,
   wanted: string,
@@ -49,5 +50,10 @@ export function notFound(
   if (shown.length === 0)
     return { code: "NOT_FOUND", text: `no file could be searched for ${table} ${wanted}`, remedy: other };
   const text = `no deleted ${table} ${wanted} is in ${shown.join(", ")}`;
-  return { code: "NOT_FOUND", text, remedy: `check table and name with \`ovnha file diff BACKUP live\`, or ${other}` };
+  const lookUp = `\`ovnha file diff BACKUP live\` or \`ovnha file show FILE ${table} --at TIME\``;
+  return {
+    code: "NOT_FOUND",
+    text,
+    remedy: `only a name or a UUID identifies a row; look it up with ${lookUp}, or ${other}`,
+  };
 }

@@ -165,7 +165,7 @@ export const CONFLICT_RULES: Readonly<Record<string, readonly ConflictRule[]>> =
   Mirror: NAME_OR_INDEX,
   Mirror_Rule: [sameValues("priority and match", ["priority", "match"], ["Mirror.mirror_rules"])],
   NAT: [
-    sameKey("NAT", "type and translated address", ["gateway_port"]),
+    sameKey("NAT", "type and address to translate", ["gateway_port"]),
     sameValues("type and addresses", ["type", "external_ip", "logical_ip"], TABLES.NAT.parents),
     // With two floating addresses, either can become the source address of the guest.
     onlyIf(

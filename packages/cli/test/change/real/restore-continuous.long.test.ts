@@ -84,7 +84,7 @@ describe.skipIf(realOvs() === "skip")("restore", { timeout: 300_000 }, () => {
     await wipe(lab, lab.members);
     const refusal = await exits(1, lab, "restore", backups, "--yes");
     const files = /to keep those changes: `ovnha restore (\S+) (\S+) --site /.exec(refusal)?.slice(1) ?? [];
-    expect(await exits(3, lab, "restore", "--at", "0s ago")).toContain("the nearest earlier moment");
+    expect(await exits(3, lab, "restore", "--at", "0s ago")).toMatch(/ovnha recover.*the nearest earlier moment/s);
     expect(await exits(0, lab, "restore", ...files, "--yes")).toContain("including any mistake");
     await expectRows(lab, last);
 

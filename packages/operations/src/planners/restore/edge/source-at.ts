@@ -59,15 +59,18 @@ async function fromSite(site: Site, options: SourceAtOptions): Promise<SourceAt>
   const reasons = reasonsOf(search);
   if (atEnd === "skip" && search.searched.length > 0)
     reasons.push("most members' files are missing, so a log counts only up to its last write (ovnha file inspect)");
+  // Files that were replaced before the moment have writes that no longer existed at that moment.
+  const wasReplaced = streams.some(({ state }) => state.clusterId === north.clusterId && state.startMs <= atMs);
+  const setAside = asideFiles(north, survey.hosts).filter(
+    ({ state, modifiedMs }) => state !== "ready" && (!wasReplaced || modifiedMs >= atMs),
+  );
   throw unreached(atMs, reasons, [
+    atEnd === "skip" ? "for the most recent data, run `ovnha recover`" : undefined,
     coverageHint(
       streams.filter((stream) => !covering.includes(stream)),
       atMs,
     ),
-    setAsideHint(
-      asideFiles(north, survey.hosts).filter(({ state }) => state !== "ready"),
-      atMs,
-    ),
+    setAsideHint(setAside, atMs),
     backupHint(await backupsOf(site, north), atMs),
   ]);
 }
@@ -78,7 +81,11 @@ async function fromStream(stream: ListedStream, options: SourceAtOptions): Promi
   if (!coversMoment(state, atMs)) {
     const backups = await backupsIn(dirname(dirname(path)), state.database);
     throw new PlanError("NOT_FOUND", `${path} does not cover ${new Date(atMs).toISOString()}`, {
-      remedy: remedyOf([coverageHint(await withSiblings(stream), atMs), backupHint(backups, atMs)]),
+      remedy: remedyOf([
+        coverageHint(await withSiblings(stream), atMs),
+        "leave out the file or directory to search the members' logs too",
+        backupHint(backups, atMs),
+      ]),
     });
   }
   const search = new FileSearch((opened) => cutAt(opened, { ...options, atEnd: "skip" }), signal);
@@ -108,7 +115,7 @@ async function backupsIn(directory: string, database: string): Promise<ListedBac
 }
 
 function unreached(atMs: number, reasons: readonly string[], hints: readonly (string | undefined)[]): PlanError {
-  const why = reasons.join("; ") || `no member has a file of ${DATABASE_NAMES.nb}`;
+  const why = reasons.join("; ") || `no member has a file of this site's ${DATABASE_NAMES.nb} cluster`;
   return new PlanError("NOT_FOUND", `no log reaches back to ${timeText(atMs)}: ${why}`, { remedy: remedyOf(hints) });
 }
 
