@@ -41,21 +41,32 @@ export function identify(candidates: Candidates): Identity {
   const present = new Set(clustersOf(servers).keys());
   const pinned = evidence.expected?.clusterIds?.[database];
   const known = pinned ?? evidence.history?.databases[database]?.clusterId;
-  const spares = sparesOf(key, evidence);
   const first =
     known ?? (present.size > 0 ? likeliestCluster(servers, evidence.rows?.[key] ?? {}) : movedCluster(key, evidence));
   const assumed = first === undefined ? undefined : lineage.follow(first, present);
   // A machine that sees the site for the first time learns the id of whichever cluster runs, so what it remembers can be wrong.
-  const others = [...new Set([...present, ...spares.flatMap(({ cid }) => cid ?? [])])];
   const real =
-    assumed === undefined || pinned !== undefined
-      ? undefined
-      : (recordedOwnCluster(assumed, candidates) ??
-        others.find((other) => isAccident(assumed, other, candidates)) ??
-        followedCluster(assumed, candidates));
+    assumed === undefined || pinned !== undefined ? undefined : replacedCluster(assumed, present, candidates);
   const clusterId = real ?? assumed;
   const accidental = [...present].filter((id) => clusterId !== undefined && isAccident(id, clusterId, candidates));
   return { clusterId, isKnown: known !== undefined || real !== undefined, accidental };
+}
+
+/**
+ * Returns the cluster in whose place `id` was bootstrapped. A backup or set-aside file can be of a cluster that a plan has since
+ * rebuilt, discarded or undone, so that cluster's successor is tried first.
+ */
+function replacedCluster(id: string, present: ReadonlySet<string>, candidates: Candidates): string | undefined {
+  const { key, lineage, evidence } = candidates;
+  const ofFiles = sparesOf(key, evidence).flatMap(({ cid }) => cid ?? []);
+  const successors = ofFiles.map((cid) => lineage.follow(cid, present));
+  const wasReplaced = (other: string): boolean => isAccident(id, other, candidates);
+  return (
+    recordedOwnCluster(id, candidates) ??
+    [...present, ...successors].find(wasReplaced) ??
+    followedCluster(id, candidates) ??
+    ofFiles.find(wasReplaced)
+  );
 }
 
 /**

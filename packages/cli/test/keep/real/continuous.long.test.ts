@@ -1,5 +1,5 @@
 /** `ovnha recover` with a continuous backup of real servers, on a machine without saved state. */
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { followBackup } from "@ovnha/backup";
 import { listStreams } from "@ovnha/backup/internal";
@@ -57,6 +57,27 @@ describe.skipIf(realOvs() === "skip")("ovnha recover restores the continuous bac
     await using lab = await startLoopback({ databases: ["nb"], switches: SWITCHES });
     await backUp(lab);
     await damage(lab);
+    await expectEveryWriteBack(lab);
+  });
+
+  test("and not the files that an undone restore has left on the members", async () => {
+    await using lab = await startLoopback({ databases: ["nb"], switches: SWITCHES });
+    const [earlier, work] = [join(lab.folder, "earlier"), join(lab.folder, "work")];
+    const otherMachine = { environment: { XDG_STATE_HOME: join(lab.folder, "other-machine") }, variationsMax: 2 };
+    for (const command of [
+      ["backup", "take", "--into", earlier],
+      ["restore", earlier, "--accept", "still-alive", "--work", work, "--yes"],
+      ["restore", "--undo", work, "--accept", "lose-writes", "--yes"],
+    ]) {
+      const result = await runWith(otherMachine, ...command, "--site", lab.path);
+      expect(result, JSON.stringify(result)).toMatchObject({ code: 0 });
+    }
+    await backUp(lab);
+    for (const server of lab.servers("nb")) {
+      await server.kill();
+      rmSync(server.file);
+    }
+    await fault(lab, "second-bootstrap", "m1");
     await expectEveryWriteBack(lab);
   });
 
