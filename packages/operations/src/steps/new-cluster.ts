@@ -1,5 +1,5 @@
 /** The steps that put new clusters in the place of the members' files, in their order. A rebuild and a restore both use them. */
-import { DATABASE_NAMES, type DatabaseKey, HERE } from "@ovnha/cluster/core";
+import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey, HERE } from "@ovnha/cluster/core";
 import type { StepEffect } from "../plan/effect.ts";
 import { rowsIn } from "../plan/places.ts";
 import { serverRef } from "../plan/server.ts";
@@ -214,15 +214,20 @@ function startAllStep(context: PlanContext, targets: readonly Target[], resetsOn
       kind: "actions",
       title: `Stop ${targetText(targets)}`,
       before: [],
-      actions: [...stop.actions, ...(isFinished ? staleAfterUndo(context, resetsOnUndo) : [])],
+      actions: [...stop.actions, ...(isFinished ? staleAfterUndo(context, resetsOnUndo, keys) : [])],
       effects: stop.effects,
     },
   });
 }
 
 /** The old cluster has a lower log index than the one that clients have seen since. */
-export function staleAfterUndo({ site: { profile } }: PlanContext, resets: boolean = false): Action[] {
-  const actions = profile.clients.map(({ who, command, note, at }): Action => {
+export function staleAfterUndo(
+  { site: { profile } }: PlanContext,
+  resets: boolean = false,
+  replaced: readonly DatabaseKey[] = DATABASE_KEYS,
+): Action[] {
+  const affected = profile.clients.filter(({ who }) => who !== "ovn-controller" || replaced.includes("sb"));
+  const actions = affected.map(({ who, command, note, at }): Action => {
     // It follows the commands that stop the new cluster, because it has their lane.
     if (resets && at === "here") return { kind: "reset", who, places: [HERE], commands: [command] };
     const text = `If it has seen the new cluster, reset ${who} once the old one works (${note}):\n  ${commandText(command)}`;

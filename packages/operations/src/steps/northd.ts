@@ -52,7 +52,12 @@ function effectsFor(members: readonly SiteMember[], type: `${"pause" | "resume" 
 
 const namesOf = (members: readonly SiteMember[]): string => members.map(({ name }) => name).join(", ");
 
-export function pauseSteps(context: PlanContext, members: readonly SiteMember[]): Step[] {
+/** An undo runs `beforeResume` when the old servers are running again. */
+export function pauseSteps(
+  context: PlanContext,
+  members: readonly SiteMember[],
+  beforeResume: readonly Action[] = [],
+): Step[] {
   if (members.length === 0) return [];
   return [
     step({
@@ -65,7 +70,7 @@ export function pauseSteps(context: PlanContext, members: readonly SiteMember[])
         kind: "actions",
         title: "Resume ovn-northd",
         before: [],
-        actions: actionsFor(context, members, "resume"),
+        actions: [...beforeResume, ...actionsFor(context, members, "resume")],
         effects: effectsFor(members, "resume northd"),
       },
     }),

@@ -123,6 +123,12 @@ export function resetSteps(site: Site, members: readonly string[], runs: boolean
   return [...runResets(site, reached, present), ...tellSteps(clients.filter((client) => !reached.includes(client)))];
 }
 
+/** Returns the actions that make the ovn-northd of these members forget the log indexes that it has seen. */
+export function northdResets(site: Site, members: readonly SiteMember[]): Action[] {
+  const clients = site.profile.clients.filter(({ who, at }) => who === "ovn-northd" && at !== undefined);
+  return runResets(site, clients, members).flatMap((step) => step.do);
+}
+
 function runResets(site: Site, clients: readonly ClientReset[], present: readonly SiteMember[]): Step[] {
   const groups = new Map(clients.map(({ who, at }) => [`${at} ${who}`, { who, at }]));
   const actions = [...groups.values()].flatMap(({ who, at }): Action[] => {

@@ -7,6 +7,7 @@ import { schemaOf } from "@ovnha/dbfile/stream";
 import { realOvs, waitFor } from "@ovnha/testkit";
 import { type Loopback, ovnha, startLoopback, writesOn } from "@ovnha/testkit/loopback";
 import { describe, expect, onTestFinished, test } from "vitest";
+import { expectTranslation, startInUse } from "./under-load.ts";
 
 type Moment = { readonly at: string; readonly writes: readonly string[] };
 
@@ -107,6 +108,17 @@ describe.skipIf(realOvs() === "skip")("restore", { timeout: 300_000 }, () => {
     const [, file = ""] = /may cover it \((\S+)/.exec(refusal) ?? [];
     await exits(0, lab, "restore", file, "--at", second.at, ...ALIVE, "--yes");
     await expectRows(lab, second);
+  });
+
+  test("leaves ovn-northd working after the undo of a rollback", async () => {
+    await using lab = await startInUse();
+    const { at } = await write(lab);
+    await expectTranslation(lab, "later");
+    const work = join(lab.folder, "work");
+    await exits(0, lab, "restore", "--at", at, ...ALIVE, "--accept", "source-smaller", "--work", work, "--yes");
+    const undone = await exits(0, lab, "restore", "--undo", work, "--accept", "lose-writes", "--yes");
+    expect(undone).not.toMatch(/OVN_Southbound|ovn-controller/);
+    await expectTranslation(lab, "after-undo");
   });
 
   test("does not trust the end of the only log that is left", async () => {

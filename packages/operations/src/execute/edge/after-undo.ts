@@ -12,18 +12,18 @@ export function undoneStop({ kind, steps }: Plan, state: PlanState): Step | unde
   return steps.find(({ id }) => kind === "restore" && id === "stop" && state.steps.get(id) === "undone");
 }
 
-/** Waits for a write in each database that worked before the restore. Returns the reason if one commits none in time. */
+/** Waits for a write in each restored database that worked before the restore. Returns the reason if one commits none in time. */
 export async function awaitWrites(stop: Step, { plan, context, options, notes }: Run): Promise<string | undefined> {
   const { signal } = context;
-  const worked = stop.before.flatMap((check) =>
-    check.kind === "lost" && check.acceptedUntilMs !== undefined ? [check.servers[0]?.databaseName] : [],
-  );
+  const restored = stop.before.filter((check) => check.kind === "lost");
   const startMs = performance.now();
   for (const action of plan.steps.flatMap((step) => step.do)) {
     if (action.kind !== "prove" || action.proof.type !== "write") continue;
     const { servers } = action.proof;
     const database = servers[0]?.databaseName;
-    if (!worked.includes(database)) {
+    const before = restored.find((check) => check.servers[0]?.databaseName === database);
+    if (before === undefined) continue;
+    if (before.acceptedUntilMs === undefined) {
       notes.push(`${database} did not work before this restore; to repair it, run: ovnha recover`);
       continue;
     }

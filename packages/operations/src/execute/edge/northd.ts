@@ -20,7 +20,7 @@ export async function switchNorthd(action: NorthdAction, context: Context): Prom
   const { at, verb } = action;
   if (verb === "resume" && !(await hasReadNorthbound(action, context)))
     return [
-      `ovn-northd on ${at} stays paused, because it has not connected to Northbound; the next recovery resumes it`,
+      `ovn-northd on ${at} stays paused, because it has not connected to Northbound; run \`ovnha recover\` to resume it`,
     ];
   const answer = await send(action, verb, context);
   if (answer === "stopped" || (typeof answer !== "string" && answer[0] !== undefined)) return [];

@@ -8,7 +8,7 @@ import { contextOf, type PlanContext, serving, type Target } from "../../steps/c
 import { type Exchange, newClusterSteps, thawStep } from "../../steps/new-cluster.ts";
 import { type NewCluster, standaloneFile } from "../../steps/new-files.ts";
 import { pausable, pauseSteps, resumeSteps, startNorthdStep, stoppedBy } from "../../steps/northd.ts";
-import { proofSteps } from "../../steps/proof.ts";
+import { northdResets, proofSteps } from "../../steps/proof.ts";
 import { backupStep, clientsStep, togetherStep } from "../../steps/servers.ts";
 import { expectedTimerMs } from "../../survey/conditions.ts";
 import { hadFiles, hostFacts, type RestoreFacts, type SourceFacts } from "../../survey/facts.ts";
@@ -278,10 +278,14 @@ function restoreSteps(
       .filter(({ name }) => databases.includes(key) || willServe(name, key))
       .map(({ name }) => name);
   const lost = lostChecks(context, facts, databases, facts.atMs);
-  const onceReady = pauseSteps(context, pause);
   // A start script may create a cluster on a member without a file.
   const isOneCluster = (key: DatabaseKey): boolean =>
     clustersOnHosts(facts, key).length === 1 && serving(site, key).every(({ name }) => hadFiles(facts, name, [key]));
+  // After an undo, ovn-northd rejects the old cluster as stale. That protects Southbound if the old cluster may be an empty one.
+  const isRollback = clusters.every(
+    ({ source: { database, cid } }) => isOneCluster(database) && clustersOnHosts(facts, database)[0] === cid,
+  );
+  const onceReady = pauseSteps(context, pause, isRollback ? northdResets(site, pause) : []);
   const resetsOnUndo = site.platform !== undefined && DATABASE_KEYS.every(isOneCluster);
   return [
     ...newClusterSteps(context, facts, { ...exchange, lost, resetsOnUndo, onceReady }),
