@@ -1,24 +1,30 @@
 /** A continuous backup of a 100 MB Southbound: its memory, and the write rate that it leaves, against one bare monitor. */
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { listStreams } from "@ovnha/backup/internal";
+import { listStreams, type StreamState } from "@ovnha/backup/internal";
 import { openSession } from "@ovnha/ovsdb";
 import { type OvsdbCluster, SCHEMAS, serverRow, startCluster, startProcess, waitFor } from "@ovnha/testkit";
 import { makeSouthbound } from "@ovnha/testkit/southbound";
 import { OVNHA } from "./support/programs.ts";
-import { median, type Row, verdict } from "./support/table.ts";
+import { type Row, verdict } from "./support/table.ts";
 
 const DATABASE = "OVN_Southbound";
 const BARE_MONITOR = fileURLToPath(new URL("children/monitor-bare.mjs", import.meta.url));
 const FLOWS = Number(process.env["FLOWS"] ?? 200_000);
-const ROUNDS = Number(process.env["ROUNDS"] ?? 5);
-const WRITE_MS = 8_000;
+const ROUNDS = Number(process.env["ROUNDS"] ?? 60);
+/** Long enough for two syncs of the backup. */
+const TURN_MS = 1_000;
+/** A resumed process first reads the updates that it has missed. */
+const CATCH_UP_MS = 200;
 const SNAPSHOT_MS = 180_000;
 
-type Program = AsyncDisposable & { readonly peakMegabytes: () => number };
-type Followed = { readonly rate: number; readonly peakMegabytes: number; readonly snapshotBytes: number };
+type Program = AsyncDisposable & {
+  readonly peakMegabytes: () => number;
+  readonly signal: (name: "SIGSTOP" | "SIGCONT") => void;
+};
+type Round = { readonly ours: number; readonly bare: number };
 
 export async function run(): Promise<Row[]> {
   await using cluster = await startCluster({
@@ -27,59 +33,81 @@ export async function run(): Promise<Row[]> {
     electionTimerMs: 16_000,
   });
   const leader = cluster.member(await cluster.waitForLeader()).unix;
-  const all = cluster.members.map(({ unix }) => unix).join(",");
-  // With only the leader's address, the snapshot is read in batches. This run also warms up the servers.
-  const batched = await withBackup(cluster, leader, leader, "file");
-  const ours: Followed[] = [];
-  const bare: number[] = [];
-  for (let round = 0; round < ROUNDS; round++) {
-    if (round % 2 === 0) bare.push(await withBareMonitor(cluster, leader));
-    ours.push(await withBackup(cluster, leader, all, "resumed"));
-    if (round % 2 === 1) bare.push(await withBareMonitor(cluster, leader));
-  }
-  const ratios = ours.map(({ rate }, round) => rate / (bare[round] ?? Number.NaN));
-  const what = `continuous backup of ${(batched.snapshotBytes / 1e6).toFixed(0)} MB`;
+  const batchedMegabytes = await peakWithBatches(cluster, leader);
+
+  const into = join(cluster.dir, "backups");
+  await using backup = await startBackup(cluster, cluster.members.map(({ unix }) => unix).join(","), into, "resumed");
+  await using monitor = await start(cluster, [BARE_MONITOR, leader.slice("unix:".length), SCHEMAS.southbound], "ready");
+  const rounds = await alternate(leader, backup, monitor);
+  const what = `continuous backup of ${((await caughtUp(leader, into)).snapshotBytes / 1e6).toFixed(0)} MB`;
   return [
-    {
-      promise: `${what}: write rate`,
-      rival: "one bare monitor",
-      ours: `${median(ours.map(({ rate }) => rate)).toFixed(0)}/s`,
-      theirs: `${median(bare).toFixed(0)}/s`,
-      ratio: `${median(ratios).toFixed(2)} (${ratios.map((ratio) => ratio.toFixed(2)).join(", ")})`,
-      bar: "≥ 0.95",
-      verdict: verdict(median(ratios) >= 0.95),
-    },
-    memoryRow(`${what}: peak memory`, ours),
-    memoryRow(`${what}: peak memory with a batched snapshot`, [batched]),
+    rateRow(`${what}: write rate`, rounds),
+    memoryRow(`${what}: peak memory`, backup.peakMegabytes()),
+    memoryRow(`${what}: peak memory with a batched snapshot`, batchedMegabytes),
   ];
 }
 
-function memoryRow(promise: string, runs: readonly Followed[]): Row {
-  const peak = Math.max(...runs.map(({ peakMegabytes }) => peakMegabytes));
+/** With only the leader's address, the snapshot is read in batches. This run also warms up the servers. */
+async function peakWithBatches(cluster: OvsdbCluster, leader: string): Promise<number> {
+  const into = join(cluster.dir, "batched");
+  await using backup = await startBackup(cluster, leader, into, "file");
+  await writeRate(leader, 8 * TURN_MS);
+  await caughtUp(leader, into);
+  return backup.peakMegabytes();
+}
+
+/**
+ * Measures the write rate with one process running and the other suspended, in short turns. Restarting the backup for each turn
+ * would take a snapshot, and a machine's speed drifts by far more than 5 % in that time.
+ */
+async function alternate(leader: string, backup: Program, monitor: Program): Promise<Round[]> {
+  const turn = async (running: Program, suspended: Program): Promise<number> => {
+    suspended.signal("SIGSTOP");
+    running.signal("SIGCONT");
+    await writeRate(leader, CATCH_UP_MS);
+    return await writeRate(leader, TURN_MS);
+  };
+  const rounds: Round[] = [];
+  while (rounds.length < ROUNDS) rounds.push({ bare: await turn(monitor, backup), ours: await turn(backup, monitor) });
+  return rounds;
+}
+
+function rateRow(promise: string, rounds: readonly Round[]): Row {
+  const mean = (of: (round: Round) => number): number =>
+    rounds.reduce((sum, round) => sum + of(round), 0) / rounds.length;
+  const [ourRate, bareRate] = [mean(({ ours }) => ours), mean(({ bare }) => bare)];
+  const ratio = ourRate / bareRate;
+  const standardError = Math.sqrt(mean(({ ours, bare }) => (ours - ratio * bare) ** 2) / rounds.length) / bareRate;
+  return {
+    promise,
+    rival: "one bare monitor",
+    ours: `${ourRate.toFixed(0)}/s`,
+    theirs: `${bareRate.toFixed(0)}/s`,
+    ratio: `${ratio.toFixed(3)} ± ${standardError.toFixed(3)}`,
+    bar: "≥ 0.95",
+    verdict: verdict(ratio >= 0.95),
+  };
+}
+
+function memoryRow(promise: string, peak: number): Row {
   const ours = `${peak.toFixed(0)} MB`;
   return { promise, rival: "", ours, theirs: "", ratio: "", bar: "≤ 150 MB", verdict: verdict(peak <= 150) };
 }
 
-async function withBareMonitor(cluster: OvsdbCluster, leader: string): Promise<number> {
-  await using _monitor = await start(
-    cluster,
-    [BARE_MONITOR, leader.slice("unix:".length), SCHEMAS.southbound],
-    "ready",
-  );
-  return await writeRate(leader);
-}
-
-/** Runs the command, and measures once it has printed an event. The backup must then reach the last write. */
-async function withBackup(cluster: OvsdbCluster, leader: string, remotes: string, event: string): Promise<Followed> {
-  const into = mkdtempSync(join(cluster.dir, "backups-"));
-  const command = [OVNHA, "backup", "take", "--follow", "--json", "--sb", remotes, "--into", into];
-  await using backup = await start(cluster, command, `"type":"${event}"`);
-  const rate = await writeRate(leader);
+/** Waits until the backup has the last write. A second file would mean that it has not followed all the time. */
+async function caughtUp(leader: string, into: string): Promise<StreamState> {
   const index = (await serverRow(leader, DATABASE))?.index ?? Number.NaN;
   const { state } = await waitFor(async () => (await listStreams(into)).find((file) => file.state.index >= index), {
     what: "the backup to reach the last write",
   });
-  return { rate, peakMegabytes: backup.peakMegabytes(), snapshotBytes: state.snapshotBytes };
+  if ((await listStreams(into)).length > 1) throw new Error("the backup started a new file during the measurement");
+  return state;
+}
+
+/** Starts the command, and waits until it has printed an event of this type. */
+function startBackup(cluster: OvsdbCluster, remotes: string, into: string, event: string): Promise<Program> {
+  const command = [OVNHA, "backup", "take", "--follow", "--json", "--sb", remotes, "--into", into];
+  return start(cluster, command, `"type":"${event}"`);
 }
 
 async function start(cluster: OvsdbCluster, args: readonly string[], ready: string): Promise<Program> {
@@ -95,19 +123,20 @@ async function start(cluster: OvsdbCluster, args: readonly string[], ready: stri
   return {
     peakMegabytes: () =>
       (Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${child.pid}/status`, "utf8"))?.[1]) * 1024) / 1e6,
+    signal: (name) => child.kill(name),
     async [Symbol.asyncDispose]() {
-      child.kill();
+      child.kill("SIGKILL");
       await exited;
     },
   };
 }
 
 /** Inserts one logical flow after another, as fast as the cluster commits them. Returns the transactions per second. */
-async function writeRate(leader: string): Promise<number> {
+async function writeRate(leader: string, durationMs: number): Promise<number> {
   await using session = openSession(leader);
   const startMs = performance.now();
   let count = 0;
-  for (; performance.now() - startMs < WRITE_MS; count++) {
+  for (; performance.now() - startMs < durationMs; count++) {
     const row = { pipeline: "ingress", priority: 50, match: `inport == "port-${count}"`, actions: "next;" };
     const reply = JSON.stringify(
       await session.call("transact", [DATABASE, { op: "insert", table: "Logical_Flow", row }]),
