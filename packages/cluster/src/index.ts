@@ -39,4 +39,8 @@ export { assess, type AssessOptions } from "./verdict/assess.ts";
 export { remember, track } from "./verdict/track.ts";
 export type { DatabaseVerdict, Finding, Health, Verdict } from "./verdict/types.ts";
 export { siteAround } from "./reach/edge/around.ts";
+export { readPastes } from "./paste/edge/read-pastes.ts";
+export { explainPaste } from "./paste/explain.ts";
+export type { PasteReport } from "./paste/types.ts";
+export { findKubeOvn } from "./reach/kubernetes/edge/find-kube-ovn.ts";
 export * from "./deprecated.ts";

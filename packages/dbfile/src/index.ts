@@ -17,6 +17,11 @@ export { DatabaseContent } from "./rows/database-content.ts";
 export { TableRows } from "./rows/table-rows.ts";
 export type { Damage } from "./record/record.ts";
 export { DbFileError, type DbFileErrorCode } from "./error.ts";
+export { type CountedRows, countRows, type CountRowsOptions } from "./replay/edge/read-rows.ts";
+export { changedRows, listRows } from "./history/edge/stream-rows.ts";
+export type { ChangedRow, ListedRow, RowSelection } from "./history/list-rows.ts";
+export { findRows } from "./history/edge/history.ts";
+export type { FoundRow } from "./history/find-rows.ts";
 
 // Checking the files of a cluster.
 export { checkCluster, type CheckOptions, type ClusterCheck } from "./check/edge/check-cluster.ts";

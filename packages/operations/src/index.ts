@@ -1,6 +1,6 @@
 /**
- * `@ovnha/operations`: changes clusters. Planners return a `Plan`, and `execute` carries out any of them. `/core` has more detail of
- * plans, for programs that show them in their own way.
+ * `@ovnha/operations`: diagnoses and changes clusters. Start with `examine`. Each change has a planner that changes nothing, and a
+ * function that executes the plan. `/site`, `/watch` and `/core` have the lower-level parts.
  */
 export { execute, type Result } from "./execute/edge/execute.ts";
 export type { ExecuteOptions, Progress } from "./execute/edge/run.ts";
@@ -30,3 +30,19 @@ export { planReplace } from "./planners/replace/plan.ts";
 export { planRestore } from "./planners/restore/plan.ts";
 export { readSource } from "./survey/edge/source.ts";
 export { surveyRestore } from "./planners/restore/edge/survey-restore.ts";
+export { examine, Examiner } from "./examine/edge/examine.ts";
+export type { Examination, ExamineOptions } from "./examine/edge/examination.ts";
+export { type PreparedRecovery, prepareRecovery, type RecoveryRequest } from "./examine/edge/prepare-recovery.ts";
+export { SiteMemory } from "./memory/edge/site-memory.ts";
+export { surveySite } from "./survey/edge/survey-site.ts";
+export { readSourceAt, type SourceAt, type SourceAtOptions } from "./planners/restore/edge/source-at.ts";
+export { planUndelete, undelete, type UndeletePlan, type UndeleteRequest } from "./undelete/edge/undelete.ts";
+export { convertSchemas } from "./convert/edge/convert.ts";
+export { type ConversionOptions, type ConversionPlan, planConversion } from "./convert/edge/plan.ts";
+export { Keeper, type KeeperOptions } from "./keeper/edge/keeper.ts";
+export type { KeeperEvent } from "./keeper/report.ts";
+export { drill, type DrillOptions } from "./execute/drill/edge/drill.ts";
+export { type DrillPlan, planDrill, type PlanDrillOptions } from "./planners/drill.ts";
+export { planProtection, protect, type PlanProtectionOptions, type ProtectOptions } from "./protect/edge/protect.ts";
+export type { ProtectionPlan } from "./protect/types.ts";
+export { PlanError } from "./plan/error.ts";
