@@ -18,11 +18,23 @@ export type BackupSource = {
   readonly answered?: number | undefined;
   /** What the operator should know before a restore, such as a member that was behind. */
   readonly warnings: readonly string[];
+  /** The server was a relay, a standby or a disconnected member. Absent for files and in older manifests; use {@link mayBeOld}. */
+  readonly mayBeOld?: boolean | undefined;
 };
 
+/** Part of the stored format: before `source.mayBeOld`, a warning that began with the place and ended like this was the only mark. */
+const LEGACY_STALE_SUFFIX = "may be old";
+
+/** Returns the warning about a stale source. It keeps the legacy form, so that an older ovnha still rotates the backup correctly. */
+export function staleWarning(place: string, cause: string): string {
+  return `${place} ${cause}: its rows ${LEGACY_STALE_SUFFIX}`;
+}
+
 /** Returns whether the rows were read from a relay, a standby or a member that was cut off. */
-export function mayBeOld({ place, model, warnings }: BackupSource): boolean {
-  return model === "relay" || warnings.some((text) => text.startsWith(`${place} `) && text.endsWith("may be old"));
+export function mayBeOld(source: BackupSource): boolean {
+  const isLegacyMark = (text: string): boolean =>
+    text.startsWith(`${source.place} `) && text.endsWith(LEGACY_STALE_SUFFIX);
+  return source.model === "relay" || (source.mayBeOld ?? source.warnings.some(isLegacyMark));
 }
 
 /** The cluster at the time of the backup. */
@@ -112,6 +124,7 @@ const manifestSchema: z.ZodType<Manifest> = z.object({
     asked: count.optional(),
     answered: count.optional(),
     warnings: z.array(z.string()),
+    mayBeOld: z.boolean().optional(),
   }),
   tool: z.object({ name: z.string(), version: z.string(), engine: z.enum(["native", "ovsdb-tool"]) }),
   set: z.object({ id: z.string().min(1), databases: z.array(z.string()).min(1) }),

@@ -3,6 +3,7 @@
  * reporting it, so the answers of all members are compared first.
  */
 import { majorityOf, type ServerRole, type ServerRow } from "@ovnha/cluster/core";
+import { staleWarning } from "../store/manifest.ts";
 
 /** What one member reports about a database, or why it does not. */
 export type MemberAnswer = {
@@ -99,7 +100,7 @@ export function chooseMembers(members: readonly MemberAnswer[], options: ChooseO
   for (const { member, row } of answers)
     if (!row.connected)
       warnings.push(
-        `${member.remote} is disconnected from its ${row.model === "relay" ? "source" : "cluster"}: its rows may be old`,
+        staleWarning(member.remote, `is disconnected from its ${row.model === "relay" ? "source" : "cluster"}`),
       );
   for (const { member, row } of answers)
     if (row.model === "relay") warnings.push(`${member.remote} is a relay, which does not report how far it is behind`);
@@ -153,7 +154,7 @@ function standaloneWarnings(members: readonly MemberAnswer[], servers: readonly 
     ...silent.map(({ remote }) => `${remote} did not answer; if it is an active server, it may have newer rows`),
     ...servers.flatMap(({ member: { remote, role } }) => {
       if (role === "unknown") return [`${remote} did not say whether it is active or a standby`];
-      return role === "standby" && !hasActive ? [`${remote} is a standby: its rows may be old`] : [];
+      return role === "standby" && !hasActive ? [staleWarning(remote, "is a standby")] : [];
     }),
   ];
 }

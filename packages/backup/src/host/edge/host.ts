@@ -80,7 +80,7 @@ export class Host {
     if (exitCode === IN_THE_WAY)
       throw this.error("EXISTS", folder, reason, "decide which file is needed, and move the other one");
     if (exitCode === NOT_THE_SAME) throw this.error("DAMAGED", folder, reason, "try again");
-    const remedy = /No space left|quota/i.test(reason) ? `free space on ${this.name}, and resume` : undefined;
+    const remedy = /No space left|quota/i.test(reason) ? `free space on ${this.name}` : undefined;
     throw this.error("IO", folder, `cannot work on files in ${folder}: ${reason}`, remedy);
   }
 

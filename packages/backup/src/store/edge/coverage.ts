@@ -5,7 +5,7 @@ import { type ListedStream, listStreamsIn } from "../../follow/edge/streams.ts";
 import { mostRecentFirst } from "../continuous.ts";
 
 /** Every version has started the comment of a rebuilt cluster's snapshot with this text, so it is part of the stored format. */
-const REBUILT_MARKER = "restored from ";
+export const REBUILT_MARKER = "restored from ";
 
 export type LogStart = {
   /** The earliest moment that the file covers, in ms since 1970. Undefined if it covers none. */

@@ -73,6 +73,7 @@ export async function takeFromServer(
         asked: answers.length,
         answered: choice.answered,
         warnings: [...warnings, ...choice.warnings],
+        mayBeOld: row.model === "relay" || !row.connected || member.role === "standby",
       };
       return { ...taken, source };
     } catch (error) {
