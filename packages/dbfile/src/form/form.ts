@@ -10,23 +10,31 @@ export type Form =
   | { readonly kind: "database" | "tar" | "zip" }
   | { readonly kind: "compressed"; readonly method: Compression }
   /** It may hold a good database. `filter` is a shell command from standard input to standard output that removes the form. */
-  | { readonly kind: "unopened"; readonly what: string; readonly filter: string | undefined; readonly tool?: "7z" }
+  | {
+      readonly kind: "unopened";
+      readonly what: string;
+      readonly filter: string | undefined;
+      readonly tool?: "7z";
+      /** It is compressed or encrypted, so it cannot be read as text. */
+      readonly isOpaque?: true;
+    }
   | { readonly kind: "damaged" | "other"; readonly what: string };
 
 const unopened = (what: string, filter: string | undefined): Form => ({ kind: "unopened", what, filter });
+const opaque = (what: string, filter: string): Form => ({ kind: "unopened", what, filter, isOpaque: true });
 const other = (what: string): Form => ({ kind: "other", what });
 
 const ZSTD = "is compressed with zstd";
-const GPG = unopened("is encrypted with gpg", "gpg --decrypt");
-const AGE = unopened("is encrypted with age", "age --decrypt --identity KEY_FILE");
+const GPG = opaque("is encrypted with gpg", "gpg --decrypt");
+const AGE = opaque("is encrypted with age", "age --decrypt --identity KEY_FILE");
 /** PowerShell writes UTF-16 with CR LF when output is redirected. */
 const utf16 = (encoding: string): Form =>
   unopened("was saved as UTF-16", `iconv -f ${encoding} -t UTF-8 | tr -d '\\r'`);
 
 /** For a Node.js that has no zstd. */
-export const ZSTD_UNOPENED: Form = unopened(`${ZSTD}, which this version of Node.js cannot read`, "zstd -dc");
+export const ZSTD_UNOPENED: Form = opaque(`${ZSTD}, which this version of Node.js cannot read`, "zstd -dc");
 
-export const ZSTD_FRAMES: Form = unopened(`${ZSTD} in several frames`, "zstd -dc");
+export const ZSTD_FRAMES: Form = opaque(`${ZSTD} in several frames`, "zstd -dc");
 
 /** The first bytes of each form, one character for each byte. */
 const BEGINNINGS: readonly (readonly [string, Form])[] = [
@@ -35,17 +43,17 @@ const BEGINNINGS: readonly (readonly [string, Form])[] = [
   ["PK\x03\x04", { kind: "zip" }],
   // pzstd writes many frames, and Node.js stops after the first.
   ["\x50\x2a\x4d\x18", ZSTD_FRAMES],
-  ["\xfd7zXZ\0", unopened("is compressed with xz", "xz -dc")],
-  ["\x5d\0\0", unopened("is compressed with lzma", "xz -dc --format=lzma")],
-  ["BZh", unopened("is compressed with bzip2", "bzip2 -dc")],
-  ["\x04\x22\x4d\x18", unopened("is compressed with lz4", "lz4 -dc")],
-  ["\x02\x21\x4c\x18", unopened("is compressed with lz4", "lz4 -dc")],
-  ["\x1f\x9d", unopened("is compressed with compress", "gzip -dc")],
-  ["7z\xbc\xaf\x27\x1c", { kind: "unopened", what: "is a 7z archive", filter: undefined, tool: "7z" }],
+  ["\xfd7zXZ\0", opaque("is compressed with xz", "xz -dc")],
+  ["\x5d\0\0", opaque("is compressed with lzma", "xz -dc --format=lzma")],
+  ["BZh", opaque("is compressed with bzip2", "bzip2 -dc")],
+  ["\x04\x22\x4d\x18", opaque("is compressed with lz4", "lz4 -dc")],
+  ["\x02\x21\x4c\x18", opaque("is compressed with lz4", "lz4 -dc")],
+  ["\x1f\x9d", opaque("is compressed with compress", "gzip -dc")],
+  ["7z\xbc\xaf\x27\x1c", { kind: "unopened", what: "is a 7z archive", filter: undefined, tool: "7z", isOpaque: true }],
   ["-----BEGIN PGP MESSAGE-----", GPG],
   ["age-encryption.org/", AGE],
   ["-----BEGIN AGE ENCRYPTED FILE-----", AGE],
-  ["Salted__", unopened("is encrypted with openssl enc", "openssl enc -d CIPHER_OPTIONS")],
+  ["Salted__", opaque("is encrypted with openssl enc", "openssl enc -d CIPHER_OPTIONS")],
   ["\xff\xfeO\0V\0S\0D\0B\0", utf16("UTF-16")],
   ["\xfe\xff\0O\0V\0S\0D\0B", utf16("UTF-16")],
   ["O\0V\0S\0D\0B\0", utf16("UTF-16LE")],

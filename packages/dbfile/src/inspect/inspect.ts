@@ -1,7 +1,13 @@
 /** The description of a file. */
 import type { Servers } from "@ovnha/raft";
 import type { Damage } from "../record/record.ts";
-import type { ClusterSurvey, JoiningSurvey, StandaloneSurvey, Survey } from "../survey/survey.ts";
+import {
+  CommittedOverwriteError,
+  type ClusterSurvey,
+  type JoiningSurvey,
+  type StandaloneSurvey,
+  type Survey,
+} from "../survey/survey.ts";
 
 type Common = {
   readonly path: string;
@@ -18,6 +24,8 @@ type Common = {
   readonly damage: Damage | undefined;
   /** Why ovsdb-server would refuse the file; undefined if no reason was found. */
   readonly refusal: string | undefined;
+  /** The reason for `refusal` as a stable code. With `left` and `not-a-member`, the file is that of a former member. */
+  readonly refusalCode?: "bad-record" | "overwrites-committed" | "left" | "not-a-member";
 };
 
 export type SchemaFacts = {
@@ -86,7 +94,7 @@ export type FileFacts = Pick<Common, "path" | "sizeBytes" | "modifiedMs" | "pack
 /** Returns the description of a surveyed file. */
 export function describe(survey: Survey, file: FileFacts, schema: SchemaFacts & { readonly name: string }): Inspection {
   const { records, damage } = survey;
-  const common = { ...file, records, damage, refusal: refusalOf(survey) };
+  const common = { ...file, records, damage, ...refusalOf(survey) };
   switch (survey.format) {
     case "standalone":
       return describeStandalone(survey, { ...common, ...schema });
@@ -149,11 +157,18 @@ function describeCluster(survey: ClusterSurvey, common: Common & SchemaFacts): C
   };
 }
 
-function refusalOf(survey: Survey): string | undefined {
-  if (survey.refusal !== undefined) return survey.refusal.message;
-  if (survey.format !== "clustered") return undefined;
-  if (survey.left) return "the server has left its cluster, and cannot be added back under its server id";
+function refusalOf(survey: Survey): Pick<Inspection, "refusal" | "refusalCode"> {
+  if (survey.refusal !== undefined) {
+    const refusalCode = survey.refusal instanceof CommittedOverwriteError ? "overwrites-committed" : "bad-record";
+    return { refusal: survey.refusal.message, refusalCode };
+  }
+  if (survey.format !== "clustered") return { refusal: undefined };
+  if (survey.left)
+    return {
+      refusal: "the server has left its cluster, and cannot be added back under its server id",
+      refusalCode: "left",
+    };
   if (!Object.hasOwn(survey.servers, survey.header.server_id))
-    return "the server is not in the newest configuration of its own log";
-  return undefined;
+    return { refusal: "the server is not in the newest configuration of its own log", refusalCode: "not-a-member" };
+  return { refusal: undefined };
 }

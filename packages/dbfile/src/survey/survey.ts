@@ -220,8 +220,15 @@ function* findLastEid(reader: RecordReader, truncations: Truncations): Generator
   }
 }
 
-function refuse({ ordinal, offset }: RecordPlace, what: string): DbFileError {
-  return new DbFileError("BAD_RECORD", `record ${ordinal} at offset ${offset} ${what}`, { offset });
+/** An entry replaces one that the same file has recorded as committed. */
+export class CommittedOverwriteError extends DbFileError {}
+
+function refuse(
+  { ordinal, offset }: RecordPlace,
+  what: string,
+  ErrorClass: typeof DbFileError = DbFileError,
+): DbFileError {
+  return new ErrorClass("BAD_RECORD", `record ${ordinal} at offset ${offset} ${what}`, { offset });
 }
 
 /** Of one term, election timer or schema, and of one member. */
@@ -309,7 +316,11 @@ export class LogState {
     if (index <= this.#header.prev_index)
       return refuse(place, `has index ${index}, but the snapshot holds all up to ${this.#header.prev_index}`);
     if (index < this.#commitIndex)
-      return refuse(place, `overwrites index ${index}, but the entries up to ${this.#commitIndex} are committed`);
+      return refuse(
+        place,
+        `overwrites index ${index}, but the entries up to ${this.#commitIndex} are committed`,
+        CommittedOverwriteError,
+      );
     if (index > this.#logEnd) return refuse(place, `has index ${index} where ${this.#logEnd} is next`);
     if (index < this.#logEnd) {
       this.#overwritten += this.#logEnd - index;

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { FINDING_CODES, finding } from "../../src/check/finding.ts";
-import { checkCluster } from "../../src/index.ts";
+import { checkCluster, inspect } from "../../src/index.ts";
 import { type Drawn, HEALTHY, PLANTED, writeDrawn } from "../support/planted.ts";
 
 describe("checkCluster", () => {
@@ -43,6 +43,12 @@ describe("checkCluster", () => {
     const { findings, files } = await checkCluster(writeDrawn(folder, [{ header, records }]));
     expect(findings.map(({ code }) => code)).toEqual(["TRUNCATES_COMMITTED"]);
     expect(files[0]?.lastIndex).toBe(1);
+  });
+
+  test("inspect gives an overwritten committed entry a code of its own", async () => {
+    const { files } = PLANTED.find(({ codes }) => codes.includes("TRUNCATES_COMMITTED"))!;
+    const found = await Promise.all(writeDrawn(folder, files, "overwritten").map((path) => inspect(path)));
+    expect(found.flatMap(({ refusalCode }) => refusalCode ?? [])).toEqual(["overwrites-committed"]);
   });
 
   test("differences.md has every kind of finding, as it is", () => {

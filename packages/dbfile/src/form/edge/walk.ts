@@ -41,8 +41,6 @@ const LAYERS_MAX = 6;
 const ENTRIES_MAX = 100_000;
 const PIECE_BYTES = 1 << 18;
 const TAR_HEAD_BYTES = 1024;
-/** The other forms that are not opened are text. */
-const SEALED = /^is (?:compressed|encrypted|a 7z)/;
 
 type Engine = Transform & zlib.Zlib;
 
@@ -172,7 +170,7 @@ class Walk {
       for (const entry of zipEntries(this.#file, range, count)) yield* this.#enter(place, "zip", entry);
     } else if (form.kind === "zip")
       yield this.#refused(place, { kind: "unopened", what: "is a zip archive within another file", filter: undefined });
-    else if (this.#options.isAny === true && !(form.kind === "unopened" && SEALED.test(form.what)))
+    else if (this.#options.isAny === true && !(form.kind === "unopened" && form.isOpaque === true))
       yield { ...place, bytes };
     else yield form.kind === "database" ? { ...place, bytes } : this.#refused(place, form);
   }
