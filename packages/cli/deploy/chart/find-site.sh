@@ -4,7 +4,8 @@ set -eu
 cd "$2"
 # This runs again after a reboot, which may be in an outage. The keeper must then not wait for a search that can fail.
 [ ! -s site.yaml ] || exec echo "The site file of this pod's first start stays."
-if ! ovnha init --print --namespace "$1" >found.yaml || { grep -A 9 '^# To be completed' found.yaml && [ "${3-}" != addresses ]; }; then
+# init lists what it could not find as comments that begin with "# - ".
+if ! ovnha init --print --namespace "$1" >found.yaml || { grep -B 1 '^# - ' found.yaml && [ "${3-}" != addresses ]; }; then
   echo "Kube-OVN was not found completely in the namespace $1, for the reason above." >&2
   exit 1
 fi

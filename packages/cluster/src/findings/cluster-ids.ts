@@ -16,6 +16,7 @@ export const clusterIdMismatch: FindingDefinition<"cluster-id-mismatch"> = {
     kind: "stop",
     text: `Run \`ovnha recover\`: it stops the server of the new cluster, and lets it join the old one. The contents cannot be merged. ${TRAFFIC_AT_RISK}`,
     untilConfirmed: `Stop no server by hand, and keep all files. Run \`ovnha recover\`: it compares the rows of the clusters. If both have valid data, a person must decide which one to keep. ${TRAFFIC_AT_RISK}`,
+    manualAction: "until confirmed",
   },
   sources: ["status", "server"],
   sightings: 1,

@@ -35,6 +35,7 @@ export const serverCrashed: FindingDefinition<"server-crashed"> = {
   remedy: {
     kind: "repair",
     text: "A person must decide whether the cause of that error is gone; if not, a start ends the same way. Then run `ovnha recover`: it starts the server.",
+    manualAction: "always",
   },
   sources: ["log"],
   sightings: 1,

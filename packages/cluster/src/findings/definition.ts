@@ -27,6 +27,11 @@ export interface FindingDefinition<Code extends string = string> {
      * sources agree.
      */
     readonly untilConfirmed?: string;
+    /**
+     * Only for a remedy that names `ovnha recover`: its other sentences already ask for manual action, in both texts or only in
+     * `untilConfirmed`. A recovery that cannot repair the finding then quotes them without an introduction.
+     */
+    readonly manualAction?: "always" | "until confirmed";
   };
   /** Where it can be seen. */
   readonly sources: readonly EvidenceSource[];

@@ -85,6 +85,7 @@ export const diskFull: FindingDefinition<"disk-full"> = {
   remedy: {
     kind: "repair",
     text: "A person must decide what to delete from that disk. Keep the database file, and do not restart the server by hand. When there is space, run `ovnha recover`.",
+    manualAction: "always",
   },
   sources: ["file"],
   sightings: 1,

@@ -156,6 +156,7 @@ export const timerChangeStuck: FindingDefinition<"timer-change-stuck"> = {
   remedy: {
     kind: "inspect",
     text: "Do not repeat the command. If a member is down, run `ovnha recover`. Otherwise a person must decide how to repair the disk or the network of the member that is behind.",
+    manualAction: "always",
   },
   sources: ["status", "history"],
   sightings: 2,

@@ -148,11 +148,15 @@ function indexes({ member, facts, about }: MemberFile): Subject {
   return { ...about, evidence: [inFile(member, text)] };
 }
 
+/** Part of the stored format: observations without `overwritesCommitted` have only these words. */
+const LEGACY_OVERWRITE = "overwrites index";
+
 function damaged(context: Context, kind: "torn" | "cut" | "damaged"): Subject[] {
   return filesOf(context).flatMap(({ member, facts, about, isRunning }) => {
     const { damage, isTorn, path } = facts;
     if (damage === undefined || (isTorn === true && isRunning)) return [];
-    const found = isTorn === true ? "torn" : /overwrites index/.test(damage) ? "cut" : "damaged";
+    const isCut = facts.overwritesCommitted ?? damage.includes(LEGACY_OVERWRITE);
+    const found = isTorn === true ? "torn" : isCut ? "cut" : "damaged";
     return found === kind ? [{ ...about, evidence: [inFile(member, `${path}: ${damage}`)] }] : [];
   });
 }

@@ -98,6 +98,7 @@ export const catchupStuck: FindingDefinition<"catchup-stuck"> = {
   remedy: {
     kind: "inspect",
     text: "Do not restart it: a server may refuse the file of an unfinished join. A person must decide whether its disk or its link is only slow. If both are idle, run `ovnha recover`.",
+    manualAction: "always",
   },
   sources: ["history"],
   sightings: 1,
@@ -114,6 +115,7 @@ export const leaderWhileJoining: FindingDefinition<"leader-while-joining"> = {
   remedy: {
     kind: "restart",
     text: "Run `ovnha recover`: it restarts that server, so that another member is elected. A person must decide when to upgrade to 3.4 or later.",
+    manualAction: "always",
   },
   sources: ["status"],
   sightings: 1,

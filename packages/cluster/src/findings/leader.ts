@@ -145,6 +145,7 @@ export const stuckCandidate: FindingDefinition<"stuck-candidate"> = {
   remedy: {
     kind: "restart",
     text: "Run `ovnha recover`: it restarts the member. A person must decide when to upgrade to 2.14 or later.",
+    manualAction: "always",
   },
   sources: ["status"],
   sightings: 2,

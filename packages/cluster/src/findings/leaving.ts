@@ -56,6 +56,7 @@ export const removalStuck: FindingDefinition<"removal-stuck"> = {
   remedy: {
     kind: "inspect",
     text: "Do not repeat the command. If a member is down, run `ovnha recover`. Otherwise a person must decide how to repair the disk or the network of the member that is behind.",
+    manualAction: "always",
   },
   sources: ["status", "history"],
   sightings: 2,
@@ -71,6 +72,7 @@ export const removingLiveMember: FindingDefinition<"removing-live-member"> = {
   remedy: {
     kind: "inspect",
     text: "A person must decide whether this was intended. If it was not, run `ovnha recover` when the removal is committed.",
+    manualAction: "always",
   },
   sources: ["status"],
   sightings: 1,
@@ -173,6 +175,7 @@ export const storageFailed: FindingDefinition<"storage-failed"> = {
     kind: "rejoin",
     text: "A person must decide how to free or repair its disk. Then run `ovnha recover`: it restarts the server, or lets it join again.",
     untilConfirmed: "A person must decide how to free or repair its disk. Keep the file. Then run `ovnha recover`.",
+    manualAction: "always",
   },
   sources: ["server", "status"],
   sightings: 1,
@@ -188,6 +191,7 @@ export const believesRemoved: FindingDefinition<"believes-removed"> = {
   remedy: {
     kind: "restart",
     text: "Run `ovnha recover`: it restarts the member. A person must decide when to upgrade to 2.11 or later.",
+    manualAction: "always",
   },
   sources: ["status"],
   sightings: 2,

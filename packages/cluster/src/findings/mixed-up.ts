@@ -16,6 +16,7 @@ export const clonedFile: FindingDefinition<"cloned-file"> = {
   remedy: {
     kind: "inspect",
     text: "Do not remove the id, because the original uses it. A person must decide whether the site file names one server twice. If it does not, the member that does not own this Raft address has a copy: stop only this database server, and move its file away. Then run `ovnha recover`.",
+    manualAction: "always",
   },
   sources: ["status", "server", "file"],
   sightings: 1,

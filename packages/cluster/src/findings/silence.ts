@@ -12,7 +12,6 @@ import {
 import type { Context, Subject } from "./definition.ts";
 import { inStatus, printLinks, unanswered } from "./evidence.ts";
 import type { Evidence } from "./types.ts";
-import { NOT_RESPONDING } from "../control/errors.ts";
 
 export type Silence = "down" | "hung" | "disconnected" | "not replicating";
 
@@ -47,6 +46,9 @@ function reasonOf(view: DatabaseView, server: ConfiguredServer): Silence {
   return link === "unknown" && isUnreachable ? "down" : "hung";
 }
 
+/** Part of the stored format: observations without `reason` have only these words. */
+const LEGACY_NOT_RESPONDING = "the server is busy, frozen or stopped";
+
 /**
  * Whether a process exists that does not answer: the kernel accepts connections to its control socket, but the server does
  * not reply.
@@ -57,7 +59,7 @@ export function isFrozen(view: MemberView | undefined): boolean {
   // Through a runner, the connection to the host can time out too.
   if (status.error.reason !== undefined) return status.error.reason === "NOT_RESPONDING";
   // Stored and simulated observations have no reason.
-  return view?.seen.asked.control === status.via || status.error.message.endsWith(NOT_RESPONDING);
+  return view?.seen.asked.control === status.via || status.error.message.endsWith(LEGACY_NOT_RESPONDING);
 }
 
 /** What each member reports about a silent server, the leader first. */

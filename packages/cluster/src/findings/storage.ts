@@ -28,6 +28,7 @@ export const peerNotReplicating: FindingDefinition<"peer-not-replicating"> = {
     text: "A person must decide how to free or repair its disk. Then run `ovnha recover`: it lets the server join again if its file has a gap.",
     untilConfirmed:
       "Do not restart it. A person must decide how to repair its disk or its network. Then run `ovnha recover`.",
+    manualAction: "always",
   },
   sources: ["status"],
   sightings: 2,
@@ -68,6 +69,7 @@ export const writeErrors: FindingDefinition<"write-errors"> = {
     text: "A person must decide how to free or repair its disk. Do not restart it by hand. Then run `ovnha recover`: it lets the server join again.",
     untilConfirmed:
       "A person must decide how to free or repair its disk. Do not restart it by hand, because its file may have a gap. Then run `ovnha recover`: it checks the file.",
+    manualAction: "always",
   },
   sources: ["log"],
   sightings: 1,

@@ -77,6 +77,8 @@ export type FileFacts = {
   readonly damage?: string;
   /** The damage is an incomplete last record, which a server drops with a warning. */
   readonly isTorn?: boolean;
+  /** The damage is an entry that replaces a committed one. Absent in observations that earlier releases stored. */
+  readonly overwritesCommitted?: boolean;
 };
 
 /** What a member's host shows about one database, whether or not its server answers. */
@@ -192,7 +194,7 @@ export function diskOf(member: MemberObservation): DiskFacts | undefined {
 /** Returns whether an error shows that no server runs. A server that hangs or cannot be reached may run. */
 export function showsStopped({ code, reason, message }: AnswerError): boolean {
   if (reason !== undefined) return reason === "NOT_LISTENING" || reason === "CONTAINER_DOWN";
-  // Stored and simulated observations have only the system's name of the error.
+  // Part of the stored format: observations without `reason` have only the system's name of the error.
   return code === "UNREACHABLE" && /\((ECONNREFUSED|ENOENT)\)|connect (ECONNREFUSED|ENOENT)/.test(message);
 }
 

@@ -11,6 +11,7 @@ import { DATABASE_NAMES } from "./profile.ts";
 import { PROFILES } from "./profiles.ts";
 import { resolveSite } from "./resolve.ts";
 import { siteSchema } from "./schema.ts";
+import { MissingValueError } from "./profile.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -104,7 +105,7 @@ export function misfitsOf(content: unknown, at: KubernetesPlace): Mistake[] {
       return [];
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error;
-      const [placeholder] = /(?<=needs a value for )\{\w+\}/.exec(error.message) ?? [];
+      const placeholder = error instanceof MissingValueError ? error.placeholder : undefined;
       const own: KeyPath = ["members", index];
       const command =
         placeholder && (pathOf(placeholder, member, own) ?? pathOf(placeholder, { nb, sb, northd, layout }, []));

@@ -4,7 +4,10 @@ import type { SiteFile } from "./site-file.ts";
 
 const LINE_MAX = 100;
 
-/** Returns the YAML text of a site file. `missing`: what its reader has to add. */
+/**
+ * Returns the YAML text of a site file. `missing`: what its reader has to add. Only those lines begin with "# - ", by which the
+ * chart's find-site.sh recognizes an incomplete file.
+ */
 export function formatSite(file: SiteFile, title: string, missing: readonly string[]): string {
   const { members, expected, tls, ...first } = file;
   const block = (value: object): string => (Object.keys(value).length === 0 ? "" : stringify(value, { lineWidth: 0 }));

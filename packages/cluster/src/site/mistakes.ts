@@ -70,14 +70,17 @@ function wordsFor(issue: z.core.$ZodIssue, path: KeyPath): string {
     return `is ${shown(input)}; write ${bound} ${limit}`;
   }
   const near = issue.code === "invalid_value" && typeof input === "string" ? nearestWord(input, forms) : undefined;
-  const other = issue.code === "invalid_value" ? "choose one" : typeAdvice(input, forms, meaning);
+  const other = issue.code === "invalid_value" ? "choose one" : typeAdvice(input, path, meaning);
   const advice = near === undefined ? other : `did you mean ${near}?`;
   return `must be ${wanted}, not ${shown(input)}; ${advice}`;
 }
 
-function typeAdvice(input: unknown, forms: readonly string[], meaning: string | undefined): string {
-  if (forms.includes("text") && input !== true) return "if it is meant as text, put it in quotes";
-  if (forms.includes("a list")) return "put the entries in [ ], or begin each with a dash";
+function typeAdvice(input: unknown, path: KeyPath, meaning: string | undefined): string {
+  const types = shapesAt(path)
+    .filter((shape) => shape.const === undefined && shape.enum === undefined)
+    .map(({ type }) => type);
+  if (types.includes("string") && input !== true) return "if it is meant as text, put it in quotes";
+  if (types.includes("array")) return "put the entries in [ ], or begin each with a dash";
   if (typeof input === "string" && /^(\d+|true|false)$/.test(input)) return "write it without quotes";
   return meaning === undefined ? "correct it" : `it means: ${meaning}`;
 }

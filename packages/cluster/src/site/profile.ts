@@ -159,6 +159,20 @@ export function databasesOfPod({ statefulSets }: PodLayout, pod: string): Databa
 
 const PLACEHOLDER = /\{([a-zA-Z]+)\}/g;
 
+/** A command has a placeholder for which the site file gives no value. */
+export class MissingValueError extends ClusterError {
+  /** With its braces, such as `{unit}`. */
+  readonly placeholder: string;
+
+  constructor(command: Command, name: string) {
+    super(
+      "INVALID_CONFIG",
+      `the command ${JSON.stringify(command)} needs a value for {${name}}; give "${name}" under values in the site file`,
+    );
+    this.placeholder = `{${name}}`;
+  }
+}
+
 /**
  * Replaces `{name}` in the arguments of a command. A value never becomes more than one argument.
  * @throws ClusterError `INVALID_CONFIG` if a value is missing.
@@ -168,10 +182,7 @@ export function fillCommand(command: Command, values: Readonly<Record<string, st
     text.replace(PLACEHOLDER, (_whole, name: string) => {
       const value = Object.hasOwn(values, name) ? values[name] : undefined;
       if (value !== undefined) return value;
-      throw new ClusterError(
-        "INVALID_CONFIG",
-        `the command ${JSON.stringify(command)} needs a value for {${name}}; give "${name}" under values in the site file`,
-      );
+      throw new MissingValueError(command, name);
     });
   const [program, ...args] = command;
   return [fill(program), ...args.map(fill)];

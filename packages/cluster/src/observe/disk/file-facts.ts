@@ -20,10 +20,12 @@ export function contentFacts(found: Inspection): ContentFacts {
   return { ...identity, ...log, ...written, electionTimerMs, servers, hasLeft, hasJoined: true };
 }
 
-function damageOf(found: Inspection): Pick<FileFacts, "damage" | "isTorn"> {
-  const { refusal, damage } = found;
+function damageOf(found: Inspection): Pick<FileFacts, "damage" | "isTorn" | "overwritesCommitted"> {
+  const { refusal, refusalCode, damage } = found;
   // A server also refuses the intact file of a former member; `hasLeft` and `servers` show that.
-  if (refusal !== undefined && !refusal.startsWith("the server ")) return { damage: refusal };
+  const isFormerMember = refusalCode === "left" || refusalCode === "not-a-member";
+  if (refusal !== undefined && !isFormerMember)
+    return { damage: refusal, overwritesCommitted: refusalCode === "overwrites-committed" };
   if (damage === undefined) return {};
   return { damage: damage.message, ...(damage.isTorn ? { isTorn: true } : {}) };
 }
