@@ -83,5 +83,5 @@ function wordOf({ word = "safe", fatalShare, outageMs: { p50, max } }: MapCell):
   if (word === "safe" || word === "blocked") return word;
   if (word === "fatal") return fatalShare === 1 ? "FATAL" : `FATAL ${Math.round(fatalShare * 100)}%`;
   const [low, high] = [shortSeconds(p50), shortSeconds(max)];
-  return `${word} ${low === high ? low : `${low.replace(" s", "")}–${high}`}`;
+  return `${word} ${low === high ? low : `${Number.parseFloat(low)}–${high}`}`;
 }

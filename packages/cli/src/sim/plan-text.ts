@@ -68,8 +68,7 @@ export function printAdvice(terminal: Terminal, found: RestartAdvice, about: Abo
   if ((!found.meetsTarget || !hasCommands) && !isMisleading) say(`Why     ${found.why}`);
   if (fatalStep !== undefined)
     say(`Fatal   restart number ${fatalStep} (${nameIn(live, asked.order[fatalStep - 1] ?? "")})`);
-  if (isSimulated && asked.outageMs.max > 0)
-    say(`Writes  ${outage(asked).replace("writes ", "")}; acceptable: ${duration(found.targetMs)}`);
+  if (isSimulated && asked.outageMs.max > 0) say(`Writes  ${outage(asked)}; acceptable: ${duration(found.targetMs)}`);
   if (instead === undefined) {
     // The reason can advise a kick, and a status does not tell a lost server from one that is only down.
     if ((live?.ghosts ?? 0) > 0) say(`\n${KICK_ONLY_IF_GONE}`);
@@ -78,7 +77,7 @@ export function printAdvice(terminal: Terminal, found: RestartAdvice, about: Abo
   say(
     found.meetsTarget
       ? `\n${bold("Do this")}`
-      : `\n${bold("Do this instead")}: ${describe(instead, live)} ${dim(`(${outage(instead)})`)}`,
+      : `\n${bold("Do this instead")}: ${describe(instead, live)} ${dim(`(writes ${outage(instead)})`)}`,
   );
   if (instead.kickGhosts || found.steps[0]?.ovnha?.[0]?.startsWith("ovnha kick ")) say(KICK_ONLY_IF_GONE);
   if (hasCommands) printCommands(terminal, found.steps);
@@ -112,7 +111,7 @@ const numbered = (number: number): string => `${String(number).padStart(3)}.`;
 /** A gate that all steps have in common is printed once. */
 function printByHand(terminal: Terminal, steps: RestartAdvice["steps"]): void {
   let printed = "";
-  for (const { number, gate, gateWithinMs, backOut, commands } of steps) {
+  for (const { number, gate, gateWithinMs, backOut, manual = [] } of steps) {
     const next = gate.join("\n");
     if (next !== printed && next !== "") {
       const isCommon = steps.filter((each) => each.gate.join("\n") === next).length > 1;
@@ -126,13 +125,12 @@ function printByHand(terminal: Terminal, steps: RestartAdvice["steps"]): void {
     }
     printed = next;
     let placed = "";
-    for (const line of commands) {
-      const [, place = "", command = line, note] = /^(on .*?): (.*?)(?: {4}# (.*))?$/.exec(line) ?? [];
+    for (const { place, kind, text, notes } of manual) {
       if (place !== placed) print(terminal, `${placed === "" ? numbered(number) : "    "} ${place}:\n`);
       placed = place;
-      if (note !== undefined) for (const part of note.split("; ")) terminal.out(`     # ${part}\n`);
+      for (const note of notes) terminal.out(`     # ${note}\n`);
       // A command has a line of its own and is never broken, so that it can be copied. Words become a comment.
-      terminal.out(`     ${/^(kill|ovs-appctl) /.test(command) ? "" : "# now "}${command}\n`);
+      terminal.out(`     ${kind === "command" ? "" : "# now "}${text}\n`);
     }
   }
 }
@@ -156,8 +154,9 @@ function describe({ order, how, wait, wipe, kick, kickGhosts }: PlanVariant, liv
   return `${kickGhosts ? "kick the silent ids, then restart " : ""}${order.map((member) => nameIn(live, member)).join(", ")} by ${how}, ${gate}${disk}`;
 }
 
+/** Returns what happens to writes, without the subject of the sentence. */
 function outage({ outageMs }: PlanVariant): string {
   return outageMs.max === 0
-    ? "writes never stop"
-    : `writes stop for ${duration(outageMs.p50)} in the median, and ${duration(outageMs.max)} at worst`;
+    ? "never stop"
+    : `stop for ${duration(outageMs.p50)} in the median, and ${duration(outageMs.max)} at worst`;
 }

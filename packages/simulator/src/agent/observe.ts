@@ -80,7 +80,11 @@ export function observeMember(
     const isSilent = !isReachable || server?.isPaused === true;
     const error = isSilent
       ? ({ code: "TIMEOUT", message: `${name} did not answer in time` } as const)
-      : ({ code: "UNREACHABLE", message: `no server is listening on ${name} (ECONNREFUSED)` } as const);
+      : ({
+          code: "UNREACHABLE",
+          reason: "NOT_LISTENING",
+          message: `no server is listening on ${name} (ECONNREFUSED)`,
+        } as const);
     return { member: name, asked: {}, server: { ok: false, error, ...times }, status: { ok: false, error, ...times } };
   }
   const status = nodeStatus(server.node, server.nowMs);

@@ -122,7 +122,7 @@ function stepsOf(trail: Trail): string[] {
 /** What has to be so in every state. */
 function check(place: Place): { readonly property: string; readonly text: string } | undefined {
   for (const [term, who] of Object.entries(place.leaders))
-    if (who.includes(" and ")) return { property: "election safety", text: `two servers lead term ${term}` };
+    if (who.length > 1) return { property: "election safety", text: `two servers lead term ${term}` };
   const nodes = place.nodes.filter((node) => node !== undefined);
   for (const node of nodes)
     for (let index = node.logStart; index <= node.commitIndex; index++) {

@@ -40,7 +40,7 @@ export type Place = {
   readonly queues: readonly (readonly Message[])[];
   readonly left: Budget;
   /** Who led each term, and every entry that was ever committed, at its index. */
-  readonly leaders: Readonly<Record<number, string>>;
+  readonly leaders: Readonly<Record<number, readonly string[]>>;
   readonly committed: readonly (string | undefined)[];
   readonly writes: number;
 };
@@ -172,7 +172,7 @@ class Change {
   readonly #disks: DiskImage[];
   readonly #queues: (readonly Message[])[];
   #left: Budget;
-  readonly #leaders: Record<number, string>;
+  readonly #leaders: Record<number, readonly string[]>;
   readonly #committed: (string | undefined)[];
   #writes: number;
 
@@ -303,8 +303,8 @@ class Change {
       note: (note): void => {
         const who = node ?? holder.node;
         if (note.type === "role" && note.role === "leader" && who !== undefined) {
-          const known = this.#leaders[note.term];
-          this.#leaders[note.term] = known === undefined || known === who.sid ? who.sid : `${known} and ${who.sid}`;
+          const known = this.#leaders[note.term] ?? [];
+          this.#leaders[note.term] = known.includes(who.sid) ? known : [...known, who.sid];
         }
       },
       dial: () => {},

@@ -34,7 +34,7 @@ export function follow(members: Map<string, Told>, event: TraceEvent): Told | un
   if (event.type === "state") Object.assign(member, { process: event.process, sid: event.sid, cutTo: event.cutTo });
   else if (event.type === "start") {
     member.role = "follower";
-    if (event.how.includes("to join")) Object.assign(member, { joiningSid: event.sid, term: 0 });
+    if (event.origin === "join") Object.assign(member, { joiningSid: event.sid, term: 0 });
   } else if (event.type === "joined") member.joiningSid = undefined;
   else if (event.type === "stop") member.commitIndex = undefined;
   else if (event.type === "commit") member.commitIndex = event.index;

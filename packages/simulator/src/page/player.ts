@@ -3,7 +3,7 @@ import { ABOUT_JOINS, capitalized } from "../plan/rule.ts";
 import { type Cause, causesOf, outageCauses } from "../run/cause.ts";
 import { prepareWorld } from "../run/run.ts";
 import { simulate } from "../run/simulate.ts";
-import type { Outage, Run } from "../run/trace.ts";
+import { NO_RECOVERY, type Outage, type Run } from "../run/trace.ts";
 import { formatScenario } from "../scenario/format.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import type { World } from "../world/world.ts";
@@ -90,7 +90,7 @@ function answerOf(run: Run, why: string | undefined, story: Story): Answer {
     quorum.ghosts > 0 && "A ghost is the old id of a wiped disk. It counts as a voter, and never votes.",
     isGuess && ABOUT_JOINS,
     gaveUp && "A step waited for a condition that never came, so the rest was skipped.",
-    recovery !== "none needed" && `To repair it: ${recovery}.`,
+    recovery !== NO_RECOVERY && `To repair it: ${recovery}.`,
     run.isTraceCut && "The run has too many events: the pictures are true only for its beginning.",
   ];
   return {

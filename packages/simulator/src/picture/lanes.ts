@@ -40,7 +40,7 @@ function follow(
 ): void {
   switch (event.type) {
     case "start":
-      turn(event.member, event.atUs, event.how.includes("to join") ? "joining" : "follower");
+      turn(event.member, event.atUs, event.origin === "join" ? "joining" : "follower");
       return;
     case "joined":
       turn(event.member, event.atUs, "follower");

@@ -21,9 +21,21 @@ export type PlanStep = {
   readonly ovnha?: readonly string[] | undefined;
   /** The same by hand, with the paths of the Debian packages. */
   readonly commands: readonly string[];
+  /** The parts of each line of `commands`. */
+  readonly manual?: readonly {
+    /** Such as "on the leader". */
+    readonly place: string;
+    /** Whether `text` is for a shell or for the operator. */
+    readonly kind: "command" | "instruction";
+    readonly text: string;
+    readonly notes: readonly string[];
+  }[];
   /** What to do if the gate does not open. */
   readonly backOut: string;
 };
+
+type PlacedAction = NonNullable<PlanStep["manual"]>[number];
+type Action = Omit<PlacedAction, "place">;
 
 type Variant = {
   readonly order: readonly string[];
@@ -41,12 +53,29 @@ function layoutOf(database: string | undefined): DatabaseLayout {
 
 /** Returns the command that stops a server, with a note behind a hash sign if the operator needs one. */
 export function stopCommand(how: StopHow, database?: string): string {
+  return actionText(stopAction(how, database));
+}
+
+function actionText({ text, notes }: Action): string {
+  return notes.length === 0 ? text : `${text}    # ${notes.join("; ")}`;
+}
+
+function byHand(manual: readonly PlacedAction[]): Pick<PlanStep, "commands" | "manual"> {
+  return { commands: manual.map((action) => `${action.place}: ${actionText(action)}`), manual };
+}
+
+function instruction(text: string): Action {
+  return { kind: "instruction", text, notes: [] };
+}
+
+function stopAction(how: StopHow, database: string | undefined): Action {
   const { controlSocket, pidFile } = layoutOf(database);
   const isKnown = database === DATABASE_OF.nb || database === DATABASE_OF.sb;
-  const noted = (command: string, path: string, ...notes: readonly string[]): string => {
-    const all = isKnown ? notes : [...notes, `for ${DATABASE_OF.sb}: ${path}`];
-    return all.length === 0 ? command : `${command}    # ${all.join("; ")}`;
-  };
+  const noted = (text: string, path: string, ...notes: readonly string[]): Action => ({
+    kind: "command",
+    text,
+    notes: isKnown ? notes : [...notes, `for ${DATABASE_OF.sb}: ${path}`],
+  });
   const southbound = layoutOf(DATABASE_OF.sb);
   switch (how) {
     case "exit":
@@ -60,7 +89,7 @@ export function stopCommand(how: StopHow, database?: string): string {
     case "kill":
       return noted(`kill -KILL "$(cat ${pidFile})"`, southbound.pidFile);
     case "powerloss":
-      return "switch off the machine";
+      return instruction("switch off the machine");
   }
 }
 
@@ -89,8 +118,9 @@ export function stepsOf(variant: Variant, facts: StepFacts): PlanStep[] {
   return variant.kickGhosts ? [kickStep(facts), ...restarts] : restarts;
 }
 
-function kickCommand(id: string, database: string = DATABASE_OF.nb): string {
-  return `on the leader: ovs-appctl -t ${layoutOf(database).controlSocket} cluster/kick ${database} ${id}`;
+function kickAction(id: string, database: string = DATABASE_OF.nb, ...notes: readonly string[]): PlacedAction {
+  const text = `ovs-appctl -t ${layoutOf(database).controlSocket} cluster/kick ${database} ${id}`;
+  return { place: "on the leader", kind: "command", text, notes };
 }
 
 function shortName(database: string = DATABASE_OF.nb): string {
@@ -120,7 +150,7 @@ function ovnhaOf({ wipe, kickGhosts, order }: Variant, facts: StepFacts, member:
 
 function kickStep(facts: StepFacts): PlanStep {
   const { electionTimerMs, database, ghostIds = [] } = facts;
-  const kick = (id: string): string => kickCommand(id, database);
+  const kicks = ghostIds.map((id) => kickAction(id, database));
   return {
     number: 1,
     gate: [
@@ -130,7 +160,7 @@ function kickStep(facts: StepFacts): PlanStep {
     ],
     gateWithinMs: 20 * (electionTimerMs + 1000),
     ovnha: ghostKicks(facts),
-    commands: ghostIds.length > 0 ? ghostIds.map(kick) : [`${kick("ID")}    # for every id that no server has`],
+    ...byHand(kicks.length > 0 ? kicks : [kickAction("ID", database, "for every id that no server has")]),
     backOut: "kick no id; find out which server has it",
   };
 }
@@ -138,19 +168,19 @@ function kickStep(facts: StepFacts): PlanStep {
 function restartsOf(variant: Variant, facts: StepFacts): PlanStep[] {
   const { electionTimerMs, downMs, database, labels = {} } = facts;
   const { order, how, wipe, kick, kickGhosts } = variant;
-  const on = (member: string): string => `on ${labels[member] ?? member}`;
+  const on = (member: string, action: Action): PlacedAction => ({ place: `on ${labels[member] ?? member}`, ...action });
   return order.map((member, i) => ({
     number: i + 1 + (kickGhosts ? 1 : 0),
     member,
     gate: gateOf(variant, i === 0 ? undefined : (labels[order[i - 1] ?? ""] ?? order[i - 1]), electionTimerMs),
     gateWithinMs: downMs + 20 * (electionTimerMs + 1000),
     ovnha: ovnhaOf(variant, facts, member),
-    commands: [
-      `${on(member)}: ${stopCommand(how, database)}`,
-      ...(wipe ? [`${on(member)}: move the database file away, so that the server joins with a new id`] : []),
-      `${on(member)}: start the server`,
-      ...(wipe && kick ? [`${kickCommand("OLD-ID", database)}    # after the new id has joined`] : []),
-    ],
+    ...byHand([
+      on(member, stopAction(how, database)),
+      ...(wipe ? [on(member, instruction("move the database file away, so that the server joins with a new id"))] : []),
+      on(member, instruction("start the server")),
+      ...(wipe && kick ? [kickAction("OLD-ID", database, "after the new id has joined")] : []),
+    ]),
     backOut: `restart no other member; bring ${labels[member] ?? member} back first, and check its log`,
   }));
 }

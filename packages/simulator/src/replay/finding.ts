@@ -1,5 +1,5 @@
 /** What went wrong in a run, by names that stay the same when the schedule is shortened or the simulator changes. */
-import { broken, disappointments } from "../run/expectation.ts";
+import { disappointments, violatesLiveness } from "../run/expectation.ts";
 import type { SavedFailure, Scenario } from "../scenario/scenario.ts";
 import type { Expectation } from "../scenario/types.ts";
 import { simulate } from "../run/simulate.ts";
@@ -15,7 +15,7 @@ export function failuresOf(run: Run, expected: Expectation = {}): string[] {
   const mayBreak = verdict?.includes("violation") === true;
   if (mayBreak) kinds.clear();
   if (run.ackedLost > 0 && !mayBreak && expected.ackedLost !== "some") kinds.add("lost-writes");
-  if (expected.leader !== false && broken(run).some((text) => text.startsWith("liveness"))) kinds.add("liveness");
+  if (expected.leader !== false && violatesLiveness(run)) kinds.add("liveness");
   if (verdict !== undefined && !verdict.includes(run.verdict.word)) kinds.add(`verdict-${run.verdict.word}`);
   if (run.gaveUp) kinds.add("gave-up");
   if (kinds.size === 0 && disappointments(expected, run).length > 0) kinds.add("expectation");

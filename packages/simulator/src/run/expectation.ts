@@ -49,7 +49,11 @@ export function quantile(values: readonly number[], q: number): number {
 export function broken(run: Run): string[] {
   const found = run.violations.map(({ checker, text }) => `${checker}: ${text}`);
   if (run.ackedLost > 0) found.push(`${run.ackedLost} acknowledged writes are lost`);
-  if (run.leader === undefined && run.verdict.word === "outage")
-    found.push("liveness: all faults are over, and there is no leader");
+  if (violatesLiveness(run)) found.push("liveness: all faults are over, and there is no leader");
   return found;
+}
+
+/** Returns whether the run ended without a leader although all faults are over. */
+export function violatesLiveness(run: Run): boolean {
+  return run.leader === undefined && run.verdict.word === "outage";
 }

@@ -7,7 +7,7 @@ import { OUTAGE_MIN_US } from "../world/clients.ts";
 import { finish, prepareWorld, type SimulateOptions } from "./run.ts";
 import type { Scenario, Step } from "../scenario/scenario.ts";
 import type { GroupSpec } from "../scenario/types.ts";
-import type { Checkpoint, MemberEnd, Outage, Run, TraceEvent } from "./trace.ts";
+import { NO_RECOVERY, type Checkpoint, type MemberEnd, type Outage, type Run, type TraceEvent } from "./trace.ts";
 import { perform } from "../verbs/perform.ts";
 import { holds } from "../world/conditions.ts";
 import type { World } from "../world/world.ts";
@@ -151,9 +151,9 @@ function verdictOf(
 ): Run["verdict"] {
   const tag = names[runs.indexOf(worst)] ?? "";
   const recoveries = runs.flatMap(({ verdict }, i) =>
-    verdict.recovery === "none needed" ? [] : [`${names[i]}: ${verdict.recovery}`],
+    verdict.recovery === NO_RECOVERY ? [] : [`${names[i]}: ${verdict.recovery}`],
   );
-  const recovery = recoveries.length === 0 ? "none needed" : recoveries.join("; ");
+  const recovery = recoveries.length === 0 ? NO_RECOVERY : recoveries.join("; ");
   const { word } = worst.verdict;
   if (word === "permanent" || word === "violation" || worst.leader === undefined)
     return { word, text: `${tag}: ${worst.verdict.text}`, recovery };

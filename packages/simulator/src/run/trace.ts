@@ -11,6 +11,8 @@ export type TraceEvent = { readonly atUs: number } & (
       readonly sid: string;
       readonly cid: string;
       readonly how: string;
+      /** What `how` says, as a stable code. `initial`: the server already runs when the scenario begins. */
+      readonly origin?: "initial" | "same-file" | "new-cluster" | "join";
     }
   | { readonly type: "stop"; readonly member: string; readonly how: string }
   | { readonly type: "refused"; readonly member: string; readonly why: string }
@@ -195,3 +197,6 @@ export type Run = {
   readonly longestOutageUs: number;
   readonly unavailableUs: number;
 };
+
+/** The `recovery` of a verdict if the operator has nothing to do. */
+export const NO_RECOVERY = "none needed";

@@ -1,6 +1,6 @@
 /** The verdict of a run, and what an operator can do. */
 import { type Header, logEnd, majority, type RaftNode, type Servers, nodeStatus, termAt } from "@ovnha/raft";
-import type { MemberEnd, Run } from "./trace.ts";
+import { NO_RECOVERY, type MemberEnd, type Run } from "./trace.ts";
 import { usableLeader } from "../world/conditions.ts";
 import type { Host } from "../world/host.ts";
 import type { Server } from "../world/server.ts";
@@ -86,7 +86,7 @@ function wordOf(world: World, lead: Lead, quorum: Run["quorum"], ackedLost: numb
     return { word: "safe", text, recovery: recoveryOf(world, lead), isJudged: false };
   }
   if (world.clients.outages.length === 0)
-    return { word: "safe", text: "writes were never interrupted", recovery: "none needed" };
+    return { word: "safe", text: "writes were never interrupted", recovery: NO_RECOVERY };
   const isBrief = longestMs <= 2 * (electionTimerMs + 1000);
   return {
     word: isBrief ? "brief" : "outage",
@@ -112,7 +112,7 @@ function recoveryOf(world: World, lead: Lead): string {
   const orphans = ghosts.filter((sid) => !world.hosts.some(({ disk }) => isMemberFile(disk.header, sid)));
   if (orphans.length > 0)
     return `kick ${orphans.map((sid) => sid.slice(0, 4)).join(", ")}: configured, and no server has that id`;
-  return down.length === 0 ? "none needed" : `start ${down.map(({ name }) => name).join(", ")}`;
+  return down.length === 0 ? NO_RECOVERY : `start ${down.map(({ name }) => name).join(", ")}`;
 }
 
 function mayCampaign(node: RaftNode): boolean {

@@ -21,15 +21,18 @@ type Surroundings = {
   newEid(): string;
 };
 
+/** The file that a server starts with, in words and as a code. */
+export type StartFile = { readonly how: string; readonly origin: "same-file" | "new-cluster" | "join" };
+
 /** Gives the host a file if it has none. Undefined if there is nothing to start with. */
 export function prepare(
   world: Surroundings,
   host: Host<Server>,
   policy: BootPolicy,
   via: readonly Host<Server>[] = world.hosts.filter(({ isMember }) => isMember),
-): string | undefined {
+): StartFile | undefined {
   const { disk } = host;
-  if (disk.header !== undefined) return "the file that it had";
+  if (disk.header !== undefined) return { how: "the file that it had", origin: "same-file" };
   switch (policy) {
     case "same-disk":
       return undefined;
@@ -45,7 +48,7 @@ export function prepare(
   }
 }
 
-export function bootstrap(world: Surroundings, host: Host<Server>): string {
+export function bootstrap(world: Surroundings, host: Host<Server>): StartFile {
   const cid = uuidOf(0xc1, world.clusters++);
   const { electionTimerMs } = world.scenario.cluster;
   host.disk.replace(
@@ -61,22 +64,24 @@ export function bootstrap(world: Surroundings, host: Host<Server>): string {
       }),
     ),
   );
-  return "a new cluster";
+  return { how: "a new cluster", origin: "new-cluster" };
 }
 
 function join(
   via: readonly Host<Server>[],
   host: Host<Server>,
   identity: { readonly sid: string; readonly cid: string | undefined } | undefined,
-): string {
+): StartFile {
   const remotes = via.filter((other) => other !== host).map(({ address }) => address);
   const sid = identity?.sid ?? host.newSid();
   host.disk.replace(
     ...parts(joinClusterImage({ sid, cid: identity?.cid, name: DATABASE, address: host.address, remotes })),
   );
-  return identity === undefined
-    ? "an empty file and a new server id, to join"
-    : "an empty file and its old server id, to join";
+  const how =
+    identity === undefined
+      ? "an empty file and a new server id, to join"
+      : "an empty file and its old server id, to join";
+  return { how, origin: "join" };
 }
 
 const parts = ({ header, records }: ReturnType<typeof createClusterImage>): [typeof header, typeof records] => [

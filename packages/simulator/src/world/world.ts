@@ -101,7 +101,7 @@ export class World {
     for (const { server, name } of this.hosts) {
       if (server === undefined) continue;
       const { sid, cid, role, term } = server.node;
-      this.trace.add({ type: "start", member: name, sid, cid, how: "from the beginning" });
+      this.trace.add({ type: "start", member: name, sid, cid, how: "from the beginning", origin: "initial" });
       this.trace.add({ type: "role", member: name, role, term });
     }
     this.#changes = new Changes(this);
@@ -200,8 +200,8 @@ export class World {
       host.hasPower = true;
       this.net.resetStale(host.index);
     }
-    const how = prepare(this, host, policy, via);
-    if (how === undefined) {
+    const file = prepare(this, host, policy, via);
+    if (file === undefined) {
       this.#refuse(host, "there is no database file");
       return;
     }
@@ -209,7 +209,7 @@ export class World {
       const server = new Server(this, host);
       host.server = server;
       host.refusal = undefined;
-      this.trace.add({ type: "start", member: host.name, sid: server.node.sid, cid: server.node.cid, how });
+      this.trace.add({ type: "start", member: host.name, sid: server.node.sid, cid: server.node.cid, ...file });
       server.begin();
       const dueUs = this.nowUs + COMPACT_EVERY_US + host.chance.below(COMPACT_EVERY_US);
       this.queue.push(dueUs, EVENT.compact, host.starts, 0, host, undefined);
