@@ -166,7 +166,8 @@ function printResult(terminal: Terminal, plan: Plan, result: Result, { site, goO
     case "stopped": {
       const next = goOn?.(result);
       say(`Stopped at ${result.step}: ${result.reason}`);
-      say(`No later step was begun. What to do: ${next === undefined ? result.remedy : ownRemedy(result)}`);
+      const remedy = next === undefined ? result.remedy : (result.repair ?? "solve the problem");
+      say(`No later step was begun. What to do: ${remedy}`);
       const { workFolder } = plan;
       if (result.isTakenBack === true) return say("The plan was undone, so what it had stopped runs again.");
       if (workFolder === undefined) return;
@@ -179,11 +180,6 @@ function printResult(terminal: Terminal, plan: Plan, result: Result, { site, goO
       if (next !== undefined) terminal.out(`When the cause is repaired, go on with:\n  ${next}\n`);
     }
   }
-}
-
-/** The remedy without its advice to resume, for commands that go on with a new plan. */
-export function ownRemedy({ remedy }: Stopped): string {
-  return remedy.replace(/, (then|and) (resume|continue).*$/, "");
 }
 
 type CanUndo = boolean | "lose writes";

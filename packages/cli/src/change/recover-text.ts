@@ -10,7 +10,7 @@ import { visibleLine } from "../terminal/output.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
 import { quoted, siteArguments } from "../site/site.ts";
 import type { RiskFlags } from "../terminal/risk.ts";
-import { ownRemedy, type Stopped } from "./operate.ts";
+import type { Stopped } from "./operate.ts";
 import type { RecoveryFlags } from "./recover-facts.ts";
 import type { StageFlags } from "./restore-parts.ts";
 import { count, duration, print } from "../terminal/text.ts";
@@ -138,18 +138,17 @@ function printStopped(
 ): void {
   const say = (text: string): void => print(terminal, `${text}\n`);
   const step = plan.steps.find(({ id }) => id === result.step);
-  say(`Stopped at "${step?.title}": ${result.reason.replace(`${step?.title}: `, "")}`);
+  say(`Stopped at "${step?.title}": ${result.detail ?? result.reason}`);
   if (result.isTakenBack === true) say("The plan was undone, so what it had stopped runs again.");
   if (isHalfDone(plan, result.state))
     say(`The rebuild is half done, and no file is lost. The next recovery finishes it, from any machine.`);
   printNotices(terminal, causes);
-  if (plan.questions.length === 0 && /(the plan did not know|changed since the plan was made)$/.test(result.reason)) {
+  if (plan.questions.length === 0 && result.isOutdated === true) {
     terminal.out(`A member has changed since the plan was made. Make a new plan now:\n  ${commandOf(flags, [])}\n`);
     return;
   }
   const own =
-    causes.length > 0 ? `repair the cause above: ${causes.map(({ code }) => code).join(", ")}` : ownRemedy(result);
-  const remedy =
-    own === "solve the problem" ? `repair the cause; ovnha doctor${siteArguments(flags)} helps to find it` : own;
+    causes.length > 0 ? `repair the cause above: ${causes.map(({ code }) => code).join(", ")}` : result.repair;
+  const remedy = own ?? `repair the cause; ovnha doctor${siteArguments(flags)} helps to find it`;
   printQuestions(terminal, [...plan.questions, { code: "NOT_HEALTHY", text: remedy }], flags);
 }

@@ -123,7 +123,11 @@ function printAnswer(terminal: Terminal, { isOpen, member, reasons, accepted = [
   print(terminal, `${word}\n`);
   for (const { database, code, text } of reasons) print(terminal, `  ${`${database} ${code}`.trim()}: ${text}\n`);
   for (const { database, text } of accepted) print(terminal, `  ${database} accepted: ${text}\n`);
-  if (reasons.some(({ accept, text }) => accept === undefined && flags.accept?.includes(text.split(" ")[0] ?? "")))
+  if (
+    reasons.some(
+      ({ accept, finding }) => accept === undefined && finding !== undefined && flags.accept?.includes(finding),
+    )
+  )
     print(
       terminal,
       "\nA warning is not accepted while it is critical, or if the quorum would depend on a weak member.\n",

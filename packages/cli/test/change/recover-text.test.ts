@@ -25,8 +25,14 @@ test("a first stage for Southbound alone leads to one for the site", () => {
 test("a plan that a keeper has overtaken at the prompt leaves no task besides a new plan", () => {
   const terminal = fakeTerminal();
   const plan = { steps: [], questions: [] } as unknown as RecoveryPlan;
-  const reason = "nb.source.db cannot be read up to entry 5: it has changed since the plan was made";
-  const result = { outcome: "stopped", reason, remedy: "make a new plan", notes: [], state: { steps: new Map() } };
+  const result = {
+    outcome: "stopped",
+    reason: "any",
+    remedy: "any",
+    isOutdated: true,
+    notes: [],
+    state: { steps: new Map() },
+  };
   printEnd(terminal, plan, {} as Site, result as unknown as Result, {});
   expect(terminal.text()).toMatch(/Make a new plan now:\n {2}ovnha recover\n$/);
 });

@@ -56,6 +56,6 @@ function proposeRebuild(
 
 /** Leaves out the losses that name a discarded cluster. The result reports its rows, counted after it was stopped. */
 function withoutSetAside(decision: Decision): Decision {
-  const { losses, accidental = [] } = decision;
-  return { ...decision, losses: losses.filter((loss) => !accidental.some((id) => loss.includes(id.slice(0, 8)))) };
+  const { losses, accidentalLosses = [] } = decision;
+  return { ...decision, losses: losses.filter((loss) => !accidentalLosses.includes(loss)) };
 }

@@ -4,7 +4,7 @@ import { PROGRAM, UNIT_FOLDER, type UnitSet } from "./units.ts";
 /** A unit finds Node.js only in systemd's own path. */
 const PRELUDE =
   "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C; export PATH LC_ALL; umask 022";
-/** With the hash of the other lines, this first line shows that a file is still as `protect` wrote it. */
+/** Part of the stored format: with the hash of the other lines, this first line shows that a file is as `protect` wrote it. */
 const MARK = "# Written by ovnha protect. Put changes into a drop-in; an edited file is no longer updated or removed.";
 
 /** Argument: the identity file. It changes nothing, and prints lines that begin with a word. */

@@ -57,6 +57,7 @@ export type InstallFacts = ProtectionFacts & {
   readonly continuous?: boolean | undefined;
 };
 
+/** Part of the stored format: the undo finds this exact line in site files that earlier releases have edited. */
 export const BACKUPS_LINE: string = `backups: ${BACKUPS} # added by ovnha protect`;
 /** systemd gives spaces, quotes, `%` and `$` a meaning. */
 const PLAIN_PATH = /^\/[\w@+:,./-]+$/;

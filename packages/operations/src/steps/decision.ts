@@ -36,6 +36,12 @@ export interface Rebuild {
   readonly highestIndex: number;
 }
 
+/** Something that an operator must repair or decide. */
+export interface Question extends PlanFinding {
+  /** The parts of `text`, if it is about one member. The summary merges equal causes; plans do not store this. */
+  readonly subject?: { readonly member: string; readonly cause: string };
+}
+
 export interface Decision {
   readonly key: DatabaseKey;
   readonly database: string;
@@ -65,8 +71,10 @@ export interface Decision {
   /** The members that must be connected at the end. Undefined: the database cannot be made to work. */
   readonly proved?: readonly string[];
   readonly losses: readonly string[];
+  /** Those of `losses` that describe the `accidental` clusters. */
+  readonly accidentalLosses?: readonly string[];
   /** Problems of a cluster that needs no recovery. */
-  readonly warnings?: readonly PlanFinding[];
+  readonly warnings?: readonly Question[];
   /** What only a person can repair or decide. */
-  readonly questions: readonly PlanFinding[];
+  readonly questions: readonly Question[];
 }

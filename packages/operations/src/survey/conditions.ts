@@ -17,7 +17,12 @@ import {
 import type { Condition } from "../plan/condition.ts";
 import { fileFailure } from "./file-conditions.ts";
 
-export type Held = { readonly isHeld: boolean; readonly why: string };
+export type Held = {
+  readonly isHeld: boolean;
+  readonly why: string;
+  /** It does not hold because a file has changed since the plan was made. */
+  readonly isOutdated?: true;
+};
 
 /** One database with its verdict. */
 export type Judged = {
@@ -169,8 +174,8 @@ export function holds(condition: Condition, judged: Judged): Held {
     case "has-file":
     case "same-cluster":
     case "no-newer-file": {
-      const why = fileFailure(condition, view);
-      return why === undefined ? yes("the file is as planned") : no(why);
+      const failure = fileFailure(condition, view);
+      return failure === undefined ? yes("the file is as planned") : { isHeld: false, ...failure };
     }
     case "quorum-without":
       return quorumHoldsWithout(verdict.quorum.voters, condition.server);

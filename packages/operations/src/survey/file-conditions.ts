@@ -14,19 +14,21 @@ export function flawOf({ file, isOpenFile }: DiskFacts): string | undefined {
   return (file.commitIndex ?? 0) > (file.lastIndex ?? Number.POSITIVE_INFINITY) ? "damaged file" : undefined;
 }
 
+export type FileFailure = { readonly why: string; readonly isOutdated?: true };
+
 /** Returns why the condition does not hold. Undefined: it holds. */
-export function fileFailure(condition: FileCondition, { members, leader }: DatabaseView): string | undefined {
+export function fileFailure(condition: FileCondition, { members, leader }: DatabaseView): FileFailure | undefined {
   const diskAt = (name: string | undefined): DiskFacts | undefined => {
     const found = members.find(({ member }) => member === name);
     return found === undefined ? undefined : diskOf(found.seen);
   };
   const { member } = condition;
   const disk = diskAt(member);
-  if (disk === undefined) return `the disk of ${member} cannot be read`;
+  if (disk === undefined) return { why: `the disk of ${member} cannot be read` };
   const { file } = disk;
   if (condition.type === "has-file") {
     const flaw = flawOf(disk) ?? (file?.serverId === condition.serverId ? undefined : "another file than planned");
-    if (flaw !== undefined) return `${member}: ${flaw}`;
+    if (flaw !== undefined) return { why: `${member}: ${flaw}` };
     const isRunning = members.some((one) => one.member === member && one.hasAnswered);
     if (isRunning || leader?.status?.log === undefined || leader.clusterId !== file?.clusterId) return undefined;
     // A leader that cannot store a later term stays in office, but it reaches no majority any more.
@@ -34,19 +36,28 @@ export function fileFailure(condition: FileCondition, { members, leader }: Datab
     const isDeposed = members.some((one) => one.clusterId === leader.clusterId && (one.status?.term ?? 0) > term);
     if (isDeposed && (file?.lastTerm ?? 0) > term) return undefined;
     const isAhead = (file?.commitIndex ?? 0) > sharedUntil(leader.status, file?.lastTerm, leader.status.log.end - 1);
-    return isAhead ? `${member} has committed entries that the leader, ${leader.member}, would overwrite` : undefined;
+    return isAhead
+      ? { why: `${member} has committed entries that the leader, ${leader.member}, would overwrite` }
+      : undefined;
   }
   if (condition.type === "same-cluster") {
     const now = file?.format === "joining" ? undefined : file?.clusterId;
     const isSame = now === undefined || now === condition.clusterId;
-    return isSame ? undefined : `${member} now has a file of cluster ${now}, which the plan did not know`;
+    return isSame
+      ? undefined
+      : { why: `${member} now has a file of cluster ${now}, which the plan did not know`, isOutdated: true };
   }
   const { lastTerm = 0, lastIndex = 0 } = file ?? {};
   if (file?.clusterId !== condition.clusterId || lastIndex <= condition.index) return undefined;
   if (condition.lastWriteMs !== undefined && file.lastWriteMs === condition.lastWriteMs) return undefined;
   const other = diskAt(condition.than)?.file;
   const isOlder = other !== undefined && (lastTerm - (other.lastTerm ?? 0) || lastIndex - (other.lastIndex ?? 0)) <= 0;
-  return isOlder ? undefined : `the file of ${member} now has entries up to ${lastIndex}, which the plan did not know`;
+  return isOlder
+    ? undefined
+    : {
+        why: `the file of ${member} now has entries up to ${lastIndex}, which the plan did not know`,
+        isOutdated: true,
+      };
 }
 
 /** Returns the last index that a log which ends in `lastTerm` can share with the leader's, which ends at `lastIndex`. */

@@ -45,6 +45,7 @@ export interface Server {
   readonly flaw: string | undefined;
 }
 
+/** Part of the stored format: a standalone database has no cluster ID, so plans identify it by this prefix and its member. */
 export const STANDALONE = "standalone on ";
 
 /** What a running server says about itself counts before its file, which may have been replaced. */

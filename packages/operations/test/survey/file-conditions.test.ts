@@ -13,8 +13,19 @@ test("a leader of a past term, as on a full disk, does not keep a newer file fro
   const disk = stopped!.seen.disk;
   const serverId = disk?.ok ? (disk.value.file?.serverId ?? "") : "";
   const failure = (members: typeof view.members) =>
-    fileFailure({ type: "has-file", database: NB, member: "m1", serverId }, { ...view, members, leader: stale });
+    fileFailure({ type: "has-file", database: NB, member: "m1", serverId }, { ...view, members, leader: stale })?.why;
   const follower = view.members.find(({ member }) => member !== "m1" && member !== stale.member)!;
   expect(failure([stopped!, stale, follower])).toBeUndefined();
   expect(failure([stopped!, stale, { ...follower, status: { ...follower.status!, term: 1 } }])).toContain("overwrite");
+});
+
+test("a file that has changed makes the plan outdated, and an unreadable disk does not", () => {
+  const view = viewDatabase(observed(new State(3, NB)).databases[0]!, {});
+  const planned = { database: NB, member: "m1", clusterId: view.leader!.clusterId! };
+  expect(fileFailure({ type: "same-cluster", ...planned }, view)).toBeUndefined();
+  expect(fileFailure({ type: "same-cluster", ...planned, clusterId: "another" }, view)?.isOutdated).toBe(true);
+  expect(fileFailure({ type: "no-newer-file", ...planned, index: 0 }, view)?.isOutdated).toBe(true);
+  expect(fileFailure({ type: "same-cluster", ...planned, member: "absent" }, view)).toEqual({
+    why: expect.any(String),
+  });
 });

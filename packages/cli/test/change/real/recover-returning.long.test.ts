@@ -63,7 +63,7 @@ describe.skipIf(realOvs() === "skip")("members that were left out of a rebuild",
     await addSets(lab.server("m1"), "late", 1);
     expect(await execute(plan, { site: lab.site, takesBack: true })).toMatchObject({
       step: "stop-accidental",
-      reason: expect.stringContaining("which the plan did not know"),
+      isOutdated: true,
     });
     const said = await expectRun(lab, "recover --yes", 1);
     expect(said).toMatch(

@@ -6,6 +6,8 @@ import { clientRows } from "../../survey/client-rows.ts";
 import { countRows } from "../../survey/edge/rows.ts";
 import type { Context } from "./context.ts";
 import { askServer, configuredServers } from "../../survey/edge/servers.ts";
+import { OutdatedPlanError } from "../step-errors.ts";
+import { PlanError } from "../../plan/error.ts";
 
 /** Every check that is not judged by observations. */
 export type HostCheck = Exclude<Check, { readonly kind: "observed" | "gate" }>;
@@ -23,13 +25,25 @@ export async function firstFailure(checks: readonly HostCheck[], context: Contex
   return verdicts.find((verdict) => verdict !== undefined);
 }
 
+/** Asks several conditions at the same time. @throws PlanError `REFUSED` for the first that does not hold. */
+export async function requireAll(checks: readonly HostCheck[], context: Context): Promise<void> {
+  const refusals = await Promise.all(checks.map((check) => refusalOf(check, context)));
+  const first = refusals.find((refusal) => refusal !== undefined);
+  if (first !== undefined) throw first;
+}
+
 /** Never rejects because a host or a server fails: that is an answer. Rejects if the caller's signal was raised. */
 export async function verify(check: HostCheck, context: Context): Promise<Verdict> {
+  return (await refusalOf(check, context))?.message;
+}
+
+async function refusalOf(check: HostCheck, context: Context): Promise<PlanError | undefined> {
   try {
-    return await look(check, context);
+    const reason = await look(check, context);
+    return reason === undefined ? undefined : new PlanError("REFUSED", reason);
   } catch (error) {
     context.signal?.throwIfAborted();
-    return (error as Error).message;
+    return error instanceof OutdatedPlanError ? error : new PlanError("REFUSED", (error as Error).message);
   }
 }
 
@@ -56,9 +70,11 @@ async function look(check: HostCheck, context: Context): Promise<Verdict> {
       const counted = await countRows(host, check.path, file.sizeBytes);
       if (counted === undefined) return `this machine has no room for a copy of ${check.path} of ${check.at}`;
       const rows = clientRows(check.database, counted.rows);
-      return rows <= (check.atMost ?? 0)
-        ? undefined
-        : `${check.at}: ${check.path} now has ${rows} rows that the plan did not know`;
+      if (rows <= (check.atMost ?? 0)) return undefined;
+      throw new OutdatedPlanError(
+        "REFUSED",
+        `${check.at}: ${check.path} now has ${rows} rows that the plan did not know`,
+      );
     }
     case "copied": {
       const now = await context.host(check.at).hash(check.path);

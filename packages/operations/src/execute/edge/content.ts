@@ -9,11 +9,12 @@ import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/core";
 import { hashOf, rowsIn } from "../../plan/places.ts";
 import type { Action, ExpectedContent } from "../../plan/step.ts";
 import type { Facts } from "../../plan/journal.ts";
-import { storedPieces } from "@ovnha/backup/internal";
+import { REBUILT_MARKER, storedPieces } from "@ovnha/backup/internal";
 import { digestFile, ioError } from "@ovnha/backup";
 import { unreadable } from "../../survey/edge/source.ts";
 import { isThere, removeDrafts } from "./local.ts";
 import { findPendingDeletion } from "./pending-deletion.ts";
+import { OutdatedPlanError } from "../step-errors.ts";
 
 type Of<K extends Action["kind"]> = Extract<Action, { readonly kind: K }>;
 type Outcome = { readonly facts: Facts; readonly notes: readonly string[]; readonly warnings?: readonly string[] };
@@ -123,17 +124,16 @@ async function makeStandalone(
     const isOther =
       found.format !== "clustered" || found.clusterId !== expect.clusterId || reached < (expect.index ?? 0);
     if (expect.sha256 !== undefined || expect.clusterId === undefined || !isOther) return;
-    throw new PlanError(
-      "INCONSISTENT",
-      `${from} cannot be read up to entry ${expect.index} of cluster ${expect.clusterId}: ${stoppedBy?.message ?? "it has changed since the plan was made"}`,
-      {
+    const what = `${from} cannot be read up to entry ${expect.index} of cluster ${expect.clusterId}`;
+    if (stoppedBy === undefined)
+      throw new OutdatedPlanError("INCONSISTENT", `${what}: it has changed since the plan was made`, {
         path: from,
-        remedy:
-          stoppedBy === undefined
-            ? "make a new plan"
-            : "check the file with ovnha file inspect, and give it to ovnha restore",
-      },
-    );
+        remedy: "make a new plan",
+      });
+    throw new PlanError("INCONSISTENT", `${what}: ${stoppedBy.message}`, {
+      path: from,
+      remedy: "check the file with ovnha file inspect, and give it to ovnha restore",
+    });
   };
   const comment = `converted from ${basename(from)} for a restore`;
   // Leaves out what a later leader has overwritten, and what follows damage: the plan refuses damage that was not accepted.
@@ -246,7 +246,7 @@ export async function makeMemberFiles(
     throw new PlanError("JOURNAL", `the plan does not make a file for every member of cluster ${cid}`, {
       remedy: "make a new plan",
     });
-  const common = { source: from, clusterId: cid, comment: `restored from ${basename(from)}`, signal };
+  const common = { source: from, clusterId: cid, comment: `${REBUILT_MARKER}${basename(from)}`, signal };
   const { rows } =
     finished === undefined
       ? await makeFirstMember(first, common)

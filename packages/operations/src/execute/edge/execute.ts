@@ -37,6 +37,7 @@ import { placesOf } from "../../survey/edge/places.ts";
 import type { ExecuteOptions, Run } from "./run.ts";
 import { Watcher } from "./watcher.ts";
 import { planHash, readJournal } from "../../plan/edge/work-folder.ts";
+import { JournalWriteError, OutdatedPlanError, withoutTitle } from "../step-errors.ts";
 
 export type Result = { readonly state: PlanState; readonly notes: readonly string[] } & (
   | { readonly outcome: "done" | "undone"; readonly canUndo: CanUndo }
@@ -47,7 +48,13 @@ export type Result = { readonly state: PlanState; readonly notes: readonly strin
       readonly outcome: "stopped";
       readonly step: string;
       readonly reason: string;
+      /** `reason` without the title of the step. */
+      readonly detail?: string;
       readonly remedy: string;
+      /** `remedy` without the advice to resume, for a caller that makes a new plan. Absent if no repair is known. */
+      readonly repair?: string | undefined;
+      /** A member's data has changed since the plan was made, so a new plan may succeed without any repair. */
+      readonly isOutdated?: boolean;
       readonly canResume: boolean;
       readonly canUndo: CanUndo;
       /** The plan was undone at once, see `ExecuteOptions.takesBack`. */
@@ -262,7 +269,7 @@ async function proveUndo(run: Run, workFolder: string | undefined): Promise<End 
   });
   if (reason === undefined) return undefined;
   const remedy = "find the cause with ovnha doctor";
-  return { outcome: "stopped", step: stop.id, reason, remedy, canResume: false, canUndo: false };
+  return { outcome: "stopped", step: stop.id, reason, remedy, repair: remedy, canResume: false, canUndo: false };
 }
 
 /** Every place that an action or a check of the plan names. */
@@ -348,7 +355,8 @@ async function tryMove(move: StepMove, run: Run, workFolder: string | undefined)
     // If the disk of the journal is full, there is no room for this line either.
     await run.record({ type: "failed", step: step.id, reason }).catch(() => {});
     const own = error instanceof BackupError ? error.remedy : undefined;
-    return { outcome: "stopped", step: step.id, reason, ...waysOn(move, run, workFolder, error, own) };
+    const failure = { reason, detail: withoutTitle(step, reason), isOutdated: error instanceof OutdatedPlanError };
+    return { outcome: "stopped", step: step.id, ...failure, ...waysOn(move, run, workFolder, error, own) };
   }
 }
 
@@ -361,15 +369,18 @@ function waysOn(
   workFolder: string | undefined,
   error: unknown,
   own: string | undefined,
-): Pick<Extract<End, { readonly outcome: "stopped" }>, "remedy" | "canResume" | "canUndo" | "withdrawn"> {
+): Pick<Extract<End, { readonly outcome: "stopped" }>, "remedy" | "repair" | "canResume" | "canUndo" | "withdrawn"> {
   const canUndo = move.step.phase === "prove" ? false : undoOf(plan, state(), workFolder);
-  if (error instanceof AliveError) return { remedy: LEAVE_ALONE, canResume: false, canUndo };
-  const solve = own ?? "solve the problem";
-  if (error instanceof WithdrawnError) return { remedy: solve, canResume: false, canUndo, withdrawn: error.withdrawn };
-  if (move.kind === "undo") return { remedy: `${solve}, then continue the undo`, canResume: false, canUndo };
-  if (workFolder === undefined) return { remedy: `${solve}, then make a new plan`, canResume: false, canUndo };
+  if (error instanceof AliveError) return { remedy: LEAVE_ALONE, repair: LEAVE_ALONE, canResume: false, canUndo };
+  const repair = error instanceof JournalWriteError ? error.repair : own;
+  const solve = repair ?? "solve the problem";
+  if (error instanceof WithdrawnError)
+    return { remedy: solve, repair, canResume: false, canUndo, withdrawn: error.withdrawn };
+  if (move.kind === "undo") return { remedy: `${solve}, then continue the undo`, repair, canResume: false, canUndo };
+  if (workFolder === undefined) return { remedy: `${solve}, then make a new plan`, repair, canResume: false, canUndo };
   return {
     remedy: `${solve}, then resume the plan${canUndo !== false ? ", or undo it" : ""}`,
+    repair,
     canResume: true,
     canUndo,
   };

@@ -9,6 +9,7 @@ import { removeIdStep } from "../../steps/remove-id.ts";
 import { configuredServers } from "../../survey/edge/servers.ts";
 import { verify } from "./checks.ts";
 import type { Run } from "./run.ts";
+import { withTitle } from "../step-errors.ts";
 
 /** How long a server that has died may take to come back and connect, in ms. A supervisor may restart a sound one. */
 const RETURN_MS = 20_000;
@@ -78,7 +79,7 @@ export class JoinWatch {
   async look(): Promise<void> {
     for (const joiner of await this.#failed())
       if (performance.now() - (this.#diedMs.get(joiner) ?? 0) > RETURN_MS)
-        throw new PlanError("TOOL_FAILED", `${this.#step.title}: a new server has died`);
+        throw new PlanError("TOOL_FAILED", withTitle(this.#step, "a new server has died"));
   }
 
   /** Takes dead voters out after the step has failed, and returns the error to report. `perform` carries out an extra step. */

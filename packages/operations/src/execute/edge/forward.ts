@@ -3,12 +3,13 @@ import { PlanError } from "../../plan/error.ts";
 import { type Action, type Check, isObserved, PATIENCE_MS, type Step } from "../../plan/step.ts";
 import { attemptOf, openSteps } from "../../plan/progress.ts";
 import { moveLines, type Outcome, performAll, sideBySide } from "./actions.ts";
-import { firstFailure } from "./checks.ts";
+import { firstFailure, requireAll } from "./checks.ts";
 import type { Context } from "./context.ts";
 import { JoinWatch } from "./failed-join.ts";
 import { firstElections } from "./first-election.ts";
 import type { Run } from "./run.ts";
 import { firstMissing, isHostCheck, waitUntil } from "./wait.ts";
+import { OutdatedPlanError, withTitle } from "../step-errors.ts";
 
 /** How long the purpose of a command may take to be fulfilled although the command failed, in ms. */
 const ALREADY_MS = 5_000;
@@ -103,8 +104,8 @@ async function ready(steps: readonly [Step, ...Step[]], { watcher, options }: Ru
     if (reason !== told) options.onProgress?.({ type: "waiting", step, reason });
     told = reason;
   });
-  if (found.why !== undefined) throw refused(found.why);
-  return found.step;
+  if (found.why === undefined) return found.step;
+  throw found.isOutdated === true ? new OutdatedPlanError("REFUSED", found.why) : refused(found.why);
 }
 
 /** Whether the step needs nothing more, because it leads to what is the case already. */
@@ -116,22 +117,22 @@ async function isDone(step: Step, attempt: number, run: Run): Promise<boolean> {
 /** Conditions at hosts and servers must hold at once. */
 async function checkBefore(step: Step, { context, confirmed, placed }: Run): Promise<void> {
   // What the step before has waited for is not checked again: every command counts while the servers are stopped.
-  const known = new Set(confirmed.splice(0));
+  const isSilent = confirmed.some(({ kind }) => kind === "silent");
+  const known = new Set(confirmed.splice(0).map((check) => JSON.stringify(check)));
   const isKnown = (check: Check): boolean =>
     known.has(JSON.stringify(check)) ||
     (check.kind === "placed" && placed.has(`${check.at} ${check.path}`)) ||
-    (check.kind === "lost" && [...known].some((text) => text.includes('"silent"')));
+    (check.kind === "lost" && isSilent);
   const checks = step.before.filter(isHostCheck).filter((check) => !isKnown(check));
   const alive = await firstFailure(
     checks.filter(({ kind }) => kind === "lost"),
     context,
   );
   if (alive !== undefined) throw new AliveError("REFUSED", alive);
-  const unmet = await firstFailure(
+  await requireAll(
     checks.filter(({ kind }) => kind !== "lost"),
     context,
   );
-  if (unmet !== undefined) throw refused(unmet);
 }
 
 async function act(step: Step, attempt: number, run: Run, watch?: () => Promise<void>): Promise<void> {
@@ -175,15 +176,15 @@ async function act(step: Step, attempt: number, run: Run, watch?: () => Promise<
     if ((await firstMissing(step.before, run)) === undefined) await sideBySide(actions, perform);
     still = await wait();
   }
-  if (still !== undefined) throw new PlanError("TOOL_FAILED", [`${step.title}: ${still}`, ...failed].join("; "));
+  if (still !== undefined) throw new PlanError("TOOL_FAILED", [withTitle(step, still), ...failed].join("; "));
   // A service manager may take a restart for done although it has not ended the server.
   const same = (await run.startsOf?.(step))?.find((start) => before?.includes(start));
   if (same !== undefined)
-    throw new PlanError("TOOL_FAILED", `${step.title}: the command has ended, and the same server still runs`, {
+    throw new PlanError("TOOL_FAILED", withTitle(step, "the command has ended, and the same server still runs"), {
       remedy: "correct the restart command in the site file; another unit may have started that server",
     });
   for (const action of step.do) if (action.kind === "move") run.placed.add(`${action.at} ${action.to}`);
-  run.confirmed.push(...step.after.filter(isHostCheck).map((check) => JSON.stringify(check)));
+  run.confirmed.push(...step.after.filter(isHostCheck));
   await record({ type: "done", step: step.id, how: "acted", facts, ...(notes.length === 0 ? {} : { notes }) });
   const isInResult = ["after", "verify", "prove"].includes(step.phase);
   if (isInResult) run.notes.push(...notes);

@@ -10,6 +10,7 @@ import { formatLine, type JournalEvent, type JournalLine, parseJournal } from ".
 import { makeOwnFolder, readOwn } from "../../plan/edge/own-files.ts";
 import { takeLock } from "./process-lock.ts";
 import { journalPath, keepPlan, LOCK_FILE, syncFolder, WORK_BYTES_MAX } from "../../plan/edge/work-folder.ts";
+import { JournalWriteError } from "../step-errors.ts";
 
 export interface Journal extends AsyncDisposable {
   /** The events when it was opened. */
@@ -83,11 +84,7 @@ class JournalFile implements Journal {
       await this.#file.writeFile(text);
       await this.#file.datasync();
     } catch (cause) {
-      throw new PlanError("IO", `${this.#path} cannot be written: ${(cause as Error).message}`, {
-        path: this.#path,
-        remedy: "repair the disk, or free space on it, then resume or undo the plan",
-        cause,
-      });
+      throw new JournalWriteError(this.#path, cause as Error);
     }
   }
 

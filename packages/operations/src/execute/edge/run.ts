@@ -1,7 +1,7 @@
 /** What one execution is given, what it reports, and what all of its steps share. */
 import type { Expected, History, Observation, Site } from "@ovnha/cluster/core";
 import type { Plan } from "../../plan/plan.ts";
-import type { Action, Step } from "../../plan/step.ts";
+import type { Action, Check, Step } from "../../plan/step.ts";
 import type { JournalEvent } from "../../plan/journal.ts";
 import type { PlanState } from "../../plan/progress.ts";
 import type { Context, FreshBackup } from "./context.ts";
@@ -91,7 +91,7 @@ export interface Run {
   readonly checkLinks: (step: Step) => Promise<void>;
   readonly notes: string[];
   /** Conditions, as JSON, that held at the end of the step before. */
-  readonly confirmed: string[];
+  readonly confirmed: Check[];
   /** The places and paths to which this process has moved files. */
   readonly placed: Set<string>;
   /** Why commands have failed that were to start the servers of a new cluster. */

@@ -30,12 +30,13 @@ export interface WatcherOptions {
 }
 
 /** The step that can begin, or the reason why none can. */
-export type Ready = { readonly step: Step; readonly why?: string };
+export type Ready = { readonly step: Step; readonly why?: string; readonly isOutdated?: boolean | undefined };
 
 type Judgement = {
   readonly why: string | undefined /** Of a gate: how long it has to wait at least. */;
   readonly settleMs?: number;
   readonly hasSettled?: boolean;
+  readonly isOutdated?: boolean | undefined;
   /** Of a gate: something is wrong, so the settle time begins again. */
   readonly isUnhealthy?: boolean;
 };
@@ -81,14 +82,20 @@ export class Watcher {
     for (;;) {
       const observation = await this.#options.observe(steps[0].before.some(needsDisks));
       const step = this.#next(steps, observation);
-      const { why, settleMs = 0, hasSettled, isUnhealthy = false } = await this.#judge(step.before, observation);
+      const {
+        why,
+        settleMs = 0,
+        hasSettled,
+        isUnhealthy = false,
+        isOutdated,
+      } = await this.#judge(step.before, observation);
       if (why === undefined) return { step };
       onWaiting(step, why);
       this.#remember(observation, settleMs);
       if (isUnhealthy) this.#previous = [];
       // A gate can judge only once there are two observations, no matter how slow they are.
       const limitMs = settleMs + (hasSettled === false ? 2 * patienceMs : patienceMs);
-      if (performance.now() - startedMs >= limitMs) return { step, why };
+      if (performance.now() - startedMs >= limitMs) return { step, why, isOutdated };
       await pause(pollMs, undefined, signal === undefined ? {} : { signal });
     }
   }
@@ -104,8 +111,11 @@ export class Watcher {
     const { expected } = this.#options;
     for (const check of checks.filter(isObserved)) {
       if (check.kind === "gate") return await this.#judgeGate(check, observation);
-      const { isHeld, why } = checkCondition(check.condition, observation, { expected, history: this.#history });
-      if (!isHeld) return { why };
+      const { isHeld, why, isOutdated } = checkCondition(check.condition, observation, {
+        expected,
+        history: this.#history,
+      });
+      if (!isHeld) return { why, isOutdated };
     }
     return { why: undefined };
   }

@@ -56,6 +56,8 @@ export type GateReason = {
   readonly text: string;
   /** The name in `accept` that sets this reason aside. Absent if it cannot be accepted. */
   readonly accept?: string;
+  /** The code of the finding behind this reason, if there is one. */
+  readonly finding?: string;
 };
 
 export type GateVerdict = {
@@ -99,9 +101,10 @@ export function gate(observation: Observation, options: GateOptions = {}): GateV
   const accepted: GateReason[] = [];
   for (const [database, judged] of now) {
     if (isOnlyObserved(judged)) continue;
-    const add: Add = (code, text, accept) => {
-      if (accept === undefined) return reasons.push({ code, database, text });
-      return (options.accept?.includes(accept) === true ? accepted : reasons).push({ code, database, text, accept });
+    const add: Add = (code, text, accept, finding) => {
+      const reason: GateReason = { code, database, text, ...(finding !== undefined && { finding }) };
+      if (accept === undefined) return reasons.push(reason);
+      return (options.accept?.includes(accept) === true ? accepted : reasons).push({ ...reason, accept });
     };
     const layout = whyNoCluster(judged);
     // A silent member may belong to a cluster, so it is judged as one below.
@@ -128,7 +131,7 @@ export function gate(observation: Observation, options: GateOptions = {}): GateV
   };
 }
 
-type Add = (code: GateReasonCode, text: string, accept?: string) => unknown;
+type Add = (code: GateReasonCode, text: string, accept?: string, finding?: string) => unknown;
 
 /** Without the status of a server that runs, every other reason would be a guess. */
 function checkAccess({ view }: Judged, add: Add): boolean {
@@ -194,7 +197,7 @@ function checkWarnings(judged: Judged, nowMs: number, { member }: GateOptions, a
     const text = `${finding.code}${finding.members.length > 0 ? ` (${finding.members.join(", ")})` : ""}`;
     const accept = mayAccept(finding, judged, member, crashing) ? finding.code : undefined;
     // A finding that is not confirmed yet delays the restart until the next observation.
-    add(finding.isConfirmed ? "FINDING" : "NOT_SETTLED", text, accept);
+    add(finding.isConfirmed ? "FINDING" : "NOT_SETTLED", text, accept, finding.code);
   }
   for (const { text } of loops) add("CRASHING", text, keepsQuorum(judged, member, crashing) ? CRASHING : undefined);
 }

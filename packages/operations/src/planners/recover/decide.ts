@@ -9,7 +9,7 @@ import {
   layoutOf,
 } from "@ovnha/cluster/core";
 import type { PlanFinding } from "../../plan/plan.ts";
-import type { Decision } from "../../steps/decision.ts";
+import type { Decision, Question } from "../../steps/decision.ts";
 import { clustersOf } from "../../survey/clusters.ts";
 import { whyNoCluster } from "../../survey/unclustered.ts";
 import { namesOf, STANDALONE } from "../../survey/server.ts";
@@ -29,7 +29,7 @@ import {
 } from "./obstacles.ts";
 import { fitPods } from "./pods.ts";
 import { rebuildCluster } from "./rebuild-cluster.ts";
-import { type MemberRepair, withoutRecover } from "./repair.ts";
+import { type MemberRepair, aboutMembers, manualRemedy, withoutRecover } from "./repair.ts";
 
 /** Returns a decision for each of OVN's databases that was observed, Northbound first. `only`: those that may be changed. */
 export function decide(
@@ -142,13 +142,19 @@ function decideDatabase(site: Site, situation: Situation, mustRebuild: boolean):
   const givenUp = repairs.filter(({ isGivenUp }) => isGivenUp === true).map(({ server }) => server);
   const comesBack = works || chosen.proved !== undefined;
   const isLost = givenUp.length > 0 || chosen.questions?.some(({ code }) => code === "NO_FILE") === true;
+  const accidental = situation.accidental.filter(
+    (id) => comesBack && givenUp.some((server) => server.clusterId === id),
+  );
   const found = {
     ...decision,
     ...chosen,
     empty,
     givenUp: comesBack ? givenUp : [],
     superseded: repairs.filter(({ isSuperseded }) => isSuperseded).map(({ server }) => server),
-    accidental: situation.accidental.filter((id) => comesBack && givenUp.some((server) => server.clusterId === id)),
+    accidental,
+    accidentalLosses: repairs
+      .filter(({ server }) => accidental.includes(server.clusterId ?? ""))
+      .flatMap(({ loss }) => loss ?? []),
     isOpen: hasRival || lost.length > 0 || (!comesBack && isLost),
     problems: [...problems, ...(chosen.problems ?? [])],
   };
@@ -174,13 +180,13 @@ function canKeep(situation: Situation, repairs: readonly MemberRepair[]): boolea
 }
 
 /** What is wrong although all members are in, such as deleted rows or a slow disk. */
-function findingsOf({ judged }: Situation, severity: Severity): PlanFinding[] {
+function findingsOf({ judged }: Situation, severity: Severity): Question[] {
   return judged.verdict.findings
     .filter((finding) => weightOf(finding) === severity)
-    .map(({ members, title, remedy }) => ({
+    .map((finding) => ({
       code: "NOT_HEALTHY",
-      text: members.length === 0 ? title : `${members.join(", ")}: ${title}`,
-      remedy: withoutRecover(remedy.text),
+      ...aboutMembers(finding.members, finding.title),
+      remedy: manualRemedy(finding),
     }));
 }
 
@@ -206,7 +212,7 @@ function crashesOf({ judged }: Situation, repairs: readonly MemberRepair[]): str
     ({ code, members: [member = ""] }) => ["server-crashed", "crash-loop"].includes(code) && started.includes(member),
   );
   if (crashes.length === 0) return [];
-  const remedies = new Set(crashes.map(({ remedy }) => remedy.text.replace(/ Then run .*/, "")));
+  const remedies = new Set(crashes.map(({ remedy }) => withoutRecover(remedy.text)));
   return [
     ...crashes.map(({ members, evidence }) => `${members.join(", ")}: ${evidence[0]?.text.replace(/^.*\|/, "")}`),
     `a start fails again unless the cause is gone. ${[...remedies].join(" ")}`,

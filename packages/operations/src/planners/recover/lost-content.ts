@@ -5,7 +5,7 @@ import { commandText } from "../../plan/text.ts";
 import type { Decision } from "../../steps/decision.ts";
 import type { Survey } from "../../survey/survey.ts";
 import { clientRows } from "../../survey/client-rows.ts";
-import { ask, type MemberRepair, withoutRecover } from "./repair.ts";
+import { ask, type MemberRepair, manualRemedy } from "./repair.ts";
 import type { Situation } from "../../survey/situation.ts";
 
 /** The rows were deleted, or all disks were wiped and only a backup shows that there was another cluster. */
@@ -22,7 +22,7 @@ export function lostContent({ judged, options, key, database, clusterId = "" }: 
       beforeCut === undefined
         ? ""
         : ` This backup lacks all writes since the cut, and has writes that were lost: ${commandText(["ovnha", "restore", beforeCut.path, "--accept", "still-alive"])}`;
-    const remedy = `${withoutRecover(finding.remedy.text)}${offer}`;
+    const remedy = `${manualRemedy(finding)}${offer}`;
     return [{ code: "NOT_HEALTHY", text: `${finding.title} (${evidence.join("; ")})`, remedy }];
   }
   if (options.accepted?.includes(clusterId) === true) return [];

@@ -1,5 +1,7 @@
 /** What one member of one database needs. */
-import type { PlanCode, PlanFinding } from "../../plan/plan.ts";
+import { type Finding, FINDINGS } from "@ovnha/cluster/core";
+import type { PlanCode } from "../../plan/plan.ts";
+import type { Question } from "../../steps/decision.ts";
 import type { Server } from "../../survey/server.ts";
 
 export interface MemberRepair {
@@ -8,7 +10,7 @@ export interface MemberRepair {
   readonly kind: "nothing" | "start" | "renew" | "wait" | "person";
   /** In a few words. */
   readonly problem?: string;
-  readonly question?: PlanFinding;
+  readonly question?: Question;
   readonly loss?: string | undefined;
   /** It has another cluster than the site's own, and that cluster is given up. */
   readonly isGivenUp?: boolean | undefined;
@@ -25,14 +27,31 @@ export function ask(
   detail: string = problem,
   flags?: readonly string[],
 ): MemberRepair {
-  const question = { code, text: `${server.name}: ${detail}`, remedy, ...(flags && { flags }) };
+  const question = { code, ...aboutMembers([server.name], detail), remedy, ...(flags && { flags }) };
   return { server, kind: "person", problem, question };
 }
 
-/** Returns the remedy of a finding that the recovery has not repaired, without the sentences that lead back to the recovery. */
+/** Returns the text of a question, such as `m1, m2: disk full`, and its parts if it is about one member. */
+export function aboutMembers(members: readonly string[], cause: string): Pick<Question, "text" | "subject"> {
+  const [member, ...others] = members;
+  if (member === undefined) return { text: cause };
+  return { text: `${members.join(", ")}: ${cause}`, ...(others.length === 0 && { subject: { member, cause } }) };
+}
+
+/** Removes the sentences that name the command `ovnha recover`, so that a recovery does not recommend itself. */
 export function withoutRecover(remedy: string): string {
-  const sentences = remedy.split(/(?<=\.) /);
-  const others = sentences.filter((sentence) => !sentence.includes("ovnha recover"));
-  if (others.length === sentences.length || /a person must decide/i.test(others.join(" "))) return others.join(" ");
-  return ["The recovery has no repair for this, so a person must decide.", ...others].join(" ");
+  return remedy
+    .split(/(?<=\.) /)
+    .filter((sentence) => !sentence.includes("ovnha recover"))
+    .join(" ");
+}
+
+/** Returns what an operator can do about a finding that the recovery has not repaired. */
+export function manualRemedy({ code, remedy }: Pick<Finding, "code" | "remedy">): string {
+  const rest = withoutRecover(remedy.text);
+  const { text, untilConfirmed, manualAction } = FINDINGS[code].remedy;
+  // A finding can override the remedy of its definition, and `manualAction` does not describe that text.
+  const described = manualAction === "always" ? [text, untilConfirmed] : [untilConfirmed];
+  if (rest === remedy.text || (manualAction !== undefined && described.includes(remedy.text))) return rest;
+  return `The recovery has no repair for this, so a person must decide. ${rest}`.trimEnd();
 }

@@ -2,7 +2,8 @@
 import { baseName } from "@ovnha/cluster/core";
 import type { PlanFinding } from "../../plan/plan.ts";
 import { namesOf, type Server } from "../../survey/server.ts";
-import type { Decision } from "../../steps/decision.ts";
+import type { Decision, Question } from "../../steps/decision.ts";
+import { aboutMembers } from "./repair.ts";
 
 /** One text for each database, or one for both if they are equal. */
 export interface RecoverySummary {
@@ -31,26 +32,27 @@ export function summarize(decisions: readonly Decision[]): RecoverySummary {
     losses: lines(({ losses }) => losses),
     estimatedMs: estimateMs(decisions) + (decisions.some(replacesPods) ? PODS_MS : 0),
     questions: merged(decisions, ({ questions }) => byCause(questions)),
-    warnings: merged(decisions, ({ warnings = [] }) => warnings),
+    warnings: merged(decisions, ({ warnings = [] }) => warnings.map(({ subject: _subject, ...warning }) => warning)),
   };
 }
 
 /** Makes one question of those that differ only in their member: `m1, m2: disk full`. */
-function byCause(questions: readonly PlanFinding[]): PlanFinding[] {
+function byCause(questions: readonly Question[]): PlanFinding[] {
   const causes = new Map<
     string,
     { readonly question: PlanFinding; readonly cause: string; readonly members: Set<string> }
   >();
-  for (const question of questions) {
-    const [, member, cause = question.text] = /^([^\s:,]+): (.*)$/s.exec(question.text) ?? [];
+  for (const { subject, ...question } of questions) {
+    const { member, cause = question.text } = subject ?? {};
     const id = JSON.stringify({ ...question, text: cause });
     const known = causes.get(id) ?? { question, cause, members: new Set<string>() };
     if (member !== undefined) known.members.add(member);
     causes.set(id, known);
   }
-  return [...causes.values()].map(({ question, cause, members }) =>
-    members.size === 0 ? question : { ...question, text: `${[...members].join(", ")}: ${cause}` },
-  );
+  return [...causes.values()].map(({ question, cause, members }) => ({
+    ...question,
+    text: aboutMembers([...members], cause).text,
+  }));
 }
 
 /** Puts `[nb]`, `[sb]` or `[nb, sb]` before each text. */

@@ -8,7 +8,7 @@ import { tlsOf } from "@ovnha/cluster";
 import { findRows, type FoundRow } from "@ovnha/dbfile/stream";
 import { type Database, openDatabase, OutcomeUnknownError } from "@ovnha/ovsdb";
 import { type AnyRow, type DatabaseSchema, isUuid, type JsonObject, RowCodec, type Uuid } from "@ovnha/ovsdb/core";
-import { refusalIn } from "../../execute/probe/edge/write.ts";
+import { errorTagIn, refusalIn } from "../../execute/probe/edge/write.ts";
 import { PlanError } from "../../plan/error.ts";
 import type { PlanFinding } from "../../plan/plan.ts";
 import { NEUTRON_UNDELETE } from "../../planners/neutron.ts";
@@ -203,7 +203,7 @@ export async function undelete(
   const remedy = "run the command again, which makes a new plan";
   const reason = reply === undefined ? undefined : refusalIn(reply);
   if (reason !== undefined) {
-    const cause = reason.startsWith("timed out") ? "a row has changed since the plan was made" : reason;
+    const cause = errorTagIn(reply ?? []) === "timed out" ? "a row has changed since the plan was made" : reason;
     throw new PlanError("REFUSED", `nothing was written: ${cause}`, { remedy });
   }
   const read = await send(

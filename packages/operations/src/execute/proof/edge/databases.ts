@@ -9,7 +9,7 @@ import type { Context } from "../../edge/context.ts";
 import { callServer } from "../../../survey/edge/servers.ts";
 import type { ServerRef } from "../../../plan/step.ts";
 import { serverText } from "../../../plan/text.ts";
-import { type Call, findTarget, refusalIn } from "../../probe/edge/write.ts";
+import { type Call, errorTagIn, findTarget, refusalIn } from "../../probe/edge/write.ts";
 import { probeOperations } from "../../probe/test-write.ts";
 
 /** The server works, but does not let this client write: RBAC, or a read-only port. Its Unix socket has neither. */
@@ -23,7 +23,7 @@ async function transact(server: ServerRef, context: Context, ...operations: read
   const reply = await callOf(server, context)("transact", [server.databaseName, ...(operations as Json[])]);
   const refusal = refusalIn(reply);
   if (refusal === undefined) return reply;
-  if (/^(permission error|not allowed)/.test(refusal))
+  if (["permission error", "not allowed"].includes(errorTagIn(reply) ?? ""))
     throw new NotAllowedError(`${serverText(server)} does not let this client write`);
   throw new Error(`${serverText(server)} refuses the transaction: ${refusal}`);
 }

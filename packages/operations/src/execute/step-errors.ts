@@ -1,0 +1,32 @@
+/** Failures of a step that the result of a plan reports with more than a message. */
+import { PlanError } from "../plan/error.ts";
+import type { Step } from "../plan/step.ts";
+
+/** A member's data has changed since the plan was made. Nothing needs a repair, but a new plan is required. */
+export class OutdatedPlanError extends PlanError {}
+
+/** The journal cannot be written. Its remedy includes the advice to resume, because it is also thrown between steps. */
+export class JournalWriteError extends PlanError {
+  /** The remedy without that advice. */
+  readonly repair: string;
+
+  constructor(path: string, cause: Error) {
+    const repair = "repair the disk, or free space on it";
+    super("IO", `${path} cannot be written: ${cause.message}`, {
+      path,
+      remedy: `${repair}, then resume or undo the plan`,
+      cause,
+    });
+    this.repair = repair;
+  }
+}
+
+/** Puts the title of a step before the reason for its failure. */
+export function withTitle({ title }: Step, reason: string): string {
+  return `${title}: ${reason}`;
+}
+
+/** Reverses {@link withTitle}. Any other reason is returned unchanged. */
+export function withoutTitle(step: Step, reason: string): string {
+  return reason.replace(withTitle(step, ""), "");
+}
