@@ -12,8 +12,8 @@ import { print, size, table } from "../terminal/text.ts";
 import { backupFolder } from "./folder.ts";
 import { printContinuous } from "./list-continuous.ts";
 
-const HEAD = ["taken", "database", "rows", "size", "cluster", "entry", "checked", "file"];
-const DISPENSABLE = ["entry", "cluster", "size", "database", "taken"];
+const HEAD = ["taken", "database", "rows", "size", "cluster", "entry", "checked", "file"] as const;
+const DISPENSABLE = ["entry", "cluster", "size", "database", "taken"] as const;
 
 const HELP = `
 Reads manifests and marks, and the beginning of other files.
@@ -64,7 +64,7 @@ function printHandMade(terminal: Terminal, files: readonly FoundDatabase[]): voi
       [format, ...packing].join(", "),
       path,
     ]);
-  const head = ["modified", "database", "form", "file"];
+  const head = ["modified", "database", "form", "file"] as const;
   if (rows.length > 0) terminal.out(table(terminal, head, rows, { dispensable: ["form", "modified"] }));
   for (const { problem } of files) if (problem !== undefined) terminal.out(`${problem}\n`);
 }

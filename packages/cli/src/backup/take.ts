@@ -32,7 +32,7 @@ that is cut off, a standby or a relay), uncommitted (include perhaps uncommitted
 entries of a file).`;
 
 const RISKS = ["rows-lost", "disconnected", "uncommitted"];
-const HEAD = ["backup", "rows", "size", "took", "from", "checked"];
+const HEAD = ["backup", "rows", "size", "took", "from", "checked"] as const;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   addRiskOption(addSiteOptions(command), "go on in spite of a risk, see below", RISKS)

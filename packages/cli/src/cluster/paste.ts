@@ -125,8 +125,8 @@ function spanOf({ from, to }: PasteReport["logs"][number]): string {
   return `, ${from} to ${from?.startsWith(day) === true ? to.slice(day.length) : to}`;
 }
 
-const HEAD = ["member", "role", "state", "id", "cluster", "term", "heard", "behind", "links", "last entry"];
-const DISPENSABLE = ["last entry", "behind", "links", "heard", "cluster", "term"];
+const HEAD = ["member", "role", "state", "id", "cluster", "term", "heard", "behind", "links", "last entry"] as const;
+const DISPENSABLE = ["last entry", "behind", "links", "heard", "cluster", "term"] as const;
 
 function renderDatabase(
   terminal: Terminal,
@@ -159,7 +159,7 @@ function renderDatabase(
   const clusters = new Set(rows.map((row) => row[HEAD.indexOf("cluster")]).filter((id) => id !== ""));
   const isShown = (column: number): boolean =>
     HEAD[column] === "cluster" ? clusters.size > 1 : rows.some((row) => row[column] !== "");
-  const shown = (row: readonly string[]): string[] => row.filter((_, column) => isShown(column));
+  const shown = <Cell>(row: readonly Cell[]): Cell[] => row.filter((_, column) => isShown(column));
   const facts = factsOf(judged);
   return [
     `${bold(seen.database)}  ${bold(HEALTH_WORDS[judged.health])}  ${headlineOf(judged)}\n`,

@@ -13,7 +13,7 @@ const HELP = `
 Give the files of all members, or copies of them. Nothing is changed.
 Example: ovnha file rank node1/ovnnb_db.db node2/ovnnb_db.db node3/ovnnb_db.db`;
 
-const HEAD = ["rank", "fitness", "term", "last", "committed", "loses", "file"];
+const HEAD = ["rank", "fitness", "term", "last", "committed", "loses", "file"] as const;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   command

@@ -73,12 +73,12 @@ export function factsOf({ term, electionTimerMs, clusterId }: DatabaseVerdict): 
   ].join(", ");
 }
 
-const HEAD = ["member", "role", "state", "id", "behind", "heard", "links", "last entry", "address", "answers"];
+const HEAD = ["member", "role", "state", "id", "behind", "heard", "links", "last entry", "address", "answers"] as const;
 /** What a narrow terminal can do without; the first one is left out first. */
-const DISPENSABLE = ["answers", "address", "last entry", "links", "heard", "id", "behind"];
+const DISPENSABLE = ["answers", "address", "last entry", "links", "heard", "id", "behind"] as const;
 /** A rebuild numbers the entries from the time in ms. No cluster writes that many. */
 const REBUILT_INDEX_MIN = 1e12;
-const REBUILT = "last entry: a rebuild starts this number high, so that clients accept it";
+const REBUILT = { column: "last entry", text: "a rebuild starts this number high, so that clients accept it" } as const;
 
 function renderMembers(terminal: Terminal, seen: DatabaseObservation, judged: DatabaseVerdict | undefined): string {
   const { bold, dim, red, yellow } = colours(terminal);
@@ -94,10 +94,9 @@ function renderMembers(terminal: Terminal, seen: DatabaseObservation, judged: Da
     row.address,
     row.answers,
   ]);
-  const text = table(terminal, HEAD, rows, { indent: "  ", dispensable: DISPENSABLE, isSplit: true });
-  const isRebuilt =
-    text.includes("last entry") && memberRows(seen, judged).some(({ index = 0 }) => index >= REBUILT_INDEX_MIN);
-  return isRebuilt ? text + dim(`  ${REBUILT}\n`) : text;
+  const isRebuilt = memberRows(seen, judged).some(({ index = 0 }) => index >= REBUILT_INDEX_MIN);
+  const note = isRebuilt ? REBUILT : undefined;
+  return table(terminal, HEAD, rows, { indent: "  ", dispensable: DISPENSABLE, isSplit: true, note });
 }
 
 const EVIDENCE_MAX = 3;

@@ -68,7 +68,7 @@ function share(text: string): number {
   throw new InvalidArgumentError("Not a share: write 99.9% or 0.999.");
 }
 
-const HEAD = ["members", "needed", "available", "minutes without quorum", "sampled", "losses", "fail-overs"];
+const HEAD = ["members", "needed", "available", "minutes without quorum", "sampled", "losses", "fail-overs"] as const;
 
 function printOdds(terminal: Terminal, rows: readonly Odds[], options: Options): void {
   const { dim, red } = colours(terminal);

@@ -18,21 +18,23 @@ const NO_LINES = Object.fromEntries(
   ].map((name) => [name, ""]),
 );
 
-export type TableOptions = {
+export type TableOptions<Column extends string> = {
   /** Put before each line. */
   readonly indent?: string;
   /** Columns that a narrow terminal can do without; the first one is left out first. */
-  readonly dispensable?: readonly string[];
+  readonly dispensable?: readonly Column[];
+  /** A line under the table that explains a column. It is left out with that column. */
+  readonly note?: { readonly column: Column; readonly text: string } | undefined;
   /** In a pipe or a file, the dispensable columns that do not fit go into a second table. Default: one wide table. */
   readonly isSplit?: boolean;
 };
 
 /** Returns columns without lines between them. Output that is not a terminal gets every column. */
-export function table(
+export function table<const Column extends string>(
   terminal: Terminal,
-  head: readonly string[],
+  head: readonly Column[],
   rows: readonly (readonly string[])[],
-  { indent = "", dispensable = [], isSplit = false }: TableOptions = {},
+  { indent = "", dispensable = [], isSplit = false, note }: TableOptions<NoInfer<Column>> = {},
 ): string {
   const { dim } = colours(terminal);
   const draw = (columns: readonly number[]): string =>
@@ -41,8 +43,12 @@ export function table(
       rows.map((row) => columns.map((column) => row[column] ?? "")),
       indent,
     );
+  const noteFor = (columns: readonly number[]): string =>
+    note !== undefined && columns.includes(head.indexOf(note.column))
+      ? dim(`${indent}${note.column}: ${note.text}\n`)
+      : "";
   const all = [...head.keys()];
-  if (!terminal.isTerminal && !isSplit) return draw(all);
+  if (!terminal.isTerminal && !isSplit) return draw(all) + noteFor(all);
   let kept = all;
   for (let left = 0; ; left++) {
     const text = draw(kept);
@@ -50,7 +56,7 @@ export function table(
     const isNarrowEnough = text.split("\n").every((line) => widthOf(line) <= terminal.columns);
     if (isNarrowEnough || next === undefined) {
       const others = terminal.isTerminal ? [] : all.filter((column) => !kept.includes(column));
-      return others.length === 0 ? text : text + draw([0, ...others]);
+      return (others.length === 0 ? text : text + draw([0, ...others])) + noteFor([...kept, ...others]);
     }
     kept = kept.filter((column) => head[column] !== next);
   }

@@ -65,6 +65,15 @@ test("a table leaves out columns only on a terminal that is too narrow", () => {
   expect(draw(false, 20)).toContain("note");
 });
 
+test("the note about a column is left out with that column, even if a cell has the column's name", () => {
+  const options = { dispensable: ["size"], note: { column: "size", text: "in bytes" }, isSplit: true } as const;
+  const hasNote = (isTerminal: boolean, columns: number): boolean =>
+    table(fakeTerminal({ isTerminal, columns }), ["name", "size"], [["size", "9".repeat(30)]], options).includes(
+      "in bytes",
+    );
+  expect([hasNote(true, 80), hasNote(true, 20), hasNote(false, 20)]).toEqual([true, false, true]);
+});
+
 test("verdicts and errors have exit codes; an error without a code is a bug", () => {
   expect((["ok", "not-applicable", "warning", "critical", "unknown"] as const).map(exitOfHealth)).toEqual([
     0, 0, 1, 2, 3,
