@@ -1,7 +1,8 @@
-# Tests and checks each pull request. The labs and the long tests need Debian 12 and root; .ci/run runs them.
+# Tests and checks each pull request against real servers. The release workflow calls it too.
+# The labs and the long tests need a whole machine; .ci/run runs them.
 name: pull request
 
-on: pull_request
+on: [pull_request, workflow_call]
 
 permissions: {}
 concurrency:
@@ -11,35 +12,30 @@ concurrency:
 env:
   # Property tests draw the same cases in every run.
   OVNHA_SEED: 1
+  # A test that needs Open vSwitch fails instead of being skipped.
+  OVNHA_REQUIRE_OVS: 1
 
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 30
+    timeout-minutes: 45
     permissions:
       contents: read
     strategy:
       fail-fast: false
       matrix:
-        node: [20, 24]
+        include:
+          - { node: 20, command: npm test && npm run test:integration }
+          - { node: 24, command: npm test && npm run test:integration }
+          - { node: 24, command: npm run check }
+    # Debian 12 has the same Open vSwitch as .ci/run. Some tests create network namespaces and mount file systems.
+    container:
+      image: node:${{ matrix.node }}-bookworm
+      options: --init --privileged
     steps:
       - uses: actions/checkout@v5
         with: { persist-credentials: false }
-      - uses: actions/setup-node@v5
-        with:
-          node-version: ${{ matrix.node }}
-          package-manager-cache: false
-      - run: npm test
-
-  # Lints and type-checks all code, the tests too. Then it builds the packages, and tries them as a user would.
-  check:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 45
-    permissions:
-      contents: read
-    steps:
-      - uses: actions/checkout@v5
-        with: { persist-credentials: false }
-      - uses: actions/setup-node@v5
-        with: { node-version: 24, package-manager-cache: false }
-      - run: npm run check
+      # The checkout belongs to the runner's user, and git refuses a repository of another user.
+      - run: chown -R root .
+      - run: .ci/install-packages
+      - run: ${{ matrix.command }}

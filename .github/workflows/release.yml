@@ -14,16 +14,9 @@ concurrency: release
 
 jobs:
   test:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 20
+    uses: ./.github/workflows/pull-request.yml
     permissions:
       contents: read
-    steps:
-      - uses: actions/checkout@v5
-        with: { persist-credentials: false }
-      - uses: actions/setup-node@v5
-        with: { node-version: 24, package-manager-cache: false }
-      - run: npm test
 
   release:
     needs: test
