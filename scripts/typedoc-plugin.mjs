@@ -1,6 +1,23 @@
 // Fits the API reference to what a user imports.
+import { ReflectionGroup } from "typedoc";
+import { taskOf } from "./api-groups.mjs";
 import { asSubpaths } from "./build-top.mjs";
 import { entriesOf, libraries } from "./setup.mjs";
+
+/** Replaces the sections by kind, such as "Functions", with sections by task. */
+function groupByTask(context, entry) {
+  const taskOfChild = (child) => {
+    const symbol = context.getSymbolFromReflection(child.tryGetTargetReflectionDeep?.() ?? child);
+    return taskOf(symbol?.declarations?.[0]?.getSourceFile().fileName ?? "");
+  };
+  const groups = new Map();
+  const names = (entry.children ?? []).map((child) => ({ child, ...taskOfChild(child) }));
+  for (const { child, title } of names.sort((a, b) => a.position - b.position)) {
+    if (!groups.has(title)) groups.set(title, new ReflectionGroup(title, entry));
+    groups.get(title).children.push(child);
+  }
+  entry.groups = [...groups.values()];
+}
 
 export function load({ converter }) {
   // An entry is called as the manual imports it, and not by the path of its source.
@@ -9,6 +26,10 @@ export function load({ converter }) {
   converter.on("createDeclaration", (context, reflection) => {
     const file = context.getSymbolFromReflection(reflection)?.valueDeclaration?.fileName;
     if (names.has(file)) reflection.name = names.get(file);
+  });
+
+  converter.on("end", (context) => {
+    for (const entry of context.project.children) groupByTask(context, entry);
   });
 
   // Names that an entry has only through its deprecated.ts stay out. The option `exclude` cannot do that: it looks at the
