@@ -5,6 +5,24 @@ import { BaseSequencer, type ProjectConfig, type TestSpecification } from "vites
 
 const FOLDERS = "{packages/*/test,examples/test,test}";
 const LONG_TESTS = `${FOLDERS}/**/*.long.test.ts`;
+/** Tests that start clusters, processes or the whole command. `npm test` leaves them out, and CI runs all of them. */
+const INTEGRATION_TESTS = [
+  "packages/*/test/**/real/**/*.test.ts",
+  "packages/*/test/**/real.test.ts",
+  "packages/cli/test/{backup,change,deploy,file,monitor,sim,site}/**/*.test.ts",
+  "packages/cli/test/{bundle,terminal/process}.test.ts",
+  "packages/operations/test/profiles/**/*.test.ts",
+  "packages/testkit/test/**/*.test.ts",
+  "examples/test/**/*.test.ts",
+  "test/{compat,examples,platforms}/**/*.test.ts",
+];
+
+/** By default, a mode has every test except the long ones. */
+const INCLUDED: Readonly<Record<string, string[]>> = { integration: INTEGRATION_TESTS, long: [LONG_TESTS] };
+const EXCLUDED: Readonly<Record<string, readonly string[]>> = {
+  quick: [LONG_TESTS, ...INTEGRATION_TESTS],
+  long: [],
+};
 
 /** Starts the files that wait for servers first. At the end, nothing else would use the cores meanwhile. */
 class ServersFirst extends BaseSequencer {
@@ -32,15 +50,16 @@ function filesThatMock(): string[] {
 }
 
 // `vitest` leaves out the long tests, and `vitest --mode long` runs only them. In both, each file has its own process.
-// `npm test` uses the mode "all", in which only files that mock do: loading the sources for each file would take a third of its time.
+// In the modes of the npm scripts, only files that mock do: loading the sources for each file would take a third of the time.
 export default defineConfig(({ mode }) => {
   const isLong = mode === "long";
+  const sharesProcesses = ["quick", "integration", "all"].includes(mode);
   const timeoutMs = isLong ? 600_000 : 60_000;
   const project = (test: ProjectConfig): ViteUserConfig => ({
     resolve: { conditions: ["ovnha-source"] },
     ssr: { resolve: { conditions: ["ovnha-source", "node", "import", "module", "default"] } },
     test: {
-      include: [isLong ? LONG_TESTS : `${FOLDERS}/**/*.test.ts`],
+      include: INCLUDED[mode] ?? [`${FOLDERS}/**/*.test.ts`],
       setupFiles: ["test/setup/seed.mjs", "test/setup/state.mjs"],
       testTimeout: timeoutMs,
       hookTimeout: timeoutMs,
@@ -49,10 +68,10 @@ export default defineConfig(({ mode }) => {
       // Tests of clusters mostly wait for timers, and a third file can compute meanwhile. With more, servers miss their heartbeats.
       maxWorkers: isLong ? 2 : 3,
       ...test,
-      exclude: [...configDefaults.exclude, ...(isLong ? [] : [LONG_TESTS]), ...(test.exclude ?? [])],
+      exclude: [...configDefaults.exclude, ...(EXCLUDED[mode] ?? [LONG_TESTS]), ...(test.exclude ?? [])],
     },
   });
-  const mocking = mode === "all" ? filesThatMock() : undefined;
+  const mocking = sharesProcesses ? filesThatMock() : undefined;
   const projects = mocking && [
     project({ name: "shared", isolate: false, exclude: mocking }),
     project({ name: "isolated", include: mocking }),
@@ -60,9 +79,14 @@ export default defineConfig(({ mode }) => {
   const config = project({});
   const ofRun = {
     globalSetup: ["test/setup/bundles.mjs"],
+    coverage: {
+      include: ["packages/*/src/**/*.ts"],
+      exclude: ["packages/testkit/**"],
+      reporter: ["text-summary", "html", "lcovonly"],
+    },
     sequence: { sequencer: ServersFirst },
     // A line for each of some hundred files would hide the failures.
-    ...(mode === "all" && { reporters: ["dot"] }),
+    ...(sharesProcesses && { reporters: ["dot"] }),
   };
   return { ...config, test: { ...config.test, ...ofRun, ...(projects && { projects }) } };
 });

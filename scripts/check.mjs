@@ -2,13 +2,13 @@
 // With an empty folder as its argument, it leaves the archives there.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join, relative } from "node:path";
+import { join } from "node:path";
 import { archiveName, build, pack } from "./build.mjs";
 import { buildReference } from "./docs.mjs";
 import { checkBundles } from "./bundles.mjs";
 import { checkInstalls } from "./installs.mjs";
 import { checkPublished } from "./published.mjs";
-import { bin, libraries, manifestOf, publicPackages, root, run, setup } from "./setup.mjs";
+import { bin, libraries, manifestOf, publicPackages, run, setup } from "./setup.mjs";
 
 const [, , kept] = process.argv;
 const archives = kept ?? mkdtempSync(join(tmpdir(), "ovnha-archives-"));
@@ -26,10 +26,8 @@ function judgeArchives() {
 
 setup();
 const steps = [
-  ["biome", () => run(bin("biome"), ["ci", "--error-on-warnings", "."])],
-  ["tsc", () => run(bin("tsc"), ["--noEmit", "-p", "tsconfig.json"])],
-  ["tsc of the page", () => run(bin("tsc"), ["--noEmit", "-p", "packages/simulator/src/page/edge"])],
-  ...publicPackages().map((cwd) => [`tsc ${relative(root, cwd)}`, () => run(bin("tsc"), ["--noEmit", "-p", cwd])]),
+  ["lint", () => run("npm", ["run", "--silent", "lint"])],
+  ["types", () => run("npm", ["run", "--silent", "typecheck"])],
   ["what earlier releases offered and stored", () => run("npm", ["run", "--silent", "check:compat"])],
   ["build", build],
   ["publint, attw", judgeArchives],

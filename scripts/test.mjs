@@ -1,5 +1,6 @@
-// npm test: checks the types, and runs every test except the long ones (*.long.test.ts).
-// npm run test:long: runs the long tests only. Further arguments go to vitest.
+// npm test: checks the types, and runs the quick tests. With a path, it also runs the integration tests that match it.
+// npm run test:integration: runs only the integration tests, which vitest.config.ts lists. --all runs both tiers.
+// npm run test:long: runs only the long tests (*.long.test.ts). Further arguments go to vitest.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { constants, setPriority } from "node:os";
@@ -17,9 +18,11 @@ async function checkTypes() {
   return status ?? 1;
 }
 
-const args = process.argv.slice(2);
-const long = args[0] === "--long";
+const given = process.argv.slice(2);
+const tier = { "--long": "long", "--integration": "integration", "--all": "all" }[given[0]];
+const args = tier === undefined ? given : given.slice(1);
+const mode = tier ?? (args.some((argument) => !argument.startsWith("-")) ? "all" : "quick");
 setup();
-const types = long ? 0 : checkTypes();
-const tests = run(bin("vitest"), ["run", ...(long ? ["--mode=long", ...args.slice(1)] : ["--mode=all", ...args])]);
+const types = tier === undefined ? checkTypes() : 0;
+const tests = run(bin("vitest"), ["run", `--mode=${mode}`, ...args]);
 process.exit((await types) || tests);
