@@ -9,7 +9,6 @@ import { describe, expect, test } from "vitest";
 import { parse, parseAllDocuments } from "yaml";
 import { VERSION } from "../../src/version.ts";
 import { checkSchema, DEPLOY, MANIFESTS, text } from "./files.ts";
-import { formatSite } from "../../../cluster/src/site/format.ts";
 
 const UPDATES = process.env["OVNHA_UPDATE"] === "1";
 const HAS_HELM = process.platform === "linux" && isFetched();
@@ -208,9 +207,7 @@ test("a start writes the site file, but only of the whole site, and a reboot kee
   };
   const site = (name: string): string =>
     `profile: kube-ovn\nmembers: [{ name: ${name}, address: 10.0.0.1 }]\ntls: {}\n`;
-  const partial = formatSite({ profile: "kube-ovn", members: [{ name: "unknown", address: "10.0.0.1" }] }, "Found", [
-    "a node",
-  ]);
+  const partial = `# - the node of a member\n${site("unknown")}`;
   expect([start("", 3), start(partial), existsSync(path)]).toEqual([1, 1, false]);
   expect([start("", 3, "addresses"), start(partial, 0, "addresses"), existsSync(path)]).toEqual([1, 0, true]);
   rmSync(path);
