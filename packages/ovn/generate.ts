@@ -22,7 +22,7 @@ type Given = { readonly release: string; readonly schema: DatabaseSchema };
 const DATABASES = ["Northbound", "Southbound"];
 
 function read(argument: string): Given {
-  const [, release, file] = /^(\d+\.\d+)=(.+)$/.exec(argument) ?? [];
+  const [, release, file] = /^(\d+\.\d+(?:\.\d+)?)=(.+)$/.exec(argument) ?? [];
   if (release === undefined || file === undefined)
     throw new Error(`${argument} is not RELEASE=FILE, as in 23.03=/usr/share/ovn/ovn-nb.ovsschema`);
   const text = readFileSync(resolve(process.env["INIT_CWD"] ?? ".", file), "utf8");
