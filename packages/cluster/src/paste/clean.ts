@@ -1,5 +1,6 @@
 /** Undoes what terminals, mail, tickets and web pages do to text. */
 import { panesOf, withoutMailEncoding, withoutRecord } from "./envelopes.ts";
+import { withoutEscapes, withoutRawEscapes } from "./escapes.ts";
 
 export type CleanLine = {
   /** From 1. Several lines have the same number if their line breaks were written as `\n` or `<br>`. */
@@ -12,8 +13,6 @@ export type CleanLine = {
 /** Longer than a whole status on one line. With it, the time for all searches grows linearly with the text. */
 const LINE_CHARACTERS_MAX = 8_192;
 
-/** The escape character, also as `less`, `cat -v` and web pages show it. */
-const COLOUR = /(?:\p{Cc}|\^\[|ESC|\\e|\\033|\\u001[bB]|#033|␛|\uFFFD)\[[0-9;?]{0,40}[A-Za-z]/gu;
 const WRITTEN_BREAK = /<br ?\/?>|(?:\\r)?\\n/;
 /** A status or a log on one line. In other lines, `\n` is part of a message. */
 const HAS_WRITTEN_BREAKS = /Server ID:.{0,80}\\n|<br|\\n\d{4}-\d\d-\d\dT/;
@@ -28,17 +27,17 @@ const LISTED_STRING = /^\s*(?:- )?(["'])(.*)\1,?\s*$/;
 /** Returns the lines of a text. Control characters are written as `\u001B`, so the lines are safe to print. */
 export function cleanLines(text: string): CleanLine[] {
   // UTF-16 that was decoded as UTF-8 has a NUL beside each ASCII character.
-  const lines = text.replaceAll("\0", "").split(/\r{0,2}\n|[\r\u2028]/);
+  const lines = withoutRawEscapes(text.replaceAll("\0", "")).split(/\r{0,2}\n|[\r\u2028]/);
   return withoutMailEncoding(lines).flatMap((line, index) => {
     if (line === undefined) return [];
-    const whole = withoutRecord(line);
+    const whole = withoutEscapes(withoutRecord(line));
     const parts = HAS_WRITTEN_BREAKS.test(whole) ? whole.split(WRITTEN_BREAK) : panesOf(whole);
     return parts.map((part) => cleanLine(part.slice(0, LINE_CHARACTERS_MAX), index + 1));
   });
 }
 
 function cleanLine(raw: string, number: number): CleanLine {
-  const plain = raw.replace(COLOUR, "").replace(/\^M$/, "");
+  const plain = raw.replace(/\^M$/, "");
   const unfenced = plain.replace(FENCE, " ");
   const text = unfenced
     .replace(MARKUP, "")

@@ -3,6 +3,7 @@ import { textOfBytes } from "../../input/text.ts";
 import { LINE_CHARACTERS_MAX } from "../../observe/log-lines.ts";
 import type { PastedText } from "../types.ts";
 import { ERROR, FAILURE } from "../unexplained.ts";
+import { withoutEscapes } from "../escapes.ts";
 
 /** How many lines are kept from the start of a status on. */
 const STATUS_LINES = 50;
@@ -64,7 +65,7 @@ export class Excerpt {
   #sift(bytes: Uint8Array): void {
     for (const whole of new TextDecoder().decode(bytes).replaceAll("\0", "").split("\n").slice(0, -1)) {
       const number = ++this.#linesBefore;
-      const line = whole.slice(0, LINE_CHARACTERS_MAX);
+      const line = withoutEscapes(whole.slice(0, LINE_CHARACTERS_MAX));
       if (line.includes("Name: OVN_")) this.#statusUntil = number + STATUS_LINES;
       const isStatus = number < this.#statusUntil;
       if (!isStatus && !ERROR.test(line)) continue;

@@ -8,6 +8,7 @@ import { ClusterError } from "../../error.ts";
 import { LINE_CHARACTERS_MAX } from "../../observe/log-lines.ts";
 import { refuse } from "../read.ts";
 import { FAILURE } from "../unexplained.ts";
+import { withoutEscapes } from "../escapes.ts";
 
 /** A path, or a stream with a name. */
 export type Source = { readonly name: string; readonly content?: AsyncIterable<Uint8Array> | undefined };
@@ -55,22 +56,37 @@ export async function findTexts(source: Source, search: Search): Promise<void> {
   }
 }
 
-async function findInFile({ name, content }: Source, { take, skip, signal }: Search, isNamed: boolean): Promise<void> {
-  for await (const { path, bytes } of contentsOf(name, { signal, bytesMax: UNPACKED_BYTES_MAX }, content)) {
-    const isWanted = isNamed && path === name;
-    try {
-      if (bytes instanceof DbFileError) throw bytes;
-      const head = Buffer.from(await bytes.peek(HEAD_BYTES)).toString("latin1");
-      // The comments of its transactions look like the errors of ovn-nbctl.
-      if (DATABASE.test(head)) {
-        if (isWanted) skip(`${path} is a database file; "ovnha file inspect" reads it`);
-      } else if (isWanted || isAboutOvn(path, head)) await take(path, bytes);
-    } catch (error) {
-      // The other entries of an archive may be whole.
-      if (path === name || !(error instanceof DbFileError) || !["DAMAGED", "FORMAT"].includes(error.code)) throw error;
-      skip(error.message);
+async function findInFile({ name, content }: Source, search: Search, isNamed: boolean): Promise<void> {
+  const options = { signal: search.signal, bytesMax: UNPACKED_BYTES_MAX };
+  const reasons = new Set<string>();
+  let isArchive = false;
+  // The other entries of an archive may be intact, as are those before the cut in a truncated archive.
+  const skipDamaged = (error: unknown): void => {
+    if (!isArchive || !(error instanceof DbFileError) || !["DAMAGED", "FORMAT"].includes(error.code)) throw error;
+    if (!reasons.has(error.message)) search.skip(error.message);
+    reasons.add(error.message);
+  };
+  try {
+    for await (const entry of contentsOf(name, options, content)) {
+      isArchive = entry.path !== name;
+      await takeEntry(entry, search, isNamed && !isArchive).catch(skipDamaged);
     }
+  } catch (error) {
+    skipDamaged(error);
   }
+}
+
+type Entry = ReturnType<typeof contentsOf> extends AsyncIterable<infer T> ? T : never;
+
+async function takeEntry({ path, bytes }: Entry, { take, skip }: Search, isWanted: boolean): Promise<void> {
+  if (bytes instanceof DbFileError) throw bytes;
+  const head = Buffer.from(await bytes.peekIntact(HEAD_BYTES)).toString("latin1");
+  // The comments of its transactions look like the errors of ovn-nbctl.
+  if (DATABASE.test(head)) {
+    if (isWanted) skip(`${path} is a database file; "ovnha file inspect" reads it`);
+  } else if (isWanted || isAboutOvn(path, withoutEscapes(head))) await take(path, bytes);
+  // Reports a file that is too damaged to be recognized.
+  else await bytes.peek(HEAD_BYTES);
 }
 
 /** The beginning shows a status or a log of Open vSwitch. Logs in other forms are known by their names, or by a crash. */

@@ -18,6 +18,11 @@ export class ByteStream implements AsyncDisposable {
     return this.#held.subarray(0, length);
   }
 
+  /** Like `peek`, but returns the bytes before a damaged place, if there are any. Reading past them still throws. */
+  async peekIntact(length: number): Promise<Uint8Array> {
+    return this.peek(length).catch(() => this.peek(Math.max(1, this.#held.length)));
+  }
+
   /** Returns and consumes the next bytes; fewer only at the end. */
   async take(length: number): Promise<Uint8Array> {
     const bytes = await this.peek(length);

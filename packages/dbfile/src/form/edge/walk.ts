@@ -152,7 +152,9 @@ class Walk {
     const isEntry = this.#options.isStored === true && "entry" in (layers.at(-1) ?? {});
     if (isEntry && !holdsTar(await bytes.peek(TAR_HEAD_BYTES).catch(() => new Uint8Array())))
       return yield { ...place, bytes };
-    const form = await formOf(await bytes.peek(HEAD_BYTES));
+    const form = await formOf(
+      await (this.#options.isAny === true ? bytes.peekIntact(HEAD_BYTES) : bytes.peek(HEAD_BYTES)),
+    );
     const count = (): void => {
       if (++this.#entries > ENTRIES_MAX) throw this.#limit(`has more than ${ENTRIES_MAX} entries`);
     };
