@@ -24,13 +24,14 @@ export function listenerOf(remote: string): { readonly scheme: "tcp" | "ssl"; re
   return { scheme: endpoint.kind === "pssl" ? "ssl" : "tcp", port: endpoint.port };
 }
 
-function networkEndpoint(address: string): Extract<Endpoint, { kind: "tcp" | "ssl" }> | undefined {
+/** Parses a `tcp:` or `ssl:` address. Returns undefined for anything else. */
+export function networkEndpoint(address: string): Extract<Endpoint, { kind: "tcp" | "ssl" }> | undefined {
   const endpoint = endpointOf(address);
   return endpoint?.kind === "tcp" || endpoint?.kind === "ssl" ? endpoint : undefined;
 }
 
-/** Addresses come from servers and files too, so one that is not valid is not an error here. */
-function endpointOf(address: string): Endpoint | undefined {
+/** Parses a TCP or TLS address. Addresses come from servers and files too, so one that is not valid is not an error here. */
+export function endpointOf(address: string): Endpoint | undefined {
   if (!/^p?(tcp|ssl):/.test(address)) return undefined;
   try {
     return parseEndpoint(address);

@@ -25,6 +25,7 @@ export { callNorthd, type NorthdAnswer, readClients } from "./observe/surroundin
 export { type Reach, reachOf } from "./observe/surroundings/edge/questions.ts";
 export { askReading } from "./observe/surroundings/edge/translation.ts";
 export { globalRowOf } from "./observe/surroundings/global-row.ts";
+export { findLogErrors, type LogErrors } from "./paste/server-logs.ts";
 export { clientRemotesOf } from "./reach/edge/access.ts";
 export { clientCommand } from "./reach/edge/query.ts";
 export { CHART_BACKUPS_PREFIX, parseChartDeployment } from "./reach/kubernetes/chart-volumes.ts";
@@ -43,4 +44,4 @@ export { signHolds } from "./reach/kubernetes/holds.ts";
 export { KEEPER_RIGHTS } from "./site/keeper.ts";
 export { parseSite } from "./site/parse.ts";
 export { withoutSecrets } from "./site/without-secrets.ts";
-export { isSameCause, urgentRemedy } from "./verdict/causes.ts";
+export { connectionCause, isSameCause, urgentRemedy } from "./verdict/causes.ts";

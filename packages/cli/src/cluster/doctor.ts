@@ -21,6 +21,7 @@ import { printNotices, typedNotices } from "../report/notices.ts";
 import { printStatus } from "../report/render.ts";
 import { examineShown } from "../report/examine.ts";
 import { printUnprotected, typedUnprotected } from "../report/unprotected.ts";
+import { printLogErrors } from "../report/log-errors.ts";
 
 type Flags = SiteFlags &
   RiskFlags & {
@@ -74,13 +75,14 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
   const unprotected = isCalm ? typedUnprotected(await findUnprotected(site, asked), flags) : undefined;
   if (flags.json === true) {
     const found = { health, observation, verdict, causes, recovery, probes, contents, operations, notices };
-    printJson(terminal, { ...found, unprotected });
+    printJson(terminal, { ...found, logErrors: examined.logErrors, unprotected });
   } else {
     if (rejected !== undefined) {
       printNotices(terminal, [rejected]);
       terminal.out("\n");
     }
     printStatus(terminal, observation, withSiteOptions(verdict, flags));
+    printLogErrors(terminal, examined.logErrors);
     if (probes.length + contents.length > 0) terminal.out("\n");
     for (const each of probes) print(terminal, `${probeText(each)}\n`);
     for (const { database, type } of contents) print(terminal, `${database}: the content of the members is ${type}\n`);

@@ -50,6 +50,9 @@ export const PROOFS: Readonly<Record<FindingCode, Proof>> = {
 
   "file-locked": { file: "cli/test/reports/servers.long.test.ts", name: "file-locked" },
   "stale-pid-file": { file: "cli/test/reports/servers.long.test.ts", name: "stale-pid-file" },
+  "name-unresolved": { file: "cli/test/reports/connections.long.test.ts", name: "name-unresolved" },
+  "connect-failed": { file: "cli/test/reports/connections.long.test.ts", name: "connect-failed" },
+  "certificate-expired": { file: "cli/test/reports/connections.long.test.ts", name: "certificate-expired" },
   "listen-failed": { file: "cli/test/reports/servers.long.test.ts", name: "listen-failed" },
   "default-probe": { file: "cli/test/reports/servers.long.test.ts", name: "default-probe" },
   "address-changed": { file: "testkit/src/lab/trials/trials.ts", name: "new-address" },

@@ -1,6 +1,7 @@
 /** Every file with findings. A new file needs a line here; its exports must be findings. */
 export * from "./clients.ts";
 export * from "./cluster-ids.ts";
+export * from "./connections.ts";
 export * from "./content.ts";
 export * from "./crashes.ts";
 export * from "./deadlock.ts";

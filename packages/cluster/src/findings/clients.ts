@@ -5,6 +5,8 @@ import { failureText, isObserversFailure } from "../quorum/view.ts";
 import { advice, type FindingDefinition } from "./definition.ts";
 import { inServerRow, inStatus, unanswered } from "./evidence.ts";
 import type { Answer } from "../observe/types.ts";
+import { clientAddressRemedy } from "./client-address.ts";
+import { MISSING_KEY, PROTOCOL_MISMATCH } from "./socket-errors.ts";
 
 export const clientPortSilent: FindingDefinition<"client-port-silent"> = {
   code: "client-port-silent",
@@ -19,11 +21,11 @@ export const clientPortSilent: FindingDefinition<"client-port-silent"> = {
   sources: ["observer"],
   sightings: 2,
   check: ({ view }) =>
-    view.members.flatMap(({ member, seen: { server, status } }) =>
-      status?.ok === true && isNoAnswer(server) && !isObserversFailure(server)
-        ? [{ members: [member], evidence: [unanswered(failureText(server))] }]
-        : [],
-    ),
+    view.members.flatMap((own) => {
+      const { server, status } = own.seen;
+      if (status?.ok !== true || !isNoAnswer(server) || isObserversFailure(server)) return [];
+      return [{ members: [own.member], evidence: [unanswered(failureText(server))], ...clientAddressRemedy(own) }];
+    }),
 };
 
 const NO_COMMANDS = advice(
@@ -86,10 +88,16 @@ export const badAnswer: FindingDefinition<"bad-answer"> = {
   sources: ["observer"],
   sightings: 1,
   check: ({ view }) =>
-    view.members.flatMap(({ member, seen }) =>
-      [seen.status, seen.server].flatMap((answer) =>
+    view.members.flatMap((own) =>
+      [own.seen.status, own.seen.server].flatMap((answer) =>
         answer?.ok === false && (answer.error.code === "MALFORMED_STATUS" || answer.error.code === "PROTOCOL")
-          ? [{ members: [member], evidence: [unanswered(failureText(answer))] }]
+          ? [
+              {
+                members: [own.member],
+                evidence: [unanswered(failureText(answer))],
+                ...(answer === own.seen.server && clientAddressRemedy(own)),
+              },
+            ]
           : [],
       ),
     ),
@@ -197,10 +205,17 @@ export const tlsError: FindingDefinition<"tls-error"> = {
       "member-silent",
       "remotes-unreachable",
       "joining-stuck",
+      "relay-disconnected",
+      "standby-cut-off",
     ],
     lasts: "while repeated",
     pattern:
-      /certificate (has )?expired|certificate verify failed|Private key must be configured|SSL_(accept|connect): .{0,300}error/i,
+      /certificate (has )?expired|certificate verify failed|Private key must be configured|SSL_(accept|connect): .{0,300}error|received \S{1,10} data on \S{1,10} channel/i,
+    advise(_context, _member, matching) {
+      const last = matching.at(-1)?.text ?? "";
+      if (last.includes("must be configured")) return MISSING_KEY;
+      return /wrong version number| data on \S{1,10} channel/.test(last) ? PROTOCOL_MISMATCH : undefined;
+    },
   },
 };
 

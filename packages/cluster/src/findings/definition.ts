@@ -75,6 +75,8 @@ export interface LogPattern {
     matching: readonly Line[],
     all: readonly Line[],
   ) => readonly Line[];
+  /** Returns a remedy for the specific error in these lines, in place of the general one. It must not be destructive. */
+  readonly advise?: (context: Context, member: string, matching: readonly Line[]) => string | undefined;
   /** Whether the leader confirms it. Default: the leader has not heard the member since the last line. */
   readonly isConfirmed?: (
     context: Context,

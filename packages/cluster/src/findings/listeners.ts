@@ -1,7 +1,8 @@
-/** Listeners that do not work as the Connection table says. */
+/** Listeners that cannot be opened, or that ignore their settings in the Connection table. */
 import { hostOf } from "../address.ts";
 import { type Line, ofLastProcess } from "../observe/log-lines.ts";
 import type { FindingDefinition } from "./definition.ts";
+import { explainListenError } from "./socket-errors.ts";
 
 export const listenFailed: FindingDefinition<"listen-failed"> = {
   code: "listen-failed",
@@ -9,23 +10,51 @@ export const listenFailed: FindingDefinition<"listen-failed"> = {
   severity: "warning",
   title: "a server cannot open one of its listeners",
   explanation:
-    "The port is taken, or the address is not one of its host. The Connection table is replicated, so every member tries to open each of its rows, besides its --remote options.",
+    "The port is in use, the address does not resolve or belong to the host, or the server lacks a permission or a certificate. The remedy depends on the error, and on whether the port is for Raft or for clients.",
   remedy: {
     kind: "repair",
-    text: "A person must decide which listener stays. Compare `ovsdb-server/list-remotes` with the Connection table. Delete a row that has the address of one member or repeats a port, once every member has a listener of its own. If there is none, `ss -ltnp` shows who has the port.",
+    text: "Correct the cause of the quoted error. The server retries automatically.",
   },
   sources: ["log"],
   sightings: 1,
   order: "cause",
   log: {
     causedBy: "anyone",
-    explains: ["client-port-silent", "one-way-link", "peer-link-down"],
+    explains: [
+      "client-port-silent",
+      "one-way-link",
+      "peer-link-down",
+      "network-split",
+      "peer-not-replicating",
+      "relay-disconnected",
+    ],
     lasts: "while repeated",
     pattern: /: listen failed/,
     // An earlier process may have had other options.
     keep: (_context, _member, matching, all) => since(ofLastProcess(all), matching),
+    advise: (_context, _member, matching) => {
+      const lastOfEach = [true, false].flatMap(
+        (isRaft) => matching.findLast((line) => isOfRaft(line) === isRaft) ?? [],
+      );
+      return lastOfEach.map(listenRemedy).join(" ");
+    },
   },
 };
+
+function isOfRaft({ text }: Line): boolean {
+  return text.split("|")[2] === "raft";
+}
+
+function listenRemedy(line: Line): string {
+  const error = line.text.slice(line.text.lastIndexOf(": listen failed"));
+  const cause = explainListenError(error) ?? "Correct the cause of the quoted error.";
+  if (isOfRaft(line))
+    return `The Raft port is not open, so other members cannot connect to this server. ${cause} The server retries automatically.`;
+  const source = /in use|assign requested|Address not available/.test(error)
+    ? "Every member opens each row of the replicated Connection table, so a row must not name one member's IP address or repeat the port of a --remote option. Give every member its own listener before you delete such a row."
+    : "The listener comes from a --remote option or a Connection row.";
+  return `A client port is not open. ${cause} ${source}`;
+}
 
 function since([first]: readonly Line[], lines: readonly Line[]): Line[] {
   return lines.filter(({ atMs }) => atMs === undefined || atMs >= (first?.atMs ?? 0));

@@ -1,15 +1,30 @@
 /** Finds what a pattern describes in the logs of the members. */
-import { type Line, ofLastProcess as lastRun, recentLines } from "../observe/log-lines.ts";
+import {
+  type Line,
+  linesOf,
+  ofLastHour,
+  ofLastProcess as lastRun,
+  ofPresentServer,
+  recentLines,
+} from "../observe/log-lines.ts";
 import { ownWords } from "../observe/quoted-text.ts";
-import type { Context, FindingDefinition, MemberLog, Subject } from "./definition.ts";
+import { advice, type Context, type FindingDefinition, type MemberLog, type Subject } from "./definition.ts";
 import { leaderMissesSince } from "./log-evidence.ts";
 import type { Evidence } from "./types.ts";
 import { hasEnded } from "./expiry.ts";
+import type { MemberView } from "../quorum/view.ts";
 
 /** Returns the log of a member as the checks read it. */
-export function memberLog(member: string, all: readonly Line[]): MemberLog {
+function memberLog(member: string, all: readonly Line[]): MemberLog {
   const lines = ownWords(all);
   return { member, lines, wholeLines: all.filter(({ isQuoted }) => isQuoted !== true), ofLastProcess: lastRun(lines) };
+}
+
+/** Returns the last hour of each server's log. */
+export function recentLogs(servers: readonly MemberView[], wallMs: number): MemberLog[] {
+  return servers.flatMap(({ member, seen: { logText } }) =>
+    logText === undefined ? [] : [memberLog(member, ofLastHour(ofPresentServer(linesOf(logText)), wallMs))],
+  );
 }
 
 /** Returns one occurrence for each member whose log has enough lines that match. */
@@ -28,6 +43,7 @@ export function findInLogs({ log, remedy }: FindingDefinition, context: Context)
       if (matching.length < least || hasEnded(context, member, matching, log.lasts)) return [];
       const voter = context.quorum.voters.find((one) => one.member === member);
       const isWitness = leader !== undefined && leader !== member && isConfirmed(context, member, voter, matching);
+      const specific = log.advise?.(context, member, matching);
       return [
         {
           members: [member],
@@ -35,6 +51,7 @@ export function findInLogs({ log, remedy }: FindingDefinition, context: Context)
           evidence: [quote(member, matching, pattern)],
           witnesses: isWitness ? [leader] : [],
           isHint,
+          ...(specific === undefined ? {} : { remedy: advice(remedy.kind, specific) }),
         },
       ];
     },

@@ -1,7 +1,9 @@
 /** What will stop OVN soon, or at the next restart. */
 import { branchOf, releaseOf } from "../observe/releases.ts";
 import { earlyConversion, isNewer } from "./early-conversion.ts";
-import type { NoticeDefinition } from "./types.ts";
+import type { NoticeDefinition, NoticeFacts, Occurrence } from "./types.ts";
+import { linesOf } from "./client-logs.ts";
+import { missingSchemaIn } from "./missing-schema.ts";
 
 const DAY_MS = 86_400_000;
 const CERTIFICATE_DAYS = { warning: 21, critical: 3 };
@@ -36,16 +38,17 @@ const certificateExpires: NoticeDefinition = {
 const schemaMismatch: NoticeDefinition = {
   code: "schema-mismatch",
   severity: "warning",
-  title: "a database has another schema than a member has installed",
+  title: "a database's schema differs from what a member has installed or a client expects",
   explanation:
     "An upgrade is not finished. A newer ovn-northd cannot use an older database, and the start script of an older member may convert the database back.",
   remedy: "A person must decide which release is meant, and install it on all members.",
   command: ["ovnha", "doctor"],
-  check({ limits, verdict, observation }) {
+  inLog: (who, log) => missingSchemaIn(who, linesOf(log, Number.POSITIVE_INFINITY)),
+  check({ limits, verdict, observation, readings }) {
     const known = (limits?.servers ?? []).flatMap(({ schema, ...server }) => (schema ? { ...server, ...schema } : []));
     const differing = known.filter(({ served, installed }) => served !== installed);
     const [first] = differing;
-    if (first === undefined) return undefined;
+    if (first === undefined) return reportedByController(readings);
     const parts = [...new Set(differing.map(({ database }) => database))].map((name) => {
       const own = differing.filter(({ database }) => database === name);
       const installed = own.map((each) => `${each.installed} on ${each.member}`).join(", ");
@@ -90,6 +93,15 @@ const schemaMismatch: NoticeDefinition = {
     };
   },
 };
+
+/** It is only information, because ovn-controller is upgraded first and works with an older Southbound. */
+function reportedByController(readings: NoticeFacts["readings"]): Occurrence | undefined {
+  const [report] = (readings?.at(-1)?.members ?? []).flatMap(
+    ({ member, controllerLog }) =>
+      (controllerLog && schemaMismatch.inLog?.(`ovn-controller on ${member}`, controllerLog)) ?? [],
+  );
+  return report && { ...report, severity: "info", command: [] };
+}
 
 const descriptorsLow: NoticeDefinition = {
   code: "descriptors-low",

@@ -12,6 +12,8 @@ import {
   transactionError,
 } from "./client-logs.ts";
 import type { Occurrence } from "./types.ts";
+import { explainConnectError } from "../findings/socket-errors.ts";
+import type { Line } from "../observe/log-lines.ts";
 
 /** So many lost connections or locks within this time, in ms, are a pattern. */
 const DROPS_LEAST = 3;
@@ -32,6 +34,12 @@ export const CURES: Readonly<Record<Exclude<Refusal["reason"], "stale">, string>
   probe: "The servers answer its probes too late. Raise options:northd_probe_interval in NB_Global.",
   address: "It finds no server. Check --ovnnb-db and --ovnsb-db, the listeners of the servers, and the firewall.",
 };
+
+/** Returns the remedy for a refusal. A failed connection is explained by its error. */
+export function remedyFor(reason: keyof typeof CURES, line: Line | undefined): string {
+  const cause = reason === "address" ? explainConnectError(line?.text ?? "") : undefined;
+  return cause === undefined ? CURES[reason] : `${cause} Also check --ovnnb-db and --ovnsb-db.`;
+}
 
 export function crashesIn(who: string, log: ClientLog | undefined): { loop: CrashLoop; text: string } | undefined {
   const loop = log && crashLoopOf(log.text, log.hostMs);
@@ -87,5 +95,5 @@ export function refusalOf(who: string, log: ClientLog): Occurrence | undefined {
   const success = linesOf(log, REPEATS_MS).findLast(({ text }) => /: connected$|lock acquired/.test(text));
   if (reason !== "schema" && (success?.atMs ?? 0) > (line.atMs ?? 0)) return undefined;
   const severity = reason === "schema" || reason === "other database" ? "warning" : "info";
-  return { text: `${who} logs ${quoteOf(line)}.`, severity, remedy: `${CURES[reason]} ${RESTART_NORTHD}` };
+  return { text: `${who} logs ${quoteOf(line)}.`, severity, remedy: `${remedyFor(reason, line)} ${RESTART_NORTHD}` };
 }

@@ -9,6 +9,7 @@ import {
   dropsIn,
   fatalEndIn,
   refusalOf,
+  remedyFor,
   repeatedCommitErrorIn,
   RESTART_NORTHD,
   theftsIn,
@@ -242,7 +243,7 @@ const cutOff: NoticeDefinition = {
     const reason = refusal === undefined || refusal.reason === "stale" ? "address" : refusal.reason;
     const maySearch = hasNewLeader(facts) && !hasTriedAll(first.northdLog, leaderAgeMs(facts));
     if (maySearch && ["follower", "probe", "address"].includes(reason)) return waitForLeader(text);
-    const cure = `${CURES[reason]} A person must decide that, on ${first.member}.`;
+    const cure = `${remedyFor(reason, refusal?.line)} A person must decide that, on ${first.member}.`;
     const remedy = reason === "probe" ? cure : `${cure} ${RESTART_NORTHD}`;
     const isExplained = refusal !== undefined && !idle.some(isStale);
     return { text, remedy, command: readLog(first), excludes: isExplained ? ["northd-stale"] : undefined };

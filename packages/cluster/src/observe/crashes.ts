@@ -40,6 +40,11 @@ function runsIn(logText: string): Run[] {
   });
 }
 
+/** Returns a line's message without its header. Of a monitor's crash report, returns only the cause. */
+export function errorMessageOf(line: string): string {
+  return line.replace(/^(?:[^|]{0,80}\|){4}/, "").replace(/^\d+ crashes: pid \d+ died, (.*), [^,]*$/, "$1");
+}
+
 /** The parent only reports that the process has died, so the last words of the process come first. */
 function errorOf(lines: readonly Line[]): LastError | undefined {
   const errors = lines.filter(({ text }) => ERROR.test(text));
@@ -49,7 +54,7 @@ function errorOf(lines: readonly Line[]): LastError | undefined {
   const line = own.at(-1) ?? death;
   if (line === undefined) return undefined;
   const { text, atMs } = line;
-  const message = (ERROR.exec(text)?.[1] ?? "").replace(/^\d+ crashes: pid \d+ died, (.*), [^,]*$/, "$1");
+  const message = errorMessageOf(text);
   return { text, message, atMs, isFatal: death !== undefined || FATAL.test(text) };
 }
 

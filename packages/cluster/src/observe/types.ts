@@ -24,6 +24,8 @@ export type AnswerError = {
   readonly message: string;
   /** Absent if it is not known, and in observations that earlier releases stored. */
   readonly reason?: NoAnswerReason;
+  /** The system's error code, such as `ECONNREFUSED`, or the reason of a `TlsError`, such as `expired`. */
+  readonly connectError?: string;
   /** ssh, sudo or Kubernetes has refused this user. That shows nothing about the server. */
   readonly isDenied?: true;
 };
@@ -143,6 +145,8 @@ export type MemberObservation = {
   readonly version?: Answer<string>;
   /** The server at `via` does not have this database, but another one of OVN. */
   readonly servesInstead?: { readonly database: string; readonly via: string };
+  /** Its client listeners, including those from Connection rows. Read with the log, if its client address does not answer. */
+  readonly listeners?: readonly string[];
   /** Absent for a member of a cluster, and for a relay. */
   readonly standalone?: StandaloneFacts;
   /** In how many observations in a row a question to it has timed out. */

@@ -4,6 +4,8 @@ import { NORTHD_NOTICES } from "../notices/northd.ts";
 import type { Finding } from "../verdict/types.ts";
 import type { LogLine } from "./log-line.ts";
 import type { PastedLog } from "./types.ts";
+import { missingSchemaIn } from "../notices/missing-schema.ts";
+import { linesOf } from "../observe/log-lines.ts";
 
 export type Program = "ovsdb-server" | "ovn-northd" | "ovn-controller" | "The client";
 
@@ -52,4 +54,13 @@ export function noticesAt(
   });
   const worst = found.find(({ severity }) => severity !== "info") ?? found[0];
   return worst === undefined ? [] : [worst];
+}
+
+/** Returns the `schema-mismatch` notice for the log of any program. */
+export function schemaNoticesIn(text: string): NonNullable<PastedLog["notices"]> {
+  const report = missingSchemaIn(
+    "A client",
+    linesOf(text).filter(({ isQuoted }) => isQuoted !== true),
+  );
+  return report === undefined ? [] : [{ code: "schema-mismatch", severity: "warning", command: [], ...report }];
 }

@@ -11,7 +11,7 @@ import { assess } from "../verdict/assess.ts";
 import { weightOf } from "../verdict/to-findings.ts";
 import { type DatabaseVerdict, type Finding, type Health, type Verdict, worstHealth } from "../verdict/types.ts";
 import { NO_YEAR } from "./clean.ts";
-import { noticesAt, programOf } from "./clients.ts";
+import { noticesAt, programOf, schemaNoticesIn } from "./clients.ts";
 import type { LogLine } from "./log-line.ts";
 import { knowsLeader } from "../status/leader.ts";
 import type { FoundLog } from "./read.ts";
@@ -111,8 +111,6 @@ const IF_JOIN_LASTS =
   "If a status shows the same some minutes later, the join is stuck: paste the logs of the leader and of the new server.";
 const ABOUT_STALE =
   "The client has seen newer data than this server has. For a moment, this is normal while a member catches up. If all members are refused, the cluster was rebuilt or restored. First check that it has the right rows, because a client that accepts an empty database removes its flows. Only then reset what the client remembers: `ovn-appctl -t ovn-controller sb-cluster-state-reset`; ovn-northd also has nb-cluster-state-reset.";
-const ABOUT_NO_KEY =
-  "The program uses an ssl: address, but has no key. Pass --private-key, --certificate and --ca-cert to it.";
 const ABOUT_DISCONNECTED =
   "That server has no contact with a leader: it is cut off, it is still joining, or the cluster has no majority. The statuses of all members show which. Give the clients the addresses of all members.";
 
@@ -160,7 +158,9 @@ export function judgeLog({ lines: all, program: shown, ...log }: FoundLog, timer
     const remedy = inspect(`The log goes on without it after ${timeText(atMs)}. Check whether it has come back.`);
     if (ended !== undefined) findings.push({ ...ended, severity: "info", remedy });
   }
-  const notices = writer === "client" ? noticesAt(program, { text: textOf(lines), hostMs: toMs ?? 0 }, findings) : [];
+  const text = textOf(lines);
+  const ofClient = writer === "client" ? noticesAt(program, { text, hostMs: toMs ?? 0 }, findings) : [];
+  const notices = [...ofClient, ...schemaNoticesIn(text)];
   return { ...log, writer, lines: lines.length, from: timeText(fromMs), to: timeText(toMs), findings, notices };
 }
 
@@ -221,8 +221,6 @@ function aboutDelays(finding: Finding, timerMs: number | undefined): Finding {
 function aboutClients(finding: Finding, writer: PastedLog["writer"]): Finding {
   const { code, evidence } = finding;
   if (code === "clients-see-stale-data") return { ...finding, remedy: inspect(ABOUT_STALE) };
-  if (code === "tls-error" && evidence[0]?.text.includes("must be configured") === true)
-    return { ...finding, remedy: inspect(ABOUT_NO_KEY) };
   if (code !== "clients-disconnected" || writer !== "client") return finding;
   // A live observation waits for a measurement. In a paste, the client's own repeated report is the only measurement.
   return {

@@ -3,6 +3,7 @@ import { LINE_CHARACTERS_MAX } from "../observe/log-lines.ts";
 import { NO_YEAR, timeIn } from "./clean.ts";
 import type { LogLine } from "./log-line.ts";
 import { ERROR } from "./unexplained.ts";
+import { reportsMissingSchema } from "../notices/missing-schema.ts";
 
 /** The header of klog: the level, month and day, the time, the thread, and the place in the source. */
 const KLOG = /\b[IWEF](\d\d)(\d\d) (\d\d:\d\d:\d\d)\.\d{1,9} \d+ \S{1,100}:\d+\] /;
@@ -15,6 +16,7 @@ export function findOtherLogLine(line: string): LogLine | undefined {
   const text = line.slice(0, LINE_CHARACTERS_MAX).trim();
   const [klog, month, day, clock] = KLOG.exec(text) ?? [];
   const atMs = timeIn(klog === undefined ? text.slice(0, 200) : `${NO_YEAR}-${month}-${day}T${clock}`);
-  const isLog = klog !== undefined || (atMs !== undefined && MARK.test(text)) || ERROR.test(text);
+  const isLog =
+    klog !== undefined || (atMs !== undefined && MARK.test(text)) || ERROR.test(text) || reportsMissingSchema(text);
   return isLog ? { prefix: "", text, atMs } : undefined;
 }

@@ -1,9 +1,11 @@
 /** Error lines that no rule knows. They are recognized by their level, so the next ticket needs no pattern of its own. */
 import { FINDINGS } from "../findings/index.ts";
 import { TAKEN_ADDRESS } from "../notices/chassis.ts";
-import type { LogLine } from "./log-line.ts";
+import type { Line } from "../observe/log-lines.ts";
 import { hasNote } from "./notes.ts";
 import type { PastedLog } from "./types.ts";
+import { reportsMissingSchema } from "../notices/missing-schema.ts";
+import { errorMessageOf } from "../observe/crashes.ts";
 
 function anyOf(...patterns: readonly RegExp[]): RegExp {
   return new RegExp(patterns.map(({ source }) => source).join("|"));
@@ -39,31 +41,38 @@ const KINDS_MAX = 10;
 const QUOTED_MAX = 300;
 
 /** Returns the last crash or failed start of a log, and the errors that no finding, notice or note explains. */
-export function unexplainedIn(log: PastedLog, lines: readonly LogLine[]): Pick<PastedLog, "failure" | "unexplained"> {
+export function unexplainedIn(
+  log: Pick<PastedLog, "findings" | "notices">,
+  lines: readonly Line[],
+): Pick<PastedLog, "failure" | "unexplained"> {
   const patterns = log.findings.flatMap(({ code }) => FINDINGS[code].log?.pattern ?? []);
-  // The other notices quote their line.
-  if (log.notices?.some(({ text }) => text.includes("tunnel address")) === true) patterns.push(TAKEN_ADDRESS);
   const quoted = log.findings.flatMap(({ evidence }) => evidence.map(({ text }) => text)).join("\n");
   const errors = lines.filter(({ text }) => ERROR.test(text));
   const kinds = new Map<string, { readonly text: string; readonly count: number }>();
   for (const { text } of errors) {
-    if (hasNote(text) || patterns.some((pattern) => pattern.test(text))) continue;
+    if (hasNote(text) || hasNotice(log.notices, text) || patterns.some((pattern) => pattern.test(text))) continue;
     // Lines of one kind differ in their times, numbers and ids.
     const key = text.slice(0, QUOTED_MAX).replace(/[\da-f]{4,}|\d+/g, "");
     const count = (kinds.get(key)?.count ?? 0) + 1;
     kinds.delete(key);
     kinds.set(key, { text: messageOf(text), count });
   }
-  const noticed = (log.notices ?? []).flatMap(({ text }) => /"(.{1,100}).*"/.exec(text)?.[1] ?? []);
-  const all = [...kinds.values()].filter(
-    ({ text }) => !quoted.includes(text) && !noticed.some((part) => text.includes(part)),
-  );
+  const all = [...kinds.values()].filter(({ text }) => !quoted.includes(text));
   const failure = errors.findLast(({ text }) => FAILURE.test(text));
   const count = all.reduce((sum, kind) => sum + kind.count, 0);
   return {
     ...(failure && { failure: messageOf(failure.text) }),
     ...(count > 0 && { unexplained: { count, kinds: all.slice(-KINDS_MAX) } }),
   };
+}
+
+/** Returns whether a notice covers a line. Most notices contain the line's message, or the address in it. */
+function hasNotice(notices: PastedLog["notices"], line: string): boolean {
+  return (notices ?? []).some(({ code, text }) => {
+    if (code === "schema-mismatch") return reportsMissingSchema(line);
+    const part = TAKEN_ADDRESS.exec(line)?.[1] ?? errorMessageOf(line).slice(0, 100);
+    return part !== "" && text.includes(part);
+  });
 }
 
 /** The time is left out, because its year may be invented. */

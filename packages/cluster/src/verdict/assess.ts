@@ -1,9 +1,8 @@
 /** The verdict about all databases, from one observation and what was observed before. */
 import type { Context, ExpectedDatabase } from "../findings/definition.ts";
-import { memberLog } from "../findings/logs.ts";
+import { recentLogs } from "../findings/logs.ts";
 import type { History } from "../history/history.ts";
 import { judgeTime, type Moment, momentOf } from "../observe/elapsed.ts";
-import { linesOf, ofLastHour, ofPresentServer } from "../observe/log-lines.ts";
 import type { DatabaseObservation, Observation } from "../observe/types.ts";
 import type { Expected } from "../site/site.ts";
 import { isSourceUnseen, layoutOf } from "../quorum/layout.ts";
@@ -58,9 +57,7 @@ function assessDatabase(
   const quorum = rememberIds(computeQuorum(view, { expectedMembers: expected.members }), past?.serverIds);
   const nowMs = judgeTime(history?.samples.at(-1), now);
   const wallMs = now.atMs;
-  const logs = view.members.flatMap(({ member, seen: { logText } }) =>
-    logText === undefined ? [] : [memberLog(member, ofLastHour(ofPresentServer(linesOf(logText)), wallMs))],
-  );
+  const logs = recentLogs(view.members, wallMs);
   const context: Context = withoutLater({
     view,
     quorum,

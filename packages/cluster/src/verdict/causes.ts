@@ -49,6 +49,10 @@ const BAD_FILES: readonly FindingCode[] = [
 ];
 const REMOVED: readonly FindingCode[] = ["kicked-file", "not-a-member", "removed-while-down"];
 
+/** Faults that break the connections between running servers, and the errors that follow from them. */
+const LINK_CAUSES: readonly FindingCode[] = ["certificate-expired", "name-unresolved"];
+const BROKEN_LINK: readonly FindingCode[] = ["one-way-link", "peer-link-down", "term-ahead", "connect-failed"];
+
 type Rule = {
   readonly cause: FindingCode;
   /** Consequences if they concern one of its members. */
@@ -57,6 +61,8 @@ type Rule = {
   readonly any?: readonly FindingCode[];
   /** The cluster knows such a member only by its old id, so findings about an id without a name count as its own. */
   readonly hidesName?: boolean;
+  /** The rule applies only if this finding is present too. */
+  readonly onlyWith?: FindingCode;
 };
 
 /** The deepest causes come first. A finding belongs to the first cause that explains it. */
@@ -104,6 +110,15 @@ const RULES: readonly Rule[] = [
     (cause): Rule => ({ cause, own: [...SILENCE, ...CRASHED, "control-silent"], any: OUTAGE }),
   ),
   { cause: "election-deadlock", any: [...OUTAGE, ...SILENCE, "network-split", "term-ahead", "stuck-candidate"] },
+  { cause: "certificate-expired", own: [...BROKEN_LINK, "client-port-silent"], any: ["tls-error"] },
+  { cause: "name-unresolved", own: [...BROKEN_LINK, "listen-failed", "relay-disconnected"] },
+  ...LINK_CAUSES.map(
+    (cause): Rule => ({
+      cause,
+      onlyWith: "network-split",
+      any: ["network-split", ...OUTAGE, ...SILENCE, ...BROKEN_LINK],
+    }),
+  ),
   { cause: "network-split", any: [...OUTAGE, ...SILENCE, "one-way-link", "term-ahead"] },
   { cause: "peer-hung", own: BEHIND, any: OUTAGE },
   { cause: "listen-failed", own: ["client-port-silent", "one-way-link"] },
@@ -135,10 +150,11 @@ const UNNAMED = /^[0-9a-f]{4} \(.+\)$/;
 export function groupByCause(findings: readonly Finding[]): FindingCause[] {
   const causeOf = new Map<Finding, Finding>();
   const leading = new Set<Finding>();
-  for (const { cause, own = [], any = [], hidesName = false } of RULES)
+  for (const { cause, own = [], any = [], hidesName = false, onlyWith = cause } of RULES)
     for (const finding of findings) {
       // What is not confirmed yet must not hide anything.
       if (finding.code !== cause || weightOf(finding) === "info" || causeOf.has(finding)) continue;
+      if (!findings.some(({ code }) => code === onlyWith)) continue;
       leading.add(finding);
       for (const other of findings) {
         if (other.code === cause || leading.has(other) || causeOf.has(other)) continue;
@@ -161,7 +177,20 @@ export function groupByCause(findings: readonly Finding[]): FindingCause[] {
 
 /** Returns the remedy of the worst consequence, if that is worse than its cause. The others end with the cause. */
 export function urgentRemedy({ finding, consequences: [worst], weight }: FindingCause): string | undefined {
+  if (LINK_CAUSES.includes(finding.code)) return undefined;
   return weight === weightOf(finding) || worst?.remedy.kind === "none" ? undefined : worst?.remedy.text;
+}
+
+/** Returns the most specific finding that explains broken connections. It is a hint, so use it only in messages. */
+export function connectionCause(findings: readonly Finding[]): Finding | undefined {
+  const supported = findings.filter((finding) => weightOf(finding) !== "info");
+  const [group] = [...LINK_CAUSES, "connect-failed"].flatMap((code) =>
+    alike(
+      supported.filter((finding) => finding.code === code),
+      false,
+    ),
+  );
+  return group && merged(group);
 }
 
 /** Returns whether two databases have the same cause on the same members, with the same advice. */

@@ -9,13 +9,15 @@ import { BETWEEN_SIGHTINGS_MS, findingKey, findingKeys, seenBefore } from "../hi
 import { withoutHarmfulStarts } from "./harmful-starts.ts";
 import type { Finding } from "./types.ts";
 import { evidenceMs } from "../findings/times.ts";
+import { findInRelayLogs, relayContextOf } from "../findings/relay-logs.ts";
 
 const DEFINITIONS = Object.values(FINDINGS);
 
 /** Returns all findings, the worst first. */
 export function findAll(context: Context): Finding[] {
   const found: Finding[] = [];
-  for (const definition of DEFINITIONS) for (const finding of findOne(definition, context)) found.push(finding);
+  const relays = relayContextOf(context);
+  for (const definition of DEFINITIONS) for (const finding of findOne(definition, context, relays)) found.push(finding);
   const weighed = found.map((finding) =>
     finding.isHint === true ? weighHint(context, finding, FINDINGS[finding.code].log?.explains ?? [], found) : finding,
   );
@@ -32,8 +34,9 @@ function isAboutSize(code: FindingCode): boolean {
   return FINDINGS[code].isAboutSize === true;
 }
 
-function findOne(definition: FindingDefinition<FindingCode>, context: Context): Finding[] {
-  const [logged, checked] = [findInLogs(definition, context), definition.check?.(context) ?? []];
+function findOne(definition: FindingDefinition<FindingCode>, context: Context, relays: Context | undefined): Finding[] {
+  const logged = findInLogs(definition, context).concat(findInRelayLogs(definition, relays));
+  const checked = definition.check?.(context) ?? [];
   if (logged.length === 0 && checked.length === 0) return [];
   const subjects = new Map<string, Subject>();
   for (const subject of [...logged, ...checked]) {

@@ -1,5 +1,5 @@
 /** Servers that do not start or do not listen, each made by one change to a cluster that is well. */
-import type { SampleCluster } from "@ovnha/testkit/sample-cluster";
+import { addressOf, type SampleCluster } from "@ovnha/testkit/sample-cluster";
 import type { Case } from "./log-cases.ts";
 
 /** Gives a member a log with these messages, each in the form `module|LEVEL|text`. */
@@ -21,6 +21,19 @@ export function withoutLeader(built: SampleCluster, end: number): SampleCluster 
   built.at(2).change(() => ({ log: { start: 2, end } }));
   return built;
 }
+
+/** Marks all of a member's Raft connections as down. */
+export function withoutLinks(built: SampleCluster, index: number): SampleCluster {
+  built.at(index).change(({ connections = [] }) => ({
+    connections: connections.map((link) => ({ ...link, isConnected: false })),
+  }));
+  return built;
+}
+
+const unlinked = (code: Case["code"], message: string): Case => ({
+  code,
+  make: (built) => void withLog(withoutLinks(built, 2), 2, [message, message]),
+});
 
 export const LOCKED = "lockfile|WARN|/db/.sb.db.~lock~: cannot lock file because it is already locked by pid 812";
 export const dropOf = (host: string, seconds = 5): string =>
@@ -44,5 +57,11 @@ export const START_CASES: readonly Case[] = [
   },
   { code: "crash-loop", make: (built) => void withLog(built, 2, [CRASH, STARTED, CRASH, STARTED]) },
   { code: "listen-failed", make: (built) => void withLog(built, 2, [NO_LISTENER, NO_LISTENER]) },
+  unlinked("name-unresolved", "dns_resolve|WARN|10.0.0.3: failed to resolve"),
+  unlinked("connect-failed", `reconnect|INFO|${addressOf(3)}: connection attempt failed (No route to host)`),
+  unlinked(
+    "certificate-expired",
+    "stream_ssl|WARN|SSL_accept: error:0A000415:SSL routines::sslv3 alert certificate expired",
+  ),
   { code: "default-probe", make: (built) => void withLog(built, 2, Array(3).fill(dropOf("10.1.0.7"))) },
 ];

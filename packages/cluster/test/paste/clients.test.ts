@@ -25,6 +25,7 @@ const LOGS: readonly (readonly [string, string[]])[] = [
   ["northd-reconnects", thrice(ACTIVE, PROBE)],
   ["northd-cut-off", [ACTIVE, "ovsdb_cs|INFO|tcp:192.0.2.1:6641: server does not have OVN_Southbound database"]],
   ["northd-commit-fails", thrice(refused("x", "constraint violation"), "ovn_northd|INFO|OVNSB commit failed")],
+  ["schema-mismatch", [CLAIM, "ovsdb_idl|WARN|OVN_Southbound database lacks Mirror table (database needs upgrade?)"]],
   ["controller-blocked", [CLAIM, "main|WARN|controller version - 23.06 mismatch with northd version - 23.03"]],
   ["controller-blocked", [CLAIM, refused("RBAC rules prohibit row insertion", "permission error")]],
   ["controller-blocked", [CLAIM, refused(TAKEN, "constraint violation")]],

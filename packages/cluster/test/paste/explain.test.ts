@@ -106,7 +106,7 @@ test("an old log is judged at its own end", () => {
 test("syslog has the time in its prefix, and no year is invented", () => {
   const text = candidateLog.replace(/^\d{4}-\d\d-\d\dT(.{8})\.\d+Z/gm, "Mar  3 $1 ovn3 ovsdb-server[77]: ovs");
   const report = explainPaste(text);
-  expect(codesOf(report)).toEqual(["no-leader"]);
+  expect(codesOf(report)).toEqual(["no-leader", "connect-failed"]);
   expect(report.logs[0]?.to).toMatch(/^03-03 /);
   expect(report.logs[0]?.findings[0]?.evidence[0]?.text).not.toContain("2000-");
 });
@@ -114,8 +114,8 @@ test("syslog has the time in its prefix, and no year is invented", () => {
 test("prose is not a status, and control characters are escaped", () => {
   const prose = explainPaste("Name: Ann\nAddress: Main Street\nStatus: open\nRole: admin\nTerm: 3\n");
   expect(prose).toMatchObject({ health: "unknown", statuses: [], ignored: [{ line: 1, lastLine: 5 }] });
-  const report = explainPaste(stale(10, 10).replace("trying", "\u001B]0;title\u0007\u202E"));
-  expect(report.logs[0]?.findings[0]?.evidence[0]?.text).toContain("\\u001B]0;title\\u0007\\u202E");
+  const report = explainPaste(stale(10, 10).replace("trying", "\u001B]0;title\u0007\u0008\u202E"));
+  expect(report.logs[0]?.findings[0]?.evidence[0]?.text).toContain("; \\u0008\\u202E");
 });
 
 test("large and repetitive text ends, or is refused", () => {
@@ -133,5 +133,5 @@ test("panes side by side are read one by one", () => {
 });
 
 test("a log in one string of Ansible is read", () => {
-  expect(codesOf(explainPaste(JSON.stringify({ stdout: candidateLog })))).toEqual(["no-leader"]);
+  expect(codesOf(explainPaste(JSON.stringify({ stdout: candidateLog })))).toEqual(["no-leader", "connect-failed"]);
 });

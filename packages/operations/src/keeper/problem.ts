@@ -7,11 +7,19 @@ import type { KeeperContext } from "./context.ts";
 import { firstViolation } from "./preconditions/precondition.ts";
 import { REPAIRABLE } from "./preconditions/repair.ts";
 import type { KeeperDecision, KeeperFacts, Refusal } from "./types.ts";
+import { connectionCause } from "@ovnha/cluster/internal";
 
 export type Problem = Refusal & Pick<KeeperDecision, "nextCommand" | "backups">;
 
 /** Returns what is wrong, or undefined if the keeper may be idle. `refusal` is the failed precondition of a proposed repair. */
 export function findProblem(context: KeeperContext, refusal: Refusal | undefined): Problem | undefined {
+  const problem = describeProblem(context, refusal);
+  const cause = connectionCause(context.facts.verdict?.databases.flatMap(({ findings }) => findings) ?? []);
+  if (problem === undefined || cause === undefined) return problem;
+  return { ...problem, text: `${cause.title} (${cause.members.join(", ")}); ${problem.text}` };
+}
+
+function describeProblem(context: KeeperContext, refusal: Refusal | undefined): Problem | undefined {
   const reason = refusal ?? firstViolation([...ALWAYS, ...REPAIRABLE], context, undefined);
   const symptoms = summarize(context.recovery).problems.join("; ");
   const advice = adviceFor(context);

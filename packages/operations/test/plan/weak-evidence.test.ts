@@ -1,6 +1,6 @@
 /** Lines that an outsider or ovnha itself can cause change neither the health, nor the gate, nor a recovery. */
 import { assess, FINDINGS, type Observation, ownWords, recentLines, track } from "@ovnha/cluster/core";
-import { AT_MS, nameOf, SampleCluster, shortOf } from "@ovnha/testkit/sample-cluster";
+import { addressOf, AT_MS, nameOf, SampleCluster, shortOf } from "@ovnha/testkit/sample-cluster";
 import { sampleSize } from "@ovnha/testkit/sample-size";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
@@ -26,6 +26,10 @@ const CAUSED = [
   "ovsdb_tool|ERR|/db: not a clustered database",
   "ovsdb_cs|INFO|tcp:10.0.0.1:6642: clustered database server is disconnected from cluster; trying another server",
   "reconnect|WARN|joining: connection dropped (Connection reset by peer)",
+  "dns_resolve|WARN|10.0.0.3: failed to resolve",
+  `reconnect|INFO|${addressOf(3)}: connection attempt failed (No route to host)`,
+  "stream_ssl|WARN|SSL_accept: error:0A000415:SSL routines::sslv3 alert certificate expired",
+  "brand_new|ERR|an error that no rule knows",
   "dns_resolve|WARN|ovn-0: name resolution failed",
   "ovsdb_jsonrpc_server|ERR|ptcp:6642: listen failed: Address already in use",
 ];

@@ -8,6 +8,7 @@ import {
   type RawSessionOptions,
   TlsError,
   type TlsSource,
+  TransportError,
 } from "@ovnha/ovsdb";
 import type { Dialer } from "@ovnha/ovsdb/transport";
 import { ownClock, RunnerError } from "@ovnha/runner";
@@ -71,7 +72,8 @@ function answerError(error: unknown): AnswerError {
   // A select changes nothing, so an unknown outcome does not matter, only its reason.
   const reason = error instanceof OutcomeUnknownError && error.cause instanceof OvsdbError ? error.cause : error;
   const code = CODES[reason.code] ?? (reason.origin === "remote" ? "REFUSED" : "PROTOCOL");
-  return withReason(code, reason.message, socketReason(reason));
+  const connectError = reason instanceof TlsError || reason instanceof TransportError ? reason.reason : undefined;
+  return { ...withReason(code, reason.message, socketReason(reason)), ...(connectError && { connectError }) };
 }
 
 function withReason(code: ClusterErrorCode, message: string, reason: NoAnswerReason | undefined): AnswerError {

@@ -15,6 +15,7 @@ import { type AskOptions, askLog, askOther, askServer, controlOf, timedTool } fr
 import { askNorthdLog, withOtherLogs } from "./ask-others.ts";
 import { askStandalone, withStandalone } from "./ask-standalone.ts";
 import { countTimeouts, limitAfter } from "../patience.ts";
+import { askListeners } from "./ask-listeners.ts";
 
 /** Additional questions to each member. */
 export type Extra = "storage" | "memory" | "version" | "log" | "other logs" | "disk";
@@ -143,12 +144,14 @@ export async function observeMember(
     extras.has("other logs") ? askNorthdLog(target, ask) : undefined,
     extras.has("disk") ? askDisk(target, ask, options.fileBytesMax) : undefined,
   ]);
+  const needsListeners = extras.has("log") && server?.ok === false && status?.ok === true;
   const seen = {
     member: target.member,
     asked: askedOf(target),
     ...present("server", server),
     ...present("status", status),
     ...present("servesInstead", await askOther(target, server, status, ask)),
+    ...present("listeners", needsListeners ? await askListeners(target, ofServer) : undefined),
     ...present("timeouts", countTimeouts(before, [server, status])),
     ...present("storage", storage),
     ...present("memory", memory),

@@ -5,6 +5,7 @@ import type { UnderWay } from "../../execute/lock/edge/under-way.ts";
 import type { ContentResult } from "../../execute/probe/edge/content.ts";
 import type { ProbeResult } from "../../execute/probe/edge/write.ts";
 import type { SiteMemory } from "../../memory/edge/site-memory.ts";
+import type { LogErrors } from "@ovnha/cluster/internal";
 
 export interface ExamineOptions {
   /**
@@ -42,6 +43,8 @@ export interface Examination {
   readonly causes: readonly FindingCause[];
   /** What is wrong around the databases, the worst first. */
   readonly notices: readonly FoundNotice[];
+  /** Errors in the servers' logs that no finding explains. They never affect the health. Only a full `examine` sets this. */
+  readonly logErrors?: readonly LogErrors[];
   /** While there is one, change nothing. A single examination judges nothing around the databases then. */
   readonly operations: UnderWay[];
   readonly probes: (ProbeResult & { readonly database: string })[];

@@ -2,7 +2,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { observe, type ObserveOptions, watch } from "@ovnha/cluster";
 import { type History, type Observation, type Site, track, type Verdict, weightOf } from "@ovnha/cluster/core";
-import { askReading, reachOf } from "@ovnha/cluster/internal";
+import { askReading, findLogErrors, reachOf } from "@ovnha/cluster/internal";
 import type { ProbeTarget } from "../../execute/probe/test-write.ts";
 import { SiteMemory, type Tracked } from "../../memory/edge/site-memory.ts";
 import { conclude, type Evidence } from "./conclude.ts";
@@ -78,7 +78,12 @@ export class Examiner implements Disposable {
       const observation = await this.#observe(questionsAt(depth, more));
       const tracked = await context.memory.track(this.#history, observation);
       context.earlier ??= observation;
-      if (more >= 0 && !needsMore(depth, tracked.verdict, more)) return this.#finish(observation, tracked, begun);
+      if (more >= 0 && !needsMore(depth, tracked.verdict, more)) {
+        const examination = await this.#finish(observation, tracked, begun);
+        return depth === "full"
+          ? { ...examination, logErrors: findLogErrors(observation, tracked.verdict) }
+          : examination;
+      }
       // With more samples, a reading at the start shows for how long a change has waited.
       if (number === 1 && samples > SAMPLES.usual && depth === "full") {
         const reading = askReading(context.reach, observation)(observation);
@@ -227,11 +232,12 @@ function withLogs(observation: Observation, other: Observation | undefined): Obs
   const databases = observation.databases.map(({ database, members }, at) => ({
     database,
     members: members.map((seen, index) => {
-      const { logText, otherLogText, version } = other?.databases[at]?.members[index] ?? {};
+      const { logText, otherLogText, version, listeners } = other?.databases[at]?.members[index] ?? {};
       return {
         ...(logText && { logText }),
         ...(otherLogText && { otherLogText }),
         ...(version && { version }),
+        ...(listeners && { listeners }),
         ...seen,
       };
     }),

@@ -2,7 +2,7 @@
 import { majorityOf } from "@ovnha/cluster/core";
 import type { PlanFinding } from "../../plan/plan.ts";
 import { commandText } from "../../plan/text.ts";
-import { hasFailed } from "./member-repair.ts";
+import { connectionRemedy, hasFailed } from "./member-repair.ts";
 import { ask, type MemberRepair } from "./repair.ts";
 import { isRiskyToGrow, releaseConflict } from "./new-voter.ts";
 import { guardNewerFile } from "./newer-file.ts";
@@ -48,7 +48,7 @@ export function keepCluster(situation: Situation, given: readonly MemberRepair[]
     const hidden = repairs.some(({ kind, server }) => kind === "person" && hasNewerLog(situation, server, lastIndex));
     if (hidden) return { questions };
     if (starts.length === 0 && judged.verdict.quorum.state === "no")
-      return { questions: [...questions, brokenLinks(running)] };
+      return { questions: [...questions, brokenLinks(situation, running)] };
     if (starts.length === 0 && running.length < needed) return { questions };
   }
   // A leader that is cut off goes on appending entries. They were never acknowledged, and the others cannot wait for them.
@@ -62,7 +62,7 @@ export function keepCluster(situation: Situation, given: readonly MemberRepair[]
   const { renewals, refused } = renewalsOf(situation, repairs, voters, ghosts);
   const sure = voters.filter((server) => starts.includes(server) || !isMissed(situation, server));
   const missed = voters.filter((server) => !sure.includes(server));
-  if (missed.length > 0) questions.push(brokenLinks(missed));
+  if (missed.length > 0) questions.push(brokenLinks(situation, missed));
   const proved = [...sure, ...renewals.map(({ server }) => server), ...serversOf(repairs, "wait")];
   return {
     problems: ghosts.length === 0 ? [] : [`ghost ids: ${ghosts.map(({ id }) => id.slice(0, 4)).join(", ")}`],
@@ -117,11 +117,11 @@ function electorsOf(
   return starts.filter((server) => !held.includes(server));
 }
 
-function brokenLinks(servers: readonly Server[]): PlanFinding {
+function brokenLinks(situation: Situation, servers: readonly Server[]): PlanFinding {
   return {
     code: "CUT_OFF",
     text: `${namesOf(servers)}: the servers run, but not all of them reach each other`,
-    remedy: "check the network and the certificates between the members",
+    remedy: connectionRemedy(situation) ?? "check the network and the certificates between the members",
   };
 }
 

@@ -15,6 +15,7 @@ import {
   strangersOf,
   voterOf,
 } from "../../survey/situation.ts";
+import { connectionCause } from "@ovnha/cluster/internal";
 
 export function chooseRepair(situation: Situation, server: Server): MemberRepair {
   const repair = findContradiction(situation, server) ?? repairByIdentity(situation, server);
@@ -100,13 +101,19 @@ function missesWrites({ judged, leader }: Situation, { name }: Server): boolean 
   return leader !== undefined && judged.verdict.findings.some(isAgreed);
 }
 
+/** Returns the remedy for the error with which the members' connections fail, if that error is known. */
+export function connectionRemedy({ judged }: Situation): string | undefined {
+  return connectionCause(judged.verdict.findings)?.remedy.text;
+}
+
 function cutOff(situation: Situation, server: Server): MemberRepair | undefined {
   const { leader, listed, servers } = situation;
   const line = listed.find((other) => isListedAs(server, other));
   if (leader === undefined || line === undefined || server.view.status === undefined) return undefined;
   if (voterOf(situation, line)?.liveness !== "silent") return undefined;
   const others = namesOf(servers.filter((other) => other !== server));
-  const remedy = `check its disk, and the network and certificates between it and ${others}`;
+  const remedy =
+    connectionRemedy(situation) ?? `check its disk, and the network and certificates between it and ${others}`;
   return ask(server, "cut off", "CUT_OFF", remedy, "its server runs, but the leader does not hear it");
 }
 
@@ -125,7 +132,12 @@ function repairOfJoiner(situation: Situation, server: Server): MemberRepair {
   if (isMisled || (has("catchup-stuck") && !has("slow-disk")))
     return renewWithoutData(situation, server, "cannot join");
   if (situation.leader !== undefined && has("remotes-unreachable") && !asksReturning(situation, server))
-    return ask(server, "cannot join", "CUT_OFF", "check the network and certificates between it and the members");
+    return ask(
+      server,
+      "cannot join",
+      "CUT_OFF",
+      connectionRemedy(situation) ?? "check the network and certificates between it and the members",
+    );
   return { server, kind: "wait", problem: "joining" };
 }
 

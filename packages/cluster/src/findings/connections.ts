@@ -1,0 +1,181 @@
+/** Why a server cannot connect to its peers or its source. These findings are hints that explain a measured failure. */
+import { comparable, hostOf } from "../address.ts";
+import { type Line, ofLastProcess } from "../observe/log-lines.ts";
+import { roleOf } from "../observe/standalone.ts";
+import { failureText, type MemberView } from "../quorum/view.ts";
+import { USE_CLIENT_PORT } from "./client-address.ts";
+import type { Context, FindingDefinition } from "./definition.ts";
+import { unanswered } from "./evidence.ts";
+import { explainConnectError } from "./socket-errors.ts";
+
+const BROKEN_LINKS = [
+  "network-split",
+  "peer-link-down",
+  "one-way-link",
+  "disconnected",
+  "remotes-unreachable",
+  "joining-stuck",
+  "relay-disconnected",
+  "standby-cut-off",
+];
+const NAMES_MAX = 5;
+
+const UNRESOLVED = /\bdns_resolve\|\w{3,4}\|([\w.-]{1,253}): failed to resolve/;
+const CHECK_DNS =
+  "Restore the DNS records, or correct /etc/resolv.conf on the server's host. Open vSwitch reads that file and /etc/hosts only at startup. Do not rebuild the cluster.";
+
+export const nameUnresolved: FindingDefinition<"name-unresolved"> = {
+  code: "name-unresolved",
+  area: "clients",
+  severity: "warning",
+  title: "a host name does not resolve",
+  explanation: "A server can neither listen on nor connect to an address whose DNS lookup fails.",
+  remedy: { kind: "repair", text: CHECK_DNS },
+  sources: ["log"],
+  sightings: 1,
+  order: "cause",
+  log: {
+    causedBy: "anyone",
+    explains: BROKEN_LINKS,
+    isOfOthers: true,
+    lasts: "while repeated",
+    pattern: UNRESOLVED,
+    keep(context, member, matching, all) {
+      const own = serverOf(context, member);
+      if (matching.length === 0 || own === undefined || !mayLackLink(own)) return [];
+      const startMs = ofLastProcess(all)[0]?.atMs ?? 0;
+      const hosts = [own.address ?? "", ...unlinkedPeers(own)].map(hostOf);
+      return matching
+        .filter(({ atMs = startMs }) => atMs >= startMs)
+        .filter((line) => own.status === undefined || hosts.includes(nameIn(line)));
+    },
+    advise({ logs }, _member, matching) {
+      // A rate limit hides most names from each log.
+      const lines = [...matching, ...logs.flatMap(({ wholeLines = [] }) => wholeLines.findLast(nameIn) ?? [])];
+      const names = [...new Set(lines.map(nameIn))].sort().slice(0, NAMES_MAX);
+      return `The DNS lookup of ${names.join(", ")} fails. ${CHECK_DNS}`;
+    },
+  },
+};
+
+function nameIn({ text }: Line): string | undefined {
+  return UNRESOLVED.exec(text)?.[1]?.toLowerCase();
+}
+
+/** The outcome of an outgoing connection, from a daemon or a tool. The second group is absent if it succeeded. */
+const ATTEMPT =
+  /(?:\breconnect\|\w{3,4}\||ctl: )([^|\p{C}]{1,300}?): (?:connected$|(?:connection attempt|database connection) (timed out|failed.{0,80}))/u;
+
+export const connectFailed: FindingDefinition<"connect-failed"> = {
+  code: "connect-failed",
+  area: "clients",
+  severity: "warning",
+  title: "an outgoing connection fails",
+  explanation:
+    "The last logged attempt to reach a Raft peer or a database server has failed. Open vSwitch keeps retrying, but logs only the first attempts, so the error may have changed since.",
+  remedy: { kind: "inspect", text: "Check the quoted address, and the network path to it." },
+  sources: ["log"],
+  sightings: 1,
+  log: {
+    causedBy: "anyone",
+    explains: BROKEN_LINKS,
+    isOfOthers: true,
+    lasts: "until restarted",
+    pattern: ATTEMPT,
+    keep(context, member, matching, all) {
+      const own = serverOf(context, member);
+      if (matching.length === 0 || own === undefined || !mayLackLink(own)) return [];
+      const startMs = ofLastProcess(all)[0]?.atMs ?? 0;
+      const current = matching.filter(({ atMs = startMs }) => atMs >= startMs);
+      // A client or a relay needs only one of its addresses, whereas a Raft member needs all of them.
+      const needsOne = own.seen.logText === undefined || roleOf(own.seen) !== undefined;
+      const latest = needsOne
+        ? current.slice(-1)
+        : new Map(current.map((line) => [attemptIn(line).target, line])).values();
+      return [...latest].filter((line) => isStillFailing(context, own, line));
+    },
+    advise(context, member, matching) {
+      const { target, error = "" } = attemptIn(matching.at(-1));
+      const cause = explainConnectError(error);
+      if (serverOf(context, member)?.status !== undefined)
+        return cause && `A peer's Raft port is unreachable. ${cause}`;
+      if (isRaftAddress(context, target)) return `${target} is a Raft port. ${USE_CLIENT_PORT}`;
+      const working = context.view.voices.flatMap(({ seen: { server } }) =>
+        server?.ok === true && hostOf(target) !== undefined && hostOf(server.via) === hostOf(target) ? server.via : [],
+      );
+      if (working.length === 0 || working.map(comparable).includes(target)) return cause;
+      return `This server connects to ${target}, but that host serves the database at ${working.join(", ")}. ${cause ?? ""}`.trim();
+    },
+  },
+};
+
+function attemptIn(line: Line | undefined): { readonly target: string; readonly error: string | undefined } {
+  const [, target = "", error] = ATTEMPT.exec(line?.text ?? "") ?? [];
+  return { target: comparable(target), error };
+}
+
+function isStillFailing(context: Context, own: MemberView, line: Line): boolean {
+  const { target, error } = attemptIn(line);
+  // A Raft port accepts a relay's connection, but never serves it.
+  if (own.status === undefined) return error !== undefined || isRaftAddress(context, target);
+  if (error === undefined || !unlinkedPeers(own).includes(target)) return false;
+  const peer = context.view.configured.find(({ address }) => comparable(address) === target)?.view;
+  const peerStartMs = context.logs.find(({ member }) => member === peer?.member)?.ofLastProcess[0]?.atMs ?? 0;
+  // A peer that is down has its own finding, and an error from before its restart is out of date.
+  return peer?.isUnreachable !== true && (line.atMs ?? peerStartMs) >= peerStartMs;
+}
+
+function isRaftAddress({ view }: Context, target: string): boolean {
+  return view.configured.some(({ address }) => comparable(address) === target);
+}
+
+function serverOf({ view }: Context, member: string): MemberView | undefined {
+  return view.members.find((one) => one.member === member);
+}
+
+/** Returns false if the server is down, or reports that it has all its connections. A pasted log shows neither. */
+function mayLackLink(own: MemberView): boolean {
+  if (own.status !== undefined) return unlinkedPeers(own).length > 0;
+  return !own.isUnreachable && (own.row?.connected !== true || roleOf(own.seen) === "standby");
+}
+
+/** Returns the Raft addresses to which a member has no outgoing connection. */
+function unlinkedPeers({ status }: MemberView): string[] {
+  const { connections = [], servers = [], remotesForJoining = [] } = status ?? {};
+  const down = connections.filter(({ direction, isConnected }) => direction === "out" && !isConnected);
+  const peers = servers.filter(({ nickname }) => down.some((link) => link.nickname === nickname));
+  return [...peers.map(({ address }) => address), ...remotesForJoining].map(comparable);
+}
+
+export const certificateExpired: FindingDefinition<"certificate-expired"> = {
+  code: "certificate-expired",
+  area: "clients",
+  severity: "warning",
+  title: "a server's TLS certificate has expired",
+  explanation:
+    "Peers and clients reject the certificate. Existing connections continue, so the outage often begins at a later restart.",
+  remedy: {
+    kind: "repair",
+    text: "Renew the expired certificates; ovsdb-server reloads changed files automatically. If `openssl x509 -noout -enddate -in FILE` shows a future date, check the CA certificate, the clocks and the firewall. Do not restart or rebuild anything.",
+  },
+  sources: ["log", "observer"],
+  sightings: 1,
+  order: "cause",
+  log: {
+    causedBy: "anyone",
+    explains: [...BROKEN_LINKS, "client-port-silent", "member-silent", "no-answer"],
+    lasts: "while repeated",
+    // The owner of the certificate receives this alert. The other side logs only that the verification failed.
+    pattern: /alert certificate expired/,
+    keep(context, member, matching) {
+      const own = serverOf(context, member);
+      return own === undefined || (own.seen.server?.ok === true && !mayLackLink(own)) ? [] : matching;
+    },
+  },
+  check: ({ view }) =>
+    view.members.flatMap(({ member, seen: { server } }) =>
+      server?.ok === false && server.error.connectError === "expired"
+        ? [{ members: [member], evidence: [unanswered(failureText(server))], isHint: true }]
+        : [],
+    ),
+};
