@@ -155,9 +155,6 @@ importers:
       '@ovnha/simulator':
         specifier: workspace:*
         version: link:../packages/simulator
-      prom-client:
-        specifier: 'catalog:'
-        version: 15.1.3
 
   packages/backup:
     dependencies:

@@ -1,10 +1,10 @@
 /** How do I take backups that I can trust? */
-import { rehearse, rotate, takeBackup, verifyBackup } from "@ovnha/backup";
-import { inLab } from "./lab.ts";
+import { rehearse, rotate, takeBackup, verifyBackup } from "@ovnha/ovsdb/backup";
+import { inLab } from "@ovnha/ovsdb/examples";
 
 const about = "Takes a backup, verifies it, and restores it on a scratch server.";
 
-await inLab({ about, onSite: "only reads, into a temporary folder" }, async (lab) => {
+void inLab({ about, onSite: "only reads, into a temporary folder" }, async (lab) => {
   const { site, folder } = lab;
   if (lab.isOwn) await lab.addSwitches(1000);
   const { backups, warnings } = await takeBackup({ site, into: folder, gzip: true });

@@ -1,11 +1,11 @@
 /** Only the files of the members are left. From which one do I start again? */
 import { join } from "node:path";
-import { clusterToStandalone, rank } from "@ovnha/dbfile";
-import { inLab } from "./lab.ts";
+import { clusterToStandalone, rank } from "@ovnha/ovsdb/dbfile";
+import { inLab } from "@ovnha/ovsdb/examples";
 
 const about = "Ranks the files of a dead cluster and converts the best one.";
 
-await inLab({ about, onSite: "only ranks copies of the members' files" }, async (lab) => {
+void inLab({ about, onSite: "only ranks copies of the members' files" }, async (lab) => {
   if (lab.isOwn) {
     const leader = await lab.leader();
     await lab.act("kill", lab.members.find((name) => name !== leader) ?? "");

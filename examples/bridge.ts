@@ -1,12 +1,11 @@
 /** How does a program add a bridge and a port to Open vSwitch, and follow the counters? */
 import { openVSwitch } from "@ovnha/ovsdb/vswitch";
-import { inFolder, WAIT_MS } from "./lab.ts";
-import { startOwnSwitch } from "./own-switch.ts";
+import { inFolder, WAIT_MS, startOwnSwitch } from "@ovnha/ovsdb/examples";
 
 const about = `Adds a bridge and a port to a switch of its own, and prints the port's counters.
 It starts an ovs-vswitchd with dummy devices, or a stand-in if none is installed.`;
 
-await inFolder({ about }, async (folder) => {
+void inFolder({ about }, async (folder) => {
   await using ovs = await startOwnSwitch(folder);
   console.log(`The switch is ${ovs.description}.`);
   // Without `remote`, this would open the Open vSwitch of this machine.

@@ -1,12 +1,12 @@
 /** What is wrong with a cluster, what is the evidence, and what should be done? */
 import { setTimeout } from "node:timers/promises";
-import { type History, observe, track } from "@ovnha/cluster";
-import { inLab } from "./lab.ts";
+import { type History, observe, track } from "@ovnha/ovsdb/cluster";
+import { inLab } from "@ovnha/ovsdb/examples";
 
 /** Some findings need several observations, so that an ordinary election is not reported as a failure. */
 const OBSERVATIONS = 3;
 
-await inLab({ about: "Prints health, findings and remedies.", onSite: "only observes" }, async (lab) => {
+void inLab({ about: "Prints health, findings and remedies.", onSite: "only observes" }, async (lab) => {
   const { site } = lab;
   let history: History | undefined;
   const examine = async (): Promise<void> => {

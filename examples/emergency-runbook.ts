@@ -1,10 +1,10 @@
 /** Two of three masters are down and one disk was wiped. What has to be done, step by step? */
-import { renderRunbook, runbook, surveyRecovery } from "@ovnha/operations";
-import { inLab } from "./lab.ts";
+import { renderRunbook, runbook, surveyRecovery } from "@ovnha/ovsdb/operations";
+import { inLab } from "@ovnha/ovsdb/examples";
 
 const about = "Prints a runbook with the ids, paths and commands of a cluster.";
 
-await inLab({ about, onSite: "only observes" }, async (lab) => {
+void inLab({ about, onSite: "only observes" }, async (lab) => {
   const { site } = lab;
   if (lab.isOwn) {
     await lab.act("kill", "member1");

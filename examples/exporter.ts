@@ -1,12 +1,11 @@
 /** How do I serve the metrics of a cluster from my own program? (`ovnha metrics` is a program that does it.) */
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { type History, observe, track } from "@ovnha/cluster";
-import { fillRegistry } from "@ovnha/cluster/metrics";
-import { Gauge } from "prom-client";
-import { inLab } from "./lab.ts";
+import { type History, observe, track } from "@ovnha/ovsdb/cluster";
+import { fillRegistry } from "@ovnha/ovsdb/cluster/metrics";
+import { inLab } from "@ovnha/ovsdb/examples";
 
-await inLab({ about: "Serves metrics to Prometheus.", onSite: "only observes, until Ctrl-C" }, async (lab) => {
+void inLab({ about: "Serves metrics to Prometheus.", onSite: "only observes, until Ctrl-C" }, async (lab) => {
   let history: History | undefined;
   const server = createServer(async (_request, response) => {
     try {
@@ -14,8 +13,9 @@ await inLab({ about: "Serves metrics to Prometheus.", onSite: "only observes, un
       const tracked = track(history, observation, { expected: { members: lab.site.members.length } });
       history = tracked.history;
       const registry = fillRegistry({ observation, verdict: tracked.verdict });
-      new Gauge({ name: "my_tool_up", help: "A metric of your own", registers: [registry] }).set(1);
-      response.setHeader("content-type", registry.contentType).end(await registry.metrics());
+      // This is a prom-client registry. If you install prom-client, you can also register your own metrics in it.
+      const own = "# TYPE my_tool_up gauge\nmy_tool_up 1\n";
+      response.setHeader("content-type", registry.contentType).end(`${await registry.metrics()}${own}`);
     } catch (error) {
       response.writeHead(500).end(String(error));
     }

@@ -1,10 +1,10 @@
 /** Which member leads each database, as all members report it, now and after the next election? */
-import { assess, watch } from "@ovnha/cluster";
-import { inLab } from "./lab.ts";
+import { assess, watch } from "@ovnha/ovsdb/cluster";
+import { inLab } from "@ovnha/ovsdb/examples";
 
 const about = "Prints each change of leadership, as all members report it.";
 
-await inLab({ about, onSite: "only observes, until Ctrl-C" }, async (lab) => {
+void inLab({ about, onSite: "only observes, until Ctrl-C" }, async (lab) => {
   const known = new Map<string, string>();
   let killed: string | undefined;
   await using updates = watch(lab.site);

@@ -1,12 +1,12 @@
 /** A member loses its disk at night. How does it come back without a person? */
 import { setTimeout as pause } from "node:timers/promises";
-import { Keeper } from "@ovnha/operations/watch";
-import { inLab } from "./lab.ts";
+import { Keeper } from "@ovnha/ovsdb/operations/watch";
+import { inLab } from "@ovnha/ovsdb/examples";
 
 const ROUNDS_MAX = 120;
 const about = "Wipes one member, and lets a keeper bring it back.";
 
-await inLab({ about, onSite: "only prints what a keeper sees" }, async (lab) => {
+void inLab({ about, onSite: "only prints what a keeper sees" }, async (lab) => {
   // These limits are usually in the site file.
   const site = { ...lab.site, keeper: { may: lab.isOwn ? (["rejoin"] as const) : [], evidenceSeconds: 2 } };
   let said = "";

@@ -1,10 +1,10 @@
 /** How does a second instance of a program take over from the first? */
-import { openNorthbound } from "@ovnha/ovn";
-import { exampleName, inLab, WRITES_ONE_SWITCH } from "./lab.ts";
+import { openNorthbound } from "@ovnha/ovsdb/ovn";
+import { exampleName, inLab, WRITES_ONE_SWITCH } from "@ovnha/ovsdb/examples";
 
 const about = "Two instances share a lock. The second takes over when the first ends.";
 
-await inLab({ about, onSite: WRITES_ONE_SWITCH }, async (lab) => {
+void inLab({ about, onSite: WRITES_ONE_SWITCH }, async (lab) => {
   await using first = await openNorthbound(lab.connection());
   await using second = await openNorthbound(lab.connection());
 

@@ -1,13 +1,13 @@
 /** Two masters were restarted too fast, and their disks were wiped. How does the cluster come back? */
 import { join } from "node:path";
-import { execute } from "@ovnha/operations";
-import { prepareRecovery } from "@ovnha/operations/site";
-import { inLab } from "./lab.ts";
+import { execute } from "@ovnha/ovsdb/operations";
+import { prepareRecovery } from "@ovnha/ovsdb/operations/site";
+import { inLab } from "@ovnha/ovsdb/examples";
 
 const SWITCHES = 100;
 const about = "Wipes two of three members, and recovers the cluster.";
 
-await inLab({ about, onSite: "only prints what a recovery would do" }, async (lab) => {
+void inLab({ about, onSite: "only prints what a recovery would do" }, async (lab) => {
   const { site } = lab;
   if (lab.isOwn) {
     await lab.addSwitches(SWITCHES);

@@ -1,13 +1,13 @@
 /** Every member is lost. How does a backup become a cluster again? */
 import { join } from "node:path";
-import { takeBackup } from "@ovnha/backup";
-import { execute, planRestore, readSource, renderPlan, surveyRestore } from "@ovnha/operations";
-import { inLab } from "./lab.ts";
+import { takeBackup } from "@ovnha/ovsdb/backup";
+import { execute, planRestore, readSource, renderPlan, surveyRestore } from "@ovnha/ovsdb/operations";
+import { inLab } from "@ovnha/ovsdb/examples";
 
 const SWITCHES = 100;
 const about = "Loses a cluster and restores it from a backup.";
 
-await inLab({ about, onSite: "takes a temporary backup, and only prints the plan" }, async (lab) => {
+void inLab({ about, onSite: "takes a temporary backup, and only prints the plan" }, async (lab) => {
   const { site, folder } = lab;
   if (lab.isOwn) await lab.addSwitches(SWITCHES);
   const { backups } = await takeBackup({ site, into: folder });

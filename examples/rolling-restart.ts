@@ -1,13 +1,12 @@
 /** How do I restart every member and lose no write? */
-import { observe } from "@ovnha/cluster";
-import { execute, planRestart, renderPlan } from "@ovnha/operations";
-import { openNorthbound } from "@ovnha/ovn";
-import { inLab } from "./lab.ts";
-import { Writer } from "./writer.ts";
+import { observe } from "@ovnha/ovsdb/cluster";
+import { execute, planRestart, renderPlan } from "@ovnha/ovsdb/operations";
+import { openNorthbound } from "@ovnha/ovsdb/ovn";
+import { inLab, Writer } from "@ovnha/ovsdb/examples";
 
 const about = "Restarts all members one after another while a client writes.";
 
-await inLab({ about, onSite: "only prints the plan" }, async (lab) => {
+void inLab({ about, onSite: "only prints the plan" }, async (lab) => {
   const { site } = lab;
   const plan = planRestart(site, await observe(site));
   console.log(renderPlan(plan, { brief: true }));

@@ -1,11 +1,11 @@
 /** Who changed this row, and when? The database file of a member has every change since its last compaction. */
-import { history, openDbFile } from "@ovnha/dbfile";
-import { openNorthbound } from "@ovnha/ovn";
-import { exampleName, inLab, WRITES_ONE_SWITCH } from "./lab.ts";
+import { history, openDbFile } from "@ovnha/ovsdb/dbfile";
+import { openNorthbound } from "@ovnha/ovsdb/ovn";
+import { exampleName, inLab, WRITES_ONE_SWITCH } from "@ovnha/ovsdb/examples";
 
 const about = "Reads the history of a logical switch from a member's file.";
 
-await inLab({ about, onSite: WRITES_ONE_SWITCH }, async (lab) => {
+void inLab({ about, onSite: WRITES_ONE_SWITCH }, async (lab) => {
   await using db = await openNorthbound(lab.connection());
   const name = exampleName();
   lab.removeAtEnd(`${name}-green`, `${name}-blue`);

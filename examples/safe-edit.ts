@@ -1,11 +1,11 @@
 /** How do many writers change one row and lose nothing? An edit that another writer has overtaken runs again on the new value. */
-import { openNorthbound } from "@ovnha/ovn";
-import { exampleName, inLab, WRITES_ONE_SWITCH } from "./lab.ts";
+import { openNorthbound } from "@ovnha/ovsdb/ovn";
+import { exampleName, inLab, WRITES_ONE_SWITCH } from "@ovnha/ovsdb/examples";
 
 const WRITERS = 10;
 const about = "Ten writers read a counter and add one to it. No increment is lost.";
 
-await inLab({ about, onSite: WRITES_ONE_SWITCH }, async (lab) => {
+void inLab({ about, onSite: WRITES_ONE_SWITCH }, async (lab) => {
   await using db = await openNorthbound(lab.connection());
   const name = exampleName();
   lab.removeAtEnd(name);

@@ -3,19 +3,17 @@ import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { assess, type DatabaseVerdict, watch } from "@ovnha/cluster";
-import { openNorthbound } from "@ovnha/ovn";
-import { simulatorPage } from "@ovnha/simulator";
-import { inLab, type Lab, WAIT_MS } from "./lab.ts";
-import { ovnha } from "./ovnha.ts";
-import { Writer } from "./writer.ts";
+import { assess, type DatabaseVerdict, watch } from "@ovnha/ovsdb/cluster";
+import { openNorthbound } from "@ovnha/ovsdb/ovn";
+import { simulatorPage } from "@ovnha/ovsdb/simulator";
+import { inLab, type Lab, OVNHA_COMMAND, WAIT_MS, ovnha, Writer } from "@ovnha/ovsdb/examples";
 
 const about = `Kills the leader of a cluster while a client writes, wipes two of its three
 disks, and repairs it with "ovnha recover". It takes about a minute.`;
 
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
 
-await inLab({ name: "start", about }, async (lab) => {
+void inLab({ name: "start", about }, async (lab) => {
   console.log("Three masters hold the Northbound database of OVN. Two of them must agree, or");
   console.log("the network cannot change. Here they run on this machine, and a client adds");
   console.log("switches all the time.");
@@ -28,7 +26,7 @@ await inLab({ name: "start", about }, async (lab) => {
   if (process.platform === "linux") await wipeAndRecover(lab, writer);
   else console.log("\nOn Linux, two disks are now wiped, and ovnha recover repairs the cluster.");
   writePage();
-  console.log("\nBreak a cluster yourself:  npm run ovnha -- sandbox");
+  console.log(`\nBreak a cluster yourself:  ${OVNHA_COMMAND} sandbox`);
 });
 
 async function killLeader(lab: Lab, writer: Writer): Promise<void> {

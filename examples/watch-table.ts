@@ -1,10 +1,10 @@
 /** What changes in a table, without a missed or repeated change when the leader dies? */
-import { openNorthbound } from "@ovnha/ovn";
-import { inLab, writeSurely } from "./lab.ts";
+import { openNorthbound } from "@ovnha/ovsdb/ovn";
+import { inLab, writeSurely } from "@ovnha/ovsdb/examples";
 
 const about = "Prints the logical switches and every change.";
 
-await inLab({ about, onSite: "only observes, until Ctrl-C" }, async (lab) => {
+void inLab({ about, onSite: "only observes, until Ctrl-C" }, async (lab) => {
   await using db = await openNorthbound(lab.connection());
   await using nb = await db.replicate({ Logical_Switch: ["name", "external_ids"] });
   await Promise.all(lab.isOwn ? [follow(), write()] : [follow()]);

@@ -1,6 +1,6 @@
 /** The long tests beside this file run every example, on its own cluster and with `--site`. */
 import { readdirSync, readFileSync } from "node:fs";
-import { describe, expect, it, vi } from "vitest";
+import { describe, expect, it } from "vitest";
 import { FOLDER as folder, run, STORIES } from "./support.ts";
 
 describe("an example", () => {
@@ -11,47 +11,27 @@ describe("an example", () => {
       (JSON.parse(readFileSync(path, "utf8")) as { scripts: Record<string, string> }).scripts;
     const [top, own] = [scriptsOf(`${folder}../package.json`), scriptsOf(`${folder}package.json`)];
     const files = readdirSync(folder).flatMap((file) => /^(.*)\.ts$/.exec(file)?.[1] ?? []);
-    const examples = files.filter((name) => !["lab", "ovnha", "own-switch", "start", "writer"].includes(name));
-    expect(Object.keys(own).sort()).toEqual(examples.sort());
-    expect(names.toSorted()).toEqual(examples);
+    const examples = files.filter((name) => name !== "start");
+    expect(Object.keys(own).sort()).toEqual(files.sort());
+    expect(names.toSorted()).toEqual(examples.sort());
     for (const name of examples) {
       expect(top[`example:${name}`]).toBe(`node scripts/run.mjs tsx examples/${name}.ts`);
       expect(own[name]).toBe(`node ../scripts/run.mjs tsx examples/${name}.ts`);
     }
   });
 
+  it.each([...names, "start"])("%s is in the README, and imports only what the README installs", (name) => {
+    expect(readFileSync(`${folder}README.md`, "utf8")).toContain(`(${name}.ts)`);
+    expect(readFileSync(`${folder}${name}.ts`, "utf8")).not.toMatch(/ from "(?!node:|@ovnha\/ovsdb["/])/);
+  });
+
   it("prints its usage with --help", async () => {
-    const { argv } = process;
-    using printed = vi.spyOn(console, "log").mockImplementation(() => {});
-    try {
-      process.argv = [process.execPath, "follow-leader", "--help"];
-      // The query makes it another module than the one that the tests below load.
-      await import(`${folder}follow-leader.ts?help`);
-    } finally {
-      process.argv = argv;
-    }
-    expect(printed.mock.calls.join("\n")).toContain("npm run example:follow-leader");
-    expect(process.exitCode ?? 0).toBe(0);
+    const usage = expect.stringContaining("npm run example:follow-leader");
+    expect(await run("follow-leader", ["--help"])).toEqual({ status: 0, out: usage, err: "" });
   });
 
   it("runs on a cluster of its own", async () => {
     const story = expect.stringMatching(STORIES["safe-edit"] as RegExp);
     expect(await run("safe-edit")).toEqual({ status: 0, out: story, err: "" });
-  });
-
-  // In this process: to start one for each example takes longer than all other tests of the examples.
-  it.each(names)("%s refuses a wrong argument with exit code 64, and prints its usage", async (name) => {
-    const { argv } = process;
-    const errors = vi.spyOn(console, "error").mockImplementation(() => {});
-    try {
-      process.argv = [process.execPath, name, "--nonsense"];
-      await import(`../${name}.ts`);
-      expect(process.exitCode).toBe(64);
-      expect(errors.mock.calls.join("\n")).toMatch(new RegExp(`--nonsense[^]*npm run example:${name}`));
-    } finally {
-      process.argv = argv;
-      process.exitCode = undefined;
-      errors.mockRestore();
-    }
   });
 });

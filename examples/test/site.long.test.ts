@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { unixctl } from "@ovnha/cluster";
 import { expect, test } from "vitest";
-import { inSandbox } from "../lab.ts";
+import { inSandbox } from "../src/lab.ts";
 import { run, STORIES } from "./support.ts";
 
 /** These run until Ctrl-C. */

@@ -48,3 +48,7 @@ export const STORIES: Readonly<Record<string, RegExp>> = {
   "row-history": /insert {2}ada: .*\n.*-green\n.*modify {2}bob: .*\n.*green → .*blue\n.*delete {2}eve: /,
   "best-file": /1\. member\d: good; [\s\S]*lacks \d+ entries of member\d[\s\S]*converted to a standalone database/,
 };
+
+/** What `npm start` prints. */
+export const START_STORY: RegExp =
+  /is killed[\s\S]*took over[\s\S]* 0 of them are missing[\s\S]*No member leads[\s\S]*\$ ovnha recover --yes[\s\S]*rebuild[\s\S]*writes again[\s\S]* 0 of them are missing/;

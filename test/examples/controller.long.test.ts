@@ -1,9 +1,18 @@
 /** The network of examples/controller.ts, made by the reconciler and by ovn-nbctl. OVNHA_LAB_OVS adds another release. */
+import { execFileSync } from "node:child_process";
 import { realOvs } from "../../packages/testkit/src/index.ts";
 import { expect, test } from "vitest";
-import { network } from "../../examples/data/network.ts";
-import { openSouthbound } from "../../packages/ovn/src/index.ts";
+import { FOLDER } from "../../examples/test/support.ts";
+import { type DesiredState, openSouthbound } from "../../packages/ovn/src/index.ts";
 import { factsOf, type Ovn, startOvn } from "../../packages/ovn/test/support/ovn.ts";
+
+/** Returns the example's network. Importing the example also starts it, so a child process does that with `--help`. */
+function network(machines: readonly number[]): DesiredState {
+  const program = `import("./controller.ts").then(({ network }) => console.log(JSON.stringify(network([${machines}]))))`;
+  const args = ["--import=tsx", "--conditions=ovnha-source", "--eval", program, "--", "--help"];
+  const printed = execFileSync(process.execPath, args, { cwd: FOLDER, encoding: "utf8", timeout: 60_000 });
+  return JSON.parse(printed.trim().split("\n").at(-1) ?? "") as DesiredState;
+}
 
 const uplink = (name: string): string[] => [
   `lsp-add|${name}|${name}-gw`,
@@ -56,12 +65,13 @@ test.skipIf(realOvs() === "skip").each(["installed", ...(other ? [other] : [])])
     await using ours = await startOvn(release);
     await using theirs = await startOvn(release);
     for (const [machines, commands] of [[[1, 2], CREATE] as const, [[1, 3], REPLACE] as const]) {
-      await ours.nb.apply(network(machines), { wait: "sb" });
+      const desired = network(machines);
+      await ours.nb.apply(desired, { wait: "sb" });
       for (const command of commands) await theirs.nbctl(...command.split("|"));
       const content = await contentOf(ours);
       expect(content).toEqual(await contentOf(theirs));
       expect(content.bindings).toContain(`vm${machines[1]}`);
-      expect((await ours.nb.plan(network(machines))).changes).toEqual([]);
+      expect((await ours.nb.plan(desired)).changes).toEqual([]);
     }
   },
 );

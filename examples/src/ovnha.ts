@@ -1,10 +1,16 @@
-/** Runs the program `ovnha` of this repository beside an example. */
+/** Runs the `ovnha` command next to an example. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { existsSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 
-const PROGRAM = fileURLToPath(new URL("../packages/cli/src/ovnha.ts", import.meta.url));
+const THIS_FILE = fileURLToPath(import.meta.url);
+/** True in a clone, and false in an installed package. */
+export const IS_SOURCE: boolean = THIS_FILE.endsWith(".ts");
+/** What the user types to run the command. */
+export const OVNHA_COMMAND: string = IS_SOURCE ? "npm run ovnha --" : "npx ovnha";
 const FROM_SOURCES = ["--import=tsx", "--conditions=ovnha-source"];
 /** Runs in the command, and ends it if the example was killed. */
 const FOLLOW_EXAMPLE = `data:text/javascript,${encodeURIComponent(`
@@ -20,10 +26,21 @@ export type Ovnha = AsyncDisposable & {
 
 const running = new Set<Ovnha>();
 
+/** Returns the path of the command. This module lies at a different depth in each kind of installation. */
+function findProgram(): string {
+  const path = join("packages", "cli", IS_SOURCE ? "src/ovnha.ts" : "dist/ovnha.mjs");
+  for (let directory = dirname(THIS_FILE); directory !== dirname(directory); directory = dirname(directory))
+    if (existsSync(join(directory, path))) return join(directory, path);
+  throw new Error(
+    `cannot find ${path} above ${THIS_FILE}; install @ovnha/ovsdb, and run the example without bundling it`,
+  );
+}
+
 /** Starts a command. It is ended gracefully when the result is disposed, or when the example ends. */
 export function ovnha(args: readonly string[], output: "pipe" | "inherit", environment: NodeJS.ProcessEnv = {}): Ovnha {
-  const child = spawn(process.execPath, [...FROM_SOURCES, `--import=${FOLLOW_EXAMPLE}`, PROGRAM, ...args], {
-    cwd: import.meta.dirname,
+  const flags = [...(IS_SOURCE ? FROM_SOURCES : []), `--import=${FOLLOW_EXAMPLE}`];
+  const child = spawn(process.execPath, [...flags, findProgram(), ...args], {
+    cwd: dirname(THIS_FILE),
     stdio: ["ignore", output, "inherit", "ipc"],
     env: { ...process.env, ...environment },
   });

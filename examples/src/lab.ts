@@ -8,10 +8,10 @@ import { parseArgs } from "node:util";
 import { hostRunners, observe, readSite, serverRowOf, type Site, tlsOf, unixctl } from "@ovnha/cluster";
 import { openNorthbound } from "@ovnha/ovn";
 import { type OpenOptions, OutcomeUnknownError, TransportError } from "@ovnha/ovsdb";
-import { endCommands, ovnha } from "./ovnha.ts";
+import { endCommands, IS_SOURCE, ovnha } from "./ovnha.ts";
 
 export interface Example {
-  /** What follows `npm`. Default: `run example:NAME`. */
+  /** What follows `npm` in a clone. Default: `run example:NAME`. */
   readonly name?: string;
   readonly about: string;
   /** What the example does to the cluster of `--site`. Undefined: it accepts no `--site`. */
@@ -150,9 +150,11 @@ export async function inFolder(
   run: (folder: string) => Promise<void>,
   runOnSite?: (lab: Lab) => Promise<void>,
 ): Promise<void> {
-  const { name = `run example:${basename(process.argv[1] ?? "", ".ts")}`, about, onSite } = example;
+  const file = basename(process.argv[1] ?? "");
+  const { name = `run example:${basename(file, ".ts")}`, about, onSite } = example;
+  const [command, separator] = IS_SOURCE ? [`npm ${name}`, " --"] : [`npx tsx ${file}`, ""];
   const usage = [
-    `Usage: npm ${name}${onSite === undefined ? "" : " -- [--site FILE]"}\n`,
+    `Usage: ${command}${onSite === undefined ? "" : `${separator} [--site FILE]`}\n`,
     about,
     "It starts its own servers on this machine, and needs no Open vSwitch.",
     ...(onSite === undefined ? [] : [`\n  --site FILE  use your cluster instead: the example ${onSite}`]),
