@@ -5,7 +5,7 @@ import { cpSync, existsSync, realpathSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join, relative } from "node:path";
 import { DECLARATIONS, write } from "./build-types.mjs";
-import { entriesOf, libraries, manifestOf, root } from "./setup.mjs";
+import { entriesOf, manifestOf, root, shippedLibraries } from "./setup.mjs";
 
 /**
  * What nothing loads from a dependency: tests, sources and their maps, zod's other flavours, and TypeScript in folders. The
@@ -22,7 +22,7 @@ export function asSubpaths(text) {
  * Copies what a package needs from other authors. The top package can have no dependencies: in a global install from a git
  * URL, npm deletes their folder while it is still unpacking them (see prepare.mjs).
  */
-function copyDependencies(folder, modules) {
+export function copyDependencies(folder, modules) {
   const places = createRequire(join(folder, "package.json")).resolve.paths("any");
   for (const name of Object.keys(manifestOf(folder).dependencies ?? {})) {
     if (name.startsWith("@ovnha/")) continue;
@@ -37,23 +37,42 @@ function copyDependencies(folder, modules) {
   }
 }
 
+/** Returns the `exports` conditions of a built entry, given its path without an extension. */
+export function conditionsOf(stem) {
+  return {
+    import: { types: `${stem}.d.ts`, default: `${stem}.js` },
+    require: { types: `${stem}.d.cts`, default: `${stem}.cjs` },
+  };
+}
+
+/** Returns the `exports` of a built library. */
+export function builtExports(library) {
+  const entries = entriesOf(library).map(({ name }) => [
+    name === "index" ? "." : `./${name}`,
+    conditionsOf(`./dist/${name}`),
+  ]);
+  return { ...Object.fromEntries(entries), "./package.json": "./package.json" };
+}
+
+/** Writes an entry that re-exports another, for import and for require, with types. */
+export function writeReexport(stem, specifier) {
+  for (const ending of ["js", ...DECLARATIONS]) write(`${stem}.${ending}`, `export * from "${specifier}";\n`);
+  write(`${stem}.cjs`, `module.exports = require("${specifier}");\n`);
+}
+
 /** Needs the libraries built, with their types. */
 export function buildTop() {
   const dist = join(root, "dist");
-  for (const library of libraries()) {
-    const { name, version, type, sideEffects, files, main, types, imports, publishConfig } = manifestOf(library);
+  for (const library of shippedLibraries()) {
+    const { name, version, type, sideEffects, files, main, types, imports } = manifestOf(library);
     const copy = join(dist, "node_modules", name);
-    const manifest = { name, version, type, sideEffects, main, types, imports, exports: publishConfig.exports };
+    const manifest = { name, version, type, sideEffects, main, types, imports, exports: builtExports(library) };
     write(join(copy, "package.json"), `${JSON.stringify(manifest, undefined, 2)}\n`);
     for (const file of files) cpSync(join(library, file), join(copy, file), { recursive: true });
     copyDependencies(library, join(dist, "node_modules"));
 
     for (const { specifier } of entriesOf(library)) {
-      const stem = join(dist, asSubpaths(specifier).slice("@ovnha/ovsdb/".length) || "index");
-      const reexport = `export * from "${specifier}";\n`;
-      write(`${stem}.js`, reexport);
-      write(`${stem}.cjs`, `module.exports = require("${specifier}");\n`);
-      for (const ending of DECLARATIONS) write(`${stem}.${ending}`, reexport);
+      writeReexport(join(dist, asSubpaths(specifier).slice("@ovnha/ovsdb/".length) || "index"), specifier);
     }
   }
 }

@@ -1,9 +1,8 @@
 // Writes the type declarations of the libraries. The native compiler needs seconds for them, and tsup would need minutes.
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import { bin, entriesOf, libraries, root, run } from "./setup.mjs";
+import { bin, entriesOf, root, run, shippedLibraries } from "./setup.mjs";
 
-const packages = join(root, "packages");
 const scratch = join(root, "node_modules", ".cache", "declarations");
 /** A relative path in an import, an export or an import type. */
 const RELATIVE_IMPORT = /(?<=\b(?:from |import |import\()["'])(\.\.?\/[^"']+)\.ts(?=["'])/g;
@@ -27,7 +26,7 @@ function place(library) {
   // The loop also visits the members that it adds.
   const stems = new Set(entries.map(({ source }) => stemOf(source)));
   for (const stem of stems) {
-    const text = readFileSync(join(scratch, relative(packages, library), "src", `${stem}.d.ts`), "utf8");
+    const text = readFileSync(join(scratch, relative(root, library), "src", `${stem}.d.ts`), "utf8");
     for (const [, path] of text.matchAll(RELATIVE_IMPORT)) stems.add(join(dirname(stem), path));
     write(join(library, "dist", "types", `${stem}.d.cts`), text.replace(RELATIVE_IMPORT, "$1.cjs"));
   }
@@ -42,11 +41,11 @@ export function buildTypes() {
   const config = {
     extends: join(root, "tsconfig.base.json"),
     // `npm test` and `npm run check` check the types.
-    compilerOptions: { noEmit: false, noCheck: true, emitDeclarationOnly: true, rootDir: packages, outDir: scratch },
-    include: libraries().map((library) => join(library, "src")),
+    compilerOptions: { noEmit: false, noCheck: true, emitDeclarationOnly: true, rootDir: root, outDir: scratch },
+    include: shippedLibraries().map((library) => join(library, "src")),
   };
   write(join(scratch, "tsconfig.json"), JSON.stringify(config));
   const status = run(bin("tsc"), ["-p", scratch], { stdio: ["ignore", 2, 2] });
-  if (status === 0) for (const library of libraries()) place(library);
+  if (status === 0) for (const library of shippedLibraries()) place(library);
   return status;
 }

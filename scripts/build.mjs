@@ -2,16 +2,19 @@
 import { spawn } from "node:child_process";
 import { createHash } from "node:crypto";
 import { once } from "node:events";
-import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { availableParallelism } from "node:os";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { availableParallelism, tmpdir } from "node:os";
 import { join, relative } from "node:path";
+import { stageForRegistry } from "./build-registry.mjs";
 import { buildTop } from "./build-top.mjs";
 import { buildTypes } from "./build-types.mjs";
-import { bin, pnpm, publicPackages, root, run, setup, withoutNpmOptions } from "./setup.mjs";
+import { bin, examples, publicPackages, root, run, setup, withoutNpmOptions } from "./setup.mjs";
 
 const stamp = join(root, "dist", ".sources");
 /** See scripts/unbuilt/stop/.npmignore/why.txt. */
 const permitToPack = join(root, "scripts", "unbuilt", ".npmignore");
+
+const builtPackages = () => [...publicPackages(), examples];
 
 /** A digest of the files from which the build is made. */
 function digestOfSources() {
@@ -22,13 +25,13 @@ function digestOfSources() {
       if (!/^(\..*|node_modules|dist|test)$/.test(name)) add(join(path, name));
   };
   for (const name of ["package.json", "pnpm-lock.yaml", "tsconfig.base.json", "scripts"]) add(join(root, name));
-  for (const folder of publicPackages()) add(folder);
+  for (const folder of builtPackages()) add(folder);
   return hash.digest("hex");
 }
 
 /** The files and folders that a build writes. */
 export function outputs() {
-  return [permitToPack, ...[root, ...publicPackages()].map((folder) => join(folder, "dist"))];
+  return [permitToPack, ...[root, ...builtPackages()].map((folder) => join(folder, "dist"))];
 }
 
 /** Whether the last build was complete, and was made from the present sources. */
@@ -48,7 +51,7 @@ async function bundle(cwd) {
 export async function build() {
   const digest = digestOfSources();
   for (const path of outputs()) rmSync(path, { recursive: true, force: true });
-  const waiting = publicPackages();
+  const waiting = builtPackages();
   const work = async () => waiting.length === 0 || ((await bundle(waiting.shift())) && work());
   const results = await Promise.all(Array.from({ length: Math.min(availableParallelism(), 4) }, work));
   if (results.includes(false) || buildTypes() !== 0) return 1;
@@ -65,12 +68,14 @@ export function archiveName({ name, version }) {
 
 /** Packs what was built into a folder: the top package, and each public package as a registry would get it. */
 export function pack(folder, packages = [root, ...publicPackages()]) {
-  for (const cwd of packages) {
-    // Only pnpm fills in the versions of the catalog and publishConfig.
-    const [command, ...args] = cwd === root ? ["npm", "pack", "--loglevel=error"] : ["npx", "--yes", pnpm, "pack"];
-    const options = { cwd, env: withoutNpmOptions(), stdio: ["ignore", "ignore", "inherit"] };
-    const status = run(command, [...args, "--pack-destination", folder], options);
-    if (status !== 0) throw new Error(`${cwd} could not be packed: exit status ${status}`);
+  const staging = mkdtempSync(join(tmpdir(), "ovnha-staging-"));
+  try {
+    const directories = packages.map((source) => (source === root ? root : stageForRegistry(source, staging)));
+    const options = { env: withoutNpmOptions(), stdio: ["ignore", "ignore", "inherit"] };
+    const status = run("npm", ["pack", "--loglevel=error", "--pack-destination", folder, ...directories], options);
+    if (status !== 0) throw new Error(`npm pack failed with exit status ${status}`);
+  } finally {
+    rmSync(staging, { recursive: true, force: true });
   }
 }
 

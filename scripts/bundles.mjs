@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { archiveName, build, isBuilt, pack } from "./build.mjs";
 import { asSubpaths } from "./build-top.mjs";
-import { entriesOf, libraries, manifestOf, root, setup, withoutNpmOptions } from "./setup.mjs";
+import { entriesOf, libraries, mainPackage, manifestOf, root, setup, withoutNpmOptions } from "./setup.mjs";
 import { output, step } from "./steps.mjs";
 
 const INSTALL_MAX_MB = 27;
@@ -69,7 +69,7 @@ function weighInstall(project) {
 /** Checks the archives in a folder; returns 0, or 1 if something failed. */
 export function checkBundles(archives) {
   const scratch = mkdtempSync(join(tmpdir(), "ovnha-bundles-"));
-  const [top, apart, bare] = ["top", "apart", "bare"].map((name) => join(scratch, name));
+  const [top, main, apart, bare] = ["top", "main", "apart", "bare"].map((name) => join(scratch, name));
   const archiveOf = (folder) => join(archives, archiveName(manifestOf(folder)));
   try {
     for (const name of ["site.yaml", "status.txt"]) cpSync(join(root, "test", "published", name), join(bare, name));
@@ -86,7 +86,14 @@ export function checkBundles(archives) {
         for (const entry of ["@ovnha/cluster", "@ovnha/cluster/core"]) weighParser(spell(entry), project, bare);
       }),
     ]);
-    return step("The top package is small", () => weighInstall(top)) && !passed.includes(false) ? 0 : 1;
+    passed.push(
+      step("The top package is small", () => weighInstall(top)),
+      step("The registry's main package is small", () => {
+        install([archiveOf(mainPackage)], main);
+        weighInstall(main);
+      }),
+    );
+    return passed.includes(false) ? 1 : 0;
   } finally {
     rmSync(scratch, { recursive: true, force: true });
   }

@@ -7,6 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { archiveName } from "./build.mjs";
 import { isVersion, notesOf, owner, prepare } from "./release-files.mjs";
+import { publishArchives } from "./release-publish.mjs";
 import { publicPackages, root, run } from "./setup.mjs";
 import { output } from "./steps.mjs";
 
@@ -83,7 +84,6 @@ function tag(version, present) {
   gh workflow run release.yml --ref v${version} --field publish=true`);
 }
 
-/** Dependencies go first, and published packages are skipped, so a run that was interrupted can be repeated. */
 function publish(version) {
   if (!git("tag", "--points-at", "HEAD").split("\n").includes(`v${version}`))
     throw new Error(`this commit does not have the tag v${version}; make a release with: npm run release -- VERSION`);
@@ -95,16 +95,7 @@ function publish(version) {
   process.env.NODE_AUTH_TOKEN = "";
   assemble(version, { forRegistry: true });
   process.env.NODE_AUTH_TOKEN = token;
-  const waiting = new Map(manifests().map((manifest) => [manifest.name, manifest]));
-  const send = (name) => {
-    const manifest = waiting.get(name);
-    if (!waiting.delete(name)) return;
-    Object.keys(manifest.dependencies ?? {}).forEach(send);
-    if (run("npm", ["view", `${name}@${version}`, "version"], { stdio: "ignore" }) === 0)
-      return console.log(`${name}@${version} is already published.`);
-    must("npm", "publish", archiveOf(manifest), "--provenance", `--tag=${version.includes("-") ? "next" : "latest"}`);
-  };
-  [...waiting.keys()].forEach(send);
+  publishArchives(folder, ["--provenance"]);
 }
 
 try {

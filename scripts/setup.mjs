@@ -37,6 +37,16 @@ export function libraries() {
   return publicPackages().filter((folder) => manifestOf(folder).exports !== undefined);
 }
 
+/** The package that a registry gets with all libraries and the command in it. */
+export const mainPackage = join(root, "packages", "ovsdb");
+/** The helpers of the examples are built and shipped like a library, but are not published as a package. */
+export const examples = join(root, "examples");
+
+/** Everything that an installed `@ovnha/ovsdb` offers for import. */
+export function shippedLibraries() {
+  return [...libraries(), examples];
+}
+
 /** The entries of a library: `name` is "index" or a subpath such as "core", and `specifier` is what a program imports. */
 export function entriesOf(folder) {
   const { name, exports } = manifestOf(folder);

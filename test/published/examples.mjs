@@ -1,7 +1,7 @@
 // node examples.mjs servers|no-servers COMMAND ARGS…: runs the examples in the current folder and in `packages` with this command,
 // such as `node`. Each must print what is listed here, and end with exit code 0 unless it runs until it is stopped.
 import { execFileSync, spawn } from "node:child_process";
-import { cpSync, readdirSync } from "node:fs";
+import { cpSync, existsSync, readdirSync } from "node:fs";
 import { createRequire } from "node:module";
 import { basename, join } from "node:path";
 
@@ -88,7 +88,10 @@ const EXAMPLES = {
 };
 
 const [mode, command, ...commandArgs] = process.argv.slice(2);
-const files = [".", "packages"]
+// A project that has installed the top package has no separate packages, and so cannot run the programs of their READMEs.
+const hasPackages = existsSync("packages");
+const isFromPackage = (name) => /^(?!ovnha-)[a-z]+-\d+$/.test(name);
+const files = (hasPackages ? [".", "packages"] : ["."])
   .flatMap((folder) => readdirSync(folder).map((file) => join(folder, file)))
   .filter((file) => /\.(mts|cjs)$/.test(file));
 const nameOf = (file) => basename(file).replace(/\.\w+$/, "");
@@ -103,7 +106,7 @@ if (unlisted.length > 0) {
 function start(name, args = [], { vitest = false } = {}) {
   const file = files.find((each) => nameOf(each) === name) ?? `${name}.mts`;
   if (vitest) cpSync(file, join("tests", `${name}.test.mts`));
-  const program = vitest ? ["node_modules/vitest/vitest.mjs", "run", `tests/${name}.test.mts`] : [file];
+  const program = vitest ? ["../node_modules/vitest/vitest.mjs", "run", `tests/${name}.test.mts`] : [file];
   // tsx runs the example in a process of its own: a group ends both.
   const child = spawn(command, [...commandArgs, ...program, ...args], {
     env: { ...process.env, NO_COLOR: "1" },
@@ -195,7 +198,9 @@ async function runControllers() {
   }
 }
 
-const chosen = Object.entries(EXAMPLES).filter(([, { servers = false }]) => servers === (mode === "servers"));
+const chosen = Object.entries(EXAMPLES)
+  .filter(([, { servers = false }]) => servers === (mode === "servers"))
+  .filter(([name]) => hasPackages || !isFromPackage(name));
 const runs = chosen.map(([name, example]) => [name, () => runExample(name, example)]);
 if (mode === "servers") runs.push(["controller", runControllers]);
 for (const [name, run] of runs) {

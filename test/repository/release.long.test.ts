@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 
 const CHECK = `import { execSync } from "node:child_process";
 if (process.env.BROKEN) process.exit(1);
-execSync("npm pack --silent . ./packages/cli ./packages/backup ./packages/runner --pack-destination " + process.argv[2]);`;
+execSync("npm pack --silent . ./packages/cli ./packages/backup ./packages/ovsdb ./packages/runner --pack-destination " + process.argv[2]);`;
 
 /** The registry has the runner already. */
 const NPM = `#!/bin/sh
@@ -41,6 +41,7 @@ describe.sequential("npm run release", { timeout: 120_000 }, () => {
       "bin/npm": NPM,
       "package.json": { name: "ovnha", version, files: [], config, scripts: { format: "true" } },
       "packages/backup/package.json": { name: "@old/backup", version, dependencies: { "@old/runner": "*" } },
+      "packages/ovsdb/package.json": { name: "@old/ovsdb", version },
       "packages/runner/package.json": { name: "@old/runner", version },
       "packages/cli/package.json": { name: "@old/cli", version, bugs: "https://github.com/o/o/issues", bin: {} },
       "packages/cli/dist/ovnha.mjs": "",
@@ -81,6 +82,7 @@ describe.sequential("npm run release", { timeout: 120_000 }, () => {
       "pkg:npm/%40acme/backup@0.2.0",
       "pkg:npm/%40acme/cli@0.2.0",
       "pkg:npm/%40a/b@1.0.0",
+      "pkg:npm/%40acme/ovsdb@0.2.0",
       "pkg:npm/%40acme/runner@0.2.0",
     ]);
     expect(read("release/sbom.cdx.json")).not.toContain("ovnha-release-");
@@ -94,12 +96,13 @@ describe.sequential("npm run release", { timeout: 120_000 }, () => {
     expect(read("release/NOTES.md")).toBe("- A fix\n");
   });
 
-  test("publishes only in the workflow, dependencies first, and only what is missing", () => {
+  test("publishes only in the workflow, the main package first, and only what is missing", () => {
     expect(sh("node scripts/release.mjs --publish")).toMatch(/^1 release: provenance needs a workflow/);
     expect(sh("GITHUB_REPOSITORY=acme/watch node scripts/release.mjs --publish").split("\n")).toEqual([
-      "0 @acme/runner@0.3.0-rc.1 is already published.",
+      "0 PUBLISH acme-ovsdb-0.3.0-rc.1.tgz --provenance --tag=next",
       "PUBLISH acme-backup-0.3.0-rc.1.tgz --provenance --tag=next",
       "PUBLISH acme-cli-0.3.0-rc.1.tgz --provenance --tag=next",
+      "@acme/runner@0.3.0-rc.1 is already published.",
       "",
     ]);
   });

@@ -39,8 +39,9 @@ function publicEntries(): Map<string, string> {
   for (const folder of readdirSync(PACKAGES)) {
     const path = join(PACKAGES, folder, "package.json");
     if (!existsSync(path)) continue;
-    const { exports, publishConfig } = JSON.parse(readFileSync(path, "utf8"));
-    for (const entry of Object.keys(publishConfig?.exports ?? {})) {
+    const { exports = {}, private: isPrivate } = JSON.parse(readFileSync(path, "utf8"));
+    if (isPrivate === true) continue;
+    for (const entry of Object.keys(exports)) {
       const source = exports[entry]?.["ovnha-source"];
       // The scope is left out, because a release may rename it.
       if (source !== undefined && entry !== "./internal")
