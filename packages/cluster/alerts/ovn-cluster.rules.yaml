@@ -289,7 +289,7 @@ groups:
           description: "The last good backup is too old, or there is none. Check the job that takes the backups."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/operate/monitoring.md#backups"
       - alert: OvnBackupShrank
-        expr: ovn_backup_rows < max_over_time(ovn_backup_rows[2d]) / 2 and max_over_time(ovn_backup_rows[2d]) >= 100
+        expr: ovn_backup_durable_rows < max_over_time(ovn_backup_durable_rows[2d]) / 2 and max_over_time(ovn_backup_durable_rows[2d]) >= 100
         labels:
           severity: warning
           command: ovnha backup list
@@ -339,7 +339,7 @@ groups:
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/operate/monitoring.md#ovn-northd"
       - alert: OvnNotice
         # The other codes have rules of their own.
-        expr: ovn_notice{severity!="info", code=~"plan-unfinished|pods-rejected|leader-checker-unsafe|webhook-fail-closed|northd-stale|northd-cut-off|northd-commit-fails|northd-reconnects|northd-crashes|northd-elsewhere|northd-loses-lock|no-listener|controller-blocked|port-contested|schema-mismatch|descriptors-low|pool-nearly-full|content-differs"} > 0
+        expr: ovn_notice{severity!="info", code=~"plan-unfinished|pods-rejected|leader-checker-unsafe|webhook-fail-closed|northd-stale|northd-cut-off|northd-commit-fails|northd-reconnects|northd-crashes|northd-elsewhere|northd-loses-lock|no-listener|controller-blocked|port-contested|schema-mismatch|descriptors-low|pool-nearly-full|table-dominates|row-rewritten|content-differs"} > 0
         for: 2m
         labels:
           severity: "{{ $labels.severity }}"

@@ -60,6 +60,7 @@ export { roleOf, type ServerRole } from "./observe/standalone.ts";
 export { type Layout, layoutOf } from "./quorum/layout.ts";
 export { explainPaste } from "./paste/explain.ts";
 export type { PasteReport } from "./paste/types.ts";
+export { isLearnedTable } from "./observe/tables.ts";
 export { noticesOf } from "./notices/notices.ts";
 export { needsAnotherReading } from "./notices/readings.ts";
 export type { FoundNotice, Leftovers, NoticeFacts } from "./notices/types.ts";

@@ -20,6 +20,7 @@ export { describeSetAside, type SetAsideWrites } from "./observe/surroundings/se
 export { readCertificates } from "./observe/surroundings/edge/certificates.ts";
 export { askChassis } from "./observe/surroundings/edge/chassis.ts";
 export { readContested } from "./observe/surroundings/edge/claims.ts";
+export { readRewrittenRows, readTableSizes } from "./observe/surroundings/edge/growth.ts";
 export { askLimits, askServer } from "./observe/surroundings/edge/limits.ts";
 export { callNorthd, type NorthdAnswer, readClients } from "./observe/surroundings/edge/northd.ts";
 export { type Reach, reachOf } from "./observe/surroundings/edge/questions.ts";

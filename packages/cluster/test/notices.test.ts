@@ -12,6 +12,7 @@ import {
 import { NOTICES } from "../src/notices/notices.ts";
 
 const FREEZE = { name: "ovnha-freeze-a", keepsAway: "controllers" } as const;
+const REWRITTEN = { database: "d", table: "t", uuid: "u", column: "c", changes: 200, spanMs: 9_000, writers: [] };
 const DAY_MS = 86_400_000;
 const NORTH = { nbCfg: 5, sbCfg: 5, nbCfgMs: 1, sbCfgMs: 2, hadNorthd: true };
 
@@ -136,6 +137,10 @@ const FAULTS: readonly [string, Partial<NoticeFacts>][] = [
   ["critical certificate-expires", { certificates: [{ certificate: "c", expiresMs: AT_MS - 1 }] }],
   ["warning descriptors-low", { limits: server({ descriptors: { pid: 9, open: 1_000, limit: 1_024 } }) }],
   ["warning pool-nearly-full", { limits: { servers: [], pools: [{ name: "keys", used: 4_000, size: 4_095 }] } }],
+  ["warning table-dominates", { tableSizes: { OVN_Southbound: { FDB: 100_000, Logical_Flow: 136 } } }],
+  ["info table-dominates", { tableSizes: { OVN_Northbound: { ACL: 100_000, Logical_Switch: 136 } } }],
+  ["warning row-rewritten", { rewritten: [{ ...REWRITTEN, isLoop: true }] }],
+  ["info row-rewritten", { rewritten: [{ ...REWRITTEN, isLoop: false }] }],
   ["critical write-failed", { probes: [{ database: "OVN_Northbound", isCommitted: false }] }],
   ["warning write-slow", { probes: [{ database: "OVN_Northbound", isCommitted: true, latencyMs: 1_500 }] }],
   ["warning plan-unfinished", { leftovers: { plans: [{ name: "restore 0000aaaa" }], pods: [], hasRecords: true } }],
@@ -221,7 +226,7 @@ test("every notice that reads a log has a rule for a pasted one", () => {
 /** The tests of the command line follow these commands on real programs. */
 const FOLLOWED = ["plan-unfinished", "northd-down", "northd-stale", "descriptors-low", "backup-stale"];
 /** Their remedies are instructions for a manual change. */
-const MANUAL = ["pods-rejected", "leader-checker-unsafe", "backup-lagging"];
+const MANUAL = ["table-dominates", "row-rewritten", "pods-rejected", "leader-checker-unsafe", "backup-lagging"];
 
 test.each(FAULTS)("%s has advice that a test follows, or leaves the decision to a person", (_name, more) => {
   for (const { code, severity, remedy } of noticesOf(factsOf(more)))

@@ -2,10 +2,9 @@
  * Compares a backup with the one before it. A backup without damage can still be worthless, if it was taken from an empty
  * database after all disks were wiped, or from a file that lost most of its records.
  */
+import { isLearnedTable } from "@ovnha/cluster/core";
 import type { Manifest } from "../store/manifest.ts";
 
-/** Tables that chassis fill from traffic. Their number of rows changes quickly on a healthy cluster. */
-const LEARNED: ReadonlySet<string> = new Set(["MAC_Binding", "FDB", "IGMP_Group", "Controller_Event", "Learned_Route"]);
 /** Changes of smaller tables mean nothing, unless the whole database is empty. */
 const ROWS_MIN = 10;
 /** If less than this part of the rows is left, the loss is large. */
@@ -49,7 +48,7 @@ export function lossesSince(
     losses.push({
       message: `its log ends at index ${lastIndex}, and ${before}, has index ${old.index}: it is older data`,
     });
-  const tables = Object.keys(previous.rows).filter((table) => !LEARNED.has(table));
+  const tables = Object.keys(previous.rows).filter((table) => !isLearnedTable(table));
   const sum = (rows: Described["rows"]): number => tables.reduce((total, table) => total + (rows[table] ?? 0), 0);
   const [rowsBefore, rowsNow] = [sum(previous.rows), sum(backup.rows)];
   if (isLarge(rowsBefore, rowsNow) || (rowsBefore > 0 && rowsNow === 0))

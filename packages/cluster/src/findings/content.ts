@@ -1,5 +1,5 @@
 /** A cluster that is not the known one, or no longer has its rows. */
-import { cellsOf, cutOf, isEmptied } from "../history/known.ts";
+import { cutOf, isEmptied, sizeOf } from "../history/known.ts";
 import { diskOf } from "../observe/types.ts";
 import { isSameId, type MemberView } from "../quorum/view.ts";
 import { advice, type Context, type FindingDefinition, type Subject, TRAFFIC_AT_RISK } from "./definition.ts";
@@ -93,11 +93,15 @@ function cut({ view, known }: Context): Subject[] {
 }
 
 function emptied({ view, known }: Context): Subject[] {
-  const now = view.clusterId === known.clusterId ? cellsOf(view) : undefined;
-  if (now === undefined || !isEmptied(known, now.cells)) return [];
+  const now = view.clusterId === known.clusterId ? sizeOf(view) : undefined;
+  if (now === undefined || !isEmptied(known, now)) return [];
+  const rows = (count: number | undefined): string => (count === undefined ? "" : ` and ${count} network rows`);
   const evidence: Evidence[] = [
-    { source: "history", text: `${known.content?.cells} cells (rows times columns) before` },
-    { source: "memory", member: now.member, text: `${now.cells} cells` },
+    {
+      source: "history",
+      text: `${known.content?.cells} cells (rows times columns)${rows(known.content?.networkRows)} before`,
+    },
+    { source: "memory", member: now.member, text: `${now.cells} cells${rows(now.networkRows)}` },
   ];
   return [{ members: [], evidence }];
 }

@@ -41,8 +41,13 @@ export type Sample = {
 /** The valid cluster of a database. To accept another cluster, or a loss of rows or entries, remove all fields. */
 export type KnownCluster = {
   readonly clusterId?: string | undefined;
-  /** Its largest recent size in rows times columns, from `memory/show`, and when that was seen (Unix time, ms). */
-  readonly content?: { readonly cells: number; readonly atMs: number } | undefined;
+  /**
+   * Its largest recent size in rows times columns, from `memory/show`, and when that was seen (Unix time, ms). Southbound also has
+   * `networkRows`, which excludes learned caches.
+   */
+  readonly content?:
+    | { readonly cells: number; readonly networkRows?: number | undefined; readonly atMs: number }
+    | undefined;
   readonly committed?: Committed | undefined;
   /** The clusters from which it was rebuilt, the oldest first. Their backups belong to the same site. */
   readonly ancestors?: readonly string[] | undefined;

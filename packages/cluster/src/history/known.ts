@@ -8,24 +8,48 @@ import { type Committed, type DatabaseHistory, EMPTY_DATABASE, type KnownCluster
 const CELLS_MIN = 500;
 /** How long the largest size counts, so that a deletion in many small steps is also found. In ms. */
 const PEAK_MS = 3_600_000;
+/** From this many network rows on, their loss is reported even if a learned cache keeps the database large. */
+const NETWORK_ROWS_MIN = 1_000;
 
-/** Returns the size of the fullest member in cells, or undefined if it is not certain that the leader has applied its log. */
-export function cellsOf({
-  leader,
-  voices,
-}: DatabaseView): { readonly member: string; readonly cells: number } | undefined {
+type Size = { readonly member: string; readonly cells: number; readonly networkRows: number | undefined };
+
+/** Returns the size of the fullest member, or undefined if it is not certain that the leader has applied its log. */
+export function sizeOf({ leader, voices }: DatabaseView): Size | undefined {
   const { uncommitted = 0, unapplied = 0 } = leader?.status ?? {};
   if (leader?.seen.memory?.ok !== true || unapplied > uncommitted) return undefined;
+  const counts = voices.flatMap(({ seen }) => seen.networkRows?.count ?? []);
+  // A follower that has just started may not have loaded its rows yet, so the leader's count is required.
+  const networkRows = leader.seen.networkRows?.count === undefined ? undefined : Math.max(...counts);
   const sizes = voices.flatMap(({ member, seen: { memory } }) => {
     const cells = memory?.ok === true ? memory.value["cells"] : undefined;
-    return cells === undefined ? [] : [{ member, cells }];
+    return cells === undefined ? [] : [{ member, cells, networkRows }];
   });
   return sizes.sort((one, other) => other.cells - one.cells)[0];
 }
 
-/** Returns whether nine tenths of the known content are gone. */
-export function isEmptied({ content }: KnownCluster, cells: number): boolean {
-  return content !== undefined && content.cells >= CELLS_MIN && cells * 10 <= content.cells;
+/** Returns whether nine tenths of the known content are gone. If most network rows remain, only a learned cache has shrunk. */
+export function isEmptied({ content }: KnownCluster, now: Size): boolean {
+  if (content === undefined) return false;
+  const hasShrunk = hasLostCells(content.cells, now.cells);
+  if (!content.networkRows || now.networkRows === undefined) return hasShrunk;
+  if (hasShrunk) return now.networkRows * 2 <= content.networkRows;
+  return content.networkRows >= NETWORK_ROWS_MIN && now.networkRows * 10 <= content.networkRows;
+}
+
+function hasLostCells(before: number, now: number): boolean {
+  return before >= CELLS_MIN && now * 10 <= before;
+}
+
+/** Returns the size to remember after an observation that shows no loss. */
+function contentAfter({ content }: KnownCluster, now: Size, atMs: number): KnownCluster["content"] {
+  const { cells, networkRows = content?.networkRows } = now;
+  if (content === undefined || Math.abs(atMs - content.atMs) > PEAK_MS)
+    return { cells, ...(networkRows !== undefined && { networkRows }), atMs };
+  const knownRows = content.networkRows ?? 0;
+  // Small growth is left out, so that a busy cluster does not cause a write for each sample.
+  const hasGrown = cells > content.cells * 1.05 || (networkRows ?? 0) > knownRows * 1.05;
+  if (!hasGrown && !hasLostCells(content.cells, cells)) return content;
+  return { cells, ...(networkRows !== undefined && { networkRows: Math.max(networkRows, knownRows) }), atMs };
 }
 
 /**
@@ -84,11 +108,9 @@ export function learn(
     ...(ancestors && { ancestors }),
     ...(acceptedMs !== undefined && { acceptedMs }),
   };
-  const cells = view.clusterId === clusterId ? cellsOf(view)?.cells : undefined;
-  if (cells === undefined || isEmptied(known, cells)) return known;
-  // Small growth is left out, so that a busy cluster does not cause a write for each sample.
-  const isNews = content === undefined || cells > content.cells * 1.05 || Math.abs(atMs - content.atMs) > PEAK_MS;
-  return isNews ? { ...known, content: { cells, atMs } } : known;
+  const size = view.clusterId === clusterId ? sizeOf(view) : undefined;
+  if (size === undefined || isEmptied(known, size)) return known;
+  return { ...known, content: contentAfter(known, size, atMs) };
 }
 
 /** All observed members report the id, and they have a quorum. A silent member may have the data of an older cluster. */

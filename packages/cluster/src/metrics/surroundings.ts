@@ -14,6 +14,11 @@ export const SURROUNDING_METRICS: readonly MetricDefinition[] = [
   metric("ovn_backup_size_bytes", "Size of the last good backup", "database"),
   metric("ovn_backup_rows", "Rows in the last good backup", "database"),
   metric(
+    "ovn_backup_durable_rows",
+    "Rows in the last good backup, without learned caches such as MAC_Binding",
+    "database",
+  ),
+  metric(
     "ovn_backup_continuous_lag_seconds",
     "Time since the continuous backup was last up to date; +Inf if it has no file, absent if none is set up",
     "database",
@@ -51,6 +56,7 @@ export function putSurroundings(put: Put, surroundings: SiteSamples): void {
     put("ovn_backup_age_limit_seconds", { database }, seconds(ageMaxMs));
     put("ovn_backup_size_bytes", { database }, last?.bytes);
     put("ovn_backup_rows", { database }, last?.rows);
+    put("ovn_backup_durable_rows", { database }, last?.durableRows ?? last?.rows);
     if (continuous !== undefined)
       put("ovn_backup_continuous_lag_seconds", { database }, seconds(continuous.lagMs ?? Number.POSITIVE_INFINITY));
   }

@@ -1,6 +1,7 @@
 /** The table of all notices, and their evaluation. */
 import { compareSeverity } from "../findings/types.ts";
 import { CHASSIS_NOTICES } from "./chassis.ts";
+import { GROWTH_NOTICES } from "./growth.ts";
 import { KUBERNETES_NOTICES } from "./kubernetes.ts";
 import { planUnfinished } from "./leftovers.ts";
 import { LIMIT_NOTICES } from "./limits.ts";
@@ -15,6 +16,7 @@ export const NOTICES: readonly NoticeDefinition[] = [
   ...NORTHD_NOTICES,
   ...CHASSIS_NOTICES,
   ...LIMIT_NOTICES,
+  ...GROWTH_NOTICES,
   ...UPKEEP_NOTICES,
 ];
 
@@ -48,7 +50,7 @@ export function noticesOf(facts: NoticeFacts): FoundNotice[] {
   // A chassis that is blocked does not confirm changes, and waiting does not help it.
   const chassis = all[0]?.code === "controller-blocked" ? all.filter(({ severity }) => severity !== "info") : all;
   const hasNoListener = chassis[0]?.code === "no-listener";
-  const others = found([...LIMIT_NOTICES, ...UPKEEP_NOTICES], facts);
+  const others = found([...LIMIT_NOTICES, ...GROWTH_NOTICES, ...UPKEEP_NOTICES], facts);
   const obstacles = found([...KUBERNETES_NOTICES, planUnfinished], facts);
   return worstFirst([...obstacles, ...northd, ...(hasNoListener ? chassis.slice(0, 1) : chassis), ...others]);
 }

@@ -8,6 +8,8 @@ import type {
   SiteLimits,
   SiteSamples,
 } from "../observe/surroundings/types.ts";
+import type { RewrittenRow } from "../observe/surroundings/rewrites.ts";
+import type { RowCounts } from "../observe/tables.ts";
 import type { Observation } from "../observe/types.ts";
 import type { RepairObstacles } from "../site/site.ts";
 import type { Verdict } from "../verdict/types.ts";
@@ -37,6 +39,8 @@ type NoticeCode =
   | "schema-mismatch"
   | "descriptors-low"
   | "pool-nearly-full"
+  | "table-dominates"
+  | "row-rewritten"
   | "write-failed"
   | "write-slow"
   | "content-differs"
@@ -107,6 +111,9 @@ export type NoticeFacts = Omit<SiteSamples, "northd"> & {
   readonly readings?: readonly ServiceReading[] | undefined;
   readonly limits?: SiteLimits | undefined;
   readonly contested?: readonly ContestedPort[] | undefined;
+  /** The rows of each table, by database. */
+  readonly tableSizes?: Readonly<Record<string, RowCounts>> | undefined;
+  readonly rewritten?: readonly RewrittenRow[] | undefined;
   readonly kubernetes?: RepairObstacles | undefined;
   readonly leftovers?: Leftovers | undefined;
   /** The databases whose members have different content. */

@@ -80,7 +80,7 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
     code: "backup-shrank",
     severity: "warning",
     title: "the last backup has less than half of the earlier rows",
-    explanation: `It is compared with the backups of ${SHRANK_DAYS} days. The cluster may have lost its content.`,
+    explanation: `It is compared with the backups of ${SHRANK_DAYS} days, ignoring learned caches such as MAC_Binding. The cluster may have lost its content.`,
     remedy:
       "A person must decide whether the rows were deleted on purpose. If not, copy the older backups before a rotation removes them.",
     command: ["ovnha", "backup", "list"],
@@ -89,9 +89,10 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
       occurrence(
         backups.flatMap(({ database, last, earlier = [] }) => {
           const recent = earlier.filter(({ atMs }) => endedMs - atMs <= SHRANK_DAYS * 86_400_000);
-          const most = recent.reduce((greatest, { rows }) => Math.max(greatest, rows), 0);
-          if (last === undefined || most < SHRANK_ROWS_LEAST || last.rows >= most / 2) return [];
-          return `The last backup of ${database} has ${last.rows} rows, and an earlier one has ${most}.`;
+          const most = recent.reduce((greatest, each) => Math.max(greatest, each.durableRows ?? each.rows), 0);
+          const rows = last?.durableRows ?? last?.rows;
+          if (rows === undefined || most < SHRANK_ROWS_LEAST || rows >= most / 2) return [];
+          return `The last backup of ${database} has ${rows} rows, and an earlier one has ${most}.`;
         }),
       ),
   },

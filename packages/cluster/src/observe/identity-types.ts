@@ -8,7 +8,9 @@ export type IdentityRecords = {
     /** The clusters from which it was rebuilt, the oldest first. */
     readonly ancestors?: readonly string[] | undefined;
     /** Its size in rows times columns, and when the keeper measured it. */
-    readonly content?: { readonly cells: number; readonly atMs: number } | undefined;
+    readonly content?:
+      | { readonly cells: number; readonly networkRows?: number | undefined; readonly atMs: number }
+      | undefined;
     /** The other clusters that the keeper found on the members. */
     readonly others: readonly string[];
     /** Where the keeper looks for backups. */
@@ -23,7 +25,9 @@ export type IdentityRecords = {
     /** The clusters that counted as the site's own until then. */
     readonly replaces: readonly string[];
     /** The size and the last commit that were accepted. Any loss beyond them is reported again. */
-    readonly content?: { readonly cells: number; readonly atMs: number } | undefined;
+    readonly content?:
+      | { readonly cells: number; readonly networkRows?: number | undefined; readonly atMs: number }
+      | undefined;
     readonly committed?: { readonly index: number; readonly term: number; readonly atMs: number } | undefined;
   };
 };

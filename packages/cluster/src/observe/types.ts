@@ -141,6 +141,11 @@ export type MemberObservation = {
   readonly storage?: Answer<StorageStatus>;
   /** `memory/show`: counters by name, such as "raft-log" or "cells". */
   readonly memory?: Answer<Readonly<Record<string, number>>>;
+  /**
+   * Southbound only, together with `memory`: the number of chassis, datapaths, ports, groups and logical flows, and the server's
+   * size when they were counted. `count` is absent if the server refuses to count.
+   */
+  readonly networkRows?: { readonly count?: number; readonly atCells: number };
   /** The release, such as "ovsdb-server (Open vSwitch) 3.1.0". */
   readonly version?: Answer<string>;
   /** The server at `via` does not have this database, but another one of OVN. */

@@ -20,7 +20,10 @@ export type DatabaseAccess = {
    * shows nothing about the server.
    */
   readonly inside?: string | undefined;
-  /** Its `unix:` address where the runner runs. It is asked if the certificate at `remote` has another name, which OVN's clients ignore. */
+  /**
+   * Its `unix:` address where the runner runs. It is asked if the certificate at `remote` has another name, which OVN's clients
+   * ignore, or if `remote` does not permit counting rows.
+   */
   readonly socket?: string | undefined;
   /** The Raft address that it should have, such as `tcp:10.0.0.1:6643`. Another one is reported. */
   readonly address?: string | undefined;

@@ -47,7 +47,11 @@ export const CASES: readonly Case[] = [
     ...{ [sb("health")]: 0, [sb("quorum")]: 1, [sb("leaders")]: 1, [sb("ids")]: 1, [sb("fault_tolerance")]: 1 },
     ...{ [sb("voters_configured")]: 3, [sb("voters_ghost")]: 0, [finding("disk-full", "critical")]: 0 },
     ...{ ...LEADER, [member("log_index_next")]: "100+5x40", [member("member_up")]: 1, [member("term")]: 4 },
-    ...{ ovn_backup_timestamp_seconds: -DAY / 2, ovn_backup_age_limit_seconds: DAY, ovn_backup_rows: "1000-10x40" },
+    ...{
+      ovn_backup_timestamp_seconds: -DAY / 2,
+      ovn_backup_age_limit_seconds: DAY,
+      ovn_backup_durable_rows: "1000-10x40",
+    },
     ...{ ovn_northd_up: 1, [northd("a", "active")]: 1, [northd("b", "standby")]: 1 },
     ...{ ovn_northd_nb_cfg: "12+10x40", ovn_northd_sb_cfg: "10+10x40", ovn_chassis_stale: 0 },
     ...{ ovn_certificate_expiry_timestamp_seconds: 22 * DAY, ovn_exporter_source_up: 1, 'up{job="ovnha"}': 1 },
@@ -121,7 +125,7 @@ export const CASES: readonly Case[] = [
     { 'up{job="ovnha"}': 0, ovn_exporter_source_up: 0, ovn_cluster_observed_timestamp_seconds: 0 },
     ...["OvnExporterDown", "OvnExporterSourceFails", "OvnClusterNotObserved"],
   ),
-  when("a backup of an emptied database", "3m", { ovn_backup_rows: "1000 1000 3x10" }, "OvnBackupShrank"),
+  when("a backup of an emptied database", "3m", { ovn_backup_durable_rows: "1000 1000 3x10" }, "OvnBackupShrank"),
   when("a dead continuous backup", "3m", { ovn_backup_continuous_lag_seconds: "1+60x10" }, "OvnBackupLagging"),
   when(
     "a continuous backup without a file",

@@ -31,7 +31,7 @@ const sample = z.looseObject({
 });
 const known = {
   clusterId: z.string().optional(),
-  content: z.object({ cells: z.number(), atMs: z.number() }).optional(),
+  content: z.object({ cells: z.number(), networkRows: z.number().optional(), atMs: z.number() }).optional(),
   committed: z
     .object({ index: z.number(), term: z.number(), atMs: z.number(), cutTo: z.number().optional() })
     .optional(),

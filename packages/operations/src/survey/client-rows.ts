@@ -1,5 +1,5 @@
 /** Which rows are lost when a database is set aside. */
-import type { DatabaseKey } from "@ovnha/cluster/core";
+import { type DatabaseKey, isLearnedTable } from "@ovnha/cluster/core";
 
 /** The tables that clients fill. The others are filled by start scripts, or by ovn-northd, which computes them again. */
 const CLIENT_TABLES = {
@@ -12,6 +12,11 @@ export const NETWORK_TABLES: readonly string[] = ["Logical_Switch", "Logical_Rou
 
 export function isClientTable(key: DatabaseKey, table: string): boolean {
   return CLIENT_TABLES[key].test(table);
+}
+
+/** Returns the row counts without the learned caches, whose size says nothing about lost data. */
+export function withoutLearnedTables(rows: Readonly<Record<string, number>>): Record<string, number> {
+  return Object.fromEntries(Object.entries(rows).filter(([table]) => !isLearnedTable(table)));
 }
 
 /** Returns how many rows clients have stored, from the rows of each table. */

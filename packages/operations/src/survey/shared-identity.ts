@@ -158,7 +158,9 @@ function afterAcceptance(known: KnownCluster, seen: DatabaseObservation): KnownC
   if (clusterId !== known.clusterId)
     return supersedes(acceptance, known, seen) ? { clusterId, acceptedMs, committed } : known;
   if (acceptedMs <= (known.acceptedMs ?? 0)) return known;
-  const hasShrunk = (content?.cells ?? 0) < (known.content?.cells ?? 0);
+  const hasShrunk =
+    (content?.cells ?? 0) < (known.content?.cells ?? 0) ||
+    (content?.networkRows ?? 0) < (known.content?.networkRows ?? 0);
   return { ...known, acceptedMs, committed, content: hasShrunk ? content : known.content };
 }
 

@@ -17,7 +17,7 @@ const count = z
 const common = {
   version: z.literal(1),
   clusterId,
-  content: z.object({ cells: count, atMs: count }).optional(),
+  content: z.object({ cells: count, networkRows: count.optional(), atMs: count }).optional(),
 };
 const siteSchema = z.object({
   ...common,

@@ -14,6 +14,7 @@ import { askDisk, withDisk } from "./ask-disk.ts";
 import { type AskOptions, askLog, askOther, askServer, controlOf, timedTool } from "./ask.ts";
 import { askNorthdLog, withOtherLogs } from "./ask-others.ts";
 import { askStandalone, withStandalone } from "./ask-standalone.ts";
+import { countNetworkRows } from "./count-rows.ts";
 import { countTimeouts, limitAfter } from "../patience.ts";
 import { askListeners } from "./ask-listeners.ts";
 
@@ -116,10 +117,11 @@ export function manyListeners(signal: AbortSignal | undefined): { readonly signa
   return { signal: own.signal, [Symbol.dispose]: () => unfollowAbort(signal, onAbort) };
 }
 
-/** Asks the server of one database of one member. */
+/** Asks the server of one database of one member. A watch passes `watched`, because its `target` lacks the client addresses. */
 export async function observeMember(
   target: Target,
   options: Omit<ObserveOptions, "members">,
+  watched?: { readonly target: Target; readonly observation: MemberObservation },
 ): Promise<MemberObservation> {
   const extras = new Set(options.extras ?? ["storage"]);
   const ask: AskOptions = {
@@ -134,11 +136,14 @@ export async function observeMember(
   const control = controlOf(target, ofServer);
   const through = async <T>(isAsked: boolean, question: () => Promise<T>): Promise<Answer<T> | undefined> =>
     control === undefined || !isAsked ? undefined : timedTool(control.name, ofServer.timeoutMs, question);
-  const [server, status, storage, memory, version, logText, northdLog, disk] = await Promise.all([
+  const usage = through(extras.has("memory"), () => need(control).memory());
+  const counted = (watched?.observation ?? before)?.networkRows;
+  const [server, status, storage, memory, networkRows, version, logText, northdLog, disk] = await Promise.all([
     target.remotes.length === 0 ? undefined : askServer(target, ofServer),
     through(true, () => need(control).status(target.database)),
     through(extras.has("storage"), () => need(control).storageStatus(target.database)),
-    through(extras.has("memory"), () => need(control).memory()),
+    usage,
+    extras.has("memory") && control ? countNetworkRows(watched?.target ?? target, usage, counted, ofServer) : undefined,
     through(extras.has("version"), () => need(control).version()),
     extras.has("log") ? askLog(target, options.logBytesMax ?? LOG_BYTES_MAX, ask) : undefined,
     extras.has("other logs") ? askNorthdLog(target, ask) : undefined,
@@ -155,6 +160,7 @@ export async function observeMember(
     ...present("timeouts", countTimeouts(before, [server, status])),
     ...present("storage", storage),
     ...present("memory", memory),
+    ...present("networkRows", networkRows),
     ...present("version", version),
     ...present("logText", logText),
   };

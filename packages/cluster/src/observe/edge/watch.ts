@@ -217,7 +217,7 @@ export class Watch implements AsyncIterableIterator<WatchUpdate>, AsyncDisposabl
     while (!signal.aborted) {
       let observed: MemberObservation;
       try {
-        observed = await observeMember(target, { ...this.#options, signal });
+        observed = await observeMember(target, { ...this.#options, signal }, live);
       } catch (error) {
         if (signal.aborted || (error instanceof ClusterError && error.code === "ABORTED")) return;
         throw error;

@@ -65,11 +65,18 @@ export type BackupSample = {
   readonly database: string;
   readonly ageMaxMs: number;
   /** The newest backup without known damage. Undefined: there is none. */
-  readonly last: { readonly atMs: number; readonly bytes: number; readonly rows: number } | undefined;
+  readonly last: (BackupRows & { readonly bytes: number }) | undefined;
   /** The good backups before it. */
-  readonly earlier?: readonly { readonly atMs: number; readonly rows: number }[] | undefined;
+  readonly earlier?: readonly BackupRows[] | undefined;
   /** Present if a continuous backup is expected. `lagMs` is undefined if it has no file of this database. */
   readonly continuous?: { readonly lagMs: number | undefined } | undefined;
+};
+
+type BackupRows = {
+  readonly atMs: number;
+  readonly rows: number;
+  /** The rows without learned caches such as MAC_Binding. Default: `rows`. */
+  readonly durableRows?: number | undefined;
 };
 
 export type NorthdSample = {

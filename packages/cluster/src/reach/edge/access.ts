@@ -90,7 +90,7 @@ function waysToHost(
 ): Pick<DatabaseAccess, "remote" | "inside" | "socket"> {
   const socket = `unix:${socketOf(member, key)}`;
   const remote = member.remotes[key] ?? socket;
-  if (member.tools.kind !== "ssh" || !remote.startsWith("ssl:")) return { remote };
+  if (member.tools.kind !== "ssh" || !remote.startsWith("ssl:")) return { remote, socket };
   return portOf(site, member, key) === undefined ? { remote, inside: socket } : { remote, socket };
 }
 

@@ -5,6 +5,7 @@ import type { Observation, Site } from "@ovnha/cluster";
 import { DATABASE_OF } from "@ovnha/cluster/core";
 import type { BackupSample } from "@ovnha/cluster/metrics";
 import { localRunner, RunnerError } from "@ovnha/runner";
+import { withoutLearnedTables } from "../../survey/client-rows.ts";
 import { readStreamLags } from "./stream-lag.ts";
 
 const HOUR_MS = 3_600_000;
@@ -32,7 +33,12 @@ export async function readBackups(
     if (database !== DATABASE_OF.nb && database !== DATABASE_OF.sb) return [];
     const [last, ...earlier] = good
       .filter(({ manifest }) => manifest.database === database)
-      .map(({ manifest, atMs }) => ({ atMs, bytes: manifest.file.bytes, rows: totalRows(manifest) }));
+      .map(({ manifest, atMs }) => ({
+        atMs,
+        bytes: manifest.file.bytes,
+        rows: totalRows(manifest),
+        durableRows: totalRows({ ...manifest, rows: withoutLearnedTables(manifest.rows) }),
+      }));
     return [{ database, ageMaxMs, last, earlier, continuous: lagOf?.(database) }];
   });
 }

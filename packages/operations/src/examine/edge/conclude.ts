@@ -18,10 +18,11 @@ export function conclude(
   { values, sources, isFollowed, ...evidence }: Evidence,
   isFull: boolean,
 ): Examination {
-  const { operations: work, northd: readings, chassis, limits, claims: contested, kubernetes, ...samples } = values;
+  const { tables: tableSizes, rewrites: rewritten, ...others } = values;
+  const { operations: work, northd: readings, chassis, limits, claims: contested, kubernetes, ...samples } = others;
   const { operations = [], leftovers } = work ?? {};
   const isChanging = operations.length > 0;
-  const around = { readings, chassis, limits, contested, sources: isFull ? sources : {} };
+  const around = { readings, chassis, limits, contested, tableSizes, rewritten, sources: isFull ? sources : {} };
   const probes = probeSamples(evidence.probes);
   const found = noticesOf({
     ...evidence,

@@ -95,9 +95,12 @@ export class Examiner implements Disposable {
     }
   }
 
-  /** Like {@link Examiner.examine}, for a sample that was just taken. */
+  /** Like {@link Examiner.examine}, for a sample that was just taken. It does not look for dominant tables or rewritten rows. */
   async judge(observation: Observation): Promise<Examination> {
-    return this.#finish(observation, await this.#context.memory.track(this.#history, observation), new Map());
+    const skipped = this.#definitions
+      .filter(([, { isAdvisory }]) => isAdvisory)
+      .map(([name]): [string, Finish] => [name, async () => undefined]);
+    return this.#finish(observation, await this.#context.memory.track(this.#history, observation), new Map(skipped));
   }
 
   /**
@@ -164,7 +167,7 @@ export class Examiner implements Disposable {
     const patienceOf = (source: SourceDefinition<unknown>): number => (source === SOURCES.claims ? 0 : patienceMs);
     const isFirst = this.#context.earlier === undefined;
     const read = await this.#read(observation, tracked, new Map(), patienceOf);
-    if (isFirst) this.#sources.delete("claims");
+    if (isFirst) for (const name of ["claims", "rewrites"]) this.#sources.delete(name);
     return this.#conclude({ ...read, ...tracked, observation, probes, contents: [], isFollowed: true });
   }
 

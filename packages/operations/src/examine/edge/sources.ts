@@ -9,6 +9,8 @@ import {
   type Reach,
   readCertificates,
   readContested,
+  readRewrittenRows,
+  readTableSizes,
 } from "@ovnha/cluster/internal";
 import { type OwnWork, readOwnWork } from "../../execute/lock/edge/leftovers.ts";
 import { lastDrill } from "../../memory/drill-record.ts";
@@ -24,6 +26,8 @@ export type SourceValues = Pick<NoticeFacts, "chassis" | "backups" | "limits" | 
   readonly northd?: NoticeFacts["readings"];
   readonly kubernetes?: NoticeFacts["kubernetes"];
   readonly claims?: NoticeFacts["contested"];
+  readonly tables?: NoticeFacts["tableSizes"];
+  readonly rewrites?: NoticeFacts["rewritten"];
 };
 
 /** What the sources of one site share, also between examinations. */
@@ -45,6 +49,8 @@ export interface SourceDefinition<T> {
   readonly isUrgent?: true;
   /** It watches for seconds, so a single examination waits longer for it. */
   readonly isSlow?: true;
+  /** No repair depends on it, so `Examiner.judge` leaves it out. That keeps the keeper's rounds cheap. */
+  readonly isAdvisory?: true;
   readonly applies?: (reach: Reach) => boolean;
   /**
    * Begins the questions, and returns the function that finishes them. `before` is an observation that has just ended. Without
@@ -108,6 +114,19 @@ export const SOURCES: { readonly [Name in keyof SourceValues]-?: SourceDefinitio
       const finish = askLimits(reach, before);
       return ({ observation }) => finish(observation);
     },
+  },
+  tables: {
+    everyMs: 300_000,
+    isAdvisory: true,
+    ask: (context) => (judged) => readTableSizes(context.reach, judged.observation),
+  },
+  rewrites: {
+    everyMs: 60_000,
+    isAdvisory: true,
+    ask:
+      ({ reach, earlier }) =>
+      ({ observation }) =>
+        readRewrittenRows(reach, earlier ?? observation, observation),
   },
   claims: {
     everyMs: 60_000,

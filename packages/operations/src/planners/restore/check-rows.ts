@@ -1,5 +1,6 @@
 /** Whether a source has far fewer rows than what it would replace. */
 import { DATABASE_NAMES } from "@ovnha/cluster/core";
+import { withoutLearnedTables } from "../../survey/client-rows.ts";
 import type { RestoreFacts, RowReference, SourceFacts } from "../../survey/facts.ts";
 import type { Findings } from "../findings.ts";
 
@@ -29,8 +30,9 @@ export function judgeRows({ sources, references = [] }: RestoreFacts, findings: 
   }
 }
 
-function compare(rows: NonNullable<SourceFacts["rows"]>, { what, rows: known }: RowReference) {
-  const [now, then] = [total(rows), total(known)];
+function compare(rows: NonNullable<SourceFacts["rows"]>, { what, rows: reference }: RowReference) {
+  const known = withoutLearnedTables(reference);
+  const [now, then] = [total(withoutLearnedTables(rows)), total(known)];
   const lost = then - now;
   if (now < then * SHARE_MIN) return [{ lost, text: `has ${now} rows, and ${what} has ${then}` }];
   const emptied = Object.entries(known).filter(([table, count]) => count >= TABLE_ROWS_MIN && (rows[table] ?? 0) === 0);

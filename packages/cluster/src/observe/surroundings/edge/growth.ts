@@ -1,0 +1,62 @@
+/** Reads what makes a database grow: the sizes of its tables, and the rows that keep changing. */
+import type { Json } from "@ovnha/ovsdb";
+import { z } from "zod";
+import type { Target } from "../../../site/targets.ts";
+import { askLog, askTransaction } from "../../edge/ask.ts";
+import { countRows } from "../../edge/count-rows.ts";
+import type { RowCounts } from "../../tables.ts";
+import { diskOf, type MemberObservation, type Observation } from "../../types.ts";
+import { findRewrittenRows, type RewrittenRow } from "../rewrites.ts";
+import { newestOf, type Reach } from "./questions.ts";
+
+/** A smaller database has no table that is large enough to report. */
+const CELLS_MIN = 30_000;
+/** The end of a file with this size holds several hundred small transactions. */
+const TAIL_BYTES = 256 * 1024;
+
+const schemaReply = z.tuple([z.object({ rows: z.tuple([z.object({ schema: z.string() })]) })]);
+const schemaTables = z.object({ tables: z.record(z.string(), z.unknown()) });
+
+/** Returns the rows of each table, by database. It leaves out small databases, and servers that refuse to count. */
+export async function readTableSizes(reach: Reach, observation: Observation): Promise<Record<string, RowCounts>> {
+  const sizes: Record<string, RowCounts> = {};
+  for (const target of newestServers(reach, observation)) {
+    const memory = memberOf(observation, target)?.memory;
+    if (memory?.ok === true && (memory.value["cells"] ?? 0) < CELLS_MIN) continue;
+    const answer = await countRows(target, await listTables(reach, target), reach);
+    if (!answer.ok) throw new Error(answer.error.message);
+    if (answer.value !== undefined) sizes[target.database] = answer.value;
+  }
+  return sizes;
+}
+
+async function listTables(reach: Reach, target: Target): Promise<string[]> {
+  const where: Json[] = [["name", "==", target.database]];
+  const select = { op: "select", table: "Database", where, columns: ["schema"] };
+  const answer = await askTransaction(target, ["_Server", select], (json) => json, reach);
+  if (!answer.ok) throw new Error(answer.error.message);
+  const [{ rows }] = schemaReply.parse(answer.value);
+  return Object.keys(schemaTables.parse(JSON.parse(rows[0].schema)).tables);
+}
+
+/** Returns the rewritten rows of each database whose file has changed between the observations. It sends nothing to a server. */
+export async function readRewrittenRows(reach: Reach, first: Observation, last: Observation): Promise<RewrittenRow[]> {
+  const found = newestServers(reach, last).map(async (target) => {
+    const [before, now] = [first, last].map((observation) => {
+      const member = memberOf(observation, target);
+      return member && diskOf(member)?.file;
+    });
+    if (before === undefined || now?.modifiedMs === undefined || before.sizeBytes === now.sizeBytes) return [];
+    const tail = await askLog({ ...target, runner: target.host?.runner, logFile: now.path }, TAIL_BYTES, reach);
+    return findRewrittenRows(target.database, tail ?? "", now.modifiedMs);
+  });
+  return (await Promise.all(found)).flat();
+}
+
+function newestServers(reach: Reach, observation: Observation): Target[] {
+  return observation.databases.flatMap(({ database }) => newestOf(reach, observation, database)?.target ?? []);
+}
+
+function memberOf({ databases }: Observation, { database, member }: Target): MemberObservation | undefined {
+  return databases.find((each) => each.database === database)?.members.find((each) => each.member === member);
+}

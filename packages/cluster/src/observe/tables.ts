@@ -1,0 +1,47 @@
+/** Classifies OVN's tables, and counts rows without transferring them. */
+import type { Json } from "@ovnha/ovsdb";
+
+export type RowCounts = Readonly<Record<string, number>>;
+
+const LEARNED_TABLES: readonly string[] = ["MAC_Binding", "FDB", "IGMP_Group", "Controller_Event", "Learned_Route"];
+
+/** The Southbound tables that describe the network. Every OVN version has them, so counting them needs no schema. */
+export const NETWORK_TABLES: readonly string[] = [
+  "Chassis",
+  "Datapath_Binding",
+  "Port_Binding",
+  "Logical_Flow",
+  "Multicast_Group",
+  "Address_Set",
+  "Port_Group",
+];
+
+/** Returns whether the chassis fill this Southbound table from traffic. Such a table is a cache, so emptying it loses no data. */
+export function isLearnedTable(table: string): boolean {
+  return LEARNED_TABLES.includes(table);
+}
+
+/** Returns the number of rows in all tables. */
+export function sumRows(counts: RowCounts): number {
+  return Object.values(counts).reduce((sum, rows) => sum + rows, 0);
+}
+
+/**
+ * Returns a transaction that counts the rows of each table. An update without columns changes nothing and returns the number of
+ * matching rows (RFC 7047 §5.2.3). A select would build a reply with every row, which can block a server beyond its election timer.
+ */
+export function countTransaction(database: string, tables: readonly string[]): Json[] {
+  return [database, ...tables.map((table) => ({ op: "update", table, where: [], row: {} })), { op: "abort" }];
+}
+
+/** Parses the reply to {@link countTransaction}. Returns undefined if the server refused it, as a read-only listener does. */
+export function parseCounts(tables: readonly string[], results: Json): RowCounts | undefined {
+  if (!Array.isArray(results)) return undefined;
+  const counts: Record<string, number> = {};
+  for (const [index, table] of tables.entries()) {
+    const count = (results[index] as { readonly count?: Json } | null | undefined)?.count;
+    if (typeof count !== "number") return undefined;
+    counts[table] = count;
+  }
+  return counts;
+}
