@@ -16,7 +16,9 @@ function isLost(sizes: readonly Size[]): boolean {
     const observation = cluster.observation();
     const databases = observation.databases.map(({ database, members }) => ({
       database,
-      members: members.map((member) => (count === undefined ? member : { ...member, networkRows: { count, atCells: cells } })),
+      members: members.map((member) =>
+        count === undefined ? member : { ...member, networkRows: { count, atCells: cells } },
+      ),
     }));
     const tracked = track(history, { ...observation, databases });
     history = tracked.history;
@@ -92,4 +94,10 @@ test.each<[string, string, (index: number) => object, boolean[]]>([
 test("a loop that has ended is not reported", () => {
   const tail = fileTail("Logical_Router", (index) => externalIds(index % 2));
   expect(findRewrittenRows("database", tail, AT_MS + 15_000)).toEqual([]);
+});
+
+test("a cluster that has outgrown expected.members names that setting", () => {
+  const [verdict] = assess(new SampleCluster(5).observation(), { expected: { members: 3 } }).databases;
+  const finding = verdict?.findings.find(({ code }) => code === "unexpected-members");
+  expect(finding?.remedy.text).toMatch(/expected\.members.* 5/);
 });

@@ -192,6 +192,9 @@ function printDone(terminal: Terminal, plan: Plan, canUndo: CanUndo, site: Site)
   const { clients = [], members = [], workFolder, id, kind } = plan;
   const say = (text: string): void => print(terminal, `${text}\n`);
   say("Done.");
+  const tasks = plan.warnings.filter(({ code }) => code === "AFTER_JOIN");
+  if (tasks.length > 0) say("Next steps:");
+  for (const { text, remedy } of tasks) say(`  - ${text}: ${remedy}`);
   if (clients.length > 0) {
     say("Reset the clients that remember the old cluster:");
     for (const { who, command, note } of clients)

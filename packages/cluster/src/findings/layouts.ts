@@ -31,7 +31,7 @@ export const unrelatedServers: FindingDefinition<"unrelated-servers"> = {
     "Each was created on its own, and none copies another. A client that has all their addresses writes to any one of them.",
   remedy: {
     kind: "inspect",
-    text: 'A person must decide which of them is the database of this site. Give only its address to ovnha and to the clients. If they were meant to be a cluster, back that one up, and make a cluster of it with "ovnha restore".',
+    text: 'A person must decide which of them is the database of this site. Give only its address to ovnha and to the clients. If they were meant to be a cluster, stop the servers, and create a cluster from that database file with "ovnha restore".',
   },
   sources: ["server"],
   sightings: 1,

@@ -1,7 +1,7 @@
 /** The lists of members: what members report, and what the operator expects. */
 import { comparable } from "../address.ts";
 import { arrivalsOf, keyOf, type MemberView, nameOf } from "../quorum/view.ts";
-import { type Context, type FindingDefinition, type Subject, TEMPORARY } from "./definition.ts";
+import { advice, type Context, type FindingDefinition, type Subject, TEMPORARY } from "./definition.ts";
 import { inStatus } from "./evidence.ts";
 import { filesOf, inFile } from "./files-of.ts";
 import type { Evidence } from "./types.ts";
@@ -199,8 +199,12 @@ function compareExpected({ view, quorum, expected }: Context): { extra: Subject[
   const surplus = configured.length - quorum.ghosts - expected.members;
   const listed = configured.filter(({ key }) => arrivals.has(key)).length;
   const about = { members: [], evidence: evidence(`${configured.length} configured: ${names}`) };
+  const remedy = advice(
+    "inspect",
+    `If you added members on purpose, set expected.members to ${expected.members + surplus} in the site file, and check that it lists them all. Otherwise \`ovnha kick DATABASE ADDRESS\` removes one that is down.`,
+  );
   return {
-    extra: surplus > 0 ? [{ ...about, ...(surplus <= listed ? TEMPORARY : {}) }] : [],
+    extra: surplus > 0 ? [{ ...about, remedy, ...(surplus <= listed ? TEMPORARY : {}) }] : [],
     missing: surplus < 0 ? [{ ...about, ...(-surplus <= arrivals.size - listed ? TEMPORARY : {}) }] : [],
   };
 }

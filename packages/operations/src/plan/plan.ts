@@ -128,6 +128,7 @@ export type PlanCode =
   | "EXTRA_ELECTIONS"
   | "ALSO_DOWN"
   | "LEFT_OUT"
+  | "AFTER_JOIN"
   // Of restores.
   | "SOURCE_UNVERIFIED"
   | "SOURCE_DAMAGED"

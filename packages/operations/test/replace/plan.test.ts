@@ -133,6 +133,18 @@ test("adds a member without waiting for the next one, and never takes its vote a
   expect(stepOf(plan, "verify")?.after).toMatchObject([{ servers: [{ member: "m1" }, { member: "m2" }] }]);
 });
 
+test("a join lists what remains: the expected size, ovn-northd and the disk guard", () => {
+  const tasks = (members: number, m2: "stopped" | "standby"): string[] => {
+    const site = { ...siteOf(3), expected: { members } };
+    const hosts = (facts: RestoreFacts): RestoreFacts => ({ ...facts, northd: { m1: "active", m2 } });
+    const state = new State().cluster(CLUSTER, [1]).with("wiped", 2, 3);
+    const { warnings } = planned([state], { site, hosts, name: "m2", isNew: true });
+    return warnings.filter(({ code }) => code === "AFTER_JOIN").map(({ text, remedy }) => `${text} ${remedy}`);
+  };
+  expect(tasks(1, "stopped").join()).toMatch(/expected\.members.*2.*ovn-northd.*ovnha protect/);
+  expect(tasks(3, "standby")).toEqual([expect.stringContaining("ovnha protect")]);
+});
+
 test("does not add a member that the cluster has, or replace one that the site does not have", () => {
   expect(codes(planned([dead()], { isNew: true }))).toContain("refuse ADDRESS");
   expect(() => planned([dead()], { name: "m9" })).toThrow(/no member "m9"; name one of m1, m2, m3/);

@@ -50,5 +50,17 @@ export function startWriter(server: LoopbackServer, prefix: string): Writer {
   return { acknowledged, stop };
 }
 
+/** Stops the writers, and checks that every member has each acknowledged row. */
+export async function expectWritesKept(lab: Loopback, writers: readonly Writer[]): Promise<void> {
+  await Promise.all(writers.map(({ stop }) => stop()));
+  await lab.writeToAll();
+  const acknowledged = writers.flatMap((writer) => writer.acknowledged);
+  expect(acknowledged).not.toEqual([]);
+  for (const server of lab.servers("nb")) {
+    const [result] = await server.transact([{ op: "select", table: "Address_Set", where: [], columns: ["name"] }]);
+    expect(result?.rows?.map((row) => row["name"])).toEqual(expect.arrayContaining(acknowledged));
+  }
+}
+
 export const keptFile = ({ host }: LoopbackServer, plan: string): string =>
   join(host.home, "state", `ovnha-restore-${plan}`, "old", "ovnnb_db.db");

@@ -11,7 +11,7 @@ import {
 import type { PlanFinding } from "../../plan/plan.ts";
 import type { Decision, Question } from "../../steps/decision.ts";
 import { clustersOf } from "../../survey/clusters.ts";
-import { whyNoCluster } from "../../survey/unclustered.ts";
+import { CONVERT_TO_CLUSTER, whyNoCluster } from "../../survey/unclustered.ts";
 import { namesOf, STANDALONE } from "../../survey/server.ts";
 import { isHeard, isInconsistent, type Situation, situationsOf } from "../../survey/situation.ts";
 import type { Evidence } from "../../survey/survey.ts";
@@ -113,14 +113,21 @@ function decideDatabase(site: Site, situation: Situation, mustRebuild: boolean):
   const isPair = layoutOf(situation.judged.view).kind === "active-standby";
   if (!situation.isKnown && (isPair || servers.every(({ view }) => view.isStandalone))) {
     const text = `${whyNoCluster(situation.judged) ?? `${database} is not a cluster`}, which recover leaves alone`;
-    const warnings = [{ code: "NOT_CLUSTERED", text } as const, ...findingsOf(situation, "warning")];
+    const warnings = [
+      { code: "NOT_CLUSTERED", text, remedy: CONVERT_TO_CLUSTER } as const,
+      ...findingsOf(situation, "warning"),
+    ];
     return { ...decision, questions: findingsOf(situation, "critical"), warnings };
   }
   if (clusterId === undefined && clustersOf(servers).size > 0)
     return {
       ...decision,
       isOpen: true,
-      problems: ["it is not known which cluster is yours"],
+      problems: [
+        hasOnlyStandalone(situation)
+          ? "the database is standalone, not a cluster"
+          : "it is not known which cluster is yours",
+      ],
       questions: [whichCluster(situation)],
     };
   const lost = works ? lostContent(situation) : [];
@@ -219,14 +226,19 @@ function crashesOf({ judged }: Situation, repairs: readonly MemberRepair[]): str
   ];
 }
 
-function whichCluster({ servers, database }: Situation): PlanFinding {
+function hasOnlyStandalone({ servers }: Situation): boolean {
+  return [...clustersOf(servers).keys()].every((id) => id.startsWith(STANDALONE));
+}
+
+function whichCluster(situation: Situation): PlanFinding {
+  const { servers, database } = situation;
   const clusters = [...clustersOf(servers)];
   const found = clusters.map(([id, own]) => (id.startsWith(STANDALONE) ? id : `${id} on ${namesOf(own)}`));
   return {
     code: "AMBIGUOUS",
     text: `the members have these databases: ${found.join("; ")}`,
-    remedy: clusters.every(([id]) => id.startsWith(STANDALONE))
-      ? "start a standalone server by hand, or make a cluster from its file: ovnha restore FILE"
+    remedy: hasOnlyStandalone(situation)
+      ? `to stay standalone, start the server yourself if it is down; ${CONVERT_TO_CLUSTER}`
       : `write the id of yours as expected.clusterIds.${database} into the site file`,
   };
 }

@@ -1,5 +1,5 @@
 /** The cluster has its quorum, and one member gets new files and joins it: again, or for the first time. */
-import { whyNoCluster } from "../../survey/unclustered.ts";
+import { CONVERT_TO_CLUSTER, whyNoCluster } from "../../survey/unclustered.ts";
 import { DATABASE_NAMES, type Observation, type Site, type SiteMember, layoutOf } from "@ovnha/cluster/core";
 import { PlanError } from "../../plan/error.ts";
 import { PLAN_VERSION, type PlannedMember, type RestorePlan } from "../../plan/plan.ts";
@@ -17,6 +17,7 @@ import { NO_NORTHD_NEEDS } from "../recover/northd.ts";
 import { pictureOf } from "../recover/picture.ts";
 import { clusterFields, stepsOf } from "../recover/plan.ts";
 import type { ReplaceOptions } from "../restore/options.ts";
+import { tasksAfterJoin } from "./after-join.ts";
 import { checkJoined, checkNeighbour, decideRenewal } from "./renewal.ts";
 
 /**
@@ -81,10 +82,14 @@ function planForMember(
     const isRelay = judged !== undefined && layoutOf(judged.view).roles[name] === "relay";
     const layout = isRelay ? `${name} is a relay of ${DATABASE_NAMES[key]}` : judged && whyNoCluster(judged);
     if (layout !== undefined) {
+      const isStandby = judged !== undefined && layoutOf(judged.view).roles[name] === "standby";
+      const needsCluster = !isRelay && (options.isNew === true || !isStandby);
       findings.refuse(
         "NOT_CLUSTERED",
         layout,
-        "a standby or a relay copies all rows when it starts; it needs no replacement",
+        needsCluster
+          ? CONVERT_TO_CLUSTER
+          : "a standby or a relay copies all rows when it starts; it needs no replacement",
       );
       return [];
     }
@@ -118,6 +123,8 @@ function planForMember(
       "once the cluster has forgotten the old server id, its file can never come back",
       "until then everything can be undone",
     );
+  const remaining =
+    options.isNew === true && findings.blockers.length === 0 ? tasksAfterJoin(site, facts, name, decisions) : [];
   return {
     format: "ovnha-plan",
     formatVersion: PLAN_VERSION,
@@ -129,7 +136,7 @@ function planForMember(
     ...clusterFields(decisions),
     isDone: false,
     blockers: findings.blockers,
-    warnings: findings.warnings,
+    warnings: [...findings.warnings, ...remaining],
     steps: [
       preflightStep(
         databases.map((key) => ({ member: target, key })),

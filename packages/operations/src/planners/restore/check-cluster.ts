@@ -1,4 +1,5 @@
 /** Judges whether the cluster may be restored now. */
+import { CONVERT_TO_CLUSTER } from "../../survey/unclustered.ts";
 import { DATABASE_NAMES, type DatabaseKey, type Site } from "@ovnha/cluster/core";
 import { hasQuorum, isWorking, type ServerFacts, serverRef } from "../../plan/server.ts";
 import { isInDatabasePod, noFilesRemedy } from "../../plan/site.ts";
@@ -85,7 +86,7 @@ function judgeLayout(facts: RestoreFacts, findings: Findings, key: DatabaseKey):
     findings.refuse(
       "STILL_ALIVE",
       `${DATABASE_NAMES[key]} is not a cluster, and runs on ${named("standalone")}; a restore makes a cluster, and everything newer than the source will be lost`,
-      "to keep the layout, stop the active server and put the backup in place of its file; to make a cluster, first remove --sync-from and any fail-over manager",
+      `to keep the layout, stop the active server and put the backup in place of its file; ${CONVERT_TO_CLUSTER}, and first remove --sync-from and any fail-over manager`,
     );
 }
 

@@ -18,6 +18,7 @@ import { KEEPER_RESTORE } from "./keeper-restore.ts";
 import { KOLLA_TRIALS } from "./kolla.ts";
 import { NEWER_PORT_TRIALS } from "./newer-port.ts";
 import { OUTDATED_NORTHD } from "./outdated-northd.ts";
+import { STANDALONE_TO_CLUSTER } from "./standalone.ts";
 import { PROTECT_TRIALS } from "./protect.ts";
 import { PROTECT_FAILURE_TRIALS } from "./protect-failures.ts";
 import type { Trial } from "./trial.ts";
@@ -77,6 +78,7 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
   ...KOLLA_TRIALS,
   ...NEWER_PORT_TRIALS,
   "outdated-northd": OUTDATED_NORTHD,
+  "standalone-to-cluster": STANDALONE_TO_CLUSTER,
   ...PROTECT_TRIALS,
   ...PROTECT_FAILURE_TRIALS,
   ...DISK_GUARD_TRIALS,

@@ -1,0 +1,30 @@
+/** What the operator still has to do after a join, which starts only the new member's database servers. */
+import type { Site } from "@ovnha/cluster/core";
+import type { PlanFinding } from "../../plan/plan.ts";
+import type { Decision } from "../../steps/decision.ts";
+import type { RestoreFacts } from "../../survey/facts.ts";
+
+/** Returns one warning for each remaining task. */
+export function tasksAfterJoin(
+  site: Site,
+  facts: RestoreFacts,
+  name: string,
+  decisions: readonly Decision[],
+): PlanFinding[] {
+  const tasks: PlanFinding[] = [];
+  const add = (text: string, remedy: string): void => void tasks.push({ code: "AFTER_JOIN", text, remedy });
+  const expected = site.expected?.members;
+  const outgrown = decisions.find(({ database, proved = [] }) => {
+    const count = typeof expected === "object" ? expected[database] : expected;
+    return count !== undefined && proved.length > count;
+  });
+  if (outgrown !== undefined)
+    add("the site file expects fewer members", `set expected.members to ${outgrown.proved?.length}`);
+  // A pod starts its own ovn-northd, and `protect` works only on hosts.
+  if (site.profile.pods !== undefined) return tasks;
+  const northd = facts.northd?.[name];
+  if (northd === "stopped" || northd === "unknown")
+    add(`the join does not start ovn-northd on ${name}`, "start it afterwards, and enable OVN's services at boot");
+  add(`the join does not install the disk guard on ${name}`, "run `ovnha protect` afterwards");
+  return tasks;
+}
