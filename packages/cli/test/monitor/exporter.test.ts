@@ -65,6 +65,7 @@ test("the last good backup is reported, and doctor names the command when it is 
   expect(await series(site, "ovn_backup_")).toEqual({
     [`timestamp_seconds${nb}`]: Date.parse(manifest.createdAt) / 1_000,
     [`age_limit_seconds${nb}`]: 7_200,
+    [`durable_rows${nb}`]: 1,
     [`size_bytes${nb}`]: manifest.file.bytes,
     [`rows${nb}`]: 1,
   });
