@@ -23,7 +23,7 @@ describe.skipIf(realOvs() === "skip")("the logs of real servers", () => {
     expect(await ovnha(lab, ...OPEN)).toMatchObject({ code: 0 });
     const doctor = await ovnha(lab, "doctor");
     expect(doctor.out).not.toContain("write-errors");
-    expect([doctor.code, doctor.out.includes("tls-error")], doctor.out).toEqual([0, tls]);
+    expect([doctor.code, doctor.out.includes("info tls-error")], doctor.out).toEqual([0, true]);
     const recover = await ovnha(lab, "recover", "--dry-run");
     expect([recover.code, recover.out]).toEqual([0, expect.stringContaining("Nothing to recover")]);
   });
