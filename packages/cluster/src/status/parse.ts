@@ -32,7 +32,12 @@ export function readStatusAnswer(text: string): StatusAnswer {
   const begin = text.search(/\S|$/);
   if (/^unknown cluster[ \r]*(\n|$)/.test(text.slice(begin, begin + 100))) return { type: "unknown-cluster" };
   if (COMMAND_UNKNOWN.test(text.slice(begin, begin + 200))) return { type: "unknown-command" };
-  return { type: "status", status: parseLines(withoutIndent(text)) };
+  return { type: "status", status: parseLines(withoutIndent(withPlainSpaces(text))) };
+}
+
+/** Web pages and mail programs replace spaces with no-break spaces. */
+function withPlainSpaces(text: string): string {
+  return text.includes("\u00a0") ? text.replaceAll("\u00a0", " ") : text;
 }
 
 /** Tickets indent all lines of a paste. The first line with one of these labels shows by how much. */
@@ -144,7 +149,7 @@ function takeNickname({ draft, lines }: Reader, number: number): void {
   // It is 4 hex digits or the name of a file up to its first dot (raft_address_to_nickname), unlike the prompt of a shell.
   if (before?.line !== number - 1 || before.text.trim() === "" || /[./]/.test(before.text)) return;
   draft.unknownLines.pop();
-  draft.nickname = before.text;
+  draft.nickname = before.text.trim();
   lines.push("nickname");
 }
 

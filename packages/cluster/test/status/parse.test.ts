@@ -261,3 +261,13 @@ describe("formatClusterStatus", () => {
     );
   });
 });
+
+it.each([
+  ["spaces at the ends of lines", FULL.replace(/(?<=.)$/gm, " ")],
+  ["a tab after the nickname", FULL.replace("\n", "\t\n")],
+  ["a space before the nickname", ` ${FULL}`],
+  ["an indent of no-break spaces", FULL.replace(/^(?=.)/gm, "\u00a0\u00a0")],
+  ["only no-break spaces", FULL.replaceAll(" ", "\u00a0")],
+])("a paste with %s gives the same status", (_name, text) => {
+  expect(parseClusterStatus(text)).toEqual(parseClusterStatus(FULL));
+});
