@@ -60,7 +60,7 @@ export default defineConfig(({ mode }) => {
     ssr: { resolve: { conditions: ["ovnha-source", "node", "import", "module", "default"] } },
     test: {
       include: INCLUDED[mode] ?? [`${FOLDERS}/**/*.test.ts`],
-      setupFiles: ["test/setup/seed.mjs", "test/setup/state.mjs"],
+      setupFiles: ["test/setup/seed.mjs", "test/setup/state.mjs", "test/setup/warnings.mjs"],
       testTimeout: timeoutMs,
       hookTimeout: timeoutMs,
       // Node.js has no such proxy around CommonJS packages, and it makes every call to them slow.

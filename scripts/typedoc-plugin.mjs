@@ -37,6 +37,9 @@ export function load({ converter }) {
   const convertSymbol = converter.convertSymbol.bind(converter);
   const isDeprecated = (declaration) => /\/deprecated(-core)?\.ts$/.test(declaration.getSourceFile().fileName);
   converter.convertSymbol = (context, symbol, exportSymbol) => {
+    // A function with argument checks is documented as the function that it wraps.
+    if (symbol.valueDeclaration?.getSourceFile().fileName.includes("/src/checked/"))
+      return converter.convertSymbol(context, context.checker.getTypeOfSymbol(symbol).symbol, exportSymbol);
     if (!symbol.declarations?.some(isDeprecated)) convertSymbol(context, symbol, exportSymbol);
   };
 }

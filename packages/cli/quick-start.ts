@@ -1,5 +1,6 @@
 /** The options of the bundler that let the one file start quickly, and give it the units. The build and the labs both use them. */
 import { readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import type { InputOptions, Plugin } from "rolldown";
 import { builtShipped } from "./src/protect/shipped.ts";
 
@@ -14,6 +15,18 @@ function valuesOf(list: string): { readonly name: string; readonly alias: string
     if (name === undefined && !/^\s*(type |$)/.test(entry)) throw new Error(`cannot read the name "${entry.trim()}"`);
     return name === undefined ? [] : [{ name, alias: alias ?? name }];
   });
+}
+
+/**
+ * Returns the module that declares a function, if `module` only adds argument checks to it. The compiler has checked the
+ * command's arguments, and such a module would load all functions of its entry.
+ */
+function withoutChecks(name: string, module: string): string {
+  if (!/[\\/]src[\\/]checked[\\/]/.test(module)) return module;
+  const from = new RegExp(`\\b${name} as unchecked[^}]*\\} from "([^"]+)"`).exec(readFileSync(module, "utf8"))?.[1];
+  if (from === undefined)
+    throw new Error(`${module} does not import ${name} under a name that starts with "unchecked"`);
+  return join(dirname(module), from);
 }
 
 /** A command runs few of the modules, so Node.js compiles each only when it runs. */
@@ -57,7 +70,8 @@ function directImports(): Plugin {
           const lines = valuesOf(list).map(async ({ name, alias }) => {
             const origin = exportsOf(entry).get(name);
             const from = origin && (await this.resolve(origin.from, entry))?.id;
-            const [imported, module] = origin && from ? [origin.name, from] : [name, specifier];
+            const [imported, module] =
+              origin && from ? [origin.name, withoutChecks(origin.name, from)] : [name, specifier];
             return `import { ${imported} as ${alias} } from ${JSON.stringify(module)};`;
           });
           const text = (await Promise.all(lines)).join("\n");

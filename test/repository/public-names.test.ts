@@ -8,6 +8,9 @@ import { ts } from "./compiler.ts";
 /** Names that may be exported by several packages: each has one meaning, or is part of every state machine. */
 const SHARED = new Set(["VERSION", "Json", "Uuid", "ZERO_UUID", "step", "deadlineMs", "Input", "Effect"]);
 
+/** The files that export functions with argument checks. The wrapped function has the doc comment. */
+const CHECKED = "/src/checked/";
+
 const folder = join(import.meta.dirname, "../../packages");
 /** The command line exports nothing, and the testkit is private. */
 const packages = readdirSync(folder)
@@ -45,7 +48,7 @@ const host: CompilerHost = {
   resolveModuleNameLiterals: (literals, path, _project, _options, { statements }) => {
     const passesOn = statements.some((each) => ts.isExportDeclaration(each) && each.moduleSpecifier === undefined);
     return literals.map(({ parent, text }) =>
-      passesOn || ts.isExportDeclaration(parent)
+      passesOn || path.includes(CHECKED) || ts.isExportDeclaration(parent)
         ? ts.resolveModuleName(text, path, options, host)
         : { resolvedModule: undefined },
     );
@@ -71,7 +74,9 @@ function exportsOf({ path }: Entry): Exported[] {
     .filter(isCurrent)
     .map((symbol) => {
       const target = (symbol.flags & ts.SymbolFlags.Alias) === 0 ? symbol : checker.getAliasedSymbol(symbol);
-      return { name: symbol.name, declarations: target.declarations ?? [] };
+      const isWrapper = target.valueDeclaration?.getSourceFile().fileName.includes(CHECKED);
+      const { declarations = [] } = isWrapper ? checker.getTypeOfSymbol(target).symbol : target;
+      return { name: symbol.name, declarations };
     });
 }
 

@@ -24,11 +24,18 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   ovsdb: [],
   raft: [],
   runner: [],
-  dbfile: ["@ovnha/ovsdb/core", "@ovnha/raft"],
+  dbfile: ["@ovnha/ovsdb/core", "@ovnha/ovsdb/internal", "@ovnha/raft"],
   ovn: ["@ovnha/ovsdb"],
   cluster: ["@ovnha/ovsdb", "@ovnha/raft", "@ovnha/runner", "@ovnha/dbfile"],
   simulator: ["@ovnha/raft", "@ovnha/cluster/core"],
-  server: ["@ovnha/ovsdb/core", "@ovnha/ovsdb/transport", "@ovnha/raft", "@ovnha/dbfile", "@ovnha/cluster/core"],
+  server: [
+    "@ovnha/ovsdb/core",
+    "@ovnha/ovsdb/internal",
+    "@ovnha/ovsdb/transport",
+    "@ovnha/raft",
+    "@ovnha/dbfile",
+    "@ovnha/cluster/core",
+  ],
   backup: ["@ovnha/ovsdb", "@ovnha/dbfile", "@ovnha/runner", "@ovnha/cluster"],
   operations: [
     ...["@ovnha/ovsdb", "@ovnha/dbfile", "@ovnha/runner", "@ovnha/cluster", "@ovnha/backup"],
@@ -42,7 +49,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
 export const FOLDER_ORDER: Readonly<Record<string, readonly string[]>> = {
   cluster: [
     ...["input", "status", "control", "site", "reach", "observe", "quorum", "history"],
-    ...["findings", "verdict", "notices", "paste", "metrics"],
+    ...["findings", "verdict", "notices", "paste", "metrics", "checked"],
   ],
   cli: [
     ...["terminal", "site", "report", "page", "types", "backup", "file", "change", "cluster", "drill", "keep"],
@@ -61,11 +68,12 @@ export const FOLDER_ORDER: Readonly<Record<string, readonly string[]>> = {
     "protect",
     "undelete",
     "convert",
+    "checked",
   ],
 };
 
 /** Files in no folder that every folder of their package may import. */
-const BELOW_ALL_FOLDERS = /\/src\/(address|error|version|command)\.ts$/;
+const BELOW_ALL_FOLDERS = /\/src\/(address|arguments|signatures|error|version|command)\.ts$/;
 
 export const LINES_MAX = 400;
 
@@ -73,6 +81,10 @@ export const LINES_MAX = 400;
 const ALL_EDGE = new Set(["testkit", "cli"]);
 /** Every build replaces this file with a constant, so pure files may import it. The simulator's browser.test.ts checks that. */
 const CONSTANT_WHEN_BUILT = "packages/simulator/src/edge/page-script.ts";
+/** A package that does not depend on the client bundles the argument checks, through its arguments.ts. */
+const ARGUMENT_CHECKS = "packages/ovsdb/src/arguments/index.ts";
+/** Warns about wrong calls, also in a browser, which has only the console for that. */
+const WARNINGS = "packages/ovsdb/src/arguments/warn.ts";
 const TESTKIT = "@ovnha/testkit";
 /** Tests of a server need a client and an observer, and tests of the twin and of `ovn` need servers. Undelete is tested on OVN's schema. */
 const FOR_TESTS: Readonly<Record<string, readonly string[]>> = {
@@ -257,6 +269,7 @@ function checkImports({ path, place, imports }: Source): Complaint[] {
   for (const { specifier, line } of imports) {
     if (specifier.startsWith(".")) {
       const target = resolve(path, specifier);
+      if (target === ARGUMENT_CHECKS && path === `${home}/arguments.ts`) continue;
       if (home !== undefined && !isInside(target, home)) complain(line, `${specifier} leaves ${home}`);
       continue;
     }
@@ -299,7 +312,7 @@ function checkCycles(sources: ReadonlyMap<string, Links>): Complaint[] {
 
 /** A file that may name neither time nor chance nor the outside world. */
 function isPure({ path, place }: Pick<Source, "path" | "place">): boolean {
-  return place.kind === "src" && !ALL_EDGE.has(place.package) && !isEdge(path);
+  return place.kind === "src" && !ALL_EDGE.has(place.package) && !isEdge(path) && path !== WARNINGS;
 }
 
 function isEdge(path: string): boolean {
@@ -313,7 +326,7 @@ function checkPurity(source: Source): Complaint[] {
   const complain = (line: number, what: string): unknown =>
     complaints.push({ rule: "purity", path, line, message: `${what} belongs in a folder named edge` });
   const isIndex =
-    /^packages\/[^/]+\/src\/(deprecated|index|internal|kubernetes|paste|site|stream|transport|twin|watch)\.ts$/.test(
+    /^packages\/[^/]+\/src\/(checked\/\w+|deprecated|index|internal|kubernetes|paste|site|stream|transport|twin|watch)\.ts$/.test(
       path,
     );
   for (const { specifier, line } of imports) {
@@ -486,6 +499,7 @@ function checkSuppressions({ path, tree, text }: Source): Complaint[] {
 /** Packages print through `writer` of the command line, which makes control characters visible. */
 function checkOutput({ path, place, tree, nodes }: Source): Complaint[] {
   if (place.kind !== "src" || place.package === "testkit" || path.startsWith("packages/cli/src/terminal/")) return [];
+  if (path === WARNINGS) return [];
   const complaints: Complaint[] = [];
   for (const node of nodes) {
     if (!ts.isPropertyAccessExpression(node)) continue;

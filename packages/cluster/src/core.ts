@@ -7,7 +7,16 @@ export { comparable, hostOf } from "./address.ts";
 export { ClusterError, type ClusterErrorCode, type ClusterErrorFields, type NoAnswerReason } from "./error.ts";
 export { AREAS, type Area, type FindingDefinition } from "./findings/definition.ts";
 export { type FindingCode, FINDINGS } from "./findings/index.ts";
-export { isFrozen } from "./findings/silence.ts";
+export {
+  isFrozen,
+  databaseName,
+  showsStopped,
+  explainPaste,
+  formatClusterStatus,
+  parseClusterStatus,
+  assess,
+  track,
+} from "./checked/core.ts";
 export {
   compareSeverity,
   type Evidence,
@@ -23,7 +32,7 @@ export {
   type History,
   type KnownCluster,
 } from "./history/history.ts";
-export { nearestWord } from "./input/nearest.ts";
+export { nearestWord } from "@ovnha/ovsdb/internal";
 export { formatDuration, parseDuration, parseSize } from "./input/quantities.ts";
 export { cleanDocument, textOfBytes } from "./input/text.ts";
 export { type CrashLoop, crashLoopOf, type LastError, lastErrorOf } from "./observe/crashes.ts";
@@ -33,7 +42,6 @@ export { ofLastProcess, recentLines } from "./observe/log-lines.ts";
 export {
   DATABASE_OF,
   type DatabaseAccess,
-  databaseName,
   type MemberAccess,
   MEMBERS_MAX,
   remotesHere,
@@ -51,14 +59,12 @@ export {
   type Observation,
   type ServerRow,
   serverRowOf,
-  showsStopped,
   type StandaloneFacts,
   statusOf,
 } from "./observe/types.ts";
 export type { SyncState } from "./control/types.ts";
 export { roleOf, type ServerRole } from "./observe/standalone.ts";
 export { type Layout, layoutOf } from "./quorum/layout.ts";
-export { explainPaste } from "./paste/explain.ts";
 export type { PasteReport } from "./paste/types.ts";
 export { isLearnedTable } from "./observe/tables.ts";
 export { noticesOf } from "./notices/notices.ts";
@@ -109,13 +115,12 @@ export {
   type SiteMember,
   type SiteTls,
 } from "./site/site.ts";
-export { formatClusterStatus } from "./status/format.ts";
-export { parseClusterStatus, readStatusAnswer } from "./status/parse.ts";
+export { readStatusAnswer } from "./status/parse.ts";
 export type { ClusterStatus, PeerConnection, ServerLine, StatusAnswer } from "./status/types.ts";
-export { assess, type AssessOptions } from "./verdict/assess.ts";
+export type { AssessOptions } from "./verdict/assess.ts";
 export { type FindingCause, groupByCause } from "./verdict/causes.ts";
 export { weightOf } from "./verdict/to-findings.ts";
-export { remember, track } from "./verdict/track.ts";
+export { remember } from "./verdict/track.ts";
 export type { DatabaseVerdict, Finding, Health, KnownLeader, Verdict } from "./verdict/types.ts";
 export { VERSION } from "./version.ts";
 export type { IdentityRecords } from "./observe/identity-types.ts";

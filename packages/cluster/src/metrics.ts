@@ -1,12 +1,7 @@
 /** `@ovnha/cluster/metrics`: observations and verdicts as Prometheus metrics. */
 export type { MetricDefinition } from "./metrics/definition.ts";
-export {
-  expose,
-  type ExpositionInput,
-  fillRegistry,
-  METRICS,
-  type ProbeSample,
-} from "./metrics/exposition.ts";
+export { expose } from "./checked/metrics.ts";
+export { type ExpositionInput, fillRegistry, METRICS, type ProbeSample } from "./metrics/exposition.ts";
 export type {
   BackupSample,
   CertificateSample,

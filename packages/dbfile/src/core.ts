@@ -1,18 +1,12 @@
 /** `@ovnha/dbfile/core`: the content of database files as data, without a file system. */
 export { withoutEphemeral } from "./content/content.ts";
-export { checkContent, type ContentFault } from "./content/check-content.ts";
+export { checkContent, differences, formatRecord } from "./checked/core.ts";
+export type { ContentFault } from "./content/check-content.ts";
 export { appliesSchemaChanges } from "./convert/tool-versions.ts";
 export { DbFileError, type DbFileErrorCode, type DbFileErrorFields } from "./error.ts";
 export type { FoundDatabase } from "./form/found.ts";
-export { differences, type RowDifference, type TableDifference } from "./history/difference.ts";
-export {
-  type Damage,
-  formatRecord,
-  formatRecordHeader,
-  type Magic,
-  parseRecordHeader,
-  type RecordPlace,
-} from "./record/record.ts";
+export type { RowDifference, TableDifference } from "./history/difference.ts";
+export { type Damage, formatRecordHeader, type Magic, parseRecordHeader, type RecordPlace } from "./record/record.ts";
 export { DatabaseContent } from "./rows/database-content.ts";
 export { TableRows } from "./rows/table-rows.ts";
 export * from "./deprecated-core.ts";

@@ -1,14 +1,20 @@
 /** `@ovnha/dbfile/stream`: lists, counts, compares and copies the rows of large files without keeping them. */
-export { type CountedRows, countRows, type CountRowsOptions } from "./replay/edge/read-rows.ts";
-export { compareRows } from "./history/edge/compare-rows.ts";
-export { changedRows, listRows } from "./history/edge/stream-rows.ts";
+export {
+  countRows,
+  compareRows,
+  changedRows,
+  listRows,
+  createClusterFiles,
+  flatten,
+  schemaOf,
+  findRows,
+} from "./checked/stream.ts";
+export type { CountedRows, CountRowsOptions } from "./replay/edge/read-rows.ts";
 export type { ChangedRow, ListedRow, RowSelection } from "./history/list-rows.ts";
 export type { TableChanges } from "./history/compare-rows.ts";
-export { type ClusterFiles, type ClusterFilesOptions, createClusterFiles } from "./create/edge/cluster-files.ts";
+export type { ClusterFiles, ClusterFilesOptions } from "./create/edge/cluster-files.ts";
 export type { NewMemberFile } from "./create/member-images.ts";
-export { flatten, type Flattened, type FlattenOptions } from "./create/edge/flatten.ts";
-export { schemaOf } from "./inspect/edge/inspect.ts";
-export { findRows } from "./history/edge/history.ts";
+export type { Flattened, FlattenOptions } from "./create/edge/flatten.ts";
 export type { FoundRow } from "./history/find-rows.ts";
 
 // For the other packages of this project.

@@ -2,7 +2,7 @@
 export { asideName } from "./plan/places.ts";
 export { checkCondition } from "./survey/conditions.ts";
 export type { KeeperEvidence } from "./keeper/evidence.ts";
-export { decideKeeper } from "./keeper/policy.ts";
+export { decideKeeper } from "./checked/core.ts";
 export type { KeeperDecision, KeeperFacts, PastAction } from "./keeper/types.ts";
 export { rehearsalText } from "./plan/render.ts";
 export { combinePlans } from "./plan/plan.ts";

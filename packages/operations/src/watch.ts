@@ -2,10 +2,11 @@
 export { Keeper, type KeeperBudget, type KeeperOptions } from "./keeper/edge/keeper.ts";
 export type { KeeperEvent } from "./keeper/report.ts";
 export type { KeeperResult } from "./keeper/types.ts";
-export { drill, type DrillOptions } from "./execute/drill/edge/drill.ts";
-export { type DrillPlan, planDrill, type PlanDrillOptions } from "./planners/drill.ts";
+export { drill, planDrill, planProtection, protect, findUnprotected } from "./checked/watch.ts";
+export type { DrillOptions } from "./execute/drill/edge/drill.ts";
+export type { DrillPlan, PlanDrillOptions } from "./planners/drill.ts";
 export type { DrillPause, DrillRecord } from "./memory/drill-record.ts";
-export { planProtection, protect, type PlanProtectionOptions, type ProtectOptions } from "./protect/edge/protect.ts";
-export { findUnprotected, type Unprotected, type UnprotectedOptions } from "./protect/edge/unprotected.ts";
+export type { PlanProtectionOptions, ProtectOptions } from "./protect/edge/protect.ts";
+export type { Unprotected, UnprotectedOptions } from "./protect/edge/unprotected.ts";
 export type { ProtectionPlan, ProtectionStep } from "./protect/types.ts";
 export type { ProtectionFiles } from "./protect/units.ts";

@@ -1,8 +1,7 @@
 /** `@ovnha/ovn`: the Northbound and Southbound databases of OVN with their types. It is not a part of the OVN project. */
 export type { FakeNorthd, FakeNorthdOptions } from "./edge/fake-northd.ts";
-export { fakeNorthd } from "./edge/fake-northd.ts";
+export { fakeNorthd, openNorthbound, openSouthbound } from "./checked/index.ts";
 export type { NorthboundDatabase, OvnDatabase, OvnOptions, Release, SouthboundDatabase } from "./edge/open.ts";
-export { openNorthbound, openSouthbound } from "./edge/open.ts";
 export type { DesiredRow, DesiredState } from "./reconcile/desired.ts";
 export { DesiredStateError } from "./reconcile/desired.ts";
 export type { KeepStateOptions, KeptState } from "./reconcile/edge/keep.ts";

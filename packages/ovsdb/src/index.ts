@@ -3,9 +3,9 @@
  * `@ovnha/ovsdb/transport` has the sockets.
  */
 export type { TlsFiles, TlsSource } from "./connection/edge/tls.ts";
-export { filesTls, memoryTls } from "./connection/edge/tls.ts";
+export { filesTls, memoryTls } from "./checked/transport.ts";
 export { Database } from "./database/edge/database.ts";
-export { openDatabase } from "./database/edge/database.ts";
+export { openDatabase, defineSchema, openSession } from "./checked/index.ts";
 export type { Limits, OpenOptions, SelectOptions } from "./database/edge/options.ts";
 export type { EndpointReason, OutcomeResolution, OvsdbErrorCode } from "./error/index.ts";
 export {
@@ -38,7 +38,6 @@ export type {
 } from "./runtime/edge/diagnostics.ts";
 export type { WaitOptions } from "./runtime/edge/wait.ts";
 export type { AnySchema } from "./schema/define.ts";
-export { defineSchema } from "./schema/define.ts";
 export type {
   ColumnName,
   InsertOf as Insert,
@@ -50,7 +49,6 @@ export type {
 export type { CallOptions } from "./session/edge/calls.ts";
 export type { Lock } from "./session/edge/locks.ts";
 export { RawSession, type RawSessionOptions } from "./session/edge/raw-session.ts";
-export { openSession } from "./session/edge/raw-session.ts";
 export type { LifecycleEvent, SessionStatus } from "./session/types.ts";
 export type { EditOptions } from "./transaction/edge/edit.ts";
 export type { TransactOptions } from "./transaction/edge/host.ts";

@@ -1,16 +1,19 @@
 /** `@ovnha/runner`: runs commands on this machine, in a pod, or on another host, with limits on time and output. */
 export {
-  type CommandLine,
-  type KubectlOptions,
   kubectlLine,
   quote,
-  type SshOptions,
   sshLine,
-} from "./command-line.ts";
+  joiningRunner,
+  kubectlRunner,
+  localRunner,
+  sshRunner,
+  sudoRunner,
+  failureOf,
+  signalOf,
+} from "./checked/index.ts";
+export type { CommandLine, KubectlOptions, SshOptions } from "./command-line.ts";
 export type { Surroundings } from "./edge/execute.ts";
-export { joiningRunner } from "./edge/joining.ts";
 export { ownClock } from "./edge/own-clock.ts";
-export { kubectlRunner, localRunner, sshRunner, sudoRunner } from "./edge/runners.ts";
 export { RunnerError, type RunnerErrorCode } from "./error.ts";
-export { failureOf, type RunFailure, signalOf } from "./failure.ts";
+export type { RunFailure } from "./failure.ts";
 export type { Runner, RunOptions, RunResult } from "./types.ts";

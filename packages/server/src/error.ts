@@ -48,3 +48,8 @@ export function refusal(error: unknown): OperationError {
   if (error instanceof RangeError) return exhausted(`the transaction is too large (${error.message}); split it`);
   throw error;
 }
+
+/** A function was called with a wrong argument or an unknown option. */
+export class ArgumentError extends TypeError {
+  readonly code = "ARGUMENT";
+}

@@ -1,29 +1,31 @@
 /** `@ovnha/simulator`: what restarts, faults and lost disks do to a cluster of OVSDB servers. */
 export type { Agent, AgentAction } from "./agent/agent.ts";
 export { type Diff, compareRuns } from "./search/diff.ts";
-export { heatMap } from "./plan/edge/heat-map.ts";
-export { findScenario, shippedFiles, shippedScenarios } from "./edge/scenarios.ts";
+export { heatMap, findScenario, sweep, explore, parseScenario } from "./checked/index.ts";
+export { shippedFiles, shippedScenarios } from "./edge/scenarios.ts";
 export { serveSweep } from "./edge/serve-sweep.ts";
-export { sweep } from "./search/edge/sweep.ts";
-export { explore } from "./explore/explore.ts";
 export { odds } from "./odds/odds.ts";
-export { type PageOptions, simulatorPage } from "./picture/simulator-page.ts";
-export { mermaid } from "./picture/mermaid.ts";
-export { storyOf } from "./picture/story.ts";
-export { timeline } from "./picture/timeline.ts";
+export {
+  simulatorPage,
+  mermaid,
+  storyOf,
+  timeline,
+  liveCluster,
+  planWait,
+  shrink,
+  scenario,
+  swarm,
+  simulate,
+} from "./checked/core.ts";
+export type { PageOptions } from "./picture/simulator-page.ts";
 export { advise } from "./plan/advise.ts";
-export { type LiveCluster, liveCluster } from "./plan/live.ts";
-export { planWait, type RestartAdvice } from "./plan/plan.ts";
+export type { LiveCluster } from "./plan/live.ts";
+export type { RestartAdvice } from "./plan/plan.ts";
 export { replayFinding } from "./replay/finding.ts";
-export { shrink } from "./replay/shrink.ts";
-export { scenario } from "./scenario/builder.ts";
 export { ScenarioError } from "./scenario/error.ts";
 export { formatScenario } from "./scenario/format.ts";
 export type { Scenario } from "./scenario/scenario.ts";
-export { parseScenario } from "./scenario/yaml.ts";
-export { swarm } from "./search/swarm.ts";
 export type { Sweep } from "./search/sweep.ts";
-export { simulate } from "./run/simulate.ts";
 export type { Run } from "./run/trace.ts";
 export type { StepAction } from "./verbs/table.ts";
 export { whatIf } from "./plan/what-if.ts";

@@ -10,6 +10,7 @@ import {
 } from "@ovnha/backup";
 import { totalRows, mayBeOld } from "@ovnha/backup/core";
 import type { Command } from "commander";
+import { forwarded } from "@ovnha/ovsdb/internal";
 import type { CommandContext } from "../command.ts";
 import { addSiteOptions } from "../site/options.ts";
 import { bytes } from "../terminal/arguments.ts";
@@ -79,7 +80,7 @@ async function takeToOutput(flags: TakeFlags, terminal: Terminal): Promise<numbe
   if (flags.json === true) throw new UsageError("--into - and --json both need standard output; leave out --json");
   const aside = { ...terminal, out: terminal.err };
   const options = await optionsOf(flags, aside);
-  const taken = await takeArchive(output, options);
+  const taken = await takeArchive(output, forwarded(options));
   const doubts = flags.accept?.includes("rows-lost") ? [] : [...(await unacceptedBackups(taken, options)).values()];
   printTaken(aside, { ...taken, warnings: [...taken.warnings, ...doubts] });
   return doubts.length === 0 ? EXIT.good : EXIT.warning;

@@ -3,6 +3,7 @@ import type { Observation, Site } from "@ovnha/cluster/core";
 import { execute, type ExecuteOptions, type Plan, type Progress, renderPlan, type Result } from "@ovnha/operations";
 import { asideName, isByHand, isHalfDone } from "@ovnha/operations/core";
 import type { Command } from "commander";
+import { forwarded } from "@ovnha/ovsdb/internal";
 import { addSiteOptions, type SiteFlags } from "../site/options.ts";
 import { quoted, siteArguments } from "../site/site.ts";
 import { addConfirmOptions, confirm, type ConfirmFlags } from "../terminal/confirm.ts";
@@ -96,7 +97,7 @@ export async function executeShown(plan: Plan, terminal: Terminal, options: Show
       const text = isDetail || isUsual ? undefined : progressText(progress);
       if (text !== undefined) print({ ...terminal, out: terminal.err }, `${text}\n`);
     };
-    return await execute(plan, { ...options, outageMs, signal, onProgress });
+    return await execute(plan, forwarded({ ...options, outageMs, signal, onProgress }));
   } finally {
     signal.removeEventListener("abort", onAbort);
     terminal.progress.setWork?.("finishing");

@@ -2,6 +2,7 @@
 import type { Observation, Site } from "@ovnha/cluster/core";
 import { type Plan, rehearsePlan } from "@ovnha/operations";
 import { kubeOvnBlocker, podDangers } from "@ovnha/operations/site";
+import { forwarded } from "@ovnha/ovsdb/internal";
 import { examineShown } from "../report/examine.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
@@ -29,7 +30,7 @@ export async function rehearsed<P extends Plan>(
         ? await examineShown(site, {}, terminal, { depth: "databases", samples: 1 })
         : { observation: evidence.observation, before: evidence.history };
     progress.show("rehearsing the plan …");
-    return await rehearsePlan(plan, site, observation, { ...evidence, history, variationsMax, signal });
+    return await rehearsePlan(plan, site, observation, forwarded({ ...evidence, history, variationsMax, signal }));
   } finally {
     progress.clear();
   }

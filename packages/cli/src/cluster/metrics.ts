@@ -3,6 +3,7 @@ import type { History, Site } from "@ovnha/cluster";
 import { expose } from "@ovnha/cluster/metrics";
 import { Examiner } from "@ovnha/operations/site";
 import type { Command } from "commander";
+import { forwarded } from "@ovnha/ovsdb/internal";
 import type { CommandContext } from "../command.ts";
 import { addSiteOptions, type SiteFlags } from "../site/options.ts";
 import { readSiteFor, resolveSite } from "../site/site.ts";
@@ -98,12 +99,15 @@ class Exporter implements Disposable {
   }
 
   #newExaminer(): Examiner {
-    return new Examiner(this.#site, {
-      ...examineOptions(this.#site, this.#flags, this.#terminal),
-      history: this.#history,
-      probe: this.#flags.probe,
-      onUnreadable: (source, reason) => this.#terminal.err(`ovnha: no metrics about ${source}: ${reason}\n`),
-    });
+    return new Examiner(
+      this.#site,
+      forwarded({
+        ...examineOptions(this.#site, this.#flags, this.#terminal),
+        history: this.#history,
+        probe: this.#flags.probe,
+        onUnreadable: (source, reason) => this.#terminal.err(`ovnha: no metrics about ${source}: ${reason}\n`),
+      }),
+    );
   }
 
   async #observe(): Promise<string> {

@@ -2,6 +2,7 @@
 import { siteAround } from "@ovnha/cluster";
 import { Examiner } from "@ovnha/operations/site";
 import { type Command, Option } from "commander";
+import { forwarded } from "@ovnha/ovsdb/internal";
 import type { CommandContext } from "../command.ts";
 import type { Snapshot } from "../page/status-page.ts";
 import { addSiteOptions, type SiteFlags } from "../site/options.ts";
@@ -43,8 +44,10 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       if (start !== "" && other !== "")
         throw new UsageError(`${start.trim()} and${other} both name the members; give one of them`);
       const site =
-        start === "" ? await resolveSite(flags, terminal) : await siteAround(flags, { signal: terminal.signal });
-      using examiner = new Examiner(site, { ...examineOptions(site, flags, terminal), depth: "glance" });
+        start === ""
+          ? await resolveSite(flags, terminal)
+          : await siteAround(forwarded(flags), { signal: terminal.signal });
+      using examiner = new Examiner(site, forwarded({ ...examineOptions(site, flags, terminal), depth: "glance" }));
       const takeSnapshot = async (): Promise<Snapshot> => {
         const examined = await examiner.examine();
         const commands = exitOfHealth(examined.verdict.health) === EXIT.good ? [] : nextCommands(flags);

@@ -2,6 +2,7 @@
 import { readSite } from "@ovnha/cluster";
 import { findUnprotected, planProtection, protect, type ProtectionPlan } from "@ovnha/operations/watch";
 import type { Command } from "commander";
+import { forwarded } from "@ovnha/ovsdb/internal";
 import type { CommandContext } from "../command.ts";
 import { completeCommands } from "../report/advice.ts";
 import { printUnprotected, typedUnprotected } from "../report/unprotected.ts";
@@ -55,7 +56,7 @@ async function run(flags: Flags, terminal: Terminal): Promise<number> {
     terminal.progress.setWork?.(title);
     print({ ...terminal, out: terminal.err }, `[${number}/${plan.steps.length}] ${at}: ${title}\n`);
   };
-  if (hasSteps) await protect(site, plan, { ...options, onStep });
+  if (hasSteps) await protect(site, plan, forwarded({ ...options, onStep }));
   // The plan may have added a line to the site file.
   const left = isUndo || site.path === undefined ? [] : await findUnprotected(await readSite(site.path), options);
   const unprotected = typedUnprotected(left, flags);

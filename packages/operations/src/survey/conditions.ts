@@ -14,6 +14,7 @@ import {
   type MemberView,
   viewDatabase,
 } from "@ovnha/cluster/core";
+import { forwarded } from "../arguments.ts";
 import type { Condition } from "../plan/condition.ts";
 import { fileFailure } from "./file-conditions.ts";
 
@@ -50,7 +51,7 @@ export function expectedTimerMs({ expected }: Pick<JudgeOptions, "expected">, da
 }
 
 export function judge(observation: Observation, options: JudgeOptions = {}): Map<string, Judged> {
-  const verdict = assess(observation, options);
+  const verdict = assess(observation, forwarded(options));
   const judged = new Map<string, Judged>();
   for (const seen of observation.databases) {
     const one = verdict.databases.find(({ database }) => database === seen.database);

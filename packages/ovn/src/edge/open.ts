@@ -9,6 +9,7 @@ import {
   ValueError,
 } from "@ovnha/ovsdb";
 import { SchemaError } from "@ovnha/ovsdb/core";
+import { forwarded } from "../arguments.ts";
 import { type ReconcilerMethods, reconcilerMethods } from "../reconcile/edge/methods.ts";
 import { NORTHBOUND_RELEASES, Northbound, type NorthboundRelease } from "../schema/northbound.ts";
 import { describeSchema, isOlder, type ReleaseFacts, withReleases } from "../schema/releases.ts";
@@ -64,7 +65,7 @@ async function open<S extends AnySchema>(
     const known = releases.map(({ name }) => `"${name}"`).join(", ");
     throw new ValueError(undefined, undefined, `oldest is ${JSON.stringify(oldest)}; give one of ${known}`);
   }
-  const database = await openDatabase(schema, options);
+  const database = await openDatabase(schema, forwarded(options));
   const served = database.server.schema;
   if (needed !== undefined && isOlder(served, needed)) {
     await database.close();
@@ -91,11 +92,11 @@ function requireWhatIsNamed(database: Database): void {
       return isNamed(table, column) ? [`${table}.${column}`] : [];
     });
   database.replicate = async (selection, options = {}) => {
-    const require = options.require ?? absent((table, column) => namesColumn(selection[table], column));
+    const require = options?.require ?? absent((table, column) => namesColumn(selection?.[table], column));
     return replicate(selection, { ...options, require });
   };
   database.view = async (table, shape, options = {}) =>
-    view(table, shape, { ...options, require: options.require ?? absent(() => true) });
+    view(table, shape, { ...options, require: options?.require ?? absent(() => true) });
 }
 
 /** Whether the selection of a table names a column, if it uses it. A selection of whole rows can name one in `where`. */

@@ -1,5 +1,5 @@
 /** A plan as programs and people see it. */
-import { ConflictError, type Json, type Lock, ValueError, type WaitOptions } from "@ovnha/ovsdb";
+import { ConflictError, type Json, type Lock, type WaitOptions } from "@ovnha/ovsdb";
 
 /** The change of one column. Of a set or a map, `from` has only what is removed, and `to` what is added. */
 export type ColumnChange = { readonly column: string; readonly from: Json; readonly to: Json };
@@ -79,18 +79,6 @@ export type ReconcileOptions = WaitOptions & {
   /** Returns the changes, and neither writes nor waits. */
   readonly dryRun?: boolean | undefined;
 };
-
-/**
- * Refuses a `dryRun` that the call would not honour, because it is misspelled or the call has none. Other unknown options are
- * ignored, since programs pass one object to several calls.
- */
-export function checkOptionNames(options: object, known: readonly string[]): void {
-  const [name] =
-    Object.entries(options).find(([name, value]) => /^dry/i.test(name) && Boolean(value) && !known.includes(name)) ??
-    [];
-  if (name !== undefined)
-    throw new ValueError(undefined, undefined, `${name} is not an option of this call; use ${known.join(", ")}`);
-}
 
 /** The rows have changed since a plan was made, and nothing was committed. */
 export class StalePlanError extends ConflictError {

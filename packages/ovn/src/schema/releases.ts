@@ -47,7 +47,7 @@ export function isOlder({ version }: DatabaseSchema, release: ReleaseFacts): boo
  * server's release and a known one. Every other error is returned as it is.
  */
 export function withReleases(error: unknown, releases: readonly ReleaseFacts[], served: DatabaseSchema): unknown {
-  if (!(error instanceof ValueError) || error.table === undefined) return error;
+  if (!(error instanceof ValueError) || typeof error.table !== "string") return error;
   // The option `require` of a replica reports `Table.column` as the table.
   const [table = "", column = error.column] = error.table.split(".");
   const name = column === undefined ? table : `${table}.${column}`;

@@ -69,11 +69,11 @@ test("dryRun writes nothing, and only a misspelled one is refused", async () => 
   for (const call of calls) {
     expect(String(await call({ dryRun: true, wait: "sb" }))).toBe("- Logical_Switch web");
     expect(String(await call({ dryRun: true, comment: "shared with transact" }))).toBe("- Logical_Switch web");
-    await expect(call({ dryrun: true })).rejects.toThrow("dryrun is not an option");
-    await expect(call({ dryRun: "yes" })).rejects.toThrow("give true or false");
+    await expect(call({ dryrun: true })).rejects.toThrow(expect.objectContaining({ code: "VALUE" }));
+    await expect(call({ dryRun: "yes" })).rejects.toThrow(expect.objectContaining({ code: "VALUE" }));
   }
   const options = { lock: "me", dryRun: true };
-  expect(() => nb.keep(() => ({ owner }), options)).toThrow("dryRun is not an option");
+  expect(() => nb.keep(() => ({ owner }), options)).toThrow(expect.objectContaining({ code: "VALUE" }));
   expect(await factsOf(nb)).toEqual(before);
 });
 

@@ -86,6 +86,12 @@ export function compileIndex(
     if (!("key" in definition)) return { ...byColumn(checked(definition.column)), ...common };
     return { ...byMapKey(checked(definition.column, "map"), definition.key), ...common };
   }
+  if (typeof definition.key !== "function")
+    throw new ValueError(
+      table.name,
+      undefined,
+      'an index needs column, columns, each or a key function, as in index({ column: "name" })',
+    );
   return { ...byFunction(definition.key, report), options: definition, columns: undefined };
 }
 

@@ -8,6 +8,9 @@ import { References, referringColumns } from "./references.ts";
 import { type RowExpectationLike, rowExpectation } from "./rows.ts";
 import { Survival } from "./survival.ts";
 import { InsertedRow, PendingCount, PendingRows } from "./symbols.ts";
+import { checkArguments } from "../arguments.ts";
+import * as signatures from "../signatures.ts";
+import { wrongCall } from "./wrong-call.ts";
 
 /** How many operations one transaction may have; ovsdb-server itself has no limit but its memory. */
 export const OPERATIONS_MAX = 1_000_000;
@@ -69,6 +72,7 @@ export class Selection {
 
   /** Sets columns. A member that is `undefined` clears an optional column; a missing member leaves its column alone. */
   update(row: object): RowsTouched {
+    if (row === undefined || row === null) throw wrongCall("the new values are missing", "update({ column: value })");
     const encoded = this.#encoder.updateRow(this.#table, row);
     if (Object.keys(row).length === 0) {
       throw new ValueError(
@@ -82,6 +86,8 @@ export class Selection {
 
   /** Changes columns relative to their present value on the server. */
   mutate(write: (row: RowRecorder) => unknown): RowsTouched {
+    if (typeof write !== "function")
+      throw wrongCall("mutate needs a function", "mutate((row) => row.column.insert(value))");
     const mutations = recordMutations(this.#table, this.#encoder, write);
     if (mutations.length === 0) {
       throw new ValueError(
@@ -100,6 +106,7 @@ export class Selection {
   select(columns?: readonly string[]): PendingRows<Record<string, unknown>> {
     const members: Record<string, Json> = { where: this.#where };
     if (columns !== undefined) {
+      if (!Array.isArray(columns)) throw wrongCall("the columns must be an array", 'select(["name"])');
       const names = this.#encoder.columns(this.#table, columns);
       // Without `_uuid`, the server would merge rows that have equal values.
       members["columns"] = names.includes("_uuid") ? names : ["_uuid", ...names];
@@ -128,9 +135,11 @@ export class TransactionBuilder {
     this.#encoder = encoder;
   }
 
-  insert(table: string, row: object, options: InsertOptions = {}): InsertedRow {
+  insert(table: string, row: object, options?: InsertOptions): InsertedRow {
+    if (row === undefined || row === null) throw wrongCall("the row is missing", "tx.insert(table, { column: value })");
+    if (options !== undefined) checkArguments(signatures.txInsert, [table, row, options]);
     const uuidName = `row${this.#nextId}`;
-    const operation = this.add("caller", this.#encoder.insert(table, row, { uuid: options.uuid, uuidName }));
+    const operation = this.add("caller", this.#encoder.insert(table, row, { uuid: options?.uuid, uuidName }));
     const inserted = new InsertedRow(operation, table, uuidName);
     this.#inserted.push(inserted);
     return inserted;
@@ -143,6 +152,7 @@ export class TransactionBuilder {
 
   /** One row by its uuid; `table` is a name or a replica's table. */
   row(table: string | { readonly name: string }, row: unknown): Selection {
+    if (table === undefined || table === null) throw wrongCall("the table is missing", "tx.row(table, uuid)");
     const uuid = uuidOfRow(row);
     const name = typeof table === "string" ? table : table.name;
     if (!isUuid(uuid) && !isNamedUuid(uuid))
@@ -154,6 +164,7 @@ export class TransactionBuilder {
     table: string,
     options: { readonly where?: unknown; readonly columns?: readonly string[] } = {},
   ): PendingRows<Record<string, unknown>> {
+    checkArguments(signatures.txSelect, [table, options]);
     return this.where(table, options.where ?? true).select(options.columns);
   }
 
@@ -172,6 +183,7 @@ export class TransactionBuilder {
       readonly timeout: number;
     },
   ): void {
+    checkArguments(signatures.txWaitUntil, [table, wait]);
     this.add("caller", this.#encoder.wait(table, wait));
   }
 

@@ -24,6 +24,7 @@ import {
 } from "./searches.ts";
 import { Survival } from "./survival.ts";
 import type { InsertedRow } from "./symbols.ts";
+import { wrongCall } from "./wrong-call.ts";
 
 export type { ReadableTable };
 
@@ -68,15 +69,21 @@ export class EditBuilder extends TransactionBuilder {
 
   /** See `Edit.read`. */
   read(table: ReadableTable, row: unknown): Row | undefined {
+    if (table === undefined || table === null)
+      throw wrongCall("the table is not in the replica", "tx.read(replica.Table, uuid)");
     const uuid = uuidOfRow(row);
     if (isNamedUuid(uuid)) return this.#readInserted(table, idOf(uuid));
     if (!isUuid(uuid))
       throw new ValueError(table.name, "_uuid", `${JSON.stringify(uuid)} is not a uuid; give the _uuid of a row`);
+    if (typeof table.get !== "function")
+      throw wrongCall("the table must be a table of a replica", "tx.read(replica.Table, uuid)");
     return this.#readRow(table, idOf(uuid), false);
   }
 
   /** See `Edit.readWhere`. */
   readWhere(table: ReadableTable, where: unknown): readonly Row[] {
+    if (table === undefined || table === null)
+      throw wrongCall("the table is not in the replica", "tx.readWhere(replica.Table, where)");
     // A table that an older server lacks is empty.
     if (!this.#encoder.schema.tables.has(table.name)) return [];
     const condition = conditionOf(this.#encoder.where(table.name, where));
@@ -123,7 +130,7 @@ export class EditBuilder extends TransactionBuilder {
     return this.row(this.#knownRow(row).table, (row as Row)._uuid).delete();
   }
 
-  override insert(table: string, row: object, options: InsertOptions = {}): InsertedRow {
+  override insert(table: string, row: object, options?: InsertOptions): InsertedRow {
     const inserted = super.insert(table, row, options);
     this.#own.insert(inserted, this.#encoder.insertRow(table, row));
     return inserted;

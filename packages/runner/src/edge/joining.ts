@@ -1,4 +1,5 @@
 /** Sends the questions that are asked of one place at the same moment as one command. */
+import { forwarded } from "../arguments.ts";
 import { checkArguments } from "../command-line.ts";
 import { RunnerError } from "../error.ts";
 import { frameReader } from "./frames.ts";
@@ -42,7 +43,7 @@ export function joiningRunner(runner: Runner, { keepsShell = false }: { readonly
     name: runner.name,
     async run(command, args, options) {
       const mayJoin = options?.readsOnly === true || (keepsShell && options?.isRepeatable === true);
-      if (!canJoin || !mayJoin || options.input !== undefined) return runner.run(command, args, options);
+      if (!canJoin || !mayJoin || options.input !== undefined) return runner.run(command, args, forwarded(options));
       checkArguments(command, args);
       const question = new Question([command, ...args], options);
       if (waiting.push(question) === 1) setTimeout(flush, GATHER_MS);

@@ -1,3 +1,4 @@
+import { forwarded } from "../arguments.ts";
 import {
   checkArguments,
   type KubectlOptions,
@@ -78,7 +79,11 @@ export function sudoRunner(runner: Runner): Runner {
       checkArguments(command, args);
       // Without a terminal, sudo cannot change its mode, and does not rely on a password that expires in the middle of the work.
       const limits = runner.name === "local" ? { ...options, ownGroup: true } : options;
-      const marked = await runner.run("sudo", ["-n", "--", "sh", ...markedArguments("sudo", command, args)], limits);
+      const marked = await runner.run(
+        "sudo",
+        ["-n", "--", "sh", ...markedArguments("sudo", command, args)],
+        forwarded(limits),
+      );
       const { result, hasStarted } = unmark("sudo", marked);
       if (hasStarted || result.exitCode === 0) return result;
       const remedy =

@@ -4,6 +4,7 @@ import { createReadStream, writeFileSync } from "node:fs";
 import { mkdir, open, rename, rm } from "node:fs/promises";
 import { basename, join } from "node:path";
 import type { Runner } from "@ovnha/runner";
+import { forwarded } from "../../arguments.ts";
 import { BackupError } from "../../error.ts";
 import { listStreams } from "../../follow/edge/streams.ts";
 import { STREAM_DIRECTORY } from "../../follow/state.ts";
@@ -106,7 +107,7 @@ async function reusableBytes(
 
 async function list(runner: Runner, script: string, { from, signal }: DownloadOptions): Promise<string> {
   const limits = { timeoutMs: COMMAND_MS, outputBytesMax: LISTING_BYTES_MAX, signal };
-  const { exitCode, stdout, stderr } = await runner.run("sh", ["-c", script, "ovnha", ...from], limits);
+  const { exitCode, stdout, stderr } = await runner.run("sh", ["-c", script, "ovnha", ...from], forwarded(limits));
   if (exitCode === 0) return stdout;
   throw new BackupError("IO", `cannot list the backups in ${runner.name}: ${stderr.trim().slice(-500)}`);
 }

@@ -13,6 +13,7 @@ import {
 import { formatEndpoint, parseRemotes } from "@ovnha/ovsdb/core";
 import { openSession, type TlsSource } from "@ovnha/ovsdb";
 import type { Dialer } from "@ovnha/ovsdb/transport";
+import { forwarded } from "../../arguments.ts";
 import { BackupError } from "../../error.ts";
 import type { MemberAnswer } from "../choose-member.ts";
 
@@ -180,7 +181,7 @@ async function answerOf(
 
 async function otherDatabases(remote: string, options: Parameters<typeof openSession>[1]): Promise<string[]> {
   try {
-    await using session = openSession(remote, options);
+    await using session = openSession(remote, forwarded(options));
     const names = await session.call("list_dbs", []);
     return Array.isArray(names) ? names.filter((name) => typeof name === "string" && name !== "_Server") : [];
   } catch {

@@ -22,6 +22,7 @@ import {
   parseSchema,
   stringifyJson,
 } from "@ovnha/ovsdb/core";
+import { forwarded } from "../../arguments.ts";
 import { BackupError } from "../../error.ts";
 import { compareVersions } from "../compare-versions.ts";
 import { VERSION } from "../../version.ts";
@@ -55,7 +56,7 @@ export function nativeTool(): OvsdbTool {
         const member = { path: target, localAddress, electionTimerMs, signal: call?.signal };
         const isDatabase = (await firstBytes(contents)).startsWith("OVSDB ");
         await createCluster(
-          isDatabase ? { ...member, source: contents } : { ...member, schema: await schemaOf(contents) },
+          forwarded(isDatabase ? { ...member, source: contents } : { ...member, schema: await schemaOf(contents) }),
         );
       }),
 
@@ -90,7 +91,7 @@ export function nativeTool(): OvsdbTool {
 
     clusterToStandalone: ({ target, source }, call) =>
       translated(source, async () => {
-        const about = await inspect(source, call);
+        const about = await inspect(source, forwarded(call));
         if (about.damage?.isTorn === false)
           throw new BackupError("DAMAGED", `${source} is damaged: ${about.damage.message}`, {
             path: source,
@@ -131,7 +132,7 @@ export function nativeTool(): OvsdbTool {
     checkCluster: async (files, call) => {
       if (files.length === 0) throw new BackupError("ARGUMENT", "no file was given");
       return translated(files[0] ?? "", async () => {
-        const { findings, sound, files: checked } = await checkCluster(files, call);
+        const { findings, sound, files: checked } = await checkCluster(files, forwarded(call));
         const errors = findings.filter(({ severity }) => severity === "error");
         const lines = (of: typeof findings): string[] => of.map(({ file, message }) => `${file}: ${message}`);
         return {
@@ -167,7 +168,9 @@ export function nativeTool(): OvsdbTool {
             path: header,
           });
         const ids = { serverId: server_id, clusterId: cluster_id };
-        await joinCluster({ path: target, name, localAddress, remotes: remoteAddresses, ...ids, signal: call?.signal });
+        await joinCluster(
+          forwarded({ path: target, name, localAddress, remotes: remoteAddresses, ...ids, signal: call?.signal }),
+        );
       }),
   };
 }

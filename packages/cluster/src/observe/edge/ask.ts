@@ -12,6 +12,7 @@ import {
 } from "@ovnha/ovsdb";
 import type { Dialer } from "@ovnha/ovsdb/transport";
 import { ownClock, RunnerError } from "@ovnha/runner";
+import { forwarded } from "../../arguments.ts";
 import type { Control } from "../../control/control.ts";
 import { ClusterError, type ClusterErrorCode, type NoAnswerReason } from "../../error.ts";
 import { DATABASE_OF, databaseName, remotesHere, type Target } from "../../site/targets.ts";
@@ -144,7 +145,7 @@ function askHere<T>(target: Target, { params, read }: Question<T>, options: AskO
   const { remotes, runner, socket, toolPrefix } = target;
   return timed(remotes.join(","), async () => {
     try {
-      await using session = openSession([...remotes], sessionOptions(options));
+      await using session = openSession([...remotes], forwarded(sessionOptions(options)));
       return read(await session.call("transact", params, { timeoutMs: options.timeoutMs }));
     } catch (error) {
       if (runner === undefined || socket === undefined || !isForAnotherName(error)) throw error;

@@ -11,6 +11,8 @@ import { PacedProbes } from "./paced-probes.ts";
 import { compareContents, probeUntilFast, probeWrites } from "./probes.ts";
 import { Source } from "./source.ts";
 import { type SourceContext, type SourceDefinition, SOURCES } from "./sources.ts";
+import { forwarded, checkArguments } from "../../arguments.ts";
+import * as signatures from "../../signatures.ts";
 
 const LOGS = ["log", "other logs", "version"] as const;
 const EXTRAS = ["storage", "memory", "disk"] as const;
@@ -34,7 +36,7 @@ type Finish = ReturnType<SourceDefinition<unknown>["ask"]>;
  * @throws ClusterError `INVALID_CONFIG`, or `ABORTED` by the signal.
  */
 export async function examine(site: Site, options: ExamineOptions = {}): Promise<Examination> {
-  using examiner = new Examiner(site, options);
+  using examiner = new Examiner(site, forwarded(options));
   return await examiner.examine();
 }
 
@@ -51,6 +53,7 @@ export class Examiner implements Disposable {
   #previous: Observation | undefined;
 
   constructor(site: Site, options: ExamineOptions = {}) {
+    checkArguments(signatures.newExaminer, [site, options]);
     const { depth = "full", memory = new SiteMemory(site), databases, signal } = options;
     const reach = reachOf(site, AbortSignal.any([this.#stop.signal, ...(signal ? [signal] : [])]), databases);
     const unknown = { isChanging: Promise.resolve(false), translatedMs: Promise.resolve(undefined) };
@@ -118,13 +121,16 @@ export class Examiner implements Disposable {
   /** Yields an examination whenever a member reports a change, and at least every `everyMs`, until the signal ends it. */
   async *watch(everyMs: number): AsyncGenerator<Examination> {
     const { site, signal } = this.#context.reach;
-    await using updates = watch(site, {
-      ...BRIEF,
-      databases: this.#options.databases,
-      pollMs: everyMs,
-      everyMs,
-      signal,
-    });
+    await using updates = watch(
+      site,
+      forwarded({
+        ...BRIEF,
+        databases: this.#options.databases,
+        pollMs: everyMs,
+        everyMs,
+        signal,
+      }),
+    );
     for await (const { observation } of updates) yield await this.#follow(observation, 0, []);
   }
 
@@ -136,7 +142,7 @@ export class Examiner implements Disposable {
   async #observe(asked: Questions): Promise<Observation> {
     const { site, signal } = this.#context.reach;
     const { databases } = this.#options;
-    this.#previous = await observe(site, { ...asked, databases, previous: this.#previous, signal });
+    this.#previous = await observe(site, forwarded({ ...asked, databases, previous: this.#previous, signal }));
     return this.#previous;
   }
 
@@ -160,7 +166,7 @@ export class Examiner implements Disposable {
     if (isWrong(tracked.verdict)) {
       const asked = { extras: LOGS, databases: this.#options.databases, previous: sample, signal: reach.signal };
       this.#logs ??= new Source(LOGS_EVERY_MS, () => {});
-      observation = withLogs(sample, (await this.#logs.get(() => observe(reach.site, asked), 0)).value);
+      observation = withLogs(sample, (await this.#logs.get(() => observe(reach.site, forwarded(asked)), 0)).value);
       tracked = { ...tracked, ...track(tracked.before, observation, { expected: reach.site.expected }) };
     } else this.#logs = undefined;
     // Watching the claims takes seconds. It needs two observations, so the first read must not delay the second.

@@ -4,6 +4,7 @@ import { link, open, rm } from "node:fs/promises";
 import { basename, dirname } from "node:path";
 import { createCluster, type DbFile, DbFileError, inspect, joinCluster, openDbFile } from "@ovnha/dbfile";
 import { compareRows, countRows, createClusterFiles, type Flattened, flatten } from "@ovnha/dbfile/stream";
+import { forwarded } from "../../arguments.ts";
 import { PlanError } from "../../plan/error.ts";
 import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/core";
 import { hashOf, rowsIn } from "../../plan/places.ts";
@@ -138,7 +139,7 @@ async function makeStandalone(
   const comment = `converted from ${basename(from)} for a restore`;
   // Leaves out what a later leader has overwritten, and what follows damage: the plan refuses damage that was not accepted.
   const options = { includeUncommitted, index: lastIndex, untilBad: true, comment, accept, signal };
-  return { ...(await flatten(file, to, options)), pendingDeletion };
+  return { ...(await flatten(file, to, forwarded(options))), pendingDeletion };
 }
 
 /** Opens the source `from` or its copy. It is unpacked beside `to`, but never to more than its manifest says. */
@@ -250,15 +251,17 @@ export async function makeMemberFiles(
   const { rows } =
     finished === undefined
       ? await makeFirstMember(first, common)
-      : await createClusterFiles({
-          ...common,
-          members: actions.map(({ to, address, sid }) => ({ path: to, localAddress: address, serverId: sid })),
-          // A file without a timer is read as having the usual one, but the server of Kube-OVN then uses 5 s. So it stays without.
-          electionTimerMs: electionTimerMs === USUAL_TIMER_MS ? undefined : electionTimerMs,
-          index: finished.index,
-          entryId: finished.entryId,
-          dateMs: finished.dateMs,
-        });
+      : await createClusterFiles(
+          forwarded({
+            ...common,
+            members: actions.map(({ to, address, sid }) => ({ path: to, localAddress: address, serverId: sid })),
+            // A file without a timer is read as having the usual one, but the server of Kube-OVN then uses 5 s. So it stays without.
+            electionTimerMs: electionTimerMs === USUAL_TIMER_MS ? undefined : electionTimerMs,
+            index: finished.index,
+            entryId: finished.entryId,
+            dateMs: finished.dateMs,
+          }),
+        );
   const facts = actions.map(async ({ to }) => [hashOf(to).fact, (await digestFile(to, signal)).sha256] as const);
   return {
     facts: Object.fromEntries(await Promise.all(facts)),
@@ -273,7 +276,9 @@ async function makeFirstMember(
   { from, to, address, sid, electionTimerMs }: Of<"create-cluster">,
   common: { readonly source: string; readonly clusterId: string; readonly signal: AbortSignal | undefined },
 ): Promise<{ readonly rows: ReadonlyMap<string, number> }> {
-  const made = await createCluster({ ...common, path: to, localAddress: address, serverId: sid, electionTimerMs });
+  const made = await createCluster(
+    forwarded({ ...common, path: to, localAddress: address, serverId: sid, electionTimerMs }),
+  );
   const { differences } = await differencesOf(from, to, common.signal);
   if (differences.length === 0) return made;
   throw new PlanError("INCONSISTENT", `${to} differs from ${from}: ${differences.join(", ")}`, {

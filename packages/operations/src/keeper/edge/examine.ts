@@ -2,6 +2,7 @@
 import { observe } from "@ovnha/cluster";
 import { databasesOf, diskOf, type History, type Observation, type Site, serverRowOf } from "@ovnha/cluster/core";
 import { pollClientPorts } from "@ovnha/cluster/internal";
+import { forwarded } from "../../arguments.ts";
 import type { Examination } from "../../examine/edge/examination.ts";
 import { Examiner, FULL_EXTRAS } from "../../examine/edge/examine.ts";
 import { publishIdentity } from "../../memory/edge/publish.ts";
@@ -114,7 +115,7 @@ export class KeeperExaminer {
       history: this.#history,
       signal,
     } as const;
-    using examiner = new Examiner(site, options);
+    using examiner = new Examiner(site, forwarded(options));
     return await examiner.judge(sample);
   }
 

@@ -25,6 +25,8 @@ import type { MemoryOptions } from "./memory.ts";
 import { Rescuer } from "./rescue.ts";
 import { SavedState } from "./saved-state.ts";
 import { ownWorkFolder, removeStaleCopies } from "./stale-copies.ts";
+import { checkArguments, checkMethods } from "../../arguments.ts";
+import * as signatures from "../../signatures.ts";
 
 export interface KeeperOptions extends MemoryOptions, ReportOptions {
   /** An absolute path, for the files that the keeper sends to members. A rebuild makes a copy of each database for each of them there. */
@@ -64,6 +66,8 @@ export class Keeper {
   #unsafe: { readonly key: string; readonly alert: KeeperDecision } | undefined;
 
   constructor(options: KeeperOptions) {
+    checkArguments(signatures.newKeeper, [options]);
+    checkMethods(this, signatures.methodsOfKeeper);
     this.#options = options;
     this.#state = new SavedState(options.stateFolder);
     this.#examiner = new KeeperExaminer(options, this.#state);

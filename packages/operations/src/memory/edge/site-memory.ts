@@ -20,6 +20,8 @@ import { newAcceptance } from "../member-updates.ts";
 import { publishAcceptance } from "./publish.ts";
 import { readState, stateFolder, writeState } from "./state-files.ts";
 import { findRelays, markRelays, trackSite } from "../../survey/relays.ts";
+import { checkArguments, checkMethods } from "../../arguments.ts";
+import * as signatures from "../../signatures.ts";
 
 /** The files besides the one of each database. Names of schemas cannot contain a hyphen, and OVN has no schema "keeper". */
 const FILES = { accepted: "accepted-clusters", drills: "last-drills", decision: "keeper" };
@@ -41,9 +43,11 @@ export class SiteMemory {
   readonly #site: Site;
 
   /** Default of `folder`: the one that `ovnha` uses. */
-  constructor(site: Site, folder: string = stateFolder(site)) {
+  constructor(site: Site, folder?: string) {
+    checkArguments(signatures.newSiteMemory, [site, folder]);
+    checkMethods(this, signatures.methodsOfSiteMemory);
     this.#site = site;
-    this.folder = folder;
+    this.folder = folder ?? stateFolder(site);
   }
 
   /**

@@ -13,6 +13,7 @@ import {
 import { BackupError } from "@ovnha/backup/core";
 import { readLogStart, readStreamState, type StreamState, syncedDamage } from "@ovnha/backup/internal";
 import { refuseLostSnapshot } from "@ovnha/dbfile/stream";
+import { forwarded } from "../../arguments.ts";
 import { newestFirst, type Server, STANDALONE } from "../server.ts";
 import type { Situation } from "../situation.ts";
 import { withMemberFile } from "./member-file.ts";
@@ -58,7 +59,7 @@ export function stateAt(
   },
 ): Promise<Replayed | undefined> {
   // A file marks an entry as committed only some time after its client was told so.
-  return replay(file, { ...options, includeUncommitted: true, rowsInFile: true }).catch((error: unknown) => {
+  return replay(file, forwarded({ ...options, includeUncommitted: true, rowsInFile: true })).catch((error: unknown) => {
     if (error instanceof DbFileError && error.code === "NOT_FOUND") return undefined;
     throw error;
   });

@@ -3,7 +3,7 @@ import { ClosedError, type Lock, TimeoutError, ValueError } from "@ovnha/ovsdb";
 import { isId } from "@ovnha/ovsdb/core";
 import { followAbort, unfollowAbort } from "@ovnha/ovsdb/internal";
 import type { DesiredState } from "../desired.ts";
-import { checkOptionNames, type OtherParties, type Reconciliation } from "../plan.ts";
+import type { OtherParties, Reconciliation } from "../plan.ts";
 import type { Reconciler } from "./reconciler.ts";
 
 export type KeepStateOptions = {
@@ -55,7 +55,6 @@ export class KeepLoop implements KeptState {
         undefined,
         "keep needs the option lock: a letter or _, then letters, digits and _",
       );
-    checkOptionNames(options, ["lock", "onError", "onChange", "timeoutMs", "signal"]);
     const { timeoutMs = SOURCE_MS } = options;
     if (!(timeoutMs > 0 && timeoutMs < 2 ** 31))
       throw new ValueError(undefined, undefined, `timeoutMs is ${timeoutMs}; give 1 to ${2 ** 31 - 1}`);

@@ -12,6 +12,8 @@ import {
   type WaitOptions,
 } from "@ovnha/ovsdb";
 import { followAbort, unfollowAbort } from "@ovnha/ovsdb/internal";
+import { checkMethods, forwarded } from "../../arguments.ts";
+import * as signatures from "../../signatures.ts";
 import type { Lists } from "../describe.ts";
 import { type ExportFilter, exportState } from "../export.ts";
 import { Inventory, type RowUpdate } from "../inventory.ts";
@@ -23,7 +25,7 @@ import {
   type PlannedChange,
   type Reconciliation,
 } from "../plan.ts";
-import { checkOptionNames, type ReconcileOptions, StalePlanError } from "../plan.ts";
+import { type ReconcileOptions, StalePlanError } from "../plan.ts";
 import { makePlan, type Planned } from "../planner.ts";
 import { replicatedColumns } from "../shape.ts";
 import { copyOf } from "../snapshot.ts";
@@ -44,7 +46,6 @@ const SYSTEM_CLOCK: Clock = {
   randomUuid: () => crypto.randomUUID(),
 };
 
-const OPTIONS: readonly string[] = ["signal", "timeoutMs", "wait", "lock", "dryRun"];
 const ATTEMPTS = 30;
 const PAUSE_MS_MAX = 500;
 const WAIT_MS = 60_000;
@@ -85,7 +86,6 @@ export class Reconciler {
 
   /** Plans and commits, and plans again if another writer was faster or the reply was lost. */
   async apply(task: Task, options: ReconcileOptions = {}): Promise<Report> {
-    checkOptionNames(options, OPTIONS);
     const { wait, lock, dryRun = false } = options;
     if (typeof dryRun !== "boolean")
       throw new ValueError(undefined, undefined, `dryRun is ${JSON.stringify(dryRun)}; give true or false`);
@@ -109,7 +109,10 @@ export class Reconciler {
     const left = this.#limit({ ...options, timeoutMs: options.timeoutMs ?? WAIT_MS });
     const where = [...names].map((name) => ["name", "==", name] as const);
     const table = "Logical_Switch_Port";
-    await using replica = await this.database.replicate({ [table]: { columns: ["name", "up"], where } }, left());
+    await using replica = await this.database.replicate(
+      { [table]: { columns: ["name", "up"], where } },
+      forwarded(left()),
+    );
     const pending = (): string[] => {
       const states = new Map([...replica.table(table)].map((row) => [row["name"], row["up"]]));
       const missing = [...names].find((name) => !states.has(name));
@@ -117,7 +120,7 @@ export class Reconciler {
       throw new ValueError(table, "name", `no port is named ${JSON.stringify(missing)}; create it first`);
     };
     await replica
-      .until(() => pending().length === 0, left())
+      .until(() => pending().length === 0, forwarded(left()))
       .catch((cause: unknown) => {
         if (!(cause instanceof TimeoutError)) throw cause;
         const remedy = "check that ovn-northd runs, and that a chassis has an interface for each port";
@@ -138,7 +141,7 @@ export class Reconciler {
     // If the call that opens the replica gives up, this one opens it.
     const replica = this.#replica ?? (await this.#opening?.catch(() => undefined));
     if (replica === undefined) return this.synced(left);
-    await replica.synced(left());
+    await replica.synced(forwarded(left()));
     return replica;
   }
 
@@ -158,7 +161,7 @@ export class Reconciler {
 
   async #open(options: WaitOptions): Promise<Replica> {
     // Tables and columns that the server lacks are selected too, so that the replica has them after an upgrade.
-    const replica: Replica = await this.database.replicate(replicatedColumns(), { ...options, require: [] });
+    const replica: Replica = await this.database.replicate(replicatedColumns(), forwarded({ ...options, require: [] }));
     replica.onBatch(({ changes }) =>
       this.#inventory?.update(
         Array.from(changes, ({ table, uuid, kind, row }) => ({
@@ -192,7 +195,8 @@ export class Reconciler {
     const approved = copyOf({ changes: planned.changes, effects: planned.effects });
     const task: Task = { desired: copyOf(given), isPartial: false, approved };
     const apply = (options?: ReconcileOptions): Promise<Report> => this.apply(task, options);
-    return Object.defineProperty(reportOf(planned), "apply", { value: apply }) as NorthboundPlan & OtherParties;
+    const plan = Object.defineProperty(reportOf(planned), "apply", { value: apply, configurable: true });
+    return checkMethods(plan as NorthboundPlan & OtherParties, signatures.methodsOfNorthboundPlan);
   }
 
   async #commit(task: Task, options: ReconcileOptions, left: () => WaitOptions): Promise<Report> {
@@ -238,7 +242,7 @@ export class Reconciler {
         drafts.write(tx);
         if (wait !== undefined) tx.where(GLOBAL, true).mutate((row) => row["nb_cfg"]?.add(1));
       },
-      { ...left(), lock },
+      forwarded({ ...left(), lock }),
     );
   }
 
@@ -247,10 +251,10 @@ export class Reconciler {
     const column = `${wait}_cfg`;
     const limit = (): WaitOptions => ({ ...left(), timeoutMs: left().timeoutMs ?? WAIT_MS });
     try {
-      await using replica = await this.database.replicate({ [GLOBAL]: ["nb_cfg", column] }, limit());
+      await using replica = await this.database.replicate({ [GLOBAL]: ["nb_cfg", column] }, forwarded(limit()));
       const read = (name: string): number => Number(replica.table(GLOBAL).rows()[0]?.[name]);
       const goal = read("nb_cfg");
-      await replica.until(() => read(column) >= goal, limit());
+      await replica.until(() => read(column) >= goal, forwarded(limit()));
     } catch (cause) {
       if (!(cause instanceof OvsdbError) || cause.code === "CLOSED") throw cause;
       const late = wait === "sb" ? "ovn-northd" : "ovn-northd or the ovn-controller of a chassis";

@@ -5,12 +5,11 @@
 export type { AcceptedConnection, Connection, ConnectionEvents, Dialer, OpenedInfo } from "../connection.ts";
 export type { LinkLimits } from "./link.ts";
 export type { Incoming, Listener, ListenOptions } from "./listen.ts";
-export { listen } from "./listen.ts";
+export { listen, filesTls, memoryTls } from "../../checked/transport.ts";
 export type { SocketOptions } from "./socket.ts";
 export { socketDialer } from "./socket.ts";
 export { streamDialer } from "./stream.ts";
 export type { TlsFiles, TlsMaterial, TlsOptions, TlsSource } from "./tls.ts";
-export { filesTls, memoryTls } from "./tls.ts";
 export { type Clock, systemClock } from "../../runtime/edge/clock.ts";
 export type { JsonRpcMessage } from "../../wire/message.ts";
 export { decodeMessage, encodeMessage, failure, notification, request, success } from "../../wire/message.ts";

@@ -1,7 +1,6 @@
 import type { AnySchema } from "../../schema/define.ts";
 import { ClosedError, type OvsdbError, TimeoutError, type UnavailableError, ValueError } from "../../error/index.ts";
 import type { OperationEncoder } from "../../operation/encoder.ts";
-import type { IndexDefinition } from "../index-definition.ts";
 import { Replica } from "../replica.ts";
 import { planSelection, type SelectionPlan, type TableWish } from "../selection.ts";
 import { faceOf, type ReplicaOf, type SelectionOf } from "../typed-replica.ts";
@@ -14,6 +13,8 @@ import { publishWarning } from "../../runtime/edge/diagnostics.ts";
 import { MonitorHost } from "./monitor-host.ts";
 import type { Limits } from "../../database/edge/options.ts";
 import { patientTimer, type WaitOptions, within } from "../../runtime/edge/wait.ts";
+import { checkArguments } from "../../arguments.ts";
+import * as signatures from "../../signatures.ts";
 
 /** The methods of a replica that need its connection. */
 export interface ReplicaOwnMembers<S extends AnySchema = AnySchema, Sel = unknown> extends AsyncDisposable {
@@ -113,7 +114,7 @@ export class Replicas {
     selection: Sel,
     options: ReplicateOptions,
   ): Promise<LiveReplica<S, Sel>> {
-    const wishes = new Map(Object.entries(selection).map(([table, wish]) => [table, wishOf(wish)]));
+    const wishes = new Map(Object.entries(selection).map(([table, wish]) => [table, wishOf(table, wish)]));
     const { replica, members } = await this.open<S, Sel>(() => wishes, options);
     return faceOf<S, Sel, ReplicaOwnMembers<S, Sel>>(replica, members);
   }
@@ -263,13 +264,18 @@ export class Replicas {
   }
 }
 
-function wishOf(wish: unknown): TableWish {
+function wishOf(table: string, wish: unknown): TableWish {
   if (wish === true) return { columns: undefined, where: undefined, indexes: [] };
   if (Array.isArray(wish)) return { columns: wish as string[], where: undefined, indexes: [] };
-  const { columns, where, indexes } = wish as {
-    columns?: readonly string[];
-    where?: unknown;
-    indexes?: readonly IndexDefinition[];
-  };
-  return { columns, where, indexes: indexes ?? [] };
+  if (wish !== undefined && wish !== null) return tableSelection(wish);
+  throw new ValueError(
+    table,
+    undefined,
+    `the selection is ${wish}; give true, a list of columns, or { columns, where }`,
+  );
+}
+
+function tableSelection(options: Partial<TableWish>): TableWish {
+  checkArguments(signatures.tableSelection, [options]);
+  return { columns: options.columns, where: options.where, indexes: options.indexes ?? [] };
 }

@@ -3,6 +3,7 @@ import { setMaxListeners } from "node:events";
 import type { Json } from "@ovnha/ovsdb";
 import { localRunner } from "@ovnha/runner";
 import { z } from "zod";
+import { forwarded } from "../../../arguments.ts";
 import { accessesOf, tlsOf } from "../../../reach/edge/access.ts";
 import type { Site } from "../../../site/site.ts";
 import { type Target, targetsOf } from "../../../site/targets.ts";
@@ -88,7 +89,7 @@ export async function askScript(
   args: readonly string[],
 ): Promise<Lines> {
   const options = { timeoutMs: 2 * timeoutMs, signal, readsOnly: true };
-  const result = await runner.run("sh", ["-c", script, "ovnha", ...args], options).catch(() => undefined);
+  const result = await runner.run("sh", ["-c", script, "ovnha", ...args], forwarded(options)).catch(() => undefined);
   return linesIn(result?.stdout ?? "");
 }
 

@@ -3,6 +3,7 @@ import { randomUUID } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
 import { type Database, type Json, openDatabase, type TlsSource } from "@ovnha/ovsdb";
 import type { Dialer } from "@ovnha/ovsdb/transport";
+import { forwarded } from "../../../arguments.ts";
 import { type Call, findTarget, GONE, readIndex, refusalIn } from "../../probe/edge/write.ts";
 import { type ProbeTarget, probeOperations } from "../../probe/test-write.ts";
 
@@ -36,9 +37,13 @@ export class Clients implements AsyncDisposable {
   static async open(options: ClientsOptions): Promise<Clients> {
     const { database, remotes: remote, tls, transport, signal } = options;
     const common = { remote, tls, signal, ...(transport && { transport }) };
-    const writer = await openDatabase(database, common);
+    const writer = await openDatabase(database, forwarded(common));
     try {
-      return new Clients(options, writer, await openDatabase(database, { ...common, server: "any", shuffle: false }));
+      return new Clients(
+        options,
+        writer,
+        await openDatabase(database, forwarded({ ...common, server: "any", shuffle: false })),
+      );
     } catch (error) {
       await writer.close();
       throw error;

@@ -1,0 +1,37 @@
+/** The documented functions of `@ovnha/backup`, with argument checks. */
+import { checked } from "../arguments.ts";
+import { checkDirectories as uncheckedCheckDirectories } from "../directories/edge/check-directories.ts";
+import { followBackup as uncheckedFollowBackup } from "../follow/edge/follow-backup.ts";
+import { rehearse as uncheckedRehearse } from "../rehearse/edge/rehearse.ts";
+import { listHandMade as uncheckedListHandMade } from "../store/edge/hand-made.ts";
+import { listBackups as uncheckedListBackups } from "../store/edge/list.ts";
+import { rotate as uncheckedRotate } from "../store/edge/rotate.ts";
+import {
+  chooseBackups as uncheckedChooseBackups,
+  searchBackups as uncheckedSearchBackups,
+} from "../store/edge/search.ts";
+import { takeArchive as uncheckedTakeArchive } from "../take/edge/archive.ts";
+import { takeBackup as uncheckedTakeBackup } from "../take/edge/take-backup.ts";
+import { ovsdbTool as uncheckedOvsdbTool } from "../tool/edge/tool.ts";
+import {
+  verifyBackup as uncheckedVerifyBackup,
+  verifyBackups as uncheckedVerifyBackups,
+} from "../verify/edge/verify-backup.ts";
+import * as signatures from "../signatures.ts";
+
+export const checkDirectories: typeof uncheckedCheckDirectories = checked(
+  uncheckedCheckDirectories,
+  signatures.checkDirectories,
+);
+export const chooseBackups: typeof uncheckedChooseBackups = checked(uncheckedChooseBackups, signatures.chooseBackups);
+export const followBackup: typeof uncheckedFollowBackup = checked(uncheckedFollowBackup, signatures.followBackup);
+export const listBackups: typeof uncheckedListBackups = checked(uncheckedListBackups, signatures.listBackups);
+export const listHandMade: typeof uncheckedListHandMade = checked(uncheckedListHandMade, signatures.listHandMade);
+export const ovsdbTool: typeof uncheckedOvsdbTool = checked(uncheckedOvsdbTool, signatures.ovsdbTool);
+export const rehearse: typeof uncheckedRehearse = checked(uncheckedRehearse, signatures.rehearse);
+export const rotate: typeof uncheckedRotate = checked(uncheckedRotate, signatures.rotate);
+export const searchBackups: typeof uncheckedSearchBackups = checked(uncheckedSearchBackups, signatures.searchBackups);
+export const takeArchive: typeof uncheckedTakeArchive = checked(uncheckedTakeArchive, signatures.takeArchive);
+export const takeBackup: typeof uncheckedTakeBackup = checked(uncheckedTakeBackup, signatures.takeBackup);
+export const verifyBackup: typeof uncheckedVerifyBackup = checked(uncheckedVerifyBackup, signatures.verifyBackup);
+export const verifyBackups: typeof uncheckedVerifyBackups = checked(uncheckedVerifyBackups, signatures.verifyBackups);

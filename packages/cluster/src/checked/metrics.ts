@@ -1,0 +1,6 @@
+/** The documented functions of `@ovnha/cluster/metrics`, with argument checks. */
+import { checked } from "../arguments.ts";
+import { expose as uncheckedExpose } from "../metrics/exposition.ts";
+import * as signatures from "../signatures.ts";
+
+export const expose: typeof uncheckedExpose = checked(uncheckedExpose, signatures.expose);

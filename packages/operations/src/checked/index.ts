@@ -1,0 +1,39 @@
+/** The documented functions of `@ovnha/operations`, with argument checks. */
+import { checked } from "../arguments.ts";
+import { execute as uncheckedExecute } from "../execute/edge/execute.ts";
+import { passGate as uncheckedPassGate } from "../execute/gate/edge/pass.ts";
+import { gate as uncheckedGate } from "../execute/gate/gate.ts";
+import { readOperation as uncheckedReadOperation } from "../plan/edge/work-folder.ts";
+import { renderPlan as uncheckedRenderPlan } from "../plan/render.ts";
+import { planKick as uncheckedPlanKick } from "../planners/kick.ts";
+import { planLeave as uncheckedPlanLeave } from "../planners/leave.ts";
+import { surveyRecovery as uncheckedSurveyRecovery } from "../planners/recover/edge/survey-recovery.ts";
+import { planRecovery as uncheckedPlanRecovery } from "../planners/recover/plan.ts";
+import { planReplace as uncheckedPlanReplace } from "../planners/replace/plan.ts";
+import { planRestart as uncheckedPlanRestart } from "../planners/restart.ts";
+import { surveyRestore as uncheckedSurveyRestore } from "../planners/restore/edge/survey-restore.ts";
+import { planRestore as uncheckedPlanRestore } from "../planners/restore/plan.ts";
+import { planTimer as uncheckedPlanTimer } from "../planners/timer.ts";
+import { rehearsePlan as uncheckedRehearsePlan } from "../rehearse/edge/rehearse-plan.ts";
+import { readSource as uncheckedReadSource } from "../survey/edge/source.ts";
+import * as signatures from "../signatures.ts";
+
+export const execute: typeof uncheckedExecute = checked(uncheckedExecute, signatures.execute);
+export const gate: typeof uncheckedGate = checked(uncheckedGate, signatures.gate);
+export const passGate: typeof uncheckedPassGate = checked(uncheckedPassGate, signatures.passGate);
+export const planKick: typeof uncheckedPlanKick = checked(uncheckedPlanKick, signatures.planKick);
+export const planLeave: typeof uncheckedPlanLeave = checked(uncheckedPlanLeave, signatures.planLeave);
+export const planRecovery: typeof uncheckedPlanRecovery = checked(uncheckedPlanRecovery, signatures.planRecovery);
+export const planReplace: typeof uncheckedPlanReplace = checked(uncheckedPlanReplace, signatures.planReplace);
+export const planRestart: typeof uncheckedPlanRestart = checked(uncheckedPlanRestart, signatures.planRestart);
+export const planRestore: typeof uncheckedPlanRestore = checked(uncheckedPlanRestore, signatures.planRestore);
+export const planTimer: typeof uncheckedPlanTimer = checked(uncheckedPlanTimer, signatures.planTimer);
+export const readOperation: typeof uncheckedReadOperation = checked(uncheckedReadOperation, signatures.readOperation);
+export const readSource: typeof uncheckedReadSource = checked(uncheckedReadSource, signatures.readSource);
+export const rehearsePlan: typeof uncheckedRehearsePlan = checked(uncheckedRehearsePlan, signatures.rehearsePlan);
+export const renderPlan: typeof uncheckedRenderPlan = checked(uncheckedRenderPlan, signatures.renderPlan);
+export const surveyRecovery: typeof uncheckedSurveyRecovery = checked(
+  uncheckedSurveyRecovery,
+  signatures.surveyRecovery,
+);
+export const surveyRestore: typeof uncheckedSurveyRestore = checked(uncheckedSurveyRestore, signatures.surveyRestore);

@@ -1,0 +1,55 @@
+/** The documented functions of `@ovnha/operations/site`, with argument checks. */
+import { checked } from "../arguments.ts";
+import { convertSchemas as uncheckedConvertSchemas } from "../convert/edge/convert.ts";
+import { planConversion as uncheckedPlanConversion } from "../convert/edge/plan.ts";
+import { examine as uncheckedExamine } from "../examine/edge/examine.ts";
+import { prepareRecovery as uncheckedPrepareRecovery } from "../examine/edge/prepare-recovery.ts";
+import { rehearseInSurvey as uncheckedRehearseInSurvey } from "../execute/edge/rehearse-survey.ts";
+import { podDangers as uncheckedPodDangers } from "../execute/gate/edge/hosts.ts";
+import { withChartBackups as uncheckedWithChartBackups } from "../memory/edge/chart-backups.ts";
+import { withRescuedBackups as uncheckedWithRescuedBackups } from "../memory/edge/rescued.ts";
+import {
+  stateFolder as uncheckedStateFolder,
+  writeHistory as uncheckedWriteHistory,
+} from "../memory/edge/state-files.ts";
+import { isSiteCluster as uncheckedIsSiteCluster } from "../memory/edge/unaccepted-clusters.ts";
+import { parseHistory as uncheckedParseHistory } from "../memory/formats.ts";
+import { readSourceAt as uncheckedReadSourceAt } from "../planners/restore/edge/source-at.ts";
+import { surveySite as uncheckedSurveySite } from "../survey/edge/survey-site.ts";
+import { planUndelete as uncheckedPlanUndelete, undelete as uncheckedUndelete } from "../undelete/edge/undelete.ts";
+import * as signatures from "../signatures.ts";
+
+export const convertSchemas: typeof uncheckedConvertSchemas = checked(
+  uncheckedConvertSchemas,
+  signatures.convertSchemas,
+);
+export const examine: typeof uncheckedExamine = checked(uncheckedExamine, signatures.examine);
+export const isSiteCluster: typeof uncheckedIsSiteCluster = checked(uncheckedIsSiteCluster, signatures.isSiteCluster);
+export const parseHistory: typeof uncheckedParseHistory = checked(uncheckedParseHistory, signatures.parseHistory);
+export const planConversion: typeof uncheckedPlanConversion = checked(
+  uncheckedPlanConversion,
+  signatures.planConversion,
+);
+export const planUndelete: typeof uncheckedPlanUndelete = checked(uncheckedPlanUndelete, signatures.planUndelete);
+export const podDangers: typeof uncheckedPodDangers = checked(uncheckedPodDangers, signatures.podDangers);
+export const prepareRecovery: typeof uncheckedPrepareRecovery = checked(
+  uncheckedPrepareRecovery,
+  signatures.prepareRecovery,
+);
+export const readSourceAt: typeof uncheckedReadSourceAt = checked(uncheckedReadSourceAt, signatures.readSourceAt);
+export const rehearseInSurvey: typeof uncheckedRehearseInSurvey = checked(
+  uncheckedRehearseInSurvey,
+  signatures.rehearseInSurvey,
+);
+export const stateFolder: typeof uncheckedStateFolder = checked(uncheckedStateFolder, signatures.stateFolder);
+export const surveySite: typeof uncheckedSurveySite = checked(uncheckedSurveySite, signatures.surveySite);
+export const undelete: typeof uncheckedUndelete = checked(uncheckedUndelete, signatures.undelete);
+export const withChartBackups: typeof uncheckedWithChartBackups = checked(
+  uncheckedWithChartBackups,
+  signatures.withChartBackups,
+);
+export const withRescuedBackups: typeof uncheckedWithRescuedBackups = checked(
+  uncheckedWithRescuedBackups,
+  signatures.withRescuedBackups,
+);
+export const writeHistory: typeof uncheckedWriteHistory = checked(uncheckedWriteHistory, signatures.writeHistory);

@@ -1,0 +1,15 @@
+/** The documented functions of `@ovnha/ovn`, with argument checks. */
+import { checked } from "../arguments.ts";
+import { fakeNorthd as uncheckedFakeNorthd } from "../edge/fake-northd.ts";
+import { openNorthbound as uncheckedOpenNorthbound, openSouthbound as uncheckedOpenSouthbound } from "../edge/open.ts";
+import * as signatures from "../signatures.ts";
+
+export const fakeNorthd: typeof uncheckedFakeNorthd = checked(uncheckedFakeNorthd, signatures.fakeNorthd);
+export const openNorthbound: typeof uncheckedOpenNorthbound = checked(
+  uncheckedOpenNorthbound,
+  signatures.openNorthbound,
+);
+export const openSouthbound: typeof uncheckedOpenSouthbound = checked(
+  uncheckedOpenSouthbound,
+  signatures.openSouthbound,
+);

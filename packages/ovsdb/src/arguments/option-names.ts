@@ -1,0 +1,66 @@
+/** Rejects misspelled safety options, and warns about other unknown options. */
+import { nearestWord } from "./nearest.ts";
+import type { CallSignature, ValueShape } from "./signature.ts";
+import { warnOnce } from "./warn.ts";
+
+/** A registered symbol, because some packages bundle their own copy of this module. */
+export const FORWARDED: symbol = Symbol.for("ovnha.forwarded");
+
+/** Returns a copy of the options that is not checked. ovnha's own calls use it to pass on a wider object. */
+export function forwarded<const T extends object | undefined>(options: T): T {
+  if (options === undefined || options === null) return options;
+  const copy: T = Object.assign(Object.create(Object.getPrototypeOf(options)), options);
+  return Object.defineProperty(copy, FORWARDED, { value: true });
+}
+
+/** Returns the name of which `given` is a near-miss: a typo, another case style, `at` for `atMs`, or `keepDaily` for `daily`. */
+function misspelledName(given: string, names: readonly string[]): string | undefined {
+  const plain = given.replace(/[-_]/g, "").toLowerCase();
+  const variants = [`${plain}ms`, plain.replace(/^(is|keep)/, "")];
+  return nearestWord(plain, names) ?? names.find((name) => variants.includes(name.toLowerCase()));
+}
+
+/** Suggests the nearest name, or lists all names if none is near. */
+export function suggestion(given: string, names: readonly string[]): string {
+  const meant = misspelledName(given, names) ?? names.find((name) => given.startsWith(name));
+  return meant === undefined ? `use one of: ${names.join(", ")}` : `did you mean "${meant}"?`;
+}
+
+/**
+ * Checks the names in an options object, and in the options objects inside it.
+ *
+ * @throws the package's error for a near-miss of a safety option.
+ */
+export function checkOptionNames(call: CallSignature, { options }: ValueShape, value: unknown): void {
+  if (options === undefined || typeof value !== "object" || value === null) return;
+  if (call.isStrict || FORWARDED in value || Symbol.iterator in value) return;
+  const given = value as Readonly<Record<string, unknown>>;
+  for (const name of Object.keys(given)) {
+    if (given[name] === undefined) continue;
+    if (Object.hasOwn(options, name)) checkOptionNames(call, options[name]!, given[name]);
+    else reportUnknown(call, name, given, Object.keys(options));
+  }
+  // Only `true` starts a dry run, so the text of an environment variable would commit.
+  if (given["dryRun"] && given["dryRun"] !== true && call.safety?.includes("dryRun"))
+    throw call.error(`${call.name}: dryRun must be true or false, so nothing was done`);
+}
+
+function reportUnknown(
+  call: CallSignature,
+  name: string,
+  given: Readonly<Record<string, unknown>>,
+  names: readonly string[],
+): void {
+  const unknown = `${call.name}: unknown option ${JSON.stringify(name.slice(0, 60))}`;
+  const asksForDryRun = /^dry/i.test(name) || misspelledName(name, ["dryRun"]) !== undefined;
+  if (asksForDryRun && given[name] && call.isWriter) {
+    const advice = names.includes("dryRun") ? 'did you mean "dryRun"?' : "this call has no dry run";
+    throw call.error(`${unknown}, so nothing was done; ${advice}`);
+  }
+  // Programs share one object between `openDatabase`, which has `clock`, and `transact`, which has `lock`.
+  const meant = asksForDryRun || name === "clock" ? undefined : misspelledName(name, names);
+  if (meant !== undefined && given[meant] === undefined && call.safety?.includes(meant))
+    throw call.error(`${unknown}, so nothing was done; did you mean "${meant}"?`);
+  // The key omits the function, because a method may pass its options on to a sibling.
+  warnOnce("OVNHA_UNKNOWN_OPTION", `${unknown} is ignored; ${suggestion(name, names)}`, `${name} ${names}`);
+}

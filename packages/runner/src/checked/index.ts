@@ -1,0 +1,27 @@
+/** The documented functions of `@ovnha/runner`, with argument checks. */
+import { checked, checkedOnFailure } from "../arguments.ts";
+import {
+  kubectlLine as uncheckedKubectlLine,
+  quote as uncheckedQuote,
+  sshLine as uncheckedSshLine,
+} from "../command-line.ts";
+import { joiningRunner as uncheckedJoiningRunner } from "../edge/joining.ts";
+import {
+  kubectlRunner as uncheckedKubectlRunner,
+  localRunner as uncheckedLocalRunner,
+  sshRunner as uncheckedSshRunner,
+  sudoRunner as uncheckedSudoRunner,
+} from "../edge/runners.ts";
+import { failureOf as uncheckedFailureOf, signalOf as uncheckedSignalOf } from "../failure.ts";
+import * as signatures from "../signatures.ts";
+
+export const failureOf: typeof uncheckedFailureOf = checked(uncheckedFailureOf, signatures.failureOf);
+export const joiningRunner: typeof uncheckedJoiningRunner = checked(uncheckedJoiningRunner, signatures.joiningRunner);
+export const kubectlLine: typeof uncheckedKubectlLine = checked(uncheckedKubectlLine, signatures.kubectlLine);
+export const kubectlRunner: typeof uncheckedKubectlRunner = checked(uncheckedKubectlRunner, signatures.kubectlRunner);
+export const localRunner: typeof uncheckedLocalRunner = checked(uncheckedLocalRunner, signatures.localRunner);
+export const quote: typeof uncheckedQuote = checkedOnFailure(uncheckedQuote, signatures.quote);
+export const signalOf: typeof uncheckedSignalOf = checked(uncheckedSignalOf, signatures.signalOf);
+export const sshLine: typeof uncheckedSshLine = checked(uncheckedSshLine, signatures.sshLine);
+export const sshRunner: typeof uncheckedSshRunner = checked(uncheckedSshRunner, signatures.sshRunner);
+export const sudoRunner: typeof uncheckedSudoRunner = checked(uncheckedSudoRunner, signatures.sudoRunner);

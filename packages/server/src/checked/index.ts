@@ -1,0 +1,12 @@
+/** The documented functions of `@ovnha/server`, with argument checks. */
+import { checked } from "../arguments.ts";
+import {
+  startCluster as uncheckedStartCluster,
+  startMember as uncheckedStartMember,
+} from "../cluster/edge/start-cluster.ts";
+import { startServer as uncheckedStartServer } from "../edge/start-server.ts";
+import * as signatures from "../signatures.ts";
+
+export const startCluster: typeof uncheckedStartCluster = checked(uncheckedStartCluster, signatures.startCluster);
+export const startMember: typeof uncheckedStartMember = checked(uncheckedStartMember, signatures.startMember);
+export const startServer: typeof uncheckedStartServer = checked(uncheckedStartServer, signatures.startServer);

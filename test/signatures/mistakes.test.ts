@@ -1,0 +1,124 @@
+/** What a program without type checks gets for common mistakes. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { afterAll, afterEach, beforeEach, expect, test, vi } from "vitest";
+import { BackupError, ovsdbTool, rotate } from "../../packages/backup/src/index.ts";
+import { ClusterError, parseClusterStatus, siteOfRemotes } from "../../packages/cluster/src/index.ts";
+import { compact, DbFileError } from "../../packages/dbfile/src/index.ts";
+import { examine, execute, PlanError } from "../../packages/operations/src/index.ts";
+import { Northbound, openNorthbound } from "../../packages/ovn/src/index.ts";
+import { filesTls, ValueError } from "../../packages/ovsdb/src/index.ts";
+import { startServer } from "../../packages/server/src/index.ts";
+import { ScenarioError, scenario, simulate } from "../../packages/simulator/src/index.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "ovnha-mistakes-"));
+const site = siteOfRemotes(`unix:${join(folder, "absent.sock")}`, undefined);
+const server = await startServer({ schema: Northbound });
+const nb = await openNorthbound({ remote: server.remote });
+await nb.transact((tx) => tx.insert("Logical_Switch", { name: "kept" }));
+
+let warnings: string[] = [];
+beforeEach(() => {
+  warnings = [];
+  vi.spyOn(process, "emitWarning").mockImplementation((message) => void warnings.push(String(message)));
+});
+afterEach(() => void vi.restoreAllMocks());
+afterAll(async () => {
+  await nb.close();
+  await server.close();
+  rmSync(folder, { recursive: true });
+});
+
+const untyped = (value: unknown): never => value as never;
+
+test.each([
+  { dryrun: true },
+  { dry_run: true },
+  { "dry-run": 1 },
+  { dry: true },
+  { isDryRun: true },
+  { dyrRun: true },
+  { dryRun: "true" },
+  { lokc: {} },
+])("transact with %j deletes nothing", async (options) => {
+  await expect(nb.transact((tx) => tx.where("Logical_Switch", true).delete(), untyped(options))).rejects.toThrow(
+    ValueError,
+  );
+  expect(await nb.select("Logical_Switch", { where: { name: "kept" } })).toHaveLength(1);
+});
+
+test("the plan in a StalePlanError rejects a misspelled dryRun too", async () => {
+  const plan = await nb.plan({ owner: "test", Address_Set: [{ name: "a" }] });
+  await nb.apply({ owner: "test", Address_Set: [{ name: "b" }] });
+  const stale = await plan.apply().catch((error) => error);
+  await expect(stale.plan.apply({ dryrun: true })).rejects.toThrow(ValueError);
+});
+
+test.each([
+  ["dryRun", ValueError, () => nb.transactRaw([], untyped({ dryRun: true }))],
+  ["dryRun", PlanError, () => execute(untyped({}), untyped({ dryRun: true }))],
+  ['"daily"', BackupError, () => rotate({ folder, policy: untyped({ last: 1, keepDaily: 7 }), dryRun: false })],
+  ['"target"', DbFileError, () => compact(untyped({ source: join(folder, "a"), traget: join(folder, "b") }))],
+  ["transactRaw", ValueError, () => nb.transact(untyped([{ op: "abort" }]))],
+  ["Logical_Switch", ValueError, () => nb.replicate(untyped({ Logical_Switch: undefined }))],
+  [
+    "clusterToStandalone({ source, target",
+    BackupError,
+    () => ovsdbTool().clusterToStandalone(untyped("a"), untyped("b")),
+  ],
+  ["readSite", PlanError, () => examine(untyped("site.yaml"))],
+  ["await", PlanError, () => examine(untyped(Promise.resolve(site)))],
+  ["options.databases", PlanError, () => examine(site, untyped({ databases: "nb", depth: "databases" }))],
+])("the rejection names %s", async (text, type, call) => {
+  const result = call();
+  await expect(result).rejects.toThrow(type);
+  await expect(result).rejects.toThrow(text);
+});
+
+test.each([
+  ["toString()", ClusterError, () => parseClusterStatus(untyped(Buffer.from("Role: leader")))],
+  ["build()", ScenarioError, () => simulate(untyped(scenario("unfinished")))],
+  ['"verifyHost"', ValueError, () => filesTls(untyped({ key: "k", cert: "c", ca: "a", verifyhost: true }))],
+])("the synchronous error names %s", (text, type, call) => {
+  expect(call).toThrow(type);
+  expect(call).toThrow(text);
+});
+
+test("another unknown option or event gets one warning, and the call proceeds", async () => {
+  for (let round = 0; round < 2; round++) {
+    await using other = await openNorthbound(untyped({ remote: server.remote, leaderOnly: true }));
+    expect(await other.select("Logical_Switch", untyped({ name: "a" }))).toHaveLength(1);
+    await other.transactRaw([], untyped({ timeout: 5 }));
+    await other.transact(() => {}, untyped({ clock: {}, dryrun: false }));
+    const replica = await other.replicate({ Logical_Switch: { where: true, ...{ colums: ["name"] } } });
+    replica.Logical_Switch.on(untyped("inserted"), () => {});
+  }
+  const expected = [
+    /leaderOnly.*server/,
+    /"name".*where/,
+    /"timeoutMs"/,
+    /"clock"/,
+    /"dryRun"/,
+    /"columns"/,
+    /"insert"/,
+  ];
+  expect(warnings).toEqual(expected.map((pattern) => expect.stringMatching(pattern)));
+});
+
+test("an argument of the wrong type that works keeps working", async () => {
+  const path = join(folder, "nb.ovsschema");
+  writeFileSync(path, JSON.stringify(Northbound.literal));
+  expect(await ovsdbTool().schemaName(untyped(pathToFileURL(path)))).toBe("OVN_Northbound");
+});
+
+test("correct calls get no warning", async () => {
+  await using replica = await nb.replicate({ Logical_Switch: { columns: ["name"] } });
+  replica.table("Logical_Switch").on("change", () => {});
+  await using view = await nb.view("Logical_Switch", { name: true }, { where: [["name", "==", "kept"]] });
+  await view.until(() => true, { timeoutMs: undefined });
+  await nb.apply({ owner: "other" }, { dryRun: true, signal: new AbortController().signal });
+  expect(nb.has(untyped("Table_Of_A_Later_Version"))).toBe(false);
+  expect(warnings).toEqual([]);
+});
