@@ -119,15 +119,13 @@ const RISKY: ReadonlySet<RemedyKind> = new Set(["restart", "kick", "rejoin", "st
 
 function withCarefulRemedy(finding: Finding): Finding {
   const { remedy, code } = finding;
-  const { text, untilConfirmed } = FINDINGS[code].remedy;
-  const isHeldBack = untilConfirmed !== undefined && (remedy.isDestructive || remedy.text === untilConfirmed);
-  if (!isHeldBack && !remedy.isDestructive && !RISKY.has(remedy.kind)) return finding;
-  const step = `Only if "ovnha doctor" confirms this on the live cluster: ${lowered(isHeldBack ? text : remedy.text)}`;
-  // A paste has no site file.
-  const check = untilConfirmed?.replace(/^[^.]*site file[^.]*\./, "Check that all text is from one site and one time.");
-  // `ovnha recover` examines the live cluster and asks first, so advice that names it needs no second step.
-  if (isHeldBack && check?.includes("`ovnha recover`") === true) return { ...finding, remedy: inspect(check) };
-  return { ...finding, remedy: inspect(isHeldBack ? `${check} ${step}` : step) };
+  const { untilConfirmed } = FINDINGS[code].remedy;
+  // This advice leads to `ovnha recover`, which examines the live cluster and asks first, so it needs no further warning.
+  if (untilConfirmed !== undefined && (remedy.isDestructive || remedy.text === untilConfirmed))
+    return { ...finding, remedy: inspect(untilConfirmed) };
+  if (!remedy.isDestructive && !RISKY.has(remedy.kind)) return finding;
+  const step = `Only if "ovnha doctor" confirms this on the live cluster: ${lowered(remedy.text)}`;
+  return { ...finding, remedy: inspect(step) };
 }
 
 export function inspect(text: string): Remedy {
