@@ -90,7 +90,7 @@ export interface Run {
   /** Throws if an outage may have kept a question or a command of this attempt from arriving. */
   readonly checkLinks: (step: Step) => Promise<void>;
   readonly notes: string[];
-  /** Conditions, as JSON, that held at the end of the step before. */
+  /** Conditions that held at the end of the step before. */
   readonly confirmed: Check[];
   /** The places and paths to which this process has moved files. */
   readonly placed: Set<string>;

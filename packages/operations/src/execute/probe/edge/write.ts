@@ -117,7 +117,7 @@ export async function readIndex(call: Call, database: string): Promise<number> {
   return typeof index === "number" ? index : 0;
 }
 
-/** Returns the first error tag in a reply, such as "timed out" (RFC 7047 /** The error of an operation, or of the commit3.1). */
+/** Returns the first error tag in a reply, such as "timed out" (RFC 7047 §3.1). */
 export function errorTagIn(reply: Json): string | undefined {
   const results = reply as unknown as readonly ({ error?: string } | null)[];
   return results.find((result) => typeof result?.error === "string")?.error;
