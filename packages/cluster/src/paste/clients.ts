@@ -57,10 +57,12 @@ export function noticesAt(
 }
 
 /** Returns the `schema-mismatch` notice for the log of any program. */
-export function schemaNoticesIn(text: string): NonNullable<PastedLog["notices"]> {
+export function schemaNoticesIn(program: Program, text: string): NonNullable<PastedLog["notices"]> {
   const report = missingSchemaIn(
     "A client",
     linesOf(text).filter(({ isQuoted }) => isQuoted !== true),
   );
-  return report === undefined ? [] : [{ code: "schema-mismatch", severity: "warning", command: [], ...report }];
+  // ovn-controller is upgraded first, and works with an older Southbound.
+  const severity = program === "ovn-controller" ? "info" : "warning";
+  return report === undefined ? [] : [{ code: "schema-mismatch", severity, command: [], ...report }];
 }

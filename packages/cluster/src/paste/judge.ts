@@ -158,7 +158,7 @@ export function judgeLog({ lines: all, program: shown, ...log }: FoundLog, timer
   }
   const text = textOf(lines);
   const ofClient = writer === "client" ? noticesAt(program, { text, hostMs: toMs ?? 0 }, findings) : [];
-  const notices = [...ofClient, ...schemaNoticesIn(text)];
+  const notices = [...ofClient, ...schemaNoticesIn(program, text)];
   return { ...log, writer, lines: lines.length, from: timeText(fromMs), to: timeText(toMs), findings, notices };
 }
 

@@ -14,6 +14,7 @@ const CLAIM = "binding|INFO|Claiming lport vm for this chassis.";
 const CRASH = "daemon_unix(monitor)|ERR|1 crashes: pid 7 died, killed (Aborted), restarting";
 const LOST = "ovn_northd|INFO|ovn-northd lock lost. This ovn-northd instance is now on standby.";
 const PROBE = "reconnect|ERR|tcp:192.0.2.1:6642: no response to inactivity probe after 5 seconds";
+const LACKS_TABLE = "ovsdb_idl|WARN|OVN_Southbound database lacks Mirror table (database needs upgrade?)";
 const refused = (details: string, error: string): string =>
   `ovsdb_idl|WARN|transaction error: ${JSON.stringify({ details, error })}`;
 const TAKEN = 'Transaction causes multiple rows in "Encap" table to have identical values (geneve and "192.0.2.9")';
@@ -25,7 +26,7 @@ const LOGS: readonly (readonly [string, string[]])[] = [
   ["northd-reconnects", thrice(ACTIVE, PROBE)],
   ["northd-cut-off", [ACTIVE, "ovsdb_cs|INFO|tcp:192.0.2.1:6641: server does not have OVN_Southbound database"]],
   ["northd-commit-fails", thrice(refused("x", "constraint violation"), "ovn_northd|INFO|OVNSB commit failed")],
-  ["schema-mismatch", [CLAIM, "ovsdb_idl|WARN|OVN_Southbound database lacks Mirror table (database needs upgrade?)"]],
+  ["schema-mismatch", ["reconnect|INFO|tcp:192.0.2.1:6642: connected", LACKS_TABLE]],
   ["controller-blocked", [CLAIM, "main|WARN|controller version - 23.06 mismatch with northd version - 23.03"]],
   ["controller-blocked", [CLAIM, refused("RBAC rules prohibit row insertion", "permission error")]],
   ["controller-blocked", [CLAIM, refused(TAKEN, "constraint violation")]],
@@ -34,6 +35,13 @@ const LOGS: readonly (readonly [string, string[]])[] = [
 test.each(LOGS)("a log shows %s", (code, lines) => {
   expect(explainPaste(leader + logOf(...lines))).toMatchObject({ health: "warning", logs: [{ notices: [{ code }] }] });
   expect(explainPaste(logOf(...lines.slice(0, 1))).logs[0]?.notices).toEqual([]);
+});
+
+test("an ovn-controller that is newer than Southbound leaves a healthy cluster healthy", () => {
+  expect(explainPaste(leader + logOf(CLAIM, LACKS_TABLE))).toMatchObject({
+    health: "ok",
+    logs: [{ notices: [{ code: "schema-mismatch", severity: "info" }] }],
+  });
 });
 
 test("every rule for a log has a case", () => {
