@@ -69,6 +69,7 @@ test.each([
     () => ovsdbTool().clusterToStandalone(untyped("a"), untyped("b")),
   ],
   ["readSite", PlanError, () => examine(untyped("site.yaml"))],
+  ["examine(site, options?)", PlanError, () => examine(untyped(undefined))],
   ["await", PlanError, () => examine(untyped(Promise.resolve(site)))],
   ["options.databases", PlanError, () => examine(site, untyped({ databases: "nb", depth: "databases" }))],
 ])("the rejection names %s", async (text, type, call) => {

@@ -48,7 +48,7 @@ export function findWideOptions(): Expression[] {
         return true;
       // An example is written as a user would write it.
       if (packageOf(call) === "..") return false;
-      // The bundled command has no wrappers, and the parser of site files rejects unknown keys.
+      // The bundled command imports no wrappers, and the parser of site files rejects unknown keys.
       const isTypeEnough =
         (packageOf(call) === "cli" && !ts.isNewExpression(call)) || (type.aliasSymbol ?? type.symbol)?.name === "Site";
       // A method that passes its options to a sibling with the same options causes no second warning.

@@ -19,19 +19,46 @@ import {
 } from "../verify/edge/verify-backup.ts";
 import * as signatures from "../signatures.ts";
 
-export const checkDirectories: typeof uncheckedCheckDirectories = checked(
+export const checkDirectories: typeof uncheckedCheckDirectories = /* @__PURE__ */ checked(
   uncheckedCheckDirectories,
   signatures.checkDirectories,
 );
-export const chooseBackups: typeof uncheckedChooseBackups = checked(uncheckedChooseBackups, signatures.chooseBackups);
-export const followBackup: typeof uncheckedFollowBackup = checked(uncheckedFollowBackup, signatures.followBackup);
-export const listBackups: typeof uncheckedListBackups = checked(uncheckedListBackups, signatures.listBackups);
-export const listHandMade: typeof uncheckedListHandMade = checked(uncheckedListHandMade, signatures.listHandMade);
-export const ovsdbTool: typeof uncheckedOvsdbTool = checked(uncheckedOvsdbTool, signatures.ovsdbTool);
-export const rehearse: typeof uncheckedRehearse = checked(uncheckedRehearse, signatures.rehearse);
-export const rotate: typeof uncheckedRotate = checked(uncheckedRotate, signatures.rotate);
-export const searchBackups: typeof uncheckedSearchBackups = checked(uncheckedSearchBackups, signatures.searchBackups);
-export const takeArchive: typeof uncheckedTakeArchive = checked(uncheckedTakeArchive, signatures.takeArchive);
-export const takeBackup: typeof uncheckedTakeBackup = checked(uncheckedTakeBackup, signatures.takeBackup);
-export const verifyBackup: typeof uncheckedVerifyBackup = checked(uncheckedVerifyBackup, signatures.verifyBackup);
-export const verifyBackups: typeof uncheckedVerifyBackups = checked(uncheckedVerifyBackups, signatures.verifyBackups);
+export const chooseBackups: typeof uncheckedChooseBackups = /* @__PURE__ */ checked(
+  uncheckedChooseBackups,
+  signatures.chooseBackups,
+);
+export const followBackup: typeof uncheckedFollowBackup = /* @__PURE__ */ checked(
+  uncheckedFollowBackup,
+  signatures.followBackup,
+);
+export const listBackups: typeof uncheckedListBackups = /* @__PURE__ */ checked(
+  uncheckedListBackups,
+  signatures.listBackups,
+);
+export const listHandMade: typeof uncheckedListHandMade = /* @__PURE__ */ checked(
+  uncheckedListHandMade,
+  signatures.listHandMade,
+);
+export const ovsdbTool: typeof uncheckedOvsdbTool = /* @__PURE__ */ checked(uncheckedOvsdbTool, signatures.ovsdbTool);
+export const rehearse: typeof uncheckedRehearse = /* @__PURE__ */ checked(uncheckedRehearse, signatures.rehearse);
+export const rotate: typeof uncheckedRotate = /* @__PURE__ */ checked(uncheckedRotate, signatures.rotate);
+export const searchBackups: typeof uncheckedSearchBackups = /* @__PURE__ */ checked(
+  uncheckedSearchBackups,
+  signatures.searchBackups,
+);
+export const takeArchive: typeof uncheckedTakeArchive = /* @__PURE__ */ checked(
+  uncheckedTakeArchive,
+  signatures.takeArchive,
+);
+export const takeBackup: typeof uncheckedTakeBackup = /* @__PURE__ */ checked(
+  uncheckedTakeBackup,
+  signatures.takeBackup,
+);
+export const verifyBackup: typeof uncheckedVerifyBackup = /* @__PURE__ */ checked(
+  uncheckedVerifyBackup,
+  signatures.verifyBackup,
+);
+export const verifyBackups: typeof uncheckedVerifyBackups = /* @__PURE__ */ checked(
+  uncheckedVerifyBackups,
+  signatures.verifyBackups,
+);

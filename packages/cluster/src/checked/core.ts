@@ -10,23 +10,29 @@ import { showsStopped as uncheckedShowsStopped } from "../observe/types.ts";
 import { databaseName as uncheckedDatabaseName } from "../site/targets.ts";
 import * as signatures from "../signatures.ts";
 
-export const assess: typeof uncheckedAssess = checked(uncheckedAssess, signatures.assess);
-export const explainPaste: typeof uncheckedExplainPaste = checked(uncheckedExplainPaste, signatures.explainPaste);
-export const formatClusterStatus: typeof uncheckedFormatClusterStatus = checkedOnFailure(
+export const assess: typeof uncheckedAssess = /* @__PURE__ */ checked(uncheckedAssess, signatures.assess);
+export const explainPaste: typeof uncheckedExplainPaste = /* @__PURE__ */ checked(
+  uncheckedExplainPaste,
+  signatures.explainPaste,
+);
+export const formatClusterStatus: typeof uncheckedFormatClusterStatus = /* @__PURE__ */ checkedOnFailure(
   uncheckedFormatClusterStatus,
   signatures.formatClusterStatus,
 );
-export const parseClusterStatus: typeof uncheckedParseClusterStatus = checkedOnFailure(
+export const parseClusterStatus: typeof uncheckedParseClusterStatus = /* @__PURE__ */ checkedOnFailure(
   uncheckedParseClusterStatus,
   signatures.parseClusterStatus,
 );
-export const track: typeof uncheckedTrack = checked(uncheckedTrack, signatures.track);
-export const isFrozen: typeof uncheckedIsFrozen = checkedOnFailure(uncheckedIsFrozen, signatures.isFrozen);
-export const showsStopped: typeof uncheckedShowsStopped = checkedOnFailure(
+export const track: typeof uncheckedTrack = /* @__PURE__ */ checked(uncheckedTrack, signatures.track);
+export const isFrozen: typeof uncheckedIsFrozen = /* @__PURE__ */ checkedOnFailure(
+  uncheckedIsFrozen,
+  signatures.isFrozen,
+);
+export const showsStopped: typeof uncheckedShowsStopped = /* @__PURE__ */ checkedOnFailure(
   uncheckedShowsStopped,
   signatures.showsStopped,
 );
-export const databaseName: typeof uncheckedDatabaseName = checkedOnFailure(
+export const databaseName: typeof uncheckedDatabaseName = /* @__PURE__ */ checkedOnFailure(
   uncheckedDatabaseName,
   signatures.databaseName,
 );

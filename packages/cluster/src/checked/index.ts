@@ -12,17 +12,26 @@ import { parseSite as uncheckedParseSite } from "../site/parse.ts";
 import { siteOfRemotes as uncheckedSiteOfRemotes } from "../site/remotes.ts";
 import * as signatures from "../signatures.ts";
 
-export const discoverSite: typeof uncheckedDiscoverSite = checked(uncheckedDiscoverSite, signatures.discoverSite);
-export const findSite: typeof uncheckedFindSite = checked(uncheckedFindSite, signatures.findSite);
-export const observe: typeof uncheckedObserve = checked(uncheckedObserve, signatures.observe);
-export const parseSite: typeof uncheckedParseSite = checked(uncheckedParseSite, signatures.parseSite);
-export const readSite: typeof uncheckedReadSite = checked(uncheckedReadSite, signatures.readSite);
-export const siteAround: typeof uncheckedSiteAround = checked(uncheckedSiteAround, signatures.siteAround);
-export const siteHere: typeof uncheckedSiteHere = checked(uncheckedSiteHere, signatures.siteHere);
-export const siteOfRemotes: typeof uncheckedSiteOfRemotes = checked(uncheckedSiteOfRemotes, signatures.siteOfRemotes);
-export const unixctl: typeof uncheckedUnixctl = checked(uncheckedUnixctl, signatures.unixctl);
-export const unixctlThrough: typeof uncheckedUnixctlThrough = checked(
+export const discoverSite: typeof uncheckedDiscoverSite = /* @__PURE__ */ checked(
+  uncheckedDiscoverSite,
+  signatures.discoverSite,
+);
+export const findSite: typeof uncheckedFindSite = /* @__PURE__ */ checked(uncheckedFindSite, signatures.findSite);
+export const observe: typeof uncheckedObserve = /* @__PURE__ */ checked(uncheckedObserve, signatures.observe);
+export const parseSite: typeof uncheckedParseSite = /* @__PURE__ */ checked(uncheckedParseSite, signatures.parseSite);
+export const readSite: typeof uncheckedReadSite = /* @__PURE__ */ checked(uncheckedReadSite, signatures.readSite);
+export const siteAround: typeof uncheckedSiteAround = /* @__PURE__ */ checked(
+  uncheckedSiteAround,
+  signatures.siteAround,
+);
+export const siteHere: typeof uncheckedSiteHere = /* @__PURE__ */ checked(uncheckedSiteHere, signatures.siteHere);
+export const siteOfRemotes: typeof uncheckedSiteOfRemotes = /* @__PURE__ */ checked(
+  uncheckedSiteOfRemotes,
+  signatures.siteOfRemotes,
+);
+export const unixctl: typeof uncheckedUnixctl = /* @__PURE__ */ checked(uncheckedUnixctl, signatures.unixctl);
+export const unixctlThrough: typeof uncheckedUnixctlThrough = /* @__PURE__ */ checked(
   uncheckedUnixctlThrough,
   signatures.unixctlThrough,
 );
-export const watch: typeof uncheckedWatch = checked(uncheckedWatch, signatures.watch);
+export const watch: typeof uncheckedWatch = /* @__PURE__ */ checked(uncheckedWatch, signatures.watch);

@@ -4,5 +4,11 @@ import { findKubeOvn as uncheckedFindKubeOvn } from "../reach/kubernetes/edge/fi
 import { withWorkloads as uncheckedWithWorkloads } from "../reach/kubernetes/edge/with-workloads.ts";
 import * as signatures from "../signatures.ts";
 
-export const findKubeOvn: typeof uncheckedFindKubeOvn = checked(uncheckedFindKubeOvn, signatures.findKubeOvn);
-export const withWorkloads: typeof uncheckedWithWorkloads = checked(uncheckedWithWorkloads, signatures.withWorkloads);
+export const findKubeOvn: typeof uncheckedFindKubeOvn = /* @__PURE__ */ checked(
+  uncheckedFindKubeOvn,
+  signatures.findKubeOvn,
+);
+export const withWorkloads: typeof uncheckedWithWorkloads = /* @__PURE__ */ checked(
+  uncheckedWithWorkloads,
+  signatures.withWorkloads,
+);

@@ -3,4 +3,4 @@ import { checked } from "../arguments.ts";
 import { expose as uncheckedExpose } from "../metrics/exposition.ts";
 import * as signatures from "../signatures.ts";
 
-export const expose: typeof uncheckedExpose = checked(uncheckedExpose, signatures.expose);
+export const expose: typeof uncheckedExpose = /* @__PURE__ */ checked(uncheckedExpose, signatures.expose);

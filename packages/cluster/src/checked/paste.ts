@@ -3,4 +3,7 @@ import { checked } from "../arguments.ts";
 import { readPastes as uncheckedReadPastes } from "../paste/edge/read-pastes.ts";
 import * as signatures from "../signatures.ts";
 
-export const readPastes: typeof uncheckedReadPastes = checked(uncheckedReadPastes, signatures.readPastes);
+export const readPastes: typeof uncheckedReadPastes = /* @__PURE__ */ checked(
+  uncheckedReadPastes,
+  signatures.readPastes,
+);

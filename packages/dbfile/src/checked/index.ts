@@ -17,29 +17,50 @@ import { quickCheck as uncheckedQuickCheck } from "../quick-check/edge/quick-che
 import { replay as uncheckedReplay } from "../replay/edge/replay.ts";
 import * as signatures from "../signatures.ts";
 
-export const checkCluster: typeof uncheckedCheckCluster = checked(uncheckedCheckCluster, signatures.checkCluster);
-export const clusterToStandalone: typeof uncheckedClusterToStandalone = checked(
+export const checkCluster: typeof uncheckedCheckCluster = /* @__PURE__ */ checked(
+  uncheckedCheckCluster,
+  signatures.checkCluster,
+);
+export const clusterToStandalone: typeof uncheckedClusterToStandalone = /* @__PURE__ */ checked(
   uncheckedClusterToStandalone,
   signatures.clusterToStandalone,
 );
-export const compact: typeof uncheckedCompact = checked(uncheckedCompact, signatures.compact);
-export const createCluster: typeof uncheckedCreateCluster = checked(uncheckedCreateCluster, signatures.createCluster);
-export const createStandalone: typeof uncheckedCreateStandalone = checked(
+export const compact: typeof uncheckedCompact = /* @__PURE__ */ checked(uncheckedCompact, signatures.compact);
+export const createCluster: typeof uncheckedCreateCluster = /* @__PURE__ */ checked(
+  uncheckedCreateCluster,
+  signatures.createCluster,
+);
+export const createStandalone: typeof uncheckedCreateStandalone = /* @__PURE__ */ checked(
   uncheckedCreateStandalone,
   signatures.createStandalone,
 );
-export const diff: typeof uncheckedDiff = checked(uncheckedDiff, signatures.diff);
-export const history: typeof uncheckedHistory = checked(uncheckedHistory, signatures.history);
-export const inspect: typeof uncheckedInspect = checked(uncheckedInspect, signatures.inspect);
-export const inspectAppended: typeof uncheckedInspectAppended = checked(
+export const diff: typeof uncheckedDiff = /* @__PURE__ */ checked(uncheckedDiff, signatures.diff);
+export const history: typeof uncheckedHistory = /* @__PURE__ */ checked(uncheckedHistory, signatures.history);
+export const inspect: typeof uncheckedInspect = /* @__PURE__ */ checked(uncheckedInspect, signatures.inspect);
+export const inspectAppended: typeof uncheckedInspectAppended = /* @__PURE__ */ checked(
   uncheckedInspectAppended,
   signatures.inspectAppended,
 );
-export const joinCluster: typeof uncheckedJoinCluster = checked(uncheckedJoinCluster, signatures.joinCluster);
-export const lockFileOf: typeof uncheckedLockFileOf = checked(uncheckedLockFileOf, signatures.lockFileOf);
-export const lockState: typeof uncheckedLockState = checked(uncheckedLockState, signatures.lockState);
-export const openDbFile: typeof uncheckedOpenDbFile = checked(uncheckedOpenDbFile, signatures.openDbFile);
-export const quickCheck: typeof uncheckedQuickCheck = checked(uncheckedQuickCheck, signatures.quickCheck);
-export const rank: typeof uncheckedRank = checked(uncheckedRank, signatures.rank);
-export const readRecords: typeof uncheckedReadRecords = checked(uncheckedReadRecords, signatures.readRecords);
-export const replay: typeof uncheckedReplay = checked(uncheckedReplay, signatures.replay);
+export const joinCluster: typeof uncheckedJoinCluster = /* @__PURE__ */ checked(
+  uncheckedJoinCluster,
+  signatures.joinCluster,
+);
+export const lockFileOf: typeof uncheckedLockFileOf = /* @__PURE__ */ checked(
+  uncheckedLockFileOf,
+  signatures.lockFileOf,
+);
+export const lockState: typeof uncheckedLockState = /* @__PURE__ */ checked(uncheckedLockState, signatures.lockState);
+export const openDbFile: typeof uncheckedOpenDbFile = /* @__PURE__ */ checked(
+  uncheckedOpenDbFile,
+  signatures.openDbFile,
+);
+export const quickCheck: typeof uncheckedQuickCheck = /* @__PURE__ */ checked(
+  uncheckedQuickCheck,
+  signatures.quickCheck,
+);
+export const rank: typeof uncheckedRank = /* @__PURE__ */ checked(uncheckedRank, signatures.rank);
+export const readRecords: typeof uncheckedReadRecords = /* @__PURE__ */ checked(
+  uncheckedReadRecords,
+  signatures.readRecords,
+);
+export const replay: typeof uncheckedReplay = /* @__PURE__ */ checked(uncheckedReplay, signatures.replay);

@@ -9,14 +9,20 @@ import { schemaOf as uncheckedSchemaOf } from "../inspect/edge/inspect.ts";
 import { countRows as uncheckedCountRows } from "../replay/edge/read-rows.ts";
 import * as signatures from "../signatures.ts";
 
-export const changedRows: typeof uncheckedChangedRows = checked(uncheckedChangedRows, signatures.changedRows);
-export const compareRows: typeof uncheckedCompareRows = checked(uncheckedCompareRows, signatures.compareRows);
-export const countRows: typeof uncheckedCountRows = checked(uncheckedCountRows, signatures.countRows);
-export const createClusterFiles: typeof uncheckedCreateClusterFiles = checked(
+export const changedRows: typeof uncheckedChangedRows = /* @__PURE__ */ checked(
+  uncheckedChangedRows,
+  signatures.changedRows,
+);
+export const compareRows: typeof uncheckedCompareRows = /* @__PURE__ */ checked(
+  uncheckedCompareRows,
+  signatures.compareRows,
+);
+export const countRows: typeof uncheckedCountRows = /* @__PURE__ */ checked(uncheckedCountRows, signatures.countRows);
+export const createClusterFiles: typeof uncheckedCreateClusterFiles = /* @__PURE__ */ checked(
   uncheckedCreateClusterFiles,
   signatures.createClusterFiles,
 );
-export const findRows: typeof uncheckedFindRows = checked(uncheckedFindRows, signatures.findRows);
-export const flatten: typeof uncheckedFlatten = checked(uncheckedFlatten, signatures.flatten);
-export const listRows: typeof uncheckedListRows = checked(uncheckedListRows, signatures.listRows);
-export const schemaOf: typeof uncheckedSchemaOf = checked(uncheckedSchemaOf, signatures.schemaOf);
+export const findRows: typeof uncheckedFindRows = /* @__PURE__ */ checked(uncheckedFindRows, signatures.findRows);
+export const flatten: typeof uncheckedFlatten = /* @__PURE__ */ checked(uncheckedFlatten, signatures.flatten);
+export const listRows: typeof uncheckedListRows = /* @__PURE__ */ checked(uncheckedListRows, signatures.listRows);
+export const schemaOf: typeof uncheckedSchemaOf = /* @__PURE__ */ checked(uncheckedSchemaOf, signatures.schemaOf);

@@ -3,4 +3,7 @@ import { checked } from "../arguments.ts";
 import { decideKeeper as uncheckedDecideKeeper } from "../keeper/policy.ts";
 import * as signatures from "../signatures.ts";
 
-export const decideKeeper: typeof uncheckedDecideKeeper = checked(uncheckedDecideKeeper, signatures.decideKeeper);
+export const decideKeeper: typeof uncheckedDecideKeeper = /* @__PURE__ */ checked(
+  uncheckedDecideKeeper,
+  signatures.decideKeeper,
+);

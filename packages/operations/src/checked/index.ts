@@ -18,22 +18,49 @@ import { rehearsePlan as uncheckedRehearsePlan } from "../rehearse/edge/rehearse
 import { readSource as uncheckedReadSource } from "../survey/edge/source.ts";
 import * as signatures from "../signatures.ts";
 
-export const execute: typeof uncheckedExecute = checked(uncheckedExecute, signatures.execute);
-export const gate: typeof uncheckedGate = checked(uncheckedGate, signatures.gate);
-export const passGate: typeof uncheckedPassGate = checked(uncheckedPassGate, signatures.passGate);
-export const planKick: typeof uncheckedPlanKick = checked(uncheckedPlanKick, signatures.planKick);
-export const planLeave: typeof uncheckedPlanLeave = checked(uncheckedPlanLeave, signatures.planLeave);
-export const planRecovery: typeof uncheckedPlanRecovery = checked(uncheckedPlanRecovery, signatures.planRecovery);
-export const planReplace: typeof uncheckedPlanReplace = checked(uncheckedPlanReplace, signatures.planReplace);
-export const planRestart: typeof uncheckedPlanRestart = checked(uncheckedPlanRestart, signatures.planRestart);
-export const planRestore: typeof uncheckedPlanRestore = checked(uncheckedPlanRestore, signatures.planRestore);
-export const planTimer: typeof uncheckedPlanTimer = checked(uncheckedPlanTimer, signatures.planTimer);
-export const readOperation: typeof uncheckedReadOperation = checked(uncheckedReadOperation, signatures.readOperation);
-export const readSource: typeof uncheckedReadSource = checked(uncheckedReadSource, signatures.readSource);
-export const rehearsePlan: typeof uncheckedRehearsePlan = checked(uncheckedRehearsePlan, signatures.rehearsePlan);
-export const renderPlan: typeof uncheckedRenderPlan = checked(uncheckedRenderPlan, signatures.renderPlan);
-export const surveyRecovery: typeof uncheckedSurveyRecovery = checked(
+export const execute: typeof uncheckedExecute = /* @__PURE__ */ checked(uncheckedExecute, signatures.execute);
+export const gate: typeof uncheckedGate = /* @__PURE__ */ checked(uncheckedGate, signatures.gate);
+export const passGate: typeof uncheckedPassGate = /* @__PURE__ */ checked(uncheckedPassGate, signatures.passGate);
+export const planKick: typeof uncheckedPlanKick = /* @__PURE__ */ checked(uncheckedPlanKick, signatures.planKick);
+export const planLeave: typeof uncheckedPlanLeave = /* @__PURE__ */ checked(uncheckedPlanLeave, signatures.planLeave);
+export const planRecovery: typeof uncheckedPlanRecovery = /* @__PURE__ */ checked(
+  uncheckedPlanRecovery,
+  signatures.planRecovery,
+);
+export const planReplace: typeof uncheckedPlanReplace = /* @__PURE__ */ checked(
+  uncheckedPlanReplace,
+  signatures.planReplace,
+);
+export const planRestart: typeof uncheckedPlanRestart = /* @__PURE__ */ checked(
+  uncheckedPlanRestart,
+  signatures.planRestart,
+);
+export const planRestore: typeof uncheckedPlanRestore = /* @__PURE__ */ checked(
+  uncheckedPlanRestore,
+  signatures.planRestore,
+);
+export const planTimer: typeof uncheckedPlanTimer = /* @__PURE__ */ checked(uncheckedPlanTimer, signatures.planTimer);
+export const readOperation: typeof uncheckedReadOperation = /* @__PURE__ */ checked(
+  uncheckedReadOperation,
+  signatures.readOperation,
+);
+export const readSource: typeof uncheckedReadSource = /* @__PURE__ */ checked(
+  uncheckedReadSource,
+  signatures.readSource,
+);
+export const rehearsePlan: typeof uncheckedRehearsePlan = /* @__PURE__ */ checked(
+  uncheckedRehearsePlan,
+  signatures.rehearsePlan,
+);
+export const renderPlan: typeof uncheckedRenderPlan = /* @__PURE__ */ checked(
+  uncheckedRenderPlan,
+  signatures.renderPlan,
+);
+export const surveyRecovery: typeof uncheckedSurveyRecovery = /* @__PURE__ */ checked(
   uncheckedSurveyRecovery,
   signatures.surveyRecovery,
 );
-export const surveyRestore: typeof uncheckedSurveyRestore = checked(uncheckedSurveyRestore, signatures.surveyRestore);
+export const surveyRestore: typeof uncheckedSurveyRestore = /* @__PURE__ */ checked(
+  uncheckedSurveyRestore,
+  signatures.surveyRestore,
+);

@@ -19,37 +19,61 @@ import { surveySite as uncheckedSurveySite } from "../survey/edge/survey-site.ts
 import { planUndelete as uncheckedPlanUndelete, undelete as uncheckedUndelete } from "../undelete/edge/undelete.ts";
 import * as signatures from "../signatures.ts";
 
-export const convertSchemas: typeof uncheckedConvertSchemas = checked(
+export const convertSchemas: typeof uncheckedConvertSchemas = /* @__PURE__ */ checked(
   uncheckedConvertSchemas,
   signatures.convertSchemas,
 );
-export const examine: typeof uncheckedExamine = checked(uncheckedExamine, signatures.examine);
-export const isSiteCluster: typeof uncheckedIsSiteCluster = checked(uncheckedIsSiteCluster, signatures.isSiteCluster);
-export const parseHistory: typeof uncheckedParseHistory = checked(uncheckedParseHistory, signatures.parseHistory);
-export const planConversion: typeof uncheckedPlanConversion = checked(
+export const examine: typeof uncheckedExamine = /* @__PURE__ */ checked(uncheckedExamine, signatures.examine);
+export const isSiteCluster: typeof uncheckedIsSiteCluster = /* @__PURE__ */ checked(
+  uncheckedIsSiteCluster,
+  signatures.isSiteCluster,
+);
+export const parseHistory: typeof uncheckedParseHistory = /* @__PURE__ */ checked(
+  uncheckedParseHistory,
+  signatures.parseHistory,
+);
+export const planConversion: typeof uncheckedPlanConversion = /* @__PURE__ */ checked(
   uncheckedPlanConversion,
   signatures.planConversion,
 );
-export const planUndelete: typeof uncheckedPlanUndelete = checked(uncheckedPlanUndelete, signatures.planUndelete);
-export const podDangers: typeof uncheckedPodDangers = checked(uncheckedPodDangers, signatures.podDangers);
-export const prepareRecovery: typeof uncheckedPrepareRecovery = checked(
+export const planUndelete: typeof uncheckedPlanUndelete = /* @__PURE__ */ checked(
+  uncheckedPlanUndelete,
+  signatures.planUndelete,
+);
+export const podDangers: typeof uncheckedPodDangers = /* @__PURE__ */ checked(
+  uncheckedPodDangers,
+  signatures.podDangers,
+);
+export const prepareRecovery: typeof uncheckedPrepareRecovery = /* @__PURE__ */ checked(
   uncheckedPrepareRecovery,
   signatures.prepareRecovery,
 );
-export const readSourceAt: typeof uncheckedReadSourceAt = checked(uncheckedReadSourceAt, signatures.readSourceAt);
-export const rehearseInSurvey: typeof uncheckedRehearseInSurvey = checked(
+export const readSourceAt: typeof uncheckedReadSourceAt = /* @__PURE__ */ checked(
+  uncheckedReadSourceAt,
+  signatures.readSourceAt,
+);
+export const rehearseInSurvey: typeof uncheckedRehearseInSurvey = /* @__PURE__ */ checked(
   uncheckedRehearseInSurvey,
   signatures.rehearseInSurvey,
 );
-export const stateFolder: typeof uncheckedStateFolder = checked(uncheckedStateFolder, signatures.stateFolder);
-export const surveySite: typeof uncheckedSurveySite = checked(uncheckedSurveySite, signatures.surveySite);
-export const undelete: typeof uncheckedUndelete = checked(uncheckedUndelete, signatures.undelete);
-export const withChartBackups: typeof uncheckedWithChartBackups = checked(
+export const stateFolder: typeof uncheckedStateFolder = /* @__PURE__ */ checked(
+  uncheckedStateFolder,
+  signatures.stateFolder,
+);
+export const surveySite: typeof uncheckedSurveySite = /* @__PURE__ */ checked(
+  uncheckedSurveySite,
+  signatures.surveySite,
+);
+export const undelete: typeof uncheckedUndelete = /* @__PURE__ */ checked(uncheckedUndelete, signatures.undelete);
+export const withChartBackups: typeof uncheckedWithChartBackups = /* @__PURE__ */ checked(
   uncheckedWithChartBackups,
   signatures.withChartBackups,
 );
-export const withRescuedBackups: typeof uncheckedWithRescuedBackups = checked(
+export const withRescuedBackups: typeof uncheckedWithRescuedBackups = /* @__PURE__ */ checked(
   uncheckedWithRescuedBackups,
   signatures.withRescuedBackups,
 );
-export const writeHistory: typeof uncheckedWriteHistory = checked(uncheckedWriteHistory, signatures.writeHistory);
+export const writeHistory: typeof uncheckedWriteHistory = /* @__PURE__ */ checked(
+  uncheckedWriteHistory,
+  signatures.writeHistory,
+);

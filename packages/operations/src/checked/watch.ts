@@ -6,14 +6,14 @@ import { planProtection as uncheckedPlanProtection, protect as uncheckedProtect 
 import { findUnprotected as uncheckedFindUnprotected } from "../protect/edge/unprotected.ts";
 import * as signatures from "../signatures.ts";
 
-export const drill: typeof uncheckedDrill = checked(uncheckedDrill, signatures.drill);
-export const findUnprotected: typeof uncheckedFindUnprotected = checked(
+export const drill: typeof uncheckedDrill = /* @__PURE__ */ checked(uncheckedDrill, signatures.drill);
+export const findUnprotected: typeof uncheckedFindUnprotected = /* @__PURE__ */ checked(
   uncheckedFindUnprotected,
   signatures.findUnprotected,
 );
-export const planDrill: typeof uncheckedPlanDrill = checked(uncheckedPlanDrill, signatures.planDrill);
-export const planProtection: typeof uncheckedPlanProtection = checked(
+export const planDrill: typeof uncheckedPlanDrill = /* @__PURE__ */ checked(uncheckedPlanDrill, signatures.planDrill);
+export const planProtection: typeof uncheckedPlanProtection = /* @__PURE__ */ checked(
   uncheckedPlanProtection,
   signatures.planProtection,
 );
-export const protect: typeof uncheckedProtect = checked(uncheckedProtect, signatures.protect);
+export const protect: typeof uncheckedProtect = /* @__PURE__ */ checked(uncheckedProtect, signatures.protect);

@@ -4,7 +4,7 @@
  */
 import { findMismatch, type Mismatch } from "./mismatch.ts";
 import { checkOptionNames } from "./option-names.ts";
-import type { CallSignature } from "./signature.ts";
+import type { CallSignature, ValueShape } from "./signature.ts";
 import { warnOnce } from "./warn.ts";
 
 type AnyFunction = (...given: never[]) => unknown;
@@ -61,19 +61,21 @@ export function checkMethods<T>(object: T, methods: readonly CallSignature[]): T
 /**
  * Checks arguments from inside a constructor or a method that has no wrapper.
  *
- * @throws the package's error for a near-miss of a safety option, for null options, or for an object with none of its required properties.
+ * @throws the package's error for a near-miss of a safety option, for missing options, or for data with none of its required properties.
  */
 export function checkArguments(call: CallSignature, given: readonly unknown[]): void {
   checkNames(call, given);
   const mismatch = findMismatch(call, given);
   if (mismatch === undefined) return;
-  const isUnusable = call.parameters.some(({ options, required }, index) =>
-    required === undefined
-      ? options !== undefined && given[index] === null
-      : !required.some((name) => name in Object(given[index])),
-  );
-  if (isUnusable) throw call.error(mismatch.message);
+  const isUnusable = call.parameters.some((parameter, index) => cannotWork(parameter, given[index]));
+  // With this cause, a checked function that passed the argument on shows its own call instead.
+  if (isUnusable) throw call.error(mismatch.message, new TypeError(mismatch.message));
   warnAbout(mismatch);
+}
+
+function cannotWork({ options, required }: ValueShape, value: unknown): boolean {
+  if (options !== undefined) return value === null || (value === undefined && required !== undefined);
+  return required?.every((name) => !(name in Object(value))) ?? false;
 }
 
 function asWrapperOf<F extends AnyFunction>(target: F, wrapper: AnyFunction, { name }: CallSignature): F {
@@ -117,6 +119,6 @@ function warnAbout({ isMinor, message }: Mismatch): void {
 function explain(call: CallSignature, mismatch: Mismatch | undefined, error: unknown): unknown {
   if (mismatch === undefined) return error;
   for (let cause = error, depth = 0; cause instanceof Error && depth < CAUSES_MAX; cause = cause.cause, depth++)
-    if (cause instanceof TypeError) return call.error(mismatch.message, cause);
+    if (cause.constructor === TypeError) return call.error(mismatch.message, cause);
   return error;
 }

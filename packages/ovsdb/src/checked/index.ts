@@ -5,6 +5,15 @@ import { defineSchema as uncheckedDefineSchema } from "../schema/define.ts";
 import { openSession as uncheckedOpenSession } from "../session/edge/raw-session.ts";
 import * as signatures from "../signatures.ts";
 
-export const defineSchema: typeof uncheckedDefineSchema = checked(uncheckedDefineSchema, signatures.defineSchema);
-export const openDatabase: typeof uncheckedOpenDatabase = checked(uncheckedOpenDatabase, signatures.openDatabase);
-export const openSession: typeof uncheckedOpenSession = checked(uncheckedOpenSession, signatures.openSession);
+export const defineSchema: typeof uncheckedDefineSchema = /* @__PURE__ */ checked(
+  uncheckedDefineSchema,
+  signatures.defineSchema,
+);
+export const openDatabase: typeof uncheckedOpenDatabase = /* @__PURE__ */ checked(
+  uncheckedOpenDatabase,
+  signatures.openDatabase,
+);
+export const openSession: typeof uncheckedOpenSession = /* @__PURE__ */ checked(
+  uncheckedOpenSession,
+  signatures.openSession,
+);

@@ -3,4 +3,7 @@ import { checked } from "../arguments.ts";
 import { openVSwitch as uncheckedOpenVSwitch } from "../vswitch/edge/open.ts";
 import * as signatures from "../signatures.ts";
 
-export const openVSwitch: typeof uncheckedOpenVSwitch = checked(uncheckedOpenVSwitch, signatures.openVSwitch);
+export const openVSwitch: typeof uncheckedOpenVSwitch = /* @__PURE__ */ checked(
+  uncheckedOpenVSwitch,
+  signatures.openVSwitch,
+);

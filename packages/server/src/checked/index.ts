@@ -7,6 +7,15 @@ import {
 import { startServer as uncheckedStartServer } from "../edge/start-server.ts";
 import * as signatures from "../signatures.ts";
 
-export const startCluster: typeof uncheckedStartCluster = checked(uncheckedStartCluster, signatures.startCluster);
-export const startMember: typeof uncheckedStartMember = checked(uncheckedStartMember, signatures.startMember);
-export const startServer: typeof uncheckedStartServer = checked(uncheckedStartServer, signatures.startServer);
+export const startCluster: typeof uncheckedStartCluster = /* @__PURE__ */ checked(
+  uncheckedStartCluster,
+  signatures.startCluster,
+);
+export const startMember: typeof uncheckedStartMember = /* @__PURE__ */ checked(
+  uncheckedStartMember,
+  signatures.startMember,
+);
+export const startServer: typeof uncheckedStartServer = /* @__PURE__ */ checked(
+  uncheckedStartServer,
+  signatures.startServer,
+);

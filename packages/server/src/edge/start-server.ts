@@ -12,6 +12,7 @@ import { DatabaseServer } from "../session/server.ts";
 import type { Served } from "../session/served.ts";
 import { ServerDatabase } from "../session/server-database.ts";
 import { convert } from "../transaction/convert.ts";
+import { ArgumentError } from "../error.ts";
 
 /** One database of a standalone server. */
 export interface ServedDatabase extends InitialContent {
@@ -129,7 +130,7 @@ export async function startServer(options: StartServerOptions): Promise<RunningS
     disconnect: () => clients.drop(),
     breakNext(fault) {
       if (fault !== "lose request" && fault !== "lose reply")
-        throw new TypeError(`there is no fault "${fault}"; use "lose request" or "lose reply"`);
+        throw new ArgumentError(`there is no fault "${fault}"; use "lose request" or "lose reply"`);
       clients.fault = fault;
     },
     sendInChunks(bytes) {
@@ -154,7 +155,7 @@ async function serve(server: DatabaseServer, options: ServedDatabase, files: Dis
       : await openStandalone(options.file, options);
   if (file !== undefined) files.push(file);
   if (server.databases.has(database.name))
-    throw new TypeError(`two databases have the name ${database.name}; start another server for one of them`);
+    throw new ArgumentError(`two databases have the name ${database.name}; start another server for one of them`);
   return Object.assign(server.serve(database), { store: file, isReadOnly: options.isReadOnly });
 }
 
@@ -163,7 +164,7 @@ function convertServed(server: DatabaseServer, json: NonNullable<InitialContent[
   const served = server.databases.get(schema.name);
   if (served === undefined) {
     const names = [...server.databases.keys()].join(", ");
-    throw new TypeError(`the server has no database ${schema.name}; give a schema for one of ${names}`);
+    throw new ArgumentError(`the server has no database ${schema.name}; give a schema for one of ${names}`);
   }
   const converted = convert(served.database, schema, randomUUID);
   served.store?.replace(converted, Date.now());

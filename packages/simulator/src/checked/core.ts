@@ -18,17 +18,29 @@ import { durationMs as uncheckedDurationMs } from "../scenario/duration.ts";
 import { swarm as uncheckedSwarm } from "../search/swarm.ts";
 import * as signatures from "../signatures.ts";
 
-export const causeAt: typeof uncheckedCauseAt = checked(uncheckedCauseAt, signatures.causeAt);
-export const causesOf: typeof uncheckedCausesOf = checked(uncheckedCausesOf, signatures.causesOf);
-export const durationMs: typeof uncheckedDurationMs = checked(uncheckedDurationMs, signatures.durationMs);
-export const liveCluster: typeof uncheckedLiveCluster = checked(uncheckedLiveCluster, signatures.liveCluster);
-export const mermaid: typeof uncheckedMermaid = checked(uncheckedMermaid, signatures.mermaid);
-export const outageCauses: typeof uncheckedOutageCauses = checked(uncheckedOutageCauses, signatures.outageCauses);
-export const planWait: typeof uncheckedPlanWait = checked(uncheckedPlanWait, signatures.planWait);
-export const scenario: typeof uncheckedScenario = checked(uncheckedScenario, signatures.scenario);
-export const shrink: typeof uncheckedShrink = checked(uncheckedShrink, signatures.shrink);
-export const simulate: typeof uncheckedSimulate = checked(uncheckedSimulate, signatures.simulate);
-export const simulatorPage: typeof uncheckedSimulatorPage = checked(uncheckedSimulatorPage, signatures.simulatorPage);
-export const storyOf: typeof uncheckedStoryOf = checked(uncheckedStoryOf, signatures.storyOf);
-export const swarm: typeof uncheckedSwarm = checked(uncheckedSwarm, signatures.swarm);
-export const timeline: typeof uncheckedTimeline = checked(uncheckedTimeline, signatures.timeline);
+export const causeAt: typeof uncheckedCauseAt = /* @__PURE__ */ checked(uncheckedCauseAt, signatures.causeAt);
+export const causesOf: typeof uncheckedCausesOf = /* @__PURE__ */ checked(uncheckedCausesOf, signatures.causesOf);
+export const durationMs: typeof uncheckedDurationMs = /* @__PURE__ */ checked(
+  uncheckedDurationMs,
+  signatures.durationMs,
+);
+export const liveCluster: typeof uncheckedLiveCluster = /* @__PURE__ */ checked(
+  uncheckedLiveCluster,
+  signatures.liveCluster,
+);
+export const mermaid: typeof uncheckedMermaid = /* @__PURE__ */ checked(uncheckedMermaid, signatures.mermaid);
+export const outageCauses: typeof uncheckedOutageCauses = /* @__PURE__ */ checked(
+  uncheckedOutageCauses,
+  signatures.outageCauses,
+);
+export const planWait: typeof uncheckedPlanWait = /* @__PURE__ */ checked(uncheckedPlanWait, signatures.planWait);
+export const scenario: typeof uncheckedScenario = /* @__PURE__ */ checked(uncheckedScenario, signatures.scenario);
+export const shrink: typeof uncheckedShrink = /* @__PURE__ */ checked(uncheckedShrink, signatures.shrink);
+export const simulate: typeof uncheckedSimulate = /* @__PURE__ */ checked(uncheckedSimulate, signatures.simulate);
+export const simulatorPage: typeof uncheckedSimulatorPage = /* @__PURE__ */ checked(
+  uncheckedSimulatorPage,
+  signatures.simulatorPage,
+);
+export const storyOf: typeof uncheckedStoryOf = /* @__PURE__ */ checked(uncheckedStoryOf, signatures.storyOf);
+export const swarm: typeof uncheckedSwarm = /* @__PURE__ */ checked(uncheckedSwarm, signatures.swarm);
+export const timeline: typeof uncheckedTimeline = /* @__PURE__ */ checked(uncheckedTimeline, signatures.timeline);

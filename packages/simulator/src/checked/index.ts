@@ -7,8 +7,14 @@ import { parseScenario as uncheckedParseScenario } from "../scenario/yaml.ts";
 import { sweep as uncheckedSweep } from "../search/edge/sweep.ts";
 import * as signatures from "../signatures.ts";
 
-export const explore: typeof uncheckedExplore = checked(uncheckedExplore, signatures.explore);
-export const findScenario: typeof uncheckedFindScenario = checked(uncheckedFindScenario, signatures.findScenario);
-export const heatMap: typeof uncheckedHeatMap = checked(uncheckedHeatMap, signatures.heatMap);
-export const parseScenario: typeof uncheckedParseScenario = checked(uncheckedParseScenario, signatures.parseScenario);
-export const sweep: typeof uncheckedSweep = checked(uncheckedSweep, signatures.sweep);
+export const explore: typeof uncheckedExplore = /* @__PURE__ */ checked(uncheckedExplore, signatures.explore);
+export const findScenario: typeof uncheckedFindScenario = /* @__PURE__ */ checked(
+  uncheckedFindScenario,
+  signatures.findScenario,
+);
+export const heatMap: typeof uncheckedHeatMap = /* @__PURE__ */ checked(uncheckedHeatMap, signatures.heatMap);
+export const parseScenario: typeof uncheckedParseScenario = /* @__PURE__ */ checked(
+  uncheckedParseScenario,
+  signatures.parseScenario,
+);
+export const sweep: typeof uncheckedSweep = /* @__PURE__ */ checked(uncheckedSweep, signatures.sweep);

@@ -13,6 +13,7 @@ import { fileDisk } from "./member-file.ts";
 import { RunningCluster } from "./running-cluster.ts";
 import { checkNames } from "../../options.ts";
 import { socketWire } from "./wire.ts";
+import { ArgumentError } from "../../error.ts";
 
 export interface StartClusterOptions extends InitialContent {
   /**
@@ -69,7 +70,7 @@ export async function startCluster(options: StartClusterOptions): Promise<Runnin
   if (electionTimerMs !== undefined)
     checkRange("electionTimerMs", electionTimerMs, ELECTION_TIMER_MIN_MS, ELECTION_TIMER_MAX_MS);
   if (clock !== systemClock && folder !== undefined)
-    throw new TypeError("a clock cannot wait for the sockets and files of a folder; pass either clock or folder");
+    throw new ArgumentError("a clock cannot wait for the sockets and files of a folder; pass either clock or folder");
   if (typeof listen !== "boolean" && listen.length !== members)
     throw new RangeError(`listen has ${listen.length} addresses for ${members} members; give one for each member`);
   // As ovsdb-tool does: the log of a cluster is all that its members have in common.
@@ -98,9 +99,11 @@ function engineOf(options: StartClusterOptions): typeof EmbeddedEngine | typeof 
   const { engine = "embedded", clock, version } = options;
   if (engine === "embedded") return EmbeddedEngine;
   if (engine !== "ovsdb-server")
-    throw new TypeError(`there is no engine "${engine}"; use "embedded" or "ovsdb-server"`);
+    throw new ArgumentError(`there is no engine "${engine}"; use "embedded" or "ovsdb-server"`);
   if (clock === undefined && version === undefined) return RealEngine;
-  throw new TypeError("ovsdb-server has its own clock and version; leave both options out, or use the embedded engine");
+  throw new ArgumentError(
+    "ovsdb-server has its own clock and version; leave both options out, or use the embedded engine",
+  );
 }
 
 function checkRange(name: string, value: number, min: number, max: number): void {

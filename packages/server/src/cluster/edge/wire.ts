@@ -4,6 +4,7 @@ import { type Endpoint, formatEndpoint, parseEndpoint } from "@ovnha/ovsdb/core"
 import { type Dialer, listen, socketDialer, type TlsSource } from "@ovnha/ovsdb/transport";
 import { memoryTransport } from "../../session/edge/memory.ts";
 import type { Connect } from "./life.ts";
+import { ArgumentError } from "../../error.ts";
 
 export interface Wire {
   /** Passes each connection to `address` to `accept`, until the result is disposed. @throws TransportError if it is taken. */
@@ -32,7 +33,7 @@ function passive(endpoint: Endpoint): Parameters<typeof listen>[0] {
   if (endpoint.kind === "unix") return { kind: "punix", path: endpoint.path };
   if (endpoint.kind === "tcp" || endpoint.kind === "ssl")
     return { kind: `p${endpoint.kind}`, host: endpoint.host, port: endpoint.port };
-  throw new TypeError(`${formatEndpoint(endpoint)} is not a Raft address; write it as tcp:10.0.0.1:6643`);
+  throw new ArgumentError(`${formatEndpoint(endpoint)} is not a Raft address; write it as tcp:10.0.0.1:6643`);
 }
 
 /** Addresses that exist only for the users of this wire. The messages are the same texts as on sockets. */

@@ -11,7 +11,7 @@ import {
   parseSchema,
   type SchemaLiteral,
 } from "@ovnha/ovsdb/core";
-import { OperationError } from "../../error.ts";
+import { OperationError, ArgumentError } from "../../error.ts";
 import { execute } from "../../operation/execute.ts";
 import { readInto } from "../../operation/row.ts";
 import { Database } from "../../table/database.ts";
@@ -36,7 +36,9 @@ export interface InitialContent {
 /** @throws SchemaError */
 export function readSchema(schema: NonNullable<InitialContent["schema"]>): DatabaseSchema {
   if (typeof schema === "string")
-    throw new TypeError("`schema` is a string; give the schema itself, such as JSON.parse(readFileSync(path, 'utf8'))");
+    throw new ArgumentError(
+      "`schema` is a string; give the schema itself, such as JSON.parse(readFileSync(path, 'utf8'))",
+    );
   return "parsed" in schema ? (schema as AnySchema).parsed : parseSchema(schema as unknown as Json);
 }
 
@@ -57,7 +59,9 @@ export async function loadDatabase(
     if (wanted !== undefined) database = convert(database, wanted, randomUUID);
   } else if (wanted !== undefined) database = new Database(wanted);
   else
-    throw new TypeError("a database has no schema; give `schema`, or the path of a backup or database file as `from`");
+    throw new ArgumentError(
+      "a database has no schema; give `schema`, or the path of a backup or database file as `from`",
+    );
   if (rows !== undefined) insertRows(database, rows);
   return database;
 }

@@ -6,6 +6,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { socketDialer } from "@ovnha/ovsdb/transport";
 import { call } from "../../cluster/edge/call.ts";
 import { startChild } from "./child.ts";
+import { ArgumentError } from "../../error.ts";
 
 export interface ServerProcessOptions {
   /** An existing folder for its sockets `db.sock` and `ctl`, and its files `log` and `output`. Relative Unix addresses begin here. */
@@ -73,7 +74,7 @@ export class ServerProcess {
     signal?.throwIfAborted();
     const { dir, databases, args = [], prefix = [] } = this.#options;
     // Without a file, ovsdb-server would open the database of this machine.
-    if (databases.length === 0) throw new TypeError("an ovsdb-server needs a database; name a file in `databases`");
+    if (databases.length === 0) throw new ArgumentError("an ovsdb-server needs a database; name a file in `databases`");
     const [log, output] = [this.#tail("log"), this.#tail("output")];
     const command = [
       ...[...prefix, "ovsdb-server", ...databases, `--remote=punix:${this.socket}`, `--unixctl=${this.control}`],

@@ -3,6 +3,7 @@ import { parseEndpoint } from "@ovnha/ovsdb/core";
 import { type AcceptedConnection, type ConnectionEvents, socketDialer, type TlsSource } from "@ovnha/ovsdb/transport";
 import { REQUEST_BYTES_MAX } from "../../limits.ts";
 import type { Clients } from "./clients.ts";
+import { ArgumentError } from "../../error.ts";
 
 /** Wait after a connection has failed or ended, in ms. */
 const REDIAL_MS = 1_000;
@@ -11,7 +12,7 @@ const REDIAL_MS = 1_000;
 export function dialFor(clients: Pick<Clients, "accept">, address: string, tls: TlsSource | undefined): Disposable {
   const endpoint = parseEndpoint(address);
   if (endpoint.kind !== "tcp" && endpoint.kind !== "ssl" && endpoint.kind !== "unix")
-    throw new TypeError(
+    throw new ArgumentError(
       `${address} is not an address to dial; write it as tcp:127.0.0.1:6640 or unix:/run/client.sock`,
     );
   const dial = socketDialer({ tls, limits: { memoryMax: REQUEST_BYTES_MAX } });

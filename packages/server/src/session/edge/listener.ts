@@ -4,6 +4,7 @@ import { listen, type TlsSource } from "@ovnha/ovsdb/transport";
 import { formatEndpoint, parseEndpoint } from "@ovnha/ovsdb/core";
 import { REQUEST_BYTES_MAX } from "../../limits.ts";
 import type { Clients } from "./clients.ts";
+import { ArgumentError } from "../../error.ts";
 
 export interface ListenOptions {
   readonly tls?: TlsSource | undefined;
@@ -26,7 +27,7 @@ export async function listenFor(
 ): Promise<ClientListener> {
   const endpoint = parseEndpoint(address);
   if (endpoint.kind !== "ptcp" && endpoint.kind !== "pssl" && endpoint.kind !== "punix")
-    throw new TypeError(
+    throw new ArgumentError(
       `${address} is not an address to listen on; write it as ptcp:6641:127.0.0.1 or punix:/run/nb.sock`,
     );
   const listener = await listen(endpoint, {
