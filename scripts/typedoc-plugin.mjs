@@ -37,9 +37,10 @@ export function load({ converter }) {
   const convertSymbol = converter.convertSymbol.bind(converter);
   const isDeprecated = (declaration) => /\/deprecated(-core)?\.ts$/.test(declaration.getSourceFile().fileName);
   converter.convertSymbol = (context, symbol, exportSymbol) => {
+    if (symbol.declarations?.some(isDeprecated)) return;
     // A function with argument checks is documented as the function that it wraps.
-    if (symbol.valueDeclaration?.getSourceFile().fileName.includes("/src/checked/"))
-      return converter.convertSymbol(context, context.checker.getTypeOfSymbol(symbol).symbol, exportSymbol);
-    if (!symbol.declarations?.some(isDeprecated)) convertSymbol(context, symbol, exportSymbol);
+    const target = context.resolveAliasedSymbol(symbol);
+    const isWrapper = target.valueDeclaration?.getSourceFile().fileName.includes("/src/checked/");
+    convertSymbol(context, isWrapper ? context.checker.getTypeOfSymbol(target).symbol : symbol, exportSymbol);
   };
 }

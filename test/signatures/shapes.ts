@@ -7,6 +7,9 @@ import { HINTS, NESTED_OPTIONS } from "./rules.ts";
 
 type Kind = NonNullable<ValueShape["kinds"]>[number];
 
+/** Enough properties to recognize a type. All those of a Raft node would add several kilobytes to a bundle. */
+const REQUIRED_MAX = 8;
+
 const PRIMITIVES: readonly (readonly [number, Kind])[] = [
   [ts.TypeFlags.StringLike, "string"],
   [ts.TypeFlags.NumberLike, "number"],
@@ -51,7 +54,7 @@ function requiredOf(objects: readonly Type[]): string[] {
   const common = (lists[0] ?? []).filter((name) => lists.every((list) => list.includes(name)));
   // A few properties identify a class of Node.js, and the rest depends on the version.
   const isForeign = objects.some(({ symbol }) => symbol?.valueDeclaration?.getSourceFile().isDeclarationFile);
-  return isForeign ? common.slice(0, 1) : common;
+  return common.slice(0, isForeign ? 1 : REQUIRED_MAX);
 }
 
 function optionsOf(objects: readonly Type[]): Record<string, ValueShape> {

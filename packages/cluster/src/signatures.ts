@@ -31,7 +31,7 @@ export const discoverSite: CallSignature = {
       ssh: { kinds: ["object", "string", "undefined"], required: ["host"] },
     } },
     { name: "options", kinds: ["object", "undefined"], options: {
-      profiles: { kinds: ["array", "undefined"], items: { kinds: ["object"], required: ["clients", "commandsAt", "control", "databases", "directories", "fileMode", "form", "freeze", "name", "owner", "startAll", "stopAll", "thaw", "title", "values"] } },
+      profiles: { kinds: ["array", "undefined"], items: { kinds: ["object"], required: ["commandsAt", "control", "databases", "fileMode", "form", "name", "owner", "title"] } },
       signal: { kinds: ["object", "undefined"], required: ["aborted"] },
     } },
   ],
@@ -80,7 +80,7 @@ export const formatClusterStatus: CallSignature = {
 
 export const isFrozen: CallSignature = {
   name: "isFrozen", usage: "isFrozen(view?)", error, parameters: [
-    { name: "view", kinds: ["object", "undefined"], required: ["address", "clusterId", "failure", "hasAnswered", "isStandalone", "isUnknownCluster", "isUnreachable", "member", "row", "seen", "serverId", "short", "status"] },
+    { name: "view", kinds: ["object", "undefined"], required: ["failure", "hasAnswered", "isStandalone", "isUnreachable", "member", "row", "seen", "status"] },
   ],
 };
 
@@ -420,7 +420,7 @@ export const observe: CallSignature = {
       path: { kinds: ["string", "undefined"] },
       platform: { kinds: ["object", "undefined"], required: ["held", "isFrozen", "scaleUp", "scaleUpController", "unlabelled"] },
       previous: { kinds: ["object", "undefined"], required: ["databases", "endedMs", "startedMs"], hint: "pass the result of await observe(site)" },
-      profile: { kinds: ["object"], required: ["clients", "commandsAt", "control", "databases", "directories", "fileMode", "form", "freeze", "name", "owner", "startAll", "stopAll", "thaw", "title", "values"] },
+      profile: { kinds: ["object"], required: ["commandsAt", "control", "databases", "fileMode", "form", "name", "owner", "title"] },
       signal: { kinds: ["object", "undefined"], required: ["aborted"] },
       source: { kinds: ["string"] },
       text: { kinds: ["string", "undefined"] },
@@ -495,7 +495,7 @@ export const siteAround: CallSignature = {
       ssh: { kinds: ["object", "string", "undefined"], required: ["host"] },
     } },
     { name: "options", kinds: ["object", "undefined"], options: {
-      profiles: { kinds: ["array", "undefined"], items: { kinds: ["object"], required: ["clients", "commandsAt", "control", "databases", "directories", "fileMode", "form", "freeze", "name", "owner", "startAll", "stopAll", "thaw", "title", "values"] } },
+      profiles: { kinds: ["array", "undefined"], items: { kinds: ["object"], required: ["commandsAt", "control", "databases", "fileMode", "form", "name", "owner", "title"] } },
       signal: { kinds: ["object", "undefined"], required: ["aborted"] },
     } },
   ],
@@ -503,7 +503,7 @@ export const siteAround: CallSignature = {
 
 export const siteHere: CallSignature = {
   name: "siteHere", usage: "siteHere(profiles?)", isAsync: true, error, parameters: [
-    { name: "profiles", kinds: ["array", "undefined"], items: { kinds: ["object"], required: ["clients", "commandsAt", "control", "databases", "directories", "fileMode", "form", "freeze", "name", "owner", "startAll", "stopAll", "thaw", "title", "values"] } },
+    { name: "profiles", kinds: ["array", "undefined"], items: { kinds: ["object"], required: ["commandsAt", "control", "databases", "fileMode", "form", "name", "owner", "title"] } },
   ],
 };
 
@@ -568,7 +568,7 @@ export const watch: CallSignature = {
       path: { kinds: ["string", "undefined"] },
       platform: { kinds: ["object", "undefined"], required: ["held", "isFrozen", "scaleUp", "scaleUpController", "unlabelled"] },
       pollMs: { kinds: ["number", "undefined"] },
-      profile: { kinds: ["object"], required: ["clients", "commandsAt", "control", "databases", "directories", "fileMode", "form", "freeze", "name", "owner", "startAll", "stopAll", "thaw", "title", "values"] },
+      profile: { kinds: ["object"], required: ["commandsAt", "control", "databases", "fileMode", "form", "name", "owner", "title"] },
       signal: { kinds: ["object", "undefined"], required: ["aborted"] },
       source: { kinds: ["string"] },
       text: { kinds: ["string", "undefined"] },

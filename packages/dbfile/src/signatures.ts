@@ -3,8 +3,8 @@ import { argumentError as error, type CallSignature } from "./arguments.ts";
 
 export const changedRows: CallSignature = {
   name: "changedRows", usage: "changedRows(before, after, options?)", error, parameters: [
-    { name: "before", kinds: ["object", "string"], required: ["bytes", "close", "file", "isSurveyed", "json", "path", "pieces", "reader", "recordAt", "reread", "sizeBytes", "skim", "survey"] },
-    { name: "after", kinds: ["object", "string"], required: ["bytes", "close", "file", "isSurveyed", "json", "path", "pieces", "reader", "recordAt", "reread", "sizeBytes", "skim", "survey"] },
+    { name: "before", kinds: ["object", "string"], required: ["file", "isSurveyed", "path", "reader", "recordAt", "reread", "sizeBytes", "survey"] },
+    { name: "after", kinds: ["object", "string"], required: ["file", "isSurveyed", "path", "reader", "recordAt", "reread", "sizeBytes", "survey"] },
     { name: "options", kinds: ["object", "undefined"], options: {
       signal: { kinds: ["object", "undefined"], required: ["aborted"] },
     } },
@@ -28,7 +28,7 @@ export const checkContent: CallSignature = {
 
 export const clusterToStandalone: CallSignature = {
   name: "clusterToStandalone", usage: "clusterToStandalone(source, target, options?)", isAsync: true, error, parameters: [
-    { name: "source", kinds: ["object", "string"], required: ["bytes", "close", "file", "isSurveyed", "json", "path", "pieces", "reader", "recordAt", "reread", "sizeBytes", "skim", "survey"] },
+    { name: "source", kinds: ["object", "string"], required: ["file", "isSurveyed", "path", "reader", "recordAt", "reread", "sizeBytes", "survey"] },
     { name: "target", kinds: ["string"] },
     { name: "options", kinds: ["object", "undefined"], options: {
       asOvsdbTool: { kinds: ["boolean", "string", "undefined"] },
@@ -55,8 +55,8 @@ export const compact: CallSignature = {
 
 export const compareRows: CallSignature = {
   name: "compareRows", usage: "compareRows(before, after, options?)", isAsync: true, error, parameters: [
-    { name: "before", kinds: ["object", "string"], required: ["bytes", "close", "file", "isSurveyed", "json", "path", "pieces", "reader", "recordAt", "reread", "sizeBytes", "skim", "survey"] },
-    { name: "after", kinds: ["object", "string"], required: ["bytes", "close", "file", "isSurveyed", "json", "path", "pieces", "reader", "recordAt", "reread", "sizeBytes", "skim", "survey"] },
+    { name: "before", kinds: ["object", "string"], required: ["file", "isSurveyed", "path", "reader", "recordAt", "reread", "sizeBytes", "survey"] },
+    { name: "after", kinds: ["object", "string"], required: ["file", "isSurveyed", "path", "reader", "recordAt", "reread", "sizeBytes", "survey"] },
     { name: "options", kinds: ["object", "undefined"], options: {
       signal: { kinds: ["object", "undefined"], required: ["aborted"] },
     } },
@@ -65,7 +65,7 @@ export const compareRows: CallSignature = {
 
 export const countRows: CallSignature = {
   name: "countRows", usage: "countRows(target, options?)", isAsync: true, error, parameters: [
-    { name: "target", kinds: ["object", "string"], required: ["bytes", "close", "file", "isSurveyed", "json", "path", "pieces", "reader", "recordAt", "reread", "sizeBytes", "skim", "survey"] },
+    { name: "target", kinds: ["object", "string"], required: ["file", "isSurveyed", "path", "reader", "recordAt", "reread", "sizeBytes", "survey"] },
     { name: "options", kinds: ["object", "undefined"], options: {
       dateMs: { kinds: ["number", "undefined"] },
       includeUncommitted: { kinds: ["boolean", "undefined"] },
@@ -134,8 +134,8 @@ export const createStandalone: CallSignature = {
 
 export const diff: CallSignature = {
   name: "diff", usage: "diff(left, right, options?)", isAsync: true, error, parameters: [
-    { name: "left", kinds: ["object", "string"], required: ["bytes", "close", "file", "isSurveyed", "json", "path", "pieces", "reader", "recordAt", "reread", "sizeBytes", "skim", "survey"] },
-    { name: "right", kinds: ["object", "string"], required: ["bytes", "close", "file", "isSurveyed", "json", "path", "pieces", "reader", "recordAt", "reread", "sizeBytes", "skim", "survey"] },
+    { name: "left", kinds: ["object", "string"], required: ["file", "isSurveyed", "path", "reader", "recordAt", "reread", "sizeBytes", "survey"] },
+    { name: "right", kinds: ["object", "string"], required: ["file", "isSurveyed", "path", "reader", "recordAt", "reread", "sizeBytes", "survey"] },
     { name: "options", kinds: ["object", "undefined"], options: {
       left: { kinds: ["object", "undefined"] },
       right: { kinds: ["object", "undefined"] },
@@ -153,7 +153,7 @@ export const differences: CallSignature = {
 
 export const findRows: CallSignature = {
   name: "findRows", usage: "findRows(target, wanted, options?)", isAsync: true, error, parameters: [
-    { name: "target", kinds: ["object", "string"], required: ["bytes", "close", "file", "isSurveyed", "json", "path", "pieces", "reader", "recordAt", "reread", "sizeBytes", "skim", "survey"] },
+    { name: "target", kinds: ["object", "string"], required: ["file", "isSurveyed", "path", "reader", "recordAt", "reread", "sizeBytes", "survey"] },
     { name: "wanted", kinds: ["object"], required: ["row", "table"] },
     { name: "options", kinds: ["object", "undefined"], options: {
       dateMs: { kinds: ["number", "undefined"] },
@@ -166,7 +166,7 @@ export const findRows: CallSignature = {
 
 export const flatten: CallSignature = {
   name: "flatten", usage: "flatten(source, path, options?)", isAsync: true, error, parameters: [
-    { name: "source", kinds: ["object", "string"], required: ["bytes", "close", "file", "isSurveyed", "json", "path", "pieces", "reader", "recordAt", "reread", "sizeBytes", "skim", "survey"] },
+    { name: "source", kinds: ["object", "string"], required: ["file", "isSurveyed", "path", "reader", "recordAt", "reread", "sizeBytes", "survey"] },
     { name: "path", kinds: ["string"] },
     { name: "options", kinds: ["object", "undefined"], options: {
       accept: { kinds: ["function", "undefined"] },
@@ -190,7 +190,7 @@ export const formatRecord: CallSignature = {
 
 export const history: CallSignature = {
   name: "history", usage: "history(target, row, options?)", error, parameters: [
-    { name: "target", kinds: ["object", "string"], required: ["bytes", "close", "file", "isSurveyed", "json", "path", "pieces", "reader", "recordAt", "reread", "sizeBytes", "skim", "survey"] },
+    { name: "target", kinds: ["object", "string"], required: ["file", "isSurveyed", "path", "reader", "recordAt", "reread", "sizeBytes", "survey"] },
     { name: "row", kinds: ["object"], required: ["table", "uuid"] },
     { name: "options", kinds: ["object", "undefined"], options: {
       signal: { kinds: ["object", "undefined"], required: ["aborted"] },
@@ -200,7 +200,7 @@ export const history: CallSignature = {
 
 export const inspect: CallSignature = {
   name: "inspect", usage: "inspect(target, options?)", isAsync: true, error, parameters: [
-    { name: "target", kinds: ["object", "string"], required: ["bytes", "close", "file", "isSurveyed", "json", "path", "pieces", "reader", "recordAt", "reread", "sizeBytes", "skim", "survey"] },
+    { name: "target", kinds: ["object", "string"], required: ["file", "isSurveyed", "path", "reader", "recordAt", "reread", "sizeBytes", "survey"] },
     { name: "options", kinds: ["object", "undefined"], options: {
       bytesMax: { kinds: ["number", "undefined"] },
       scratch: { kinds: ["string", "undefined"] },
@@ -236,7 +236,7 @@ export const joinCluster: CallSignature = {
 
 export const listRows: CallSignature = {
   name: "listRows", usage: "listRows(target, { table, … }, options?)", error, parameters: [
-    { name: "target", kinds: ["object", "string"], required: ["bytes", "close", "file", "isSurveyed", "json", "path", "pieces", "reader", "recordAt", "reread", "sizeBytes", "skim", "survey"] },
+    { name: "target", kinds: ["object", "string"], required: ["file", "isSurveyed", "path", "reader", "recordAt", "reread", "sizeBytes", "survey"] },
     { name: "selection", kinds: ["object"], required: ["table"], options: {
       table: { kinds: ["string"] },
       uuid: { kinds: ["string", "undefined"] },
@@ -277,7 +277,7 @@ export const openDbFile: CallSignature = {
 
 export const quickCheck: CallSignature = {
   name: "quickCheck", usage: "quickCheck(target, options?)", isAsync: true, error, parameters: [
-    { name: "target", kinds: ["object", "string"], required: ["bytes", "close", "file", "isSurveyed", "json", "path", "pieces", "reader", "recordAt", "reread", "sizeBytes", "skim", "survey"] },
+    { name: "target", kinds: ["object", "string"], required: ["file", "isSurveyed", "path", "reader", "recordAt", "reread", "sizeBytes", "survey"] },
     { name: "options", kinds: ["object", "undefined"], options: {
       signal: { kinds: ["object", "undefined"], required: ["aborted"] },
     } },
@@ -295,7 +295,7 @@ export const rank: CallSignature = {
 
 export const readRecords: CallSignature = {
   name: "readRecords", usage: "readRecords(target, options?)", error, parameters: [
-    { name: "target", kinds: ["object", "string"], required: ["bytes", "close", "file", "isSurveyed", "json", "path", "pieces", "reader", "recordAt", "reread", "sizeBytes", "skim", "survey"] },
+    { name: "target", kinds: ["object", "string"], required: ["file", "isSurveyed", "path", "reader", "recordAt", "reread", "sizeBytes", "survey"] },
     { name: "options", kinds: ["object", "undefined"], options: {
       signal: { kinds: ["object", "undefined"], required: ["aborted"] },
     } },
@@ -304,7 +304,7 @@ export const readRecords: CallSignature = {
 
 export const replay: CallSignature = {
   name: "replay", usage: "replay(target, options?)", isAsync: true, error, parameters: [
-    { name: "target", kinds: ["object", "string"], required: ["bytes", "close", "file", "isSurveyed", "json", "path", "pieces", "reader", "recordAt", "reread", "sizeBytes", "skim", "survey"] },
+    { name: "target", kinds: ["object", "string"], required: ["file", "isSurveyed", "path", "reader", "recordAt", "reread", "sizeBytes", "survey"] },
     { name: "options", kinds: ["object", "undefined"], options: {
       dateMs: { kinds: ["number", "undefined"] },
       includeUncommitted: { kinds: ["boolean", "undefined"] },
@@ -318,7 +318,7 @@ export const replay: CallSignature = {
 
 export const schemaOf: CallSignature = {
   name: "schemaOf", usage: "schemaOf(target, options?)", isAsync: true, error, parameters: [
-    { name: "target", kinds: ["object", "string"], required: ["bytes", "close", "file", "isSurveyed", "json", "path", "pieces", "reader", "recordAt", "reread", "sizeBytes", "skim", "survey"] },
+    { name: "target", kinds: ["object", "string"], required: ["file", "isSurveyed", "path", "reader", "recordAt", "reread", "sizeBytes", "survey"] },
     { name: "options", kinds: ["object", "undefined"], options: {
       bytesMax: { kinds: ["number", "undefined"] },
       scratch: { kinds: ["string", "undefined"] },

@@ -24,7 +24,7 @@ export const decideKeeper: CallSignature = {
 
 export const drill: CallSignature = {
   name: "drill", usage: "drill(plan, { site, … })", isAsync: true, isWriter: true, safety: ["expected", "history"], error, parameters: [
-    { name: "plan", kinds: ["object"], required: ["blockers", "createdMs", "databases", "format", "formatVersion", "id", "isDone", "kind", "pauseMsMax", "steps", "title", "warnings", "witnesses"] },
+    { name: "plan", kinds: ["object"], required: ["createdMs", "databases", "format", "formatVersion", "id", "isDone", "kind", "title"] },
     { name: "options", kinds: ["object"], required: ["site"], options: {
       earlier: { kinds: ["array", "undefined"], items: { kinds: ["object"], required: ["atMs", "outcome", "pauses"] } },
       expected: { kinds: ["object", "undefined"] },
@@ -51,7 +51,7 @@ export const examine: CallSignature = {
       databases: { kinds: ["array", "undefined"], items: { kinds: ["string"] } },
       depth: { kinds: ["string", "undefined"], choices: ["databases", "full", "glance"] },
       history: { kinds: ["object", "undefined"], required: ["databases", "version"] },
-      memory: { kinds: ["object", "undefined"], required: ["acceptClusters", "drills", "folder", "lastDecision", "recall", "recordCluster", "recordDecision", "recordDrill", "recordPlan", "track"] },
+      memory: { kinds: ["object", "undefined"], required: ["acceptClusters", "drills", "folder", "recall", "recordCluster", "recordDrill", "recordPlan", "track"] },
       onProgress: { kinds: ["function", "undefined"] },
       onUnreadable: { kinds: ["function", "undefined"] },
       probe: { kinds: ["boolean", "undefined"] },
@@ -63,7 +63,7 @@ export const examine: CallSignature = {
 
 export const execute: CallSignature = {
   name: "execute", usage: "execute(plan, { site, … })", isAsync: true, isWriter: true, safety: ["expected", "history", "confirm", "freshBackup", "undo"], error, parameters: [
-    { name: "plan", kinds: ["object"], required: ["blockers", "createdMs", "databases", "format", "formatVersion", "id", "isDone", "kind", "steps", "title", "warnings", "witnesses"], hint: "pass the result of a planner, such as planRestart" },
+    { name: "plan", kinds: ["object"], required: ["createdMs", "databases", "format", "formatVersion", "id", "isDone", "kind", "title"], hint: "pass the result of a planner, such as planRestart" },
     { name: "options", kinds: ["object"], required: ["site"], options: {
       confirm: { kinds: ["function", "undefined"] },
       expected: { kinds: ["object", "undefined"] },
@@ -89,7 +89,7 @@ export const findUnprotected: CallSignature = {
   name: "findUnprotected", usage: "findUnprotected(site, options?)", isAsync: true, error, parameters: [
     { name: "site", kinds: ["object"], required: ["here", "members", "profile", "source"], hint: "load a site file with await readSite(path)" },
     { name: "options", kinds: ["object", "undefined"], options: {
-      memory: { kinds: ["object", "undefined"], required: ["acceptClusters", "drills", "folder", "lastDecision", "recall", "recordCluster", "recordDecision", "recordDrill", "recordPlan", "track"] },
+      memory: { kinds: ["object", "undefined"], required: ["acceptClusters", "drills", "folder", "recall", "recordCluster", "recordDrill", "recordPlan", "track"] },
       signal: { kinds: ["object", "undefined"], required: ["aborted"] },
     } },
   ],
@@ -142,7 +142,7 @@ export const methodsOfSiteMemory: readonly CallSignature[] = [
   },
   {
     name: "recordPlan", usage: "recordPlan(plan)", isAsync: true, error, parameters: [
-      { name: "plan", kinds: ["object"], required: ["blockers", "createdMs", "databases", "format", "formatVersion", "id", "isDone", "kind", "steps", "title", "warnings", "witnesses"], hint: "pass the result of a planner, such as planRestart" },
+      { name: "plan", kinds: ["object"], required: ["createdMs", "databases", "format", "formatVersion", "id", "isDone", "kind", "title"], hint: "pass the result of a planner, such as planRestart" },
     ],
   },
   {
@@ -174,7 +174,7 @@ export const newExaminer: CallSignature = {
       databases: { kinds: ["array", "undefined"], items: { kinds: ["string"] } },
       depth: { kinds: ["string", "undefined"], choices: ["databases", "full", "glance"] },
       history: { kinds: ["object", "undefined"], required: ["databases", "version"] },
-      memory: { kinds: ["object", "undefined"], required: ["acceptClusters", "drills", "folder", "lastDecision", "recall", "recordCluster", "recordDecision", "recordDrill", "recordPlan", "track"] },
+      memory: { kinds: ["object", "undefined"], required: ["acceptClusters", "drills", "folder", "recall", "recordCluster", "recordDrill", "recordPlan", "track"] },
       onProgress: { kinds: ["function", "undefined"] },
       onUnreadable: { kinds: ["function", "undefined"] },
       probe: { kinds: ["boolean", "undefined"] },
@@ -296,7 +296,7 @@ export const planProtection: CallSignature = {
     { name: "options", kinds: ["object"], required: ["install"], options: {
       continuous: { kinds: ["boolean", "undefined"] },
       install: { kinds: ["object", "string"], choices: ["undo"], required: ["program", "units"] },
-      memory: { kinds: ["object", "undefined"], required: ["acceptClusters", "drills", "folder", "lastDecision", "recall", "recordCluster", "recordDecision", "recordDrill", "recordPlan", "track"] },
+      memory: { kinds: ["object", "undefined"], required: ["acceptClusters", "drills", "folder", "recall", "recordCluster", "recordDrill", "recordPlan", "track"] },
       signal: { kinds: ["object", "undefined"], required: ["aborted"] },
     } },
   ],
@@ -392,7 +392,7 @@ export const planUndelete: CallSignature = {
       atMs: { kinds: ["number", "undefined"] },
       from: { kinds: ["array", "undefined"], items: { kinds: ["string"] } },
       history: { kinds: ["object", "undefined"], required: ["databases", "version"] },
-      records: { kinds: ["array", "undefined"], items: { kinds: ["object"], required: ["atMs", "isFrozen", "isPaused", "kind", "plan", "ran", "stage", "successions", "supersedes", "version"] } },
+      records: { kinds: ["array", "undefined"], items: { kinds: ["object"], required: ["atMs", "isPaused", "kind", "plan", "ran", "stage", "successions", "version"] } },
       row: { kinds: ["string"] },
       signal: { kinds: ["object", "undefined"], required: ["aborted"] },
       table: { kinds: ["string"] },
@@ -464,7 +464,7 @@ export const readSourceAt: CallSignature = {
       folder: { kinds: ["string"] },
       history: { kinds: ["object", "undefined"], required: ["databases", "version"] },
       path: { kinds: ["string", "undefined"] },
-      records: { kinds: ["array", "undefined"], items: { kinds: ["object"], required: ["atMs", "isFrozen", "isPaused", "kind", "plan", "ran", "stage", "successions", "supersedes", "version"] } },
+      records: { kinds: ["array", "undefined"], items: { kinds: ["object"], required: ["atMs", "isPaused", "kind", "plan", "ran", "stage", "successions", "version"] } },
       signal: { kinds: ["object", "undefined"], required: ["aborted"] },
     } },
   ],
@@ -472,7 +472,7 @@ export const readSourceAt: CallSignature = {
 
 export const rehearseInSurvey: CallSignature = {
   name: "rehearseInSurvey", usage: "rehearseInSurvey(plan, site, survey, options?)", isAsync: true, error, parameters: [
-    { name: "plan", kinds: ["object"], required: ["blockers", "createdMs", "databases", "format", "formatVersion", "id", "isDone", "kind", "steps", "title", "warnings", "witnesses"], hint: "pass the result of a planner, such as planRestart" },
+    { name: "plan", kinds: ["object"], required: ["createdMs", "databases", "format", "formatVersion", "id", "isDone", "kind", "title"], hint: "pass the result of a planner, such as planRestart" },
     { name: "site", kinds: ["object"], required: ["here", "members", "profile", "source"], hint: "load a site file with await readSite(path)" },
     { name: "survey", kinds: ["object"], required: ["hosts", "observation"] },
     { name: "options", kinds: ["object", "undefined"], options: {
@@ -493,7 +493,7 @@ export const rehearseInSurvey: CallSignature = {
 
 export const rehearsePlan: CallSignature = {
   name: "rehearsePlan", usage: "rehearsePlan(plan, site, observation, options?)", isAsync: true, error, parameters: [
-    { name: "plan", kinds: ["object"], required: ["blockers", "createdMs", "databases", "format", "formatVersion", "id", "isDone", "kind", "steps", "title", "warnings", "witnesses"], hint: "pass the result of a planner, such as planRestart" },
+    { name: "plan", kinds: ["object"], required: ["createdMs", "databases", "format", "formatVersion", "id", "isDone", "kind", "title"], hint: "pass the result of a planner, such as planRestart" },
     { name: "site", kinds: ["object"], required: ["here", "members", "profile", "source"], hint: "load a site file with await readSite(path)" },
     { name: "observation", kinds: ["object"], required: ["databases", "endedMs", "startedMs"], hint: "pass the result of await observe(site)" },
     { name: "options", kinds: ["object", "undefined"], options: {
@@ -514,7 +514,7 @@ export const rehearsePlan: CallSignature = {
 
 export const renderPlan: CallSignature = {
   name: "renderPlan", usage: "renderPlan(plan, options?)", error, parameters: [
-    { name: "plan", kinds: ["object"], required: ["blockers", "createdMs", "databases", "format", "formatVersion", "id", "isDone", "kind", "steps", "title", "warnings", "witnesses"], hint: "pass the result of a planner, such as planRestart" },
+    { name: "plan", kinds: ["object"], required: ["createdMs", "databases", "format", "formatVersion", "id", "isDone", "kind", "title"], hint: "pass the result of a planner, such as planRestart" },
     { name: "options", kinds: ["object", "undefined"], options: {
       brief: { kinds: ["boolean", "undefined"] },
       format: { kinds: ["string", "undefined"], choices: ["json", "markdown", "text"] },
@@ -537,7 +537,7 @@ export const surveyRecovery: CallSignature = {
       accepted: { kinds: ["array", "undefined"], items: { kinds: ["string"] } },
       databases: { kinds: ["array", "undefined"], items: { kinds: ["string"], choices: ["nb", "sb"] } },
       history: { kinds: ["object", "undefined"], required: ["databases", "version"] },
-      records: { kinds: ["array", "undefined"], items: { kinds: ["object"], required: ["atMs", "isFrozen", "isPaused", "kind", "plan", "ran", "stage", "successions", "supersedes", "version"] } },
+      records: { kinds: ["array", "undefined"], items: { kinds: ["object"], required: ["atMs", "isPaused", "kind", "plan", "ran", "stage", "successions", "version"] } },
       signal: { kinds: ["object", "undefined"], required: ["aborted"] },
       workFolder: { kinds: ["string", "undefined"] },
     } },
@@ -552,7 +552,7 @@ export const surveyRestore: CallSignature = {
       hostsOnly: { kinds: ["boolean", "undefined"] },
       runners: { kinds: ["object", "undefined"] },
       signal: { kinds: ["object", "undefined"], required: ["aborted"] },
-      sources: { kinds: ["array", "undefined"], items: { kinds: ["object"], required: ["at", "cid", "contentBytes", "database", "databaseName", "index", "kind", "left", "path", "problems", "rows", "schemaVersion", "setId", "sha256", "sizeBytes", "takenMs", "term", "uncommitted", "verifiedMs"] } },
+      sources: { kinds: ["array", "undefined"], items: { kinds: ["object"], required: ["at", "contentBytes", "database", "databaseName", "kind", "path", "schemaVersion", "sizeBytes"] } },
       stateFolder: { kinds: ["string", "undefined"] },
       workFolder: { kinds: ["string", "undefined"] },
     } },
@@ -567,10 +567,10 @@ export const surveySite: CallSignature = {
       databases: { kinds: ["array", "undefined"], items: { kinds: ["string"], choices: ["nb", "sb"] } },
       history: { kinds: ["object", "undefined"], required: ["databases", "version"] },
       hostsOnly: { kinds: ["boolean", "undefined"] },
-      records: { kinds: ["array", "undefined"], items: { kinds: ["object"], required: ["atMs", "isFrozen", "isPaused", "kind", "plan", "ran", "stage", "successions", "supersedes", "version"] } },
+      records: { kinds: ["array", "undefined"], items: { kinds: ["object"], required: ["atMs", "isPaused", "kind", "plan", "ran", "stage", "successions", "version"] } },
       samplesFor: { kinds: ["function", "undefined"] },
       signal: { kinds: ["object", "undefined"], required: ["aborted"] },
-      sources: { kinds: ["array", "undefined"], items: { kinds: ["object"], required: ["at", "cid", "contentBytes", "database", "databaseName", "index", "kind", "left", "path", "problems", "rows", "schemaVersion", "setId", "sha256", "sizeBytes", "takenMs", "term", "uncommitted", "verifiedMs"] } },
+      sources: { kinds: ["array", "undefined"], items: { kinds: ["object"], required: ["at", "contentBytes", "database", "databaseName", "kind", "path", "schemaVersion", "sizeBytes"] } },
       workFolder: { kinds: ["string", "undefined"] },
     } },
   ],

@@ -9,39 +9,39 @@ export const addressFault: CallSignature = {
 
 export const appliedEid: CallSignature = {
   name: "appliedEid", usage: "appliedEid(node)", error, parameters: [
-    { name: "node", kinds: ["object"], required: ["adding", "address", "byTransfer", "candidateRetrying", "chance", "cid", "commands", "commitIndex", "configuration", "conns", "disconnections", "electionBaseMs", "electionStartMs", "electionTimeoutMs", "electionTimerMs", "electionTimerNewMs", "electionWonMs", "everHadLeader", "failed", "failureTest", "hadLeader", "isMember", "joinTimeoutMs", "joining", "lastApplied", "leader", "leaveTimeoutMs", "leaving", "left", "log", "logStart", "logSynced", "name", "nickname", "nowMs", "pingTimeoutMs", "prevotePassed", "profile", "remotes", "removing", "role", "servers", "sessionsStale", "sid", "snapshot", "syncedTerm", "syncedTicket", "syncedVote", "term", "ticket", "vote", "votes", "waiters", "writable"], hint: "pass the result of openNode" },
+    { name: "node", kinds: ["object"], required: ["address", "chance", "cid", "name", "nickname", "nowMs", "profile", "sid"], hint: "pass the result of openNode" },
   ],
 };
 
 export const changeElectionTimer: CallSignature = {
   name: "changeElectionTimer", usage: "changeElectionTimer(node, nowMs, ms, fx)", error, parameters: [
-    { name: "node", kinds: ["object"], required: ["adding", "address", "byTransfer", "candidateRetrying", "chance", "cid", "commands", "commitIndex", "configuration", "conns", "disconnections", "electionBaseMs", "electionStartMs", "electionTimeoutMs", "electionTimerMs", "electionTimerNewMs", "electionWonMs", "everHadLeader", "failed", "failureTest", "hadLeader", "isMember", "joinTimeoutMs", "joining", "lastApplied", "leader", "leaveTimeoutMs", "leaving", "left", "log", "logStart", "logSynced", "name", "nickname", "nowMs", "pingTimeoutMs", "prevotePassed", "profile", "remotes", "removing", "role", "servers", "sessionsStale", "sid", "snapshot", "syncedTerm", "syncedTicket", "syncedVote", "term", "ticket", "vote", "votes", "waiters", "writable"], hint: "pass the result of openNode" },
+    { name: "node", kinds: ["object"], required: ["address", "chance", "cid", "name", "nickname", "nowMs", "profile", "sid"], hint: "pass the result of openNode" },
     { name: "nowMs", kinds: ["number"] },
     { name: "ms", kinds: ["number"] },
-    { name: "fx", kinds: ["object"], required: ["append", "apply", "complete", "crash", "dial", "note", "replace", "reset", "send", "sync", "undial", "write"] },
+    { name: "fx", kinds: ["object"], required: ["append", "dial", "replace", "reset", "send", "sync", "undial", "write"] },
   ],
 };
 
 export const cloneNode: CallSignature = {
   name: "cloneNode", usage: "cloneNode(node)", error, parameters: [
-    { name: "node", kinds: ["object"], required: ["adding", "address", "byTransfer", "candidateRetrying", "chance", "cid", "commands", "commitIndex", "configuration", "conns", "disconnections", "electionBaseMs", "electionStartMs", "electionTimeoutMs", "electionTimerMs", "electionTimerNewMs", "electionWonMs", "everHadLeader", "failed", "failureTest", "hadLeader", "isMember", "joinTimeoutMs", "joining", "lastApplied", "leader", "leaveTimeoutMs", "leaving", "left", "log", "logStart", "logSynced", "name", "nickname", "nowMs", "pingTimeoutMs", "prevotePassed", "profile", "remotes", "removing", "role", "servers", "sessionsStale", "sid", "snapshot", "syncedTerm", "syncedTicket", "syncedVote", "term", "ticket", "vote", "votes", "waiters", "writable"], hint: "pass the result of openNode" },
+    { name: "node", kinds: ["object"], required: ["address", "chance", "cid", "name", "nickname", "nowMs", "profile", "sid"], hint: "pass the result of openNode" },
   ],
 };
 
 export const clusterKick: CallSignature = {
   name: "clusterKick", usage: "clusterKick(node, nowMs, server, fx)", error, parameters: [
-    { name: "node", kinds: ["object"], required: ["adding", "address", "byTransfer", "candidateRetrying", "chance", "cid", "commands", "commitIndex", "configuration", "conns", "disconnections", "electionBaseMs", "electionStartMs", "electionTimeoutMs", "electionTimerMs", "electionTimerNewMs", "electionWonMs", "everHadLeader", "failed", "failureTest", "hadLeader", "isMember", "joinTimeoutMs", "joining", "lastApplied", "leader", "leaveTimeoutMs", "leaving", "left", "log", "logStart", "logSynced", "name", "nickname", "nowMs", "pingTimeoutMs", "prevotePassed", "profile", "remotes", "removing", "role", "servers", "sessionsStale", "sid", "snapshot", "syncedTerm", "syncedTicket", "syncedVote", "term", "ticket", "vote", "votes", "waiters", "writable"], hint: "pass the result of openNode" },
+    { name: "node", kinds: ["object"], required: ["address", "chance", "cid", "name", "nickname", "nowMs", "profile", "sid"], hint: "pass the result of openNode" },
     { name: "nowMs", kinds: ["number"] },
     { name: "server", kinds: ["string"] },
-    { name: "fx", kinds: ["object"], required: ["append", "apply", "complete", "crash", "dial", "note", "replace", "reset", "send", "sync", "undial", "write"] },
+    { name: "fx", kinds: ["object"], required: ["append", "dial", "replace", "reset", "send", "sync", "undial", "write"] },
   ],
 };
 
 export const clusterLeave: CallSignature = {
   name: "clusterLeave", usage: "clusterLeave(node, nowMs, fx)", error, parameters: [
-    { name: "node", kinds: ["object"], required: ["adding", "address", "byTransfer", "candidateRetrying", "chance", "cid", "commands", "commitIndex", "configuration", "conns", "disconnections", "electionBaseMs", "electionStartMs", "electionTimeoutMs", "electionTimerMs", "electionTimerNewMs", "electionWonMs", "everHadLeader", "failed", "failureTest", "hadLeader", "isMember", "joinTimeoutMs", "joining", "lastApplied", "leader", "leaveTimeoutMs", "leaving", "left", "log", "logStart", "logSynced", "name", "nickname", "nowMs", "pingTimeoutMs", "prevotePassed", "profile", "remotes", "removing", "role", "servers", "sessionsStale", "sid", "snapshot", "syncedTerm", "syncedTicket", "syncedVote", "term", "ticket", "vote", "votes", "waiters", "writable"], hint: "pass the result of openNode" },
+    { name: "node", kinds: ["object"], required: ["address", "chance", "cid", "name", "nickname", "nowMs", "profile", "sid"], hint: "pass the result of openNode" },
     { name: "nowMs", kinds: ["number"] },
-    { name: "fx", kinds: ["object"], required: ["append", "apply", "complete", "crash", "dial", "note", "replace", "reset", "send", "sync", "undial", "write"] },
+    { name: "fx", kinds: ["object"], required: ["append", "dial", "replace", "reset", "send", "sync", "undial", "write"] },
   ],
 };
 
@@ -63,13 +63,13 @@ export const createClusterImage: CallSignature = {
 
 export const currentEid: CallSignature = {
   name: "currentEid", usage: "currentEid(node)", error, parameters: [
-    { name: "node", kinds: ["object"], required: ["adding", "address", "byTransfer", "candidateRetrying", "chance", "cid", "commands", "commitIndex", "configuration", "conns", "disconnections", "electionBaseMs", "electionStartMs", "electionTimeoutMs", "electionTimerMs", "electionTimerNewMs", "electionWonMs", "everHadLeader", "failed", "failureTest", "hadLeader", "isMember", "joinTimeoutMs", "joining", "lastApplied", "leader", "leaveTimeoutMs", "leaving", "left", "log", "logStart", "logSynced", "name", "nickname", "nowMs", "pingTimeoutMs", "prevotePassed", "profile", "remotes", "removing", "role", "servers", "sessionsStale", "sid", "snapshot", "syncedTerm", "syncedTicket", "syncedVote", "term", "ticket", "vote", "votes", "waiters", "writable"], hint: "pass the result of openNode" },
+    { name: "node", kinds: ["object"], required: ["address", "chance", "cid", "name", "nickname", "nowMs", "profile", "sid"], hint: "pass the result of openNode" },
   ],
 };
 
 export const deadlineMs: CallSignature = {
   name: "deadlineMs", usage: "deadlineMs(node)", error, parameters: [
-    { name: "node", kinds: ["object"], required: ["adding", "address", "byTransfer", "candidateRetrying", "chance", "cid", "commands", "commitIndex", "configuration", "conns", "disconnections", "electionBaseMs", "electionStartMs", "electionTimeoutMs", "electionTimerMs", "electionTimerNewMs", "electionWonMs", "everHadLeader", "failed", "failureTest", "hadLeader", "isMember", "joinTimeoutMs", "joining", "lastApplied", "leader", "leaveTimeoutMs", "leaving", "left", "log", "logStart", "logSynced", "name", "nickname", "nowMs", "pingTimeoutMs", "prevotePassed", "profile", "remotes", "removing", "role", "servers", "sessionsStale", "sid", "snapshot", "syncedTerm", "syncedTicket", "syncedVote", "term", "ticket", "vote", "votes", "waiters", "writable"], hint: "pass the result of openNode" },
+    { name: "node", kinds: ["object"], required: ["address", "chance", "cid", "name", "nickname", "nowMs", "profile", "sid"], hint: "pass the result of openNode" },
   ],
 };
 
@@ -114,16 +114,16 @@ export const encodeRecord: CallSignature = {
 
 export const failureTest: CallSignature = {
   name: "failureTest", usage: "failureTest(node, nowMs, scenario, fx)", error, parameters: [
-    { name: "node", kinds: ["object"], required: ["adding", "address", "byTransfer", "candidateRetrying", "chance", "cid", "commands", "commitIndex", "configuration", "conns", "disconnections", "electionBaseMs", "electionStartMs", "electionTimeoutMs", "electionTimerMs", "electionTimerNewMs", "electionWonMs", "everHadLeader", "failed", "failureTest", "hadLeader", "isMember", "joinTimeoutMs", "joining", "lastApplied", "leader", "leaveTimeoutMs", "leaving", "left", "log", "logStart", "logSynced", "name", "nickname", "nowMs", "pingTimeoutMs", "prevotePassed", "profile", "remotes", "removing", "role", "servers", "sessionsStale", "sid", "snapshot", "syncedTerm", "syncedTicket", "syncedVote", "term", "ticket", "vote", "votes", "waiters", "writable"], hint: "pass the result of openNode" },
+    { name: "node", kinds: ["object"], required: ["address", "chance", "cid", "name", "nickname", "nowMs", "profile", "sid"], hint: "pass the result of openNode" },
     { name: "nowMs", kinds: ["number"] },
     { name: "scenario", kinds: ["string"] },
-    { name: "fx", kinds: ["object"], required: ["append", "apply", "complete", "crash", "dial", "note", "replace", "reset", "send", "sync", "undial", "write"] },
+    { name: "fx", kinds: ["object"], required: ["append", "dial", "replace", "reset", "send", "sync", "undial", "write"] },
   ],
 };
 
 export const isConnected: CallSignature = {
   name: "isConnected", usage: "isConnected(node)", error, parameters: [
-    { name: "node", kinds: ["object"], required: ["adding", "address", "byTransfer", "candidateRetrying", "chance", "cid", "commands", "commitIndex", "configuration", "conns", "disconnections", "electionBaseMs", "electionStartMs", "electionTimeoutMs", "electionTimerMs", "electionTimerNewMs", "electionWonMs", "everHadLeader", "failed", "failureTest", "hadLeader", "isMember", "joinTimeoutMs", "joining", "lastApplied", "leader", "leaveTimeoutMs", "leaving", "left", "log", "logStart", "logSynced", "name", "nickname", "nowMs", "pingTimeoutMs", "prevotePassed", "profile", "remotes", "removing", "role", "servers", "sessionsStale", "sid", "snapshot", "syncedTerm", "syncedTicket", "syncedVote", "term", "ticket", "vote", "votes", "waiters", "writable"], hint: "pass the result of openNode" },
+    { name: "node", kinds: ["object"], required: ["address", "chance", "cid", "name", "nickname", "nowMs", "profile", "sid"], hint: "pass the result of openNode" },
   ],
 };
 
@@ -148,7 +148,7 @@ export const joinClusterImage: CallSignature = {
 
 export const logEnd: CallSignature = {
   name: "logEnd", usage: "logEnd(node)", error, parameters: [
-    { name: "node", kinds: ["object"], required: ["adding", "address", "byTransfer", "candidateRetrying", "chance", "cid", "commands", "commitIndex", "configuration", "conns", "disconnections", "electionBaseMs", "electionStartMs", "electionTimeoutMs", "electionTimerMs", "electionTimerNewMs", "electionWonMs", "everHadLeader", "failed", "failureTest", "hadLeader", "isMember", "joinTimeoutMs", "joining", "lastApplied", "leader", "leaveTimeoutMs", "leaving", "left", "log", "logStart", "logSynced", "name", "nickname", "nowMs", "pingTimeoutMs", "prevotePassed", "profile", "remotes", "removing", "role", "servers", "sessionsStale", "sid", "snapshot", "syncedTerm", "syncedTicket", "syncedVote", "term", "ticket", "vote", "votes", "waiters", "writable"], hint: "pass the result of openNode" },
+    { name: "node", kinds: ["object"], required: ["address", "chance", "cid", "name", "nickname", "nowMs", "profile", "sid"], hint: "pass the result of openNode" },
   ],
 };
 
@@ -160,13 +160,13 @@ export const majority: CallSignature = {
 
 export const maySnapshot: CallSignature = {
   name: "maySnapshot", usage: "maySnapshot(node)", error, parameters: [
-    { name: "node", kinds: ["object"], required: ["adding", "address", "byTransfer", "candidateRetrying", "chance", "cid", "commands", "commitIndex", "configuration", "conns", "disconnections", "electionBaseMs", "electionStartMs", "electionTimeoutMs", "electionTimerMs", "electionTimerNewMs", "electionWonMs", "everHadLeader", "failed", "failureTest", "hadLeader", "isMember", "joinTimeoutMs", "joining", "lastApplied", "leader", "leaveTimeoutMs", "leaving", "left", "log", "logStart", "logSynced", "name", "nickname", "nowMs", "pingTimeoutMs", "prevotePassed", "profile", "remotes", "removing", "role", "servers", "sessionsStale", "sid", "snapshot", "syncedTerm", "syncedTicket", "syncedVote", "term", "ticket", "vote", "votes", "waiters", "writable"], hint: "pass the result of openNode" },
+    { name: "node", kinds: ["object"], required: ["address", "chance", "cid", "name", "nickname", "nowMs", "profile", "sid"], hint: "pass the result of openNode" },
   ],
 };
 
 export const nodeStatus: CallSignature = {
   name: "nodeStatus", usage: "nodeStatus(node, nowMs)", error, parameters: [
-    { name: "node", kinds: ["object"], required: ["adding", "address", "byTransfer", "candidateRetrying", "chance", "cid", "commands", "commitIndex", "configuration", "conns", "disconnections", "electionBaseMs", "electionStartMs", "electionTimeoutMs", "electionTimerMs", "electionTimerNewMs", "electionWonMs", "everHadLeader", "failed", "failureTest", "hadLeader", "isMember", "joinTimeoutMs", "joining", "lastApplied", "leader", "leaveTimeoutMs", "leaving", "left", "log", "logStart", "logSynced", "name", "nickname", "nowMs", "pingTimeoutMs", "prevotePassed", "profile", "remotes", "removing", "role", "servers", "sessionsStale", "sid", "snapshot", "syncedTerm", "syncedTicket", "syncedVote", "term", "ticket", "vote", "votes", "waiters", "writable"], hint: "pass the result of openNode" },
+    { name: "node", kinds: ["object"], required: ["address", "chance", "cid", "name", "nickname", "nowMs", "profile", "sid"], hint: "pass the result of openNode" },
     { name: "nowMs", kinds: ["number"] },
   ],
 };
@@ -176,16 +176,16 @@ export const openNode: CallSignature = {
     { name: "image", kinds: ["object"], required: ["header", "records"] },
     { name: "options", kinds: ["object"], required: ["nowMs", "profile", "seed"], options: {
       nowMs: { kinds: ["number"] },
-      profile: { kinds: ["object"], required: ["appendsInBatches", "backlogLimits", "candidateFollowsLeader", "commandsOutliveRole", "cooperative", "dropsSuppressedVotes", "entriesFollowSnapshot", "handsOverBeforeSnapshot", "interruptedJoinRestarts", "joinsByCommit", "leavingMayElect", "oneForwardedCommand", "onlyFollowersSnapshot", "patientProbeWhileJoining", "preVote", "preVoteChecksLog", "probes", "resetsMisroutedLinks", "suppressesOnlyAfterLeader", "transfersToBest", "truncationUnsyncs", "version"] },
+      profile: { kinds: ["object"], required: ["appendsInBatches", "backlogLimits", "candidateFollowsLeader", "entriesFollowSnapshot", "handsOverBeforeSnapshot", "interruptedJoinRestarts", "onlyFollowersSnapshot", "probes"] },
       seed: { kinds: ["number"] },
     } },
-    { name: "fx", kinds: ["object"], required: ["append", "apply", "complete", "crash", "dial", "note", "replace", "reset", "send", "sync", "undial", "write"] },
+    { name: "fx", kinds: ["object"], required: ["append", "dial", "replace", "reset", "send", "sync", "undial", "write"] },
   ],
 };
 
 export const precheck: CallSignature = {
   name: "precheck", usage: "precheck(node, prereq)", error, parameters: [
-    { name: "node", kinds: ["object"], required: ["adding", "address", "byTransfer", "candidateRetrying", "chance", "cid", "commands", "commitIndex", "configuration", "conns", "disconnections", "electionBaseMs", "electionStartMs", "electionTimeoutMs", "electionTimerMs", "electionTimerNewMs", "electionWonMs", "everHadLeader", "failed", "failureTest", "hadLeader", "isMember", "joinTimeoutMs", "joining", "lastApplied", "leader", "leaveTimeoutMs", "leaving", "left", "log", "logStart", "logSynced", "name", "nickname", "nowMs", "pingTimeoutMs", "prevotePassed", "profile", "remotes", "removing", "role", "servers", "sessionsStale", "sid", "snapshot", "syncedTerm", "syncedTicket", "syncedVote", "term", "ticket", "vote", "votes", "waiters", "writable"], hint: "pass the result of openNode" },
+    { name: "node", kinds: ["object"], required: ["address", "chance", "cid", "name", "nickname", "nowMs", "profile", "sid"], hint: "pass the result of openNode" },
     { name: "prereq", kinds: ["string"] },
   ],
 };
@@ -199,13 +199,13 @@ export const profileOf: CallSignature = {
 
 export const snapshotGain: CallSignature = {
   name: "snapshotGain", usage: "snapshotGain(node)", error, parameters: [
-    { name: "node", kinds: ["object"], required: ["adding", "address", "byTransfer", "candidateRetrying", "chance", "cid", "commands", "commitIndex", "configuration", "conns", "disconnections", "electionBaseMs", "electionStartMs", "electionTimeoutMs", "electionTimerMs", "electionTimerNewMs", "electionWonMs", "everHadLeader", "failed", "failureTest", "hadLeader", "isMember", "joinTimeoutMs", "joining", "lastApplied", "leader", "leaveTimeoutMs", "leaving", "left", "log", "logStart", "logSynced", "name", "nickname", "nowMs", "pingTimeoutMs", "prevotePassed", "profile", "remotes", "removing", "role", "servers", "sessionsStale", "sid", "snapshot", "syncedTerm", "syncedTicket", "syncedVote", "term", "ticket", "vote", "votes", "waiters", "writable"], hint: "pass the result of openNode" },
+    { name: "node", kinds: ["object"], required: ["address", "chance", "cid", "name", "nickname", "nowMs", "profile", "sid"], hint: "pass the result of openNode" },
   ],
 };
 
 export const step: CallSignature = {
   name: "step", usage: "step(node, nowMs, input)", error, parameters: [
-    { name: "node", kinds: ["object"], required: ["adding", "address", "byTransfer", "candidateRetrying", "chance", "cid", "commands", "commitIndex", "configuration", "conns", "disconnections", "electionBaseMs", "electionStartMs", "electionTimeoutMs", "electionTimerMs", "electionTimerNewMs", "electionWonMs", "everHadLeader", "failed", "failureTest", "hadLeader", "isMember", "joinTimeoutMs", "joining", "lastApplied", "leader", "leaveTimeoutMs", "leaving", "left", "log", "logStart", "logSynced", "name", "nickname", "nowMs", "pingTimeoutMs", "prevotePassed", "profile", "remotes", "removing", "role", "servers", "sessionsStale", "sid", "snapshot", "syncedTerm", "syncedTicket", "syncedVote", "term", "ticket", "vote", "votes", "waiters", "writable"], hint: "pass the result of openNode" },
+    { name: "node", kinds: ["object"], required: ["address", "chance", "cid", "name", "nickname", "nowMs", "profile", "sid"], hint: "pass the result of openNode" },
     { name: "nowMs", kinds: ["number"] },
     { name: "input", kinds: ["object"], required: ["type"] },
   ],
@@ -213,16 +213,16 @@ export const step: CallSignature = {
 
 export const stepInto: CallSignature = {
   name: "stepInto", usage: "stepInto(node, nowMs, input, fx)", error, parameters: [
-    { name: "node", kinds: ["object"], required: ["adding", "address", "byTransfer", "candidateRetrying", "chance", "cid", "commands", "commitIndex", "configuration", "conns", "disconnections", "electionBaseMs", "electionStartMs", "electionTimeoutMs", "electionTimerMs", "electionTimerNewMs", "electionWonMs", "everHadLeader", "failed", "failureTest", "hadLeader", "isMember", "joinTimeoutMs", "joining", "lastApplied", "leader", "leaveTimeoutMs", "leaving", "left", "log", "logStart", "logSynced", "name", "nickname", "nowMs", "pingTimeoutMs", "prevotePassed", "profile", "remotes", "removing", "role", "servers", "sessionsStale", "sid", "snapshot", "syncedTerm", "syncedTicket", "syncedVote", "term", "ticket", "vote", "votes", "waiters", "writable"], hint: "pass the result of openNode" },
+    { name: "node", kinds: ["object"], required: ["address", "chance", "cid", "name", "nickname", "nowMs", "profile", "sid"], hint: "pass the result of openNode" },
     { name: "nowMs", kinds: ["number"] },
     { name: "input", kinds: ["object"], required: ["type"] },
-    { name: "fx", kinds: ["object"], required: ["append", "apply", "complete", "crash", "dial", "note", "replace", "reset", "send", "sync", "undial", "write"] },
+    { name: "fx", kinds: ["object"], required: ["append", "dial", "replace", "reset", "send", "sync", "undial", "write"] },
   ],
 };
 
 export const termAt: CallSignature = {
   name: "termAt", usage: "termAt(node, index)", error, parameters: [
-    { name: "node", kinds: ["object"], required: ["adding", "address", "byTransfer", "candidateRetrying", "chance", "cid", "commands", "commitIndex", "configuration", "conns", "disconnections", "electionBaseMs", "electionStartMs", "electionTimeoutMs", "electionTimerMs", "electionTimerNewMs", "electionWonMs", "everHadLeader", "failed", "failureTest", "hadLeader", "isMember", "joinTimeoutMs", "joining", "lastApplied", "leader", "leaveTimeoutMs", "leaving", "left", "log", "logStart", "logSynced", "name", "nickname", "nowMs", "pingTimeoutMs", "prevotePassed", "profile", "remotes", "removing", "role", "servers", "sessionsStale", "sid", "snapshot", "syncedTerm", "syncedTicket", "syncedVote", "term", "ticket", "vote", "votes", "waiters", "writable"], hint: "pass the result of openNode" },
+    { name: "node", kinds: ["object"], required: ["address", "chance", "cid", "name", "nickname", "nowMs", "profile", "sid"], hint: "pass the result of openNode" },
     { name: "index", kinds: ["number"] },
   ],
 };

@@ -25,7 +25,7 @@ export const methodsOfRunningCluster: readonly CallSignature[] = [
   {
     name: "untilLed", usage: "untilLed(options?)", isAsync: true, error, parameters: [
       { name: "options", kinds: ["object", "undefined"], options: {
-        not: { kinds: ["object", "undefined"], required: ["address", "appctl", "elect", "fillDisk", "freeDisk", "index", "isConnected", "isLeader", "isPaused", "isRunning", "kill", "name", "paths", "pause", "remote", "resume", "rollBack", "saveFile", "start", "stop", "wipe"] },
+        not: { kinds: ["object", "undefined"], required: ["address", "isConnected", "isLeader", "isPaused", "isRunning", "name", "paths", "remote"] },
       } },
     ],
   },

@@ -77,7 +77,7 @@ export const liveCluster: CallSignature = {
 
 export const mermaid: CallSignature = {
   name: "mermaid", usage: "mermaid(run, options?)", error, parameters: [
-    { name: "run", kinds: ["object"], required: ["acked", "ackedLost", "checkpoints", "clusters", "configuration", "duplicates", "earlyAcks", "elections", "endUs", "events", "gaveUp", "isTraceCut", "leader", "leaderChanges", "longestOutageUs", "members", "outages", "profile", "quorum", "refused", "scenario", "seed", "staleReads", "trace", "traceHash", "unavailableUs", "unknown", "verdict", "violations", "writes"], hint: "pass the result of simulate(scenario)" },
+    { name: "run", kinds: ["object"], required: ["endUs", "events", "isTraceCut", "profile", "scenario", "seed", "trace", "traceHash"], hint: "pass the result of simulate(scenario)" },
     { name: "options", kinds: ["object", "undefined"], options: {
       fromUs: { kinds: ["number", "undefined"] },
       limit: { kinds: ["number", "undefined"] },
@@ -140,7 +140,7 @@ export const scenario: CallSignature = {
 
 export const shrink: CallSignature = {
   name: "shrink", usage: "shrink(scenario, seed, options?)", isAsync: true, error, parameters: [
-    { name: "scenario", kinds: ["object"], required: ["clients", "cluster", "expect", "forMs", "groups", "models", "name", "reason", "seeds", "steps", "title", "version"], hint: "pass the result of scenario(name).build(), parseScenario(text) or findScenario(name)" },
+    { name: "scenario", kinds: ["object"], required: ["clients", "cluster", "groups", "models", "name", "reason", "title", "version"], hint: "pass the result of scenario(name).build(), parseScenario(text) or findScenario(name)" },
     { name: "seed", kinds: ["number"] },
     { name: "options", kinds: ["object", "undefined"], options: {
       attempts: { kinds: ["number", "undefined"] },
@@ -155,7 +155,7 @@ export const shrink: CallSignature = {
 
 export const simulate: CallSignature = {
   name: "simulate", usage: "simulate(scenario, options?)", error, parameters: [
-    { name: "scenario", kinds: ["object"], required: ["clients", "cluster", "expect", "forMs", "groups", "models", "name", "reason", "seeds", "steps", "title", "version"], hint: "pass the result of scenario(name).build(), parseScenario(text) or findScenario(name)" },
+    { name: "scenario", kinds: ["object"], required: ["clients", "cluster", "groups", "models", "name", "reason", "title", "version"], hint: "pass the result of scenario(name).build(), parseScenario(text) or findScenario(name)" },
     { name: "options", kinds: ["object", "undefined"], options: {
       agents: { kinds: ["array", "undefined"], items: { kinds: ["object"], required: ["name", "start"] } },
       profile: { kinds: ["string", "undefined"] },
@@ -168,8 +168,8 @@ export const simulate: CallSignature = {
 export const simulatorPage: CallSignature = {
   name: "simulatorPage", usage: "simulatorPage(options?)", error, parameters: [
     { name: "options", kinds: ["object", "undefined"], options: {
-      map: { kinds: ["object", "undefined"], required: ["cells", "downsMs", "electionTimerMs", "enoughMs", "ghosts", "how", "kick", "members", "order", "profile", "seeds", "waits", "wipe"] },
-      scenario: { kinds: ["object", "undefined"], required: ["clients", "cluster", "expect", "forMs", "groups", "models", "name", "reason", "seeds", "steps", "title", "version"], hint: "pass the result of scenario(name).build(), parseScenario(text) or findScenario(name)" },
+      map: { kinds: ["object", "undefined"], required: ["cells", "downsMs", "electionTimerMs", "enoughMs", "how", "members", "order", "waits"] },
+      scenario: { kinds: ["object", "undefined"], required: ["clients", "cluster", "groups", "models", "name", "reason", "title", "version"], hint: "pass the result of scenario(name).build(), parseScenario(text) or findScenario(name)" },
       seed: { kinds: ["number", "undefined"] },
     } },
   ],
@@ -177,7 +177,7 @@ export const simulatorPage: CallSignature = {
 
 export const storyOf: CallSignature = {
   name: "storyOf", usage: "storyOf(run, options?)", error, parameters: [
-    { name: "run", kinds: ["object"], required: ["acked", "ackedLost", "checkpoints", "clusters", "configuration", "duplicates", "earlyAcks", "elections", "endUs", "events", "gaveUp", "isTraceCut", "leader", "leaderChanges", "longestOutageUs", "members", "outages", "profile", "quorum", "refused", "scenario", "seed", "staleReads", "trace", "traceHash", "unavailableUs", "unknown", "verdict", "violations", "writes"], hint: "pass the result of simulate(scenario)" },
+    { name: "run", kinds: ["object"], required: ["endUs", "events", "isTraceCut", "profile", "scenario", "seed", "trace", "traceHash"], hint: "pass the result of simulate(scenario)" },
     { name: "options", kinds: ["object", "undefined"], options: {
       fromUs: { kinds: ["number", "undefined"] },
       limit: { kinds: ["number", "undefined"] },
@@ -206,7 +206,7 @@ export const swarm: CallSignature = {
 
 export const sweep: CallSignature = {
   name: "sweep", usage: "sweep(scenario, options?)", isAsync: true, error, parameters: [
-    { name: "scenario", kinds: ["object"], required: ["clients", "cluster", "expect", "forMs", "groups", "models", "name", "reason", "seeds", "steps", "title", "version"], hint: "pass the result of scenario(name).build(), parseScenario(text) or findScenario(name)" },
+    { name: "scenario", kinds: ["object"], required: ["clients", "cluster", "groups", "models", "name", "reason", "title", "version"], hint: "pass the result of scenario(name).build(), parseScenario(text) or findScenario(name)" },
     { name: "options", kinds: ["object", "undefined"], options: {
       firstSeed: { kinds: ["number", "undefined"] },
       onProgress: { kinds: ["function", "undefined"] },
@@ -220,7 +220,7 @@ export const sweep: CallSignature = {
 
 export const timeline: CallSignature = {
   name: "timeline", usage: "timeline(run, width?)", error, parameters: [
-    { name: "run", kinds: ["object"], required: ["acked", "ackedLost", "checkpoints", "clusters", "configuration", "duplicates", "earlyAcks", "elections", "endUs", "events", "gaveUp", "isTraceCut", "leader", "leaderChanges", "longestOutageUs", "members", "outages", "profile", "quorum", "refused", "scenario", "seed", "staleReads", "trace", "traceHash", "unavailableUs", "unknown", "verdict", "violations", "writes"], hint: "pass the result of simulate(scenario)" },
+    { name: "run", kinds: ["object"], required: ["endUs", "events", "isTraceCut", "profile", "scenario", "seed", "trace", "traceHash"], hint: "pass the result of simulate(scenario)" },
     { name: "width", kinds: ["number", "undefined"] },
   ],
 };

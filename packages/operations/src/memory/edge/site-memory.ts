@@ -45,7 +45,7 @@ export class SiteMemory {
   /** Default of `folder`: the one that `ovnha` uses. */
   constructor(site: Site, folder?: string) {
     // With a directory, several methods work without a site.
-    if (folder === undefined) checkArguments(signatures.newSiteMemory, [site, folder]);
+    if (typeof folder !== "string") checkArguments(signatures.newSiteMemory, [site, folder]);
     checkMethods(this, signatures.methodsOfSiteMemory);
     this.#site = site;
     this.folder = folder ?? stateFolder(site);
