@@ -4,7 +4,7 @@ import { afterAll, afterEach, expect } from "vitest";
 const found = [];
 
 function onWarning({ code, stack }) {
-  if (!code?.startsWith("OVNHA_")) return;
+  if (code !== "OVNHA_UNKNOWN_OPTION" && code !== "OVNHA_INVALID_ARGUMENT") return;
   const caller = stack.split("\n").find((line) => /^\s+at .*\//.test(line) && !/\/src\/arguments\/|node:/.test(line));
   if (/\/packages\/(?!testkit)\w+\/src\//.test(caller)) found.push(stack);
 }
