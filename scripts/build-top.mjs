@@ -8,10 +8,12 @@ import { DECLARATIONS, write } from "./build-types.mjs";
 import { entriesOf, manifestOf, root, shippedLibraries } from "./setup.mjs";
 
 /**
- * What nothing loads from a dependency: tests, sources and their maps, zod's other flavours, and TypeScript in folders. The
+ * What nothing loads from a dependency: README, tests, sources and their maps, zod's other flavours, and TypeScript in folders. The
  * types that ours refer to are at the top of their package, or end in `.d.cts`.
  */
-const UNUSED = /^(node_modules|test|specs|src|v3|(v4.)?mini)$|\.map$|[\\/].*\.m?ts$/;
+const UNUSED = /^(node_modules|test|specs|src|README\.md|v3|(v4.)?mini)$|\.map$|[\\/].*\.m?ts$/;
+/** prom-client loads this package only with require, and does not refer to its types. */
+const UNUSED_IN = { "@opentelemetry/api": /\.(mjs|d\.cts)$/ };
 
 /** Returns what a user of the top package imports in place of a library's entry, or in place of each in a program. */
 export function asSubpaths(text) {
@@ -29,7 +31,8 @@ export function copyDependencies(folder, modules) {
     const source = realpathSync(places.map((place) => join(place, name)).find((path) => existsSync(path)));
     const copy = join(modules, name);
     if (!existsSync(copy)) {
-      cpSync(source, copy, { recursive: true, filter: (path) => !UNUSED.test(relative(source, path)) });
+      const filter = (path) => !UNUSED.test(relative(source, path)) && !UNUSED_IN[name]?.test(path);
+      cpSync(source, copy, { recursive: true, filter });
       copyDependencies(source, modules);
     } else if (manifestOf(copy).version !== manifestOf(source).version) {
       throw new Error(`The libraries need two versions of ${name}. Make them use one, in pnpm-lock.yaml.`);
