@@ -22,7 +22,7 @@ const NAMES_MAX = 5;
 
 const UNRESOLVED = /\bdns_resolve\|\w{3,4}\|([\w.-]{1,253}): failed to resolve/;
 const CHECK_DNS =
-  "Restore the DNS records, or correct /etc/resolv.conf on the server's host. Open vSwitch reads that file and /etc/hosts only at startup. Do not rebuild the cluster.";
+  "Restore the DNS records, or correct /etc/resolv.conf on the server's host. Open vSwitch reads that file and /etc/hosts only at startup. If the name belongs to a stopped pod, start that pod first. A rebuild does not repair DNS.";
 
 export const nameUnresolved: FindingDefinition<"name-unresolved"> = {
   code: "name-unresolved",
