@@ -14,7 +14,7 @@ const INTEGRATION_TESTS = [
   "packages/operations/test/profiles/**/*.test.ts",
   "packages/testkit/test/**/*.test.ts",
   "examples/test/**/*.test.ts",
-  "test/{compat,examples,platforms}/**/*.test.ts",
+  "test/{compat,examples,platforms,signatures}/**/*.test.ts",
 ];
 
 /** By default, a mode has every test except the long ones. */
