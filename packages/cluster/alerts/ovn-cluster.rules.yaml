@@ -289,7 +289,11 @@ groups:
           description: "The last good backup is too old, or there is none. Check the job that takes the backups."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/operate/monitoring.md#backups"
       - alert: OvnBackupShrank
-        expr: ovn_backup_durable_rows < max_over_time(ovn_backup_durable_rows[2d]) / 2 and max_over_time(ovn_backup_durable_rows[2d]) >= 100
+        # Exporters before 0.3.0 report only the total.
+        expr: >-
+          (ovn_backup_durable_rows < max_over_time(ovn_backup_durable_rows[2d]) / 2 and max_over_time(ovn_backup_durable_rows[2d]) >= 100)
+          or (ovn_backup_rows < max_over_time(ovn_backup_rows[2d]) / 2 and max_over_time(ovn_backup_rows[2d]) >= 100
+          unless ovn_backup_durable_rows)
         labels:
           severity: warning
           command: ovnha backup list
