@@ -10,7 +10,7 @@ const WORDS: Readonly<Record<string, string>> = {
 
 /** The remedy for an operator who tries to add members to a standalone database. */
 export const CONVERT_TO_CLUSTER: string =
-  'to create a cluster without losing writes, stop the standalone server first, and run `ovnha restore FILE` with a copy of its file; see "Convert a standalone database to a cluster" in docs/operate/members.md';
+  'to create a cluster without losing writes, follow "Convert a standalone database to a cluster" in docs/operate/members.md, which stops the server before it copies the file for `ovnha restore FILE`';
 
 /** Returns a sentence about the layout of a database that is not clustered; undefined for a cluster, and if it is not known. */
 export function whyNoCluster({ view }: Judged): string | undefined {
