@@ -3,7 +3,7 @@
  * can serve as a path, for example. If it fails with a TypeError, that error is replaced by one that shows the right call.
  */
 import { findMismatch, type Mismatch } from "./mismatch.ts";
-import { checkOptionNames } from "./option-names.ts";
+import { checkOptionNames, hasDryRun } from "./option-names.ts";
 import type { CallSignature, ValueShape } from "./signature.ts";
 import { warnOnce } from "./warn.ts";
 
@@ -86,6 +86,8 @@ function asWrapperOf<F extends AnyFunction>(target: F, wrapper: AnyFunction, { n
 function checkNames(call: CallSignature, given: readonly unknown[]): void {
   const { parameters } = call;
   for (let index = 0; index < parameters.length; index++) checkOptionNames(call, parameters[index]!, given[index]);
+  if (call.isWriter && hasDryRun(given[parameters.length]))
+    throw call.error(`${call.name}: dryRun is in an extra argument, so nothing was done. Usage: ${call.usage}`);
 }
 
 /** Runs a call that has a wrong argument, and reports the argument when the outcome is known. */

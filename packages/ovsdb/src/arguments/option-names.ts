@@ -45,6 +45,11 @@ export function checkOptionNames(call: CallSignature, { options }: ValueShape, v
     throw call.error(`${call.name}: dryRun must be true or false, so nothing was done`);
 }
 
+/** Returns whether the value is an object that requests a dry run. */
+export function hasDryRun(value: unknown): boolean {
+  return Boolean(Object(value).dryRun);
+}
+
 function reportUnknown(
   call: CallSignature,
   name: string,
@@ -52,8 +57,10 @@ function reportUnknown(
   names: readonly string[],
 ): void {
   const unknown = `${call.name}: unknown option ${JSON.stringify(name.slice(0, 60))}`;
-  const asksForDryRun = /^dry/i.test(name) || misspelledName(name, ["dryRun"]) !== undefined;
-  if (asksForDryRun && given[name] && call.isWriter) {
+  const isNested = name === "options" && hasDryRun(given[name]);
+  const asksForDryRun = isNested || /^dry/i.test(name) || misspelledName(name, ["dryRun"]) !== undefined;
+  const isDryRun = given["dryRun"] === true && names.includes("dryRun");
+  if (asksForDryRun && given[name] && call.isWriter && !isDryRun) {
     const advice = names.includes("dryRun") ? 'did you mean "dryRun"?' : "this call has no dry run";
     throw call.error(`${unknown}, so nothing was done; ${advice}`);
   }
