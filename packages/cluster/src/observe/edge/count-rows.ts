@@ -42,7 +42,8 @@ export async function countNetworkRows(
   if (cells === undefined) return undefined;
   if (previous !== undefined && Math.abs(cells - previous.atCells) <= cells * RECOUNT_CHANGE) return previous;
   const answer = first ?? (await count());
-  if (!answer.ok) return undefined;
+  // A server that is overloaded or has no leader would make every observation wait, so a timeout counts like a refusal.
+  if (!answer.ok) return answer.error.code === "TIMEOUT" ? { atCells: cells } : undefined;
   if (answer.value === undefined) return { atCells: cells };
   const rows = sumRows(answer.value);
   // A count from just before a mass deletion does not fit the size, and would hide the loss.
