@@ -32,9 +32,9 @@ const HAZARDS = [
     example: "Done. Now restart ovn-northd with the new release.",
   },
   {
-    // Both databases are part of this unit, or of this Deployment.
+    // Both databases are part of this unit, or of this Deployment. A standalone server has no quorum to protect.
     advice: stopping("(?:deployment[ /])?ovn-central"),
-    safeguard: /ovnha gate/,
+    safeguard: /ovnha gate|standalone/,
     example: 'such as [["systemctl", "stop", "ovn-central"]]',
   },
   {
