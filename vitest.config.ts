@@ -5,14 +5,22 @@ import { BaseSequencer, type ProjectConfig, type TestSpecification } from "vites
 
 const FOLDERS = "{packages/*/test,examples/test,test}";
 const LONG_TESTS = `${FOLDERS}/**/*.long.test.ts`;
-/** Tests that start clusters, processes or the whole command. `npm test` leaves them out, and CI runs all of them. */
+/** Tests that run real or simulated clusters, processes or a browser. `npm test` leaves them out, and CI runs all of them. */
 const INTEGRATION_TESTS = [
   "packages/*/test/**/real/**/*.test.ts",
   "packages/*/test/**/real.test.ts",
-  "packages/cli/test/{backup,change,deploy,file,monitor,sim,site}/**/*.test.ts",
-  "packages/cli/test/{bundle,terminal/process}.test.ts",
-  "packages/operations/test/profiles/**/*.test.ts",
-  "packages/testkit/test/**/*.test.ts",
+  "packages/backup/test/follow/{follow,faults,full-disk}.test.ts",
+  "packages/backup/test/tool/**/*.test.ts",
+  "packages/{cli,testkit}/test/**/*.test.ts",
+  "packages/cluster/test/{paste/property,site/discover}.test.ts",
+  "packages/operations/test/{execute,lock,profiles}/**/*.test.ts",
+  "packages/operations/test/{keeper/proof,plan/weak-evidence}.test.ts",
+  "packages/ovn/test/reconcile/reconciler.test.ts",
+  "packages/runner/test/edge/**/*.test.ts",
+  "packages/server/test/cluster/**/*.test.ts",
+  "packages/server/test/{client,hostile-wire,limits,views}.test.ts",
+  "packages/simulator/test/{odds,page}/**/*.test.ts",
+  "packages/simulator/test/{cause,determinism,explore,groups,heat-map,page-file,profiles,swarm}.test.ts",
   "examples/test/**/*.test.ts",
   "test/{compat,examples,platforms,signatures}/**/*.test.ts",
 ];
