@@ -55,20 +55,29 @@ describe.skipIf(realOvs() === "skip")("database growth", { timeout: 240_000 }, (
     expect(await doctor(lab)).toMatchObject({ code: 2, said: expect.stringContaining("content-lost") });
   });
 
+  test("only the leader is asked to count, because other servers can hold back transactions", async () => {
+    const lab = await startOvn(["sb"]);
+    const leader = await lab.leader("sb");
+    const { databases } = await observe(lab.site, { extras: ["memory"] });
+    const asked = databases.flatMap(({ members }) => members.filter(({ networkRows }) => networkRows !== undefined));
+    expect(asked.map(({ member }) => member)).toEqual([leader.host.name]);
+  });
+
   test.each(["read_only=true", "role=ovn-controller"])("rows are counted behind a listener with %s", async (option) => {
     const lab = await startOvn(["sb"]);
-    const server = lab.server("m1", "sb");
+    const server = await lab.leader("sb");
+    const index = lab.members.indexOf(server.host.name);
     const connection = ["--id=@c", "create", "Connection", `target="ptcp:7700:${server.host.ip}"`, option];
     await ctl(lab, "sb", "--", ...connection, "--", "set", "SB_Global", ".", "connections=@c");
     await control(server, "ovsdb-server/add-remote", "db:OVN_Southbound,SB_Global,connections");
     await lab.writeToAll("sb");
     writeFileSync(lab.path, readFileSync(lab.path, "utf8").replace(server.remote, `tcp:${server.host.ip}:7700`));
     const previous = await observe(lab.site, { extras: ["memory"] });
-    const counted = previous.databases[0]?.members[0]?.networkRows;
+    const counted = previous.databases[0]?.members[index]?.networkRows;
     expect(counted?.count).toBe(1);
     // An unchanged database is not counted again.
     const next = await observe(lab.site, { extras: ["memory"], previous });
-    expect(next.databases[0]?.members[0]?.networkRows).toBe(counted);
+    expect(next.databases[0]?.members[index]?.networkRows).toBe(counted);
   });
 
   test("a rewrite loop is named, and a rising nb_cfg is not", async () => {

@@ -17,9 +17,7 @@ type Size = { readonly member: string; readonly cells: number; readonly networkR
 export function sizeOf({ leader, voices }: DatabaseView): Size | undefined {
   const { uncommitted = 0, unapplied = 0 } = leader?.status ?? {};
   if (leader?.seen.memory?.ok !== true || unapplied > uncommitted) return undefined;
-  const counts = voices.flatMap(({ seen }) => seen.networkRows?.count ?? []);
-  // A follower that has just started may not have loaded its rows yet, so the leader's count is required.
-  const networkRows = leader.seen.networkRows?.count === undefined ? undefined : Math.max(...counts);
+  const networkRows = leader.seen.networkRows?.count;
   const sizes = voices.flatMap(({ member, seen: { memory } }) => {
     const cells = memory?.ok === true ? memory.value["cells"] : undefined;
     return cells === undefined ? [] : [{ member, cells, networkRows }];

@@ -142,7 +142,7 @@ export type MemberObservation = {
   /** `memory/show`: counters by name, such as "raft-log" or "cells". */
   readonly memory?: Answer<Readonly<Record<string, number>>>;
   /**
-   * Southbound only, together with `memory`: the number of chassis, datapaths, ports, groups and logical flows, and the server's
+   * Southbound leader only, with `memory`: the number of chassis, datapaths, ports, groups and logical flows, and the server's
    * size when they were counted. `count` is absent if the server refuses to count.
    */
   readonly networkRows?: { readonly count?: number; readonly atCells: number };

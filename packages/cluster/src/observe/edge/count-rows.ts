@@ -1,13 +1,14 @@
 /** Counts rows on one server. */
 import { DATABASE_OF, type Target } from "../../site/targets.ts";
 import { countTransaction, NETWORK_TABLES, parseCounts, type RowCounts, sumRows } from "../tables.ts";
-import type { Answer, MemberObservation } from "../types.ts";
+import { type Answer, type MemberObservation, statusOf } from "../types.ts";
 import { type AskOptions, askTransaction } from "./ask.ts";
 
 /** A count is reused until the database size has changed by this fraction. */
 const RECOUNT_CHANGE = 0.01;
-/** Each row has `_uuid`, `_version` and at least one more column. */
-const ROW_CELLS_MIN = 3;
+/** A server counts 3,000 rows of about ten cells in a millisecond, so this limit takes a tenth of the election timer. */
+const CELLS_PER_TIMER_MS = 3_000;
+const DEFAULT_TIMER_MS = 1_000;
 
 /** Counts the rows of these tables. If a read-only or RBAC listener refuses that, it uses the server's Unix socket. */
 export async function countRows(
@@ -25,27 +26,31 @@ export async function countRows(
   return local.ok ? local : answer;
 }
 
+/** Returns whether a server can count its rows well within its election timer. */
+export function isSafeToCount(seen: MemberObservation): boolean {
+  const { memory } = seen;
+  const timerMs = statusOf(seen)?.electionTimer?.ms ?? DEFAULT_TIMER_MS;
+  return memory?.ok !== true || (memory.value["cells"] ?? 0) <= timerMs * CELLS_PER_TIMER_MS;
+}
+
 /**
- * Counts the network rows of a Southbound server. The first count runs at the same time as the `memory` request, to share its
- * round trip. Later observations reuse the `previous` count while the size is steady, so an idle site costs no request.
+ * Counts the network rows on the Southbound leader. Without a leader, a server can hold back every transaction, which would delay
+ * the observation of an outage. The `previous` count is reused while the size is steady, so an idle site costs no request.
  */
 export async function countNetworkRows(
   target: Target,
-  memory: Promise<MemberObservation["memory"]>,
+  seen: MemberObservation,
   previous: MemberObservation["networkRows"],
   options: AskOptions,
 ): Promise<MemberObservation["networkRows"]> {
-  if (target.database !== DATABASE_OF.sb || target.remotes.length === 0 || target.isRelay === true) return undefined;
-  const count = (): Promise<Answer<RowCounts | undefined>> => countRows(target, NETWORK_TABLES, options);
-  const [usage, first] = await Promise.all([memory, previous === undefined ? count() : undefined]);
-  const cells = usage?.ok === true ? usage.value["cells"] : undefined;
-  if (cells === undefined) return undefined;
+  if (target.database !== DATABASE_OF.sb || target.remotes.length === 0) return undefined;
+  const { memory } = seen;
+  const cells = memory?.ok === true ? memory.value["cells"] : undefined;
+  if (cells === undefined || statusOf(seen)?.role !== "leader" || !isSafeToCount(seen)) return undefined;
   if (previous !== undefined && Math.abs(cells - previous.atCells) <= cells * RECOUNT_CHANGE) return previous;
-  const answer = first ?? (await count());
-  // A server that is overloaded or has no leader would make every observation wait, so a timeout counts like a refusal.
+  const answer = await countRows(target, NETWORK_TABLES, options);
+  // An overloaded server would make every observation wait, so a timeout counts like a refusal.
   if (!answer.ok) return answer.error.code === "TIMEOUT" ? { atCells: cells } : undefined;
   if (answer.value === undefined) return { atCells: cells };
-  const rows = sumRows(answer.value);
-  // A count from just before a mass deletion does not fit the size, and would hide the loss.
-  return rows * ROW_CELLS_MIN > cells ? undefined : { count: rows, atCells: cells };
+  return { count: sumRows(answer.value), atCells: cells };
 }

@@ -136,21 +136,19 @@ export async function observeMember(
   const control = controlOf(target, ofServer);
   const through = async <T>(isAsked: boolean, question: () => Promise<T>): Promise<Answer<T> | undefined> =>
     control === undefined || !isAsked ? undefined : timedTool(control.name, ofServer.timeoutMs, question);
-  const usage = through(extras.has("memory"), () => need(control).memory());
   const counted = (watched?.observation ?? before)?.networkRows;
-  const [server, status, storage, memory, networkRows, version, logText, northdLog, disk] = await Promise.all([
+  const [server, status, storage, memory, version, logText, northdLog, disk] = await Promise.all([
     target.remotes.length === 0 ? undefined : askServer(target, ofServer),
     through(true, () => need(control).status(target.database)),
     through(extras.has("storage"), () => need(control).storageStatus(target.database)),
-    usage,
-    extras.has("memory") && control ? countNetworkRows(watched?.target ?? target, usage, counted, ofServer) : undefined,
+    through(extras.has("memory"), () => need(control).memory()),
     through(extras.has("version"), () => need(control).version()),
     extras.has("log") ? askLog(target, options.logBytesMax ?? LOG_BYTES_MAX, ask) : undefined,
     extras.has("other logs") ? askNorthdLog(target, ask) : undefined,
     extras.has("disk") ? askDisk(target, ask, options.fileBytesMax) : undefined,
   ]);
   const needsListeners = extras.has("log") && server?.ok === false && status?.ok === true;
-  const seen = {
+  const answers = {
     member: target.member,
     asked: askedOf(target),
     ...present("server", server),
@@ -160,10 +158,11 @@ export async function observeMember(
     ...present("timeouts", countTimeouts(before, [server, status])),
     ...present("storage", storage),
     ...present("memory", memory),
-    ...present("networkRows", networkRows),
     ...present("version", version),
     ...present("logText", logText),
   };
+  const networkRows = await countNetworkRows(watched?.target ?? target, answers, counted, ofServer);
+  const seen = { ...answers, ...present("networkRows", networkRows) };
   return withDisk(extras.has("other logs") ? await withOtherLogs(seen, target, northdLog) : seen, disk);
 }
 

@@ -3,7 +3,7 @@ import type { Json } from "@ovnha/ovsdb";
 import { z } from "zod";
 import type { Target } from "../../../site/targets.ts";
 import { askLog, askTransaction } from "../../edge/ask.ts";
-import { countRows } from "../../edge/count-rows.ts";
+import { countRows, isSafeToCount } from "../../edge/count-rows.ts";
 import type { RowCounts } from "../../tables.ts";
 import { diskOf, type MemberObservation, type Observation } from "../../types.ts";
 import { findRewrittenRows, type RewrittenRow } from "../rewrites.ts";
@@ -17,11 +17,13 @@ const TAIL_BYTES = 256 * 1024;
 const schemaReply = z.tuple([z.object({ rows: z.tuple([z.object({ schema: z.string() })]) })]);
 const schemaTables = z.object({ tables: z.record(z.string(), z.unknown()) });
 
-/** Returns the rows of each table, by database. It leaves out small databases, and servers that refuse to count. */
+/** Returns the rows of each table, by database. It leaves out small databases, and servers that cannot count them safely. */
 export async function readTableSizes(reach: Reach, observation: Observation): Promise<Record<string, RowCounts>> {
   const sizes: Record<string, RowCounts> = {};
   for (const target of newestServers(reach, observation)) {
-    const memory = memberOf(observation, target)?.memory;
+    const member = memberOf(observation, target);
+    if (member === undefined || !isSafeToCount(member)) continue;
+    const { memory } = member;
     if (memory?.ok === true && (memory.value["cells"] ?? 0) < CELLS_MIN) continue;
     const answer = await countRows(target, await listTables(reach, target), reach);
     if (!answer.ok) throw new Error(answer.error.message);
