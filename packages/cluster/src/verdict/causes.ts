@@ -35,7 +35,7 @@ const OLD_ID: readonly FindingCode[] = [
 ];
 /** What a server shows that tries to join in vain. */
 const JOINING: readonly FindingCode[] = ["joining", "joining-stuck", "joiner-disconnects", "remotes-unreachable"];
-const NEW_FILE: readonly FindingCode[] = [...SILENCE, ...JOINING, "identity-changed"];
+const NEW_FILE: readonly FindingCode[] = [...SILENCE, ...JOINING, "identity-changed", "connect-failed"];
 /** What follows when the cluster lists fewer members. */
 const TOO_FEW: readonly FindingCode[] = ["missing-members", "even-members", "single-member", "no-fault-tolerance"];
 /** How a member that cannot keep up looks to the leader. */
