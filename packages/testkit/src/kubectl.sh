@@ -25,7 +25,8 @@ enter() { export OVN_RUNDIR="$root/$1/run" OVS_RUNDIR="$root/$1/run" OVN_DBDIR="
 crash() {
   rm -f "$root/$1/running"
   while pids=$(grep -lszxF "OVN_RUNDIR=$root/$1/run" /proc/[0-9]*/environ | cut -d/ -f3) && [ -n "$pids" ]; do
-    kill -KILL $pids 2>/dev/null
+    # A process can exit after it was listed. The next search shows whether any is left.
+    kill -KILL $pids 2>/dev/null || :
   done
 }
 delete() {
