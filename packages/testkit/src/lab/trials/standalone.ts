@@ -44,10 +44,14 @@ export const STANDALONE_TO_CLUSTER: Trial = {
       if (!output.includes("members.md")) throw new Error(`ovnha ${command[0]} does not name the procedure`);
     }
     const ssh = `ssh root@${lab.member("m1").address}`;
-    await operator.host.run("sh", "-c", `${ssh} systemctl stop ${UNITS.join(" ")}`);
-    await operator.host.run("sh", "-c", `${ssh} tar -C /var/lib/ovn -c ${FILES.join(" ")} | tar -x`);
+    const stopAndCopy = [
+      "mkdir standalone",
+      `${ssh} systemctl stop ${UNITS.join(" ")}`,
+      `${ssh} tar -C /var/lib/ovn -c ${FILES.join(" ")} | tar -C standalone -x`,
+    ];
+    await operator.host.run("sh", "-c", stopAndCopy.join(" && "));
     for (const host of lab.members) writeStartOptions(host, lab.members);
-    await operator.must("restore", ...FILES, "--yes");
+    await operator.must("restore", ...FILES.map((file) => `standalone/${file}`), "--yes");
     for (const host of lab.members) await host.run("systemctl", "enable", "--now", "ovn-central");
     await lab.moreWrites(2);
     await operator.must("status");
