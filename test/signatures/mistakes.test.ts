@@ -42,11 +42,45 @@ test.each([
   { dyrRun: true },
   { dryRun: "true" },
   { lokc: {} },
+  { timeoutMs: "5000" },
 ])("transact with %j deletes nothing", async (options) => {
   await expect(nb.transact((tx) => tx.where("Logical_Switch", true).delete(), untyped(options))).rejects.toThrow(
     ValueError,
   );
   expect(await nb.select("Logical_Switch", { where: { name: "kept" } })).toHaveLength(1);
+});
+
+test.each([
+  ["readWhere", "Logical_Switch", { name: "kept" }],
+  ["insert", "Logical_Switch", Promise.resolve({ name: "new" })],
+  ["insert", "Logical_Switch", { name: "new" }, { dryRun: true }],
+  ["delete", { dryRun: true }],
+  ["update", { name: "new" }, { dryRun: true }],
+  ["expect", { Min: 1 }],
+  ["expect", { minimum: 1 }],
+  ["expect", undefined],
+])("an edit with a wrong %s of %j commits nothing", async (method, ...given) => {
+  await using replica = await nb.replicate({ Logical_Switch: ["name"] });
+  const edit = nb.edit(replica, (tx) => {
+    const rows = tx.where("Logical_Switch", true);
+    const target = [rows, rows.delete(), tx].find((each) => method in each);
+    Object(target)[method](...given);
+  });
+  await expect(edit).rejects.toThrow(ValueError);
+  expect(await nb.select("Logical_Switch")).toMatchObject([{ name: "kept" }]);
+});
+
+test("a missing listener is reported at once, not at the next change", async () => {
+  await using replica = await nb.replicate({ Logical_Switch: ["name"] });
+  expect(() => replica.Logical_Switch.on("insert", untyped(undefined))).toThrow("on(kind, listener)");
+  expect(() => replica.onBatch(untyped(undefined))).toThrow("onBatch(listener)");
+});
+
+test("the reason of a signal is not changed by a wrong argument", async () => {
+  const reason = new Error("stopped");
+  const options = untyped({ signal: AbortSignal.abort(reason), once: 0 });
+  await expect(nb.transact(() => {}, options)).rejects.toBe(reason);
+  expect(reason.message).toBe("stopped");
 });
 
 test("the plan in a StalePlanError rejects a misspelled dryRun too", async () => {
@@ -60,6 +94,12 @@ test.each([
   ["dryRun", ValueError, () => nb.transactRaw([], untyped({ dryRun: true }))],
   ["dryRun", PlanError, () => execute(untyped({}), untyped({ dryRun: true }))],
   ['"daily"', BackupError, () => rotate({ folder, policy: untyped({ last: 1, keepDaily: 7 }), dryRun: false })],
+  ['"daily"', BackupError, () => rotate({ folder, policy: untyped({ last: 1, days: 7 }), dryRun: false })],
+  ['"policy"', BackupError, () => rotate(untyped({ folder, policy: { last: 1 }, withinMs: 1, dryRun: false }))],
+  ["openNorthbound({ remote", ValueError, () => openNorthbound(untyped(server.remote))],
+  ["replicate(selection", ValueError, () => nb.replicate(untyped(["Logical_Switch"]))],
+  ["options.lock", ValueError, () => nb.transact(() => {}, untyped({ lock: "mine" }))],
+  ["checkCluster(", BackupError, () => ovsdbTool({ engine: "native" }).checkCluster(untyped("absent.db"))],
   ['"target"', DbFileError, () => compact(untyped({ source: join(folder, "a"), traget: join(folder, "b") }))],
   ["transactRaw", ValueError, () => nb.transact(untyped([{ op: "abort" }]))],
   ["Logical_Switch", ValueError, () => nb.replicate(untyped({ Logical_Switch: undefined }))],
@@ -80,6 +120,7 @@ test.each([
 
 test.each([
   ["toString()", ClusterError, () => parseClusterStatus(untyped(Buffer.from("Role: leader")))],
+  ["await", ClusterError, () => parseClusterStatus(untyped(Promise.resolve("Role: leader")))],
   ["build()", ScenarioError, () => simulate(untyped(scenario("unfinished")))],
   ['"verifyHost"', ValueError, () => filesTls(untyped({ key: "k", cert: "c", ca: "a", verifyhost: true }))],
 ])("the synchronous error names %s", (text, type, call) => {

@@ -34,6 +34,7 @@ const KUBERNETES = ["context", "kubeconfig", "namespace"];
 export const SAFETY: Readonly<Record<string, readonly string[]>> = {
   "Database.transact": ["dryRun", "lock"],
   "Database.edit": ["dryRun", "lock"],
+  "RowsTouched.expect": ["min", "max"],
   "Northbound.apply": ["dryRun", "lock"],
   "Northbound.change": ["dryRun", "lock"],
   "NorthboundPlan.apply": ["dryRun", "lock"],
@@ -81,7 +82,7 @@ export const NESTED_OPTIONS: readonly string[] = ["policy", "backoff"];
 
 /** A parameter holds options if its name, or the name of its type, matches. */
 export const OPTIONS_PARAMETER =
-  /^(options|more|request|question|policies|surroundings|roles|transaction|at)$|(Options|Question|TlsFiles|RowSelection|SiteStart)\b/;
+  /^(options|more|request|question|policies|surroundings|roles|transaction|at)$|(Options|Question|TlsFiles|RowSelection|SiteStart|RowExpectationLike)\b/;
 
 /** The calls that return an object whose methods are checked too, with a name for its type. */
 export const RETURNS: Readonly<Record<string, string>> = {
@@ -115,6 +116,7 @@ export const HINTS: Readonly<Record<string, string>> = {
   Scenario: "pass the result of scenario(name).build(), parseScenario(text) or findScenario(name)",
   Run: "pass the result of simulate(scenario)",
   Plan: "pass the result of a planner, such as planRestart",
+  UndeletePlan: "pass the result of await planUndelete(site, request)",
   ClusterStatus: "pass the result of parseClusterStatus(text)",
   RaftNode: "pass the result of openNode",
   Runner: "create a runner with localRunner, sshRunner or kubectlRunner",

@@ -6,12 +6,14 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { ovsdbTool } from "../../packages/backup/src/index.ts";
 import { siteOfRemotes, unixctl } from "../../packages/cluster/src/index.ts";
+import { DbFile } from "../../packages/dbfile/src/index.ts";
 import { Examiner, Keeper, SiteMemory } from "../../packages/operations/src/index.ts";
 import { Northbound, openNorthbound } from "../../packages/ovn/src/index.ts";
 import { findMismatch } from "../../packages/ovsdb/src/arguments/mismatch.ts";
 import type { CallSignature } from "../../packages/ovsdb/src/internal.ts";
 import { localRunner } from "../../packages/runner/src/index.ts";
 import { startCluster, startServer } from "../../packages/server/src/index.ts";
+import { scenario } from "../../packages/simulator/src/index.ts";
 
 const started = vi.hoisted((): string[] => []);
 vi.mock("node:child_process", async (original) => {
@@ -28,6 +30,10 @@ type Callable = (...given: unknown[]) => unknown;
 const ROOT = join(import.meta.dirname, "../..");
 const LIBRARIES = readdirSync(join(ROOT, "packages")).filter((name) => name !== "cli" && name !== "testkit");
 const WRONG_VALUES = [undefined, null, true, "wrong", [true], {}];
+const WRONG_PAIRS = WRONG_VALUES.flatMap((value) => [
+  [value, value],
+  ["a", value],
+]);
 const INTERNAL = /Cannot (read|destructure|convert|use 'in')|is not a function|is not iterable|argument must be/;
 
 const signatures: Record<string, CallSignature & CallSignature[]> = {};
@@ -188,4 +194,41 @@ test("the operations of a transaction", async () => {
   for (const name of ["get", "has", "find", "filter", "referringTo"])
     lines.push(...(await internalErrors(name, calls, (...given) => Object(replica.Logical_Switch)[name](...given))));
   expect(lines).toEqual([]);
+});
+
+test("the verbs of change", async () => {
+  await using server = await startServer({ schema: Northbound });
+  await using nb = await openNorthbound({ remote: server.remote });
+  const verbs = {
+    root: ["switch", "router", "loadBalancer", "portGroup", "addressSet", "row"],
+    switch: ["ensure", "remove", "port", "acl", "attach", "detach"],
+    router: ["port", "nat", "connect", "disconnect"],
+    portGroup: ["add", "delete"],
+    addressSet: ["add", "delete"],
+  };
+  const lines: string[] = [];
+  for (const [kind, names] of Object.entries(verbs))
+    for (const name of names) {
+      const targetOf = (ovn: object) => (kind === "root" ? ovn : Object(ovn)[kind]("b").ensure());
+      const run: Callable = (...given) => nb.change("test", (ovn) => targetOf(ovn)[name](...given), { dryRun: true });
+      lines.push(...(await internalErrors(`${kind}.${name}`, WRONG_PAIRS, run)));
+    }
+  expect(lines).toEqual([]);
+});
+
+test("the methods of the scenario builder", async () => {
+  const lines: string[] = [];
+  for (const builder of [scenario("test"), scenario("test").at("1s")])
+    for (const name of Object.keys(builder).filter((key) => key !== "build")) {
+      const run: Callable = (...given) => {
+        const next = Object(builder)[name](...given);
+        return (next.stop?.("m1") ?? next).build();
+      };
+      lines.push(...(await internalErrors(name, WRONG_PAIRS, run)));
+    }
+  expect(lines).toEqual([]);
+});
+
+test("DbFile.find", async () => {
+  expect(await internalErrors("find", WRONG_PAIRS, (...given) => Object(DbFile).find(...given))).toEqual([]);
 });

@@ -151,6 +151,16 @@ export const differences: CallSignature = {
   ],
 };
 
+export const find: CallSignature = {
+  name: "find", usage: "find(path, options?)", isAsync: true, error, parameters: [
+    { name: "path", kinds: ["string"] },
+    { name: "options", kinds: ["object", "undefined"], options: {
+      bytesMax: { kinds: ["number", "undefined"] },
+      signal: { kinds: ["object", "undefined"], required: ["aborted"] },
+    } },
+  ],
+};
+
 export const findRows: CallSignature = {
   name: "findRows", usage: "findRows(target, wanted, options?)", isAsync: true, error, parameters: [
     { name: "target", kinds: ["object", "string"], required: ["file", "isSurveyed", "path", "reader", "recordAt", "reread", "sizeBytes", "survey"] },

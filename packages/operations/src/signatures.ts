@@ -579,7 +579,7 @@ export const surveySite: CallSignature = {
 export const undelete: CallSignature = {
   name: "undelete", usage: "undelete(site, plan, options?)", isAsync: true, isWriter: true, error, parameters: [
     { name: "site", kinds: ["object"], required: ["here", "members", "profile", "source"], hint: "load a site file with await readSite(path)" },
-    { name: "plan", kinds: ["object"], required: ["blockers", "clusterId", "operations", "references", "rows", "warnings"] },
+    { name: "plan", kinds: ["object"], required: ["blockers", "clusterId", "operations", "references", "rows", "warnings"], hint: "pass the result of await planUndelete(site, request)" },
     { name: "options", kinds: ["object", "undefined"], options: {
       signal: { kinds: ["object", "undefined"], required: ["aborted"] },
     } },

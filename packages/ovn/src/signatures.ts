@@ -156,3 +156,11 @@ export const openSouthbound: CallSignature = {
     } },
   ],
 };
+
+export const verbRemove: CallSignature = {
+  name: "remove", usage: "remove(options?)", error, parameters: [
+    { name: "options", kinds: ["object", "undefined"], options: {
+      ifExists: { kinds: ["boolean", "undefined"] },
+    } },
+  ],
+};

@@ -580,6 +580,15 @@ export const tableSelection: CallSignature = {
   ],
 };
 
+export const txExpect: CallSignature = {
+  name: "expect", usage: "expect(rows)", safety: ["min", "max"], error, parameters: [
+    { name: "rows", kinds: ["number", "object"], options: {
+      max: { kinds: ["number", "undefined"] },
+      min: { kinds: ["number", "undefined"] },
+    } },
+  ],
+};
+
 export const txInsert: CallSignature = {
   name: "insert", usage: "insert(table, row, options?)", error, parameters: [
     { name: "table", kinds: ["string"] },

@@ -1,8 +1,10 @@
 /** The verbs of `change`. They only write down a part of a desired state, which the reconciler then applies. */
 import { ValueError } from "@ovnha/ovsdb";
+import { checkArguments } from "../arguments.ts";
 import { Amendment } from "../reconcile/compare.ts";
 import type { DesiredColumns, DesiredRow, RootTable } from "../reconcile/desired.ts";
 import { DERIVED, isRecord, MODE, type Mode, NOT_PLAIN } from "../reconcile/match.ts";
+import * as signatures from "../signatures.ts";
 
 /** The verbs for one row. Until `ensure` is called, the row must exist, and it can belong to any owner. */
 export interface RowVerbs<Columns> {
@@ -101,8 +103,9 @@ class Verbs implements SwitchVerbs, RouterVerbs {
     return this;
   }
 
-  remove({ ifExists = false }: { readonly ifExists?: boolean | undefined } = {}): void {
-    this.#row[MODE] = ifExists ? "remove if exists" : "remove";
+  remove(options: { readonly ifExists?: boolean | undefined } = {}): void {
+    checkArguments(signatures.verbRemove, [options]);
+    this.#row[MODE] = options.ifExists ? "remove if exists" : "remove";
   }
 
   port(name: string): Verbs {

@@ -117,10 +117,21 @@ function warnAbout({ isMinor, message }: Mismatch): void {
   if (!isMinor) warnOnce("OVNHA_INVALID_ARGUMENT", message);
 }
 
-/** Keeps the errors that a function throws on purpose, because programs depend on their codes. */
+/** Returns the error to throw. One that the function throws on purpose keeps its class and code, because programs depend on them. */
 function explain(call: CallSignature, mismatch: Mismatch | undefined, error: unknown): unknown {
   if (mismatch === undefined) return error;
   for (let cause = error, depth = 0; cause instanceof Error && depth < CAUSES_MAX; cause = cause.cause, depth++)
     if (cause.constructor === TypeError) return call.error(mismatch.message, cause);
+  // Any other error, such as the reason of a signal, may be shared with other calls.
+  const isOwn = error instanceof Error && error.name === call.error("").name;
+  if (isOwn && !mismatch.isMinor) appendLine(error, mismatch.message);
+  else warnAbout(mismatch);
   return error;
+}
+
+/** Adds a line to the message, and to its copy in the stack trace, which is what Node.js prints. */
+function appendLine(error: Error, line: string): void {
+  const { message, stack } = error;
+  error.message = `${message}\n${line}`;
+  if (stack !== undefined) error.stack = stack.replace(message, () => error.message);
 }

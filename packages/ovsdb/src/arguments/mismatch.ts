@@ -8,6 +8,8 @@ export type Mismatch = {
   readonly isMinor: boolean;
 };
 
+const NOT_AWAITED: Mismatch = { message: " is a promise; await it first", isMinor: false };
+
 /** Describes the first argument that does not fit, and shows the right call. */
 export function findMismatch(
   { name, usage, parameters }: CallSignature,
@@ -28,6 +30,7 @@ function compare(shape: ValueShape, value: unknown): Mismatch | undefined {
   const { kinds, choices, items } = shape;
   const kind = kindOf(value);
   if (kinds !== undefined && !kinds.includes(kind)) {
+    if (value instanceof Promise) return NOT_AWAITED;
     const expected = kinds.filter((each) => each !== "undefined").map(withArticle);
     const isMinor = kind === "null" && kinds.includes("undefined");
     return mismatch(shape, `must be ${expected.join(" or ")}, but is ${withArticle(kind)}`, isMinor);
@@ -42,8 +45,7 @@ function compare(shape: ValueShape, value: unknown): Mismatch | undefined {
 function compareObject(shape: ValueShape, value: Readonly<Record<string, unknown>>): Mismatch | undefined {
   if (FORWARDED in value) return undefined;
   const { required, options } = shape;
-  if (value instanceof Promise && (required ?? options) !== undefined)
-    return mismatch({}, "is a promise; await it first", false);
+  if (value instanceof Promise && (required ?? options) !== undefined) return NOT_AWAITED;
   const missing = required?.find((name) => !(name in value));
   if (missing !== undefined) return mismatch(shape, `has no property "${missing}"`, true);
   if (options === undefined) return undefined;

@@ -13,10 +13,23 @@ export function forwarded<const T extends object | undefined>(options: T): T {
   return Object.defineProperty(copy, FORWARDED, { value: true });
 }
 
-/** Returns the name of which `given` is a near-miss: a typo, another case style, `at` for `atMs`, or `keepDaily` for `daily`. */
+/** What other tools call our options. */
+const SYNONYMS: Readonly<Record<string, string>> = {
+  hours: "hourly",
+  days: "daily",
+  weeks: "weekly",
+  months: "monthly",
+  years: "yearly",
+  minimum: "min",
+  maximum: "max",
+  cid: "clusterid",
+};
+
+/** Returns the name of which `given` is a near-miss: a typo, a synonym, another case style, `at` for `atMs`, or `keepDaily` for `daily`. */
 function misspelledName(given: string, names: readonly string[]): string | undefined {
   const plain = given.replace(/[-_]/g, "").toLowerCase();
-  const variants = [`${plain}ms`, plain.replace(/^(is|keep)/, "")];
+  const stem = plain.replace(/^(is|keep)/, "");
+  const variants = [`${plain}ms`, stem, SYNONYMS[stem]];
   return nearestWord(plain, names) ?? names.find((name) => variants.includes(name.toLowerCase()));
 }
 
@@ -38,11 +51,15 @@ export function checkOptionNames(call: CallSignature, { options }: ValueShape, v
   for (const name of Object.keys(given)) {
     if (given[name] === undefined) continue;
     if (Object.hasOwn(options, name)) checkOptionNames(call, options[name]!, given[name]);
-    else reportUnknown(call, name, given, Object.keys(options));
+    else reportUnknown(call, name, given, options);
   }
+  if (!call.safety?.includes("dryRun")) return;
   // Only `true` starts a dry run, so the text of an environment variable would commit.
-  if (given["dryRun"] && given["dryRun"] !== true && call.safety?.includes("dryRun"))
+  if (given["dryRun"] && given["dryRun"] !== true)
     throw call.error(`${call.name}: dryRun must be true or false, so nothing was done`);
+  // With a string, the deadline passes right after the transaction is sent, and its outcome is unknown.
+  if (typeof given["timeoutMs"] === "string")
+    throw call.error(`${call.name}: timeoutMs must be a number, not a string, so nothing was done`);
 }
 
 /** Returns whether the value is an object that requests a dry run. */
@@ -54,8 +71,9 @@ function reportUnknown(
   call: CallSignature,
   name: string,
   given: Readonly<Record<string, unknown>>,
-  names: readonly string[],
+  options: Readonly<Record<string, ValueShape>>,
 ): void {
+  const names = Object.keys(options);
   const unknown = `${call.name}: unknown option ${JSON.stringify(name.slice(0, 60))}`;
   const isNested = name === "options" && hasDryRun(given[name]);
   const asksForDryRun = isNested || /^dry/i.test(name) || misspelledName(name, ["dryRun"]) !== undefined;
@@ -68,6 +86,9 @@ function reportUnknown(
   const meant = asksForDryRun || name === "clock" ? undefined : misspelledName(name, names);
   if (meant !== undefined && given[meant] === undefined && call.safety?.includes(meant))
     throw call.error(`${unknown}, so nothing was done; did you mean "${meant}"?`);
+  const parent = call.safety?.includes(name) ? names.find((each) => options[each]?.options?.[name]) : undefined;
+  if (parent !== undefined && Object(given[parent])[name] === undefined)
+    throw call.error(`${unknown}, so nothing was done; move it into "${parent}"`);
   // The key omits the function, because a method may pass its options on to a sibling.
   warnOnce("OVNHA_UNKNOWN_OPTION", `${unknown} is ignored; ${suggestion(name, names)}`, `${name} ${names}`);
 }

@@ -136,6 +136,7 @@ export class Replica {
 
   /** Calls `listener` during each step, after the listeners of its tables. */
   onBatch(listener: BatchListener): Subscription {
+    if (typeof listener !== "function") throw new TypeError("the listener is not a function");
     return this.#hub.onBatch(listener);
   }
 

@@ -240,6 +240,7 @@ export class TableReplica<R = Row, I = unknown, W = never> implements Iterable<R
         : Change<R>,
     ) => void,
   ): Subscription {
+    if (typeof listener !== "function") throw new TypeError("the listener is not a function");
     const call = listener as unknown as (row: Row, change: unknown) => void;
     return this.#hub.onTable(this.name, (changes, batch) => {
       for (const change of changesOfTable(batch.cause, changes, kind)) {

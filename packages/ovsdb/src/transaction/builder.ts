@@ -10,7 +10,7 @@ import { Survival } from "./survival.ts";
 import { InsertedRow, PendingCount, PendingRows } from "./symbols.ts";
 import { checkArguments } from "../arguments.ts";
 import * as signatures from "../signatures.ts";
-import { wrongCall } from "./wrong-call.ts";
+import { rejectDryRun, wrongCall } from "./wrong-call.ts";
 
 /** How many operations one transaction may have; ovsdb-server itself has no limit but its memory. */
 export const OPERATIONS_MAX = 1_000_000;
@@ -42,6 +42,10 @@ export class RowsTouched extends PendingCount {
    * says so.
    */
   expect(rows: RowExpectationLike): this {
+    if (typeof rows !== "number") {
+      if (rows === undefined || rows === null) throw wrongCall("the number of rows is missing", "expect({ min: 1 })");
+      checkArguments(signatures.txExpect, [rows]);
+    }
     const expectation = rowExpectation(rows);
     this.#operation.expectation = expectation;
     const table = this.#operation.table;
@@ -71,7 +75,8 @@ export class Selection {
   }
 
   /** Sets columns. A member that is `undefined` clears an optional column; a missing member leaves its column alone. */
-  update(row: object): RowsTouched {
+  update(row: object, extra?: never): RowsTouched {
+    rejectDryRun(extra);
     if (row === undefined || row === null) throw wrongCall("the new values are missing", "update({ column: value })");
     const encoded = this.#encoder.updateRow(this.#table, row);
     if (Object.keys(row).length === 0) {
@@ -85,7 +90,8 @@ export class Selection {
   }
 
   /** Changes columns relative to their present value on the server. */
-  mutate(write: (row: RowRecorder) => unknown): RowsTouched {
+  mutate(write: (row: RowRecorder) => unknown, extra?: never): RowsTouched {
+    rejectDryRun(extra);
     if (typeof write !== "function")
       throw wrongCall("mutate needs a function", "mutate((row) => row.column.insert(value))");
     const mutations = recordMutations(this.#table, this.#encoder, write);
@@ -99,7 +105,8 @@ export class Selection {
     return this.#touch("mutate", { mutations });
   }
 
-  delete(): RowsTouched {
+  delete(extra?: never): RowsTouched {
+    rejectDryRun(extra);
     return this.#touch("delete", {});
   }
 
@@ -136,7 +143,11 @@ export class TransactionBuilder {
   }
 
   insert(table: string, row: object, options?: InsertOptions): InsertedRow {
-    if (row === undefined || row === null) throw wrongCall("the row is missing", "tx.insert(table, { column: value })");
+    const usage = "tx.insert(table, { column: value })";
+    if (typeof table !== "string") throw wrongCall("the table must be a name", usage);
+    if (row === undefined || row === null) throw wrongCall("the row is missing", usage);
+    if (row instanceof Promise) throw wrongCall("the row is a promise; await it before the transaction", usage);
+    rejectDryRun(options);
     if (options !== undefined) checkArguments(signatures.txInsert, [table, row, options]);
     const uuidName = `row${this.#nextId}`;
     const operation = this.add("caller", this.#encoder.insert(table, row, { uuid: options?.uuid, uuidName }));
@@ -189,6 +200,7 @@ export class TransactionBuilder {
 
   /** Writes a text into the database's log with the transaction (RFC 7047 §5.2.9). */
   comment(text: string): void {
+    if (text === undefined) throw wrongCall("the text is missing", "tx.comment(text)");
     this.add("caller", this.#encoder.comment(text));
   }
 

@@ -24,7 +24,7 @@ import {
 } from "./searches.ts";
 import { Survival } from "./survival.ts";
 import type { InsertedRow } from "./symbols.ts";
-import { wrongCall } from "./wrong-call.ts";
+import { rejectDryRun, wrongCall } from "./wrong-call.ts";
 
 export type { ReadableTable };
 
@@ -84,6 +84,8 @@ export class EditBuilder extends TransactionBuilder {
   readWhere(table: ReadableTable, where: unknown): readonly Row[] {
     if (table === undefined || table === null)
       throw wrongCall("the table is not in the replica", "tx.readWhere(replica.Table, where)");
+    if (typeof table.get !== "function")
+      throw wrongCall("the table must be a table of a replica", "tx.readWhere(replica.Table, where)");
     // A table that an older server lacks is empty.
     if (!this.#encoder.schema.tables.has(table.name)) return [];
     const condition = conditionOf(this.#encoder.where(table.name, where));
@@ -110,7 +112,10 @@ export class EditBuilder extends TransactionBuilder {
   }
 
   /** See `Edit.update`. */
-  update(row: object, patch: Readonly<Record<string, unknown>>): RowsTouched | undefined {
+  update(row: object, patch: Readonly<Record<string, unknown>>, extra?: never): RowsTouched | undefined {
+    if (patch === undefined || patch === null || patch instanceof Promise)
+      throw wrongCall("the new values are missing, or are a promise", "tx.update(row, { column: value })");
+    rejectDryRun(extra);
     const { table, id, read } = this.#knownRow(row);
     const changed: Record<string, unknown> = {};
     for (const [column, value] of Object.entries(patch)) {
@@ -126,8 +131,8 @@ export class EditBuilder extends TransactionBuilder {
   }
 
   /** See `Edit.delete`. */
-  delete(row: object): RowsTouched {
-    return this.row(this.#knownRow(row).table, (row as Row)._uuid).delete();
+  delete(row: object, extra?: never): RowsTouched {
+    return this.row(this.#knownRow(row).table, (row as Row)._uuid).delete(extra);
   }
 
   override insert(table: string, row: object, options?: InsertOptions): InsertedRow {
