@@ -50,13 +50,16 @@ test.skipIf(realOvs() === "skip")(
     expect((await ovnha(lab, ["doctor", "--json"])).output).toContain("not encrypted");
     expect(await run("replace m3 --accept still-alive", 1, "tcp tcp tcp")).toContain("--private-key");
 
-    const { key, cert, ca } = (await makePki(join(lab.folder, "pki"))).server;
-    for (const { host } of lab.servers("nb"))
-      appendFileSync(join(host.home, "nb.conf"), `tls='-p ${key} -c ${cert} -C ${ca}'\n`);
-    for (const server of lab.servers("nb")) {
+    const { server: valid, expired: other } = await makePki(join(lab.folder, "pki"));
+    const restartWithKey = async (member: string, key: string): Promise<void> => {
+      const server = lab.server(member);
+      appendFileSync(join(server.host.home, "nb.conf"), `tls='-p ${key} -c ${valid.cert} -C ${valid.ca}'\n`);
       await server.service("restart");
       await lab.writeToAll();
-    }
+    };
+    for (const member of lab.members) await restartWithKey(member, member === "m3" ? other.key : valid.key);
+    expect(await run("replace m3 --accept still-alive", 1, "tcp tcp tcp")).toContain("SSL_use_PrivateKey_file");
+    await restartWithKey("m3", valid.key);
     await run("replace m3 --accept still-alive", 0, "tcp tcp ssl");
     await fault(lab, "wiped", "m2");
     await run("recover", 0, "tcp tcp ssl");

@@ -1,5 +1,6 @@
 /** Chooses the protocol with which a member joins, and refuses a move to TLS that cannot work. */
 import type { SiteMember } from "@ovnha/cluster/core";
+import { keyErrorOf } from "@ovnha/cluster/internal";
 import { hostFacts, type MemberDatabaseFacts } from "../../survey/facts.ts";
 import { protocolOf } from "../../survey/protocol.ts";
 import { namesOf, type Server } from "../../survey/server.ts";
@@ -38,6 +39,7 @@ export function joinAddress(
   }
   if (isSsl && protocols.includes("tcp")) {
     checkCertificates(situation, joiner, voters, findings);
+    checkKeysLoaded(situation, new Set([...voters, joiner]), findings);
     checkTlsLinks(situation, joiner, voters, findings);
   }
   return wanted;
@@ -70,6 +72,19 @@ function checkCertificates(situation: Situation, joiner: Server, voters: readonl
       `${joiner.name} joins ${database} over TLS, but its server is not running, so its certificates cannot be checked`,
       `make sure that it starts with ${OPTIONS}`,
     );
+}
+
+/** A server does not log a successful reload, so only a restart shows that its files are valid again. */
+function checkKeysLoaded({ database }: Situation, servers: Iterable<Server>, findings: Findings): void {
+  for (const { name, state, view } of servers) {
+    const error = state === "answers" ? keyErrorOf(view.seen.logText) : undefined;
+    if (error !== undefined)
+      findings.refuse(
+        "ADDRESS",
+        `${database} cannot move to TLS: the server on ${name} could not load its key or a certificate (${error})`,
+        `correct the files, and run ovnha restart ${name}`,
+      );
+  }
 }
 
 /** The first `ssl:` member works even with a wrong certificate, through its own `tcp:` connections. A second one would not. */
