@@ -121,7 +121,7 @@ function brokenLinks(situation: Situation, servers: readonly Server[]): PlanFind
   return {
     code: "CUT_OFF",
     text: `${namesOf(servers)}: the servers run, but not all of them reach each other`,
-    remedy: connectionRemedy(situation) ?? "check the network and the certificates between the members",
+    remedy: connectionRemedy(situation, servers) ?? "check the network and the certificates between the members",
   };
 }
 

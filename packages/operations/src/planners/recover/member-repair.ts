@@ -101,9 +101,10 @@ function missesWrites({ judged, leader }: Situation, { name }: Server): boolean 
   return leader !== undefined && judged.verdict.findings.some(isAgreed);
 }
 
-/** Returns the remedy for the error with which the members' connections fail, if that error is known. */
-export function connectionRemedy({ judged }: Situation): string | undefined {
-  return connectionCause(judged.verdict.findings)?.remedy.text;
+/** Returns the remedy for the error with which the connections of these servers fail, if that error is known. */
+export function connectionRemedy({ judged }: Situation, servers: readonly Server[]): string | undefined {
+  const own = judged.verdict.findings.filter(({ members }) => servers.some(({ name }) => members.includes(name)));
+  return connectionCause(own)?.remedy.text;
 }
 
 function cutOff(situation: Situation, server: Server): MemberRepair | undefined {
@@ -113,7 +114,8 @@ function cutOff(situation: Situation, server: Server): MemberRepair | undefined 
   if (voterOf(situation, line)?.liveness !== "silent") return undefined;
   const others = namesOf(servers.filter((other) => other !== server));
   const remedy =
-    connectionRemedy(situation) ?? `check its disk, and the network and certificates between it and ${others}`;
+    connectionRemedy(situation, [server]) ??
+    `check its disk, and the network and certificates between it and ${others}`;
   return ask(server, "cut off", "CUT_OFF", remedy, "its server runs, but the leader does not hear it");
 }
 
@@ -136,7 +138,7 @@ function repairOfJoiner(situation: Situation, server: Server): MemberRepair {
       server,
       "cannot join",
       "CUT_OFF",
-      connectionRemedy(situation) ?? "check the network and certificates between it and the members",
+      connectionRemedy(situation, [server]) ?? "check the network and certificates between it and the members",
     );
   return { server, kind: "wait", problem: "joining" };
 }
