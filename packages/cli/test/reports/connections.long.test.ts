@@ -10,7 +10,7 @@ import { openDatabase } from "@ovnha/ovsdb";
 import { realOvs, runCommand, SCHEMAS, waitFor } from "@ovnha/testkit";
 import { type Loopback, ovnha, startLoopback } from "@ovnha/testkit/loopback";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { control, daemon, doctor, end, logs, startOvn } from "./support.ts";
+import { control, daemon, ctl, doctor, end, logs, startNorthd, startOvn } from "./support.ts";
 
 const examined = async (lab: Loopback): Promise<Examination> => examine(await readSite(lab.path));
 
@@ -21,14 +21,14 @@ function remedyOf({ verdict }: Examination, code: string, member: string): strin
 /** Adds a relay to the site file. Its resolver answers for the zone `example.` itself, and sends no query. */
 function startRelay(lab: Loopback, name: string, source: string): ReturnType<typeof daemon> {
   const base = join(lab.folder, name);
-  const [socket, ctl, log] = [`${base}.sock`, `${base}.ctl`, `${base}.log`];
+  const [socket, unixctl, log] = [`${base}.sock`, `${base}.ctl`, `${base}.log`];
   const site = JSON.parse(readFileSync(lab.path, "utf8"));
-  site.members.push({ name, sb: false, nb: { relay: true, remote: `unix:${socket}`, socket, control: ctl, log } });
+  site.members.push({ name, sb: false, nb: { relay: true, remote: `unix:${socket}`, socket, control: unixctl, log } });
   writeFileSync(lab.path, JSON.stringify(site));
   writeFileSync(`${base}.unbound`, 'server:\n local-zone: "example." static\n');
   writeFileSync(`${base}.resolv`, `nameserver ${lab.server("m1").host.ip}\n`);
   const resolver = [`OVS_UNBOUND_CONF=${base}.unbound`, `OVS_RESOLV_CONF=${base}.resolv`];
-  const options = [`--remote=punix:${socket}`, `--unixctl=${ctl}`, `--log-file=${log}`];
+  const options = [`--remote=punix:${socket}`, `--unixctl=${unixctl}`, `--log-file=${log}`];
   return daemon(lab.folder, [...resolver, "ovsdb-server", ...options, `relay:OVN_Northbound:${source}`]);
 }
 
@@ -51,8 +51,12 @@ describe.skipIf(realOvs() === "skip")("failed connections", { timeout: 240_000 }
     const { decision } = decideKeeper(await readSite(lab.path), { observation, verdict, actions: [] });
     expect(decision.text.indexOf(causes[0]?.finding.title ?? "missing")).toBe(0);
 
-    copyFileSync(valid.cert, expired.cert);
+    // A server that notices the new key before the new certificate loads neither, until both change again.
     copyFileSync(valid.key, expired.key);
+    for (const name of ["m2", "m3", "m2", "m3"]) await lab.server(name).status();
+    copyFileSync(valid.cert, expired.cert);
+    expect(causes[0]?.finding.remedy.text).toContain("touch CERTIFICATE KEY");
+    await runCommand("touch", [expired.cert, expired.key]);
     await lab.writeToAll();
     await waitFor(async () => remedyOf(await examined(lab), "certificate-expired", "m2") === undefined, {
       what: "the finding to end",
@@ -93,6 +97,21 @@ describe.skipIf(realOvs() === "skip")("failed connections", { timeout: 240_000 }
       expect(remedyOf(found, "client-port-silent", name) ?? remedyOf(found, "bad-answer", name)).toContain(
         `pssl:7651:${ip}`,
       );
+  });
+
+  test.each(["nb", "sb"] as const)("an ovn-northd that uses the Raft port of %s is cut off", async (key) => {
+    const lab = await startOvn();
+    const first = startNorthd(lab, "m1");
+    await ctl(lab, "nb", "--wait=sb", "sync");
+    await end(first.child);
+    const { address } = lab.server("m2", key);
+    const { log } = key === "nb" ? startNorthd(lab, "m1", address) : startNorthd(lab, "m1", undefined, address);
+    await logs(log, new RegExp(`${address}: connected`));
+
+    const { notices } = await examined(lab);
+    expect(notices.filter(({ code }) => code.startsWith("northd-"))).toMatchObject([
+      { code: "northd-cut-off", text: expect.stringContaining(address) },
+    ]);
   });
 
   test("an unknown error is quoted without changing the exit code, and a failover leaves none", async () => {

@@ -26,7 +26,7 @@ function findMismatch(remote: string, raftAddress = "", listeners?: readonly str
     return endpoint?.kind === "ptcp" || endpoint?.kind === "pssl" ? [{ ...endpoint, target }] : [];
   });
   if (network.length === 0)
-    return `Clients use ${remote}, but the server has no network listener. Add one with a --remote option or a Connection row.`;
+    return `Clients use ${remote}, but the server has no network listener. Check that a --remote option or a Connection row starts with ptcp: or pssl:, and add one if not.`;
 
   const comparison = `Clients use ${remote}, but the server listens on ${network.map(({ target }) => target).join(", ")}.`;
   const onPort = network.filter(({ port }) => port === client.port);

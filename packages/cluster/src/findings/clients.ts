@@ -6,7 +6,7 @@ import { advice, type FindingDefinition } from "./definition.ts";
 import { inServerRow, inStatus, unanswered } from "./evidence.ts";
 import type { Answer } from "../observe/types.ts";
 import { clientAddressRemedy } from "./client-address.ts";
-import { MISSING_KEY, PROTOCOL_MISMATCH } from "./socket-errors.ts";
+import { MISSING_KEY, PROTOCOL_MISMATCH, RELOAD_KEYS } from "./socket-errors.ts";
 
 export const clientPortSilent: FindingDefinition<"client-port-silent"> = {
   code: "client-port-silent",
@@ -189,7 +189,7 @@ export const tlsError: FindingDefinition<"tls-error"> = {
   explanation: "A certificate has expired, or the other side does not trust its issuer.",
   remedy: {
     kind: "repair",
-    text: "A person must decide which certificates to renew. Check their dates and issuers, for the members and for the clients. ovsdb-server reads changed files automatically.",
+    text: `A person must decide which certificates to renew. Check their dates and issuers, for the members and for the clients. ${RELOAD_KEYS}`,
   },
   sources: ["log"],
   sightings: 1,
@@ -213,7 +213,7 @@ export const tlsError: FindingDefinition<"tls-error"> = {
       /certificate (has )?expired|certificate verify failed|Private key must be configured|SSL_(accept|connect): .{0,300}error|received \S{1,10} data on \S{1,10} channel/i,
     advise(_context, _member, matching) {
       const last = matching.at(-1)?.text ?? "";
-      if (last.includes("must be configured")) return MISSING_KEY;
+      if (last.includes("must be configured")) return `${MISSING_KEY} ${RELOAD_KEYS}`;
       return /wrong version number| data on \S{1,10} channel/.test(last) ? PROTOCOL_MISMATCH : undefined;
     },
   },

@@ -6,7 +6,7 @@ import { failureText, type MemberView } from "../quorum/view.ts";
 import { USE_CLIENT_PORT } from "./client-address.ts";
 import type { Context, FindingDefinition } from "./definition.ts";
 import { unanswered } from "./evidence.ts";
-import { explainConnectError } from "./socket-errors.ts";
+import { explainConnectError, RELOAD_KEYS } from "./socket-errors.ts";
 
 const BROKEN_LINKS = [
   "network-split",
@@ -88,8 +88,7 @@ export const connectFailed: FindingDefinition<"connect-failed"> = {
       const startMs = ofLastProcess(all)[0]?.atMs ?? 0;
       const current = matching.filter(({ atMs = startMs }) => atMs >= startMs);
       // A client or a relay needs only one of its addresses, whereas a Raft member needs all of them.
-      const needsOne = own.seen.logText === undefined || roleOf(own.seen) !== undefined;
-      const latest = needsOne
+      const latest = isClient(own)
         ? current.slice(-1)
         : new Map(current.map((line) => [attemptIn(line).target, line])).values();
       return [...latest].filter((line) => isStillFailing(context, own, line));
@@ -97,7 +96,8 @@ export const connectFailed: FindingDefinition<"connect-failed"> = {
     advise(context, member, matching) {
       const { target, error = "" } = attemptIn(matching.at(-1));
       const cause = explainConnectError(error);
-      if (serverOf(context, member)?.status !== undefined)
+      const own = serverOf(context, member);
+      if (own !== undefined && (own.status !== undefined || (!isClient(own) && isRaftAddress(context, target))))
         return cause && `A peer's Raft port is unreachable. ${cause}`;
       if (isRaftAddress(context, target)) return `${target} is a Raft port. ${USE_CLIENT_PORT}`;
       const working = context.view.voices.flatMap(({ seen: { server } }) =>
@@ -117,12 +117,17 @@ function attemptIn(line: Line | undefined): { readonly target: string; readonly 
 function isStillFailing(context: Context, own: MemberView, line: Line): boolean {
   const { target, error } = attemptIn(line);
   // A Raft port accepts a relay's connection, but never serves it.
-  if (own.status === undefined) return error !== undefined || isRaftAddress(context, target);
+  if (own.status === undefined) return error !== undefined || (isClient(own) && isRaftAddress(context, target));
   if (error === undefined || !unlinkedPeers(own).includes(target)) return false;
   const peer = context.view.configured.find(({ address }) => comparable(address) === target)?.view;
   const peerStartMs = context.logs.find(({ member }) => member === peer?.member)?.ofLastProcess[0]?.atMs ?? 0;
   // A peer that is down has its own finding, and an error from before its restart is out of date.
   return peer?.isUnreachable !== true && (line.atMs ?? peerStartMs) >= peerStartMs;
+}
+
+/** Returns whether the log is that of a relay, a standby, or a client such as ovn-northd. */
+function isClient({ seen }: MemberView): boolean {
+  return seen.logText === undefined || roleOf(seen) !== undefined;
 }
 
 function isRaftAddress({ view }: Context, target: string): boolean {
@@ -136,6 +141,8 @@ function serverOf({ view }: Context, member: string): MemberView | undefined {
 /** Returns false if the server is down, or reports that it has all its connections. A pasted log shows neither. */
 function mayLackLink(own: MemberView): boolean {
   if (own.status !== undefined) return unlinkedPeers(own).length > 0;
+  // A member that has left its cluster needs no connection.
+  if (own.seen.status?.ok === true && !isClient(own)) return false;
   return !own.isUnreachable && (own.row?.connected !== true || roleOf(own.seen) === "standby");
 }
 
@@ -156,7 +163,7 @@ export const certificateExpired: FindingDefinition<"certificate-expired"> = {
     "Peers and clients reject the certificate. Existing connections continue, so the outage often begins at a later restart.",
   remedy: {
     kind: "repair",
-    text: "Renew the expired certificates; ovsdb-server reloads changed files automatically. If `openssl x509 -noout -enddate -in FILE` shows a future date, check the CA certificate, the clocks and the firewall. Do not restart or rebuild anything.",
+    text: `Renew the expired certificates. ${RELOAD_KEYS} If \`openssl x509 -noout -enddate -in FILE\` shows a future date, check the CA certificate, the clocks and the firewall. Do not restart or rebuild anything.`,
   },
   sources: ["log", "observer"],
   sightings: 1,

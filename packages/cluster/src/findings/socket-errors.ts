@@ -10,6 +10,9 @@ export const PROTOCOL_MISMATCH =
   "One side uses TLS and the other does not. Use ssl: addresses for a pssl: listener, and tcp: addresses for a ptcp: listener.";
 export const MISSING_KEY =
   "The process uses TLS, but has no usable key or certificate. Check its --private-key, --certificate and --ca-cert options.";
+/** The server checks the key first, and looks at the certificate only if the key has changed (lib/stream-ssl.c). */
+export const RELOAD_KEYS =
+  "After you replace a certificate or key, run `touch CERTIFICATE KEY`: ovsdb-server reloads them only if both files have changed.";
 
 const LISTEN: Explanations = [
   [UNRESOLVED, CHECK_NAME],

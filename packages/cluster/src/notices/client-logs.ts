@@ -43,6 +43,13 @@ export function refusalIn(log: ClientLog | undefined): Refusal | undefined {
   return undefined;
 }
 
+/** Returns the addresses to which the current process has connected. */
+export function connectedAddresses(log: ClientLog | undefined): string[] {
+  return linesOf(log, Number.POSITIVE_INFINITY).flatMap(
+    ({ text }) => /\|reconnect\|INFO\|(\S{1,300}): connected$/.exec(text)?.[1] ?? [],
+  );
+}
+
 /** Returns whether the same follower has sent a client away twice within `withinMs`. It has then tried all its addresses. */
 export function hasTriedAll(log: ClientLog | undefined, withinMs: number): boolean {
   const refusals = linesOf(log, withinMs).filter(({ text }) => text.includes("is not cluster leader"));

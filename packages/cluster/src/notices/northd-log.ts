@@ -92,8 +92,12 @@ export function refusalOf(who: string, log: ClientLog): Occurrence | undefined {
   const { reason, line } = refusalIn(log) ?? {};
   if (line === undefined || reason === undefined || reason === "stale" || reason === "probe") return undefined;
   if (reason === "follower" && !hasTriedAll(log, REPEATS_MS)) return undefined;
-  const success = linesOf(log, REPEATS_MS).findLast(({ text }) => /: connected$|lock acquired/.test(text));
-  if (reason !== "schema" && (success?.atMs ?? 0) > (line.atMs ?? 0)) return undefined;
+  const lastMs = (pattern: RegExp): number =>
+    linesOf(log, REPEATS_MS).findLast(({ text }) => pattern.test(text))?.atMs ?? 0;
+  const successMs = lastMs(/: connected$|lock acquired/);
+  // The other database accepts the connection and even grants the lock, which is lost again at once.
+  const wasBrief = reason === "other database" && lastMs(/lock lost|connection attempt/) >= successMs;
+  if (reason !== "schema" && !wasBrief && successMs > (line.atMs ?? 0)) return undefined;
   const severity = reason === "schema" || reason === "other database" ? "warning" : "info";
   return { text: `${who} logs ${quoteOf(line)}.`, severity, remedy: `${remedyFor(reason, line)} ${RESTART_NORTHD}` };
 }

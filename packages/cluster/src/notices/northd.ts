@@ -1,7 +1,9 @@
 /** Why a change in Northbound does not reach Southbound, although both databases work. */
+import { comparable } from "../address.ts";
+import { USE_CLIENT_PORT } from "../findings/client-address.ts";
 import { lastErrorOf } from "../observe/crashes.ts";
-import { serverRowOf } from "../observe/types.ts";
-import { hasTriedAll, quoteOf, refusalIn } from "./client-logs.ts";
+import { serverRowOf, statusOf } from "../observe/types.ts";
+import { connectedAddresses, hasTriedAll, quoteOf, refusalIn } from "./client-logs.ts";
 import {
   commitErrorIn,
   crashesIn,
@@ -217,6 +219,26 @@ const stale: NoticeDefinition = {
   },
 };
 
+/** Finds an instance that uses a Raft port. That port accepts the connection, so the instance reports that it is connected. */
+function usesRaftPort(facts: NoticeFacts): Occurrence | undefined {
+  const raftAddresses = facts.observation.databases
+    .flatMap(({ members }) => members.flatMap((seen) => statusOf(seen)?.address ?? []))
+    .map(comparable);
+  const idle = idleInstances(facts);
+  for (const one of [...idle, ...(bothWork(facts) ? membersOf(facts).filter(isWorking) : [])]) {
+    const address = connectedAddresses(one.northdLog).find((each) => raftAddresses.includes(comparable(each)));
+    if (address === undefined) continue;
+    return {
+      text: `ovn-northd on ${one.member} connects to ${address}, which is a Raft port and does not serve clients.`,
+      // The active instance may also have a correct address.
+      severity: idle.length > 0 || stalled(facts.readings ?? []) ? "critical" : "warning",
+      remedy: `Correct --ovnnb-db and --ovnsb-db. ${USE_CLIENT_PORT} ${RESTART_NORTHD}`,
+      command: readLog(one),
+    };
+  }
+  return undefined;
+}
+
 const cutOff: NoticeDefinition = {
   code: "northd-cut-off",
   severity: "critical",
@@ -227,6 +249,8 @@ const cutOff: NoticeDefinition = {
   command: DOCTOR,
   inLog: refusalOf,
   check(facts) {
+    const misdirected = usesRaftPort(facts);
+    if (misdirected !== undefined) return misdirected;
     const idle = idleInstances(facts);
     const holder = idle.find(({ state }) => state === "active");
     // A standby that is connected would work if it had the lock, so the others are not the cause.

@@ -39,6 +39,8 @@ export const ERROR: RegExp = anyOf(
 
 const KINDS_MAX = 10;
 const QUOTED_MAX = 300;
+/** This line precedes each failed listen, with the same error. */
+const BIND_ERROR = /\|socket_util\|ERR\|\S{1,300}: bind: /;
 
 /** Returns the last crash or failed start of a log, and the errors that no finding, notice or note explains. */
 export function unexplainedIn(
@@ -46,6 +48,7 @@ export function unexplainedIn(
   lines: readonly Line[],
 ): Pick<PastedLog, "failure" | "unexplained"> {
   const patterns = log.findings.flatMap(({ code }) => FINDINGS[code].log?.pattern ?? []);
+  if (log.findings.some(({ code }) => code === "listen-failed")) patterns.push(BIND_ERROR);
   const quoted = log.findings.flatMap(({ evidence }) => evidence.map(({ text }) => text)).join("\n");
   const errors = lines.filter(({ text }) => ERROR.test(text));
   const kinds = new Map<string, { readonly text: string; readonly count: number }>();

@@ -55,3 +55,21 @@ test.each([
 ])("no schema mismatch follows from: %s", (text) => {
   expect(noticesOf(text)).toEqual([]);
 });
+
+test("the bind error before a failed listen is not an unknown error", () => {
+  const bind = "socket_util|ERR|6644:192.0.2.1: bind: Address already in use";
+  const listen = "raft|WARN|ptcp:6644:192.0.2.1: listen failed (Address already in use)";
+  expect(explainPaste(logOf(bind, listen)).logs[0]?.unexplained).toBeUndefined();
+  expect(explainPaste(logOf(bind)).logs[0]?.unexplained?.count).toBe(1);
+});
+
+test("swapped database addresses are reported although ovn-northd briefly gets a lock", () => {
+  const lines = [
+    "ovsdb_cs|INFO|tcp:192.0.2.1:6642: server does not have OVN_Northbound database",
+    "reconnect|INFO|tcp:192.0.2.2:6641: connected",
+    "ovn_northd|INFO|ovn-northd lock acquired. This ovn-northd instance is now active.",
+  ];
+  const lost = "ovn_northd|INFO|ovn-northd lock lost. This ovn-northd instance is now on standby.";
+  expect(noticesOf(logOf(...lines, lost))).toEqual(["northd-cut-off"]);
+  expect(noticesOf(logOf(...lines))).toEqual([]);
+});
