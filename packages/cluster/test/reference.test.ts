@@ -16,7 +16,7 @@ const HEADINGS: Readonly<Record<(typeof AREAS)[number], string>> = {
   clients: "Clients and answers",
 };
 
-const HINT = ". From the log alone it is a [hint](../operate/restarts.md#log-lines-that-others-can-cause).";
+const HINT = ". From the log alone it is a [hint](../operate/restarts.md#errors-caused-by-port-scans).";
 
 function findingsPage(): string {
   const sections = AREAS.map((area) => {

@@ -63,7 +63,7 @@ const REPAIR = {
 export const ACTIONS: Readonly<Record<ActionName, ActionRule>> = {
   contain: {
     description:
-      "Pauses ovn-northd, and stops [a cluster that wiped members have bootstrapped](../operate/recovery.md#two-clusters), which has at most a third of the real cluster's rows. The files stay in place. If an ovn-northd does not respond, the Northbound servers are stopped first, without that pause.",
+      "Pauses ovn-northd, and stops [a cluster that wiped members have bootstrapped](../operate/recovery.md#resolve-a-split-brain), which has at most a third of the real cluster's rows. The files stay in place. If an ovn-northd does not respond, the Northbound servers are stopped first, without that pause.",
     allowedBy: ["contain"],
     preconditions: [...ALWAYS, noInterruptedRebuild, stopsOtherNorthbound, pauseIsVisible, planIsAutomatic],
     needsEvidence: false,
