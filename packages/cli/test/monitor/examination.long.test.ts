@@ -101,13 +101,16 @@ describe.skipIf(realOvs() === "skip")("one examination", { timeout: 240_000 }, (
     await using lab = await startLoopback({ databases: ["nb"] });
     const ovnha = (...args: string[]) => runWith({ environment: { ...lab.environment } }, ...args, "--site", lab.path);
     await SCENES["all disks are wiped"].make(lab, async (...args) => (await ovnha(...args)).code);
-    const accept = async () =>
-      parsed((await ovnha("doctor", "--accept", "content-lost", "--json")).out)["health"] === "ok";
-    await waitFor(accept, { what: "the new cluster", deadlineMs: 60_000 });
     const site = await readSite(lab.path);
     const rebuilt = async (folder: string) =>
       (await prepareRecovery(site, { stateFolder: folder, variationsMax: 2 })).plan.rebuilt;
     expect(await rebuilt(temporaryFolder())).toEqual(["OVN_Northbound"]);
+
+    const accept = async () =>
+      parsed((await ovnha("doctor", "--accept", "content-lost", "--json")).out)["health"] === "ok";
+    await waitFor(accept, { what: "the new cluster", deadlineMs: 60_000 });
     expect(await rebuilt(stateFolder(site, lab.environment))).toEqual([]);
+    // The members record the acceptance too, so a program without saved state also keeps the cluster.
+    expect(await rebuilt(temporaryFolder())).toEqual([]);
   });
 });
