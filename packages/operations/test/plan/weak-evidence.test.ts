@@ -29,7 +29,7 @@ const CAUSED = [
   "dns_resolve|WARN|10.0.0.3: failed to resolve",
   `reconnect|INFO|${addressOf(3)}: connection attempt failed (No route to host)`,
   "stream_ssl|WARN|SSL_accept: error:0A000415:SSL routines::sslv3 alert certificate expired",
-  "brand_new|ERR|an error that no rule knows",
+  "brand_new|WARN|an error that no rule knows",
   "dns_resolve|WARN|ovn-0: name resolution failed",
   "ovsdb_jsonrpc_server|ERR|ptcp:6642: listen failed: Address already in use",
 ];
@@ -120,6 +120,18 @@ describe("the patterns", () => {
     );
     expect(without.map(({ code }) => code)).toEqual([]);
   });
+});
+
+it("an unknown error changes nothing while its server runs, and is the cause if the server is down", () => {
+  const logText = stamped(AT_MS - 1_000, 500, "brand_new|ERR|an error that no rule knows");
+  for (const make of STATES) {
+    const built = make();
+    for (const member of built.members.filter(({ status }) => status?.ok)) Object.assign(member, { logText });
+    expect(outcome(built)).toEqual(outcome(make()));
+  }
+  const crashed = new SampleCluster(3).kill(3);
+  Object.assign(crashed.at(3), { logText });
+  expect(assess(crashed.observation()).databases[0]?.findings[0]?.code).toBe("server-crashed");
 });
 
 describe("lines that anyone can cause", () => {

@@ -7,7 +7,7 @@ import { hasBrowser } from "@ovnha/testkit/browser";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { findScenario, planWait, simulate, whatIf } from "../../src/index.ts";
 import { LINK_MAX } from "../../src/page/link.ts";
-import { FIRST_CHOICES } from "../../src/page/story.ts";
+import { FIRST_CHOICES, scenarioOf } from "../../src/page/story.ts";
 import { TOUR } from "../../src/page/tour.ts";
 import { mapScenarios, summarizeMap } from "../../src/plan/heat-map.ts";
 import { writeScenario } from "../../src/scenario/file.ts";
@@ -123,11 +123,11 @@ describe.skipIf(!hasBrowser())("the page in Chromium", () => {
     expect(await tab.texts("#explanation > .note.bad:first-child h2")).toHaveLength(1);
     await tab.choose("#choice-wipe", "true");
     await tab.click("#from-paste-0");
-    expect(await tab.text("#verdict")).toContain("This run takes cccc for lost");
-    expect(await tab.text("#hash")).toBe(
-      simulate(whatIf({ ...FIRST_CHOICES, ghosts: 1, electionTimerMs: 5000 })).traceHash,
-    );
-    expect(await tab.texts(".ring .ghost")).toHaveLength(1);
+    // A status does not show whether a silent server has lost its disk, so the page draws it as down.
+    expect(await tab.text("#verdict")).toContain("This run takes cccc (here m4) for down");
+    expect(await tab.texts(".ring .ghost")).toEqual([]);
+    const choices = { ...FIRST_CHOICES, ghosts: 1, electionTimerMs: 5000, silentIds: ["cccc"] };
+    expect(await tab.text("#hash")).toBe(simulate(scenarioOf({ choices, clicks: [], seed: 1 })).traceHash);
   });
 
   test("a cell of a heat map plays its worst seed", async () => {
