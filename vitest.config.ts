@@ -91,6 +91,7 @@ export default defineConfig(({ mode }) => {
       include: ["packages/*/src/**/*.ts"],
       exclude: ["packages/testkit/**"],
       reporter: ["text-summary", "html", "lcovonly"],
+      reportOnFailure: true,
     },
     sequence: { sequencer: ServersFirst },
     // A line for each of some hundred files would hide the failures.
