@@ -1,4 +1,5 @@
 /** When the keeper may repeat an action. */
+import type { Plan } from "../plan/plan.ts";
 import { attemptsToday, isInterrupted } from "./attempts.ts";
 import type { PastAction } from "./types.ts";
 
@@ -39,4 +40,13 @@ export function backoffOf(
     .map(({ ageMs }) => ageMs);
   const pauseMs = Math.min(BACKOFF.mostMs, BACKOFF.firstMs * 2 ** (ages.length - 1));
   return { failures: ages.length, isDue: Math.min(...ages) >= pauseMs };
+}
+
+/**
+ * Identifies a repair by what its steps and their undo do to the servers. A repair that failed the simulation is not simulated again,
+ * because it might pass by chance. A different plan for the same fault must still get its own simulation.
+ */
+export function simulationKey({ key, plan }: { readonly key: string; readonly plan: Plan }): string {
+  const effects = plan.steps.map((step) => [step.effects, step.undo.kind === "actions" ? step.undo.effects : []]);
+  return JSON.stringify([key, effects]);
 }

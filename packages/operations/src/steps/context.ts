@@ -28,6 +28,8 @@ export interface PlanContext {
   readonly connectMs: number;
   /** Servers of clusters that are given up. The undo of an ordinary stop does not start them again. */
   readonly staysStopped?: readonly Target[];
+  /** Servers that were running in the last observation. It is newer than `members`, and a container can start in between. */
+  readonly seenRunning?: readonly Target[];
 }
 
 /** One database of one member. */
@@ -145,7 +147,8 @@ function newIds({ uuids }: Pick<RestoreFacts, "uuids">): NewIds {
 /** Whether the server of a database ran when the plan was made. */
 export function wasRunning(context: PlanContext, member: string, key: DatabaseKey): boolean {
   const found = hostFacts(context, member, key);
-  return found?.server !== undefined || found?.lock === "held";
+  const wasSeen = context.seenRunning?.some((target) => target.member.name === member && target.key === key) === true;
+  return wasSeen || found?.server !== undefined || found?.lock === "held";
 }
 
 /** A disk can be wiped while a plan waits to be resumed. */

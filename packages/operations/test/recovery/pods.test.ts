@@ -2,6 +2,7 @@
 import { parseSite, type Site, type SiteMember } from "@ovnha/cluster";
 import { expect, test } from "vitest";
 import { decideKeeper } from "../../src/core.ts";
+import { simulationKey } from "../../src/keeper/retry.ts";
 import { renderRunbook, runbook } from "../../src/planners/recover/runbook.ts";
 import { planRecovery, planReplace, planRestore, renderPlan } from "../../src/index.ts";
 import { actionText } from "../../src/plan/text.ts";
@@ -208,4 +209,23 @@ test.each([
   let { decision, evidence } = decideKeeper(live, facts);
   for (let round = 0; round < 3; round++) ({ decision, evidence } = decideKeeper(live, facts, evidence));
   expect(decision.state).toBe(expected);
+});
+
+test("the undo of a rebuild restarts a survivor whose container came up during the survey", async () => {
+  const lost = (database: string): State => new State(3, database).with("wiped", 1, 2);
+  const hosts = hostsOf(site, observed(lost(NB).with("dead", 3), lost(SB).with("dead", 3)));
+  const observation = observed(lost(NB), lost(SB));
+  const plan = planRecovery(site, { observation, hosts });
+  expect(await outcomeOf(plan, site, observation, { variationsMax: 8 })).toBe("passed");
+});
+
+test("the keeper's refusal of a rebuild covers a repeated plan, but not one with a different undo", () => {
+  const keyOf = (id: string, survivor: (state: State) => State): string => {
+    const observation = observed(...[NB, SB].map((database) => survivor(new State(3, database).with("wiped", 1, 2))));
+    const plan = planRecovery(site, { observation, hosts: { ...hostsOf(site, observation), id } });
+    return simulationKey({ key: "rebuild", plan });
+  };
+  const running = keyOf("aaaaaaaa", (state) => state);
+  expect(keyOf("bbbbbbbb", (state) => state)).toBe(running);
+  expect(keyOf("aaaaaaaa", (state) => state.with("dead", 3))).not.toBe(running);
 });

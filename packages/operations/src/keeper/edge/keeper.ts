@@ -17,7 +17,7 @@ import { decideKeeper } from "../policy.ts";
 import { hasQuorum } from "../quorum.ts";
 import { Reporter, type ReportOptions } from "../report.ts";
 import { rescueNeed } from "../rescue.ts";
-import { backoffOf } from "../retry.ts";
+import { backoffOf, simulationKey } from "../retry.ts";
 import type { ActingDecision, KeeperDecision, KeeperResult, PastAction } from "../types.ts";
 import { type Facts, KeeperExaminer } from "./examine.ts";
 import { executeAction } from "./execute.ts";
@@ -62,7 +62,7 @@ export class Keeper {
   #needsSurvey = false;
   /** Refused attempts, for the backoff. Those that never got the operation lock are missing from the ledger. */
   #refusals: readonly { readonly id: string; readonly key: string; readonly atMs: number }[] = [];
-  /** A repair that the simulation has found unsafe. It is not tried again for as long as it is needed. */
+  /** A repair that the simulation has found unsafe. It is not tried again until its plan changes. */
   #unsafe: { readonly key: string; readonly alert: KeeperDecision } | undefined;
 
   constructor(options: KeeperOptions) {
@@ -167,7 +167,7 @@ export class Keeper {
   #decide(site: Site, facts: Facts): KeeperDecision {
     const { decision, evidence } = decideKeeper(site, { ...facts, actions: this.#attempts(facts) }, this.#evidence);
     this.#evidence = evidence;
-    if (decision.state !== "acting" || decision.key !== this.#unsafe?.key) this.#unsafe = undefined;
+    if (decision.state !== "acting" || simulationKey(decision) !== this.#unsafe?.key) this.#unsafe = undefined;
     return this.#unsafe?.alert ?? decision;
   }
 
@@ -206,7 +206,7 @@ export class Keeper {
     const text = `the plan "${decision.text}" is not safe: ${[blocker.text, blocker.remedy ?? []].flat().join("; ")}`;
     const alert = { state: "needs-person", code: "unsafe-plan", text, nextCommand: "recover" } as const;
     // An urgent action is always chosen first, so it goes into backoff to let the repairs behind it proceed.
-    if (ACTIONS[decision.action].needsEvidence) this.#unsafe = { key: decision.key, alert };
+    if (ACTIONS[decision.action].needsEvidence) this.#unsafe = { key: simulationKey(decision), alert };
     else this.#noteRefusal(decision);
     return alert;
   }

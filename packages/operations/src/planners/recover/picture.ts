@@ -70,7 +70,11 @@ export function pictureOf(
   const { connectMs = Math.ceil(60_000 + 10 * estimateMs(decisions)) } = more;
   const records = unfinishedRecords(hosts.records ?? []);
   const wasFrozen = more.isFrozen === true || records.some(({ isFrozen }) => isFrozen);
-  const context = { ...contextOf(wasFrozen ? withScaledThaw(site) : site, hosts, connectMs), staysStopped: accidental };
+  const context = {
+    ...contextOf(wasFrozen ? withScaledThaw(site) : site, hosts, connectMs),
+    staysStopped: accidental,
+    seenRunning: decisions.flatMap(runningServers),
+  };
   const north = decisions.find(({ key }) => key === "nb");
   const shared = sharedStop(site, decisions);
   const isHeld = decisions.some((decision) => decision.isHeld);
@@ -97,6 +101,13 @@ export function pictureOf(
     ),
     resetsClients: more.resetsClients === true,
   };
+}
+
+/** Returns the servers that answered, or whose process was found. */
+function runningServers({ key, servers }: Decision): Target[] {
+  return servers
+    .filter(({ view, disk }) => view.hasAnswered || disk?.process === "running")
+    .map(({ member }) => ({ member, key }));
 }
 
 /** A plan that has left the controllers stopped, but no pod that keeps them away, has scaled them down. */
