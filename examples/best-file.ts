@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { clusterToStandalone, rank } from "@ovnha/ovsdb/dbfile";
 import { inLab } from "@ovnha/ovsdb/examples";
 
-const about = "Ranks the files of a dead cluster and converts the best one.";
+const about = "Ranks the database files of a stopped cluster and converts the best one.";
 
 void inLab({ about, onSite: "only ranks copies of the members' files" }, async (lab) => {
   if (lab.isOwn) {
@@ -18,9 +18,9 @@ void inLab({ about, onSite: "only ranks copies of the members' files" }, async (
   for (const file of ranked) {
     console.log(`${file.rank ?? "-"}. ${files.get(file.path)}: ${file.fitness}; ${file.reasons.join("; ")}`);
     for (const { entries, committed, file: other } of file.loses)
-      console.log(`     lacks ${entries} entries of ${files.get(other)}, ${committed} of them committed`);
+      console.log(`     log entries missing compared with ${files.get(other)}: ${entries} (${committed} committed)`);
   }
-  if (best === undefined) throw new Error("no file can be used");
+  if (best === undefined) throw new Error("no member has a usable database file; see the reasons above");
   await clusterToStandalone(best.path, join(lab.folder, "recovered.db"));
-  console.log(`the file of ${files.get(best.path)} was converted to a standalone database`);
+  console.log(`converted a copy of ${files.get(best.path)}'s file to a standalone database`);
 });

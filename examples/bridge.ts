@@ -2,8 +2,8 @@
 import { openVSwitch } from "@ovnha/ovsdb/vswitch";
 import { inFolder, WAIT_MS, startOwnSwitch } from "@ovnha/ovsdb/examples";
 
-const about = `Adds a bridge and a port to a switch of its own, and prints the port's counters.
-It starts an ovs-vswitchd with dummy devices, or a stand-in if none is installed.`;
+const about = `Adds a bridge and a port to a temporary switch, and prints the port's counters.
+It starts an ovs-vswitchd with dummy devices, or a mock if none is installed.`;
 
 void inFolder({ about }, async (folder) => {
   await using ovs = await startOwnSwitch(folder);
@@ -19,7 +19,7 @@ void inFolder({ about }, async (folder) => {
       .expect(1);
   });
   await db.waitForVswitchd({ interfaces: ["vm1"] });
-  console.log("br0 has the port vm1. ovs-vswitchd reports its counters every 5 s.");
+  console.log("Added port vm1 to bridge br0. ovs-vswitchd updates the counters every 5 s.");
 
   await using replica = await db.replicate({ Interface: { columns: ["statistics"], where: { name: "vm1" } } });
   let before = 0n;

@@ -2,7 +2,7 @@
 import { type DesiredRow, type DesiredState, fakeNorthd, openNorthbound } from "@ovnha/ovsdb/ovn";
 import { inLab } from "@ovnha/ovsdb/examples";
 
-const about = "Plans and creates switches, ports, a router, NAT, ACLs, a port group and a load balancer.";
+const about = "Plans and creates switches, ports, a router, NAT, ACLs, a port group and a\nload balancer.";
 
 void inLab({ about, onSite: "prints the plan, and changes nothing" }, async (lab) => {
   await using nb = await openNorthbound(lab.connection());
@@ -14,8 +14,8 @@ void inLab({ about, onSite: "prints the plan, and changes nothing" }, async (lab
   await using _northd = await fakeNorthd(lab.connection().remote);
   await plan.apply({ wait: "sb" });
   await nb.untilUp(["vm1", "vm2"]);
-  console.log(`\nvm1 and vm2 are up; the same again: ${await nb.apply(network([1, 2]))}`);
-  console.log(`\nvm3 replaces vm2:\n${await nb.apply(network([1, 3]), { wait: "sb" })}`);
+  console.log(`\nvm1 and vm2 are up. Applying the same state again: ${await nb.apply(network([1, 2]))}`);
+  console.log(`\nReplacing vm2 with vm3:\n${await nb.apply(network([1, 3]), { wait: "sb" })}`);
 });
 
 /** Returns two switches behind a router, with NAT, ACLs and a load balancer. The machines are on the switch "web". */

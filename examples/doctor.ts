@@ -18,7 +18,9 @@ void inLab({ about: "Prints health, findings and remedies.", onSite: "only obser
       history = tracked.history;
       if (count < OBSERVATIONS) continue;
       for (const { database, health, quorum, findings } of tracked.verdict.databases) {
-        console.log(`${database}: ${health}; ${quorum.live} of ${quorum.configured} live, ${quorum.needed} needed`);
+        console.log(
+          `${database}: ${health}; ${quorum.live} of ${quorum.configured} members up, quorum is ${quorum.needed}`,
+        );
         for (const { code, severity, title, members, evidence, remedy, isConfirmed } of findings) {
           if (severity === "info" || !isConfirmed) continue;
           console.log(`  ${severity} ${code}: ${title}${members.length > 0 ? ` (${members.join(", ")})` : ""}`);
@@ -32,7 +34,7 @@ void inLab({ about: "Prints health, findings and remedies.", onSite: "only obser
   if (!lab.isOwn) return;
   for (const number of ["first", "second"]) {
     const leader = await lab.leader();
-    console.log(`\nThe ${number} leader of OVN_Northbound, ${leader}, is killed`);
+    console.log(`\nKilling the ${number} OVN_Northbound leader, ${leader}`);
     await lab.act("kill", leader);
     if (number === "first") await lab.leader();
     await examine();

@@ -2,7 +2,7 @@
 import { renderRunbook, runbook, surveyRecovery } from "@ovnha/ovsdb/operations";
 import { inLab } from "@ovnha/ovsdb/examples";
 
-const about = "Prints a runbook with the ids, paths and commands of a cluster.";
+const about = "Prints a runbook with the IDs, paths and commands of a cluster.";
 
 void inLab({ about, onSite: "only observes" }, async (lab) => {
   const { site } = lab;

@@ -32,7 +32,7 @@ void inLab({ about: "Serves metrics to Prometheus.", onSite: "only observes, unt
   console.log(await scrape());
   const follower = (await lab.leader()) === "member1" ? "member2" : "member1";
   await lab.act("kill", follower);
-  console.log(`\nThe server of OVN_Northbound on ${follower} is killed\n${await scrape()}`);
+  console.log(`\nAfter killing the OVN_Northbound server on ${follower}:\n${await scrape()}`);
   server.close();
   server.closeAllConnections();
 });

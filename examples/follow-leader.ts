@@ -10,15 +10,15 @@ void inLab({ about, onSite: "only observes, until Ctrl-C" }, async (lab) => {
   await using updates = watch(lab.site);
   for await (const { observation } of updates) {
     for (const { database, leader, quorum } of assess(observation).databases) {
-      const now = leader?.member ?? "no member";
+      const now = leader?.member ?? "none";
       if (known.get(database) === now) continue;
       known.set(database, now);
       const time = new Date(observation.endedMs).toISOString();
-      console.log(`${time}  ${database}: ${now} leads, ${quorum.live} of ${quorum.configured} live`);
+      console.log(`${time}  ${database}: leader ${now}, ${quorum.live} of ${quorum.configured} members up`);
       if (!lab.isOwn || leader?.member === undefined) continue;
       if (killed === undefined) {
         killed = now;
-        console.log(`${killed} is killed`);
+        console.log(`killing ${killed}`);
         await lab.act("kill", killed);
       } else if (now !== killed) return;
     }

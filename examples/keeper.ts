@@ -4,7 +4,7 @@ import { Keeper } from "@ovnha/ovsdb/operations/watch";
 import { inLab } from "@ovnha/ovsdb/examples";
 
 const ROUNDS_MAX = 120;
-const about = "Wipes one member, and lets a keeper bring it back.";
+const about = "Wipes one member's disk, and lets the keeper repair the member automatically.";
 
 void inLab({ about, onSite: "only prints what a keeper sees" }, async (lab) => {
   // These limits are usually in the site file.
@@ -26,7 +26,7 @@ void inLab({ about, onSite: "only prints what a keeper sees" }, async (lab) => {
     const result = await keeper.round(site);
     if (result === undefined) continue;
     console.log(`${result.outcome}: ${result.text}`);
-    if (result.outcome === "done") return console.log(`${(await lab.switches()).size} of 100 switches are there`);
+    if (result.outcome === "done") return console.log(`${(await lab.switches()).size} of 100 switches are intact`);
   }
   process.exitCode = 1;
 });

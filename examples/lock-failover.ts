@@ -2,7 +2,7 @@
 import { openNorthbound } from "@ovnha/ovsdb/ovn";
 import { exampleName, inLab, WRITES_ONE_SWITCH } from "@ovnha/ovsdb/examples";
 
-const about = "Two instances share a lock. The second takes over when the first ends.";
+const about = "Two instances share a lock. The second takes over when the first exits.";
 
 void inLab({ about, onSite: WRITES_ONE_SWITCH }, async (lab) => {
   await using first = await openNorthbound(lab.connection());

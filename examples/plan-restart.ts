@@ -10,7 +10,7 @@ void inLab({ about, onSite: "only observes" }, async ({ site }) => {
   const advice = await planWait({ ...cluster, how: "kill", downMs: 6000, wait: 2000 });
   console.log(`2 s between two restarts: ${advice.asked.word}; ${advice.why}`);
   const { smallestWaitMs, steps } = advice;
-  console.log(`smallest wait that works: ${smallestWaitMs === undefined ? "none" : `${smallestWaitMs / 1000} s`}`);
+  console.log(`shortest wait that works: ${smallestWaitMs === undefined ? "none" : `${smallestWaitMs / 1000} s`}`);
   for (const { number, gate, commands } of steps)
     console.log(`${number}. If ${gate.join(", ")}: ${commands.join("; ")}`);
 });

@@ -16,12 +16,12 @@ void inLab({ about, onSite: "only prints what a recovery would do" }, async (lab
   }
 
   const { plan } = await prepareRecovery(site, { stateFolder: join(lab.folder, "state") });
-  console.log(plan.isDone ? "nothing has to be recovered" : [...plan.problems, ...plan.actions].join("\n"));
+  console.log(plan.isDone ? "no recovery is needed" : [...plan.problems, ...plan.actions].join("\n"));
   if (!lab.isOwn) return;
 
   const result = await execute(plan, { site, takesBack: true });
   if (result.outcome === "stopped") throw new Error(`${result.reason}; ${result.remedy}`);
   const { size } = await lab.switches();
-  console.log(`${size} of ${SWITCHES} switches are back`);
+  console.log(`${size} of ${SWITCHES} switches were recovered`);
   if (size !== SWITCHES) process.exitCode = 1;
 });

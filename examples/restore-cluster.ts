@@ -5,7 +5,7 @@ import { execute, planRestore, readSource, renderPlan, surveyRestore } from "@ov
 import { inLab } from "@ovnha/ovsdb/examples";
 
 const SWITCHES = 100;
-const about = "Loses a cluster and restores it from a backup.";
+const about = "Wipes every member's disk, and restores the cluster from a backup.";
 
 void inLab({ about, onSite: "takes a temporary backup, and only prints the plan" }, async (lab) => {
   const { site, folder } = lab;
@@ -30,6 +30,6 @@ void inLab({ about, onSite: "takes a temporary backup, and only prints the plan"
   });
   if (result.outcome === "stopped") throw new Error(`${result.reason}; ${result.remedy}`);
   const { size } = await lab.switches();
-  console.log(`${size} of ${SWITCHES} switches are back`);
+  console.log(`${size} of ${SWITCHES} switches were recovered`);
   if (size !== SWITCHES) process.exitCode = 1;
 });

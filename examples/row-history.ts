@@ -9,7 +9,7 @@ void inLab({ about, onSite: WRITES_ONE_SWITCH }, async (lab) => {
   await using db = await openNorthbound(lab.connection());
   const name = exampleName();
   lab.removeAtEnd(`${name}-green`, `${name}-blue`);
-  console.log(`the switch ${name} is added, renamed and removed`);
+  console.log(`adding, renaming and removing the switch ${name}`);
   const { made } = await db.transact((tx) => {
     tx.comment("ada: a switch for the green team");
     return { made: tx.insert("Logical_Switch", { name: `${name}-green` }) };

@@ -16,7 +16,7 @@ void inLab({ about, onSite: WRITES_ONE_SWITCH }, async (lab) => {
   let runs = 0;
   await Promise.all(Array.from({ length: WRITERS }, addOne));
   const [row] = await db.select("Logical_Switch", { where: { _uuid: counter }, columns: ["other_config"] });
-  console.log(`${WRITERS} writers, ${runs} runs, counter = ${row?.other_config.get("n")}`);
+  console.log(`${WRITERS} writers, ${runs} attempts, counter = ${row?.other_config.get("n")}`);
 
   async function addOne(): Promise<void> {
     await using own = await openNorthbound(lab.connection());
@@ -26,7 +26,7 @@ void inLab({ about, onSite: WRITES_ONE_SWITCH }, async (lab) => {
       (tx) => {
         runs++;
         const row = tx.read(nb.Logical_Switch, counter);
-        if (row === undefined) throw new Error("the counter is gone");
+        if (row === undefined) throw new Error("the switch that stores the counter was deleted");
         const next = Number(row.other_config.get("n")) + 1;
         tx.update(row, { other_config: new Map(row.other_config).set("n", String(next)) });
       },

@@ -8,15 +8,16 @@ import { openNorthbound } from "@ovnha/ovsdb/ovn";
 import { simulatorPage } from "@ovnha/ovsdb/simulator";
 import { inLab, type Lab, OVNHA_COMMAND, WAIT_MS, ovnha, Writer } from "@ovnha/ovsdb/examples";
 
-const about = `Kills the leader of a cluster while a client writes, wipes two of its three
-disks, and repairs it with "ovnha recover". It takes about a minute.`;
+const about = `Kills a cluster's leader while a client is writing, wipes two of three disks,
+and repairs the cluster with "ovnha recover". The demo takes about a minute.`;
 
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
 
 void inLab({ name: "start", about }, async (lab) => {
-  console.log("Three masters hold the Northbound database of OVN. Two of them must agree, or");
-  console.log("the network cannot change. Here they run on this machine, and a client adds");
-  console.log("switches all the time.");
+  console.log("This demo breaks a temporary OVN database cluster, and then recovers it.\n");
+  console.log("Three members replicate the Northbound database with Raft, all on this machine.");
+  console.log("Every write needs a quorum of two members. A client keeps adding logical");
+  console.log("switches, so that we can check whether any write is lost.");
   await using db = await openNorthbound(lab.connection());
   await using writer = new Writer(db);
   await writer.goesOn();
@@ -24,17 +25,17 @@ void inLab({ name: "start", about }, async (lab) => {
   await killLeader(lab, writer);
   // Operations examine the hosts with the tools of Linux.
   if (process.platform === "linux") await wipeAndRecover(lab, writer);
-  else console.log("\nOn Linux, two disks are now wiped, and ovnha recover repairs the cluster.");
+  else console.log("\nSkipping steps 2 and 3 (wipe two disks, then recover), which need Linux.");
   writePage();
-  console.log(`\nBreak a cluster yourself:  ${OVNHA_COMMAND} sandbox`);
+  console.log(`\nNext, break a cluster yourself: ${OVNHA_COMMAND} sandbox`);
 });
 
 async function killLeader(lab: Lab, writer: Writer): Promise<void> {
   const killed = await lab.leader();
-  console.log(`\n1. The leader, ${killed}, is killed.\n`);
+  console.log(`\n1. Failover: we kill the leader, ${killed}.\n`);
   await lab.act("kill", killed);
   const pauseMs = await writer.goesOn();
-  console.log(`   ${await lab.leader()} took over. The client followed it, after ${seconds(pauseMs)} without writes.`);
+  console.log(`   ${await lab.leader()} is the new leader. The client resumed writing after ${seconds(pauseMs)}.`);
   await lab.act("start", killed);
   await countLosses(lab, writer);
 }
@@ -42,15 +43,15 @@ async function killLeader(lab: Lab, writer: Writer): Promise<void> {
 async function wipeAndRecover(lab: Lab, writer: Writer): Promise<void> {
   const survivor = await lab.leader();
   const wiped = lab.members.filter((name) => name !== survivor);
-  console.log(`\n2. An operator restarts ${wiped.join(" and ")}, and does not wait between them.`);
-  console.log("   At boot, a script overwrites their database folders. They return as new");
-  console.log("   servers, and their old ids remain as ghosts that count but never vote.");
+  console.log(`\n2. Outage: we wipe the disks of ${wiped.join(" and ")}, as a faulty boot script`);
+  console.log("   might. Both restart with new server IDs. Their old IDs still count as");
+  console.log("   cluster members, but can never vote again.");
   for (const name of wiped) await lab.act("wipe", name);
   for (const name of wiped) await lab.act("start", name);
   await untilLeaderless(lab);
-  console.log("\n3. This cluster never heals without help. One command repairs it.");
-  if ((await show(lab, "recover", "--yes")) !== 0) throw new Error("the recovery failed");
-  console.log(`\n   The same client writes again, after ${seconds(await writer.goesOn())} without writes.`);
+  console.log("\n3. Recovery: the cluster cannot regain its quorum by itself, so we repair it.");
+  if ((await show(lab, "recover", "--yes")) !== 0) throw new Error("ovnha recover failed; see its output above");
+  console.log(`\n   The client reconnected by itself, and resumed writing after ${seconds(await writer.goesOn())}.`);
   await countLosses(lab, writer);
 }
 
@@ -60,18 +61,18 @@ async function untilLeaderless({ site }: Lab): Promise<void> {
     const [{ leader, quorum }] = assess(observation).databases as [DatabaseVerdict];
     if (leader !== undefined) continue;
     console.log(
-      `\n   No member leads: ${quorum.needed} of ${quorum.configured} ids must agree. The client cannot write.`,
+      `\n   The quorum (${quorum.needed} of ${quorum.configured} votes) is lost. With no leader, the client cannot write.`,
     );
     return;
   }
-  throw new Error(`a member still leads after ${seconds(WAIT_MS)}`);
+  throw new Error(`the demo expected a quorum loss, but the cluster still has a leader after ${seconds(WAIT_MS)}`);
 }
 
 async function countLosses(lab: Lab, writer: Writer): Promise<void> {
   const acknowledged = [...writer.acknowledged];
   const there = await lab.switches();
   const lost = acknowledged.filter((name) => !there.has(name)).length;
-  console.log(`   ${acknowledged.length} writes were acknowledged, and ${lost} of them are missing.`);
+  console.log(`   Writes so far: ${acknowledged.length} acknowledged, ${lost} lost.`);
   if (lost > 0) process.exitCode = 1;
 }
 
@@ -85,6 +86,6 @@ async function show({ site, folder }: Lab, ...args: readonly string[]): Promise<
 function writePage(): void {
   const file = join(mkdtempSync(join(tmpdir(), "ovnha-story-")), "simulator.html");
   writeFileSync(file, simulatorPage());
-  console.log("\n4. Which restarts are safe? Try them in the simulator. Open this in a browser:\n");
+  console.log("\n4. Prevention: to see which restarts are safe, open the simulator in a browser:\n");
   console.log(`   ${pathToFileURL(file)}`);
 }

@@ -19,7 +19,7 @@ void inLab({ about, onSite: "only observes, until Ctrl-C" }, async (lab) => {
 
   async function write(): Promise<void> {
     const { red } = await db.transact((tx) => ({ red: tx.insert("Logical_Switch", { name: "red" }) }));
-    console.log("        (the leader is killed)");
+    console.log("        (killing the leader)");
     await lab.act("kill", await lab.leader());
     await writeSurely(() =>
       db.transact((tx) => tx.row("Logical_Switch", red).update({ name: "blue" }).expect(1), { once: true }),

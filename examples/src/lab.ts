@@ -61,7 +61,7 @@ export class Lab {
       const leader = databases[0]?.members.find((one) => serverRowOf(one)?.leader && serverRowOf(one)?.connected);
       if (leader !== undefined) return leader.member;
     }
-    throw new Error(`no member leads after ${WAIT_MS / 1000} s; find the cause with: ovnha doctor`);
+    throw new Error(`the cluster has no leader after ${WAIT_MS / 1000} s; find the cause with: ovnha doctor`);
   }
 
   /** Copies the Northbound file of a member from its host, and returns the path of the copy. */
@@ -71,7 +71,7 @@ export class Lab {
     writeFileSync(copy, "");
     const onStdout = (chunk: Uint8Array): void => appendFileSync(copy, chunk);
     const result = await hostRunners(this.site)[member]?.run("cat", ["--", file], { onStdout, timeoutMs: WAIT_MS });
-    if (result?.exitCode !== 0) throw new Error(`cannot read the file of ${member}: ${result?.stderr.trim()}`);
+    if (result?.exitCode !== 0) throw new Error(`cannot read the database file of ${member}: ${result?.stderr.trim()}`);
     return copy;
   }
 
@@ -113,13 +113,16 @@ export class Lab {
         await writeSurely(() => db.transact((tx) => void tx.where("Logical_Switch", { name }).delete(), { signal }));
     } catch (error) {
       const commands = this.#added.map((name) => `--if-exists ls-del ${name}`).join(" -- ");
-      console.error(`a switch may be left: ${(error as Error).message}\nremove it with: ovn-nbctl ${commands}`);
+      console.error(
+        `the example's switch may still exist: ${(error as Error).message}\nremove it with: ovn-nbctl ${commands}`,
+      );
       process.exitCode = 1;
     }
   }
 
   #ownControl(): string {
-    if (this.#control === undefined) throw new Error("an example must not do this to the cluster of --site");
+    if (this.#control === undefined)
+      throw new Error("this step is only allowed in a sandbox; run the example without --site");
     return this.#control;
   }
 }

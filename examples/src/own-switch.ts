@@ -55,7 +55,7 @@ async function startStandIn(remote: string): Promise<OwnSwitch> {
   })();
   const statistics = { rx_packets: 0, rx_bytes: 0 };
   return {
-    description: "a stand-in, because ovs-vswitchd is not in PATH",
+    description: "a mock, because ovs-vswitchd is not in PATH",
     remote,
     receive(name, frameBytes) {
       statistics.rx_packets++;

@@ -20,7 +20,7 @@ export class Writer implements AsyncDisposable {
   async goesOn(): Promise<number> {
     const [wanted, endMs] = [this.acknowledged.length + 10, performance.now() + WAIT_MS];
     while (this.acknowledged.length < wanted) {
-      if (performance.now() > endMs) throw new Error(`the cluster has taken no writes for ${WAIT_MS / 1000} s`);
+      if (performance.now() > endMs) throw new Error(`the cluster has not accepted a write for ${WAIT_MS / 1000} s`);
       await Promise.race([pause(EVERY_MS), this.#done]);
     }
     const longestMs = this.#longestMs;

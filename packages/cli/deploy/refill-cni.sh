@@ -11,7 +11,7 @@ draft() { cp -- "$1" "$2/.ovnha-cni" && sync "$2/.ovnha-cni"; }
 names=$(ls -- "$folder") || exit 0
 if [ -z "$names" ]; then
   if [ ! -s "$copy" ]; then
-    echo "$folder is empty, and there is no copy yet; the node agent fills it when the databases work"
+    echo "$folder is empty, and there is no saved CNI configuration to restore. The CNI node agent will write one once the OVN databases are available."
   # ln never replaces a file that the node agent has written meanwhile.
   elif draft "$copy" "$folder" && ln -T -- "$folder/.ovnha-cni" "$file"; then
     echo "$folder was empty; $file was restored from $copy"
@@ -20,7 +20,7 @@ if [ -z "$names" ]; then
 elif [ "$names" != "${file##*/}" ]; then
   # With only one of several files, pods would start in the wrong network.
   rm -f -- "$copy"
-  echo "$folder has other files than ${file##*/}, so it will not be refilled"
+  echo "$folder contains files other than ${file##*/}, so ovnha will not save or restore the CNI configuration on this node"
 elif [ -s "$file" ] && draft "$file" "${copy%/*}" && mv -T -- "${copy%/*}/.ovnha-cni" "$copy"; then
   echo "$file was copied to $copy"
 fi

@@ -48,10 +48,10 @@ export function sharesConnection({ shareConnection, options = {} }: SshOptions):
 
 /** Throws an error for an argument with a NUL character, which execve(2) would cut off silently. */
 export function checkArguments(command: string, args: readonly string[]): void {
-  if (command === "") throw new RunnerError("BAD_ARGUMENT", "the name of the program is empty");
+  if (command === "") throw new RunnerError("BAD_ARGUMENT", "the command name is empty");
   const at = [command, ...args].findIndex((text) => text.includes("\0"));
   if (at < 0) return;
-  const what = at === 0 ? "the name of the program" : `argument ${at} of ${command}`;
+  const what = at === 0 ? "the command name" : `argument ${at} of ${command}`;
   throw new RunnerError(
     "BAD_ARGUMENT",
     `${what} contains a NUL character, which cannot be passed to a program; remove it`,

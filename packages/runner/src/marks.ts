@@ -60,5 +60,5 @@ export function reasonOf({ stderr, signal }: RunResult): string {
   const lines = stderr.replace(/\r\n?/g, "\n").replace(/^[EW]\d{4} .*\n(?=.)/gm, "");
   // The URL of a kubelet that does not answer has the whole command in it.
   const text = lines.replace(/\?command=[^"\s]*/g, "");
-  return text.trim().slice(-1000) || (signal === undefined ? "no error output" : `ended by ${signal}`);
+  return text.trim().slice(-1000) || (signal === undefined ? "no error output" : `terminated by ${signal}`);
 }

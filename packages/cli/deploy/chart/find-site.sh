@@ -3,10 +3,10 @@
 set -eu
 cd "$2"
 # This runs again after a reboot, which may be in an outage. The keeper must then not wait for a search that can fail.
-[ ! -s site.yaml ] || exec echo "The site file of this pod's first start stays."
+[ ! -s site.yaml ] || exec echo "Reusing the site file that was generated when this pod first started."
 # init lists what it could not find as comments that begin with "# - ".
 if ! ovnha init --print --namespace "$1" >found.yaml || { grep -B 1 '^# - ' found.yaml && [ "${3-}" != addresses ]; }; then
-  echo "Kube-OVN was not found completely in the namespace $1, for the reason above." >&2
+  echo "Kube-OVN discovery failed in the namespace $1. Fix the problem above, or provide your own site file with the chart value siteConfigMap." >&2
   exit 1
 fi
 # The backups cannot enter the pods, so they need the keys.

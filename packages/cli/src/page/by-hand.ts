@@ -13,16 +13,16 @@ export function byHand(site: Site, keys: readonly DatabaseKey[]): Markup {
   const isInPods = site.members.some(({ tools }) => tools.kind === "pod");
   const files =
     pods !== undefined && site.members.some(({ serves }) => serves.length > 1)
-      ? "both its files printed"
-      : "its file printed";
+      ? "both its files show"
+      : "its file shows";
   return markup`<ol>
-<li><b>Ask every member</b>, ${isInPods ? "with the name of its pod for POD" : "on its host, as root"}:${each(podsCommand)}${each(statusCommand)}
-Good: one cluster id, one “Role: leader”, and “Status: cluster member” on a majority. Leave those members running.</li>
-<li><b>Copy the files of all members to another machine.</b> Read the logs. Repair full disks and cut links. If another operator has stopped members on purpose, a repair may be under way: ask before you go on.</li>
-<li><b>Check the files</b> of every member${site.members.some(({ host }) => host.kind !== "pod") && ", on its host"}. If the files of one database print different ids, go to step 5:${each(clusterIdCommand)}</li>
-<li><b>Start a stopped member only if ${files} an id</b>, and no old copy or disk image was put back; ${commandsAt === "here" ? "from your machine" : "on its host"}:${each(startCommand)}
+<li><b>Query every member</b>, ${isInPods ? "replacing POD with its pod name" : "on its host, as root"}:${each(podsCommand)}${each(statusCommand)}
+Healthy: one cluster ID, one “Role: leader”, and “Status: cluster member” on a majority. Leave those members running.</li>
+<li><b>Copy all members’ database files to another machine.</b> Read the logs. Fix full disks and network faults. If another operator has stopped members on purpose, a repair may be under way: ask them first.</li>
+<li><b>Read the cluster IDs</b> of every member${site.members.some(({ host }) => host.kind !== "pod") && ", on its host"}. If one database’s files show different IDs, go to step 5:${each(clusterIdCommand)}</li>
+<li><b>Start a stopped member only if ${files} an ID</b> and no old copy or disk image was restored. Run ${commandsAt === "here" ? "from your machine" : "on its host"}:${each(startCommand)}
 ${control === "together" && startAll.length > 0 && markup`If all members are stopped, and all meet that condition:<code>${chain(startAll)}</code>`}</li>
-<li><b>Stop here if ids differ, a file prints none, or step 1 shows no leader after a minute.</b> A repair by hand can lose data. Get ovnha. It is one file, and “node ovnha.mjs” runs it on any machine with Node.js 20.19 or newer.</li></ol>`;
+<li><b>Stop here if IDs differ, a file shows none, or step 1 shows no leader after a minute.</b> A manual repair can lose data. Get ovnha. It is one file, and “node ovnha.mjs” runs it on any machine with Node.js 20.19 or newer.</li></ol>`;
 }
 
 export function membersOf({ members }: Site, key: DatabaseKey): SiteMember[] {

@@ -7,7 +7,7 @@ const WIDTH = 340;
 /** More boxes would overlap. The table lists all members. */
 const MEMBERS_MAX = 7;
 
-const LINK_WORDS = { up: "link up", half: "one way", down: "link down", unknown: "not known" } as const;
+const LINK_WORDS = { up: "link up", half: "one way", down: "link down", unknown: "unknown" } as const;
 type Link = keyof typeof LINK_WORDS;
 
 /** Returns the picture and its legend, or undefined if there is no link to draw, or there are too many members. */
@@ -49,7 +49,7 @@ function placeOf(index: number, count: number, height: number): { readonly x: nu
 }
 
 function labelOf({ name, id }: MemberRow): string {
-  return name ?? `id ${id}`;
+  return name ?? `ID ${id}`;
 }
 
 /** Names of hosts usually differ at the end of their first part. */

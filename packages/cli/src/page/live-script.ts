@@ -18,8 +18,8 @@ function read(page) {
 }
 function show() {
   const ms = age + Math.max(Date.now() - wall, performance.now() - steady);
-  const reason = failure || (ms > ${STALE_MS} ? "No new sample has arrived." : "");
-  const message = reason && "Out of date: this is the state of " + document.querySelector("time").textContent + ". " + reason;
+  const reason = failure || (ms > ${STALE_MS} ? "No newer data has arrived. Run ovnha status in a terminal." : "");
+  const message = reason && "Out of date: this page was last updated at " + document.querySelector("time").textContent + ". " + reason;
   if (banner.textContent !== message) banner.textContent = message;
   banner.hidden = !reason;
   document.title = reason ? "OUT OF DATE: OVN databases" : title;
@@ -37,7 +37,7 @@ async function poll() {
     read(page);
     update(document.querySelector("main"), page.querySelector("main"));
   } catch {
-    failure = "The server of this page does not answer; run ovnha status in a terminal.";
+    failure = "The web server is not responding. Run ovnha status in a terminal.";
   }
   show();
   setTimeout(poll, ${POLL_MS});

@@ -9,6 +9,7 @@ import {
 } from "@ovnha/cluster/core";
 import { htmlPage } from "@ovnha/simulator/core";
 import { quoted } from "../site/site.ts";
+import { count } from "../terminal/text.ts";
 import { byHand, forMembers, membersOf } from "./by-hand.ts";
 import { type Markup, markup, timeOf } from "./markup.ts";
 
@@ -28,10 +29,10 @@ export function onePage(site: Site, path: string, atMs: number): string {
   const keys = databasesOf(site);
   const { title, caution } = site.profile;
   const body = markup`<h1>OVN databases: what to do in an outage</h1>
-<p>${title}. Made on ${timeOf(atMs).slice(0, 10)}; print it again when a member changes. ${majorities(site, keys)}
-Without a majority, the network cannot be changed, but existing traffic usually keeps flowing. <b>Look first, and change one thing at a time.</b></p>
+<p>${title}. Generated ${timeOf(atMs).slice(0, 10)}; print it again when a member changes. ${majorities(site, keys)}
+Without a quorum, the network cannot be changed, but existing traffic usually keeps flowing. <b>Diagnose first, and change one thing at a time.</b></p>
 <h2>Members</h2>${membersTable(site, keys)}
-<h2>With ovnha</h2><p>Type this first: <code><b>export OVNHA_SITE=${quoted(path)}</b></code><br>MEMBER is a name from the table. <code>recover</code>, <code>replace</code> and <code>restore</code> show their plan and ask before they change anything.</p>
+<h2>With ovnha</h2><p>Run this first: <code><b>export OVNHA_SITE=${quoted(path)}</b></code><br>MEMBER is a name from the table. <code>recover</code>, <code>replace</code> and <code>restore</code> show their plan and ask before they change anything.</p>
 <table class="what">${situations(site).map(([when, command]) => markup`<tr><td>${when}</td><td><code>${command}</code></td></tr>`)}</table>
 <h2>Without ovnha</h2>${byHand(site, keys)}
 <div class="never"><h2>Never</h2><ul>${NEVER.map(([rule, reason]) => markup`<li><b>${rule}</b> ${reason}</li>`)}${caution && markup`<li><b>${caution}.</b></li>`}</ul></div>
@@ -42,7 +43,7 @@ Without a majority, the network cannot be changed, but existing traffic usually 
 function majorities(site: Site, keys: readonly DatabaseKey[]): string {
   const needs = keys.map((key) => {
     const { length } = membersOf(site, key);
-    return `needs ${majorityOf(length)} of its ${length} members.`;
+    return `needs ${majorityOf(length)} of its ${count(length, "member")}.`;
   });
   if (needs.length > 1 && new Set(needs).size === 1) return `Each database ${needs[0]}`;
   return keys.map((key, index) => `${DATABASE_NAMES[key]} ${needs[index]}`).join(" ");
@@ -71,20 +72,23 @@ function loginOf(host: RunnerSpec): string {
 
 function situations({ backups }: Site): (readonly [when: string, command: string])[] {
   return [
-    ["Something seems wrong. This only reads, and names the repair.", "ovnha doctor"],
-    ["A member is down or hangs, disks were wiped, or there is no leader.", "ovnha recover"],
-    ["recover needs a host that is gone. Switch it off, and keep it off.", "ovnha recover --stopped MEMBER"],
+    ["Something seems wrong. Get a read-only diagnosis and advice.", "ovnha doctor"],
+    ["A member is down or hung, disks were wiped, or there is no leader.", "ovnha recover"],
+    ["A lost host blocks recovery. Power the host off, and keep it off.", "ovnha recover --stopped MEMBER"],
     ["A member has a new host or disk. Correct the site file first.", "ovnha replace MEMBER"],
-    ["Rows were deleted. This loses all changes since the backup.", `ovnha restore ${quoted(backups ?? "BACKUPS")}`],
-    ["A host must reboot. Do it only after this has succeeded.", "ovnha gate MEMBER --wait --hold"],
+    [
+      "Rows were deleted. A restore loses all changes since the backup.",
+      `ovnha restore ${quoted(backups ?? "BACKUPS")}`,
+    ],
+    ["A host must reboot. Reboot only after this command succeeds.", "ovnha gate MEMBER --wait --hold"],
   ];
 }
 
 const NEVER: readonly (readonly [rule: string, reason: string])[] = [
-  ["Never stop or reboot a member while another one is down or catching up.", "That can end the majority."],
-  ["Never delete a database file, or replace it with a copy.", "It may be the only one with the last changes."],
-  ["Never start a member without its file.", "It may create a new, empty cluster, and clients may believe it."],
-  ["Never use cluster/kick or cluster/leave to get a majority back.", "Both need a majority, and cannot be undone."],
-  ["Never create a new cluster while an old member can still start.", "You would have two clusters."],
+  ["Never stop or reboot a member while another one is down or catching up.", "The cluster may lose its quorum."],
+  ["Never delete a database file, or replace it with a copy.", "It may be the only one with the latest changes."],
+  ["Never start a member without its file.", "It may bootstrap a new, empty cluster that clients then use."],
+  ["Never use cluster/kick or cluster/leave to regain a quorum.", "Both need a quorum, and cannot be undone."],
+  ["Never create a new cluster while an old member can still start.", "That causes a split brain."],
   ["Never restart ovn-controller or Open vSwitch during the outage.", "They hold the flows that still work."],
 ];

@@ -27,7 +27,7 @@ export async function serveStatus(
         takenMs = performance.now();
         failure = undefined;
       } catch (error) {
-        failure = `The last sample failed: ${(error as Error).message}`;
+        failure = `The last update failed: ${(error as Error).message}`;
       }
     }
   };
@@ -35,6 +35,6 @@ export async function serveStatus(
     text: statusPage(snapshot, { ageMs: performance.now() - takenMs, failure }),
     headers: HEADERS,
   });
-  const serving = serveHttp("the status", { "/": page }, address, terminal).finally(() => ended.abort());
+  const serving = serveHttp("the status page", { "/": page }, address, terminal).finally(() => ended.abort());
   await Promise.all([serving, keepSampling()]);
 }

@@ -71,7 +71,10 @@ export class Sandbox implements AsyncDisposable {
     const known = VERBS.find((each) => each === verb);
     if (known === undefined) throw new UsageError(`"${verb}" is not a command; use ${VERBS.join(", ")} or heal`);
     const at = cluster.members.findIndex((member) => member.name === name);
-    if (at === -1) throw new UsageError(`${verb} needs one of ${cluster.members.map((one) => one.name).join(", ")}`);
+    if (at === -1)
+      throw new UsageError(
+        `${verb} needs a member name; use one of ${cluster.members.map((one) => one.name).join(", ")}`,
+      );
     const member = cluster.member(at);
     if (known === "start") member.resume();
     if (known !== "cut") return member[known]();

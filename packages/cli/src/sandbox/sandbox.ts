@@ -32,17 +32,17 @@ const INSTALLED = ["/usr/share/ovn/ovn-nb.ovsschema", "/usr/local/share/ovn/ovn-
 const HELP = `
 The members run in this process; Open vSwitch is not needed. The default schema
 is the Northbound schema of the installed OVN, or else a built-in one. All
-files are removed at the end. Example for a script:
+files are removed on exit. Example for a script:
   ovnha sandbox --foreground --members 1 --schema my.ovsschema --listen punix:db`;
 
 export function define(command: Command, { terminal }: CommandContext): void {
   command
-    .addOption(option("--members <number>", "the size of the cluster", integer(1, MEMBERS_MAX), "3"))
+    .addOption(option("--members <number>", "the number of cluster members", integer(1, MEMBERS_MAX), "3"))
     .addOption(new Option("--schema <file>", "start empty, with this .ovsschema file").conflicts("from"))
     .option("--from <backup>", "start with the rows of a backup or a database file")
     .option("--listen <remotes...>", "ptcp:PORT[:IP] or punix:PATH, one for each member (default: free ports)", passive)
-    .addOption(new Option("--foreground", 'print only "ready", and serve').conflicts("json"))
-    .option("--json", "print the addresses and the site file, and serve")
+    .addOption(new Option("--foreground", 'print only "ready", and keep running').conflicts("json"))
+    .option("--json", "print the addresses and the site file path as JSON, and keep running")
     .addHelpText("after", HELP)
     .action((flags: Flags) => run(flags, terminal));
 }
@@ -55,14 +55,14 @@ function passive(text: string, before: readonly string[] = []): readonly string[
   } catch {
     // The message below has the remedy.
   }
-  throw new InvalidArgumentError("Not an address to listen on: write ptcp:6641, ptcp:6641:0.0.0.0 or punix:db.sock.");
+  throw new InvalidArgumentError("Expected a listen address, such as ptcp:6641, ptcp:6641:0.0.0.0 or punix:db.sock.");
 }
 
 async function run(flags: Flags, terminal: Terminal): Promise<void> {
   const { members, from, listen } = flags;
   if (listen !== undefined && members > 1 && listen.length !== members)
     throw new UsageError(
-      `--listen has ${listen.length} of ${members} addresses; give one for each member, or set --members`,
+      `--listen needs one address for each of the ${members} members, but got ${listen.length}; change --listen or --members`,
     );
   const file = flags.schema ?? (from === undefined ? INSTALLED.find((path) => existsSync(path)) : undefined);
   const schema: Json = file === undefined ? formatSchema(Northbound.parsed) : await readSchemaFile(file);
@@ -82,8 +82,11 @@ async function run(flags: Flags, terminal: Terminal): Promise<void> {
     return;
   }
   const source = from ?? file;
-  const content = source === undefined ? "with its built-in schema" : `from ${source}`;
-  print(terminal, `${database} runs on ${count(members, "member")}, ${content}.\nAll changes are lost at the end.\n\n`);
+  const content = source === undefined ? "with its built-in schema" : `loaded from ${source}`;
+  print(
+    terminal,
+    `${database} is running on ${count(members, "member")}, ${content}.\nAll changes are discarded when the sandbox exits.\n\n`,
+  );
   terminal.out(hintsText(sandbox, process.argv[1] ?? "ovnha", toolFor(database, terminal)));
   await (terminal.isTerminal ? showLive : showLines)(sandbox, terminal, signal);
 }

@@ -77,10 +77,10 @@ function liveText(sandbox: Sandbox, terminal: Terminal, { chosen, note }: { chos
     const index = member.isRunning ? `${member.index}` : "";
     return [`${at === chosen ? ">" : " "} ${member.name}`, paint(state), index, member.remote];
   });
-  const headline = leader === undefined ? red("no member leads") : green(`${leader.name} leads`);
+  const headline = leader === undefined ? red("no leader") : green(`leader: ${leader.name}`);
   const key = (letter: string, text: string): string => `${bold(letter)} ${dim(text)}`;
   const keys = [
-    ...(members.length > 1 ? [key(`0-${members.length - 1}`, "choose")] : []),
+    ...(members.length > 1 ? [key(`0-${members.length - 1}`, "select")] : []),
     ...Object.entries(KEYS).map(([letter, verb]) => key(letter, verb === "heal" ? "heal all" : verb)),
     key("q", "quit"),
   ];

@@ -10,12 +10,14 @@ import { readText } from "../terminal/read.ts";
 const SCHEMA_BYTES_MAX = 16 * 2 ** 20;
 
 /** Returns the schema as JSON. @throws UsageError if the file cannot be read or is not a valid schema. */
-export async function readSchemaFile(path: string, remedy = "name an .ovsschema file"): Promise<Json> {
+export async function readSchemaFile(path: string, remedy = "pass an .ovsschema file"): Promise<Json> {
   if (await isDatabase(path))
     return await schemaOf(path).catch((cause: Error) => Promise.reject(new UsageError(cause.message, { cause })));
   const text = (await readText(path, { bytesMax: SCHEMA_BYTES_MAX, remedy })) ?? "";
   if (text.startsWith("OVSDB "))
-    throw new UsageError(`${path} begins like a database, but cannot be read as one; name a whole file, not a pipe`);
+    throw new UsageError(
+      `${path} looks like a database file, but cannot be read; pass an intact regular file, not a pipe`,
+    );
   let json: Json | undefined;
   try {
     json = parseJsonExact(cleanDocument(text));

@@ -31,7 +31,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .argument("<source>", "a server such as tcp:HOST:PORT or unix:PATH, an .ovsschema file, or a database file")
     .option("--db <name>", "the database, if the server has several")
     .option("--docs", "add comments with types and constraints")
-    .option("--import-from <module>", "the module that has defineSchema", "@ovnha/ovsdb")
+    .option("--import-from <module>", "the module to import defineSchema from", "@ovnha/ovsdb")
     .addOption(new Option("--integers <policy>", "the type of 64-bit integers").choices(POLICIES).default("checked"))
     .option("--json", "print the schema as JSON")
     .addHelpText("after", HELP)
@@ -46,10 +46,12 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
 }
 
 async function schemaOfFile(path: string, database: string | undefined): Promise<Json> {
-  const json = await readSchemaFile(path, "give a file, or a server that begins with tcp:, ssl: or unix:");
+  const json = await readSchemaFile(path, "pass a file, or a server address that begins with tcp:, ssl: or unix:");
   const name = typeof json === "object" && json !== null && "name" in json ? json["name"] : undefined;
   if (database !== undefined && name !== database)
-    throw new UsageError(`${path} holds the schema ${String(name)}, not ${database}`);
+    throw new UsageError(
+      `${path} contains the schema ${String(name)}, not ${database}; omit --db, or pass another file`,
+    );
   return json;
 }
 

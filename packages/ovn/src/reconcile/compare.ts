@@ -18,7 +18,7 @@ export class Amendment extends Map<string, boolean> {}
 /** The elements of a column by the text that records them: a map's values, a set's elements, or targets. */
 type Elements = Map<string, unknown>;
 
-const ONLY_WHOLE = "is only for an own row in a whole desired state; leave it out";
+const ONLY_WHOLE = "is only allowed on a row that you own, in a complete desired state; leave it out";
 const ONLY_OWNER = "only the owner of the row sets this column; leave it out, or replace $existing by $adopt";
 
 /** Drafts what makes the row as it is wanted. @throws DesiredStateError */
@@ -116,7 +116,7 @@ class Comparison {
       if (!isWhole) this.#refuse(name, ONLY_WHOLE);
     } else if (name === "$key") {
       if (value !== undefined && (shape.isNamed || this.#wanted.key === ""))
-        this.#refuse(name, `${shape.name} needs none; leave it out`);
+        this.#refuse(name, `${shape.name} does not need a $key; leave it out`);
     } else if (value !== undefined) {
       const reason = whyRefused(this.#matching.inventory.served, shape, name, value);
       if (reason !== undefined) this.#refuse(name, reason);
@@ -176,7 +176,7 @@ class Comparison {
       for (const [name, element] of have) {
         if (mine.has(name) && !value.has(name)) want.set(name, element);
         if (!mine.has(name) && value.get(name) === false)
-          this.#refuse(column.name, `${quoted(name)} was added by another program; remove it there`);
+          this.#refuse(column.name, `${quoted(name)} was added by another program; remove it with that program`);
       }
     }
     const removed: Elements = new Map();
@@ -304,9 +304,11 @@ class Comparison {
     const draft = this.#draft();
     if (stored !== undefined && this.#isOwn !== (stored.owner === owner))
       draft.notes.push(
-        this.#isOwn ? `is adopted: it ${describeOwner(stored)}` : "is given up, and stays without an owner",
+        this.#isOwn
+          ? `is adopted: it ${describeOwner(stored)}`
+          : "is released, and remains in the database without an owner",
       );
-    else if (stored !== undefined && draft.shown.length === 0) draft.notes.push("only the record of ownership changes");
+    else if (stored !== undefined && draft.shown.length === 0) draft.notes.push("only the ownership metadata changes");
     if (stored === undefined && !shape.columns.has("external_ids")) draft.uuid = this.#planning.newUuid();
     this.#planning.drafts.setMarks(draft.target, next);
   }

@@ -53,8 +53,9 @@ export type MatchOptions = {
 };
 
 export const OWNER_NAME: RegExp = /^[\w./-]{1,64}$/;
-export const NOT_PLAIN = "must be a plain object; copy the members of a class instance, and await a promise";
-const UNDEFINED = "is undefined; give the rows, or leave it out to delete all that the owner has there";
+export const NOT_PLAIN =
+  "must be a plain object; if it is a class instance, copy its properties, and if it is a promise, await it";
+const UNDEFINED = "is undefined; pass an array of rows, or omit the property to delete all of this owner's rows in it";
 
 /** @throws DesiredStateError */
 export function checkOwner(owner: unknown): string {
@@ -108,7 +109,8 @@ export class Matching {
       this.#list(shape, table === GLOBAL ? [rows] : rows, undefined, undefined);
     }
     for (const [parent, { column, name, target }] of this.#skippedReferences)
-      if (this.resolve(parent, column, name) !== target) this.refuse(parent, undefined, `${name} is another row now`);
+      if (this.resolve(parent, column, name) !== target)
+        this.refuse(parent, undefined, `${name} now refers to a different row`);
   }
 
   /** Returns whether the desired state has the row, and does not remove it. */
@@ -152,7 +154,11 @@ export class Matching {
       this.refuse(from, column.name, `${what} is ambiguous; give one of the uuids ${uuids} in its place`);
     }
     if (meant.length === 0 && found.length > 0)
-      this.refuse(from, column.name, `${what} is not a $key of this owner; add the row, or give the uuid of another`);
+      this.refuse(
+        from,
+        column.name,
+        `${what} is not a $key of this owner; add the row, or refer to an existing row by its UUID`,
+      );
     const state = found.length === 0 ? "does not exist" : "would be deleted";
     return this.refuse(from, column.name, `${what} ${state}; add it to the desired state, or remove the reference`);
   }
@@ -319,7 +325,7 @@ export class Matching {
     const what = `${shape.name} ${shape.isNamed ? quoted(key) : key}`;
     const stored = own ?? candidates[0];
     if (own === undefined && candidates.length > 1)
-      this.refuse(wanted, undefined, `${what} is ambiguous: ${candidates.length} rows have it; rename or delete some`);
+      this.refuse(wanted, undefined, `${what} is ambiguous: ${candidates.length} rows match; rename or delete some`);
     const isThere = parent === undefined || elementsOf(parent.stored?.row[column?.name ?? ""]).has(stored?.uuid ?? "");
     if (stored === undefined || (mode !== "own" && !isThere)) {
       if (mode === "remove if exists" || (mode === "remove" && this.options.isRepeat)) return undefined;

@@ -87,7 +87,7 @@ function place({ matching, drafts }: Planning, wanted: Wanted): void {
   if (parent === undefined || column === undefined) return;
   if (wanted.original !== undefined) {
     drafts.of(targetOf(parent)).edit(column).removed.add(wanted.original);
-    drafts.of(wanted).notes.push("replaces a row that another parent has too, and keeps");
+    drafts.of(wanted).notes.push("replaces a shared row, which remains in its other parent");
   }
   const moves: string[] = [];
   let isThere = false;
@@ -95,7 +95,7 @@ function place({ matching, drafts }: Planning, wanted: Wanted): void {
     if (link.from === parent.stored && link.column === column) isThere = true;
     else if (link.column.kind === "children" && !matching.staysBorrowed(stored as Stored, link)) {
       drafts.of(link.from).edit(link.column).removed.add(stored);
-      moves.push(`leaves ${link.from.shape.name} ${quoted(link.from.key)}`);
+      moves.push(`is removed from ${link.from.shape.name} ${quoted(link.from.key)}`);
     }
   }
   if (isThere && moves.length === 0) {
@@ -122,7 +122,7 @@ function checkMoves({ matching, drafts }: Planning): void {
         ({ column }) => column.kind === "children" && column.name !== "ports",
       );
       if (rule === undefined) continue;
-      const loss = `its ports would leave the ${rule.column.name} that ${rule.owner ?? "another program"} has in ${quoted(from.key)}`;
+      const loss = `the ports that move to this row would lose the ${rule.column.name} that ${rule.owner ?? "another program"} has in ${quoted(from.key)}`;
       const remedy = `add $renamedFrom: ${JSON.stringify(from.key)}, or list both rows to move the ports`;
       matching.refuse(parent, undefined, `${loss}; ${remedy}`);
     }

@@ -29,13 +29,13 @@ export function prune(planning: Planning, doomed: Set<Stored>): void {
       if (matching.staysBorrowed(stored, link) || column.type.min > 0 || drafts.all.get(from)?.action === "keep")
         continue;
       drafts.of(from).edit(column).removed.add(stored);
-      drafts.of(stored).notes.push(`leaves ${from.shape.name} ${quoted(from.key)}`);
+      drafts.of(stored).notes.push(`is removed from ${from.shape.name} ${quoted(from.key)}`);
     }
   }
   for (const stored of doomed) {
     const { notes } = drafts.of(stored);
     for (const { from, column } of drafts.drop(stored, (row) => !doomed.has(row)))
-      if (column.kind !== "children") notes.push(`also leaves ${from.shape.name} ${quoted(from.key)}`);
+      if (column.kind !== "children") notes.push(`is also removed from ${from.shape.name} ${quoted(from.key)}`);
     notes.sort();
   }
   dropRowMarks(planning, doomed);
@@ -76,11 +76,11 @@ function whyKept({ matching, drafts }: Planning, doomed: ReadonlySet<Stored>, st
       if (isNeeded) return `${name} refers to it`;
       continue;
     }
-    if (matching.staysBorrowed(stored, link)) return `${name} holds it`;
-    if (!isPort && drafts.all.get(from)?.action === "keep") return `${name} stays`;
+    if (matching.staysBorrowed(stored, link)) return `${name} contains it`;
+    if (!isPort && drafts.all.get(from)?.action === "keep") return `its parent ${name} is kept`;
     if (column.type.min === 0 || (drafts.all.get(from)?.edits.get(column)?.added.size ?? 0) > 0) continue;
     const siblings = [...elementsOf(from.row[column.name])].map((uuid) => inventory.get(uuid) as Stored);
-    if (siblings.every((sibling) => doomed.has(sibling))) return `${name} needs one of its ${column.name}`;
+    if (siblings.every((sibling) => doomed.has(sibling))) return `${name} needs at least one of its ${column.name}`;
   }
   return undefined;
 }
@@ -97,6 +97,6 @@ function dropRowMarks({ matching: { inventory, owner }, drafts }: Planning, doom
     draft.mark(key, undefined);
     if (stored !== undefined || draft.action !== "rely") continue;
     draft.action = "update";
-    draft.notes.push("only the record of ownership changes");
+    draft.notes.push("only the ownership metadata changes");
   }
 }

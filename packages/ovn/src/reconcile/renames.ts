@@ -53,5 +53,5 @@ function rewrite(drafts: Drafts, row: Stored, owner: string, marks: Map<string, 
   if (draft.action === "rely") draft.action = "update";
   if (draft.rewritten.has(owner)) return;
   draft.rewritten.add(owner);
-  draft.notes.push(`the marks of ${quoted(owner)} follow a new name`);
+  draft.notes.push(`the ownership metadata of ${quoted(owner)} is updated after a rename`);
 }

@@ -55,7 +55,8 @@ export function removeStrangers({ matching, drafts }: Planning, strangers: reado
         from: value instanceof Map ? { [name]: asJson(value.get(name)) } : [name],
         to: null,
       });
-    } else if (draft.action === "update") draft.notes.push(`leaves ${holder.shape.name} ${quoted(holder.key)}`);
+    } else if (draft.action === "update")
+      draft.notes.push(`is removed from ${holder.shape.name} ${quoted(holder.key)}`);
     else drafts.drop(element);
     return false;
   });

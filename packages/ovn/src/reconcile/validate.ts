@@ -70,13 +70,13 @@ function checkName(matching: Matching, wanted: Wanted, row: Subject): void {
   if (other !== undefined && row.exists(other, key))
     refuse(`a ${other} has the name ${quoted(key)} too; rename one of them`);
   if (shape.name === "Address_Set" && RESERVED_SET.test(key))
-    refuse(`ovn-northd makes an address set ${key} itself; choose another name`);
+    refuse(`ovn-northd generates an address set ${key} itself; choose another name`);
   const group = shape.name === "Address_Set" ? /^(.*)_ip[46]$/.exec(key)?.[1] : undefined;
   const sets = shape.name === "Port_Group" ? [`${key}_ip4`, `${key}_ip6`] : [];
   const set = sets.find((name) => row.exists("Address_Set", name));
   if (set !== undefined || (group !== undefined && row.exists("Port_Group", group)))
     refuse(
-      `the Address_Set ${set ?? key} would clash with the one that ovn-northd makes for the Port_Group ${group ?? key}; rename one`,
+      `the Address_Set ${set ?? key} would clash with the one that ovn-northd generates for the Port_Group ${group ?? key}; rename one`,
     );
 }
 

@@ -30,10 +30,10 @@ function compareVersions(a: string, b: string): number {
 export function describeSchema(releases: readonly ReleaseFacts[], { version }: DatabaseSchema): string {
   if (version === undefined) return "a schema without a version";
   const same = releases.find((release) => release.version === version);
-  if (same !== undefined) return `schema ${version}, that of OVN ${same.name}`;
+  if (same !== undefined) return `schema ${version} (OVN ${same.name})`;
   const older = releases.findLast((release) => compareVersions(release.version, version) < 0);
   const newer = releases.find((release) => compareVersions(release.version, version) > 0);
-  const bounds = [older && `newer than that of OVN ${older.name}`, newer && `older than that of OVN ${newer.name}`];
+  const bounds = [older && `newer than OVN ${older.name}`, newer && `older than OVN ${newer.name}`];
   return `schema ${version}, ${bounds.filter((bound) => bound !== undefined).join(" and ")}`;
 }
 
@@ -58,7 +58,7 @@ export function withReleases(error: unknown, releases: readonly ReleaseFacts[], 
     const before = releases[index - 1]?.name;
     if (isAbsent && (release.adds.includes(name) || (columns === undefined && release.adds.includes(table)))) {
       const question = `has(${[table, column].flatMap((part) => (part === undefined ? [] : `"${part}"`)).join(", ")})`;
-      const reason = `OVN ${release.name} has it, ${before} does not; ${server}. Upgrade OVN, or ask ${question} first`;
+      const reason = `OVN ${release.name} has it, ${before} does not; ${server}. Upgrade OVN, or check ${question} first`;
       return new ValueError(table, column, reason, { cause: error });
     }
   }
@@ -68,6 +68,6 @@ export function withReleases(error: unknown, releases: readonly ReleaseFacts[], 
       : [],
   );
   if (isAbsent || differences.length === 0) return error;
-  const reason = `${error.reason}. What this column allows differs ${differences.join(", and ")}; ${server}`;
+  const reason = `${error.reason}. This column's allowed values changed ${differences.join(", and ")}; ${server}`;
   return new ValueError(table, column, reason, { cause: error });
 }

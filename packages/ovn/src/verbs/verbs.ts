@@ -185,7 +185,7 @@ export function recordVerbs(owner: string, write: (ovn: OvnVerbs) => unknown): u
     throw new ValueError(
       undefined,
       undefined,
-      "the function given to change must not be async; read what it needs before",
+      "the function given to change must not be async; await what you need before calling change",
     );
   return state;
 }

@@ -46,7 +46,7 @@ export function parseRemotes(remotes: string | readonly string[]): Remotes {
   let cid: string | undefined;
   for (const text of Array.isArray(remotes) ? (remotes as readonly string[]) : [remotes as string]) {
     if (typeof text !== "string")
-      refuse(String(text), `a remote must be text, not ${text === null ? "null" : typeof text}; give ${KINDS}`);
+      refuse(String(text), `a remote must be a string, not ${text === null ? "null" : typeof text}; give ${KINDS}`);
     for (const part of text.split(/,(?=[ \t]*[a-z]+:)/)) {
       // Only a path can end with a comma.
       const element = /^\s*p?unix:/.test(part) ? part.trim() : part.replace(/(?<![\s,])[\s,]+$/, "").trim();
@@ -58,8 +58,8 @@ export function parseRemotes(remotes: string | readonly string[]): Remotes {
       }
       const uuid = element.slice(4).toLowerCase();
       if (!isUuid(uuid))
-        refuse(element, "it is not a cluster id; write cid: and the UUID that cluster/status prints as Cluster ID");
-      if (cid !== undefined && cid !== uuid) refuse(element, `another cluster id (${cid}) was given before; keep one`);
+        refuse(element, "it is not a cluster ID; write cid: and the UUID that cluster/status prints as Cluster ID");
+      if (cid !== undefined && cid !== uuid) refuse(element, `another cluster ID (${cid}) was given before; keep one`);
       cid = uuid;
     }
   }
@@ -92,11 +92,11 @@ export function parseEndpoint(element: string): Endpoint {
       if (rest === "") refuse(element, `the path is missing; write ${kind}:/path/of/the/socket`);
       return { kind, path: rest };
     default:
-      if (element.startsWith("/")) return refuse(element, `the kind is missing; write unix:${element}`);
+      if (element.startsWith("/")) return refuse(element, `the connection method is missing; write unix:${element}`);
       if (/^(?:\[[^\]]+\]|[\w.-]+):\d+$/.test(element) ? !/^p?(fd|tcp|ssl)$/i.test(kind) : isIpv4(element))
-        return refuse(element, `the kind is missing; write tcp:${element}, or ssl:${element} for TLS`);
+        return refuse(element, `the connection method is missing; write tcp:${element}, or ssl:${element} for TLS`);
       if (/^[A-Z]+$/.test(kind))
-        return refuse(element, `kinds are written in lower case; write ${kind.toLowerCase()}:${rest}`);
+        return refuse(element, `the connection method must be lowercase; write ${kind.toLowerCase()}:${rest}`);
       return refuse(element, `it is not one of ${KINDS}`);
   }
 }
@@ -161,7 +161,7 @@ function parseActive(element: string, rest: string): { host: string; port: numbe
     refuse(
       element,
       rest.includes(",")
-        ? "after a comma, the next remote must start with its kind, as in tcp:"
+        ? "after a comma, the next remote must start with a connection method, such as tcp:"
         : "it is not HOST:PORT, and an IPv6 address with a port needs brackets; write tcp:[ADDRESS]:PORT",
     );
   if (host === "") refuse(element, "the host is missing; write tcp:HOST:PORT");
@@ -181,7 +181,9 @@ function parsePort(element: string, text: string, min: number): number {
   if (text === "") return DEFAULT_PORT;
   const port = Number(text);
   if (/^[ \t]*\+?[0-9]+$/.test(text) && port >= min && port <= 65535) return port;
-  const remedy = text.includes(",") ? "; after a comma, the next remote must start with its kind, as in tcp:" : "";
+  const remedy = text.includes(",")
+    ? "; after a comma, the next remote must start with a connection method, such as tcp:"
+    : "";
   return refuse(element, `"${text}" is not a port from ${min} to 65535${remedy}`);
 }
 

@@ -21,7 +21,10 @@ export class IntegerRangeError extends OvsdbError {
   constructor(table: string | undefined, column: string | undefined, value: bigint | number) {
     const place = [table, column].filter((part) => part !== undefined).join(".");
     const remedy = 'give the column the integer policy "bigint" or "auto"';
-    super("INTEGER_RANGE", `${place}: ${value} does not fit a number exactly; ${remedy}`, { table, column });
+    super("INTEGER_RANGE", `${place}: ${value} cannot be represented exactly as a JavaScript number; ${remedy}`, {
+      table,
+      column,
+    });
     this.value = value;
   }
 }
@@ -43,7 +46,11 @@ export class ExpectationError extends OvsdbError {
   readonly actual: number;
   constructor(expected: number, actual: number, fields: OvsdbErrorFields = {}) {
     const what = fields.operation?.table === undefined ? "" : ` in ${fields.operation.table}`;
-    super("EXPECTATION", `expected ${expected} row(s)${what}, but ${actual} matched`, fields);
+    super(
+      "EXPECTATION",
+      `expected ${expected} ${expected === 1 ? "row" : "rows"}${what}, but ${actual} matched`,
+      fields,
+    );
     this.expected = expected;
     this.actual = actual;
   }

@@ -112,8 +112,8 @@ export class OutcomeUnknownError extends OvsdbError {
   constructor(message: string, fields: OvsdbErrorFields & { readonly resolve?: Resolve | undefined } = {}) {
     const remedy =
       fields.resolve === undefined
-        ? "Read the rows that it changes before you send it again"
-        : "Before you send it again, call error.resolve() to find out";
+        ? "Before you retry, read the affected rows to check the outcome"
+        : "Before you retry, call error.resolve() to check the outcome";
     super("OUTCOME_UNKNOWN", `${message}. ${remedy}`, { origin: "transport", details: message, ...fields });
     this.resolve = fields.resolve;
   }

@@ -82,7 +82,8 @@ export function encodeClause(table: TableSchema, clause: unknown): Json {
   const [name, relation, value] = clause as [unknown, unknown, unknown];
   const column = columnOf(table, name);
   const place: Place = { table: table.name, column: column.name };
-  if (!RELATIONS.includes(relation)) refuse(place, relation, "is not a function", `use one of ${RELATIONS.join(", ")}`);
+  if (!RELATIONS.includes(relation))
+    refuse(place, relation, "is not a condition function", `use one of ${RELATIONS.join(", ")}`);
   return [column.name, relation as string, encodeArgument(place, column, relation as string, value)];
 }
 
@@ -96,7 +97,7 @@ function encodeArgument(place: Place, column: ColumnSchema, relation: string, va
         place,
         relation,
         `does not apply to a ${describeColumnType(type)}`,
-        "orderings compare integers and reals only, also optional ones",
+        "use <, <=, > and >= only on integer or real columns, which may be optional",
       );
     }
     return valueEncoder(place, { ...type, min: 1 })(value);

@@ -79,7 +79,7 @@ export class OperationEncoder {
       throw new ValueError(
         table,
         undefined,
-        `uuid-name ${JSON.stringify(options.uuidName)} is not an <id>: a letter or _, then letters, digits and _`,
+        `uuid-name ${JSON.stringify(options.uuidName)} is not a valid identifier; use a letter or _, then letters, digits and _`,
       );
     }
     const operation: Operation & Record<string, Json> = { op: "insert", table };
@@ -149,11 +149,11 @@ export class OperationEncoder {
       throw new ValueError(
         table,
         undefined,
-        `the timeout of a wait is a whole number of milliseconds from 0 on, not ${timeout}`,
+        `the wait timeout must be a non-negative integer in milliseconds, not ${timeout}`,
       );
     }
     if (until !== "==" && until !== "!=")
-      throw new ValueError(table, undefined, `until is "==" or "!=", not ${JSON.stringify(until)}`);
+      throw new ValueError(table, undefined, `until must be "==" or "!=", not ${JSON.stringify(until)}`);
     return {
       op: "wait",
       table,
@@ -189,7 +189,7 @@ export class OperationEncoder {
       throw new ValueError(
         undefined,
         undefined,
-        `lock name ${JSON.stringify(lock)} is not an <id>: a letter or _, then letters, digits and _`,
+        `lock name ${JSON.stringify(lock)} is not a valid identifier; use a letter or _, then letters, digits and _`,
       );
     return { op: "assert", lock };
   }
@@ -361,13 +361,9 @@ export class OperationEncoder {
 
 function checkWritable(table: TableSchema, column: ColumnSchema, use: "insert" | "update"): void {
   if (column.name === "_uuid" || column.name === "_version")
-    throw new ValueError(table.name, column.name, "cannot be written; the server keeps it");
+    throw new ValueError(table.name, column.name, "is read-only, because the server sets it; leave it out");
   if (use === "update" && !column.mutable)
-    throw new ValueError(
-      table.name,
-      column.name,
-      "is immutable: it is set by the insert and never changes; leave it out",
-    );
+    throw new ValueError(table.name, column.name, "is immutable and can only be set on insert; leave it out");
 }
 
 /** The server checks the defaults of columns that an insert leaves out, and no row has the zero uuid to refer to. */

@@ -31,11 +31,7 @@ export function encodeMutation(table: TableSchema, name: unknown, mutator: unkno
   const column = columnOf(table, name);
   const place: Place = { table: table.name, column: column.name };
   if (!column.mutable)
-    throw new ValueError(
-      table.name,
-      column.name,
-      "is immutable: it is set by the insert and never changes; leave it out",
-    );
+    throw new ValueError(table.name, column.name, "is immutable and can only be set on insert; leave it out");
   if (!MUTATORS.includes(mutator)) refuse(place, mutator, "is not a mutator", `use one of ${MUTATORS.join(", ")}`);
   const argument = ARITHMETIC.has(mutator)
     ? encodeOperand(place, column, mutator as string, value)
@@ -90,7 +86,7 @@ function encodePart(place: Place, column: ColumnSchema, mutator: string, value: 
       "it needs a set, an optional column or a map; use update to set a scalar",
     );
   }
-  if (value === undefined) refuse(place, value, "is not an element", `give what to ${mutator}`);
+  if (value === undefined) refuse(place, value, "is not an element", `pass the elements to ${mutator}`);
   const relaxed = { ...type, min: 0 as const, max: mutator === "delete" ? Number.POSITIVE_INFINITY : type.max };
   if (kind !== "map") return encodeSome(place, relaxed, value);
   const key = type.key.type === "uuid" ? uuidOfRow(value) : value;

@@ -64,5 +64,7 @@ function compareRow(
 function uuidOf(table: string, row: Json): string {
   const cell = isJsonObject(row) ? row._uuid : undefined;
   if (Array.isArray(cell) && cell[0] === "uuid" && typeof cell[1] === "string") return cell[1];
-  throw new OvsdbError("VALUE", `${table}: a row to compare with needs its _uuid`, { table });
+  throw new OvsdbError("VALUE", `${table}: cannot compare a row that has no _uuid; include the _uuid column`, {
+    table,
+  });
 }

@@ -102,7 +102,7 @@ export class BatchStream extends PullStream<Batch> {
       this.fail(
         new LimitError(
           "limit",
-          `more than ${this.#limit} changes wait to be read; read faster, raise "limit", or let the stream coalesce`,
+          `unread changes exceeded the stream's limit of ${this.#limit}; read faster, raise "limit", or set overflow: "coalesce"`,
         ),
       );
     }

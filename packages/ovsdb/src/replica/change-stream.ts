@@ -112,7 +112,7 @@ export class ChangeStream extends PullStream<RowChange> {
     if (this.#waiting > this.#limit) {
       throw new LimitError(
         "limit",
-        `${this.#table}: more than ${this.#limit} changes wait to be read; read faster, raise "limit", or let the stream coalesce`,
+        `${this.#table}: unread changes exceeded the stream's limit of ${this.#limit}; read faster, raise "limit", or set overflow: "coalesce"`,
       );
     }
   }

@@ -70,7 +70,7 @@ export function compileIndex(
     if (need === "map" && type.value === undefined)
       throw new ValueError(table.name, column, "an index by map key needs a map column");
     if (need === "many" && type.value === undefined && type.max <= 1) {
-      throw new ValueError(table.name, column, "an index by each member needs a set or map column");
+      throw new ValueError(table.name, column, "an index with the option each needs a set or map column");
     }
     read.push(column);
     return column;

@@ -100,7 +100,7 @@ export abstract class RowFeed {
   }
 
   #mustBeOpen(): void {
-    if (!this.#isOpen) throw new ClosedError("these rows were committed or discarded before");
+    if (!this.#isOpen) throw new ClosedError("these rows were already committed or discarded");
   }
 
   protected abstract take(store: TableStore, uuid: Uuid, update: WireRowUpdate): void;

@@ -117,7 +117,7 @@ function monitorCondition(
     throw new ValueError(
       theirs.name,
       undefined,
-      `a server replicates the rows that meet any clause, not all of them, so ${columns} can't both be asked for; give one column, or a list of clauses of which one suffices`,
+      `cannot filter a replica on ${columns} together, because OVSDB combines monitor conditions with OR; filter on one column, or pass a list of clauses to match any of them`,
     );
   }
   const isMissing = (column: unknown): column is string =>

@@ -55,5 +55,5 @@ export function until<T>(
 }
 
 function closed(): ClosedError {
-  return new ClosedError("the replica was closed while something waited for it");
+  return new ClosedError("the replica was closed while a call was waiting on it");
 }

@@ -28,7 +28,9 @@ export class EventQueue<Event> implements AsyncIterableIterator<Event>, AsyncDis
       return;
     }
     const remedy = `read ${this.#name} faster, or give it a larger limit`;
-    this.end(new LimitError(this.#name, `${this.#max} events wait in ${this.#name} and another came; ${remedy}`));
+    this.end(
+      new LimitError(this.#name, `unread events in ${this.#name} exceeded the limit of ${this.#max}; ${remedy}`),
+    );
   }
 
   /** No more events; those that wait can still be read, then the error, if any, is thrown once. */

@@ -58,7 +58,7 @@ function allowedMembers(json: JsonObject, type: AtomType): readonly string[] {
 function allow(json: JsonObject, allowed: readonly string[], path: string): void {
   for (const name of Object.keys(json)) {
     if (!allowed.includes(name))
-      throw new SchemaError(`${path}.${name}`, `is not allowed here; only ${allowed.join(", ")} are`);
+      throw new SchemaError(`${path}.${name}`, `is not allowed here; use only ${allowed.join(", ")}`);
   }
 }
 
@@ -89,7 +89,7 @@ function integerRange(json: JsonObject, path: string): Partial<BaseType> {
   const { minInteger, maxInteger } = json;
   for (const [name, bound] of Object.entries({ minInteger, maxInteger })) {
     if (bound !== undefined && !isJsonInteger(bound))
-      throw new SchemaError(`${path}.${name}`, "must be an integer of 64 bits");
+      throw new SchemaError(`${path}.${name}`, "must be a 64-bit integer");
   }
   if (minInteger !== undefined && maxInteger !== undefined && (minInteger as number) > (maxInteger as number)) {
     throw new SchemaError(path, "minInteger exceeds maxInteger");

@@ -13,9 +13,9 @@ export function parseColumnType(json: Json, path: string): ColumnType {
   if (!isJsonObject(json)) throw new SchemaError(path, "must be the name of an atomic type, or an object with a key");
   for (const name of Object.keys(json)) {
     if (!MEMBERS.includes(name))
-      throw new SchemaError(`${path}.${name}`, `is not allowed here; only ${MEMBERS.join(", ")} are`);
+      throw new SchemaError(`${path}.${name}`, `is not allowed here; use only ${MEMBERS.join(", ")}`);
   }
-  if (json["key"] === undefined) throw new SchemaError(`${path}.key`, "must be there");
+  if (json["key"] === undefined) throw new SchemaError(`${path}.key`, "is required");
   const key = parseBaseType(json["key"], `${path}.key`);
   const value = json["value"] === undefined ? undefined : parseBaseType(json["value"], `${path}.value`);
   const min = json["min"] === undefined ? 1 : json["min"];

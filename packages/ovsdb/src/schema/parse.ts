@@ -17,13 +17,14 @@ const UINT32_MAX = 2 ** 32 - 1;
 export function parseSchema(json: Json): DatabaseSchema {
   const object = members(json, "", ["name", "version", "cksum", "tables"]);
   const name = object["name"];
-  if (!isId(name)) throw new SchemaError("name", "must be an <id>: a letter or _, then letters, digits and _");
+  if (!isId(name)) throw new SchemaError("name", "must be an identifier: a letter or _, then letters, digits and _");
   const version = optionalString(object["version"], "version");
   if (version !== undefined && !isVersion(version)) {
     throw new SchemaError("version", `must be "x.y.z", three decimal numbers, not ${JSON.stringify(version)}`);
   }
   const cksum = optionalString(object["cksum"], "cksum");
-  if (!isJsonObject(object["tables"])) throw new SchemaError("tables", "must be there, as an object of table schemas");
+  if (!isJsonObject(object["tables"]))
+    throw new SchemaError("tables", "is required, and must be an object of table schemas");
 
   const tables = new Map<string, TableSchema>();
   for (const [table, schema] of Object.entries(object["tables"])) {
@@ -58,7 +59,7 @@ function parseTable(json: Json, name: string): TableSchema {
   const path = `tables.${name}`;
   const object = members(json, path, ["columns", "mutable", "maxRows", "isRoot", "indexes"]);
   if (!isJsonObject(object["columns"]))
-    throw new SchemaError(`${path}.columns`, "must be there, as an object of column schemas");
+    throw new SchemaError(`${path}.columns`, "is required, and must be an object of column schemas");
   const mutable = optionalBoolean(object["mutable"], `${path}.mutable`) ?? true;
   const isRoot = optionalBoolean(object["isRoot"], `${path}.isRoot`) ?? false;
   const maxRows = parseMaxRows(object["maxRows"], `${path}.maxRows`);
@@ -84,7 +85,7 @@ function parseColumn(json: Json, name: string, path: string): ColumnSchema {
   const object = members(json, path, ["type", "ephemeral", "mutable"]);
   const mutable = optionalBoolean(object["mutable"], `${path}.mutable`) ?? true;
   const ephemeral = optionalBoolean(object["ephemeral"], `${path}.ephemeral`) ?? false;
-  if (object["type"] === undefined) throw new SchemaError(`${path}.type`, "must be there");
+  if (object["type"] === undefined) throw new SchemaError(`${path}.type`, "is required");
   const type = parseColumnType(object["type"], `${path}.type`);
   const weak = type.key.refType === "weak" || type.value?.refType === "weak";
   return { name, type, ephemeral, mutable: mutable || weak };
@@ -154,7 +155,7 @@ function isVersion(version: string): boolean {
 
 function checkName(name: string, path: string): void {
   if (name.startsWith("_")) throw new SchemaError(path, 'names that begin with "_" are reserved; choose another');
-  if (!isId(name)) throw new SchemaError(path, "must be an <id>: a letter, then letters, digits and _");
+  if (!isId(name)) throw new SchemaError(path, "must be an identifier: a letter, then letters, digits and _");
 }
 
 /** The members of an object; unknown ones are refused, as the server refuses them. */
@@ -164,7 +165,7 @@ export function members(json: Json, path: string, allowed: readonly string[]): J
     if (!allowed.includes(name)) {
       throw new SchemaError(
         path === "" ? name : `${path}.${name}`,
-        `is not allowed here; only ${allowed.join(", ")} are`,
+        `is not allowed here; use only ${allowed.join(", ")}`,
       );
     }
   }

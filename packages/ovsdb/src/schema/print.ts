@@ -50,7 +50,7 @@ export function printSchemaModule(schema: DatabaseSchema, options: LiteralOption
 }
 
 const CHECKED_NOTE =
-  "// Its 64-bit integers have the type number, which holds only below 2^53. For counters, add --integers bigint.";
+  "// 64-bit integers have the type number, which is exact only below 2^53. For counters, add --integers bigint.";
 
 /** Returns the policy of each column that allows large integers, as a literal; undefined if there is no such column. */
 function printPolicies(schema: DatabaseSchema, options: LiteralOptions): string | undefined {
@@ -144,8 +144,9 @@ function print(value: unknown): string {
 }
 
 function describeTable(schema: DatabaseSchema, table: TableSchema): string {
-  const parts = [table.isRoot ? "Root table" : "Rows go away when nothing refers to them"];
-  if (table.maxRows !== Number.POSITIVE_INFINITY) parts.push(`at most ${table.maxRows} row(s)`);
+  const parts = [table.isRoot ? "Root table" : "Unreferenced rows are garbage-collected"];
+  if (table.maxRows !== Number.POSITIVE_INFINITY)
+    parts.push(`at most ${table.maxRows} ${table.maxRows === 1 ? "row" : "rows"}`);
   for (const index of table.indexes) parts.push(`unique by ${index.join(" and ")}`);
   const referrers = [...schema.tables.values()].filter((other) =>
     [...other.columns.values()].some(({ type }) => [type.key.refTable, type.value?.refTable].includes(table.name)),

@@ -189,7 +189,7 @@ function leaveReplaced(state: SessionState, active: LinkState, nowMs: number): b
   for (const link of state.links.values()) {
     if (link.phase !== "watching" || link.row?.leader !== true) continue;
     if (!verdictOn(state, link).fit) continue;
-    giveUp(state, active, nowMs, `silent, and ${link.at.name} is the leader now`);
+    giveUp(state, active, nowMs, `not responding, and ${link.at.name} is now the leader`);
     return true;
   }
   return false;

@@ -207,7 +207,7 @@ export function keepOnly(state: SessionState, kept: LinkState, nowMs: number): v
   for (const other of [...state.links.values()]) {
     if (other === kept) continue;
     const { backoffMs } = other.at;
-    hangUp(state, other, nowMs, { deliberate: true, why: "another server is used" });
+    hangUp(state, other, nowMs, { deliberate: true, why: "the client chose another server" });
     other.at.backoffMs = backoffMs;
   }
 }

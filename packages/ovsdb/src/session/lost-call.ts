@@ -14,7 +14,7 @@ export type LostCall = {
  */
 export function errorOfLostCall({ method, changes, isSent }: LostCall, why: string, cause: unknown): unknown {
   if (!isSent || !changes) return cause;
-  return new OutcomeUnknownError(`${method} was sent, but ${why}; it may have been committed or not`, { cause });
+  return new OutcomeUnknownError(`${method} was sent, but ${why}; it may or may not have been committed`, { cause });
 }
 
 /**
@@ -34,7 +34,7 @@ export function afterLoss(
   if (call.triesLeft > 1) return { triesLeft: call.triesLeft - 1 };
   return {
     error: new TransportError(
-      `${call.method}: the connection ended while the server handled this request (${cause.message}). It is not sent to another server, because the request itself may be the reason. Nothing was committed. Check that the servers run, then call again`,
+      `${call.method}: the connection was lost while the server was handling this request (${cause.message}). The request was not retried on another server, because it may have caused the failure. Nothing was committed. Check that the servers are running, then retry`,
       { cause },
     ),
   };

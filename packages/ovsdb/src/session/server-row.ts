@@ -158,20 +158,26 @@ export function judgeServer(row: ServerRow | undefined, context: VerdictContext)
   if (row.schema === undefined) return no("not-joined", "the server has not joined its cluster yet");
   if (row.model !== "clustered") {
     if (context.pinnedCid !== undefined)
-      return no("wrong-cluster", "the database is not clustered, but the remotes name a cluster id");
+      return no("wrong-cluster", "the database is not clustered, but the remotes name a cluster ID");
     return { fit: true, newCluster: false };
   }
   if (!row.connected) return no("partitioned", "the server is disconnected from its cluster");
   const cid = clusterId(row);
   if (context.pinnedCid !== undefined && cid !== context.pinnedCid)
-    return no("wrong-cluster", `cluster ${cid ?? "unknown"}, not ${context.pinnedCid}`);
+    return no("wrong-cluster", `the server's cluster ID is ${cid ?? "unknown"}, expected ${context.pinnedCid}`);
   const known = context.cluster;
   const newCluster = known !== undefined && cid !== undefined && cid !== known.cid;
   if (newCluster && context.knownClusterAlive)
-    return no("wrong-cluster", `cluster ${cid}, while ${known.cid} may still be served elsewhere`);
+    return no(
+      "wrong-cluster",
+      `the server belongs to cluster ${cid}, but the previously used cluster ${known.cid} may still be running on other servers`,
+    );
   if (context.server === "leader" && !row.leader) return no("refused-follower", "not the leader");
   if (!newCluster && known !== undefined && (row.index ?? 0) < known.minIndex) {
-    return no("stale", `at index ${row.index ?? 0}, while ${known.minIndex} has been seen`);
+    return no(
+      "stale",
+      `the server is at log index ${row.index ?? 0}, but this client has already seen index ${known.minIndex}`,
+    );
   }
   return { fit: true, newCluster };
 }

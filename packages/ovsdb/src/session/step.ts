@@ -273,7 +273,7 @@ function onMessage(state: SessionState, link: LinkState, message: JsonRpcMessage
   if (pending === undefined || typeof id !== "number") {
     if (id === "echo") return;
     throw new ProtocolError(
-      `a reply to a request that was never sent, id ${stringifyJson((id ?? null) as Json).slice(0, 100)}`,
+      `the server sent a reply to a request that was never sent, id ${stringifyJson((id ?? null) as Json).slice(0, 100)}`,
     );
   }
   link.pending.delete(id);
@@ -384,7 +384,7 @@ function setEndpoints(state: SessionState, nowMs: number, input: Extract<Input, 
 function close(state: SessionState, nowMs: number): void {
   const error = new ClosedError("the session was closed");
   for (const link of [...state.links.values()])
-    hangUp(state, link, nowMs, { deliberate: true, why: "closed by its owner", error });
+    hangUp(state, link, nowMs, { deliberate: true, why: "closed by the application", error });
   state.closed = true;
   state.monitors.clear();
   state.locks.clear();

@@ -138,13 +138,15 @@ export function expireLinks(state: SessionState, nowMs: number): void {
         state,
         link,
         nowMs,
-        isDialing ? `no connection within ${connectMs} ms` : `no answer to the greeting within ${greetMs} ms`,
+        isDialing
+          ? `no connection within ${connectMs} ms`
+          : `connected, but the server did not answer the initial requests within ${greetMs} ms`,
       );
     } else if (isActive && confirmMs(state, link) <= nowMs) {
       giveUp(state, link, nowMs, `the server did not confirm its schema within ${state.options.limits.greetMs} ms`);
     } else if (probeMs(state, link) <= nowMs) {
       if (link.probeSentMs !== undefined)
-        giveUp(state, link, nowMs, `no sign of life for ${2 * state.options.probeMs} ms`);
+        giveUp(state, link, nowMs, `the server has not responded for ${2 * state.options.probeMs} ms`);
       else {
         link.probeSentMs = nowMs;
         request(state, link, "echo", [], { kind: "probe" });
@@ -155,7 +157,7 @@ export function expireLinks(state: SessionState, nowMs: number): void {
       link.isQuestioned = true;
     } else if (isActive && answerMs(state, link) <= nowMs) {
       if (link.owed.size === 0) request(state, link, "echo", [], { kind: "probe" });
-      else giveUp(state, link, nowMs, `no reply within ${ANSWER_MS} ms, although it sends other messages`);
+      else giveUp(state, link, nowMs, `no reply within ${ANSWER_MS} ms, although the server is sending other messages`);
     } else if (isActive) expireMonitors(state, link, nowMs);
   }
 }
@@ -165,7 +167,7 @@ function expireMonitors(state: SessionState, link: LinkState, nowMs: number): vo
   retryMonitors(state, link, nowMs);
   for (const monitor of state.monitors.values()) {
     if (monitorDeadlineMs(link, monitor) > nowMs) continue;
-    const why = `no rows within ${monitor.limitMs} ms`;
+    const why = `the server did not send the monitored rows within ${monitor.limitMs} ms`;
     // The next try gets more time, so that a large database is not requested without end.
     monitor.limitMs = Math.min(maxMs, monitor.limitMs * growth);
     const error = new TimeoutError(`${link.at.name}: ${why}`, { origin: "transport" });

@@ -236,7 +236,7 @@ export class TransactionBuilder {
         "the transaction was sent already; operations belong inside the function given to transact",
       );
     if (this.operations.length >= OPERATIONS_MAX)
-      throw new ValueError(table, undefined, `a transaction has at most ${OPERATIONS_MAX} operations; split it`);
+      throw new ValueError(table, undefined, `a transaction can have at most ${OPERATIONS_MAX} operations; split it`);
     const operation: LaidOperation = { id: this.#nextId++, role, op, table, json, expectation: more.expectation };
     // An expectation applies right before its operation, because earlier operations may have made the rows.
     if (more.before === undefined) this.operations.push(operation);

@@ -104,7 +104,7 @@ function tooManyRows(encoder: OperationEncoder, changes: readonly LaidOperation[
       table: name,
       where: [],
       judge: ({ length }) =>
-        length > maxRows ? violated(`${name} would have ${length} rows, and may have ${maxRows}`) : undefined,
+        length > maxRows ? violated(`${name} would have ${length} rows, but its maxRows is ${maxRows}`) : undefined,
     }));
 }
 
@@ -122,7 +122,7 @@ function duplicates(encoder: OperationEncoder, { op, table = "", json }: LaidOpe
     .map((index) => {
       const where = index.map((column): Json[] => [column, "==", row[column] ?? (defaultOf(column) as Json)]);
       const values = where.map(([column, , value]) => `${column} ${stringifyJson(value as Json)}`).join(" and ");
-      const details = `several ${table} rows would have ${values}, which an index forbids`;
+      const details = `several ${table} rows would have ${values}, which violates a unique index`;
       return { table, where, judge: ({ length }) => (length > 1 ? violated(details) : undefined) };
     });
 }

@@ -55,11 +55,16 @@ export function decideByReply(sent: SentTransaction, reply: Json): Decision {
   const { error } = verdict;
   if (verdict.type === "unclear") {
     if (dryRun || !changesData(operations)) return { type: "failed", error };
-    return { type: "unknown", why: `transact: ${error.message}; it may have been committed or not`, cause: error };
+    return {
+      type: "unknown",
+      why: `transact: ${error.message}; the transaction may or may not have been committed`,
+      cause: error,
+    };
   }
   if (verdict.failed?.role === "witness") {
     if (isFirstRun(error.details)) return { type: "unwitnessed" };
-    const why = "transact: the parent of an inserted row is missing, and an earlier run may have been committed";
+    const why =
+      "transact: the parent of an inserted row is missing, but the server may already have committed this transaction in an earlier attempt";
     return { type: "unknown", why, cause: error };
   }
   if (guard === undefined) return { type: "failed", error };
@@ -84,7 +89,8 @@ export function decideByRows(
 ): Decision {
   if (committed === true) return committedBefore(operations);
   if (committed === false && guard !== undefined) return beaten(guard, error);
-  const why = "transact: its own guard refused it, so an earlier run of it may have been committed";
+  const why =
+    "transact: the check against duplicate commits failed, so the server may already have committed this transaction in an earlier attempt";
   return { type: "unknown", why, cause: error };
 }
 
@@ -110,12 +116,12 @@ function explain(operations: readonly LaidOperation[], verdict: Verdict): Verdic
   const index = operations.indexOf(failed);
   if (failed.role === "expect") return { type: "failed", error: refusedExpectation(failed, index), failed };
   if (failed.role === "keep") {
-    const details = `nothing was committed: an inserted row that the function returns would not exist, because the ${failed.table} row that must hold it is missing, or the transaction removes it again`;
+    const details = `nothing was committed: your function returns an inserted row that would not exist after the commit. Check that its parent ${failed.table} row exists, and that the transaction does not remove the new row`;
     const error = new ExpectationError(1, 0, { operation: { index, op: failed.op, table: failed.table }, details });
     return { type: "failed", error, failed };
   }
   if (failed.role !== "verify") return verdict;
-  const message = `another writer changed a ${failed.table} row that was read; nothing was committed`;
+  const message = `another writer changed a ${failed.table} row after this transaction read it; nothing was committed`;
   const operation = { index, op: failed.op, table: failed.table };
   return { type: "failed", error: new ConflictError(1, message, { operation, cause }), failed };
 }

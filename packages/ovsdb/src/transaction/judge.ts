@@ -35,7 +35,7 @@ export function judgeReply(operations: readonly LaidOperation[], reply: Json): V
     const operation = operations[position] as LaidOperation;
     const result = results[position];
     if (!isJsonObject(result) || !ANSWERS[operation.op]?.(result))
-      return unclear(`the result of ${nameOperation(operation, position)} is missing or has another form`);
+      return unclear(`the result of ${nameOperation(operation, position)} is missing or has the wrong format`);
     byId.set(operation.id, result);
   }
   return { type: "committed", results: byId };
@@ -72,7 +72,7 @@ export function unmetExpectation(
     if (operation.role !== "caller" || operation.expectation === undefined) continue;
     const count = results.get(operation.id)?.["count"];
     if (typeof count !== "number" || expectationHolds(operation.expectation, count)) continue;
-    const details = "the transaction was committed: the count is only known afterwards";
+    const details = "the transaction was committed anyway, because this row count can only be checked after the commit";
     return new ExpectationError(boundFor(operation.expectation, count), count, {
       operation: { index, op: operation.op, table: operation.table },
       details,

@@ -136,7 +136,7 @@ export function touchedRows(probe: readonly JsonObject[], reply: readonly Json[]
   if (touched.size > GUARD_ROWS_MAX) {
     throw new LimitError(
       "GUARD_ROWS_MAX",
-      `the guard of { once: true } would hold ${touched.size} rows, more than ${GUARD_ROWS_MAX}; narrow the where, or split the transaction`,
+      `{ once: true } supports at most ${GUARD_ROWS_MAX} rows, but this transaction affects ${touched.size}; narrow the where condition, or split the transaction`,
     );
   }
   return [...touched.values()];
@@ -240,12 +240,12 @@ export function judgeGuard(guard: Guard, reply: readonly Json[], alone: boolean)
     if (!exists && guard.mayVanish)
       return {
         committed: "unknown",
-        why: "its rows are missing, but the commit itself may have removed them; read what else it changes. With { once: true }, or with expect on a parent, it would be known",
+        why: "the inserted rows are missing, but the commit itself may have removed them. Check whether the transaction's other changes were applied. To avoid this ambiguity, use { once: true }, or expect() on the parent row",
       };
     if (!exists || !guard.chosen) return { committed: exists };
     return {
       committed: "unknown",
-      why: "a row with the uuid that you chose exists, and it may be older than this transaction; compare its columns",
+      why: "a row with the uuid that you chose exists, but it may be older than this transaction; compare its columns with the values that you inserted",
     };
   }
   const like = (side: "before" | "after"): boolean =>
@@ -254,12 +254,12 @@ export function judgeGuard(guard: Guard, reply: readonly Json[], alone: boolean)
   if (!like("after"))
     return {
       committed: "unknown",
-      why: "another writer has changed the same rows since; their present values fit neither outcome",
+      why: "another writer has since changed the same rows, so their values do not show whether the transaction was committed",
     };
   if (!guard.relative || alone) return { committed: true };
   return {
     committed: "unknown",
-    why: "the rows are as it makes them, but it depends on their old values, as an edit or add() does, and another writer may have made the same change. That is excluded only by a { lock } that is still held, or by a row inserted along with it. An edit that only sets a wanted state can be called again",
+    why: "the rows have the expected values, but another writer may have made the same relative change (an edit or add()). If your edit only sets a desired state, it is safe to retry. To avoid this ambiguity, keep holding a { lock }, or insert a row in the same transaction",
   };
 }
 

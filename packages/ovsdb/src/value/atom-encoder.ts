@@ -54,7 +54,7 @@ export function atomEncoder(place: Place, base: BaseType): AtomEncoder {
             place,
             value,
             "is too near the limits of a double",
-            `ovsdb-server could not read it back; use 0, or a size from ${REAL_SIZE_MIN} to ${REAL_SIZE_MAX}`,
+            `ovsdb-server could not read it back; use 0, or a magnitude from ${REAL_SIZE_MIN} to ${REAL_SIZE_MAX}`,
           );
         }
         check?.(value + 0);
@@ -141,8 +141,8 @@ function rangeCheck(place: Place, base: BaseType): Check | undefined {
     if (minLength === 0 && maxLength === Number.POSITIVE_INFINITY) return undefined;
     return (atom) => {
       const length = codePoints(atom as string);
-      if (length < minLength) refuse(place, atom, `is too short (${length} characters)`, `use at least ${minLength}`);
-      if (length > maxLength) refuse(place, atom, `is too long (${length} characters)`, `use at most ${maxLength}`);
+      if (length < minLength) refuse(place, atom, `is too short (length ${length})`, `use at least ${minLength}`);
+      if (length > maxLength) refuse(place, atom, `is too long (length ${length})`, `use at most ${maxLength}`);
     };
   }
   if (min === undefined && max === undefined) return undefined;

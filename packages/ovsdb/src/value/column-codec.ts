@@ -140,7 +140,7 @@ function applyMapDiff(place: Place, type: ColumnType, old: Map_, diff: Map_): Ma
 function sized<Collection>(place: Place, type: ColumnType, size: number, collection: Collection): Collection {
   if (size < type.min || size > type.max) {
     throw new ProtocolError(
-      `${place.table}.${place.column}: a difference leaves ${size} elements, but the column holds ${type.min} to ${type.max}`,
+      `${place.table}.${place.column}: an update from the server leaves an element count of ${size}, but the column allows ${type.min} to ${type.max}`,
       place,
     );
   }

@@ -281,7 +281,7 @@ export class ByteSource {
     try {
       return this.#decoding.utf8(bytes, start, end);
     } catch (cause) {
-      throw new ProtocolError("a message is not valid UTF-8 (RFC 7047 §4 asks for it)", { cause });
+      throw new ProtocolError("a message is not valid UTF-8 (RFC 7047 §4 requires UTF-8)", { cause });
     }
   }
 
@@ -322,7 +322,7 @@ export class ByteSource {
 
   #checkMemory(bytes: number): void {
     if (bytes > this.#limits.memoryMax)
-      throw beyondLimit("memoryMax", this.#limits, "that needs an estimated memory of more than");
+      throw beyondLimit("memoryMax", this.#limits, "whose estimated memory use in bytes exceeds");
   }
 
   #nextChunk(): boolean {

@@ -128,7 +128,7 @@ class ExactParser {
     let searched = this.#at + 1;
     for (;;) {
       const quote = this.#text.indexOf('"', searched);
-      if (quote === -1) this.#fail("string without an end");
+      if (quote === -1) this.#fail("unterminated string");
       let backslashes = 0;
       while (quote - backslashes > searched && this.#text.charCodeAt(quote - backslashes - 1) === 0x5c) backslashes++;
       searched = quote + 1;

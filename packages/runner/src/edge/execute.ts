@@ -46,7 +46,7 @@ export async function execute(
   if (slot === undefined)
     throw new RunnerError(
       "TIMED_OUT",
-      `${command} was not started within ${timeoutMs} ms, because ${PROGRAMS_MAX} other programs run; start fewer at a time`,
+      `${command} was not started within ${timeoutMs} ms, because ${PROGRAMS_MAX} other commands are still running; start fewer at a time`,
     );
   const startMs = performance.now();
   const child = await start(command, args, {
@@ -182,7 +182,7 @@ function reported(stderr: string): Error | undefined {
 }
 
 export function timedOut(command: string, timeoutMs: number, cause?: Error): RunnerError {
-  const message = `${command} was killed after ${timeoutMs} ms; it hangs, or this machine or the way to it is too busy`;
+  const message = `${command} was killed after ${timeoutMs} ms; check for a hung process, an overloaded host or a slow network`;
   return new RunnerError("TIMED_OUT", message, { cause });
 }
 

@@ -64,7 +64,7 @@ export function sshRunner(options: SshOptions): Runner {
       const words = reasonOf({ ...result, stderr: `${preface.unfinished}${result.stderr}` });
       throw new RunnerError(
         "UNREACHABLE",
-        `${name}: the login runs no commands (exit code ${result.exitCode}): ${words}; log in as a user whose shell may start sh, without a forced command`,
+        `${name}: logged in, but could not run a command (exit code ${result.exitCode}): ${words}; log in as a user whose shell may start sh, without a forced command`,
         { hasStarted, isDenied: true },
       );
     },
@@ -88,7 +88,7 @@ export function sudoRunner(runner: Runner): Runner {
       if (hasStarted || result.exitCode === 0) return result;
       const remedy =
         result.exitCode === 127
-          ? "install sudo there"
+          ? "install sudo on that host"
           : 'allow this user to run commands without a password and without a terminal, with the line "USER ALL=(root) NOPASSWD: ALL" in /etc/sudoers.d/ovnha';
       throw new RunnerError(
         "NOT_STARTED",

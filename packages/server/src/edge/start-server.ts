@@ -138,7 +138,7 @@ export async function startServer(options: StartServerOptions): Promise<RunningS
       clients.chunkBytes = bytes;
     },
     convert(schema) {
-      if (isStopped) throw new Error("the server is stopped; convert its database while it runs");
+      if (isStopped) throw new Error("cannot convert the database while the server is stopped; start the server first");
       convertServed(server, schema);
       clients.pump();
     },

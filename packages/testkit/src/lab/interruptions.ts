@@ -22,7 +22,7 @@ export const TAKE_OVER_MS = 65_000;
 
 export const INTERRUPTIONS = {
   "host-reboots": {
-    about: "a member loses its power, and boots with all services after the command has ended",
+    about: "a member loses power, and boots with all services after the command has exited",
     make: (host) => host.powerOff(),
     async end(host, lab) {
       await host.boot();
@@ -31,7 +31,7 @@ export const INTERRUPTIONS = {
     },
   },
   "ssh-drops": {
-    about: "the ssh connections to a member are reset, and new ones are refused until the command has ended",
+    about: "the ssh connections to a member are reset, and new ones are refused until the command has exited",
     make: (host) => host.filter("tcp dport 22 reject with tcp reset"),
     async end(host, lab) {
       await host.clearFilters();
@@ -39,7 +39,7 @@ export const INTERRUPTIONS = {
     },
   },
   "disk-fills": {
-    about: "the disk of a member fills up, and is freed after the command has ended",
+    about: "the disk of a member fills up, and is freed after the command has exited",
     make: (host) => host.fillDisk(),
     async end(host, lab) {
       host.freeDisk();

@@ -84,7 +84,7 @@
       {{- $remote = printf "the storage class %s (%s)" $class $provisioner }}
     {{- end }}
     {{- if $remote }}
-      {{- printf "The claim %s uses %s, which is not known to be local. If mounting it needs the pod network, the keeper cannot start during an OVN outage. %s\n" $name $remote $remedy }}
+      {{- printf "The PersistentVolumeClaim %s uses %s, which is not known to be local. If mounting it needs the pod network, the keeper cannot start during an OVN outage. %s\n" $name $remote $remedy }}
     {{- end }}
   {{- end }}
 {{- end }}
@@ -96,9 +96,9 @@
   {{- $isSameNode := deepEqual $pod.affinity (include "ovnha.nodeAffinity" . | fromYaml) }}
   {{- range $pod.volumes }}
     {{- if and (eq .name "backups") (or (not (deepEqual . $wanted)) (and .hostPath (not $isSameNode))) }}
-      {{- $old := print "on the claim " (.persistentVolumeClaim).claimName }}
+      {{- $old := print "on the PersistentVolumeClaim " (.persistentVolumeClaim).claimName }}
       {{- with .hostPath }}{{ $old = printf "in %s on the previous pod's node" .path }}{{ end }}
-      {{- printf "The backup location has changed. Earlier backups stay %s, where ovnha no longer looks. Take a backup now, by creating a Job from cronjob/ovnha-backup.\n" $old }}
+      {{- printf "The backup location has changed. Earlier backups remain %s, but ovnha will no longer find them. Take a backup now, by creating a Job from cronjob/ovnha-backup.\n" $old }}
     {{- end }}
   {{- end }}
 {{- end }}

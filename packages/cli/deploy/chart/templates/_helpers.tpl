@@ -1,7 +1,7 @@
 {{- /* "helm upgrade --reuse-values" ignores the new values.yaml, so every value added since 0.2.0 needs a default in the templates. */}}
 
 {{- define "ovnha.image" -}}
-{{ required "name the image that you have built from deploy/Dockerfile: --set image=REGISTRY/ovnha:TAG" .Values.image }}
+{{ required "image is not set; build an image from deploy/Dockerfile, and add --set image=REGISTRY/ovnha:TAG" .Values.image }}
 {{- end }}
 
 {{- /* Not empty if the keeper carries out steps of "ovnha recover" that stop the controllers. */}}

@@ -8,14 +8,14 @@
 {{- end }}
 {{- range .Values.keeper.retired }}
 {{- if not (regexMatch "(?i)^(unix:.+|[\\w.-]+|[0-9a-f]*:[0-9a-f]*:[0-9a-f:.]*(%.+)?)$" .) }}
-{{- fail (printf "keeper.retired has %q; write a host name or an IP address alone, such as 10.0.0.3" .) }}
+{{- fail (printf "keeper.retired has the invalid entry %q; use a plain host name or IP address, such as 10.0.0.3" .) }}
 {{- end }}
 {{- end }}
 
 {{- /* Otherwise no backup would be removed, until the volume is full. */}}
 {{- range splitList "," .Values.backups.keep }}
 {{- if not (regexMatch "^((last|hourly|daily|weekly|monthly|yearly)=\\d+|(within|size)=\\d.*)$" (nospace .)) }}
-{{- fail (printf "backups.keep has %q; write rules of \"ovnha backup rotate\", such as daily=7,weekly=4" .) }}
+{{- fail (printf "backups.keep has the invalid retention rule %q; use rules such as daily=7,weekly=4 (see \"ovnha backup rotate --help\")" .) }}
 {{- end }}
 {{- end }}
 
@@ -23,12 +23,12 @@
 {{- if lookup "apps/v1" "Deployment" .Release.Namespace "" }}
 {{- $central := lookup "apps/v1" "Deployment" .Release.Namespace "ovn-central" }}
 {{- if and (not $central) .Release.IsInstall .Values.backups.atInstall (not .Values.siteConfigMap) }}
-{{- fail (printf "the namespace %s has no Deployment ovn-central; name that of Kube-OVN with --namespace" .Release.Namespace) }}
+{{- fail (printf "the namespace %s has no Deployment ovn-central; set --namespace to the namespace where Kube-OVN is installed" .Release.Namespace) }}
 {{- end }}
 {{- /* A budget that is too large lets no member go, and one that is too small lets them go while the gate is shut. */}}
 {{- $members := dig "spec" "replicas" 0 $central | int }}
 {{- if and .Values.gate.enabled $members (ne $members (int .Values.gate.members)) }}
-{{- fail (printf "gate.members differs from the replicas of ovn-central; add --set gate.members=%d" $members) }}
+{{- fail (printf "gate.members must equal the ovn-central replica count; add --set gate.members=%d" $members) }}
 {{- end }}
 {{- end }}
 

@@ -32,10 +32,10 @@ spec:
     - expression: >-
         (request.resource.resource == 'jobs' ? ['ovnha-files-'] : ['ovnha-hold-', 'ovnha-freeze-'])
         .exists(prefix, request.name.startsWith(prefix))
-      message: ovnha may make only the pods ovnha-hold and ovnha-freeze, and the Jobs ovnha-files
+      message: ovnha may create only ovnha-hold and ovnha-freeze pods, and ovnha-files Jobs
     {{- else }}
     - expression: "request.name.startsWith(request.resource.resource == 'jobs' ? 'ovnha-files-' : 'ovnha-hold-')"
-      message: ovnha may make only the pods ovnha-hold and the Jobs ovnha-files
+      message: ovnha may create only ovnha-hold pods and ovnha-files Jobs
     {{- end }}
 ---
 apiVersion: admissionregistration.k8s.io/v1

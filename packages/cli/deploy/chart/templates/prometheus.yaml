@@ -8,7 +8,7 @@ spec:
   endpoints: [{ port: metrics, interval: 10s }]
 {{- end }}
 {{- if .Values.prometheus.rules }}
-{{- $groups := (fromYaml .Values.prometheus.rules).groups | required "prometheus.rules must be the text of a rule file; give it with --set-file" }}
+{{- $groups := (fromYaml .Values.prometheus.rules).groups | required "prometheus.rules must be the contents of a Prometheus rule file; use --set-file prometheus.rules=FILE" }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
@@ -27,7 +27,7 @@ spec:
           for: 2m
           labels: { severity: warning, command: "kubectl describe pods --namespace {{ .Release.Namespace }} --selector app=ovnha" }
           annotations:
-            summary: The pod of the exporter and the keeper does not run
-            description: No other alert of ovnha can fire, and no backup is taken.
+            summary: The ovnha pod (Prometheus exporter and automatic recovery) is not running
+            description: No other ovnha alert can fire, and no backups are being taken. Find the cause with "kubectl describe pods --namespace {{ .Release.Namespace }} --selector app=ovnha".
     {{- end }}
 {{- end }}

@@ -53,10 +53,10 @@ spec:
         (['ovn-central-', 'ovnha-files-', 'ovnha-hold-'] + (request.operation == 'DELETE'
         ? ['ovnha-freeze-', 'kube-ovn-controller-', 'kube-ovn-monitor-']
         : ['ovs-ovn-', 'kube-ovn-pinger-'])).exists(prefix, request.name.startsWith(prefix))
-      message: ovnha may use only the pods of Kube-OVN that a recovery needs, and those that it starts
+      message: ovnha may use only its own helper pods and the Kube-OVN pods that a recovery needs
     {{- else }}
     - expression: "['ovn-central-', 'ovnha-files-', 'ovnha-hold-'].exists(prefix, request.name.startsWith(prefix))"
-      message: ovnha may use only the pods of ovn-central, and those that it starts
+      message: ovnha may use only its own helper pods and the ovn-central pods
     {{- end }}
 ---
 apiVersion: admissionregistration.k8s.io/v1

@@ -53,7 +53,7 @@ export class KeepLoop implements KeptState {
       throw new ValueError(
         undefined,
         undefined,
-        "keep needs the option lock: a letter or _, then letters, digits and _",
+        "keep needs a valid lock name in the option lock; use a letter or _, then letters, digits and _",
       );
     const { timeoutMs = SOURCE_MS } = options;
     if (!(timeoutMs > 0 && timeoutMs < 2 ** 31))
@@ -134,8 +134,8 @@ export class KeepLoop implements KeptState {
     return new Promise<DesiredState>((resolve, reject) => {
       const abort = (): void => reject(new ClosedError("keep was closed"));
       const disarm = this.#reconciler.clock.after(timeoutMs, () => {
-        const what = `the function of keep has not returned within ${timeoutMs} ms, so the lock is released`;
-        reject(new TimeoutError(`${what}; check what it waits for, or raise timeoutMs`));
+        const what = `the function passed to keep did not return within ${timeoutMs} ms, so the lock is being released`;
+        reject(new TimeoutError(`${what}; check what the function is waiting for, or raise timeoutMs`));
         this.#lock?.release().catch(() => {});
       });
       end = () => {
@@ -150,7 +150,7 @@ export class KeepLoop implements KeptState {
 
   #report(error: unknown): void {
     const warn = (failure: unknown): void =>
-      process.emitWarning(`keep (lock ${this.#options.lock}) tries again after: ${String(failure)}`);
+      process.emitWarning(`keep (lock ${this.#options.lock}) will retry after this error: ${String(failure)}`);
     try {
       (this.#options.onError ?? warn)(error);
     } catch (failure) {

@@ -123,7 +123,7 @@ export class Reconciler {
       .until(() => pending().length === 0, forwarded(left()))
       .catch((cause: unknown) => {
         if (!(cause instanceof TimeoutError)) throw cause;
-        const remedy = "check that ovn-northd runs, and that a chassis has an interface for each port";
+        const remedy = "check that ovn-northd is running, and that a chassis has an interface for each port";
         throw new TimeoutError(`these ports are not up: ${pending().slice(0, 10).join(", ")}; ${remedy}`, { cause });
       });
   }
@@ -226,7 +226,7 @@ export class Reconciler {
         if (!mayRepeat || attempt >= ATTEMPTS || left().timeoutMs === 1) {
           // After a lost reply, no other error may say that nothing was committed.
           if (lost !== undefined || !isBeaten) throw lost?.error ?? error;
-          const reason = `another writer changed the same rows first in each of ${attempt} attempts; nothing was committed`;
+          const reason = `another writer changed the same rows on every attempt (attempts: ${attempt}); nothing was committed`;
           throw new ConflictError(attempt, reason, { cause: error });
         }
         if (attempt > 1) await this.pause(Math.min(PAUSE_MS_MAX, 2 ** attempt), options.signal);
@@ -258,7 +258,7 @@ export class Reconciler {
     } catch (cause) {
       if (!(cause instanceof OvsdbError) || cause.code === "CLOSED") throw cause;
       const late = wait === "sb" ? "ovn-northd" : "ovn-northd or the ovn-controller of a chassis";
-      const message = `the change is committed, but ${late} has not processed it in time; check that it runs`;
+      const message = `the change is committed, but ${late} has not processed it in time; check that the daemon is running`;
       throw new TimeoutError(message, { cause });
     }
   }

@@ -47,7 +47,11 @@ export class Turns {
   #wait(waiting: Set<Waiting>, { signal, timeoutMs }: WaitOptions): Promise<void> {
     signal?.throwIfAborted();
     if (waiting.size >= WAITING_MAX)
-      throw new ValueError(undefined, undefined, `${WAITING_MAX} calls of this owner are waiting; await some first`);
+      throw new ValueError(
+        undefined,
+        undefined,
+        `${WAITING_MAX} calls are already queued for this owner; wait for some to finish`,
+      );
     return new Promise((resolve, reject) => {
       const leave = (settle: () => void): void => {
         waiting.delete(call);
@@ -62,7 +66,7 @@ export class Turns {
         fail: (error) => leave(() => reject(error)),
       };
       const abort = (): void => call.fail(signal?.reason);
-      const late = "an earlier call of this owner has not ended in time, and nothing was sent; raise timeoutMs";
+      const late = "timed out waiting for an earlier call for the same owner, so nothing was sent; raise timeoutMs";
       const expire = (): void => call.fail(new TimeoutError(late));
       const disarm = timeoutMs !== undefined && timeoutMs < 2 ** 31 ? this.#clock.after(timeoutMs, expire) : undefined;
       followAbort(signal, abort);

@@ -192,11 +192,15 @@ export class SocketLink implements AcceptedConnection {
     // Node.js would count a waiting text in characters, and the limit is in bytes.
     const bytes = Buffer.from(text);
     if (this.backlogBytes + bytes.length > this.#sendQueueBytesMax) {
-      const waiting = `${this.backlogBytes} bytes wait to be written to ${formatEndpoint(this.endpoint)} and ${bytes.length} more came`;
+      const waiting = `the send queue for ${formatEndpoint(this.endpoint)} is full (${this.backlogBytes} bytes queued, ${bytes.length} more to send)`;
       this.close(
-        new LimitError("sendQueueBytesMax", `${waiting}; the server does not read, or sendQueueBytesMax is too low`, {
-          origin: "transport",
-        }),
+        new LimitError(
+          "sendQueueBytesMax",
+          `${waiting}; check that the server is responding, or raise sendQueueBytesMax`,
+          {
+            origin: "transport",
+          },
+        ),
       );
       return false;
     }

@@ -210,7 +210,7 @@ class SocketListener implements Listener {
   }
 
   #warn(error: OvsdbError): void {
-    publishWarning(`a server that connected was refused: ${error.message}`, error);
+    publishWarning(`rejected an incoming connection: ${error.message}`, error);
   }
 }
 

@@ -17,83 +17,98 @@ export type Progress = {
 };
 
 const SYSTEM: Readonly<Record<string, string>> = {
-  ECONNREFUSED: "no server is listening on this address; check address and port, and that the server runs",
-  ENOENT: "this socket does not exist; check the path, and that the server runs",
-  EACCES: "permission denied; check the rights on the socket and its folder",
+  ECONNREFUSED: "no server is listening on this address; check the address and port, and that the server is running",
+  ENOENT: "this socket does not exist; check the path, and that the server is running",
+  EACCES: "permission denied; check the permissions of the socket and its directory",
   ENOTFOUND: "the host name is not known; check its spelling and the resolver",
-  EAI_AGAIN: "the name server does not answer; check the resolver",
-  ETIMEDOUT: "no answer; check routes and firewalls",
+  EAI_AGAIN: "the DNS server is not responding; check the resolver",
+  ETIMEDOUT: "the connection timed out; check routes and firewalls",
   EHOSTUNREACH: "the host cannot be reached; check routes and the network",
   ENETUNREACH: "the network cannot be reached; check routes and the network",
   ECONNRESET: "the server reset the connection",
   EPIPE: "the server closed the connection while it was being written to",
   ENOTSOCK: "the path is not a socket",
   EADDRINUSE: "another process already uses this address; stop it, or choose another",
-  EADDRNOTAVAIL: "the address is not one of this machine",
+  EADDRNOTAVAIL: "the address is not assigned to this machine",
 };
 
 /** OpenSSL's names for the refusals of a certificate, sorted by what an operator does about them. */
 const CERTIFICATE: Readonly<Record<string, readonly [TlsReason, string]>> = {
   CERT_HAS_EXPIRED: [
     "expired",
-    "its certificate, or one in its chain, has expired; renew it, and check this machine's clock",
+    "the peer's certificate, or one in its chain, has expired; renew it, and check this machine's clock",
   ],
-  CERT_NOT_YET_VALID: ["not-yet-valid", "its certificate is not valid yet; check the clocks of both machines"],
+  CERT_NOT_YET_VALID: ["not-yet-valid", "the peer's certificate is not valid yet; check the clocks of both machines"],
   ERR_TLS_CERT_ALTNAME_INVALID: [
     "wrong-host",
-    "its certificate is for another name; connect by a name in it, give that name as serverName, or set verifyHost: false to check only the authority, as ovn-nbctl does",
+    "the peer's certificate does not match the host name; connect to a name in the certificate, set serverName to such a name, or set verifyHost: false to verify only the CA, as ovn-nbctl does",
   ],
   SELF_SIGNED_CERT_IN_CHAIN: [
     "self-signed",
-    "its chain ends in a certificate authority that is not among the trusted ones; add it to ca",
+    "the peer's certificate chain ends in an untrusted CA; add the CA certificate to the TLS option ca",
   ],
   DEPTH_ZERO_SELF_SIGNED_CERT: [
     "self-signed",
-    "its certificate is signed by itself and not trusted; give it as ca if it is the right one",
+    "the peer's certificate is self-signed; if you trust the certificate, add it to the TLS option ca",
   ],
   UNABLE_TO_VERIFY_LEAF_SIGNATURE: [
     "unknown-ca",
-    "its certificate is signed by an authority that is not among the trusted ones; add that to ca",
+    "the peer's certificate is signed by an untrusted CA; add the CA certificate to the TLS option ca",
   ],
   UNABLE_TO_GET_ISSUER_CERT: [
     "unknown-ca",
-    "the issuer of its certificate is not among the trusted ones; add it to ca",
+    "the peer's certificate has an untrusted issuer; add the issuer's certificate to the TLS option ca",
   ],
   UNABLE_TO_GET_ISSUER_CERT_LOCALLY: [
     "unknown-ca",
-    "the issuer of its certificate is not among the trusted ones; add it to ca",
+    "the peer's certificate has an untrusted issuer; add the issuer's certificate to the TLS option ca",
   ],
   CERT_SIGNATURE_FAILURE: [
     "unknown-ca",
-    "its certificate was signed by another authority of the same name; use the present ca file",
+    "the peer's certificate was signed by a different CA with the same name as a trusted CA; set the TLS option ca to the current CA certificate",
   ],
-  CERT_UNTRUSTED: ["unknown-ca", "its certificate is not trusted for this use"],
-  CERT_REVOKED: ["revoked", "its certificate was revoked"],
-  INVALID_PURPOSE: ["bad-purpose", "its certificate is not meant for this side of a connection (extended key usage)"],
-  INVALID_CA: ["unknown-ca", "a certificate in its chain is not an authority"],
+  CERT_UNTRUSTED: ["unknown-ca", "the peer's certificate is not trusted for this use"],
+  CERT_REVOKED: ["revoked", "the peer's certificate was revoked"],
+  INVALID_PURPOSE: [
+    "bad-purpose",
+    "the peer's certificate is not meant for this side of a connection (extended key usage)",
+  ],
+  INVALID_CA: ["unknown-ca", "a certificate that signs the peer's chain is not a CA certificate"],
 };
 
 /** TLS alerts, with which the server refuses the client (RFC 8446 §6.2). OpenSSL's code contains one of these. */
 const ALERTS: readonly (readonly [string, TlsReason, string])[] = [
-  ["CERTIFICATE_REQUIRED", "no-client-certificate", "it asks for a client certificate; give cert and key"],
-  ["ALERT_UNKNOWN_CA", "client-certificate-refused", "it does not trust the authority that signed our certificate"],
-  ["ALERT_CERTIFICATE_EXPIRED", "client-certificate-refused", "it says that our certificate has expired"],
-  ["ALERT_CERTIFICATE_REVOKED", "client-certificate-refused", "it says that our certificate was revoked"],
-  ["ALERT_BAD_CERTIFICATE", "client-certificate-refused", "it refused our certificate"],
-  ["ALERT_CERTIFICATE_UNKNOWN", "client-certificate-refused", "it refused our certificate"],
-  ["ALERT_UNSUPPORTED_CERTIFICATE", "client-certificate-refused", "it refused the kind of our certificate"],
-  ["ALERT_ACCESS_DENIED", "client-certificate-refused", "it knows our certificate and denies access"],
-  ["ALERT_DECRYPT_ERROR", "client-certificate-refused", "it could not verify our signature or certificate"],
-  ["PEER_DID_NOT_RETURN_A_CERTIFICATE", "no-client-certificate", "it gave no client certificate"],
-  ["ALERT_PROTOCOL_VERSION", "protocol", "it supports none of the allowed TLS versions; see minVersion"],
-  ["UNSUPPORTED_PROTOCOL", "protocol", "it supports none of the allowed TLS versions; see minVersion"],
-  ["NO_SHARED_CIPHER", "protocol", "no cipher is common to both sides; see ciphers"],
+  [
+    "CERTIFICATE_REQUIRED",
+    "no-client-certificate",
+    "the peer requires a client certificate; set the TLS options cert and key",
+  ],
+  ["ALERT_UNKNOWN_CA", "client-certificate-refused", "the peer does not trust the CA that signed our certificate"],
+  ["ALERT_CERTIFICATE_EXPIRED", "client-certificate-refused", "the peer reports that our certificate has expired"],
+  ["ALERT_CERTIFICATE_REVOKED", "client-certificate-refused", "the peer reports that our certificate was revoked"],
+  ["ALERT_BAD_CERTIFICATE", "client-certificate-refused", "the peer refused our certificate"],
+  ["ALERT_CERTIFICATE_UNKNOWN", "client-certificate-refused", "the peer refused our certificate"],
+  ["ALERT_UNSUPPORTED_CERTIFICATE", "client-certificate-refused", "the peer refused our certificate type"],
+  ["ALERT_ACCESS_DENIED", "client-certificate-refused", "the peer recognized our certificate, but denied access"],
+  ["ALERT_DECRYPT_ERROR", "client-certificate-refused", "the peer could not verify our signature or certificate"],
+  ["PEER_DID_NOT_RETURN_A_CERTIFICATE", "no-client-certificate", "the peer did not send a client certificate"],
+  [
+    "ALERT_PROTOCOL_VERSION",
+    "protocol",
+    "the peer supports none of the allowed TLS versions; check the TLS option minVersion",
+  ],
+  [
+    "UNSUPPORTED_PROTOCOL",
+    "protocol",
+    "the peer supports none of the allowed TLS versions; check the TLS option minVersion",
+  ],
+  ["NO_SHARED_CIPHER", "protocol", "no cipher is common to both sides; check the TLS option ciphers"],
   [
     "ALERT_HANDSHAKE_FAILURE",
     "alert",
-    "it refused the handshake: no common cipher, or it asks for a client certificate (cert and key)",
+    "the peer refused the TLS handshake; check that both sides share a cipher, and set cert and key if a client certificate is required",
   ],
-  ["UNRECOGNIZED_NAME", "wrong-host", "it does not serve this name; see serverName"],
+  ["UNRECOGNIZED_NAME", "wrong-host", "the peer does not serve this name; check the TLS option serverName"],
   ["WRONG_VERSION_NUMBER", "not-tls", "the server does not speak TLS on this port; if it is a plain port, use tcp:"],
   ["PACKET_LENGTH_TOO_LONG", "not-tls", "the server does not speak TLS on this port; if it is a plain port, use tcp:"],
   ["HTTP_REQUEST", "not-tls", "the server does not speak TLS on this port; if it is a plain port, use tcp:"],
@@ -120,7 +135,7 @@ export function socketError(endpoint: Endpoint, error: Error | undefined, progre
     if (progress.isOpen && !progress.hasHeard) {
       return new TlsError(
         "client-certificate-refused",
-        `${place}: the server hung up right after the TLS handshake, which is how TLS 1.3 refuses a client certificate (cert, key)`,
+        `${place}: the server disconnected right after the TLS handshake, which usually means that it refused the client certificate; check the TLS options cert and key`,
         { cause: error },
       );
     }

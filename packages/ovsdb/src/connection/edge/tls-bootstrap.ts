@@ -23,7 +23,7 @@ export async function bootstrapCa(socket: TLSSocket, path: string, place: string
   if (!isAuthority) {
     throw new TlsError(
       "no-bootstrap",
-      `${place}: the server did not send its authority's certificate, so there is nothing to trust; start it with --peer-ca-cert, or copy the file`,
+      `${place}: the server did not send its CA certificate; start the server with --peer-ca-cert, or copy the CA certificate to this machine`,
     );
   }
   const base64 = certificate?.raw.toString("base64").match(/.{1,64}/g) ?? [];

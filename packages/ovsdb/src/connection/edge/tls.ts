@@ -104,7 +104,7 @@ export function filesTls(files: TlsFiles): TlsSource {
     } catch (cause) {
       const error = cause instanceof TlsError ? cause : unreadable(cause);
       if (good === undefined) throw error;
-      publishWarning(`TLS files could not be taken, the last good ones stay in use: ${error.message}`, error);
+      publishWarning(`could not reload the TLS files, so the previous versions remain in use: ${error.message}`, error);
       return good.material;
     }
   };
@@ -185,7 +185,9 @@ export function checkTrust(options: TlsOptions, ca: string | undefined): void {
 function checkPair(cert: string | undefined, key: string | undefined, names: string): void {
   if (cert === undefined && key === undefined) return;
   if (cert === undefined || key === undefined)
-    throw new TlsError("bad-key", "a certificate needs its key, and a key its certificate", { origin: "local" });
+    throw new TlsError("bad-key", "only one of the TLS options cert and key is set; set both or neither", {
+      origin: "local",
+    });
   try {
     createSecureContext({ cert, key });
   } catch (cause) {

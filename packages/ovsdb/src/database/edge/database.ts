@@ -300,7 +300,7 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
   }
 
   /** Disconnects from the present server and chooses one again, without a pause if the connection was healthy. */
-  reconnect(reason = "asked for by the program"): void {
+  reconnect(reason = "the application requested a reconnect"): void {
     this.#driver.feed({ type: "reconnect", reason });
   }
 

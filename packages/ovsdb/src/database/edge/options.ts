@@ -117,7 +117,7 @@ export function limitsOf(given: Limits = {}): Required<Limits> {
       throw new ValueError(
         undefined,
         undefined,
-        `limits.${name} is not a limit; there are ${Object.keys(DEFAULT_LIMITS).join(", ")}`,
+        `limits.${name} is not a known limit; use one of ${Object.keys(DEFAULT_LIMITS).join(", ")}`,
       );
     if (typeof value !== "number" || !(value > 0))
       throw new ValueError(undefined, undefined, `limits.${name} must be a positive number, not ${String(value)}`);

@@ -158,9 +158,9 @@ export class Replicas {
     this.#held.set(id, held);
     this.#host.feed({ type: "monitor", monitor: id, tables });
     try {
-      await this.#within(host.live(), options, "replicate: the first content did not arrive");
+      await this.#within(host.live(), options, "replicate: the initial sync did not finish");
     } catch (error) {
-      this.#end(id, new ClosedError("replicate was given up", { cause: error }));
+      this.#end(id, new ClosedError("replicate stopped before the initial sync finished", { cause: error }));
       throw error;
     }
     return { replica, members: this.#members<S, Sel>(id, held) };
@@ -205,7 +205,7 @@ export class Replicas {
         await this.#host.barrier({ signal: options.signal, timeoutMs });
         // Content that is requested again now will include everything before the barrier.
         const left = { signal: options.signal, timeoutMs: Math.max(1, Math.ceil(deadlineMs - clock.nowMs())) };
-        await this.#within(held.host.live(), left, "synced: the replica is still being loaded again");
+        await this.#within(held.host.live(), left, "synced: the replica did not finish resynchronizing");
       },
       setConditions: async (conditions, options = {}) => {
         options.signal?.throwIfAborted();
@@ -227,7 +227,7 @@ export class Replicas {
         const acked = new Promise<void>((resolve, reject) => held.ackWaiters.push({ seqno, resolve, reject }));
         this.#host.feed({ type: "conditions", monitor: id, conditions: wire });
         try {
-          await this.#within(acked, options, "setConditions: no server has put them into force");
+          await this.#within(acked, options, "setConditions: no server applied the new conditions");
         } finally {
           const waiters = held.ackWaiters.filter((waiter) => waiter.seqno !== seqno);
           held.ackWaiters.splice(0, held.ackWaiters.length, ...waiters);

@@ -99,9 +99,12 @@ export class Calls {
     if (signal?.aborted) return Promise.reject(signal.reason);
     if (holding?.aborted) return Promise.reject(holding.reason);
     if (this.pending >= this.#max) {
-      const remedy = "wait for some of them, or raise pendingCallsMax";
+      const remedy = "wait for pending calls to finish, or raise pendingCallsMax";
       return Promise.reject(
-        new LimitError("pendingCallsMax", `${this.#max} calls already wait for a reply; ${remedy}`),
+        new LimitError(
+          "pendingCallsMax",
+          `too many calls are waiting for a reply (the limit is ${this.#max}); ${remedy}`,
+        ),
       );
     }
     if (options.whileDown === "reject" && !this.#carrier.isReady()) return Promise.reject(this.#carrier.unavailable());

@@ -133,7 +133,7 @@ export class Locks {
     if (state === "owned") return request.answer(true);
     if (state === "waiting") return request.isTry ? request.answer(false) : undefined;
     const why = state === "stolen" ? "was stolen by another client" : "was lost with the connection to its server";
-    this.#end(name, error ?? new NotOwnerError(`the lock "${name}" ${why}; ask for it again with db.lock`));
+    this.#end(name, error ?? new NotOwnerError(`the lock "${name}" ${why}; acquire it again with db.lock`));
   }
 
   /** Without a limit by default: another client may hold the lock for as long as it runs. */

@@ -45,7 +45,7 @@ export async function edit<T>(
       throw new ValueError(
         undefined,
         undefined,
-        "the function given to edit must not be async: it may run several times, each on one state of the replica",
+        "the function given to edit must not be async, because each attempt must see one consistent replica state; await what you need before calling edit",
       );
     }
     // Rows in the result are read here: what that throws, or adds to the verification, must come before the commit.
@@ -65,7 +65,7 @@ export async function edit<T>(
         attempt--;
         continue;
       }
-      const details = `another writer was faster in each of ${attempts} attempts; make the edit smaller, or raise attempts`;
+      const details = `the edit conflicted with another writer on every attempt (attempts: ${attempts}); make the edit smaller, or raise attempts`;
       if (attempt >= attempts || host.clock.nowMs() >= deadlineMs)
         throw new ConflictError(attempt, details, { cause: error });
       await moved(host, replica, builder, Math.min(PAUSE_MS_MAX, PAUSE_MS_MIN * 2 ** attempt), options.signal);

@@ -55,7 +55,10 @@ export class Outcomes implements Pick<ResolveHost, "askLeader" | "hasEnded"> {
       // A leader that was cut off believes for a while that it still leads.
       const { clusterId, index = 0 } = client.status;
       if (clusterId === state.cluster?.cid && index < (state.cluster?.minIndex ?? 0))
-        throw new UnavailableError("the leader has less data than this client has seen", client.status.reasons);
+        throw new UnavailableError(
+          "the leader's data is older than data that this client has already seen",
+          client.status.reasons,
+        );
       return await client.transactRaw(operations, { ...options, changes: false });
     } finally {
       if (--leader.users === 0) {

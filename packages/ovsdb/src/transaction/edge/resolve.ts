@@ -68,9 +68,9 @@ export async function resolveOutcome(
           evidence = { ...evidence, hasEnded: true };
           continue;
         }
-        why = `its rows are missing, but ${sent.on.endpoint}, which received it, does not answer and may still execute it`;
+        why = `the transaction's changes are not in the database, but ${sent.on.endpoint} received the transaction, is not responding, and may still commit it`;
       } catch (error) {
-        if (!stop.signal.aborted) why = `the leader could not be asked: ${(error as Error).message}`;
+        if (!stop.signal.aborted) why = `the leader could not be queried: ${(error as Error).message}`;
       }
       await pause(host.clock, retryMs, stop.signal);
       retryMs = Math.min(RETRY_MS_MAX, 2 * retryMs);
@@ -82,7 +82,7 @@ export async function resolveOutcome(
   }
   signal?.throwIfAborted();
   closing?.throwIfAborted();
-  return { committed: "unknown", why: `${why}; ask again later` };
+  return { committed: "unknown", why: `${why}; call resolve() again later` };
 }
 
 /** Ends early when the signal aborts. */

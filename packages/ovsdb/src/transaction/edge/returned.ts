@@ -7,7 +7,7 @@ import type { TransactHost, TransactOptions } from "./host.ts";
 /** The error for a transaction that was committed, and whose result cannot be given. */
 export function resultLost(why: string, cause?: unknown): OutcomeUnknownError {
   const resolve = async (): Promise<{ committed: true }> => ({ committed: true });
-  return new OutcomeUnknownError(`transact: it was committed, but ${why}`, { cause, resolve });
+  return new OutcomeUnknownError(`transact: the transaction was committed, but ${why}`, { cause, resolve });
 }
 
 /** @throws ExpectationError if one of these inserted rows does not exist. */
@@ -23,11 +23,11 @@ export async function lookUp(
     return { op: "select", table, where, columns: ["_uuid"] };
   });
   const reply = await host.call("transact", [host.database, ...selects], timeoutMs, { signal }).catch((cause) => {
-    throw resultLost("the server could not be asked whether it has kept the inserted rows", cause);
+    throw resultLost("the query to confirm that the inserted rows exist failed", cause);
   });
   for (const [position, { table, operation }] of rows.entries()) {
     const found = ((reply as readonly Json[] | null)?.[position] as JsonObject | null | undefined)?.["rows"];
-    if (!Array.isArray(found)) throw resultLost("the server did not say whether it has kept the inserted rows");
+    if (!Array.isArray(found)) throw resultLost("the server did not confirm that the inserted rows exist");
     if (found.length > 0) continue;
     throw new ExpectationError(1, 0, {
       operation: { index: operation.id, op: "insert", table },

@@ -44,7 +44,7 @@ export function transact<T>(
     throw new ValueError(
       undefined,
       undefined,
-      "the function given to transact must not be async: read what it needs before, so that the operations are one whole",
+      "the function given to transact must not be async; await what you need before calling transact",
     );
   }
   return commit(host, builder, value, options);
@@ -76,7 +76,7 @@ export async function commit<T>(
     if (outcome.type === "unwitnessed") needsWitness = false;
     if (outcome.type !== "beaten") continue;
     if (attempt >= attempts || host.clock.nowMs() >= deadlineMs)
-      throw new ConflictError(attempt, "another writer changed the same rows each time; nothing was committed", {
+      throw new ConflictError(attempt, "another writer changed the same rows on every attempt; nothing was committed", {
         cause: outcome.error,
       });
     const pauseMs = Math.min(BEATEN_MS_MAX, 2 ** attempt) * (host.clock.seed() / 2 ** 32);
@@ -158,8 +158,7 @@ async function attemptCommit<T>(
       const { results } = decision;
       if (rows !== undefined && rows.unclear.length > 0) await lookUp(host, rows.unclear, results, leftMs(), options);
       const answer = (pending: Pending<unknown>): unknown => {
-        if (pending instanceof PendingRows)
-          throw resultLost("the server ran it a second time, and did not send the rows that it selected");
+        if (pending instanceof PendingRows) throw resultLost("its select results were lost when the server retried it");
         return answerOf(pending, results, encoder) ?? Number.NaN;
       };
       return { value: answered(value, answer) };
@@ -197,7 +196,7 @@ function warnOfOrphan(survival: Survival, results: ReadonlyMap<number, JsonObjec
   const orphan = survival.firstOrphan(results);
   if (orphan === undefined) return;
   publishWarning(
-    `an inserted ${orphan.table} row was dropped, because no row matched that was to refer to it; add expect({ min: 1 }) to that operation, or expect({ min: 0 }) if this is intended`,
+    `an inserted ${orphan.table} row was garbage-collected, because the operation that adds it to a parent matched no rows; add expect({ min: 1 }) to that operation, or expect({ min: 0 }) if this is intended`,
   );
 }
 

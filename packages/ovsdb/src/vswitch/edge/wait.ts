@@ -37,7 +37,7 @@ export async function waitForVswitchd(
   const late = (): TimeoutError => {
     const server = database.status.state === "ready" ? "ovs-vswitchd" : "ovsdb-server";
     const what = `ovs-vswitchd has not confirmed the configuration within ${timeoutMs} ms`;
-    return new TimeoutError(`${what}; check that ${server} runs. The committed changes stay in the database`);
+    return new TimeoutError(`${what}; check that ${server} is running. The committed changes stay in the database`);
   };
   await within(clock, work, { signal, timeoutMs }, late).finally(() => stop.abort());
 }

@@ -40,7 +40,7 @@ export class AddedDatabases implements Disposable {
     const { database, file } = await openStandalone(path, {}).catch((error: unknown) => {
       if (!(error instanceof DbFileError) || error.code !== "WRONG_FORMAT") throw error;
       throw new Error(
-        `${given} belongs to a cluster, and an embedded member has only one; start another member for it`,
+        `${given} is a clustered database, and an embedded member can serve only one of those; start another member for this file`,
       );
     });
     const refusal = this.#refusalOf(database.name);

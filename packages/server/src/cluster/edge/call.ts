@@ -14,7 +14,7 @@ export function call(
     const fail = (reason: string): void =>
       reject(new Error(`${method} at ${formatEndpoint(endpoint)} failed: ${reason}`));
     const timer = setTimeout(() => {
-      fail(`no answer within ${limitMs / 1000} s; check that the server runs, and that its cluster has a leader`);
+      fail(`no answer within ${limitMs / 1000} s; check that the server is running, and that its cluster has a leader`);
       connection.close();
     }, limitMs);
     const connection = dial(endpoint, {

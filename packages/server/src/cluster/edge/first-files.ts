@@ -28,7 +28,7 @@ export async function place(
   const home = resolve(folder, name);
   const paths = { file: join(home, "db.db"), control: join(home, "db.ctl"), log: join(home, "db.log") };
   if (existsSync(paths.file))
-    throw new Error(`${paths.file} exists already; use an empty folder, or start that member with startMember()`);
+    throw new Error(`${paths.file} already exists; use an empty directory, or start that member with startMember()`);
   mkdirSync(home, { recursive: true, mode: 0o750 });
   const disk = fileDisk(paths.file);
   await disk.store(image);

@@ -59,7 +59,7 @@ export class ManualClock implements Clock {
     await this.#run(this.#nowMs + limitMs, () => isSettled);
     if (isSettled) return promise;
     throw new Error(
-      `the promise is still pending after ${limitMs} ms of this clock; pass the clock and cluster.transport to every client`,
+      `the promise is still pending after ${limitMs} ms on the manual clock; pass the clock and cluster.transport to every client`,
     );
   }
 

@@ -57,10 +57,10 @@ function readImage(path: string): { readonly image: DiskImage; readonly end: num
     if (header === undefined || body.length < header.bodyBytes || sha1Hex(body) !== header.sha1) {
       // No JSON text of a record has a line feed before its end, so this finds every later record.
       if (records.length > 0 && !bytes.includes("\nOVSDB CLUSTER ", end)) break;
-      throw new Error(`${path} is damaged at byte ${end}; check it with: ovnha file inspect ${path}`);
+      throw new Error(`${path} is corrupt at byte ${end}; check it with: ovnha file inspect ${path}`);
     }
     if (header.magic !== "CLUSTER")
-      throw new Error(`${path} is not the file of a cluster member; create one with: ovsdb-tool create-cluster`);
+      throw new Error(`${path} is not a clustered database file; create one with: ovsdb-tool create-cluster`);
     records.push(parseJsonExact(body.toString("utf8")));
     end = start + header.bodyBytes;
   }

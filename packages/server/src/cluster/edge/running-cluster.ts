@@ -77,7 +77,7 @@ export class RunningCluster implements AsyncDisposable {
       };
       const timer = setTimeout(() => {
         const states = this.members.map((member) => `${member.name} ${stateOf(member)}`).join(", ");
-        const remedy = "check that more than half of the members run and reach each other";
+        const remedy = "check that more than half of the members are running and can reach each other";
         end(() => reject(new Error(`waited ${WAIT_MS / 1000} s for ${what} (${states}); ${remedy}`)));
       }, WAIT_MS);
       const listening = this.#engine.onChange(sample);
@@ -98,7 +98,7 @@ export class RunningCluster implements AsyncDisposable {
       const isInStep = (member: ClusterMember): boolean =>
         member.isConnected && member.index === leader?.index && member.isLeader === (member === leader);
       return running.every(isInStep) && leader;
-    }, "all members to be in step");
+    }, "all members to catch up with the leader");
   }
 
   /** Makes the leader hand over to another member, and returns the new leader. @throws Error after 30 s. */

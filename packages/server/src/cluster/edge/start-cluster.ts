@@ -70,9 +70,11 @@ export async function startCluster(options: StartClusterOptions): Promise<Runnin
   if (electionTimerMs !== undefined)
     checkRange("electionTimerMs", electionTimerMs, ELECTION_TIMER_MIN_MS, ELECTION_TIMER_MAX_MS);
   if (clock !== systemClock && folder !== undefined)
-    throw new ArgumentError("a clock cannot wait for the sockets and files of a folder; pass either clock or folder");
+    throw new ArgumentError(
+      "the options clock and folder cannot be combined, because real sockets and files need real time; pass only one",
+    );
   if (typeof listen !== "boolean" && listen.length !== members)
-    throw new RangeError(`listen has ${listen.length} addresses for ${members} members; give one for each member`);
+    throw new RangeError(`listen needs one address for each member: expected ${members}, got ${listen.length}`);
   // As ovsdb-tool does: the log of a cluster is all that its members have in common.
   const database = await loadDatabase(options, withoutEphemeral);
   const remotes: string[][] = [];
@@ -102,7 +104,7 @@ function engineOf(options: StartClusterOptions): typeof EmbeddedEngine | typeof 
     throw new ArgumentError(`there is no engine "${engine}"; use "embedded" or "ovsdb-server"`);
   if (clock === undefined && version === undefined) return RealEngine;
   throw new ArgumentError(
-    "ovsdb-server has its own clock and version; leave both options out, or use the embedded engine",
+    "the ovsdb-server engine does not support the options clock and version; leave both out, or use the embedded engine",
   );
 }
 

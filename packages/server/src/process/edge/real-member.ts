@@ -196,7 +196,9 @@ export class RealMember extends BaseMember implements ClusterMember {
     if (pid === undefined) return;
     const args = [`--pid=${pid}`, `--fsize=${this.#isDiskFull ? 0 : "unlimited"}:`];
     await promisify(execFile)("prlimit", args, { timeout: PRLIMIT_MS }).catch((cause: Error) => {
-      throw new Error(`cannot limit the files of ${this.name}: ${cause.message.trim()}; install util-linux`, { cause });
+      throw new Error(`cannot set the file size limit for ${this.name}: ${cause.message.trim()}; install util-linux`, {
+        cause,
+      });
     });
   }
 }

@@ -13,7 +13,7 @@ export function dialFor(clients: Pick<Clients, "accept">, address: string, tls: 
   const endpoint = parseEndpoint(address);
   if (endpoint.kind !== "tcp" && endpoint.kind !== "ssl" && endpoint.kind !== "unix")
     throw new ArgumentError(
-      `${address} is not an address to dial; write it as tcp:127.0.0.1:6640 or unix:/run/client.sock`,
+      `${address} is not an address to connect to; write it as tcp:127.0.0.1:6640 or unix:/run/client.sock`,
     );
   const dial = socketDialer({ tls, limits: { memoryMax: REQUEST_BYTES_MAX } });
   let timer: NodeJS.Timeout | undefined;

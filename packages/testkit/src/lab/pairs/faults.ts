@@ -52,7 +52,7 @@ async function removeFile(server: Server): Promise<void> {
 /** A later fault does not undo an earlier one, so faults are made in this order. */
 export const FAULTS = {
   ghost: {
-    about: "another server joins, and then its host disappears",
+    about: "another server joins, and then its host disappears, leaving a stale server ID",
     async make({ lab, ghosts }, { name }, keys) {
       const host = await lab.addHost(`ghost-of-${name}`);
       const servers = keys.map((key) => new Server(host, key));
@@ -66,7 +66,7 @@ export const FAULTS = {
     },
   },
   "full-disk": {
-    about: "the disk with both database files has no free block",
+    about: "the disk with both database files is full",
     lasts: true,
     hitsBoth: true,
     async make({ lab, repairs }, host) {
@@ -81,20 +81,20 @@ export const FAULTS = {
     make: cut("dport"),
   },
   "cut-both-ways": {
-    about: "the server has no link to the other members; clients and ssh still reach it",
+    about: "the server is partitioned from the other members; clients and ssh still reach it",
     lasts: true,
     make: cut("dport", "sport"),
   },
   dead: { about: "the server is killed, and stays down", make: onEachServer((server) => server.service("crash")) },
   "torn-file": {
-    about: "the server is killed, and its file ends with half a record",
+    about: "the server is killed, and its database file ends with a truncated record",
     make: onEachServer(async (server) => {
       await server.service("crash");
       appendFileSync(server.host.path(server.file), `OVSDB CLUSTER 212 ${"5a".repeat(20)}\n{"term":`);
     }),
   },
   "power-cut": {
-    about: "all hosts lose their power; OVN does not start on this member, or on any",
+    about: "all hosts lose power; afterwards OVN stays down, either on this member or on all members",
     hitsBoth: true,
     async make({ lab, restarts }, host) {
       await Promise.all(lab.members.map((each) => each.powerOff()));
@@ -112,7 +112,8 @@ export const FAULTS = {
     },
   },
   "old-file": {
-    about: "the server is killed, and an earlier copy of its file is put back once the votes for it have lapsed",
+    about:
+      "the server is killed, and its database file is replaced with an older copy once no member's current vote is for this server",
     forgets: true,
     make: onEachServer(async (server, { lab, oldFileOf, restarts }) => {
       await server.service("crash");
@@ -123,7 +124,7 @@ export const FAULTS = {
   },
   wiped: {
     about:
-      "the host gets a new disk, or one server loses its file; a start then creates a cluster on m1, and joins m1 elsewhere",
+      "the host gets a new disk, or one server loses its file; on the next start, m1 would bootstrap a new cluster, and any other member would join m1",
     forgets: true,
     async make(scene, host, keys) {
       if (keys.length === KEYS.length) {
@@ -138,7 +139,7 @@ export const FAULTS = {
     },
   },
   "second-bootstrap": {
-    about: "the server loses its file, and runs a new, empty cluster",
+    about: "the server loses its file, and bootstraps a new, empty cluster",
     forgets: true,
     make: onEachServer(async (server, { lab }) => {
       const { host, key, file, raftAddress } = server;
@@ -158,7 +159,7 @@ export const FAULTS = {
   },
   hung: { about: "the server is frozen with SIGSTOP", make: onEachServer(freeze) },
   foreign: {
-    about: "the site file names a member of another healthy site in place of this one",
+    about: "the site file wrongly lists a member of an unrelated healthy cluster in place of this member",
     lasts: true,
     hitsBoth: true,
     async make({ lab, repairs }, host) {
