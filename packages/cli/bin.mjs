@@ -11,7 +11,7 @@ if (!existsSync(program)) {
     console.error(`ovnha: ${fileURLToPath(program)} is missing. Install ovnha again, without --ignore-scripts.`);
     process.exit(1);
   }
-  console.error("ovnha: this clone is not built yet. It is built now, which takes about a minute.");
+  console.error("ovnha: building this clone for the first time. This takes about a minute.");
   // Standard output is for the results of the command.
   if (spawnSync(process.execPath, [build], { stdio: ["ignore", 2, 2] }).status !== 0) process.exit(1);
 }

@@ -2,29 +2,33 @@
 import type { CommandEntry } from "./command.ts";
 
 const BACKUP: readonly CommandEntry[] = [
-  { name: "take", summary: "back up the databases of the site", load: () => import("./backup/take.ts") },
+  { name: "take", summary: "back up the OVN databases", load: () => import("./backup/take.ts") },
   { name: "verify", summary: "check the hash, records and rows of backups", load: () => import("./backup/verify.ts") },
-  { name: "list", summary: "list the backups of a folder", load: () => import("./backup/list.ts") },
+  { name: "list", summary: "list the backups in a directory", load: () => import("./backup/list.ts") },
   { name: "rotate", summary: "remove backups that are no longer needed", load: () => import("./backup/rotate.ts") },
-  { name: "rehearse", summary: "restore a backup on a scratch server", load: () => import("./backup/rehearse.ts") },
+  {
+    name: "rehearse",
+    summary: "test-restore a backup on a temporary server",
+    load: () => import("./backup/rehearse.ts"),
+  },
   {
     name: "check-dirs",
-    summary: "check that the folders of a member survive a reboot",
+    summary: "check that a member's data will survive a reboot",
     load: () => import("./backup/check-dirs.ts"),
   },
 ];
 
 const FILE: readonly CommandEntry[] = [
-  { name: "inspect", summary: "show what a database file holds", load: () => import("./file/inspect.ts") },
-  { name: "rank", summary: "choose the file that a recovery starts from", load: () => import("./file/rank.ts") },
+  { name: "inspect", summary: "show a summary of a database file", load: () => import("./file/inspect.ts") },
+  { name: "rank", summary: "find the best database file to recover from", load: () => import("./file/rank.ts") },
   { name: "show", summary: "print the tables or rows of a file", load: () => import("./file/show.ts") },
   { name: "diff", summary: "compare the rows of files or the cluster", load: () => import("./file/diff.ts") },
-  { name: "history", summary: "show every change of one row", load: () => import("./file/history.ts") },
+  { name: "history", summary: "show every change to one row", load: () => import("./file/history.ts") },
 ];
 
 const SIM: readonly CommandEntry[] = [
   { name: "run", summary: "run a scenario and show what happens", load: () => import("./sim/run.ts") },
-  { name: "plan", summary: "judge a rolling restart and find a safe one", load: () => import("./sim/plan.ts") },
+  { name: "plan", summary: "check whether a rolling restart is safe", load: () => import("./sim/plan.ts") },
   { name: "odds", summary: "compute minutes per year without a quorum", load: () => import("./sim/odds.ts") },
   {
     name: "sweep",
@@ -33,19 +37,19 @@ const SIM: readonly CommandEntry[] = [
   },
   {
     name: "replay",
-    summary: "run a saved failure again, or shorten its schedule",
+    summary: "replay or minimize a saved failure",
     load: () => import("./sim/replay.ts"),
   },
-  { name: "page", summary: "write the simulator as one page for a browser", load: () => import("./sim/page.ts") },
+  { name: "page", summary: "export the simulator as a single HTML page", load: () => import("./sim/page.ts") },
   { name: "timer", summary: "recommend an election timer", load: () => import("./sim/timer.ts") },
   { name: "twin", summary: "compare the simulator with real servers", load: () => import("./sim/twin.ts") },
-  { name: "list", summary: "list the shipped scenarios, or print one", load: () => import("./sim/list.ts") },
+  { name: "list", summary: "list the built-in scenarios, or print one", load: () => import("./sim/list.ts") },
 ];
 
 /** The headings of the help. */
 const TASK = {
   setUp: "Set up",
-  look: "Look at a cluster",
+  look: "Inspect a cluster",
   maintain: "Maintain a working cluster",
   members: "Change the members",
   repair: "Repair a broken cluster",
@@ -56,21 +60,21 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "init",
     task: TASK.setUp,
-    work: "asking the members",
+    work: "querying the members",
     summary: "write the site file, which describes your cluster",
     load: () => import("./site/init.ts"),
   },
   {
     name: "protect",
     task: TASK.setUp,
-    work: "asking the members",
-    summary: "install keeper, backups, exporter and disk guards",
+    work: "querying the members",
+    summary: "install auto-recovery, backups, metrics, disk checks",
     load: () => import("./protect/protect.ts"),
   },
   {
     name: "sandbox",
     task: TASK.setUp,
-    summary: "start a cluster on this machine to practise on",
+    summary: "start a temporary local cluster for practice",
     load: () => import("./sandbox/sandbox.ts"),
   },
   {
@@ -82,7 +86,7 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "status",
     task: TASK.look,
-    work: "asking the members",
+    work: "querying the members",
     summary: "show the leader and all members of both databases",
     load: () => import("./cluster/status.ts"),
   },
@@ -95,8 +99,8 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "doctor",
     task: TASK.look,
-    work: "asking the members",
-    summary: "say what is wrong, why, and what to do",
+    work: "querying the members",
+    summary: "diagnose problems and explain how to fix them",
     load: () => import("./cluster/doctor.ts"),
   },
   {
@@ -108,7 +112,7 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "restart",
     task: TASK.maintain,
-    work: "asking the members",
+    work: "querying the members",
     summary: "restart members one at a time, keeping the quorum",
     load: () => import("./change/restart.ts"),
   },
@@ -121,14 +125,14 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "drill",
     task: TASK.maintain,
-    work: "drilling",
-    summary: "make the leaders hand over, and measure the pause",
+    work: "testing failover",
+    summary: "trigger a failover and measure the write pause",
     load: () => import("./drill/drill.ts"),
   },
   {
     name: "timer",
     task: TASK.maintain,
-    work: "asking the members",
+    work: "querying the members",
     summary: "change the election timer of a database",
     load: () => import("./change/timer.ts"),
   },
@@ -136,56 +140,56 @@ export const COMMANDS: readonly CommandEntry[] = [
     name: "convert",
     task: TASK.maintain,
     work: "working on the schemas",
-    summary: "convert the schemas after an upgrade of OVN",
+    summary: "convert the schemas after an OVN upgrade",
     load: () => import("./change/convert.ts"),
   },
   { name: "sim", task: TASK.maintain, summary: "simulate restarts, faults and lost disks", commands: SIM },
   {
     name: "join",
     task: TASK.members,
-    work: "asking the members",
+    work: "querying the members",
     summary: "add a new member to the cluster",
     load: () => import("./change/replace.ts"),
   },
   {
     name: "leave",
     task: TASK.members,
-    work: "asking the members",
+    work: "querying the members",
     summary: "remove a running member from the cluster",
     load: () => import("./change/leave.ts"),
   },
   {
     name: "kick",
     task: TASK.members,
-    work: "asking the members",
+    work: "querying the members",
     summary: "remove a dead member from the cluster",
     load: () => import("./change/kick.ts"),
   },
   {
     name: "replace",
     task: TASK.members,
-    work: "asking the members",
-    summary: "give one member new files after a new host or disk",
+    work: "querying the members",
+    summary: "rejoin a member whose files are lost or corrupt",
     load: () => import("./change/replace.ts"),
   },
   {
     name: "recover",
     task: TASK.repair,
-    work: "asking the members",
+    work: "querying the members",
     summary: "find all faults and repair them; try this first",
     load: () => import("./change/recover.ts"),
   },
   {
     name: "runbook",
     task: TASK.repair,
-    work: "asking the members",
-    summary: "print the steps of a repair, to carry out by hand",
+    work: "querying the members",
+    summary: "print the steps for a manual repair",
     load: () => import("./cluster/runbook.ts"),
   },
   {
     name: "keep",
     task: TASK.repair,
-    summary: "watch the cluster, and make the repairs you allow",
+    summary: "monitor the cluster and repair it automatically",
     load: () => import("./keep/keep.ts"),
   },
   {
@@ -199,7 +203,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     name: "undelete",
     task: TASK.data,
     work: "searching the logs and backups",
-    summary: "bring back a deleted router, switch, port or other row",
+    summary: "restore a deleted router, switch, port or other row",
     load: () => import("./change/undelete.ts"),
   },
   {

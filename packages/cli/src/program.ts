@@ -7,18 +7,18 @@ import { explainError } from "./terminal/errors.ts";
 import { EXIT, EXIT_CODES_HELP } from "./terminal/exit.ts";
 import { printJson } from "./terminal/json.ts";
 import type { Terminal } from "./terminal/terminal.ts";
-import { wrap } from "./terminal/wrap.ts";
+import { wrap, wrapHelp } from "./terminal/wrap.ts";
 import { VERSION } from "./version.ts";
 
 const HELP = `
 Examples:
-  ovnha init --ssh root@10.0.0.1   write the site file by asking one member
-  ovnha restart --dry-run          print the plan of a rolling restart
-  ovnha recover --dry-run          print what is broken, and the plan to repair
+  ovnha init --ssh root@10.0.0.1   discover the cluster, write the site file
+  ovnha restart --dry-run          preview a rolling restart
+  ovnha recover --dry-run          show what is broken and the repair plan
 
-The cluster is described by --site FILE, $OVNHA_SITE, ~/.config/ovnha/site.yaml
-or /etc/ovnha/site.yaml; "ovnha init" writes the file. Without one, Kube-OVN is
-found with the kubeconfig.
+The site file lists the cluster's members. It is read from --site FILE,
+$OVNHA_SITE, ~/.config/ovnha/site.yaml or /etc/ovnha/site.yaml. Without a site
+file, ovnha uses your kubeconfig to find Kube-OVN.
 ${EXIT_CODES_HELP}`;
 
 /** The width of help that is not shown on a terminal. */
@@ -35,14 +35,14 @@ export async function createProgram(
   const context = { terminal, end, rest, definition: () => createProgram({ terminal }) };
   const columns = terminal.isTerminal ? terminal.columns : HELP_COLUMNS;
   const program = new Command("ovnha")
-    .description("Keeps the clustered databases of OVN alive: status, diagnosis, safe changes, backups.")
+    .description("Monitor, maintain, back up and recover OVN's clustered databases.")
     .version(VERSION)
     .addHelpText("after", HELP)
     .exitOverride()
-    .showHelpAfterError("(options follow the command; add --help to list them)")
+    .showHelpAfterError("(Put options after the command name. Add --help to list them.)")
     .configureHelp({ helpWidth: columns })
     .configureOutput({
-      writeOut: terminal.out,
+      writeOut: (text) => terminal.out(wrapHelp(terminal, text)),
       writeErr: terminal.err,
       getOutHelpWidth: () => columns,
       getErrHelpWidth: () => columns,

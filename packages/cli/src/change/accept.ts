@@ -6,7 +6,7 @@ import { riskName } from "../terminal/risk.ts";
 
 /** Adds the option. A wrong name is refused before any member is asked. */
 export function addAcceptOption(command: Command): Command {
-  const about = "pass the gate in spite of this warning";
+  const about = "proceed despite the warning with this code";
   return command.option("--accept <warning>", about, (text: string, before: readonly string[] | undefined) => {
     const name = riskName(text);
     try {

@@ -20,8 +20,8 @@ import { addAcceptOption } from "./accept.ts";
 type Flags = SiteFlags & ConfirmFlags & RiskFlags;
 
 const HELP = `
-Run it when all members run the new release. It takes a backup first, and
-refuses a downgrade, and a conversion that would delete data.`;
+Run this command after all members are running the new OVN version. It takes a
+backup first. It refuses to downgrade a schema or to delete data.`;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   addAcceptOption(addConfirmOptions(command))
@@ -44,7 +44,8 @@ async function run(flags: Flags, terminal: Terminal): Promise<number> {
   let declined: number | undefined = plan.blockers.length > 0 ? EXIT.warning : EXIT.good;
   if (plan.blockers.length === 0 && plan.conversions.length > 0)
     declined = await confirm(terminal, flags, "Convert?", show);
-  const onProgress = (text: string): void => (flags.json === true ? terminal.err : terminal.out)(`${text}\n`);
+  const onProgress = (text: string): void =>
+    print(flags.json === true ? { ...terminal, out: terminal.err } : terminal, `${text}\n`);
   const backups = declined === undefined ? await convertSchemas(site, plan, { ...options, onProgress }) : undefined;
   if (flags.json === true) printJson(terminal, { plan, result: backups && { outcome: "done", backups } });
   else if (backups !== undefined) print(terminal, nextStepText(plan, flags));
@@ -58,17 +59,17 @@ export function nextStepText({ northdRestart = [] }: Pick<ConversionPlan, "north
   const lines = northdRestart.map(([program, name, ...args]) =>
     [`  ${program} ${name}${siteArguments(flags)}`, ...args.map(quoted)].join(" "),
   );
-  return `${done}\nIts unit also stops both databases, so use these commands, one at a time:\n${lines.join("\n")}\n`;
+  return `${done}\nRestarting its systemd unit also stops both databases on that member. To keep the quorum, run these commands one at a time:\n${lines.join("\n")}\n`;
 }
 
 function planText({ conversions, blockers }: ConversionPlan): string {
   const lines = conversions.flatMap(({ database, from, to, removes }) => [
     `Convert ${DATABASE_NAMES[database]} from schema ${from} to ${to}`,
-    ...(removes.length > 0 ? [`  These are empty, and are removed: ${removes.join(", ")}`] : []),
+    ...(removes.length > 0 ? [`  Empty tables or columns that will be removed: ${removes.join(", ")}`] : []),
   ]);
   for (const { code, text, remedy } of blockers) lines.push(`REFUSED ${code}: ${text}`, `  remedy: ${remedy}`);
   if (blockers.length > 0) lines.push("Nothing was changed.");
-  else if (conversions.length === 0) lines.push("Nothing to convert: the databases have the installed schemas.");
-  else lines.push("A backup comes first. All clients must then read the databases again.");
+  else if (conversions.length === 0) lines.push("Nothing to convert: the databases already use the installed schemas.");
+  else lines.push("A backup is taken first. The conversion makes all clients download the databases again.");
   return lines.map((line) => `${visibleLine(line)}\n`).join("");
 }

@@ -9,13 +9,13 @@ import { addChangeOptions, type ChangeFlags, operate } from "./operate.ts";
 import { findServerIds } from "./server-ids.ts";
 
 const HELP = `
-A member is removed only if no other member hears it, and the others keep a
-quorum.`;
+A member is removed only if it has stopped responding to all other members, and
+the remaining members keep a quorum. For a running member, use "ovnha leave".`;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   addChangeOptions(command)
-    .argument("<database>", "nb, sb, all or a schema's name")
-    .argument("<member>", "its name, server id or Raft address")
+    .argument("<database>", "nb, sb, all or a schema name")
+    .argument("<member>", "member name, server ID or Raft address")
     .addHelpText("after", HELP)
     .action(async (given: string, target: string, flags: ChangeFlags) => {
       const found = await survey(flags, terminal, (site) => databasesNamed(given, site, target));

@@ -8,13 +8,14 @@ import { databasesNamed, memberNamed } from "../site/members.ts";
 import { addChangeOptions, type ChangeFlags, operate } from "./operate.ts";
 
 const HELP = `
-Its database file cannot be used again. If the member is down, use "ovnha kick".
-Afterwards disable its services, and remove it from the site file.`;
+After a member has left, its database file cannot be reused. Disable the
+member's services, and remove the member from the site file.
+To remove a member that is down, use "ovnha kick" instead.`;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   addChangeOptions(command)
-    .argument("<database>", "nb, sb, all or a schema's name")
-    .argument("<member>", "its name")
+    .argument("<database>", "nb, sb, all or a schema name")
+    .argument("<member>", "member name")
     .addHelpText("after", HELP)
     .action(async (given: string, member: string, flags: ChangeFlags) => {
       const { site, observation, history } = await survey(flags, terminal, (found) => {

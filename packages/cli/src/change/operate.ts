@@ -32,6 +32,7 @@ export async function operate(
   const plan = await rehearsed(planned, options.site, terminal, { observation, history: options.history });
   const isJson = flags.json === true;
   const isRefused = plan.blockers.length > 0;
+  if (!isJson && isRefused) print(terminal, "Refused for the reasons below. Nothing was changed.\n\n");
   if (!isJson) print(terminal, renderPlan(plan, { brief: isRefused || plan.workFolder !== undefined }));
   if (isRefused || plan.isDone || plan.steps.length === 0) {
     if (isJson) printJson(terminal, { plan });
@@ -39,16 +40,30 @@ export async function operate(
       terminal.out(`\nWhat to do:\n  ovnha doctor${siteArguments(flags)}\n`);
     return isRefused ? EXIT.warning : EXIT.good;
   }
-  const declined = await confirm(terminal, flags, "Carry out this plan?", (to) =>
+  const declined = await confirm(terminal, flags, "Run this plan?", (to) =>
     print(to, renderPlan(plan, { brief: plan.workFolder !== undefined })),
   );
   if (declined !== undefined) {
     if (declined === EXIT.warning) terminal.onOutcome?.("declined");
     else if (plan.warnings.length > 0) terminal.onOutcome?.("warned");
     if (isJson) printJson(terminal, { plan });
+    else printDryRun(terminal, flags);
     return declined;
   }
-  return carryOut(plan, isJson, terminal, options);
+  const code = await carryOut(plan, isJson, terminal, options);
+  // A restore ends with its own next steps.
+  if (code === EXIT.good && !isJson && plan.kind !== "restore") printStatusCommand(terminal, flags);
+  return code;
+}
+
+/** Says how to run the plan that a dry run has printed. The deprecated commands have no `--dry-run` to leave out. */
+export function printDryRun(terminal: Terminal, { dryRun }: ConfirmFlags): void {
+  if (dryRun === true && terminal.isDeprecated !== true)
+    print(terminal, "\nTo run this plan, repeat the command without --dry-run.\n");
+}
+
+export function printStatusCommand(terminal: Terminal, flags: SiteFlags): void {
+  print(terminal, `To check the cluster:\n  ovnha status${siteArguments(flags)}\n`);
 }
 
 export type Stopped = Extract<Result, { readonly outcome: "stopped" }>;
@@ -78,7 +93,7 @@ export async function executeShown(plan: Plan, terminal: Terminal, options: Show
   const { signal } = terminal;
   const outageMs = outageOf(terminal);
   const onAbort = (): void =>
-    terminal.err("ovnha: the command that runs is finished first; another Ctrl-C stops it too\n");
+    terminal.err("ovnha: waiting for the current action to finish. Press Ctrl-C again to stop immediately.\n");
   signal.addEventListener("abort", onAbort, { once: true });
   let sinceMs = 0;
   try {
@@ -124,12 +139,12 @@ function progressText(progress: Progress): string | undefined {
     case "step": {
       const { step, number, of, attempt } = progress;
       const again = attempt > 1 ? ` (attempt ${attempt})` : "";
-      return `[${number}/${of}] ${isByHand(step) ? "for you: " : ""}${step.title}${again}`;
+      return `[${number}/${of}] ${isByHand(step) ? "manual step: " : ""}${step.title}${again}`;
     }
     case "waiting":
       return `    waiting: ${progress.reason}`;
     case "done": {
-      const notes = progress.how === "found" ? ["was done before", ...progress.notes] : progress.notes;
+      const notes = progress.how === "found" ? ["already done", ...progress.notes] : progress.notes;
       return notes.length === 0 ? undefined : notes.map((note) => `    ${note}`).join("\n");
     }
     case "undo": {
@@ -163,22 +178,23 @@ function printResult(terminal: Terminal, plan: Plan, result: Result, { site, goO
     case "undone":
       return say("Undone: the cluster has its old files again.");
     case "declined":
-      return say(`Stopped before ${result.step}. Nothing after it was done.`);
+      return say(`Stopped before step ${result.step}. The remaining steps were not run.`);
     case "stopped": {
       const next = goOn?.(result);
       say(`Stopped at ${result.step}: ${result.reason}`);
-      const remedy = next === undefined ? result.remedy : (result.repair ?? "solve the problem");
-      say(`No later step was begun. What to do: ${remedy}`);
+      const remedy = next === undefined ? result.remedy : (result.repair ?? "fix the problem above");
+      say(`The remaining steps were not run.\nWhat to do: ${remedy}`);
       const { workFolder } = plan;
-      if (result.isTakenBack === true) return say("The plan was undone, so what it had stopped runs again.");
+      if (result.isTakenBack === true)
+        return say("The changes were undone, and the services that ovnha had stopped are running again.");
       if (workFolder === undefined) return;
       if (result.canResume && next === undefined)
-        terminal.out(`To go on:\n  ovnha restore --resume ${quoted(workFolder)}\n`);
+        print(terminal, `To resume:\n  ovnha restore --resume ${quoted(workFolder)}\n`);
       if (result.canUndo !== false)
-        terminal.out(`To take everything back:\n  ${undoCommand(workFolder, result.canUndo)}\n`);
+        print(terminal, `To undo all changes:\n  ${undoCommand(workFolder, result.canUndo)}\n`);
       if (isHalfDone(plan, result.state))
-        terminal.out("To bring the site back from the newest files, on any machine:\n  ovnha recover\n");
-      if (next !== undefined) terminal.out(`When the cause is repaired, go on with:\n  ${next}\n`);
+        print(terminal, "To recover from the most recent database files (works from any machine):\n  ovnha recover\n");
+      if (next !== undefined) print(terminal, `After you have fixed the cause, run:\n  ${next}\n`);
     }
   }
 }
@@ -197,7 +213,7 @@ function printDone(terminal: Terminal, plan: Plan, canUndo: CanUndo, site: Site)
   if (tasks.length > 0) say("Next steps:");
   for (const { text, remedy } of tasks) say(`  - ${text}: ${remedy}`);
   if (clients.length > 0) {
-    say("Reset the clients that remember the old cluster:");
+    say("Run these commands so that clients of the old cluster accept the new one:");
     for (const { who, command, note } of clients)
       terminal.out(`  ${command.map(quoted).join(" ")}   # ${who}, ${note}\n`);
   }
@@ -205,12 +221,13 @@ function printDone(terminal: Terminal, plan: Plan, canUndo: CanUndo, site: Site)
   const withOldFiles = members.flatMap(({ name, hadFiles }) => (hadFiles ? name : [])).join(", ");
   if (kind !== "replace")
     say(
-      `Keep the folders ${asideName(site, id)} on the members until a backup of the new cluster is verified, and for as long as you may need writes that only the old cluster had.`,
+      `Keep the directory ${asideName(site, id)} on each member until you have a verified backup of the new cluster. Keep it longer if you may need writes that only the old cluster had.`,
     );
   else if (withOldFiles !== "")
-    say(`The old files of ${withOldFiles} are kept in ${asideName(site, id)}/old beside the databases.`);
+    say(`The old files of ${withOldFiles} are kept in ${asideName(site, id)}/old in the database directory.`);
   if (canUndo !== false)
-    terminal.out(
-      `To return to the old files, without anything written from now on:\n  ${undoCommand(workFolder, canUndo)}\n`,
+    print(
+      terminal,
+      `If you need to return to the old files (this discards all new writes):\n  ${undoCommand(workFolder, canUndo)}\n`,
     );
 }

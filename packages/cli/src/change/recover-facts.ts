@@ -12,7 +12,11 @@ import type { Terminal } from "../terminal/terminal.ts";
 export type RecoveryFlags = SiteFlags & { readonly stopped?: readonly string[] };
 
 export function addRecoveryOptions(command: Command): Command {
-  return addSiteOptions(command).option("--stopped <member>", "it cannot be reached, is off, and stays off", collect);
+  return addSiteOptions(command).option(
+    "--stopped <member>",
+    "confirm an unreachable member is off and will stay off",
+    collect,
+  );
 }
 
 export interface Known {
@@ -27,6 +31,7 @@ export async function knownOf(site: Site, flags: RecoveryFlags, terminal: Termin
   for (const name of flags.stopped ?? []) if (!name.includes(":")) memberNamed(name, site);
   const wanted = flags.db?.map((name) => databaseNamed(name, site));
   const databases = databasesOf(site).filter((key) => wanted?.includes(DATABASE_NAMES[key]) !== false);
-  if (databases.length === 0) throw new UsageError("recover works on OVN's two databases; give --db nb or --db sb");
+  if (databases.length === 0)
+    throw new UsageError("only the Northbound and Southbound databases can be recovered. Use --db nb or --db sb.");
   return { databases, ...(await memoryOf(site, terminal).recall()), signal: terminal.signal };
 }

@@ -10,7 +10,7 @@ import { visibleLine } from "../terminal/output.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
 import { quoted, siteArguments } from "../site/site.ts";
 import type { RiskFlags } from "../terminal/risk.ts";
-import type { Stopped } from "./operate.ts";
+import { printStatusCommand, type Stopped } from "./operate.ts";
 import type { RecoveryFlags } from "./recover-facts.ts";
 import type { StageFlags } from "./restore-parts.ts";
 import { count, duration, print } from "../terminal/text.ts";
@@ -18,7 +18,7 @@ import { printNeutronSync } from "./neutron.ts";
 
 type Examined = Pick<Examination, "causes" | "notices">;
 
-const REJECTED_CAUSE = "pods-rejected: the API server rejects the pods that a repair needs; its answer is below";
+const REJECTED_CAUSE = "pods-rejected: the API server rejects the helper pods needed for the repair (details below)";
 
 /** One line for each cause, as `doctor` names it. A cause that hits both databases has one line. */
 function causeLines({ causes, notices }: Examined): string[] {
@@ -29,6 +29,14 @@ function causeLines({ causes, notices }: Examined): string[] {
   return [...new Set([...findings, ...around])].map(visibleLine);
 }
 
+function conclusionOf({ isDone, databases, blockers, questions }: RecoveryPlan): string {
+  if (isDone) return `Nothing to recover in ${databases.join(" and ")}.`;
+  if (blockers.length > 0) return "Recovery needs manual action first. Nothing was changed.";
+  return questions.length > 0
+    ? "Recovery is needed. Part of it needs manual action."
+    : "Recovery is needed. Review the plan below.";
+}
+
 export function printSummary(terminal: Terminal, plan: RecoveryPlan, examined: Examined, flags: SiteFlags): void {
   const { problems, comparison = [], actions, losses, questions, blockers } = plan;
   const { bold } = colours(terminal);
@@ -37,21 +45,21 @@ export function printSummary(terminal: Terminal, plan: RecoveryPlan, examined: E
       print(terminal, `${bold((index === 0 ? label : "").padEnd(7))}${line}\n`);
   };
   const isRejected = [...blockers, ...questions].some(({ code }) => code === "PODS_REJECTED");
+  print(terminal, `${bold(conclusionOf(plan))}\n`);
   say("Cause", [...(isRejected ? [REJECTED_CAUSE] : []), ...causeLines(examined)]);
   if (plan.isDone) {
-    print(terminal, `Nothing to recover in ${plan.databases.join(" and ")}.\n`);
     const notes = plan.warnings
       .slice(0, 8)
       .flatMap(({ text, remedy }) => (remedy === undefined ? text : [text, `→ ${completeCommands(remedy, flags)}`]));
     return say("Note", notes);
   }
-  say("Wrong", problems);
+  say("State", problems);
   for (const [index, line] of comparison.entries())
     terminal.out(`${bold((index === 0 ? "Found" : "").padEnd(7))}${line}\n`);
-  if (blockers.length > 0) return print(terminal, "Nothing was changed.\n");
+  if (blockers.length > 0) return;
   say("Plan", actions);
   say("Loses", losses.length > 0 ? losses : ["nothing"]);
-  if (questions.length > 0) say("Leaves", [`${count(questions.length, "problem")} for you, listed at the end`]);
+  if (questions.length > 0) say("Leaves", [`${count(questions.length, "problem")} for you to fix, listed at the end`]);
   say("Takes", [`about ${duration(Math.ceil(plan.estimatedMs / 10_000 || 1) * 10_000)}; ${rehearsalText(plan)}`]);
 }
 
@@ -87,7 +95,7 @@ function commandOf(flags: Flags, questions: readonly PlanFinding[]): string {
 
 export function printQuestions(terminal: Terminal, questions: readonly PlanFinding[], flags: Flags): void {
   if (questions.length === 0) return;
-  terminal.out("\nLeft for you:\n");
+  terminal.out("\nNeeds manual action:\n");
   for (const { text, remedy } of questions)
     print(terminal, `  ${text}\n${remedy === undefined ? "" : `    → ${completeCommands(remedy, flags)}\n`}`);
   // The next recovery is for a host that is back, so it must no longer be called stopped.
@@ -96,8 +104,9 @@ export function printQuestions(terminal: Terminal, questions: readonly PlanFindi
   if (isWrongStage(flags, questions)) terminal.out(`Run instead:\n  ${agreeing}\n`);
   else if (again === agreeing || questions.every(isAwaited)) terminal.out(`When that is done, run:\n  ${agreeing}\n`);
   else
-    terminal.out(
-      `When that is done, run:\n  ${again}\nOr, only if you agree to what is offered above:\n  ${agreeing}\n`,
+    print(
+      terminal,
+      `When that is done, run:\n  ${again}\nOr, only if you accept the conditions and risks described above:\n  ${agreeing}\n`,
     );
 }
 
@@ -113,12 +122,14 @@ export function printEnd(
   const say = (text: string): void => print(terminal, `${text}\n`);
   for (const note of result.notes) say(note);
   if (result.outcome === "undone" || (result.outcome === "done" && plan.undoes !== undefined))
-    return say("Undone. Servers that were started with their own files keep running.");
+    return say("Undone. Servers that the recovery started with their existing database files were left running.");
   if (result.outcome === "stopped") return printStopped(terminal, plan, result, flags, causes);
   if (plan.steps.some(({ phase }) => phase === "move away"))
-    say(`Old files are kept in ${asideName(site, plan.id)}/old beside the databases.`);
+    say(`Old files are kept in ${asideName(site, plan.id)}/old in the database directory.`);
   if (plan.rebuilt.some((database) => site.expected?.clusterIds?.[database] !== undefined))
-    say("Write the new ids, which ovnha status shows, as expected.clusterIds into the site file.");
+    say(
+      "A rebuilt cluster has a new cluster ID. Update expected.clusterIds in the site file with the IDs from `ovnha status`.",
+    );
   if (plan.questions.length === 0) say("Recovered.");
   printNeutronSync(terminal, plan.warnings);
   printQuestions(terminal, plan.questions, flags);
@@ -126,6 +137,7 @@ export function printEnd(
     terminal.out(
       `Take a backup of the new cluster now:\n  ovnha backup take${siteArguments(flags)}${site.backups === undefined ? " --into ." : ""}\n`,
     );
+  else if (plan.questions.length === 0) printStatusCommand(terminal, flags);
 }
 
 /** An undo is not offered: it cannot bring the service back, and the next plan begins with what it finds. */
@@ -139,16 +151,22 @@ function printStopped(
   const say = (text: string): void => print(terminal, `${text}\n`);
   const step = plan.steps.find(({ id }) => id === result.step);
   say(`Stopped at "${step?.title}": ${result.detail ?? result.reason}`);
-  if (result.isTakenBack === true) say("The plan was undone, so what it had stopped runs again.");
+  if (result.isTakenBack === true)
+    say("The changes were undone, and the services that ovnha had stopped are running again.");
   if (isHalfDone(plan, result.state))
-    say(`The rebuild is half done, and no file is lost. The next recovery finishes it, from any machine.`);
+    say(
+      "The rebuild is unfinished, but no files were lost. The next `ovnha recover` will finish it, from any machine.",
+    );
   printNotices(terminal, causes);
   if (plan.questions.length === 0 && result.isOutdated === true) {
-    terminal.out(`A member has changed since the plan was made. Make a new plan now:\n  ${commandOf(flags, [])}\n`);
+    print(
+      terminal,
+      `A member's state changed after the recovery was planned. Run the recovery again:\n  ${commandOf(flags, [])}\n`,
+    );
     return;
   }
   const own =
-    causes.length > 0 ? `repair the cause above: ${causes.map(({ code }) => code).join(", ")}` : result.repair;
-  const remedy = own ?? `repair the cause; ovnha doctor${siteArguments(flags)} helps to find it`;
+    causes.length > 0 ? `fix the cause reported above: ${causes.map(({ code }) => code).join(", ")}` : result.repair;
+  const remedy = own ?? `find the cause with \`ovnha doctor${siteArguments(flags)}\`, and fix it`;
   printQuestions(terminal, [...plan.questions, { code: "NOT_HEALTHY", text: remedy }], flags);
 }

@@ -16,7 +16,7 @@ import { printJson } from "../terminal/json.ts";
 import { addRiskOption, type RiskFlags, riskName } from "../terminal/risk.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { print } from "../terminal/text.ts";
-import { type ChangeFlags, executeShown, exitOf, resultJson } from "./operate.ts";
+import { type ChangeFlags, executeShown, exitOf, printDryRun, resultJson } from "./operate.ts";
 import { addRecoveryOptions, knownOf, type RecoveryFlags } from "./recover-facts.ts";
 import { isAwaited, printEnd, printQuestions, printSummary } from "./recover-text.ts";
 import { addStageOptions, type StageFlags } from "./restore-parts.ts";
@@ -30,20 +30,20 @@ type Flags = ChangeFlags &
 const LOSSES = ["SECOND_CLUSTER", "NEWER_FILE"] as const;
 
 const HELP = `
-Starts or restarts members, removes old ids, replaces members, rebuilds from the
-best file, restores a backup, and brings ovn-northd back. It also finishes a
-recovery that was interrupted, on any machine.
-"ovnha runbook" prints every step.`;
+Depending on the fault, restarts or replaces members, removes stale server IDs,
+rebuilds the cluster from a database file or backup, and repairs ovn-northd.
+It also finishes an interrupted recovery, from any machine.
+To see every step in detail, run "ovnha runbook".`;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   const risks = [...LOSSES.map(riskName), "lose-writes"];
   addRiskOption(
     addStageOptions(addConfirmOptions(addRecoveryOptions(command))),
-    "accept a loss that recover has named",
+    "accept a data loss that an earlier run reported",
     risks,
   )
     .addOption(new Option("--resume", "continue the last recovery").conflicts("undo"))
-    .option("--undo", "take back the last recovery")
+    .option("--undo", "undo the last recovery")
     .option("--json", "print JSON")
     .addHelpText("after", HELP)
     .action(async (flags: Flags) => end(await recover(flags, terminal)));
@@ -56,7 +56,7 @@ async function recover(flags: Flags, terminal: Terminal): Promise<number> {
   const show = (to: Terminal): void =>
     state === undefined
       ? printSummary(to, plan, { causes, notices: examination.notices }, flags)
-      : print(to, `Begun on ${new Date(plan.createdMs).toISOString()}: ${renderPlan(plan, { brief: true, state })}`);
+      : print(to, `Started at ${new Date(plan.createdMs).toISOString()}: ${renderPlan(plan, { brief: true, state })}`);
   const notices = typedNotices(examination.notices, flags);
   const beyondRepair = notices.filter(({ severity, isRecoverable }) => severity === "critical" && !isRecoverable);
   if (plan.isDone && state === undefined && beyondRepair.length > 0) {
@@ -64,18 +64,18 @@ async function recover(flags: Flags, terminal: Terminal): Promise<number> {
     else {
       print(
         terminal,
-        "The databases work, but changes do not reach the network. No step of a recovery repairs that.\n",
+        "The databases work, but changes are not reaching the network. `ovnha recover` cannot fix this. Follow the advice below.\n",
       );
       printNotices(terminal, beyondRepair);
     }
     return EXIT.warning;
   }
   if (flags.json !== true) show(terminal);
-  const question =
-    state === undefined ? "Do this?" : undo === false ? "Continue?" : "Take back the steps that were done?";
+  const question = state === undefined ? "Run this plan?" : undo === false ? "Continue?" : "Undo the completed steps?";
   const idle = plan.blockers.length > 0 ? EXIT.warning : plan.isDone ? EXIT.good : undefined;
   const code = idle ?? (await confirm(terminal, flags, question, show));
   if (code === undefined) return run(prepared, flags, terminal);
+  if (idle === undefined && flags.json !== true) printDryRun(terminal, flags);
   if (flags.json === true) printJson(terminal, { plan, causes, notices });
   else if (state === undefined) printQuestions(terminal, [...new Set([...plan.blockers, ...beforeWait(plan)])], flags);
   return code;
@@ -97,7 +97,7 @@ async function causesOfFailure(site: Site, flags: Flags, terminal: Terminal): Pr
 async function prepare(site: Site, flags: Flags, terminal: Terminal): Promise<PreparedRecovery> {
   const { progress, variationsMax } = terminal;
   const known = await knownOf(site, flags, terminal);
-  progress.show("asking the members and reading their files …");
+  progress.show("querying the members and reading their files …");
   return prepareRecovery(site, {
     ...known,
     stateFolder: memoryOf(site, terminal).folder,

@@ -29,7 +29,7 @@ export async function rehearsed<P extends Plan>(
       evidence.observation === undefined
         ? await examineShown(site, {}, terminal, { depth: "databases", samples: 1 })
         : { observation: evidence.observation, before: evidence.history };
-    progress.show("rehearsing the plan …");
+    progress.show("simulating the plan …");
     return await rehearsePlan(plan, site, observation, forwarded({ ...evidence, history, variationsMax, signal }));
   } finally {
     progress.clear();

@@ -19,21 +19,22 @@ import { reachFiles } from "./workloads.ts";
 type Flags = ChangeFlags & RiskFlags & { readonly work?: string };
 
 const HELP = `
-The other members must have a quorum. The member joins again and gets its rows
+The other members must have a quorum. The member rejoins and copies the data
 from them. Without a quorum, use "ovnha recover" or "ovnha restore".
 For a host at a new address, correct the site file and run "ovnha recover".`;
 
 const JOIN_HELP = `
-First install OVN on the host, and add the member to the site file. It gets its
-rows from the others. Afterwards give its address to the clients.`;
+First install OVN on the host, and add the member to the site file. The new
+member copies the data from the others. Afterwards, add its address to the
+clients' connection settings.`;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   const isNew = command.name() === "join";
-  addRiskOption(addConfirmOptions(command), "go on in spite of a refusal, by its code", [...ACCEPTABLE].map(riskName))
-    .argument("<member>", "its name")
+  addRiskOption(addConfirmOptions(command), "proceed despite the refusal with this code", [...ACCEPTABLE].map(riskName))
+    .argument("<member>", "member name")
     .option("--site <file>", "the site file, which describes the cluster")
     .option("--db <names...>", "only these databases: nb, sb")
-    .option("--work <folder>", "for the journal (default: a new folder here)")
+    .option("--work <dir>", "work directory for the journal (default: ./ovnha-ID)")
     .option("--json", "print JSON")
     .addHelpText("after", isNew ? JOIN_HELP : HELP)
     .action(async (name: string, flags: Flags) => {
@@ -42,11 +43,13 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       const wanted = flags.db?.map((database) => databaseNamed(database, written));
       const databases = serves.filter((key) => wanted?.includes(DATABASE_NAMES[key]) !== false);
       if (databases.length === 0)
-        throw new UsageError(`${name} does not serve ${flags.db?.join(" or ")}; it serves ${serves.join(" and ")}`);
+        throw new UsageError(
+          `${name} does not serve ${flags.db?.join(" or ")}. It serves ${serves.join(" and ")}. Correct or omit --db.`,
+        );
       const site = await reachFiles(written, terminal);
       const { signal } = terminal;
       const workFolder = flags.work === undefined ? undefined : resolve(flags.work);
-      terminal.progress.show("asking the members …");
+      terminal.progress.show("querying the members …");
       const { history, accepted } = await memoryOf(site, terminal).recall();
       const survey = await surveySite(site, { databases, history, accepted, workFolder, signal }).finally(
         terminal.progress.clear,

@@ -13,19 +13,21 @@ import { addChangeOptions, type ChangeFlags, operate } from "./operate.ts";
 type Flags = ChangeFlags & RiskFlags & { readonly settle?: number };
 
 const HELP = `
-Each member goes down only when the whole cluster has been healthy for a while.`;
+Before each restart, the whole cluster must stay healthy for the --settle time.`;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   addAcceptOption(addChangeOptions(command))
-    .argument("[members...]", "default: all")
-    .option("--settle <time>", "how long all must be healthy (default: 2 election timers)", time)
+    .argument("[members...]", "members to restart (default: all)")
+    .option("--settle <time>", "required healthy period (default: 2 election timers)", time)
     .addHelpText("after", HELP)
     .action(async (members: readonly string[], flags: Flags) => {
       const { site, observation, history } = await survey(flags, terminal, (found) => {
         for (const name of members) memberNamed(name, found);
         const hasPods = found.members.some(({ tools }) => tools.kind === "pod");
         if (terminal.isDeprecated === true && flags.dryRun !== true && hasPods)
-          throw new UsageError("this command now deletes the pods itself; to allow that, run its new form");
+          throw new UsageError(
+            "a restart deletes the database pods, which this deprecated command does not do. To proceed, run the ovnha command shown above.",
+          );
       });
       const plan = planRestart(site, observation, {
         history,

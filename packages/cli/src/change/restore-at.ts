@@ -33,11 +33,11 @@ export class SourcesAt implements Disposable {
     );
     const text =
       mayEndEarly === true
-        ? `${source.databaseName} as of ${dateText(lastWriteMs)}, from ${place}, which ends before ${dateText(this.#atMs)}`
-        : `${source.databaseName} as of ${dateText(this.#atMs)}, from ${place}; its last write is of ${dateText(lastWriteMs)}`;
+        ? `${source.databaseName} as of ${dateText(lastWriteMs)}, from ${place}. This data ends before the requested time, ${dateText(this.#atMs)}`
+        : `${source.databaseName} as of ${dateText(this.#atMs)}, from ${place} (last write: ${dateText(lastWriteMs)})`;
     print(
       { ...terminal, out: terminal.err },
-      `${text}. Every later write is lost; for single rows, use ovnha undelete.\n${warnings.map((warning) => `warning: ${warning}\n`).join("")}`,
+      `Found ${text}.\nRestoring it discards all later writes. To restore single rows instead, use \`ovnha undelete\`.\n${warnings.map((warning) => `warning: ${warning}\n`).join("")}`,
     );
     return source;
   }

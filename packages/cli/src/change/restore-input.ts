@@ -12,7 +12,9 @@ export function inputFolder(given: string = `ovnha-${randomBytes(4).toString("he
   const work = resolve(given);
   const hasPlan = (): boolean => existsSync(join(work, "plan.json"));
   if (hasPlan() || existsSync(join(work, INPUT_FILE)))
-    throw new UsageError(`${work} belongs to another restore; resume that one, or choose another work folder`);
+    throw new UsageError(
+      `work directory ${work} belongs to another restore. Continue that restore with --resume, or choose another directory with --work.`,
+    );
   const own = mkdirSync(work, { recursive: true, mode: 0o700 }) === undefined ? join(work, INPUT_FILE) : work;
   return removedAtExit(work, () => hasPlan() || rmSync(own, { recursive: true, force: true }));
 }

@@ -14,10 +14,16 @@ export type StageFlags = { readonly northboundFirst?: boolean; readonly resynchr
 export function addStageOptions(command: Command): Command {
   return command
     .addOption(
-      new Option("--northbound-first", "keep newer ports online until you confirm").conflicts(["resume", "undo"]),
+      new Option("--northbound-first", "restore in two stages, to keep newer ports online").conflicts([
+        "resume",
+        "undo",
+      ]),
     )
     .addOption(
-      new Option("--resynchronized", "confirm that Northbound has them again").conflicts(["northboundFirst", "undo"]),
+      new Option("--resynchronized", "run stage two, once Northbound has the newer ports").conflicts([
+        "northboundFirst",
+        "undo",
+      ]),
     );
 }
 

@@ -51,25 +51,27 @@ type Flags = ChangeFlags &
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   const risks = [...[...ACCEPTABLE].map(riskName), "lose-writes"];
-  addRiskOption(addStageOptions(addConfirmOptions(command)), "go on in spite of a refusal, by its code", risks)
-    .argument("[sources...]", "backups or members' files, a folder, an archive, or -")
+  addRiskOption(addStageOptions(addConfirmOptions(command)), "proceed despite the refusal with this code", risks)
+    .argument("[sources...]", "backups, database files, directory, archive or - (stdin)")
     .option("--site <file>", "the site file (default: yours, or the backup's copy)")
     .addOption(
-      new Option("--at <time>", 'Northbound as the logs had it then, such as "10m ago"')
+      new Option("--at <time>", 'restore Northbound as of this time, such as "10m ago"')
         .argParser(moment)
         .conflicts(["committedOnly", "resume", "undo", "status"]),
     )
-    .option("--rebuild-sb", "on Kube-OVN: let ovn-northd make a new Southbound")
-    .option("--committed-only", "of a member's file, only what is marked as committed")
-    .option("--work <folder>", "for the journal (default: a new folder here)")
-    .option("--resume <folder>", "continue what was begun, by its work folder")
-    .option("--undo <folder>", "take back what was begun")
-    .option("--status <folder>", "show how far it has come")
+    .option("--rebuild-sb", "on Kube-OVN: let ovn-northd regenerate Southbound")
+    .option("--committed-only", "skip Raft log entries not marked as committed")
+    .option("--work <dir>", "work directory for the journal (default: ./ovnha-ID)")
+    .option("--resume <dir>", "resume the operation in this work directory")
+    .option("--undo <dir>", "undo the operation in this work directory")
+    .option("--status <dir>", "show the progress recorded in this work directory")
     .option("--json", "print JSON")
     .action(async (sources: readonly string[], flags: Flags) => {
       const begun = [flags.resume, flags.undo, flags.status].filter((folder) => folder !== undefined);
       if (begun.length > 1 || (begun.length > 0 && sources.length > 0))
-        throw new UsageError("give either sources, or one of --resume, --undo and --status");
+        throw new UsageError(
+          "conflicting arguments. Specify either files to restore, or one of --resume, --undo and --status.",
+        );
       const [folder] = begun;
       using input = await withInput(sources, terminal, () => inputFolder(flags.work));
       if (folder === undefined) end(await begin(input.paths, { ...flags, work: input.path ?? flags.work }, terminal));
@@ -114,9 +116,11 @@ async function begin(given: readonly string[], flags: Flags, terminal: Terminal)
   }
   const databases = sources.map(({ database }) => database);
   if (new Set(databases).size < databases.length)
-    throw new UsageError(`two sources hold the same database: ${paths.join(", ")}; give one for each database`);
+    throw new UsageError(
+      `two of these files contain the same database: ${paths.join(", ")}. Specify one file per database.`,
+    );
   const site = usesLogs ? written : await reachFiles(written, terminal);
-  terminal.progress.show("asking the members …");
+  terminal.progress.show("querying the members …");
   const workFolder = flags.work === undefined ? undefined : resolve(flags.work);
   const all = flags.rebuildSb === true ? (["nb", "sb"] as const) : databases;
   const known = await memoryOf(site, terminal).recall();
@@ -159,7 +163,7 @@ async function printNext(
   if (next === undefined || flags.json === true) return;
   const copy =
     (await namedSite(flags, terminal)) === undefined ? await siteCopy(sources.map(({ path }) => path)) : undefined;
-  printText(terminal, `\n${next.text}.\nLeft for you: ${next.remedy}.\n`);
+  printText(terminal, `\n${next.text}.\nNeeds manual action: ${next.remedy}.\n`);
   terminal.out(
     `When that is done, run:\n  ovnha ${next.flags?.map(quoted).join(" ")}${siteArguments(copy === undefined ? flags : { site: copy })}\n`,
   );
@@ -188,7 +192,7 @@ async function siteFor(paths: readonly string[], flags: Flags, terminal: Termina
   const copy = await siteCopy(paths);
   if (copy !== undefined) return readSite(copy);
   const nothing = new UsageError(
-    `there is no site file, and no copy of one beside ${paths[0]}; write the members into a site file, and give it with --site`,
+    `no site file found in the default locations or next to ${paths[0]}. List the cluster's members in a site file, and pass it with --site`,
   );
   return (await orKubeOvn(nothing, terminal)).site;
 }
@@ -204,7 +208,7 @@ async function goOn(workFolder: string, flags: Flags, terminal: Terminal): Promi
   const isJson = flags.json === true;
   const steps = Object.fromEntries(state.steps);
   const show = (to: Terminal): void =>
-    flags.undo === undefined ? to.out(renderPlan(plan, { brief: true, state })) : printUndo(to, plan, state);
+    flags.undo === undefined ? printText(to, renderPlan(plan, { brief: true, state })) : printUndo(to, plan, state);
   if (!isJson) show(terminal);
   const print = (): void => {
     if (isJson) printJson(terminal, { plan, steps, events });
@@ -227,9 +231,9 @@ async function goOn(workFolder: string, flags: Flags, terminal: Terminal): Promi
   const [harm] = (await rehearseInSurvey<Plan>({ ...plan, blockers: [] }, site, survey, options)).blockers;
   if (harm !== undefined)
     throw new PlanError("REFUSED", harm.text, {
-      remedy: "to repair the site from what is there, run: ovnha recover",
+      remedy: "to repair the cluster from its current state, run: ovnha recover",
     });
-  const declined = await confirm(terminal, flags, isUndo ? "Take back the steps that were done?" : "Continue?", show);
+  const declined = await confirm(terminal, flags, isUndo ? "Undo the completed steps?" : "Continue?", show);
   if (declined !== undefined) {
     print();
     return declined;
@@ -251,6 +255,6 @@ function printUndo(terminal: Terminal, { kind, id, createdMs, steps }: Plan, sta
   const titles = steps.flatMap(({ id, undo }) =>
     undo.kind === "actions" && !["waiting", "undone"].includes(state.steps.get(id) ?? "waiting") ? [undo.title] : [],
   );
-  printText(terminal, `Undo the ${kind} ${id} of ${new Date(createdMs).toISOString()}\n`);
+  printText(terminal, `Undo ${kind} operation ${id}, started at ${new Date(createdMs).toISOString()}\n`);
   for (const [index, title] of titles.reverse().entries()) printText(terminal, `  ${index + 1}. ${title}\n`);
 }

@@ -12,8 +12,8 @@ const HELP = `
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   addChangeOptions(command)
-    .argument("<database>", "nb, sb or a schema's name")
-    .argument("<time>", "from 100ms to 600s", time)
+    .argument("<database>", "nb, sb or a schema name")
+    .argument("<time>", "new election timer, from 100ms to 10m", time)
     .addHelpText("after", HELP)
     .action(async (given: string, ms: number, flags: ChangeFlags) => {
       const { site, observation, history } = await survey(flags, terminal, (found) => databaseNamed(given, found));

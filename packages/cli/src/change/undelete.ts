@@ -24,18 +24,18 @@ const RISKS = ["MISSING_TARGET", "ADDRESS_TAKEN", "CONFLICT"] as const;
 const NAMES_MAX = 8;
 
 const HELP = `
-The row comes back with its children, the references to them, and the old uuids,
-in one transaction. Later writes stay.
-To find out what is gone: ovnha file diff BACKUP live
+Restores the row, its child rows and the references to them in one transaction,
+with their original UUIDs. Changes made since the deletion are kept.
+To list deleted rows, run: ovnha file diff BACKUP live
 Example: ovnha undelete Logical_Router edge`;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   addRiskOption(addConfirmOptions(command), RISKS.map(riskName).join(", "), RISKS.map(riskName))
-    .argument("<table>", "of Northbound, such as Logical_Router")
-    .argument("<row>", "its name, or the first 8 characters of its uuid")
+    .argument("<table>", "Northbound table, such as Logical_Router")
+    .argument("<row>", "row name, or the first 8 characters of its UUID")
     .option("--site <file>", "the site file, which describes the cluster")
-    .option("--from <files...>", "search these, not the members' logs and the backups")
-    .option("--at <time>", 'as it was then, such as "10m ago"', moment)
+    .option("--from <files...>", "search these files instead of Raft logs and backups")
+    .option("--at <time>", 'restore the row as of this time, such as "10m ago"', moment)
     .option("--json", "print JSON")
     .addHelpText("after", HELP)
     .action(async (table: string, row: string, flags: Flags) => end(await run(table, row, flags, terminal)));
@@ -44,7 +44,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
 async function run(table: string, row: string, flags: Flags, terminal: Terminal): Promise<number> {
   const { signal, progress } = terminal;
   if (flags.from?.includes("-") === true)
-    throw new UsageError("--from does not read standard input; save the archive as a file, and name that");
+    throw new UsageError("--from does not read standard input. Save the archive to a file, and pass its path.");
   const site = await resolveSite(flags, terminal);
   const from = flags.from && (await chosenBackups(flags.from, "all", terminal)).paths;
   const accept = RISKS.filter((risk) => flags.accept?.includes(riskName(risk)));
@@ -54,12 +54,13 @@ async function run(table: string, row: string, flags: Flags, terminal: Terminal)
   );
   const show = (to: Terminal): void => print(to, completeCommands(planText(plan), flags));
   if (flags.json !== true) show(terminal);
-  const declined = plan.blockers.length > 0 ? EXIT.warning : await confirm(terminal, flags, "Bring it back?", show);
+  const declined =
+    plan.blockers.length > 0 ? EXIT.warning : await confirm(terminal, flags, "Restore the deleted data?", show);
   if (declined === undefined) await undelete(site, plan, { signal });
   if (flags.json === true)
     printJson(terminal, { plan, result: declined === undefined ? { outcome: "done" } : undefined });
   else if (declined === undefined) {
-    print(terminal, `Done: ${count(plan.rows.length, "row")} written, and read back.\n`);
+    print(terminal, `Done: ${count(plan.rows.length, "row")} restored and verified.\n`);
     if (plan.next !== undefined) print(terminal, `Next step: ${plan.next.remedy}.\n`);
   }
   return declined ?? EXIT.good;
@@ -71,19 +72,19 @@ function planText({ found, rows, references, blockers, warnings, next }: Undelet
   if (found !== undefined && first !== undefined) {
     const { place, deleted, stateMs, isContinuous } = found;
     const unknownClient = isContinuous
-      ? "a client that the continuous backup does not record"
-      : "a client that left no comment";
+      ? "an unknown client (the continuous backup does not record clients)"
+      : "an unknown client (the transaction has no comment)";
     lines.push(`${first.table} ${first.name ?? first.description ?? ""} (${first.uuid})`.replace("  ", " "));
-    if (deleted === undefined) lines.push(`  was deleted after ${dateText(stateMs)}; no log shows when, or by what`);
+    if (deleted === undefined) lines.push(`  was deleted after ${dateText(stateMs)} (exact time and client unknown)`);
     else lines.push(`  was deleted at ${dateText(deleted.dateMs)}`, `  by ${deleted.comment ?? unknownClient}`);
     lines.push(
-      `  Its state of ${dateText(stateMs)} is in ${place}.`,
-      "Rows that come back:",
+      `  Found a copy from ${dateText(stateMs)} in ${place}.`,
+      "Rows to restore:",
       ...grouped(rows, ({ table }) => table),
     );
     if (references.length > 0)
       lines.push(
-        "Rows that refer to them again:",
+        "Existing rows whose references will be restored:",
         ...grouped(references, ({ table, column }) => `${table} (${column})`),
       );
   }

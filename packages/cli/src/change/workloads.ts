@@ -10,8 +10,10 @@ export function reachFiles(site: Site, terminal: Terminal): Promise<Site> {
   const { progress, signal } = terminal;
   const needsPods = site.members.some(({ tools, host }) => tools.kind === "pod" && host.kind !== "ssh");
   if (terminal.mustNotStartPods === true && needsPods)
-    throw new UsageError("this command now starts pods that read the files; to allow that, run its new form");
-  if (site.profile.pods !== undefined) progress.show("reaching the files on the nodes …");
+    throw new UsageError(
+      "reading the database files requires helper pods, which this deprecated command does not start. To start them, run the ovnha command shown above.",
+    );
+  if (site.profile.pods !== undefined) progress.show("accessing the database files on the nodes …");
   const onNote = (text: string): void => {
     progress.clear();
     print({ ...terminal, out: terminal.err }, `note: ${text}\n`);

@@ -13,11 +13,12 @@ import { EXIT, exitOfHealth } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
 import { addRiskOption, type RiskFlags } from "../terminal/risk.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { duration, print } from "../terminal/text.ts";
+import { count, duration, print } from "../terminal/text.ts";
 import { withSiteOptions } from "../report/advice.ts";
 import { conclude, type NextStep, printConclusion } from "../report/conclusion.ts";
 import { keepHistory, readHistory } from "./history.ts";
 import { printNotices, typedNotices } from "../report/notices.ts";
+import { printHeadline } from "../report/headline.ts";
 import { printStatus } from "../report/render.ts";
 import { examineShown } from "../report/examine.ts";
 import { printUnprotected, typedUnprotected } from "../report/unprotected.ts";
@@ -33,13 +34,13 @@ type Flags = SiteFlags &
   };
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
-  addSiteOptions(command).option("--history <file>", "what earlier runs observed; read and replaced");
+  addSiteOptions(command).option("--history <file>", "load and save observations between runs in this file");
   addRiskOption(command, "confirm an intended rebuild or deletion", ["content-lost"])
-    .option("--samples <n>", "one each second; three confirm most findings", integer(1, 1000), 3)
-    .option("--probe", "also write once, to the key ovnha-probe")
-    .option("--content", "also compare the whole content of all members")
+    .option("--samples <n>", "samples to take, one per second", integer(1, 1000), 3)
+    .option("--probe", "also make a test write to the key ovnha-probe")
+    .option("--content", "also check that all members have the same data")
     .option("--json", "print JSON")
-    .argument("[files...]", "explain saved cluster/status or logs instead; - is stdin")
+    .argument("[files...]", "diagnose saved cluster/status output or logs (- is stdin)")
     .action(async (files: readonly string[], flags: Flags) => {
       if (files.length === 0) return end(await doctor(flags, terminal));
       // The operator may be pasting the text.
@@ -57,7 +58,7 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
   const site = await resolveSite(flags, terminal);
   if (flags.accept?.includes("content-lost") === true)
     for (const failure of await memoryOf(site, terminal).acceptClusters(flags.db, terminal.signal))
-      print({ ...terminal, out: terminal.err }, `ovnha: not accepted: ${failure}\n`);
+      print({ ...terminal, out: terminal.err }, `ovnha: --accept content-lost failed for ${failure}\n`);
   const earlier = await readHistory(flags.history);
   const { samples, probe, content } = flags;
   const examined = await examineShown(site, flags, terminal, { samples, probe, content, history: earlier });
@@ -77,6 +78,7 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
     const found = { health, observation, verdict, causes, recovery, probes, contents, operations, notices };
     printJson(terminal, { ...found, logErrors: examined.logErrors, unprotected });
   } else {
+    printHeadline(terminal, report, rejected === undefined ? "\n" : "");
     if (rejected !== undefined) {
       printNotices(terminal, [rejected]);
       terminal.out("\n");
@@ -85,9 +87,10 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
     printLogErrors(terminal, examined.logErrors);
     if (probes.length + contents.length > 0) terminal.out("\n");
     for (const each of probes) print(terminal, `${probeText(each)}\n`);
-    for (const { database, type } of contents) print(terminal, `${database}: the content of the members is ${type}\n`);
+    for (const { database, type } of contents)
+      print(terminal, `${database}: data comparison between members: ${type}\n`);
     const others = notices.filter((notice) => notice !== rejected);
-    printConclusion(terminal, { ...report, notices: others }, conclusion, `in ${samples} samples.`);
+    printConclusion(terminal, { ...report, notices: others }, conclusion, `in ${count(samples, "sample")}.`);
     printUnprotected(terminal, unprotected ?? []);
   }
   return keepHistory(flags.history, examined.history, terminal, conclusion.code);
@@ -96,11 +99,11 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
 function probeText(probe: Examination["probes"][number]): string {
   switch (probe.type) {
     case "committed":
-      return `${probe.database}: a write was committed in ${probe.latencyMs.toFixed(1)} ms, entry ${probe.indexAfter}`;
+      return `${probe.database}: test write committed in ${probe.latencyMs.toFixed(1)} ms, log index ${probe.indexAfter}`;
     case "impossible":
-      return `${probe.database}: no write was tried: ${probe.why}`;
+      return `${probe.database}: test write skipped: ${probe.why}`;
     case "failed":
-      return `${probe.database}: a write FAILED after ${duration(probe.afterMs)}: ${probe.why}`;
+      return `${probe.database}: test write FAILED after ${duration(probe.afterMs)}: ${probe.why}`;
   }
 }
 
@@ -116,9 +119,14 @@ function recoveryStep({ databases }: Verdict, recovery: RecoverySummary, flags: 
     .filter(({ code }) => code === "SPACE")
     .map(({ text, remedy }) => `${text}: ${remedy}`);
   const obstacles = START_OBSTACLES.filter((obstacle) => wrong.some(({ code }) => code === obstacle));
-  const known = [...obstacles.map((code) => `first follow the advice under ${code}`), ...first, ...recovery.actions];
+  const planned =
+    recovery.actions.length === 0 ? [] : [`run the command below. Its repair plan: ${recovery.actions.join("; ")}`];
+  const known = [...obstacles.map((code) => `first follow the advice under ${code}`), ...first, ...planned];
   const old = [...new Set(wrong.flatMap(({ remedy, members }) => (remedy.kind === "upgrade" ? members : [])))];
   const steps = old.length === 0 ? known : [`upgrade ${old.join(" and ")}, and only then run this command`, ...first];
-  const text = steps.length > 0 ? steps.join("; ") : "this command finds the way out, or names the missing fact";
+  const text =
+    steps.length > 0
+      ? steps.join("; ")
+      : "run this command to plan a repair. It will tell you if it needs more information.";
   return { text, commands: [`ovnha recover${siteArguments(flags)}`] };
 }

@@ -9,7 +9,7 @@ import {
   statusOf,
   type Verdict,
 } from "@ovnha/cluster/core";
-import { duration } from "../terminal/text.ts";
+import { count, duration } from "../terminal/text.ts";
 import { type Notice, noticeLine } from "../report/notices.ts";
 import { stateOf } from "../report/state.ts";
 
@@ -178,14 +178,14 @@ const GOOD_STATES: ReadonlySet<string> = new Set(["member", "connected"]);
 export function eventText(event: ClusterEvent): string {
   switch (event.type) {
     case "start":
-      return `${event.health}, ${event.leader === undefined ? "no leader" : `${event.leader} leads`}, ${event.live} of ${event.configured} members live`;
+      return `${event.health}, ${event.leader === undefined ? "no leader" : `leader ${event.leader}`}, ${event.live} of ${count(event.configured, "member")} up`;
     case "leader": {
       const { from, to, withoutLeaderMs } = event;
       const pause = withoutLeaderMs === 0 ? "" : `, ${duration(withoutLeaderMs)} without writes`;
       return `leader ${from === undefined || from === to ? to : `${from} → ${to}`}${pause}`;
     }
     case "no leader":
-      return `no leader since ${event.from} stopped leading: writes wait`;
+      return `no leader (was ${event.from}), writes are blocked until one is elected`;
     case "member": {
       const { member, from, to, afterMs } = event;
       return GOOD_STATES.has(to) ? `${member} is back after ${duration(afterMs)}` : `${member} ${from} → ${to}`;
@@ -194,13 +194,13 @@ export function eventText(event: ClusterEvent): string {
     case "finding over": {
       const { code, title, members } = event.finding;
       const who = members.length === 0 ? "" : ` (${members.join(", ")})`;
-      const over = event.afterMs === undefined ? "" : `, over after ${duration(event.afterMs)}`;
+      const over = event.afterMs === undefined ? "" : `, resolved after ${duration(event.afterMs)}`;
       const cause = event.cause === undefined ? "" : `, because of ${event.cause}`;
       return `${event.finding.severity} ${code}: ${title}${who}${cause}${over}`;
     }
     case "notice":
       return noticeLine(event.notice);
     case "notice over":
-      return `${event.notice.severity} ${event.notice.code}, over after ${duration(event.afterMs ?? 0)}`;
+      return `${event.notice.severity} ${event.notice.code}, resolved after ${duration(event.afterMs ?? 0)}`;
   }
 }

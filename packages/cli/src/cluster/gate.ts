@@ -35,25 +35,31 @@ const HELP = "Example: ovnha gate m2 --wait -- ssh m2 reboot";
 export function define(command: Command, { terminal, end, rest }: CommandContext): void {
   addAcceptOption(addSiteOptions(command))
     .usage("[options] [member] [-- command...]")
-    .argument("[member]", "the member that is to go down (default: any)")
-    .argument("[command...]", "runs inside the gate; exit code 125 if it is shut")
-    .option("--hold", "keep all others out until the member is back")
-    .option("--wait", "wait until the gate is open")
-    .addOption(option("--limit <time>", "of the wait, and of the hold", time, "15m"))
+    .argument("[member]", "the member to take down (default: any)")
+    .argument("[command...]", "run this if the check passes (otherwise exit code 125)")
+    .option("--hold", "block other maintenance until the member is back")
+    .option("--wait", "wait until the member can safely go down")
+    .addOption(option("--limit <time>", "time limit for --wait and --hold", time, "15m"))
     .addOption(
-      new Option("--release", "end a hold, or the claim of an unfinished plan").conflicts(["hold", "wait", "json"]),
+      new Option("--release", "release a --hold, or an unfinished operation's lock").conflicts([
+        "hold",
+        "wait",
+        "json",
+      ]),
     )
-    .option("--yes", "release without a question")
-    .option("--settle <time>", "how long all must be healthy (default: 2 election timers)", time)
-    .option("--no-reboot", "the host stays up, so files in memory are safe")
+    .option("--yes", "skip the confirmation for --release")
+    .option("--settle <time>", "required healthy period (default: 2 election timers)", time)
+    .option("--no-reboot", "the host stays up, so files on tmpfs are safe")
     .option("--json", "print JSON")
     .addHelpText("after", HELP)
     .action(async (_member: string | undefined, _command: readonly string[], flags: Flags) => {
       const [member, surplus] = command.args.slice(0, command.args.length - (rest?.length ?? 0));
       if (surplus !== undefined)
         throw new UsageError(`put -- before the command: ovnha gate ${member ?? ""} -- ${surplus} …`);
-      if (rest?.length === 0) throw new UsageError("there is no command after --");
-      if (flags.release === true && rest !== undefined) throw new UsageError("--release takes no command");
+      if (rest?.length === 0)
+        throw new UsageError("missing command after --. Add the command to run, or remove the --.");
+      if (flags.release === true && rest !== undefined)
+        throw new UsageError("--release cannot run a command. Remove either --release or the command.");
       const site = await resolveSite(flags, terminal);
       if (member !== undefined) memberNamed(member, site);
       if (flags.release === true) return end(await release(site, member, flags, terminal));
@@ -82,7 +88,7 @@ async function answer(site: Site, member: string | undefined, flags: Flags, term
 
 function ask(site: Site, member: string | undefined, flags: Flags, terminal: Terminal): Promise<Passage> {
   let shown = "";
-  terminal.progress.show("asking the members …");
+  terminal.progress.show("querying the members …");
   return passGate(site, {
     member,
     databases: flags.db,
@@ -97,10 +103,10 @@ function ask(site: Site, member: string | undefined, flags: Flags, terminal: Ter
       if (first === undefined || first.code === shown) return;
       shown = first.code;
       terminal.progress.clear();
-      terminal.progress.setWork?.("waiting at the gate");
+      terminal.progress.setWork?.("waiting until the member can safely go down");
       print(
         { ...terminal, out: terminal.err },
-        `waiting: ${first.text}${first.accept === undefined ? "" : `, which --accept ${first.accept} allows`}\n`,
+        `waiting: ${first.text}${first.accept === undefined ? "" : ` (to proceed anyway, add --accept ${first.accept})`}\n`,
       );
     },
   }).finally(() => {
@@ -119,7 +125,7 @@ function printAnswer(terminal: Terminal, { isOpen, member, reasons, accepted = [
   const { bold, green, red } = colours(terminal);
   const word = isOpen
     ? `${green(bold("open"))}: ${member ?? "one member"} may go down`
-    : `${red(bold("shut"))}: ${member ?? "one member"} must not go down`;
+    : `${red(bold("shut"))}: ${member === undefined ? "it is not safe to take any member down" : `${member} must not go down`}`;
   print(terminal, `${word}\n`);
   for (const { database, code, text } of reasons) print(terminal, `  ${`${database} ${code}`.trim()}: ${text}\n`);
   for (const { database, text } of accepted) print(terminal, `  ${database} accepted: ${text}\n`);
@@ -130,11 +136,11 @@ function printAnswer(terminal: Terminal, { isOpen, member, reasons, accepted = [
   )
     print(
       terminal,
-      "\nA warning is not accepted while it is critical, or if the quorum would depend on a weak member.\n",
+      "\n--accept does not apply while the problem is critical, or if the quorum would depend on an unhealthy member.\n",
     );
   if (reasons[0]?.code !== "LOCKED" && reasons.some(({ code }) => !COMPLETE.includes(code)))
     terminal.out(`\nWhat to do:\n  ovnha doctor${siteArguments(flags)}\n`);
   const options = new Set(reasons.map(({ accept }) => accept && `--accept ${accept}`));
   if (options.size > 0 && !options.has(undefined))
-    terminal.out(`\nTo pass in spite of this, add:\n  ${[...options].join(" ")}\n`);
+    terminal.out(`\nTo proceed anyway, add:\n  ${[...options].join(" ")}\n`);
 }

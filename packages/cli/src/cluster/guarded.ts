@@ -6,6 +6,7 @@ import type { SiteFlags } from "../site/options.ts";
 import { explainError, UsageError } from "../terminal/errors.ts";
 import { EXIT } from "../terminal/exit.ts";
 import type { Terminal } from "../terminal/terminal.ts";
+import { duration } from "../terminal/text.ts";
 import { printHold } from "./hold.ts";
 
 /**
@@ -29,7 +30,9 @@ export async function runGuarded(
   // A command that hangs must not keep a recovery out for ever. It is not killed, because it may be an upgrade.
   let expired: Promise<void> | undefined;
   const limit = setTimeout(() => {
-    terminal.err(`ovnha: ${command[0]} still runs after the time of --limit; the gate is no longer held\n`);
+    terminal.err(
+      `ovnha: ${command[0]} is still running, but --limit (${duration(flags.limit)}) has expired. Other maintenance is no longer blocked.\n`,
+    );
     expired = Promise.resolve(hold.release().finally(() => hold[Symbol.asyncDispose]())).catch(() => {});
   }, flags.limit);
   const running = terminal.signal.aborted ? Promise.resolve(undefined) : runCommand(command, terminal);
@@ -54,9 +57,7 @@ async function runCommand([program = "", ...args]: readonly string[], terminal: 
     return await new Promise<number>((resolve, reject) => {
       child.once("error", (error: NodeJS.ErrnoException) =>
         reject(
-          error.code === "ENOENT"
-            ? new UsageError("there is no such program; check its name, or give its path")
-            : error,
+          error.code === "ENOENT" ? new UsageError("command not found. Check the name, or use the full path.") : error,
         ),
       );
       child.once("exit", (code, signal) => resolve(code ?? 128 + (signal === null ? 0 : constants.signals[signal])));

@@ -8,7 +8,7 @@ import type { Terminal } from "../terminal/terminal.ts";
 
 /** The largest histories have some hundred KiB. */
 const BYTES_MAX = 16_777_216;
-const REMEDY = "give another file, or move this one away";
+const REMEDY = "pass another file to --history, or rename this one to start a new history";
 
 /** @throws UsageError if the file holds something else, or a history that is damaged or newer */
 export async function readHistory(path: string | undefined): Promise<History | undefined> {
@@ -39,7 +39,7 @@ export async function keepHistory(
     return code;
   } catch (error) {
     terminal.err(
-      `ovnha: ${path} could not be written: ${(error as Error).message}; give a file in a folder that this user can write\n`,
+      `ovnha: cannot write ${path}: ${(error as Error).message}. Pass --history a file in a writable directory.\n`,
     );
     return Math.max(code, EXIT.warning);
   }

@@ -6,16 +6,15 @@ import { quoted, siteArguments } from "../site/site.ts";
 import { confirm, type ConfirmFlags } from "../terminal/confirm.ts";
 import { EXIT } from "../terminal/exit.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { print } from "../terminal/text.ts";
+import { duration, print } from "../terminal/text.ts";
 
 export function printHold(terminal: Terminal, member: string | undefined, forMs: number, flags: SiteFlags): void {
-  const seconds = Math.ceil(forMs / 1_000);
   print(
     terminal,
-    `The gate is held until ${member ?? "a member"} has restarted and caught up, at most ${seconds} s.\n`,
+    `Other maintenance is blocked until ${member ?? "a member"} has restarted and caught up, for at most ${duration(forMs)}.\n`,
   );
   terminal.out(
-    `To end the hold earlier:\n  ovnha gate${member === undefined ? "" : ` ${quoted(member)}`} --release${siteArguments(flags)}\n`,
+    `To unblock it earlier:\n  ovnha gate${member === undefined ? "" : ` ${quoted(member)}`} --release${siteArguments(flags)}\n`,
   );
 }
 
@@ -33,11 +32,18 @@ export async function release(
     if (!isFound || member !== undefined) return isFound;
     const show = (to: Terminal): void => print(to, found.map(({ text }) => `Found: ${text}\n`).join(""));
     show(terminal);
-    declined = await confirm(terminal, flags, "Let other operations change the cluster all the same?", show);
+    declined = await confirm(terminal, flags, "Release the lock, and let other operations change the cluster?", show);
     return declined === undefined;
   });
   if (declined !== undefined) return declined;
-  print(terminal, isFound ? "Released.\n" : `The gate is not held${member === undefined ? "" : ` for ${member}`}.\n`);
-  for (const failure of failures) print(terminal, `Repeat this when that host answers again: ${failure}\n`);
+  print(
+    terminal,
+    isFound ? "Released.\n" : `Nothing to release: no lock is held${member === undefined ? "" : ` for ${member}`}.\n`,
+  );
+  for (const failure of failures)
+    print(
+      terminal,
+      `Could not release the lock on a host (${failure}). Repeat this command when the host is reachable.\n`,
+    );
   return EXIT.good;
 }

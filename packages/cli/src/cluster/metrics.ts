@@ -15,11 +15,11 @@ import { examineOptions } from "../report/examine.ts";
 type Flags = SiteFlags & { readonly listen?: string; readonly probe?: boolean };
 
 const HELP = `
-For a textfile collector, which must read whole files:
+For node_exporter's textfile collector, replace the file atomically:
   ovnha metrics > ovn.new && mv ovn.new /var/lib/node_exporter/ovn.prom
-The exit code is 0 if the metrics were written; ovn_cluster_health has the
-verdict. With --listen, /healthz and /readyz report on the exporter itself,
-also while the cluster is down.`;
+The exit code is 0 if the metrics were written, even if the cluster is down.
+Use the ovn_cluster_health metric for the cluster's health. With --listen,
+/healthz and /readyz report only on the exporter itself.`;
 
 /** Scrapes within this time share one observation. */
 const FRESH_MS = 1_000;
@@ -29,7 +29,7 @@ const PATIENCE_MS = { listening: 2_000, once: 20_000 };
 export function define(command: Command, { terminal, end }: CommandContext): void {
   addSiteOptions(command)
     .option("--listen <address>", "serve /metrics on :9476 (this machine) or 0.0.0.0:9476")
-    .option("--probe", "also write the key ovnha-probe, every 5 minutes")
+    .option("--probe", "make a test write to the key ovnha-probe every 5 minutes")
     .addHelpText("after", HELP)
     .action(async (flags: Flags) => {
       using exporter = new Exporter(await resolveSite(flags, terminal), flags, terminal);
@@ -105,7 +105,8 @@ class Exporter implements Disposable {
         ...examineOptions(this.#site, this.#flags, this.#terminal),
         history: this.#history,
         probe: this.#flags.probe,
-        onUnreadable: (source, reason) => this.#terminal.err(`ovnha: no metrics about ${source}: ${reason}\n`),
+        onUnreadable: (source, reason) =>
+          this.#terminal.err(`ovnha: cannot collect metrics for ${source}: ${reason}\n`),
       }),
     );
   }

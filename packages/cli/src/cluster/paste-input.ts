@@ -5,6 +5,7 @@ import { explainPaste, type PasteReport, readPastes } from "@ovnha/cluster/paste
 import { UsageError } from "../terminal/errors.ts";
 import { visibleLine } from "../terminal/output.ts";
 import type { Terminal } from "../terminal/terminal.ts";
+import { count } from "../terminal/text.ts";
 
 const UNREAD_MAX = 10;
 
@@ -20,8 +21,8 @@ export async function readPasted(
   );
   try {
     const { texts, unread } = await readPastes(sources, { signal });
-    for (const why of unread.slice(0, UNREAD_MAX)) err(`ovnha: not read: ${visibleLine(why.replace(/\n +/, " "))}\n`);
-    if (unread.length > UNREAD_MAX) err(`ovnha: not read: ${unread.length - UNREAD_MAX} more files\n`);
+    for (const why of unread.slice(0, UNREAD_MAX)) err(`ovnha: skipped: ${visibleLine(why.replace(/\n +/, " "))}\n`);
+    if (unread.length > UNREAD_MAX) err(`ovnha: skipped ${count(unread.length - UNREAD_MAX, "more file")}\n`);
     const named = texts.map((text) => ({ ...text, name: visibleLine(text.name) }));
     const names = named.length === 0 ? files.map((file) => visibleLine(file)) : named.map(({ name }) => name);
     return { names, report: explainPaste(named, { databases }) };

@@ -27,7 +27,7 @@ export async function explainFiles(files: readonly string[], command: Command, t
     const name = option.attributeName();
     if (!FOR_FILES.has(name) && command.getOptionValueSourceWithGlobals(name) === "cli")
       throw new UsageError(
-        `${option.long} needs a live cluster, and with a file, doctor reads only that text; leave out ${option.long} or the file`,
+        `${option.long} needs a live cluster, so it cannot be combined with a file. Remove either ${option.long} or the file argument.`,
       );
   }
   const { db, json } = command.opts<{ readonly db?: readonly string[]; readonly json?: boolean }>();
@@ -47,6 +47,7 @@ function printReport(terminal: Terminal, report: PasteReport, names: readonly st
   const { bold } = colours(terminal);
   const { observation, verdict, logs, errors, unknowns, next } = report;
   const parts = [
+    `${conclusionOf(terminal, report)}\n`,
     names.map((name) => renderRead(terminal, report, name)).join(""),
     ...observation.databases.flatMap((seen) => {
       const judged = verdict.databases.find(({ database }) => database === seen.database);
@@ -57,9 +58,13 @@ function printReport(terminal: Terminal, report: PasteReport, names: readonly st
       .map((log) => renderLog(terminal, log)),
     ...[...new Map(errors.map((error) => [error.text, error])).values()]
       .slice(0, LISTED_MAX)
-      .map(({ text, meaning }) => `${bold("In place of a status")}: ${text}\n  → ${meaning}\n`),
-    isEmpty(report) ? "" : `${bold("The text does not show")}\n${unknowns.map((text) => `  - ${text}\n`).join("")}`,
-    next.length === 0 ? "" : `${bold("Paste next")} (run as root; on Kubernetes, in the pod of the database)\n`,
+      .map(({ text, meaning }) => `${bold("Error instead of cluster/status output")}: ${text}\n  → ${meaning}\n`),
+    isEmpty(report)
+      ? ""
+      : `${bold("Cannot be determined from this input")}\n${unknowns.map((text) => `  - ${text}\n`).join("")}`,
+    next.length === 0
+      ? ""
+      : `${bold("Paste next")}: the output of these commands (run as root, or in the database pod)\n`,
   ];
   print(terminal, parts.filter((part) => part !== "").join("\n"));
   let before: string | undefined;
@@ -68,7 +73,6 @@ function printReport(terminal: Terminal, report: PasteReport, names: readonly st
     terminal.out(`    ${command}\n`);
     before = where;
   }
-  print(terminal, `\n${conclusionOf(terminal, report)}\n`);
 }
 
 /** The logs of all members have the same kinds of lines, and one explanation of each is enough. */
@@ -103,13 +107,13 @@ function renderRead(terminal: Terminal, { statuses, logs, errors, ignored }: Pas
       const writer = log.writer === "other" ? "other programs" : `a ${log.writer}`;
       return { line: log.line, text: `log of ${writer}, ${count(log.lines, "line")}${spanOf(log)}${result}` };
     }),
-    own(errors).map(({ line }) => ({ line, text: "an error message in place of a status" })),
+    own(errors).map(({ line }) => ({ line, text: "an error instead of cluster/status output" })),
   ];
   const listed = found.flatMap((kind) => kind.slice(0, LISTED_MAX)).sort((one, other) => one.line - other.line);
   const lines = listed.map(({ line, text }) => `line ${line}: ${text}`);
   const more = found.flat().length - listed.length;
   if (more > 0) lines.push(`and ${more} more; --json lists all`);
-  if (listed.length === 0) lines.push("no status and no line of a log");
+  if (listed.length === 0) lines.push("no cluster/status output or log lines found");
   const ranges = own(ignored).map(({ line, lastLine }) => (line === lastLine ? `${line}` : `${line}-${lastLine}`));
   if (ranges.length > 0) {
     const noun = /^\d+$/.test(ranges.join()) ? "line" : "lines";
@@ -119,14 +123,25 @@ function renderRead(terminal: Terminal, { statuses, logs, errors, ignored }: Pas
 }
 
 function spanOf({ from, to }: PasteReport["logs"][number]): string {
-  if (to === undefined) return ", without times";
+  if (to === undefined) return ", without timestamps";
   if (from === to) return `, at ${to}`;
   const day = to.slice(0, to.indexOf(":") - 2);
   return `, ${from} to ${from?.startsWith(day) === true ? to.slice(day.length) : to}`;
 }
 
-const HEAD = ["member", "role", "state", "id", "cluster", "term", "heard", "behind", "links", "last entry"] as const;
-const DISPENSABLE = ["last entry", "behind", "links", "heard", "cluster", "term"] as const;
+const HEAD = [
+  "member",
+  "role",
+  "state",
+  "id",
+  "cluster",
+  "term",
+  "last contact",
+  "behind",
+  "links",
+  "last entry",
+] as const;
+const DISPENSABLE = ["last entry", "behind", "links", "last contact", "cluster", "term"] as const;
 
 function renderDatabase(
   terminal: Terminal,
@@ -141,7 +156,7 @@ function renderDatabase(
       name === undefined ? status.serverId?.short === id : member === name,
     );
     const { clusterId, term = "", state } = pasted?.status ?? {};
-    const absent = row.state === "ghost" ? "replaced id" : pasted === undefined ? "not pasted" : "not used";
+    const absent = row.state === "ghost" ? "stale ID" : pasted === undefined ? "not pasted" : "not used";
     return [
       name ?? pasted?.member ?? shortAddress(address, judged),
       row.role,
@@ -180,11 +195,11 @@ function shortAddress(address: string, { quorum }: DatabaseVerdict): string {
 /** Only the leader hears all members, so without its status the members that are alive are not counted. */
 function headlineOf({ quorum, leader, term }: DatabaseVerdict): string {
   const { configured, needed, live, voters } = quorum;
-  if (configured === 0) return "no status lists the members";
-  const size = `${count(configured, "member")}, ${needed} needed`;
+  if (configured === 0) return "the input has no server list";
+  const size = `${count(configured, "member")}, quorum is ${needed}`;
   if (leader === undefined) return `no leader seen; ${size}`;
   const isCounted = leader.term === term && voters.every(({ liveness }) => liveness !== "unknown");
-  return `${leader.member ?? leader.short} leads; ${isCounted ? `${live} live of ` : ""}${size}`;
+  return `leader ${leader.member ?? leader.short}; ${isCounted ? `${live} up of ` : ""}${size}`;
 }
 
 function renderLog(terminal: Terminal, log: PasteReport["logs"][number]): string {
@@ -211,26 +226,26 @@ function renderLog(terminal: Terminal, log: PasteReport["logs"][number]): string
       return `  ${severity} ${colours(terminal).bold(code)}: ${text}\n      → ${remedy}${typed}\n`;
     }),
     ...notes.map((note) => `  ${quote(note)}      → ${note.meaning}\n`),
-    unexplained === undefined ? "" : `  ${count(unexplained.count, "error line")} that no rule knows:\n`,
+    unexplained === undefined ? "" : `  ${count(unexplained.count, "unrecognized error line")}:\n`,
     ...(unexplained?.kinds ?? []).map((kind) => `    - ${quote(kind)}`),
-    isDisplaced ? `  Its last crash or failed start: ${failure}\n` : "",
+    isDisplaced ? `  Last crash or failed start: ${failure}\n` : "",
   ].join("");
 }
 
-/** The last line. It has the word for the exit code. */
+/** The first line. It has the word for the exit code. */
 function conclusionOf(terminal: Terminal, report: PasteReport): string {
   const { health, verdict, logs } = report;
   const { bold } = colours(terminal);
-  if (isEmpty(report)) return `${bold("Unknown")}: the text has no output of cluster/status and no line of a log.`;
+  if (isEmpty(report)) return `${bold("Unknown")}: the input contains no cluster/status output and no log lines.`;
   const well = verdict.databases.filter((one) => one.health === "ok").map(({ database }) => database);
   const unexplained = logs.reduce((sum, log) => sum + (log.unexplained?.count ?? 0), 0);
-  const but = unexplained === 0 ? "" : ` Read the ${count(unexplained, "error line")} that no rule knows.`;
-  if (health === "ok") return `${bold("No fault")} shows in the pasted status of ${well.join(" and ")}.${but}`;
+  const but = unexplained === 0 ? "" : ` Review the ${count(unexplained, "unrecognized error line")} below.`;
+  if (health === "ok") return `${bold("No fault")} found in the cluster/status output of ${well.join(" and ")}.${but}`;
   const failure = logs.findLast((log) => log.failure !== undefined)?.failure;
   if (health === "unknown" && failure !== undefined)
     return `${bold("Unknown")}: a log shows a crash or a failed start: ${failure}`;
   if (health !== "warning" && health !== "critical")
-    return `${bold("Unknown")}: the text is not enough to judge the cluster.${but}`;
+    return `${bold("Unknown")}: the input is not enough to determine the cluster's health.${but}`;
   const places = [
     ...verdict.databases.map(({ database, findings }) => ({ place: database, findings })),
     ...logs.map(({ findings }) => ({ place: "in a log", findings })),
@@ -243,5 +258,5 @@ function conclusionOf(terminal: Terminal, report: PasteReport): string {
   });
   const word = bold(health === "critical" ? "CRITICAL" : "Warning");
   const notice = logs.flatMap(({ notices = [] }) => notices).find(({ severity }) => severity === health);
-  return `${word} when the text was taken: ${worst[0] ?? `${notice?.code} (in a log)`}.`;
+  return `${word} at the time of capture: ${worst[0] ?? `${notice?.code} (in a log)`}.`;
 }

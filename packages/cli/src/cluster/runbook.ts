@@ -14,14 +14,15 @@ import { printJson } from "../terminal/json.ts";
 type Flags = RecoveryFlags & { readonly markdown?: boolean; readonly onePage?: boolean; readonly json?: boolean };
 
 const HELP = `
-Before an outage: ovnha runbook --one-page > runbook.html, and print it from a
-browser. It needs only the site file, and asks no member.`;
+To prepare for an outage, create the one-page runbook and print it from a
+browser. This needs only the site file, and does not contact the cluster:
+  ovnha runbook --one-page > runbook.html`;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   addRecoveryOptions(command)
     .option("--markdown", "print Markdown")
     .addOption(
-      new Option("--one-page", "print one page of HTML for any outage instead").conflicts([
+      new Option("--one-page", "print a general one-page outage guide as HTML").conflicts([
         "markdown",
         "json",
         "stopped",
@@ -40,7 +41,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       const site = await reachFiles(written, terminal);
       const known = await knownOf(site, flags, terminal);
       const withBackups = await reachBackups(site, terminal);
-      terminal.progress.show("asking the members and reading their files …");
+      terminal.progress.show("querying the members and reading their files …");
       const survey = await surveyRecovery(withBackups, known).finally(terminal.progress.clear);
       const book = runbook(site, survey, { stopped: flags.stopped });
       if (flags.json === true) printJson(terminal, { runbook: book });

@@ -13,6 +13,7 @@ import { withSiteOptions } from "../report/advice.ts";
 import { conclude, printConclusion } from "../report/conclusion.ts";
 import { typedNotices } from "../report/notices.ts";
 import { examineOptions } from "../report/examine.ts";
+import { printHeadline } from "../report/headline.ts";
 import { printStatus } from "../report/render.ts";
 import { UsageError } from "../terminal/errors.ts";
 
@@ -25,15 +26,17 @@ type Flags = SiteFlags & { readonly [K in (typeof STARTS)[number]]?: string } & 
 
 const HELP = `
 Example: ovnha status --html > status.html
-The live page has no password. To see it from elsewhere, use ssh -L.`;
+The live page has no password. For remote access, use an SSH tunnel (ssh -L).`;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   addSiteOptions(command)
-    .option("--ssh <user@host>", "find the members from this one instead")
-    .option("--pod <namespace/pod>", "find the members from this pod instead")
-    .option("--control <socket>", "find the members from this control socket instead")
-    .addOption(new Option("--html", "print a page that needs no network").conflicts("json"))
-    .addOption(new Option("--listen <address>", "serve that page, live, on an address such as :9477").conflicts("json"))
+    .option("--ssh <user@host>", "discover the cluster from this member, over SSH")
+    .option("--pod <namespace/pod>", "discover the cluster from this pod")
+    .option("--control <socket>", "discover the cluster from this control socket")
+    .addOption(new Option("--html", "print a self-contained HTML status page").conflicts("json"))
+    .addOption(
+      new Option("--listen <address>", "serve a live status page on an address such as :9477").conflicts("json"),
+    )
     .option("--json", "print JSON")
     .addHelpText("after", HELP)
     .action(async (flags: Flags) => {
@@ -42,7 +45,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       const { site: path, nb, sb } = flags;
       const other = siteArguments(flags.pod === undefined ? flags : ({ site: path, nb, sb } as SiteFlags));
       if (start !== "" && other !== "")
-        throw new UsageError(`${start.trim()} and${other} both name the members; give one of them`);
+        throw new UsageError(`${start.trim()} and${other} both select a cluster. Use only one of them.`);
       const site =
         start === ""
           ? await resolveSite(flags, terminal)
@@ -66,6 +69,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       if (flags.json === true) return printJson(terminal, { health, observation, verdict, operations, notices });
       if (flags.html === true) return terminal.out((await import("../page/status-page.ts")).statusPage(snapshot));
       const advised = withSiteOptions(verdict, start === "" ? flags : { ...flags, site: "site.yaml" });
+      printHeadline(terminal, snapshot);
       printStatus(terminal, observation, advised);
       printConclusion(terminal, snapshot, conclusion);
     });

@@ -20,13 +20,13 @@ import { renderStatus } from "../report/render.ts";
 type Flags = SiteFlags & { readonly interval: number; readonly lines?: boolean; readonly json?: boolean };
 
 const HELP = `
-Example of a line: 12:00:03 OVN_Northbound leader m1 → m3, 1.1 s without writes`;
+Example event: 12:00:03 OVN_Northbound leader m1 → m3, 1.1 s without writes`;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   addSiteOptions(command)
-    .addOption(option("--interval <time>", "between two questions to a control socket", time, "1s"))
-    .option("--lines", "one line for each event, also on a terminal")
-    .option("--json", "one JSON object for each event")
+    .addOption(option("--interval <time>", "how often to poll the control sockets", time, "1s"))
+    .option("--lines", "print one line per event, even on a terminal")
+    .option("--json", "print one JSON object per event")
     .addHelpText("after", HELP)
     .action(async (flags: Flags) => {
       const site = await resolveSite(flags, terminal);
@@ -47,7 +47,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
           end(exitOfHealth(health));
           if (screen !== undefined) {
             const around = [
-              ...examined.operations.map(({ text }) => `Change nothing now: ${text}`),
+              ...examined.operations.map(({ text }) => `Do not change the cluster now: ${text}`),
               ...notices.map(noticeLine),
             ];
             const text = [...around.map((line) => `${line}\n`), renderStatus(terminal, observation, verdict)].join(
@@ -81,10 +81,10 @@ export function screenText(terminal: Terminal, atMs: number, text: string): stri
   const { dim } = colours(terminal);
   const lines = wrap(terminal, text).trimEnd().split("\n");
   const time = new Date(atMs).toISOString().slice(11, 19);
-  const last = `\n${dim(`${time} UTC, press q to end`)}`;
+  const last = `\n${dim(`${time} UTC, press q to quit`)}`;
   // A blank line, the time, and the line of the cursor.
   const room = Math.max(2, terminal.rows - 3);
   if (lines.length <= room) return `${lines.join("\n")}\n${last}`;
   const kept = lines.slice(0, room - 1);
-  return `${kept.join("\n")}\n${dim(`… ${lines.length - kept.length} more lines: ovnha status`)}\n${last}`;
+  return `${kept.join("\n")}\n${dim(`… ${lines.length - kept.length} more lines (see ovnha status)`)}\n${last}`;
 }

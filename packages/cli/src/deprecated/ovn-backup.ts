@@ -25,8 +25,8 @@ const SERVERS: Flags = { ...TLS, "--no-verify-host": inSiteFile("tls.verifyHost"
 const ENGINE: Flags = { "--engine <engine>": fixed("auto") };
 const MAX_BYTES: Flags = { "--max-bytes <size>": fixed("16G") };
 const CHECKS: Flags = {
-  "--no-record": gone("leave it out, or check a copy of the backup, because ovnha always leaves a mark"),
-  "--scratch <folder>": gone("set the variable TMPDIR to that folder"),
+  "--no-record": gone("leave it out, or check a copy of the backup, because ovnha always records the result"),
+  "--scratch <folder>": gone("set the TMPDIR environment variable instead"),
 };
 const ALWAYS_VERIFIES = gone("leave it out, because ovnha always verifies");
 
@@ -34,12 +34,12 @@ function take(call: Call, to: readonly string[]): string[] {
   const { nb, sb } = remotes(call);
   const [nbFile, sbFile] = [call.last("--nb-file"), call.last("--sb-file")];
   const files = [nbFile, sbFile].filter((file) => file !== undefined);
-  if (!call.has("--into")) refuse("take without --into", "name the folder with --into");
+  if (!call.has("--into")) refuse("take without --into", "specify the backup directory with --into");
   // Without addresses, ovnha would read the servers of a site file in place of the files.
   if (nb === undefined && sb === undefined)
     refuse(
       "take without addresses",
-      'give --nb or --sb, or run "ovnha backup take --file FILES", which first tries the servers of the site',
+      'give --nb or --sb, or run "ovnha backup take --file FILES", which first tries the servers in the site file',
     );
   return [...to, ...option("--nb", nb), ...option("--sb", sb), ...files.flatMap((file) => option("--file", file))];
 }
@@ -75,17 +75,19 @@ function consent({ has }: Call): string {
 function restore(call: Call, to: readonly string[]): string[] {
   const [way, ...others] = ["--cluster", "--resume", "--undo", "--status"].filter(call.has);
   if (way === undefined || others.length > 0)
-    refuse("this restore", "give exactly one of --cluster, --resume, --undo and --status");
+    refuse("this combination of restore options", "give exactly one of --cluster, --resume, --undo and --status");
   if (way !== "--cluster") {
     const acts = way !== "--status" && call.has("--execute");
     return [...to, ...option(acts ? way : "--status", call.last(way)), ...(acts ? ["--yes"] : [])];
   }
   const [member, sources] = [call.last("--member"), call.all("--source")];
   // ovnha would choose the newest backups of the site, or of a folder. The old command restored only named files.
-  if ((member === undefined) === (sources.length === 0)) refuse("this restore", "give either --source or --member");
+  if ((member === undefined) === (sources.length === 0))
+    refuse("this combination of restore options", "give either --source or --member");
   const folder = sources.find((path) => statSync(path, { throwIfNoEntry: false })?.isDirectory());
-  if (folder !== undefined) refuse(`--source ${folder}`, 'name files, or give the folder to "ovnha restore"');
-  if (member === undefined && call.has("--db")) refuse("--db without --member", "give only the wanted sources");
+  if (folder !== undefined) refuse(`--source ${folder}`, 'specify files, or pass the directory to "ovnha restore"');
+  if (member === undefined && call.has("--db"))
+    refuse("--db without --member", "use --source with only the files to restore");
   const databases = call.all("--db").flatMap((name) => option("--db", name));
   const command =
     member === undefined ? [...to, ...operands(sources)] : ["replace", ...operands([member]), ...databases];
@@ -116,7 +118,7 @@ export const OVN_BACKUP: OldProgram = {
         "--sb <remotes>": consumed,
         "--nb-file <path>": consumed,
         "--sb-file <path>": consumed,
-        "--db <name=remotes>": inSiteFile("databases: of each member"),
+        "--db <name=remotes>": inSiteFile('the "databases" key of each member'),
         "--file <name=path>": gone('run "ovnha backup take --file PATH"'),
         "--gzip [level]": becomes("--gzip"),
         "--prefer <role>": fixed("follower"),
@@ -159,8 +161,10 @@ export const OVN_BACKUP: OldProgram = {
         ...CHECKS,
         ...ENGINE,
         ...JSON_FLAG,
-        "--as <kind>": gone("leave it out, because ovnha rehearses a backup as what it was"),
-        "--server <program>": byValue({ "ovsdb-server": [] }, "put the folder of that program first in PATH"),
+        "--as <kind>": gone(
+          "leave it out, because ovnha tests a backup as its original kind (clustered or standalone)",
+        ),
+        "--server <program>": byValue({ "ovsdb-server": [] }, "put the directory of that binary first in PATH"),
         "--start-timeout <s>": fixed("600"),
       },
     },
@@ -187,7 +191,7 @@ export const OVN_BACKUP: OldProgram = {
         "--election-timer <ms>": inSiteFile("expected.electionTimerMs"),
         "--connect-timeout <span>": fixed("180s"),
         "--no-copies": gone("leave it out, because ovnha always keeps the old files"),
-        "--no-freeze": inSiteFile("empty lists as layout.freeze and layout.thaw"),
+        "--no-freeze": inSiteFile("layout.freeze and layout.thaw to empty lists"),
         "--no-verify": ALWAYS_VERIFIES,
       },
     },

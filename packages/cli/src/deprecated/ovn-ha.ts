@@ -35,8 +35,8 @@ const TARGETS: Flags = {
   "--layout <name>": byValue({ "kube-ovn": [] }, INIT),
   "--member <list>": MEMBERS,
   "--host <hosts>": MEMBERS,
-  "--selector <labels>": inSiteFile("pod: of each member"),
-  "--container <name>": inSiteFile("pod: of each member"),
+  "--selector <labels>": inSiteFile('the "pod" key of each member'),
+  "--container <name>": inSiteFile('the "pod" key of each member'),
   "--expect <n>": inSiteFile("expected.members"),
   "-t, --timeout <seconds>": fixed("5"),
 };
@@ -47,7 +47,7 @@ const PLACES: Flags = {
   "--start-command <line>": inSiteFile("nb.start and sb.start"),
   "--stop-command <line>": inSiteFile("nb.stop and sb.stop"),
   "--restart-command <line>": inSiteFile("nb.restart and sb.restart"),
-  "--history <file>": gone("leave it out, because ovnha remembers what it has seen"),
+  "--history <file>": gone("leave it out, because ovnha saves its observations automatically"),
   "--files <file>": gone('leave it out, because "ovnha recover" reads the files of the members'),
   "--lost <member>": gone('run "ovnha recover", with --stopped MEMBER if that host is off and stays off'),
 };
@@ -59,7 +59,7 @@ function cluster(call: Call): string[] {
   const { has, last } = call;
   const ways = [has("--members"), has("--runner"), has("--nb") || has("--sb")].filter(Boolean);
   if (ways.length > 1)
-    refuse("this command", "name the members with only one of --members, --runner, or --nb and --sb");
+    refuse("this combination of options", "select the cluster with only one of --members, --runner, or --nb and --sb");
   if (has("--runner")) return option("--namespace", last("--namespace") ?? "kube-system");
   const lone = ["--layout", "--namespace", "--kube-context"].find(has);
   if (lone !== undefined) refuse(`${lone} without --runner kubectl`, INIT);
@@ -82,9 +82,9 @@ function consent({ has, canAsk }: Call, to: string): string[] {
   if (!has("--execute"))
     return has("--yes") ? refuse("--yes without --execute", "give both, or neither") : ["--dry-run"];
   // Otherwise ovnha could change a cluster that the old command did not know, or delete pods that it left to the operator.
-  if (!has("--members")) refuse("--execute without --members", `name the file of the members, or run "ovnha ${to}"`);
+  if (!has("--members")) refuse("--execute without --members", `add --members FILE, or run "ovnha ${to}"`);
   if (has("--yes")) return ["--yes"];
-  return canAsk ? [] : refuse("--execute without a terminal", "add --yes to go on without a question");
+  return canAsk ? [] : refuse("--execute without a terminal", "add --yes to skip the confirmation");
 }
 
 function planning(
@@ -117,7 +117,7 @@ function planning(
 
 /** `all` was the name of a schema, and now means both databases. */
 function oneDatabase(given: readonly string[]): readonly string[] {
-  return given[0] === "all" ? refuse("the database all", "name nb or sb") : given;
+  return given[0] === "all" ? refuse('the database name "all"', "use nb or sb") : given;
 }
 
 /** @deprecated Use `ovnha`. */
@@ -149,8 +149,10 @@ export const OVN_HA: OldProgram = {
       "recover",
       "<database>",
       {
-        "--db <name>": gone("leave it out, because the operand names the database"),
-        "--yes": gone('read the plan of "ovnha recover", which can also restore a backup, and give --yes to that'),
+        "--db <name>": gone("leave it out, because the <database> argument selects the database"),
+        "--yes": gone(
+          'review "ovnha recover --dry-run" first, because it may plan to restore a backup. Then run "ovnha recover --yes"',
+        ),
       },
       ([database]) => option("--db", database),
     ),

@@ -29,7 +29,9 @@ const FATAL: Exits = { 2: 4 };
 /** ovnha chooses the kind of a file by the end of its name. */
 function written(ending: string): Rule {
   return (file, flag) =>
-    file.endsWith(ending) ? option("--write", file) : refuse(`${flag} ${file}`, `let the name end in ${ending}`);
+    file.endsWith(ending)
+      ? option("--write", file)
+      : refuse(`${flag} ${file}`, `use a file name that ends in ${ending}`);
 }
 
 /** Options whose defaults have changed get their old ones. */
@@ -74,7 +76,7 @@ function diff({ operands: [a = "", b = ""] }: Call, to: readonly string[]): stri
   const [left, right] = [settingsOf(a), settingsOf(b)];
   // --compare changes the first scenario, so the second one must replace each setting of the first.
   if (left.name !== right.name || right.keys.length === 0 || left.keys.some((key) => !right.keys.includes(key)))
-    refuse(`diff ${a} ${b}`, 'run "ovnha sim run SCENARIO --compare SETTINGS", or "ovnha sim sweep" for each');
+    refuse(`diff ${a} ${b}`, 'run "ovnha sim run SCENARIO --compare SETTINGS", or "ovnha sim sweep" for each scenario');
   return [...to, a, ...option("--compare", right.settings)];
 }
 

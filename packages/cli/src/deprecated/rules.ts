@@ -43,7 +43,7 @@ export type OldProgram = {
 
 /** Ends the translation. `instead` names the replacement. */
 export function refuse(what: string, instead: string): never {
-  throw new UsageError(`${what} cannot be translated; ${instead}`);
+  throw new UsageError(`${what} is not supported; ${instead}`);
 }
 
 /** An option with its value; nothing if the value is undefined. A value that begins with a dash must not become an option. */
@@ -94,7 +94,7 @@ export function fixed(value: string): Rule {
 }
 
 export function inSiteFile(key: string): Rule {
-  return gone(`write ${key} into a site file, which "ovnha init" begins, and give it to ovnha with --site`);
+  return gone(`create a site file with "ovnha init", set ${key} in it, and pass it to ovnha with --site`);
 }
 
 /** Keeps each of these flags. */

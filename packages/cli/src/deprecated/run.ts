@@ -5,6 +5,7 @@ import { quoted } from "../site/site.ts";
 import { UsageError } from "../terminal/errors.ts";
 import { EXIT } from "../terminal/exit.ts";
 import type { Terminal } from "../terminal/terminal.ts";
+import { wrap } from "../terminal/wrap.ts";
 import { OVN_BACKUP } from "./ovn-backup.ts";
 import { OVN_HA } from "./ovn-ha.ts";
 import { QUORUM_SIM } from "./quorum-sim.ts";
@@ -62,12 +63,16 @@ export function translate(
 
   const help = `see "${["ovnha", ...to, "--help"].join(" ")}"`;
   if (command === undefined)
-    throw new UsageError(`begin with one of the commands ${Object.keys(program.commands).join(", ")}, or ${help}`);
+    throw new UsageError(
+      `missing or unknown command. Use one of ${Object.keys(program.commands).join(", ")}, or ${help}`,
+    );
   if (unknown !== undefined) throw new UsageError(`there is no option ${unknown}; for the new options, ${help}`);
   const declared = wordsOf(command.operands ?? "");
   const least = declared.filter((word) => word.startsWith("<")).length;
   if (rest.length < least || (rest.length > declared.length && !declared.some((word) => word.includes("..."))))
-    throw new UsageError(`write ${wordsOf(`${name} ${key} [options] ${declared.join(" ")}`).join(" ")}, or ${help}`);
+    throw new UsageError(
+      `wrong number of arguments. Use ${wordsOf(`${name} ${key} [options] ${declared.join(" ")}`).join(" ")}, or ${help}`,
+    );
 
   const options = used.flatMap(({ translated }) => translated());
   const last = (flag: string): string | undefined => all(flag).at(-1);
@@ -112,7 +117,7 @@ export async function runDeprecated(name: OldName, given: readonly string[], ter
   } catch (error) {
     if (!(error instanceof Error) || !("code" in error)) throw error;
     const message = error instanceof CommanderError ? error.message.replace(/^error: /, "") : error.message;
-    terminal.err(`${name} is deprecated, and nothing was done: ${message}\n`);
+    terminal.err(wrap(terminal, `${name} is deprecated, and nothing was done: ${message}\n`));
     return PROGRAMS[name].exits[EXIT.usage] ?? EXIT.usage;
   }
   const { args, exits, acts = false } = translation;

@@ -20,7 +20,7 @@ export function define(command: Command, { terminal, end, definition }: CommandC
     .action(async (name: string) => {
       const script = Object.hasOwn(SHELLS, name) ? SHELLS[name] : undefined;
       if (script === undefined)
-        throw new UsageError(`there is no completion for ${name}; use ${Object.keys(SHELLS).join(", ")}`);
+        throw new UsageError(`unsupported shell "${name}". Choose one of: ${Object.keys(SHELLS).join(", ")}`);
       terminal.out(script(treeOf(await definition())));
       end(EXIT.good);
     });

@@ -53,7 +53,7 @@ function optionOf(option: Option): OptionNode {
     about: description,
     usually,
     takesValue: option.required || option.optional,
-    takesFile: /[<[](?:file|files|folder|socket|path)(?:\.\.\.)?[>\]]/.test(flags),
+    takesFile: /[<[](?:file|files|dir|directory|folder|socket|path)(?:\.\.\.)?[>\]]/.test(flags),
   };
 }
 

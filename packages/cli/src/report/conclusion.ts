@@ -33,7 +33,7 @@ export function conclude({ health, verdict, notices }: Report, next?: NextStep):
   const findings = verdict.databases.flatMap((database) => database.findings);
   if (end.code === EXIT.good) {
     if (findings.some(({ code }) => code === "not-judged"))
-      return { ...end, headline: "The databases work", text: "see above for what is not judged." };
+      return { ...end, headline: "The databases work", text: "some checks were skipped (see not-judged above)." };
     const hasAdvice = notices.length > 0 || findings.some(({ remedy }) => remedy.kind === "repair");
     return hasAdvice
       ? { ...end, headline: "The databases work", text: "see the advice above." }
@@ -45,7 +45,7 @@ export function conclude({ health, verdict, notices }: Report, next?: NextStep):
     ...findings.filter((finding) => weightOf(finding) !== "info"),
     ...notices.filter(({ severity }) => severity !== "info"),
   ].map(({ code }) => code);
-  const text = codes.length === 0 ? "see above." : `see ${[...new Set(codes)].join(", ")} above.`;
+  const text = codes.length === 0 ? "see above." : `follow the advice above for ${[...new Set(codes)].join(", ")}.`;
   return { ...end, headline: health === "unknown" ? "The state is not known" : "Something is wrong", text };
 }
 
@@ -69,5 +69,5 @@ export function printConclusion(terminal: Terminal, report: Report, conclusion: 
 function printUnderWay(terminal: Terminal, operations: readonly UnderWay[]): void {
   const { bold } = colours(terminal);
   for (const { text, remedy } of operations)
-    print(terminal, `\n${bold("Change nothing now")}: ${text}\n${bold("What to do")}: ${remedy}\n`);
+    print(terminal, `\n${bold("Do not change the cluster now")}: ${text}\n${bold("What to do")}: ${remedy}\n`);
 }

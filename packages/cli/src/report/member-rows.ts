@@ -57,14 +57,16 @@ function outsideCluster(seen: MemberObservation, judged: DatabaseVerdict | undef
   if (role === "active")
     return {
       role: Object.keys(judged?.layout?.roles ?? {}).length > 1 ? role : "standalone",
-      state: "takes writes",
+      state: "read-write",
       isWell: true,
     };
   if (role !== "standby") return {};
   const { sync, rows } = seen.standalone ?? {};
-  if (sync?.isReplicating === false) return { role, state: "cut off", isWell: false };
+  if (sync?.isReplicating === false) return { role, state: "disconnected", isWell: false };
   if (rows?.behind === undefined) return { role, state: "read-only", isWell: true };
-  return rows.behind.length > 0 ? { role, state: "behind", isWell: false } : { role, state: "follows", isWell: true };
+  return rows.behind.length > 0
+    ? { role, state: "behind", isWell: false }
+    : { role, state: "replicating", isWell: true };
 }
 
 /** If two members report that they lead, the one with the higher term does. */

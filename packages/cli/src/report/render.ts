@@ -46,15 +46,19 @@ function renderDatabase(
 
 /** Who leads, and how many members may still fail. */
 export function headline({ quorum, leader, answered, asked, layout }: DatabaseVerdict): string {
-  if (quorum.state === "not-applicable") return [...layoutWords(layout), `${answered} of ${asked} answer`].join(", ");
-  const none = quorum.state === "unknown" ? "leader not known" : "no leader";
-  const who = leader === undefined ? none : `${leader.member ?? leader.short ?? "an unknown member"} leads`;
+  if (quorum.state === "not-applicable")
+    return [...layoutWords(layout), `${answered} of ${asked} responding`].join(", ");
+  const none = quorum.state === "unknown" ? "leader unknown" : "no leader";
+  const who = leader === undefined ? none : `leader ${leader.member ?? leader.short ?? "unidentified"}`;
   if (quorum.configured === 0) return who;
-  const spare = quorum.state === "no" ? `${quorum.needed} needed` : `${quorum.toleranceLeft || "no"} more may fail`;
+  const spare =
+    quorum.state === "no"
+      ? `no quorum (needs ${count(quorum.needed, "vote")})`
+      : `tolerates ${count(quorum.toleranceLeft, "failure")}`;
   const members = `${quorum.live} of ${count(quorum.configured, "member")}`;
   // A follower does not hear the other followers.
   if (quorum.toleranceLeft > Math.max(0, quorum.live - quorum.needed)) return `${who}, ${members} seen`;
-  return `${who}, ${members} live, ${spare}`;
+  return `${who}, ${members} up, ${spare}`;
 }
 
 function layoutWords(layout: DatabaseVerdict["layout"]): string[] {
@@ -73,19 +77,30 @@ export function factsOf({ term, electionTimerMs, clusterId }: DatabaseVerdict): 
   ].join(", ");
 }
 
-const HEAD = ["member", "role", "state", "id", "behind", "heard", "links", "last entry", "address", "answers"] as const;
+const HEAD = [
+  "member",
+  "role",
+  "state",
+  "id",
+  "behind",
+  "last contact",
+  "links",
+  "last entry",
+  "address",
+  "reached via",
+] as const;
 /** What a narrow terminal can do without; the first one is left out first. */
-const DISPENSABLE = ["answers", "address", "last entry", "links", "heard", "id", "behind"] as const;
+const DISPENSABLE = ["reached via", "address", "last entry", "links", "last contact", "id", "behind"] as const;
 /** A rebuild numbers the entries from the time in ms. No cluster writes that many. */
 const REBUILT_INDEX_MIN = 1e12;
-const REBUILT = { column: "last entry", text: "a rebuild starts this number high, so that clients accept it" } as const;
+const REBUILT = { column: "last entry", text: "a very high log index is normal after a rebuild" } as const;
 
 function renderMembers(terminal: Terminal, seen: DatabaseObservation, judged: DatabaseVerdict | undefined): string {
   const { bold, dim, red, yellow } = colours(terminal);
   const rows = memberRows(seen, judged).map(({ name, role, state, isWell, links, ...row }) => [
     name === undefined ? dim("(unnamed)") : bold(name),
     role === "leader" ? bold(role) : role === "candidate" ? yellow(role) : role,
-    isWell ? state : red(state),
+    isWell ? state : red(state === "ghost" ? "stale ID" : state),
     row.id,
     row.behind,
     row.heard,
@@ -110,7 +125,7 @@ function renderCauses(terminal: Terminal, judged: DatabaseVerdict, { databases }
     const { code, members } = cause.finding;
     const who = members.length === 0 ? "" : ` (${members.join(", ")})`;
     const following = [...new Set(cause.consequences.map((finding) => finding.code))].join(", ");
-    return `  as in ${first.database}: ${code}${who}${following === "" ? "" : `; leads to ${following}`}\n`;
+    return `  same as in ${first.database}: ${code}${who}${following === "" ? "" : `; leads to ${following}`}\n`;
   });
 }
 
@@ -143,8 +158,8 @@ export function renderFinding(terminal: Terminal, finding: Finding): string {
 /** Why a finding is not confirmed yet. */
 export function sightingsOf({ sightings, sightingsNeeded }: Finding): string {
   return sightings < sightingsNeeded
-    ? `seen in ${sightings} of ${sightingsNeeded} samples`
-    : "seen for too short a time to be sure";
+    ? `unconfirmed: seen in ${sightings} of ${sightingsNeeded} samples`
+    : "unconfirmed: seen only briefly";
 }
 
 export const HEALTH_WORDS: Readonly<Record<Health, string>> = {

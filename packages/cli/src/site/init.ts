@@ -28,26 +28,26 @@ const HELP = `
 Examples:
   ovnha init                              on a member, or with a kubeconfig
   ovnha init --ssh root@10.0.0.1
-  ovnha init --context prod               Kube-OVN, from its workloads
+  ovnha init --context prod               Kube-OVN in this kubeconfig context
   ovnha init --pod openstack/ovn-ovsdb-nb-0`;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   command
     .argument("[file]", "default: $OVNHA_SITE, or ~/.config/ovnha/site.yaml")
-    .option("--ssh <user@host>", "ask a member through ssh")
-    .option("--pod <namespace/pod>", "ask a member through kubectl")
-    .option("--control <socket>", "its control socket, if it is not at a usual place")
-    .option("--nb <remotes>", "client addresses, if nothing else is known")
-    .option("--sb <remotes>", "the same for the Southbound database")
-    .option("--print", "print the file instead")
-    .option("--force", "replace a file that exists")
+    .option("--ssh <user@host>", "discover the cluster from this member, over SSH")
+    .option("--pod <namespace/pod>", "discover the cluster from this pod")
+    .option("--control <socket>", "the member's control socket, if not at a default path")
+    .option("--nb <remotes>", "Northbound addresses, if you have no shell access")
+    .option("--sb <remotes>", "Southbound addresses, if you have no shell access")
+    .option("--print", "print the site file instead of writing it")
+    .option("--force", "overwrite an existing site file")
     .option("--json", "print JSON")
     .addHelpText("after", HELP)
     .action(async (given: string | undefined, flags: Flags) => {
       const [usual = "site.yaml"] = siteFiles(terminal.environment);
       const path = resolve(given ?? usual);
       if (existsSync(path) && flags.print !== true && flags.force !== true)
-        throw new UsageError(`${path} exists; replace it with --force, or name another file`);
+        throw new UsageError(`${path} already exists. Add --force to overwrite it, or choose another path.`);
       const { text, missing } = await discover(flags, terminal);
       end(EXIT.good);
       if (flags.print !== true) writeSite(path, text);
@@ -57,7 +57,10 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       const { bold } = colours(terminal);
       print(terminal, `Written: ${bold(path)}\n`);
       if (missing.length > 0)
-        print(terminal, `Not known yet; please add:\n${missing.map((line) => `  - ${line}\n`).join("")}`);
+        print(
+          terminal,
+          `Some settings could not be detected. Add them to the file:\n${missing.map((line) => `  - ${line}\n`).join("")}`,
+        );
       const site = given === undefined ? "" : ` --site ${quoted(path)}`;
       terminal.out(`\nWhat to do next:\n  ovnha status${site}\n`);
       terminal.out(`To see what is not protected yet:\n  ovnha doctor${site}\n`);
@@ -71,7 +74,9 @@ async function discover(flags: Flags, terminal: Terminal): Promise<DiscoveredSit
   const at = placeIn(flags);
   const isBare = (ssh ?? pod ?? control ?? nb ?? sb) === undefined;
   if (at !== undefined && !isBare && pod === undefined)
-    throw new UsageError("--context, --namespace and --kubeconfig go with --pod, or stand alone");
+    throw new UsageError(
+      "--context, --namespace and --kubeconfig select a Kubernetes cluster. Use them alone or with --pod.",
+    );
   const inKubernetes = isBare && at !== undefined ? await findKubeOvn(at, { environment, signal }) : undefined;
   if (inKubernetes !== undefined) return inKubernetes;
   try {
@@ -94,6 +99,6 @@ function writeSite(path: string, text: string): void {
     renameSync(draft, target);
   } catch (error) {
     rmSync(draft, { force: true });
-    throw new UsageError(`${path} cannot be written: ${(error as Error).message}; name another file`);
+    throw new UsageError(`cannot write ${path}: ${(error as Error).message}. Choose another path.`);
   }
 }

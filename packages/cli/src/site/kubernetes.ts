@@ -13,13 +13,13 @@ const TAKE_VALUES = ["--context", "--namespace", "-n", "--kubeconfig"];
 /** Adds the options to the program, and passes them on to the flags of the command that runs. */
 export function addKubernetesOptions(program: Command): void {
   program
-    .option("--context <name>", "Kubernetes: the context of the kubeconfig")
+    .option("--context <name>", "Kubernetes: the kubeconfig context to use")
     .option("-n, --namespace <name>", "Kubernetes: the namespace of the databases")
     .option("--kubeconfig <file>", "Kubernetes: default $KUBECONFIG, or ~/.kube/config")
     .hook("preAction", (_program, command) => {
       for (const [name, value] of Object.entries(program.opts())) {
         // An empty variable in a script must not select the current cluster.
-        if (value === "") program.error(`error: --${name} is empty`);
+        if (value === "") program.error(`error: --${name} is empty. Specify a value, or omit the option.`);
         command.setOptionValue(name, value);
       }
     });

@@ -7,7 +7,7 @@ export function memberNamed(name: string, { members, source }: Site): SiteMember
   const found = members.find((member) => member.name === name);
   if (found !== undefined) return found;
   const names = members.map((member) => member.name).join(", ");
-  throw new UsageError(`no member is named ${name}; ${source} has ${names}`);
+  throw new UsageError(`no member is named ${name} in ${source}. Choose from: ${names}`);
 }
 
 /** Returns the schema name of `nb`, `sb` or a schema name. @throws UsageError if no member serves it */
@@ -17,7 +17,7 @@ export function databaseNamed(text: string, { members, source }: Site): string {
     members.flatMap(({ serves, others }) => [...serves.map((key) => databaseName(key)), ...Object.keys(others)]),
   );
   if (served.has(name)) return name;
-  throw new UsageError(`no member of ${source} serves ${text}; there are ${[...served].join(", ")}`);
+  throw new UsageError(`no member of ${source} serves the database ${text}. Choose from: ${[...served].join(", ")}`);
 }
 
 /** Like `databaseNamed`; `all` stands for those of OVN's two databases that the member, or else the site, serves. */

@@ -15,7 +15,7 @@ export function addSiteOptions(command: Command, purpose: "observe" | "change" =
   command.option("--site <file>", "the site file, which describes the cluster");
   if (purpose === "observe")
     command
-      .option("--nb <remotes>", "client addresses of the Northbound servers instead")
-      .option("--sb <remotes>", "client addresses of the Southbound servers instead");
-  return command.option("--db <names...>", "only these databases: nb, sb or a schema's name");
+      .option("--nb <remotes>", "Northbound addresses, instead of a site file")
+      .option("--sb <remotes>", "Southbound addresses, instead of a site file");
+  return command.option("--db <names...>", "only these databases: nb, sb or a schema name");
 }

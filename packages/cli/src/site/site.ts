@@ -20,9 +20,12 @@ export async function resolveSite(flags: SiteFlags, terminal: Surroundings, isLo
   const { site, nb, sb } = flags;
   const { environment } = terminal;
   if (nb !== undefined || sb !== undefined) {
-    if (site !== undefined) throw new UsageError("--site and --nb or --sb both name the members; give one of them");
+    if (site !== undefined)
+      throw new UsageError("--site cannot be combined with --nb or --sb. Use either the site file or the addresses.");
     if (placeIn(flags) !== undefined)
-      throw new UsageError("--nb and --sb are not in Kubernetes; leave out --context, --namespace and --kubeconfig");
+      throw new UsageError(
+        "--nb and --sb connect directly, without Kubernetes. Omit --context, --namespace and --kubeconfig.",
+      );
     const given = withInterconnect(siteOfRemotes(nb, sb), flags.db);
     return terminal.isDeprecated === true ? given : withTls(given, [nb, sb], environment);
   }
@@ -59,7 +62,7 @@ export async function readSiteFor(path: string, flags: KubernetesFlags): Promise
   const [site, at] = [await readSite(path), placeIn(flags)];
   if (at === undefined) return site;
   if (fits(site, {})) return aimed(site, at);
-  throw new UsageError(`${path} has no member in a pod; leave out --context, --namespace and --kubeconfig`);
+  throw new UsageError(`${path} does not describe a Kubernetes cluster. Omit --context, --namespace and --kubeconfig.`);
 }
 
 function fits({ members }: Site, at: KubernetesFlags): boolean {
@@ -83,7 +86,7 @@ export async function orKubeOvn(
       (error instanceof ClusterError && error.code === "INVALID_CONFIG") ||
       (error instanceof RunnerError && error.code === "NOT_FOUND");
     if (!isAbsent) throw error;
-    nothing.message += `. There is a kubeconfig, but ${error.message}`;
+    nothing.message = `${nothing.message.replace(/\.$/, "")}. There is a kubeconfig, but ${error.message}`;
   });
   if (found === undefined) throw nothing;
   return found;

@@ -10,8 +10,8 @@ export function integer(least: number, most: number = Number.MAX_SAFE_INTEGER): 
   return (text) => {
     const value = Number(text);
     if (/^\d+$/.test(text) && value >= least && value <= most) return value;
-    const range = most === Number.MAX_SAFE_INTEGER ? "" : ` to ${most}`;
-    throw new InvalidArgumentError(`Not a whole number from ${least}${range}.`);
+    const range = most === Number.MAX_SAFE_INTEGER ? `of at least ${least}` : `from ${least} to ${most}`;
+    throw new InvalidArgumentError(`Expected a whole number ${range}.`);
   };
 }
 
@@ -19,7 +19,7 @@ export function integer(least: number, most: number = Number.MAX_SAFE_INTEGER): 
 export function time(text: string): number {
   const ms = parseDuration(text);
   if (ms !== undefined) return ms;
-  throw new InvalidArgumentError("Not a time: write a number and a unit, such as 500ms, 40s, 1m30s, 36h, 30d.");
+  throw new InvalidArgumentError("Expected a duration with a unit, such as 500ms, 40s, 1m30s, 36h or 30d.");
 }
 
 /** Returns the milliseconds since 1970 of `10m ago`, or of a date and a time. Without a zone it is UTC, as in all our output. */
@@ -29,7 +29,7 @@ export function moment(text: string): number {
   const ms = parseTimestamp(text);
   if (ms !== undefined) return ms;
   throw new InvalidArgumentError(
-    'Not a moment: write "2026-12-27 09:01:39" (UTC), add a zone such as +01:00, or write "10m ago".',
+    'Expected a time such as "10m ago" or "2026-12-27 09:01:39". Times are UTC unless you add an offset such as +01:00.',
   );
 }
 
@@ -42,7 +42,7 @@ export function option<T>(flags: string, description: string, read: Parser<T>, u
 export function bytes(text: string): number {
   const value = parseSize(/^[1-9]\d{5,}$/.test(text) ? `${text}B` : text);
   if (value !== undefined) return value;
-  throw new InvalidArgumentError("Not a size: write a number and a unit (B, K, M, G or T), such as 10G.");
+  throw new InvalidArgumentError("Expected a size with a unit (B, K, M, G or T), such as 10G.");
 }
 
 /** Values with commas between them. */

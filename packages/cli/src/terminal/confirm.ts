@@ -7,7 +7,7 @@ export type ConfirmFlags = { readonly yes?: boolean; readonly dryRun?: boolean; 
 
 export function addConfirmOptions(command: Command): Command {
   return command
-    .option("--yes", "do not ask; necessary without a terminal")
+    .option("--yes", "skip confirmation (required without a terminal)")
     .option("--dry-run", "print the plan, and change nothing");
 }
 
@@ -26,7 +26,7 @@ export async function confirm(
   if (yes === true) return undefined;
   if (terminal.ask === undefined) {
     terminal.err(
-      "ovnha: nothing was changed, because there is no terminal to ask on; add --yes to go on without a question\n",
+      "ovnha: cannot ask for confirmation without a terminal, so nothing was changed. Add --yes to proceed.\n",
     );
     return EXIT.warning;
   }

@@ -15,8 +15,8 @@ export const EXIT: {
   readonly interrupted: 130;
 } = { good: 0, warning: 1, critical: 2, unknown: 3, usage: 64, notStarted: 125, interrupted: 130 };
 
-export const EXIT_CODES_HELP = `Exit codes: 0 good; 1 warning, bad answer or refusal; 2 critical;
-  3 unknown or unfinished; 64 wrong usage; 130 interrupted.`;
+export const EXIT_CODES_HELP = `Exit codes: 0 success; 1 warning, failed check or refusal; 2 critical;
+  3 unknown or unfinished; 64 usage error; 130 interrupted.`;
 
 export function exitOfHealth(health: Health): number {
   switch (health) {

@@ -10,8 +10,10 @@ export function checkWritable(option: string, path: string | undefined): void {
     throw new UsageError(`${option} ${path}: ${why}`);
   };
   const folder = dirname(path);
-  if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true) refuse(`there is no folder ${folder}`);
-  if (statSync(path, { throwIfNoEntry: false })?.isDirectory() === true) refuse("this is a folder; name a file in it");
+  if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true)
+    refuse(`directory ${folder} does not exist. Create it, or choose another path.`);
+  if (statSync(path, { throwIfNoEntry: false })?.isDirectory() === true)
+    refuse("this is a directory. Specify a file name.");
   try {
     accessSync(existsSync(path) ? path : folder, constants.W_OK);
     if (existsSync(path)) return;
@@ -19,7 +21,9 @@ export function checkWritable(option: string, path: string | undefined): void {
     closeSync(openSync(path, "wx"));
     unlinkSync(path);
   } catch (error) {
-    refuse(`this user cannot write it (${(error as NodeJS.ErrnoException).code ?? "unknown error"})`);
+    refuse(
+      `cannot write the file (${(error as NodeJS.ErrnoException).code ?? "unknown error"}). Check the permissions, or choose another path.`,
+    );
   }
 }
 
@@ -28,6 +32,6 @@ export function writeOutput(path: string, text: string): void {
   try {
     writeFileSync(path, text);
   } catch (error) {
-    throw new UsageError(`${path} cannot be written: ${(error as Error).message}`);
+    throw new UsageError(`cannot write ${path}: ${(error as Error).message}`);
   }
 }

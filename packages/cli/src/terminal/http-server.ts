@@ -54,7 +54,7 @@ export async function serveHttp(
   const { address: host, port } = await listen(server, address);
   isLocal = host.startsWith("127.") || host === "::1";
   const [path] = Object.keys(routes);
-  const hint = isLocal ? `, for this machine only (--listen 0.0.0.0:${port} serves others too)` : "";
+  const hint = isLocal ? `, for this machine only (use --listen 0.0.0.0:${port} for remote access)` : "";
   terminal.err(`serving ${subject} on http://${host.includes(":") ? `[${host}]` : host}:${port}${path}${hint}\n`);
   await new Promise<void>((resolve) => {
     if (terminal.signal.aborted) resolve();
@@ -68,7 +68,7 @@ async function listen(server: Server, address: string): Promise<AddressInfo> {
   const match = /^(?<host>\[[^\]]+\]|[^:]*):(?<port>\d{1,5})$/.exec(address)?.groups;
   const port = Number(match?.["port"]);
   const invalid = (what: string): UsageError => new UsageError(`--listen ${address}: ${what}`);
-  if (match === undefined || port > 65_535) throw invalid("write it as :9476 or 0.0.0.0:9476");
+  if (match === undefined || port > 65_535) throw invalid("expected [HOST]:PORT, such as :9476 or 0.0.0.0:9476");
   const host = match["host"]?.replace(/^\[|\]$/g, "") || "127.0.0.1";
   try {
     await new Promise<void>((resolve, reject) => {
@@ -79,9 +79,9 @@ async function listen(server: Server, address: string): Promise<AddressInfo> {
     const { code, message } = cause as NodeJS.ErrnoException;
     if (code === "EADDRINUSE")
       throw invalid("the port is already in use; stop the process that uses it, or choose another port");
-    if (code === "EACCES") throw invalid("this user cannot use the port; choose one from 1024 on");
+    if (code === "EACCES") throw invalid("permission denied. Choose port 1024 or higher.");
     if (code === "EADDRNOTAVAIL" || code === "ENOTFOUND")
-      throw invalid("this machine does not have the address; choose one of its own, or 0.0.0.0 for all");
+      throw invalid("not an address of this machine. Use a local address, or 0.0.0.0 for all interfaces.");
     throw invalid(message);
   }
   return server.address() as AddressInfo;
@@ -90,9 +90,9 @@ async function listen(server: Server, address: string): Promise<AddressInfo> {
 async function answer(routes: Routes, request: IncomingMessage, isLocal: boolean): Promise<Reply> {
   const { method, url = "/", headers } = request;
   if (isLocal && isForeignName(headers.host))
-    return { status: 403, text: "this server is for this machine only; ask for localhost or 127.0.0.1, not a name\n" };
+    return { status: 403, text: "This server accepts only local requests. Use localhost or 127.0.0.1 in the URL.\n" };
   if (method !== "GET" && method !== "HEAD")
-    return { status: 405, text: "only GET and HEAD\n", headers: { allow: "GET, HEAD" } };
+    return { status: 405, text: "Method not allowed. Use GET or HEAD.\n", headers: { allow: "GET, HEAD" } };
   const [path = "/"] = url.split("?", 1);
   const paths = Object.keys(routes);
   const route = paths.includes(path) ? routes[path] : undefined;

@@ -175,6 +175,7 @@ function figuresOf(passes: readonly Pass[], elapsedMs: number): Figures {
 }
 
 function seconds(ms: number): string {
+  if (ms >= 7_200_000) return `${(ms / 3_600_000).toFixed(1)} h`;
   return ms < 120_000 ? `${Math.max(1, Math.round(ms / 1_000))} s` : `${Math.round(ms / 60_000)} min`;
 }
 

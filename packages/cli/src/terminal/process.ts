@@ -8,11 +8,14 @@ import { type Advance, Meter, type ProgressLine, TICK_MS } from "./meter.ts";
 import { liveLine, visible, writer } from "./output.ts";
 import { askOn } from "./prompt.ts";
 import type { Keys, Screen, Terminal } from "./terminal.ts";
+import { wrap } from "./wrap.ts";
 
 /** The reader has gone (EPIPE), or the terminal was closed (EIO). */
 const GONE: ReadonlySet<string> = new Set(["EPIPE", "EIO"]);
 /** A terminal and a launcher such as npm can both pass on the same Ctrl-C. Signals within this time count as one. */
 const SAME_SIGNAL_MS = 300;
+/** Marks prose on standard error, which is wrapped. JSON and commands are written there too, and must stay intact. */
+const MESSAGE = /^(?:ovnha|error|warning|note|problem): /;
 const CTRL_C = "\u0003";
 const ESCAPE = 0x1b;
 const NO_PROGRESS: ProgressLine = { show: () => {}, clear: () => {} };
@@ -36,7 +39,11 @@ export function processTerminal(isQuietInPipe = false): Terminal {
       write(text);
     };
   };
-  const err = above(stderr);
+  const writeError = above(stderr);
+  const err = (text: string): void =>
+    writeError(
+      MESSAGE.test(text) ? wrap({ isTerminal: stderr.isTTY === true, columns: stderr.columns || 80 }, text) : text,
+    );
   let abortedMs: number | undefined;
   const onSignal = (): void => {
     const nowMs = performance.now();
@@ -49,7 +56,7 @@ export function processTerminal(isQuietInPipe = false): Terminal {
     if (closed.signal.aborted) return;
     closed.abort();
     if (GONE.has(error.code ?? "")) return;
-    err(`ovnha: standard output cannot be written: ${error.message}\n`);
+    err(`ovnha: cannot write to standard output: ${error.message}\n`);
     process.exitCode = EXIT.unknown;
   });
   // There is no other place to report it.

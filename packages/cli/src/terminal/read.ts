@@ -2,12 +2,13 @@
 import { open } from "node:fs/promises";
 import { textOfBytes } from "@ovnha/cluster/core";
 import { UsageError } from "./errors.ts";
+import { size } from "./units.ts";
 
 const CAUSES: Readonly<Record<string, string>> = {
   ENOENT: "does not exist",
   EACCES: "cannot be read by this user",
-  EISDIR: "is a folder",
-  ENOTDIR: "cannot exist, because its folder is a file",
+  EISDIR: "is a directory",
+  ENOTDIR: "does not exist (part of the path is not a directory)",
 };
 
 export type ReadOptions = {
@@ -43,7 +44,7 @@ export async function readText(
     if (code === "ENOENT" && isOptional === true) return undefined;
     return refuse(CAUSES[code] ?? `cannot be read: ${message}`);
   }
-  if (bytes > bytesMax) return refuse(`has more than ${bytesMax} bytes`);
+  if (bytes > bytesMax) return refuse(`exceeds the size limit of ${size(bytesMax)}`);
   return textOfBytes(Buffer.concat(chunks), refuse);
 }
 

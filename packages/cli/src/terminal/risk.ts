@@ -13,6 +13,6 @@ export function addRiskOption(command: Command, about: string, risks: readonly s
   return command.option("--accept <risk>", about, (text: string, before: readonly string[] | undefined) => {
     const name = riskName(text);
     if (risks.includes(name)) return [...(before ?? []), name];
-    throw new InvalidArgumentError(`There is no such risk; there are ${risks.join(", ")}.`);
+    throw new InvalidArgumentError(`Unknown risk. Choose from: ${risks.join(", ")}.`);
   });
 }

@@ -5,6 +5,11 @@ import type { Terminal } from "./terminal.ts";
 /** Lines that are copied into a shell stay in one piece, however long they are. */
 const COMMAND =
   /^\s*(?:\[[^\]]*\] )?(?:run +(?:[^ :]+: )?)?(?:\$ |ovnha |sudo |ovs-appctl |ovn-appctl |kubectl |systemctl )/;
+/** A sentence can start with the name of this tool too. */
+const SENTENCE = /^\s*ovnha .*[\w`)]\.$/;
+/** A word with its leading spaces. A command counts as one word if it is quoted, or follows a label such as "run:". */
+const WORD =
+  / *(?:\(?`[a-z][\w-]* [^`]+`[^ ]*|"ovnha [^"]+"[^ ]*|(?<=(?:[Rr]un|Example): )ovnha(?:(?<![.,;]) [^ ]+)+|"?ovnha [a-z]+(?: --[a-z-]+)*[^ ]*|[^ ]+)/g;
 
 /** On a terminal, breaks long lines between words. */
 export function wrap({ isTerminal, columns }: Pick<Terminal, "isTerminal" | "columns">, text: string): string {
@@ -15,8 +20,16 @@ export function wrap({ isTerminal, columns }: Pick<Terminal, "isTerminal" | "col
     .join("\n");
 }
 
+/** Like {@link wrap}, for help text whose sentences are already broken at 80 columns. */
+export function wrapHelp(terminal: Pick<Terminal, "isTerminal" | "columns">, text: string): string {
+  if (wrap(terminal, text) === text) return text;
+  return wrap(terminal, text.replace(/(?<=^\S.{58,}[^.:\n])\n(?=\S)(?!Example)/gm, " "));
+}
+
 function isTooLong(line: string, columns: number): boolean {
-  return line.length > columns && widthOf(line) > columns && !COMMAND.test(stripVTControlCharacters(line));
+  if (line.length <= columns) return false;
+  const plain = stripVTControlCharacters(line);
+  return plain.length > columns && (!COMMAND.test(plain) || SENTENCE.test(plain));
 }
 
 function wrapLine(line: string, columns: number): string {
@@ -25,20 +38,16 @@ function wrapLine(line: string, columns: number): string {
   const label = /^[A-Z][a-z]{1,5} {2,}/.exec(stripVTControlCharacters(line))?.[0];
   const hanging = " ".repeat(label?.length ?? indent.length + 2);
   let width = 0;
-  // A command within a sentence counts as one word.
-  return line.replace(
-    / *(?:\(?`(?:ovnha|neutron-ovn-db-sync-util) [^`]+`[^ ]*|"?ovnha [a-z]+(?: --[a-z-]+)*[^ ]*|[^ ]+)/g,
-    (word) => {
-      const length = widthOf(word);
-      if (width <= indent.length || width + length <= columns) {
-        width += length;
-        return word;
-      }
-      const trimmed = word.trimStart();
-      width = hanging.length + widthOf(trimmed);
-      return `\n${hanging}${trimmed}`;
-    },
-  );
+  return line.replace(WORD, (word) => {
+    const length = widthOf(word);
+    if (width <= indent.length || width + length <= columns) {
+      width += length;
+      return word;
+    }
+    const trimmed = word.trimStart();
+    width = hanging.length + widthOf(trimmed);
+    return `\n${hanging}${trimmed}`;
+  });
 }
 
 /** Returns the number of columns that a text takes, without its colours. */

@@ -1,0 +1,35 @@
+/** The first line of `status` and `doctor`: the overall health, and the most serious problem. */
+import { groupByCause, weightOf } from "@ovnha/cluster/core";
+import { EXIT, exitOfHealth } from "../terminal/exit.ts";
+import { visibleLine } from "../terminal/output.ts";
+import { colours, type Terminal } from "../terminal/terminal.ts";
+import { print } from "../terminal/text.ts";
+import { type Report, shownNotices } from "./conclusion.ts";
+
+const LABELS = { ok: "OK", "not-applicable": "OK", warning: "Warning", critical: "CRITICAL", unknown: "Unknown" };
+
+/** Prints the first line. `gap` separates it from the details. */
+export function printHeadline(terminal: Terminal, report: Report, gap = "\n"): void {
+  const label = colours(terminal).bold(LABELS[report.health]);
+  const caution =
+    report.operations.length === 0 ? "" : " An operation has not finished, so do not change the cluster now.";
+  print(terminal, `${label}: ${visibleLine(summaryOf(report))}.${caution}\n${gap}`);
+}
+
+function summaryOf(report: Report): string {
+  const { health, verdict } = report;
+  if (exitOfHealth(health) === EXIT.good) return `no faults found in ${databaseList(verdict.databases)}`;
+  if (health === "unknown") return "the cluster's health could not be determined";
+  const worst = verdict.databases
+    .flatMap(({ findings }) => groupByCause(findings))
+    .flatMap(({ finding, consequences }) => [finding, ...consequences])
+    .filter((finding) => weightOf(finding) === health);
+  const [first] = worst;
+  if (first !== undefined) return `${first.title} (${databaseList(worst.filter(({ code }) => code === first.code))})`;
+  const notice = shownNotices(report).find(({ severity }) => severity === health);
+  return notice?.text.split(/\.(?: |$)/)[0] ?? "see the details below";
+}
+
+function databaseList(items: readonly { readonly database: string }[]): string {
+  return [...new Set(items.map(({ database }) => database))].join(" and ");
+}
