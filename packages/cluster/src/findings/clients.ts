@@ -12,11 +12,11 @@ export const clientPortSilent: FindingDefinition<"client-port-silent"> = {
   code: "client-port-silent",
   area: "clients",
   severity: "warning",
-  title: "a member runs but does not answer its clients",
-  explanation: "Its control socket answers, and its port for clients does not.",
+  title: "a member is running, but its client port is not responding",
+  explanation: "The server responds on its control socket, but not at the address that clients use.",
   remedy: {
     kind: "repair",
-    text: "A person must decide how clients reach this server. Check where it listens (ovsdb-server/list-remotes), its certificates, and the firewall for that port.",
+    text: "Check the server's listeners (`ovs-appctl -t SOCKET ovsdb-server/list-remotes`), its certificates, and the firewall rules for the client port.",
   },
   sources: ["observer"],
   sightings: 2,
@@ -30,18 +30,19 @@ export const clientPortSilent: FindingDefinition<"client-port-silent"> = {
 
 const NO_COMMANDS = advice(
   "repair",
-  "No command reaches this member, so ovnha cannot repair it. A person must decide how to correct what ssh, sudo or kubectl reports.",
+  "Remote commands fail on this member, so ovnha cannot repair it. Fix the error that ssh, sudo or kubectl reports.",
 );
 
 export const controlSilent: FindingDefinition<"control-silent"> = {
   code: "control-silent",
   area: "clients",
   severity: "info",
-  title: "the control socket of a member does not answer",
-  explanation: "The member serves its clients. Without its control socket, it is unknown which members it hears.",
+  title: "a member's control socket is not responding",
+  explanation:
+    "The member is still serving clients, but ovnha cannot run `cluster/status` there to check its connections to the other members.",
   remedy: {
     kind: "inspect",
-    text: "A person must decide how this user reaches the socket. Check its path in the site file, and which users may open it.",
+    text: "Check the control socket path in the site file, and that your user has permission to open the socket.",
   },
   sources: ["observer"],
   sightings: 2,
@@ -58,12 +59,12 @@ export const partialCapture: FindingDefinition<"partial-capture"> = {
   code: "partial-capture",
   area: "clients",
   severity: "warning",
-  title: "a status is incomplete",
+  title: "a member's cluster/status output is incomplete",
   explanation:
-    "Lines are missing, so parts of the verdict are missing too. Perhaps the text was cut when it was copied.",
+    "Lines are missing from the output, so some checks could not run. The text may have been truncated when it was copied.",
   remedy: {
     kind: "inspect",
-    text: "A person must decide whether the missing lines matter. If the text was copied, copy it again up to the last line under Servers.",
+    text: 'If you pasted the output, copy it again, including every line under "Servers:".',
   },
   sources: ["status"],
   sightings: 1,
@@ -71,7 +72,7 @@ export const partialCapture: FindingDefinition<"partial-capture"> = {
     view.members.flatMap(({ member, status }) => {
       const missing = (["role", "term", "servers"] as const).filter((name) => status?.[name] === undefined);
       if (status === undefined || missing.length === 0) return [];
-      return [{ members: [member], evidence: [inStatus(member, `has no ${missing.join(", ")}`)] }];
+      return [{ members: [member], evidence: [inStatus(member, `missing from the output: ${missing.join(", ")}`)] }];
     }),
 };
 
@@ -79,11 +80,12 @@ export const badAnswer: FindingDefinition<"bad-answer"> = {
   code: "bad-answer",
   area: "clients",
   severity: "warning",
-  title: "the answer of a member could not be read",
-  explanation: "Another program may listen at that address, or the release prints a status that is not known here.",
+  title: "a member's response could not be parsed",
+  explanation:
+    "Another process may be listening at the member's address, or ovnha does not recognize the output of this Open vSwitch version.",
   remedy: {
     kind: "inspect",
-    text: "A person must decide whether that address is right. Check which program listens there. If it is ovsdb-server, report the answer as a bug of ovnha.",
+    text: "Check which process is listening at the member's address. If it is ovsdb-server, report the response as an ovnha bug. Otherwise correct the address.",
   },
   sources: ["observer"],
   sightings: 1,
@@ -107,12 +109,12 @@ export const clientsSeeStaleData: FindingDefinition<"clients-see-stale-data"> = 
   code: "clients-see-stale-data",
   area: "clients",
   severity: "warning",
-  title: "clients refuse the servers because their data is old",
+  title: "clients are rejecting the servers' data as stale",
   explanation:
-    "Clients remember the highest index that they have seen. After a cluster was rebuilt, its index starts again from the beginning.",
+    "A client rejects a server whose Raft log index is lower than one that the client has already seen. This happens when a cluster is recreated and its index starts again from the beginning.",
   remedy: {
     kind: "repair",
-    text: "A person must decide whether this cluster has the valid data. If so, reset what the clients remember (sb-cluster-state-reset, nb-cluster-state-reset). Do not restart them instead: the service of ovn-northd can stop the databases of its host too.",
+    text: "First verify that this cluster has the correct data. Only if it does, reset the clients' saved index with the ovn-appctl commands sb-cluster-state-reset and nb-cluster-state-reset. Do not restart the clients instead, because the ovn-northd service can also stop the databases on its host.",
   },
   sources: ["log"],
   sightings: 1,
@@ -129,10 +131,11 @@ export const clientsDisconnected: FindingDefinition<"clients-disconnected"> = {
   area: "clients",
   severity: "warning",
   title: "clients report that their server is disconnected from the cluster",
-  explanation: "They try the next address that they know.",
+  explanation:
+    "A client leaves a server that has lost contact with the cluster, and tries the next address in its list.",
   remedy: {
     kind: "inspect",
-    text: "A person must decide which addresses the clients use. Give them the addresses of all members, and check the network of that member.",
+    text: "Configure the clients with the addresses of all members, and check the disconnected member's network.",
   },
   sources: ["log"],
   sightings: 1,
@@ -153,12 +156,12 @@ export const clientReconnects: FindingDefinition<"client-reconnects"> = {
   code: "client-reconnects",
   area: "clients",
   severity: "warning",
-  title: "clients on many hosts lose their connection",
+  title: "clients on many hosts are losing their connections",
   explanation:
-    "They do not answer the probes of the server in time. Each one then downloads the whole database again, which makes the server slower.",
+    "The server drops clients that do not answer its inactivity probe in time. Each client then downloads the whole database again, which slows the server further.",
   remedy: {
     kind: "repair",
-    text: "A person must decide how long clients may be silent. Raise the inactivity probes on both sides (ovn-remote-probe-interval, Connection.inactivity_probe). Let the clients reconnect in groups, or through relays.",
+    text: "Raise the inactivity probe interval on the clients (ovn-remote-probe-interval) and on the server (Connection.inactivity_probe). Reconnect the clients in batches, or through relays.",
   },
   sources: ["log"],
   sightings: 1,
@@ -185,11 +188,11 @@ export const tlsError: FindingDefinition<"tls-error"> = {
   code: "tls-error",
   area: "clients",
   severity: "warning",
-  title: "TLS connections fail",
+  title: "TLS connections are failing",
   explanation: "A certificate has expired, or the other side does not trust its issuer.",
   remedy: {
     kind: "repair",
-    text: `A person must decide which certificates to renew. Check their dates and issuers, for the members and for the clients. ${RELOAD_KEYS}`,
+    text: `Check the expiry dates and issuers of the member and client certificates, and replace any that are invalid. ${RELOAD_KEYS}`,
   },
   sources: ["log"],
   sightings: 1,
@@ -224,10 +227,11 @@ export const descriptorsExhausted: FindingDefinition<"descriptors-exhausted"> = 
   area: "clients",
   severity: "warning",
   title: "a server has no file descriptors left",
-  explanation: "It runs, but it accepts no new connection from clients, from members or on its control socket.",
+  explanation:
+    "The server is running, but cannot accept new connections from clients, from other members or on its control socket.",
   remedy: {
     kind: "repair",
-    text: "A person must decide on a higher limit. Raise it for the running process (`prlimit --pid PID --nofile=65536`) and for its service (LimitNOFILE). Then look for a client that leaks connections.",
+    text: "Raise the open file limit for the running process (`prlimit --pid PID --nofile=65536`) and for its service (LimitNOFILE). Then look for a client that leaks connections.",
   },
   sources: ["log"],
   sightings: 1,
@@ -251,11 +255,12 @@ export const wrongDatabase: FindingDefinition<"wrong-database"> = {
   code: "wrong-database",
   area: "clients",
   severity: "warning",
-  title: "an address leads to another database of OVN",
-  explanation: "The Northbound and the Southbound address are probably swapped. The servers may be healthy.",
+  title: "a configured address serves a different OVN database",
+  explanation:
+    "The Northbound and Southbound addresses given to ovnha are probably swapped. ovnha cannot check the member until its address is correct.",
   remedy: {
     kind: "repair",
-    text: "A person must decide which address is meant. Swap the addresses in --nb and --sb, or in the site file. Northbound usually has port 6641, and Southbound 6642. For a database of the interconnection, add --db ic-nb or --db ic-sb, or name it under databases in the site file.",
+    text: 'Correct the addresses in --nb and --sb, or in the site file. Northbound usually uses port 6641, and Southbound 6642. If you meant an interconnection database, add --db ic-nb or --db ic-sb, or list it under "databases" in the site file.',
   },
   sources: ["server"],
   sightings: 1,
@@ -272,12 +277,12 @@ export const prerequisiteStorm: FindingDefinition<"prerequisite-storm"> = {
   code: "prerequisite-storm",
   area: "clients",
   severity: "warning",
-  title: "writes through a follower fail and are repeated",
+  title: "writes through a follower keep failing and being retried",
   explanation:
-    "A follower forwards transactions to the leader. If many clients write at once, most of them are out of date when they arrive.",
+    "A follower forwards transactions to the leader. If many clients write at once, most transactions are out of date when they arrive, and must be retried.",
   remedy: {
     kind: "repair",
-    text: "A person must decide when to upgrade to 3.4 or later. Until then, let clients that write connect to the leader.",
+    text: "Upgrade to Open vSwitch 3.4 or later. Until then, connect clients that write directly to the leader.",
   },
   sources: ["log"],
   sightings: 1,
@@ -293,11 +298,12 @@ export const forcedCompaction: FindingDefinition<"forced-compaction"> = {
   code: "forced-compaction",
   area: "clients",
   severity: "warning",
-  title: "the database is compacted by request again and again",
-  explanation: "In releases before 3.1, each compaction on the leader causes an election.",
+  title: "something keeps requesting database compaction",
+  explanation:
+    "The server has received at least four compaction commands in the last hour. Before Open vSwitch 3.1, each compaction on the leader causes an election.",
   remedy: {
     kind: "repair",
-    text: "A person must decide whether that call is needed. Find what calls `ovsdb-server/compact`, such as a health check or a timer, and remove the call. The server compacts automatically.",
+    text: "Find what calls `ovsdb-server/compact`, such as a health check or a timer, and remove the call. The server compacts automatically.",
   },
   sources: ["log"],
   sightings: 1,
@@ -315,10 +321,10 @@ export const clusterCommandOnStandalone: FindingDefinition<"cluster-command-on-s
   area: "clients",
   severity: "warning",
   title: "a script uses cluster commands on a standalone database",
-  explanation: "The commands fail, and the script may take that for a broken database.",
+  explanation: "The commands fail, so the script may wrongly conclude that the database is broken.",
   remedy: {
     kind: "repair",
-    text: "A person must decide how to change the script. It can check with `ovsdb-tool db-is-clustered` first.",
+    text: "Change the script to run cluster commands only if `ovsdb-tool db-is-clustered FILE` succeeds.",
   },
   sources: ["log"],
   sightings: 1,

@@ -9,13 +9,13 @@ export const clusterIdMismatch: FindingDefinition<"cluster-id-mismatch"> = {
   code: "cluster-id-mismatch",
   area: "identity",
   severity: "critical",
-  title: "members belong to different clusters",
+  title: "members belong to different clusters (split brain)",
   explanation:
-    "A server that lost its file created a cluster of its own. Clients are divided between the clusters, and each accepts writes that the other does not have.",
+    "A server lost its database file and bootstrapped a new cluster. Clients are now divided between two clusters, and writes to one never reach the other.",
   remedy: {
     kind: "stop",
-    text: `Run \`ovnha recover\`: it stops the server of the new cluster, and lets it join the old one. The contents cannot be merged. ${TRAFFIC_AT_RISK}`,
-    untilConfirmed: `Stop no server by hand, and keep all files. Run \`ovnha recover\`: it compares the rows of the clusters. If both have valid data, a person must decide which one to keep. ${TRAFFIC_AT_RISK}`,
+    text: `Run \`ovnha recover\` to stop the newly bootstrapped cluster and rejoin its server to the original cluster. The data of the two clusters cannot be merged. ${TRAFFIC_AT_RISK}`,
+    untilConfirmed: `Do not stop any server manually, and keep all database files. Run \`ovnha recover\` to compare the clusters' data. If both clusters have valid data, you must choose which one to keep. ${TRAFFIC_AT_RISK}`,
     manualAction: "until confirmed",
   },
   sources: ["status", "server"],
@@ -41,12 +41,12 @@ export const clusterIdMismatch: FindingDefinition<"cluster-id-mismatch"> = {
       if (clusterId === undefined || view.clusterId?.length !== 36 || clusterId === view.clusterId) return [];
       if (hasJoined === false) return [];
       const { authority } = view;
-      const other = `cluster id ${view.clusterId}`;
+      const other = `cluster ID ${view.clusterId}`;
       return [
         {
           ...about,
           evidence: [
-            inFile(member, `${path}: cluster id ${clusterId}`),
+            inFile(member, `${path}: cluster ID ${clusterId}`),
             authority === undefined ? { source: "status", text: other } : inStatus(authority.member, other),
           ],
           isAgreed: false,
@@ -61,12 +61,12 @@ export const splitSuspect: FindingDefinition<"split-suspect"> = {
   code: "split-suspect",
   area: "identity",
   severity: "critical",
-  title: "this server may have created a second cluster",
+  title: "a server may have bootstrapped a second cluster (split brain)",
   explanation:
-    "It is the only member of its cluster, more members are expected, and unknown servers connect to it. A server that lost its file can start like this.",
+    "The server is alone in its cluster although more members are expected, and unknown servers are connecting to it. This can happen when a server starts without its database file.",
   remedy: {
     kind: "inspect",
-    text: "A person must decide which cluster is the valid one. Keep clients away from this server, and name all members in the site file, so that their cluster ids can be compared.",
+    text: "Keep clients away from this server until you know which cluster has the correct data. List all members in the site file, so that ovnha can compare their cluster IDs.",
   },
   sources: ["status", "expected"],
   sightings: 1,
@@ -74,7 +74,7 @@ export const splitSuspect: FindingDefinition<"split-suspect"> = {
     const { leader } = view;
     if (quorum.state !== "own" || leader === undefined) return [];
     const { start, end } = leader.status?.log ?? {};
-    const text = `the only member of its cluster, with unknown inbound links: ${printLinks(leader)}; log [${start}, ${end}]`;
+    const text = `the only member of its cluster, with unknown inbound connections: ${printLinks(leader)}; log [${start}, ${end}]`;
     return [{ members: [leader.member], evidence: [inStatus(leader.member, text)] }];
   },
 };
@@ -83,11 +83,12 @@ export const foreignInbound: FindingDefinition<"foreign-inbound"> = {
   code: "foreign-inbound",
   area: "identity",
   severity: "warning",
-  title: "a server that is not a member connects to the cluster",
-  explanation: "It was removed from the cluster, or lost its file, or belongs to another cluster.",
+  title: "an unknown server is connecting to a member's Raft port",
+  explanation:
+    "The connecting server is not in the member list. It was removed from the cluster, lost its database file, or belongs to another cluster.",
   remedy: {
     kind: "inspect",
-    text: "A person must decide whether that server belongs to this cluster. If so, add it to the site file; otherwise stop it. `ss -tn` on the member shows its address.",
+    text: "Run `ss -tn` on the member to find the unknown server's address. If that server should belong to this cluster, add it to the site file. Otherwise stop that server.",
   },
   sources: ["status"],
   sightings: 2,
@@ -111,7 +112,9 @@ export const foreignInbound: FindingDefinition<"foreign-inbound"> = {
       if (strangers.size === 0 || isExplained) return [];
       // A connection has this name until it sends a server id, so a port scanner or a health check looks the same.
       const isHint = strangers.size === 1 && strangers.has("0000");
-      return [{ members: [voice.member], evidence: [inStatus(voice.member, `links ${printLinks(voice)}`)], isHint }];
+      return [
+        { members: [voice.member], evidence: [inStatus(voice.member, `connections ${printLinks(voice)}`)], isHint },
+      ];
     });
   },
 };
@@ -120,12 +123,12 @@ export const zeroClusterId: FindingDefinition<"zero-cluster-id"> = {
   code: "zero-cluster-id",
   area: "identity",
   severity: "critical",
-  title: "a saved identity has no cluster id",
+  title: "a saved database file header has no cluster ID",
   explanation:
-    "The header of the database file was saved before the server knew its cluster, so the server cannot start with it.",
+    "A start script saved the header before the server had joined its cluster. The server cannot start with a database file created from that header.",
   remedy: {
     kind: "repair",
-    text: "A person must decide whether the start script may keep the saved header. Without the header, the server can join the cluster.",
+    text: "Keep the start script from reusing the saved header. Without the header, the server can join the cluster.",
   },
   sources: ["log", "file"],
   sightings: 1,
@@ -133,7 +136,7 @@ export const zeroClusterId: FindingDefinition<"zero-cluster-id"> = {
   check: (context) =>
     filesOf(context).flatMap(({ member, facts, about }) =>
       facts.clusterId !== undefined && /^0{8}-/.test(facts.clusterId)
-        ? [{ ...about, evidence: [inFile(member, `${facts.path}: cluster id is all zeros`)] }]
+        ? [{ ...about, evidence: [inFile(member, `${facts.path}: cluster ID is all zeros`)] }]
         : [],
     ),
 };
@@ -161,5 +164,5 @@ function displacedBy(own: readonly MemberView[], foreign: readonly MemberView[])
   const [first] = foreign;
   if (first === undefined || !foreign.every((old) => own.every((member) => hasTakenPlace(member, old)))) return [];
   const names = own.map(({ member }) => member).join(", ");
-  return [inStatus(first.member, `lists other ids at the addresses of ${names}, which may have lost their files`)];
+  return [inStatus(first.member, `has different server IDs on record for ${names}, which may have been wiped`)];
 }

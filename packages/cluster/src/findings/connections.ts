@@ -70,10 +70,10 @@ export const connectFailed: FindingDefinition<"connect-failed"> = {
   code: "connect-failed",
   area: "clients",
   severity: "warning",
-  title: "an outgoing connection fails",
+  title: "an outgoing connection is failing",
   explanation:
     "The last logged attempt to reach a Raft peer or a database server has failed. Open vSwitch keeps retrying, but logs only the first attempts, so the error may have changed since.",
-  remedy: { kind: "inspect", text: "Check the quoted address, and the network path to it." },
+  remedy: { kind: "inspect", text: "Check the address in the log message, and the network path to that address." },
   sources: ["log"],
   sightings: 1,
   log: {

@@ -9,18 +9,18 @@ import { SKEW_MAX_MS } from "./log-evidence.ts";
 import type { Evidence } from "./types.ts";
 
 const CONFIRM =
-  "If the change was intended, confirm it with `ovnha doctor --accept content-lost`, and correct expected.clusterIds if the site file has it. After a rebuild, clients need sb-cluster-state-reset or nb-cluster-state-reset.";
+  "If the change was intended, confirm it with `ovnha doctor --accept content-lost`, and update expected.clusterIds if the site file sets it. If you rebuilt the cluster, also reset the clients with the ovn-appctl command sb-cluster-state-reset or nb-cluster-state-reset.";
 
 export const contentLost: FindingDefinition<"content-lost"> = {
   code: "content-lost",
   area: "identity",
   severity: "critical",
-  title: "the database lost its content, or a part of it",
+  title: "the database has lost some or all of its data",
   explanation:
-    "No member has the known cluster any more, as after all disks were wiped, or nine tenths of its rows are gone, or its log has lost committed entries. An empty cluster looks healthy, and its clients take the network down.",
+    "Either no member has the original cluster any more (for example, all disks were wiped), 90% of the rows are gone, or committed Raft log entries are missing. An empty cluster looks healthy, but makes OVN delete the virtual network.",
   remedy: {
     kind: "inspect",
-    text: `Check that the site file names the right hosts, and that their disks are mounted. If the data is gone, run \`ovnha recover\`: it finds the newest file or backup. ${TRAFFIC_AT_RISK} ${CONFIRM}`,
+    text: `Check that the site file lists the right hosts, and that their disks are mounted. If the data is gone, run \`ovnha recover\` to find the most recent database file or backup. ${TRAFFIC_AT_RISK} ${CONFIRM}`,
   },
   sources: ["status", "server", "memory", "file", "history", "expected"],
   sightings: 1,
@@ -31,11 +31,12 @@ export const unexpectedClusterId: FindingDefinition<"unexpected-cluster-id"> = {
   code: "unexpected-cluster-id",
   area: "identity",
   severity: "critical",
-  title: "the cluster id is not the expected one",
-  explanation: "The members that answer belong to another cluster. The other members may still have the expected one.",
+  title: "the running members have an unexpected cluster ID",
+  explanation:
+    "Their cluster ID differs from the one in the site file, or the one that ovnha saw earlier. The members that did not respond may still have the original cluster's data.",
   remedy: {
     kind: "inspect",
-    text: `Keep the files of all members. A person must decide which cluster is the valid one, before clients write to this one. ${CONFIRM}`,
+    text: `Keep the database files of all members. Find out which cluster has the correct data before clients write to the running one. ${CONFIRM}`,
   },
   sources: ["status", "server", "file", "history", "expected"],
   sightings: 1,
@@ -52,13 +53,16 @@ function replaced({ view: { members }, expected, known }: Context, isGone: boole
   const files = members.flatMap(({ member, clusterId, seen }) => {
     const disk = diskOf(seen);
     if (clusterId !== undefined || disk === undefined) return [];
-    const text = disk.file === undefined ? "no database file" : `file of cluster ${disk.file.clusterId ?? "unknown"}`;
+    const text =
+      disk.file === undefined
+        ? "no database file"
+        : `database file with cluster ID ${disk.file.clusterId ?? "unknown"}`;
     return [inFile(member, text)];
   });
   const before: Evidence =
     expected.clusterId === undefined
-      ? { source: "history", text: `cluster id ${wanted} before` }
-      : { source: "expected", text: `cluster id ${wanted}` };
+      ? { source: "history", text: `the cluster ID was previously ${wanted}` }
+      : { source: "expected", text: `the expected cluster ID is ${wanted}` };
   const evidence = [before, ...running.map(clusterIdOf), ...files];
   return [{ members: isGone ? [] : running.map(({ member }) => member), evidence }];
 }
@@ -75,19 +79,19 @@ function mayHave({ seen, clusterId, status }: MemberView, wanted: string): boole
 
 const AFTER_CUT = advice(
   "inspect",
-  "Acknowledged writes are gone, as when a start script cuts a damaged file. Keep any copy of the old file. A person must decide whether to go back to a backup with `ovnha restore`, which drops all later writes. To go on as it is, write the lost rows again, and confirm it with `ovnha doctor --accept content-lost`.",
+  "Acknowledged writes are lost, possibly because a start script truncated a corrupt database file. Keep any copy of the old file. To return to a backup and discard all later writes, run `ovnha restore`. To keep the current data instead, recreate the lost rows and run `ovnha doctor --accept content-lost`.",
 );
 
 function cut({ view, known }: Context): Subject[] {
   const cutTo = cutOf(known, view);
   if (cutTo === undefined || known.committed === undefined) return [];
   const { index, atMs } = known.committed;
-  const text = `the log went back to entry ${cutTo}; entry ${index} was committed by ${new Date(atMs).toISOString()}`;
+  const text = `the Raft log was truncated to entry ${cutTo}, but entry ${index} had been committed by ${new Date(atMs).toISOString()}`;
   const copies = view.members.flatMap(({ member, seen }) => {
     const copy = diskOf(seen)?.copy;
     // An older copy cannot have that entry.
     if (copy === undefined || copy.madeMs < atMs - SKEW_MAX_MS) return [];
-    return [inFile(member, `the file from before the cut is ${copy.path}`)];
+    return [inFile(member, `a copy from before the truncation is at ${copy.path}`)];
   });
   return [{ members: [], evidence: [{ source: "history", text }, ...copies], remedy: AFTER_CUT }];
 }
@@ -95,13 +99,14 @@ function cut({ view, known }: Context): Subject[] {
 function emptied({ view, known }: Context): Subject[] {
   const now = view.clusterId === known.clusterId ? sizeOf(view) : undefined;
   if (now === undefined || !isEmptied(known, now)) return [];
-  const rows = (count: number | undefined): string => (count === undefined ? "" : ` and ${count} network rows`);
+  const rows = (count: number | undefined): string =>
+    count === undefined ? "" : ` and ${count} network ${count === 1 ? "row" : "rows"}`;
   const evidence: Evidence[] = [
     {
       source: "history",
-      text: `${known.content?.cells} cells (rows times columns)${rows(known.content?.networkRows)} before`,
+      text: `previously ${known.content?.cells} cells (rows times columns)${rows(known.content?.networkRows)}`,
     },
-    { source: "memory", member: now.member, text: `${now.cells} cells${rows(now.networkRows)}` },
+    { source: "memory", member: now.member, text: `now ${now.cells} cells${rows(now.networkRows)}` },
   ];
   return [{ members: [], evidence }];
 }

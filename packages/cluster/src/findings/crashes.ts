@@ -13,12 +13,12 @@ export const crashLoop: FindingDefinition<"crash-loop"> = {
   code: "crash-loop",
   area: "members",
   severity: "warning",
-  title: "a server crashes again and again",
+  title: "a server keeps crashing",
   explanation:
-    "Its monitor or service manager restarts it, so it can look healthy in between. If its log has no error, look for the OOM killer or a liveness probe.",
+    "The server is restarted automatically, so it can look healthy between crashes. If its log has no error, suspect the OOM killer or a liveness probe.",
   remedy: {
     kind: "repair",
-    text: "Another start does not help, and its vote is not reliable, so stop no other member. A person must decide how to remove the cause; see its log, and the journal of its host.",
+    text: "Do not stop any other member, because the quorum cannot rely on this server. Find the cause in the server log and the host's journal, and fix it. Another restart will not help.",
   },
   sources: ["log"],
   sightings: 1,
@@ -30,11 +30,11 @@ export const serverCrashed: FindingDefinition<"server-crashed"> = {
   code: "server-crashed",
   area: "members",
   severity: "warning",
-  title: "a server has ended with an error",
-  explanation: "It is down, and the last thing that it logged is an error.",
+  title: "a server has exited with an error",
+  explanation: "The server is not running, and its last log message is an error.",
   remedy: {
     kind: "repair",
-    text: "A person must decide whether the cause of that error is gone; if not, a start ends the same way. Then run `ovnha recover`: it starts the server.",
+    text: "Fix the cause of the logged error, or the server will exit again. Then run `ovnha recover` to start the server.",
     manualAction: "always",
   },
   sources: ["log"],
@@ -57,7 +57,7 @@ function subjectsOf(context: Context, isLoop: boolean): Subject[] {
   if (crashes.length === 0) return [];
   // The first use of Intl takes 17 ms, which a healthy site should not wait for.
   const old = new Intl.ListFormat("en").format(crashes.flatMap(({ member, isTooOld }) => (isTooOld ? member : [])));
-  const upgrade = `Upgrade ${old}: a newer release has converted the schema, and the older Open vSwitch crashes on that entry at every start. Keep the files. Then run \`ovnha recover\`.`;
+  const upgrade = `Upgrade Open vSwitch on ${old}. A newer version has converted the schema, which makes the older version crash at every start. Keep the database files. Then run \`ovnha recover\`.`;
   return crashes
     .filter(({ loop }) => (loop !== undefined) === isLoop)
     .map(({ member, loop, error, isTooOld }) => ({

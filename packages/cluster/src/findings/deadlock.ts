@@ -8,12 +8,12 @@ export const electionDeadlock: FindingDefinition<"election-deadlock"> = {
   code: "election-deadlock",
   area: "leader",
   severity: "critical",
-  title: "members of different releases cannot elect a leader",
+  title: "members with different Open vSwitch versions cannot elect a leader",
   explanation:
-    "Open vSwitch before 3.3 rejects the pre-votes of later releases, and the log of the older member is too short to win. Waiting does not help, and neither does a restart.",
+    "A member older than Open vSwitch 3.3 rejects pre-vote requests from newer members, and its own Raft log is too short to win an election. Neither waiting nor restarting helps.",
   remedy: {
     kind: "start",
-    text: "Run `ovnha recover`: it starts the member that is down. If that host is gone, upgrade the older member, and restart its server. Keep all files.",
+    text: "Run `ovnha recover` to start the member that is down. If the stopped member's host is permanently gone, upgrade the member with the older version and restart its server. Keep all database files.",
   },
   sources: ["status", "server"],
   sightings: 2,

@@ -144,7 +144,9 @@ export interface Subject {
 /** For an occurrence that ends with another finding: nothing needs to be done about it. */
 export const TEMPORARY: { readonly severity: "info"; readonly remedy: NonNullable<Subject["remedy"]> } = {
   severity: "info",
-  remedy: waitRemedy("Do nothing about the number of members: it changes when the other findings are resolved."),
+  remedy: waitRemedy(
+    "Do not add or remove members because of this finding. The member count will change when the other findings are resolved.",
+  ),
 };
 
 /** Returns a remedy that consists of waiting. */
@@ -159,4 +161,4 @@ export function advice(kind: RemedyKind, text: string): NonNullable<Subject["rem
 
 /** ovn-controller refuses a lower log index only as long as it remembers the higher one. */
 export const TRAFFIC_AT_RISK =
-  "Traffic is at risk: a chassis that accepts a new Southbound drops its flows, so restart no ovn-controller before the repair.";
+  "Traffic is at risk: do not restart any ovn-controller before the repair, because it could accept an empty Southbound and delete its flows.";

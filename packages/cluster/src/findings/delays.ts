@@ -1,4 +1,5 @@
 /** Measures how long members take: for a sync, for a turn of their main loop, and for an acknowledgement. */
+import { formatDuration } from "../input/quantities.ts";
 import type { Line } from "../observe/log-lines.ts";
 import { lineOf } from "../quorum/view.ts";
 import type { Context } from "./definition.ts";
@@ -81,7 +82,7 @@ export function lateAcknowledgements(context: Context, cause: "disk" | "link"): 
     const received = own.status.log.end - 1;
     const travelMs = (last - received) * entryMs + givenMs(context, own.seen.status) - leaderMs;
     if ((travelMs > ms / 4 ? "link" : "disk") !== cause) return [];
-    const text = `${own.member} acknowledges about ${ms} ms late: entry ${last} is written, ${received} received, ${matched} acknowledged`;
+    const text = `${own.member} acknowledges writes about ${formatDuration(ms)} late (leader at entry ${last}, received up to ${received}, acknowledged up to ${matched})`;
     return [{ member: own.member, ms, evidence: inStatus(leader.member, text) }];
   });
 }

@@ -12,11 +12,11 @@ export const fileNotOpen: FindingDefinition<"file-not-open"> = {
   code: "file-not-open",
   area: "storage",
   severity: "critical",
-  title: "the file of a running server was deleted or replaced",
-  explanation: "The server works until it ends. After a restart, it has lost what it acknowledged, or its identity.",
+  title: "a running server's database file was deleted or replaced",
+  explanation: "The server keeps working for now, but will lose acknowledged writes or its server ID when it restarts.",
   remedy: {
     kind: "repair",
-    text: "Do not restart this member. If its disk is no longer mounted, mount it again. Run `ovnha recover`: it lets the member join again with a new file.",
+    text: "Do not restart this member. If its disk is no longer mounted, mount it again. Run `ovnha recover` to rejoin the member with a new database file.",
   },
   sources: ["file"],
   sightings: 1,
@@ -34,7 +34,7 @@ export const fileNotOpen: FindingDefinition<"file-not-open"> = {
       if (file?.serverId !== serverId) return [];
       if (file.lastIndex === undefined || file.damage !== undefined || file.lastIndex >= (before.applied ?? 0))
         return [];
-      return found(`ends with entry ${file.lastIndex}, but the server had applied ${before.applied}`);
+      return found(`ends with entry ${file.lastIndex}, but the server had already applied entry ${before.applied}`);
     }),
 };
 
@@ -44,10 +44,10 @@ export const fileMissing: FindingDefinition<"file-missing"> = {
   severity: "warning",
   title: "a stopped member has lost its data",
   explanation:
-    "Its disk was wiped or is not mounted, so its file is missing or holds only a request to join. A start script can then create a second, empty cluster.",
+    "The member's disk was wiped or is not mounted, so its database file is missing or contains no data. Starting the member could bootstrap a second, empty cluster (split brain).",
   remedy: {
     kind: "inspect",
-    text: "Do not start this member. If its disk is only not mounted, mount it; if the path in the site file is wrong, correct it. Otherwise run `ovnha recover`.",
+    text: "Do not start this member. If its disk is not mounted, mount it. If the path in the site file is wrong, correct it. If the data is really gone, run `ovnha recover`.",
   },
   sources: ["file"],
   sightings: 1,
@@ -67,7 +67,7 @@ export const fileMissing: FindingDefinition<"file-missing"> = {
       return format === "joining" && former !== undefined
         ? [
             {
-              ...about(`${path} is only a request to join; the file of ${former.short} is gone`),
+              ...about(`${path} is a new file without data, and the database file of server ${former.short} is gone`),
               servers: [former.key],
             },
           ]
@@ -79,12 +79,12 @@ export const diskFull: FindingDefinition<"disk-full"> = {
   code: "disk-full",
   area: "storage",
   severity: "critical",
-  title: "the disk of a member is full or nearly full",
+  title: "a member's disk is full or nearly full",
   explanation:
-    "A failed write leaves a gap in the database file. This is a warning while only the second copy for a compaction does not fit.",
+    "With less than 1 MiB free, a write can fail and corrupt the database file. The severity drops to warning if there is room for writes, but not for the second copy that compaction needs.",
   remedy: {
     kind: "repair",
-    text: "A person must decide what to delete from that disk. Keep the database file, and do not restart the server by hand. When there is space, run `ovnha recover`.",
+    text: "Free up space on the disk. Do not delete the database file or restart the server manually. When there is space, run `ovnha recover`.",
     manualAction: "always",
   },
   sources: ["file"],
@@ -103,11 +103,12 @@ export const fileUnreadable: FindingDefinition<"file-unreadable"> = {
   code: "file-unreadable",
   area: "storage",
   severity: "info",
-  title: "the file of a running member could not be read",
-  explanation: "The database may be healthy. It is unknown whether this member would come back after a restart.",
+  title: "ovnha could not read a running member's database file",
+  explanation:
+    "The member is running, but ovnha cannot verify that its database file is intact and would survive a restart.",
   remedy: {
     kind: "inspect",
-    text: "A person must decide whether this user may read the file. Check the path and the host in the site file, and the rights of this user.",
+    text: "Check the member's host and file path in the site file, and that your user has permission to read the file.",
   },
   sources: ["observer"],
   sightings: 2,

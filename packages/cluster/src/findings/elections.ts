@@ -16,12 +16,12 @@ export const frequentElections: FindingDefinition<"frequent-elections"> = {
   code: "frequent-elections",
   area: "leader",
   severity: "warning",
-  title: "leaders change often",
+  title: "leader elections are too frequent",
   explanation:
-    "Each election stops writes for about one election timer. A longer timer helps against pauses, but not against crashes or broken links.",
+    "There were at least five elections in the last hour, and each pauses writes for about one election timeout. A longer election timer helps if servers stall, but not if they crash or lose their connections.",
   remedy: {
     kind: "inspect",
-    text: "A person must decide what to change on the hosts. Look for a service that restarts, a broken link, a slow disk or a busy processor.",
+    text: "Check the members for a service that keeps restarting, network failures, a slow disk or high CPU load.",
   },
   sources: ["log", "history"],
   sightings: 1,
@@ -40,7 +40,7 @@ export const frequentElections: FindingDefinition<"frequent-elections"> = {
   check(context) {
     const { elections } = countElections(context);
     if (elections < ELECTIONS_PER_HOUR) return [];
-    const text = `the term rose between ${elections} pairs of observations within the hour; election timer ${context.view.timerMs} ms`;
+    const text = `at least ${elections} elections in the last hour (election timer ${context.view.timerMs} ms)`;
     return [{ members: leaderOf(context), evidence: [{ source: "history", text }] }];
   },
 };
@@ -49,12 +49,12 @@ export const compactionElections: FindingDefinition<"compaction-elections"> = {
   code: "compaction-elections",
   area: "leader",
   severity: "warning",
-  title: "the leader changes often because it compacts its database",
+  title: "database compaction is causing frequent leader changes",
   explanation:
-    "Releases before 3.1 hand the leadership over before each compaction. Something compacts more often than needed.",
+    "Before Open vSwitch 3.1, the leader transfers leadership before each compaction. Something is triggering compaction more often than needed.",
   remedy: {
     kind: "repair",
-    text: "A person must decide when to upgrade to 3.1 or later. Until then, switch off what forces compaction.",
+    text: "Upgrade to Open vSwitch 3.1 or later. Until then, disable any health check or timer that calls `ovsdb-server/compact`.",
   },
   sources: ["log", "history"],
   sightings: 1,
@@ -67,7 +67,7 @@ export const compactionElections: FindingDefinition<"compaction-elections"> = {
   check(context) {
     const { transfers } = countElections(context);
     if (transfers < TRANSFERS_PER_HOUR * Math.max(1, context.quorum.configured)) return [];
-    const text = `${transfers} leadership transfers within the hour`;
+    const text = `${transfers} leadership transfers in the last hour`;
     return [{ members: leaderOf(context), evidence: [{ source: "history", text }] }];
   },
 };
@@ -76,12 +76,12 @@ export const successorCompacting: FindingDefinition<"successor-compacting"> = {
   code: "successor-compacting",
   area: "leader",
   severity: "warning",
-  title: "the next leader was compacting its database",
+  title: "database compaction delayed a leadership transfer",
   explanation:
-    "A leader handed over to a member that was busy with a compaction. The cluster had no leader until it finished.",
+    "Leadership was transferred to a member that was busy compacting its database. The cluster had no leader until the compaction finished.",
   remedy: {
     kind: "repair",
-    text: "A person must decide when to upgrade to 2.17 or later. Until then, a longer election timer helps.",
+    text: "Upgrade to Open vSwitch 2.17 or later. Until then, a longer election timer helps.",
   },
   sources: ["log"],
   sightings: 1,
@@ -103,10 +103,10 @@ export const voteDeferred: FindingDefinition<"vote-deferred"> = {
   code: "vote-deferred",
   area: "leader",
   severity: "critical",
-  title: "a server never sends its vote",
+  title: "a server is unable to vote in elections",
   explanation:
-    "After a compaction, releases before 2.13 wait for a part of the log that no longer exists before they vote.",
-  remedy: { kind: "repair", text: "A person must decide when to upgrade to 2.13 or later." },
+    "This is a bug in Open vSwitch before 2.13. Before it votes, the server waits for a Raft log entry that compaction has already removed.",
+  remedy: { kind: "repair", text: "Upgrade to Open vSwitch 2.13 or later." },
   sources: ["log"],
   sightings: 1,
   log: { causedBy: "itself", pattern: /deferred vote_request.{0,300}past last synced index 0/ },
@@ -116,17 +116,29 @@ export const timerDiffers: FindingDefinition<"timer-differs"> = {
   code: "timer-differs",
   area: "leader",
   severity: "info",
-  title: "the election timer is not the expected one",
-  explanation: "The operator expects another election timer than the cluster has.",
-  remedy: { kind: "timer", text: "Run `ovnha timer DATABASE TIME`, or correct the expected timer in the site file." },
+  title: "the election timer differs from the expected value",
+  explanation: "The cluster's election timer does not match the value in the site file.",
+  remedy: {
+    kind: "timer",
+    text: "If the site file is right, set the timer with `ovnha timer DATABASE TIME`. Otherwise correct the site file.",
+  },
   sources: ["status", "expected"],
   sightings: 1,
   check({ view: { authority, database }, expected }) {
     const timerMs = authority?.status?.role === undefined ? undefined : authority.status.electionTimer?.ms;
     const wantedMs = expected.electionTimerMs;
     if (authority === undefined || timerMs === undefined || wantedMs === undefined || timerMs === wantedMs) return [];
-    const remedy = advice("timer", `Run ${timerCommand(database, wantedMs)}, or correct the site file.`);
-    return [{ members: [], remedy, evidence: [inStatus(authority.member, `${timerMs} ms; expected: ${wantedMs} ms`)] }];
+    const remedy = advice(
+      "timer",
+      `If the site file is right, run ${timerCommand(database, wantedMs)}. Otherwise correct the site file.`,
+    );
+    return [
+      {
+        members: [],
+        remedy,
+        evidence: [inStatus(authority.member, `election timer ${timerMs} ms, expected ${wantedMs} ms`)],
+      },
+    ];
   },
 };
 
@@ -135,8 +147,8 @@ export const electionTimerChanging: FindingDefinition<"election-timer-changing">
   area: "leader",
   severity: "info",
   title: "the election timer is being changed",
-  explanation: "The change is in the log of the leader and not committed yet.",
-  remedy: { kind: "wait", text: "Wait until it is committed. Do not repeat the command." },
+  explanation: "The leader has accepted the change, but a majority has not committed it yet.",
+  remedy: { kind: "wait", text: "Wait until the change is committed. Do not request it again." },
   sources: ["status"],
   sightings: 1,
   check: ({ view }) =>
@@ -151,11 +163,12 @@ export const timerChangeStuck: FindingDefinition<"timer-change-stuck"> = {
   code: "timer-change-stuck",
   area: "leader",
   severity: "warning",
-  title: "a change of the election timer is not committed",
-  explanation: "It has waited for longer than two election timers. Too few members acknowledge entries.",
+  title: "an election timer change is stuck",
+  explanation:
+    "The change is still uncommitted after two election timeouts, because too few members are acknowledging Raft log entries.",
   remedy: {
     kind: "inspect",
-    text: "Do not repeat the command. If a member is down, run `ovnha recover`. Otherwise a person must decide how to repair the disk or the network of the member that is behind.",
+    text: "Do not request the change again. If a member is down, run `ovnha recover`. If all members are running, check the disk and network of the member that is lagging.",
     manualAction: "always",
   },
   sources: ["status", "history"],

@@ -28,13 +28,18 @@ export function printLinks({ status }: Pick<MemberView, "status">): string {
     .join(" ");
 }
 
+/** Returns a number of Raft log entries: `1 entry`, `2 entries`. */
+export function printEntries(count: number): string {
+  return `${count} ${count === 1 ? "entry" : "entries"}`;
+}
+
 /** Returns the numbers that decide about the quorum. */
 export function printQuorum({ configured, needed, live, voters }: Quorum): string {
   const silent = voters
     .filter(({ liveness }) => liveness === "silent")
     .map(({ short, address }) => `${short} at ${address}`);
-  const rest = silent.length === 0 ? "" : `; silent: ${silent.join(", ")}`;
-  return `${configured} configured, ${needed} needed, ${live} live${rest}`;
+  const rest = silent.length === 0 ? "" : `; no contact with ${silent.join(", ")}`;
+  return `${live} of ${configured} ${configured === 1 ? "server" : "servers"} confirmed up, ${needed} needed for a quorum${rest}`;
 }
 
 /** Returns the role that each member reports, with the numbers of the quorum. */
@@ -42,7 +47,7 @@ export function rolesOf({ voices }: DatabaseView, quorum: Quorum): Evidence[] {
   return voices.map(({ member, status: { role, leader, term } = {} }) =>
     inStatus(
       member,
-      `${role ?? "role not printed"}, leader ${leader ?? "not printed"}, term ${term ?? "not printed"}; ${printQuorum(quorum)}`,
+      `${role ?? "role not reported"}, leader ${leader ?? "not reported"}, term ${term ?? "not reported"}; ${printQuorum(quorum)}`,
     ),
   );
 }
@@ -50,6 +55,6 @@ export function rolesOf({ voices }: DatabaseView, quorum: Quorum): Evidence[] {
 /** Returns the cluster id that a member reports, with the size of its cluster. */
 export function clusterIdOf({ member, clusterId, status }: MemberView): Evidence {
   const { servers, log } = status ?? {};
-  const size = servers === undefined ? "" : `, lists ${servers.length}, log [${log?.start}, ${log?.end}]`;
-  return { source: status === undefined ? "server" : "status", member, text: `cluster id ${clusterId}${size}` };
+  const size = servers === undefined ? "" : `, cluster size ${servers.length}, log [${log?.start}, ${log?.end}]`;
+  return { source: status === undefined ? "server" : "status", member, text: `cluster ID ${clusterId}${size}` };
 }

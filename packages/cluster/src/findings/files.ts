@@ -10,13 +10,14 @@ export const commitBeyondLog: FindingDefinition<"commit-beyond-log"> = {
   code: "commit-beyond-log",
   area: "storage",
   severity: "critical",
-  title: "the database file misses entries that were committed",
-  explanation: "Its commit index is beyond the end of its log, usually after a full disk. The server refuses the file.",
+  title: "a database file is missing committed entries",
+  explanation:
+    "The file's commit index is beyond the end of its Raft log, usually because the disk was full. The server cannot start with this file.",
   remedy: {
     kind: "rejoin",
-    text: "If its disk is full, free space first. Run `ovnha recover`: it moves the file aside, removes the old id, and lets the server join again.",
+    text: "If the member's disk is full, free up space first. Run `ovnha recover` to rename the database file, remove the old server ID and rejoin the member.",
     untilConfirmed:
-      "Keep the file, and do not start a server with it. Run `ovnha recover`: it compares the files of all members, and shows its plan first.",
+      "Keep the database file, but do not start a server with it. Run `ovnha recover`, which compares all members' files and proposes a repair.",
   },
   sources: ["log", "file"],
   sightings: 1,
@@ -35,11 +36,12 @@ export const uncommittedInFile: FindingDefinition<"uncommitted-in-file"> = {
   code: "uncommitted-in-file",
   area: "storage",
   severity: "info",
-  title: "the database file has entries that may not be committed",
-  explanation: "This is normal while a cluster works. The entries may still be replaced.",
+  title: "a stopped server's database file may contain uncommitted entries",
+  explanation:
+    "This is normal for a server that stopped during a write. The leader commits or replaces the entries when the server returns.",
   remedy: {
     kind: "inspect",
-    text: "Nothing to do, but do not use a copy of this file as a backup: it may contain writes that were never committed.",
+    text: "Nothing to do. Do not use this file as a backup, because it may contain writes that were never committed.",
   },
   sources: ["file"],
   sightings: 1,
@@ -55,12 +57,12 @@ export const committedEntriesCut: FindingDefinition<"committed-entries-cut"> = {
   area: "storage",
   severity: "critical",
   title: "committed entries were removed from the database file",
-  explanation: "The log in the file was cut below its commit index. The server refuses the file.",
+  explanation: "The Raft log in the file was truncated below its commit index. The server cannot start with this file.",
   remedy: {
     kind: "rejoin",
-    text: "Run `ovnha recover`: it lets this server join again, or rebuilds the cluster from the best file if no majority of files is complete.",
+    text: "Run `ovnha recover` to rejoin this member or, if there is no majority of intact files, to rebuild the cluster from the most recent usable file.",
     untilConfirmed:
-      "Keep the file, and do not start a server with it. Run `ovnha recover`: it compares the files of all members, and shows its plan first.",
+      "Keep the database file, but do not start a server with it. Run `ovnha recover`, which compares all members' files and proposes a repair.",
   },
   sources: ["log", "file"],
   sightings: 1,
@@ -72,13 +74,13 @@ export const fileDamaged: FindingDefinition<"file-damaged"> = {
   code: "file-damaged",
   area: "storage",
   severity: "critical",
-  title: "a record of the database file is damaged",
-  explanation: "A server that starts with the file ignores everything after the damage.",
+  title: "a database file has a corrupt record",
+  explanation: "A server that starts with this file ignores all data after the corrupt record.",
   remedy: {
     kind: "rejoin",
-    text: "Run `ovnha recover`: it moves the file aside, removes the old id, and lets the server join again.",
+    text: "Run `ovnha recover` to rename the database file, remove the old server ID and rejoin the member.",
     untilConfirmed:
-      "Keep the file, and do not start a server with it: the records after the damage would be lost. Run `ovnha recover`: it compares the file with the others.",
+      "Keep the database file, but do not start a server with it, or the data after the corrupt record will be lost. Run `ovnha recover` to compare the file with those of the other members.",
   },
   sources: ["log", "file"],
   sightings: 1,
@@ -97,10 +99,11 @@ export const fileTorn: FindingDefinition<"file-torn"> = {
   area: "storage",
   severity: "info",
   title: "the last record of the database file is incomplete",
-  explanation: "This happens when a host loses power. A majority of the members has every acknowledged write.",
+  explanation:
+    "This happens when a host loses power during a write. No data is lost, because a majority of the members has every acknowledged write.",
   remedy: {
     kind: "wait",
-    text: "The server drops the record when it starts, and catches up automatically. If it is down, run `ovnha recover`.",
+    text: "The file needs no repair, because the server drops the record at startup and catches up. If the server is down, run `ovnha recover`.",
   },
   sources: ["log", "file"],
   sightings: 1,
@@ -112,14 +115,14 @@ export const stateWentBackwards: FindingDefinition<"state-went-backwards"> = {
   code: "state-went-backwards",
   area: "storage",
   severity: "critical",
-  title: "a member lost entries or a term that it had",
+  title: "a member's Raft log or term has gone backwards",
   explanation:
-    "An old file was put back, for example from a snapshot of the disk. The member can vote twice in one term, and acknowledged writes can be lost.",
+    "The database file was replaced by an older copy, for example from a disk snapshot. The member could vote twice in one term, and acknowledged writes could be lost.",
   remedy: {
     kind: "rejoin",
-    text: "Run `ovnha recover`: it moves the file aside, removes the old id, and lets the server join again.",
+    text: "Run `ovnha recover` to rename the database file, remove the old server ID and rejoin the member.",
     untilConfirmed:
-      "Keep the file, and do not start a server with it. Run `ovnha recover`: it compares the files of all members, and shows its plan first.",
+      "Keep the database file, but do not start a server with it. Run `ovnha recover`, which compares all members' files and proposes a repair.",
   },
   sources: ["history", "file"],
   sightings: 1,
@@ -136,7 +139,7 @@ export const stateWentBackwards: FindingDefinition<"state-went-backwards"> = {
       if (reached === undefined || status?.term === undefined || status.log === undefined) return [];
       const last = status.log.end - 1;
       if (status.term >= reached.term && last >= reached.acknowledged) return [];
-      const text = `term ${status.term}, last entry ${last}; had term ${reached.term} and acknowledged ${reached.acknowledged}`;
+      const text = `now at term ${status.term} and entry ${last}, but had reached term ${reached.term} and acknowledged entry ${reached.acknowledged}`;
       return [{ members: [member], evidence: [inStatus(member, text)] }];
     });
     return [...files.flatMap((file) => lostState(context, file, history)), ...running];
@@ -177,12 +180,18 @@ function lostState(
   const { path, serverId, term, lastIndex } = facts;
   const reached = serverId === undefined ? undefined : history?.reached[serverId];
   if (reached !== undefined && term !== undefined && term < reached.term)
-    return [{ ...about, evidence: [inFile(member, `${path}: term ${term}, had ${reached.term}`)] }];
+    return [
+      {
+        ...about,
+        evidence: [inFile(member, `${path}: term ${term}, but the server had reached term ${reached.term}`)],
+      },
+    ];
   if (lastIndex === undefined) return [];
   const matched = leader === undefined || server === undefined ? undefined : lineOf(leader, server)?.matchIndex;
-  const had = (acknowledged: number): string => `${path}: last entry ${lastIndex}, had acknowledged ${acknowledged}`;
+  const had = (acknowledged: number): string =>
+    `${path}: last entry ${lastIndex}, but the server had acknowledged entry ${acknowledged}`;
   if (leader !== undefined && matched !== undefined && lastIndex < matched) {
-    const byLeader = inStatus(leader.member, `match_index ${matched} of ${server?.short}`);
+    const byLeader = inStatus(leader.member, `server ${server?.short} acknowledged entry ${matched} (match_index)`);
     return [{ ...about, evidence: [inFile(member, had(matched)), byLeader] }];
   }
   if (reached === undefined || lastIndex >= reached.acknowledged) return [];

@@ -1,5 +1,6 @@
 /** Hosts that are not as the site file and this machine expect: another address, another time. */
 import { comparable, hostOf } from "../address.ts";
+import { formatDuration } from "../input/quantities.ts";
 import { diskOf } from "../observe/types.ts";
 import { type DatabaseView, lineOf, type MemberView } from "../quorum/view.ts";
 import { advice, type FindingDefinition, type Subject } from "./definition.ts";
@@ -11,12 +12,12 @@ export const addressChanged: FindingDefinition<"address-changed"> = {
   code: "address-changed",
   area: "identity",
   severity: "warning",
-  title: "the site file has another Raft address for a member than the cluster",
+  title: "a member's Raft address differs from the one in the site file",
   explanation:
-    "Its host has a new address. A server keeps the address in its file whatever its start options say, so the other members cannot connect to it.",
+    "Usually the host's address has changed. A server keeps the Raft address stored in its database file, regardless of its start options, so the other members cannot connect to it.",
   remedy: {
     kind: "repair",
-    text: "If the site file is right, run `ovnha recover`: it moves the member to the new address. Otherwise correct the site file.",
+    text: "If the site file is right, run `ovnha recover` to move the member to the new address. If the site file is wrong, correct it.",
   },
   sources: ["status", "file", "expected"],
   sightings: 1,
@@ -43,7 +44,7 @@ const ONLY_THE_SITE_FILE: Pick<Subject, "severity" | "remedy"> = {
   severity: "info",
   remedy: advice(
     "repair",
-    "Nothing shows that the host has moved. Write the address that the cluster uses into the site file.",
+    "The host does not appear to have moved. Update the site file with the address that the cluster uses.",
   ),
 };
 
@@ -111,12 +112,12 @@ export const clockOffset: FindingDefinition<"clock-offset"> = {
   area: "members",
   // Raft does not use the wall clock, and a warning would shut the gate and stop repairs.
   severity: "info",
-  title: "the clock of a host differs from that of this machine",
+  title: "a member's clock differs from this machine's clock",
   explanation:
-    "The cluster is not affected, but the times in logs and files mislead, findings from logs can be missed, and certificates can be refused.",
+    "The clocks differ by at least a minute. Raft is not affected, but timestamps are misleading, ovnha can miss recent log errors, and TLS certificates can be rejected.",
   remedy: {
     kind: "repair",
-    text: "A person must decide which clock is right. Check the time service on that host. If all members differ by the same time, check it on this machine.",
+    text: "Check time synchronization (NTP) on the member's host. If all members have the same offset, check it on the machine that runs ovnha.",
   },
   sources: ["observer"],
   sightings: 1,
@@ -124,7 +125,7 @@ export const clockOffset: FindingDefinition<"clock-offset"> = {
     view.members.flatMap(({ member, seen }): Subject[] => {
       const offsetMs = diskOf(seen)?.clockOffsetMs ?? 0;
       if (Math.abs(offsetMs) < CLOCK_OFFSET_MS_MIN) return [];
-      const text = `the clock of ${member} is ${Math.round(Math.abs(offsetMs) / 60_000)} min ${offsetMs > 0 ? "ahead" : "behind"}`;
+      const text = `the clock of ${member} is ${formatDuration(Math.abs(offsetMs))} ${offsetMs > 0 ? "ahead" : "behind"}`;
       return [{ members: [member], evidence: [{ source: "observer", text }] }];
     }),
 };

@@ -1,7 +1,7 @@
 /** Servers that join the cluster. */
 import { arrivalsOf, keyOf, type MemberView } from "../quorum/view.ts";
 import { type Context, type FindingDefinition, type Subject, waitRemedy } from "./definition.ts";
-import { inServerRow, inStatus } from "./evidence.ts";
+import { inServerRow, inStatus, printEntries } from "./evidence.ts";
 import { lasting } from "./lasting.ts";
 import { lostLinks } from "./lost-links.ts";
 import { hasSlowDisk } from "./delays.ts";
@@ -11,10 +11,11 @@ export const joining: FindingDefinition<"joining"> = {
   area: "joining",
   severity: "warning",
   title: "a server is joining the cluster",
-  explanation: "It is not a member yet. If the leader is adding it, this is normal; otherwise it may ask forever.",
+  explanation:
+    "The server has asked to join, but cannot vote or serve data yet. It waits indefinitely if no leader responds. The severity drops to info once the leader starts adding the server.",
   remedy: {
     kind: "wait",
-    text: "Wait; a large database takes minutes. If no leader is adding it after a few election timers, run `ovnha recover`.",
+    text: "Wait for the join, which can take minutes for a large database. If the leader has not started adding the server after a few election timeouts, run `ovnha recover`.",
   },
   sources: ["status", "server"],
   sightings: 2,
@@ -25,11 +26,11 @@ export const joining: FindingDefinition<"joining"> = {
       if (status !== undefined) {
         if (status.state !== "joining cluster" || status.role === "leader") return [];
         const isUnderWay = arrivals.some((one) => one.short === short);
-        const text = `joining, asks ${status.remotesForJoining?.join(" ") ?? "no server"}`;
+        const text = `trying to join through ${status.remotesForJoining?.join(" ") ?? "an unknown address"}`;
         return [{ members: [member], evidence: [inStatus(member, text)], ...(isUnderWay ? { severity: "info" } : {}) }];
       }
       if (row?.model !== "clustered" || row.connected || row.cid !== undefined || row.hasSchema) return [];
-      return [{ members: [member], evidence: [inServerRow(member, "no cluster id, no schema, not connected")] }];
+      return [{ members: [member], evidence: [inServerRow(member, "no cluster ID, no schema, not connected")] }];
     });
   },
 };
@@ -40,10 +41,10 @@ export const joiningStuck: FindingDefinition<"joining-stuck"> = {
   severity: "warning",
   title: "a server has been joining for too long",
   explanation:
-    "No leader adds it. Often its join file names addresses where no member listens, or the ports for clients.",
+    "No leader is adding the server. Often `ovsdb-tool join-cluster` was given addresses where no member is listening, or client ports instead of Raft ports.",
   remedy: {
     kind: "repair",
-    text: "Run `ovnha recover`: it gives the server a new join file with the addresses of live members. If those are right already, check TLS and the firewall.",
+    text: "Run `ovnha recover` to retry the join with the addresses of the running members. If the server already has the right addresses, check TLS and the firewall.",
   },
   sources: ["history"],
   sightings: 1,
@@ -55,10 +56,10 @@ export const remotesUnreachable: FindingDefinition<"remotes-unreachable"> = {
   area: "joining",
   severity: "warning",
   title: "a joining server cannot reach any member",
-  explanation: "None of the addresses in its join file accepts its connection.",
+  explanation: "The server cannot connect to any of the addresses that were given to `ovsdb-tool join-cluster`.",
   remedy: {
     kind: "repair",
-    text: "Run `ovnha recover`: it starts the members that the server asks, or corrects its join file. If those run, check TLS and the firewall between them.",
+    text: "Run `ovnha recover` to start stopped members or correct the addresses used for the join. If the members are running, check TLS and the firewall between them and the joining server.",
   },
   sources: ["status"],
   sightings: 2,
@@ -67,7 +68,7 @@ export const remotesUnreachable: FindingDefinition<"remotes-unreachable"> = {
       if (isUnreachable || status?.state !== "joining cluster" || status.role === "leader") return [];
       const out = status.connections?.filter(({ direction }) => direction === "out") ?? [];
       if (out.length === 0 || out.some(({ isConnected }) => isConnected)) return [];
-      const text = `reaches none of ${status.remotesForJoining?.join(" ") ?? "its remotes"}`;
+      const text = `cannot connect to ${status.remotesForJoining?.join(" ") ?? "its remotes"}`;
       return [{ members: [member], evidence: [inStatus(member, text)] }];
     }),
 };
@@ -77,8 +78,8 @@ export const joinInProgress: FindingDefinition<"join-in-progress"> = {
   area: "joining",
   severity: "info",
   title: "the leader is adding a server",
-  explanation: "The new member first receives the whole database.",
-  remedy: { kind: "wait", text: "Wait until it is a member. Stop no member meanwhile." },
+  explanation: "The new server receives a full copy of the database before it becomes a member.",
+  remedy: { kind: "wait", text: "Wait until the server has joined. Do not stop any member until then." },
   sources: ["status"],
   sightings: 1,
   check: ({ view }) =>
@@ -94,10 +95,11 @@ export const catchupStuck: FindingDefinition<"catchup-stuck"> = {
   area: "joining",
   severity: "warning",
   title: "the leader has been adding a server for too long",
-  explanation: "The new server does not catch up. Releases before 3.4 can wait forever after a lost connection.",
+  explanation:
+    "The new server is not catching up with the leader. Before Open vSwitch 3.4, a join can hang forever after a lost connection.",
   remedy: {
     kind: "inspect",
-    text: "Do not restart it: a server may refuse the file of an unfinished join. A person must decide whether its disk or its link is only slow. If both are idle, run `ovnha recover`.",
+    text: "Do not restart the joining server, because it may not start again after an unfinished join. If its disk or network is busy, wait. If both are idle, run `ovnha recover`.",
     manualAction: "always",
   },
   sources: ["history"],
@@ -111,10 +113,10 @@ export const leaderWhileJoining: FindingDefinition<"leader-while-joining"> = {
   severity: "critical",
   title: "the leader is still joining the cluster",
   explanation:
-    "It was elected before it finished joining, so nothing is committed. This is a defect of releases before 3.4.",
+    "The server was elected before it finished joining, so no write can be committed. This is a bug in Open vSwitch before 3.4.",
   remedy: {
     kind: "restart",
-    text: "Run `ovnha recover`: it restarts that server, so that another member is elected. A person must decide when to upgrade to 3.4 or later.",
+    text: "Run `ovnha recover` to restart this server, so that another member is elected. To prevent this problem, upgrade to Open vSwitch 3.4 or later.",
     manualAction: "always",
   },
   sources: ["status"],
@@ -123,9 +125,11 @@ export const leaderWhileJoining: FindingDefinition<"leader-while-joining"> = {
     const { leader } = context.view;
     if (leader?.status?.state !== "joining cluster") return [];
     const { uncommitted = 0, unapplied = 0 } = leader.status;
-    const text = `"joining cluster" and leader, ${uncommitted} entries not committed, ${unapplied} not applied`;
+    const text = `leader with status "joining cluster", ${printEntries(uncommitted)} not committed, ${unapplied} not applied`;
     const patience = hasSlowDisk(context, [leader.member])
-      ? { remedy: waitRemedy("Do not restart it while its disk is slow; see slow-disk.") }
+      ? {
+          remedy: waitRemedy("Do not restart this server while its disk is slow. Resolve the slow-disk finding first."),
+        }
       : {};
     return [{ members: [leader.member], evidence: [inStatus(leader.member, text)], ...patience }];
   },
@@ -135,12 +139,12 @@ export const joinerDisconnects: FindingDefinition<"joiner-disconnects"> = {
   code: "joiner-disconnects",
   area: "joining",
   severity: "warning",
-  title: "a joining server loses its connection repeatedly",
+  title: "a joining server keeps losing its connection",
   explanation:
-    "The first copy of the database takes longer than the inactivity probe allows, so the join starts again each time.",
+    "The initial sync takes longer than the inactivity probe allows, so the connection drops and the join starts over.",
   remedy: {
     kind: "repair",
-    text: "A person must decide when to upgrade to 3.4 or later. Until then, compact the database first, and join while the load is low.",
+    text: "Upgrade to Open vSwitch 3.4 or later. Until then, compact the database before a join, and join while the load is low.",
   },
   sources: ["log", "history"],
   sightings: 1,
@@ -158,11 +162,11 @@ export const unreadableAddress: FindingDefinition<"unreadable-address"> = {
   code: "unreadable-address",
   area: "joining",
   severity: "warning",
-  title: "the file contains a host name that this release cannot read",
-  explanation: "Releases before 3.0 accept only IP addresses in the file of a clustered database.",
+  title: "this Open vSwitch version cannot use a host name in the database file",
+  explanation: "Before Open vSwitch 3.0, the Raft addresses in a database file must be IP addresses.",
   remedy: {
     kind: "repair",
-    text: "A person must decide when to upgrade to 3.0 or later, both the tools and the server.",
+    text: "Upgrade both ovsdb-server and its tools to Open vSwitch 3.0 or later.",
   },
   sources: ["log"],
   sightings: 1,

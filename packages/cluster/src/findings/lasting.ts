@@ -1,5 +1,6 @@
 /** What is normal for a while, and a finding of its own if it lasts. */
 import { findingKey } from "../history/history.ts";
+import { formatDuration } from "../input/quantities.ts";
 import type { FindingDefinition } from "./definition.ts";
 
 /** Returns a check for occurrences of another finding that have lasted for a number of election timers. */
@@ -14,7 +15,7 @@ export function lasting(
       const before = history.findings[findingKey(code, subject.members)];
       const lastsMs = before === undefined ? 0 : nowMs - before.firstMs;
       if (before === undefined || lastsMs < Math.max(leastMs, timers * view.timerMs)) return [];
-      const text = `for ${Math.round(lastsMs / 1_000)} s, in ${before.sightings + 1} observations`;
+      const text = `ongoing for ${formatDuration(lastsMs)} (${before.sightings + 1} checks)`;
       return [{ ...subject, evidence: [...subject.evidence, { source: "history", text }] }];
     });
   };

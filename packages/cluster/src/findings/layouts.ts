@@ -9,12 +9,12 @@ export const twoActiveServers: FindingDefinition<"two-active-servers"> = {
   code: "two-active-servers",
   area: "leader",
   severity: "critical",
-  title: "more than one standalone server takes writes",
+  title: "more than one standalone server is accepting writes (split brain)",
   explanation:
-    "A standby was promoted while the active server ran, or its replication failed, which also makes it active. Each server has writes that the other lacks.",
+    "A standby was promoted while the active server was still running, or became active after a replication error. Writes to one server do not reach the other.",
   remedy: {
     kind: "inspect",
-    text: "A person must decide which server stays active, because the other loses its own writes. Back up each one by its own address first. Then make the other a standby: with Pacemaker if that manages them, or else with ovsdb-server/set-active-ovsdb-server and ovsdb-server/connect-active-ovsdb-server.",
+    text: "First back up each server through its own address. Choose the server whose data you want to keep, and make the other a standby, which discards that server's own writes. Use Pacemaker if it manages the servers. Otherwise use the ovs-appctl commands ovsdb-server/set-active-ovsdb-server and ovsdb-server/connect-active-ovsdb-server.",
   },
   sources: ["server", "status"],
   sightings: 1,
@@ -28,10 +28,10 @@ export const unrelatedServers: FindingDefinition<"unrelated-servers"> = {
   severity: "critical",
   title: "the servers are separate standalone databases",
   explanation:
-    "Each was created on its own, and none copies another. A client that has all their addresses writes to any one of them.",
+    "The databases were created independently and do not replicate. A client that has all their addresses may write to any of them.",
   remedy: {
     kind: "inspect",
-    text: 'A person must decide which of them is the database of this site. Give only its address to ovnha and to the clients. If they were meant to be a cluster, stop the servers, and create a cluster from that database file with "ovnha restore".',
+    text: "Find out which server has the correct data, and give only its address to ovnha and the clients. If you intended a cluster, stop the servers and create one from the correct database file with `ovnha restore`.",
   },
   sources: ["server"],
   sightings: 1,
@@ -57,19 +57,20 @@ function roleEvidence({ member, seen: { standalone } }: MemberView): Evidence {
     return inStatus(member, `sync-status: backup${sync.source === undefined ? "" : `, ${link} ${sync.source}`}`);
   }
   if (takesWrites !== true && sync !== undefined) return inStatus(member, "sync-status: active");
-  const origin = rows?.origin === undefined ? "" : `; its global row is ${rows.origin.slice(0, 8)}`;
-  return inServerRow(member, takesWrites === true ? `takes writes${origin}` : "refuses writes");
+  const origin = rows?.origin === undefined ? "" : `; global row UUID ${rows.origin.slice(0, 8)}`;
+  return inServerRow(member, takesWrites === true ? `accepts writes${origin}` : "rejects writes");
 }
 
 export const noActiveServer: FindingDefinition<"no-active-server"> = {
   code: "no-active-server",
   area: "leader",
   severity: "critical",
-  title: "only standbys answer, so no server takes writes",
-  explanation: "A standby never promotes itself. It serves the rows that it had when it lost the active server.",
+  title: "only standby servers are responding, so writes fail",
+  explanation:
+    "A standby does not take over automatically. It serves a read-only copy of the data from when it lost the active server.",
   remedy: {
     kind: "inspect",
-    text: "Start the active server with the file that it has, or add it to the addresses if it runs elsewhere. If it is lost, a person must decide which standby takes over: promote it with Pacemaker if that manages them, or else with ovsdb-server/disconnect-active-ovsdb-server, and keep the old server from starting as active.",
+    text: "If the active server is down, start it with its existing database file. If it is running elsewhere, give ovnha its address. If it is permanently lost, promote one standby and prevent the old server from starting as active. Promote with Pacemaker if it manages the servers, and otherwise with the ovs-appctl command ovsdb-server/disconnect-active-ovsdb-server.",
   },
   sources: ["server", "status", "observer"],
   sightings: 2,
@@ -90,14 +91,14 @@ function hasNoActive(view: DatabaseView): boolean {
 }
 
 const RECONNECT =
-  "A person must decide how to reconnect it. Compare the answer of ovsdb-server/get-active-ovsdb-server on the standby with the address of the active server, and check the network and the certificates between them. Correct a wrong address with ovsdb-server/set-active-ovsdb-server and ovsdb-server/connect-active-ovsdb-server, and in its start options. Do not promote it meanwhile.";
+  "Do not promote this standby. Check that `ovs-appctl -t SOCKET ovsdb-server/get-active-ovsdb-server` on the standby shows the active server's address. If it does, check the network and certificates between the two. Otherwise correct the address with ovsdb-server/set-active-ovsdb-server and ovsdb-server/connect-active-ovsdb-server, and in the standby's start options.";
 
 export const standbyCutOff: FindingDefinition<"standby-cut-off"> = {
   code: "standby-cut-off",
   area: "members",
   severity: "warning",
   title: "a standby is not connected to the active server",
-  explanation: "It serves old rows, and a fail-over to it loses every write since it was cut off.",
+  explanation: "The standby is serving stale data. A failover to it would lose every write since it was disconnected.",
   remedy: { kind: "repair", text: RECONNECT },
   sources: ["status"],
   sightings: 2,
@@ -108,9 +109,9 @@ export const standbyBehind: FindingDefinition<"standby-behind"> = {
   code: "standby-behind",
   area: "members",
   severity: "warning",
-  title: "a standby does not get the changes of the active server",
+  title: "a standby is not receiving changes from the active server",
   explanation:
-    'Its rows differ and do not change. A standby that has lost its connection goes on reporting "replicating". A fail-over to it loses writes.',
+    "The standby's data differs from the active server's and is not being updated, so a failover to it would lose writes. A standby can keep reporting \"replicating\" after it has lost its connection.",
   remedy: { kind: "repair", text: RECONNECT },
   sources: ["server"],
   sightings: 2,
@@ -140,18 +141,19 @@ function aboutStandby(server: MemberView): Subject {
 
 const START_RELAY = advice(
   "repair",
-  "Start the relay, or check the network path to it. The cluster does not depend on it.",
+  "If the relay is down, start it. Otherwise check the network path to it. The quorum does not depend on the relay.",
 );
 
 export const relayDisconnected: FindingDefinition<"relay-disconnected"> = {
   code: "relay-disconnected",
   area: "clients",
   severity: "warning",
-  title: "a relay is disconnected from its source",
-  explanation: "Its clients get no changes, and cannot write. A relay reports this 30 s after it has lost its source.",
+  title: "a relay is disconnected from its upstream servers",
+  explanation:
+    "The relay's clients receive no updates and cannot write. A relay reports this 30 s after it loses the connection.",
   remedy: {
     kind: "repair",
-    text: "A person must decide how the relay reaches its source. Check that the servers in its relay: argument run, and the network and the certificates on the way to them. It connects again by itself.",
+    text: 'Check that the servers in the relay\'s "relay:" argument are running, and check the network and certificates between them and the relay. The relay reconnects automatically.',
   },
   sources: ["server"],
   sightings: 2,
@@ -160,23 +162,23 @@ export const relayDisconnected: FindingDefinition<"relay-disconnected"> = {
     serversWith(view, "relay").flatMap(({ member, row }): Subject[] => {
       if (row === undefined)
         return [
-          { members: [member], evidence: [inServerRow(member, "the relay does not answer")], remedy: START_RELAY },
+          { members: [member], evidence: [inServerRow(member, "the relay is not responding")], remedy: START_RELAY },
         ];
-      const text = `model relay, connected false${row?.hasSchema === false ? "; it has never reached its source" : ""}`;
+      const text = `the relay reports that it is not connected${row?.hasSchema === false ? "; it has never reached an upstream server" : ""}`;
       return row.connected ? [] : [{ members: [member], evidence: [inServerRow(member, text)] }];
     }),
 };
 
-const NAME_SOURCE = "Add the servers that take the writes to the site file or to the addresses.";
+const NAME_SOURCE = "Add the servers that accept writes to the site file, or pass their addresses to ovnha.";
 
 export const notJudged: FindingDefinition<"not-judged"> = {
   code: "not-judged",
   area: "quorum",
   severity: "info",
-  title: "a part of this layout is not judged",
+  title: "some checks are not possible for relays and standalone servers",
   explanation:
-    "Relays and standalone servers report less than members of a cluster. If the server that takes the writes is not known, the health is unknown.",
-  remedy: { kind: "none", text: "Nothing to do here. A person must decide whether to check what the evidence names." },
+    "These servers report less than Raft members do, so ovnha lists what it could not check. If ovnha cannot identify the server that accepts writes, it reports the health as unknown.",
+  remedy: { kind: "none", text: "Nothing to do. If the unchecked items matter to you, verify them manually." },
   sources: ["server"],
   sightings: 1,
   check({ view }) {
@@ -184,13 +186,13 @@ export const notJudged: FindingDefinition<"not-judged"> = {
     const isUnseen = isSourceUnseen(view);
     const about = ({ member }: MemberView, text: string, remedy?: string): Subject => ({
       members: [member],
-      evidence: [inServerRow(member, `not judged: ${text}`)],
+      evidence: [inServerRow(member, `not checked: ${text}`)],
       ...(remedy === undefined ? {} : { remedy: advice("inspect", remedy) }),
     });
     const isAlone = view.members.length === 1;
     return [
       ...serversWith(view, "relay").flatMap((server) =>
-        isUnseen ? [about(server, "the servers that this relay copies", NAME_SOURCE)] : relayLag(server),
+        isUnseen ? [about(server, "this relay's upstream servers", NAME_SOURCE)] : relayLag(server),
       ),
       ...serversWith(view, "standby").flatMap((server) => {
         const { sync, rows } = server.seen.standalone ?? {};
@@ -198,29 +200,29 @@ export const notJudged: FindingDefinition<"not-judged"> = {
           return [
             about(
               server,
-              `the active server${sync?.source ? `, ${sync.source}` : ""}; this one refuses writes`,
+              `the active server${sync?.source ? `, ${sync.source}` : ""}; this server is read-only`,
               NAME_SOURCE,
             ),
           ];
         if (hasNoActive(view) || isCutOff(server) || behindOf(server).length > 0) return [];
-        const text = "its link while no switch, router or port is added or removed, and what would promote it";
-        return [about(server, rows?.behind === undefined ? "whether it has the rows of the active server" : text)];
+        const text = "automatic failover, and replication while no switch, router or port is being added or removed";
+        return [about(server, rows?.behind === undefined ? "whether this standby has the active server's data" : text)];
       }),
       ...(isUnseen ? serversWith(view, "unknown") : []).map((server) =>
         about(
           server,
-          "whether it is active or a standby",
-          "Check that its client address and its control socket answer.",
+          "whether this server is active or a standby",
+          "Check that the server responds at its client address and on its control socket.",
         ),
       ),
       ...(isAlone ? serversWith(view, "active") : []).map((server) =>
-        about(server, "whether it has a standby; an active server does not name them"),
+        about(server, "whether this server has a standby (an active server does not list its standbys)"),
       ),
     ];
   },
 };
 
 function relayLag({ member, row }: MemberView): Subject[] {
-  const evidence = [inServerRow(member, "not judged: how far this relay is behind; it has no vote")];
+  const evidence = [inServerRow(member, "not checked: this relay's replication lag")];
   return row?.connected === true ? [{ members: [member], evidence }] : [];
 }

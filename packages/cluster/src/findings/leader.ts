@@ -1,8 +1,9 @@
 /** Whether there is one leader, and whether the members follow it. */
+import { formatDuration } from "../input/quantities.ts";
 import { followsLeader, isReplicationStalled } from "../quorum/quorum.ts";
 import { type DatabaseView, type MemberView, nameOf } from "../quorum/view.ts";
 import { advice, type FindingDefinition, type Subject } from "./definition.ts";
-import { inServerRow, inStatus, printLinks, printQuorum, rolesOf } from "./evidence.ts";
+import { inServerRow, inStatus, printEntries, printLinks, printQuorum, rolesOf } from "./evidence.ts";
 import type { Evidence } from "./types.ts";
 import { judgeRows } from "../quorum/rows.ts";
 import { remedyOfCause } from "./outage.ts";
@@ -12,12 +13,11 @@ export const noLeader: FindingDefinition<"no-leader"> = {
   code: "no-leader",
   area: "leader",
   severity: "critical",
-  title: "no member knows a leader",
-  explanation:
-    "Without a leader no write is committed. This is normal for one or two election timers, until one is elected.",
+  title: "the cluster has no known leader",
+  explanation: "No member reports a leader, so no write can be committed until one is elected.",
   remedy: {
     kind: "wait",
-    text: "An election takes one or two election timers. If it takes longer, run `ovnha recover`.",
+    text: "Wait for the election, which normally takes one or two election timeouts. If there is still no leader, run `ovnha recover`.",
   },
   sources: ["status", "server"],
   sightings: 2,
@@ -53,10 +53,10 @@ export const staleLeader: FindingDefinition<"stale-leader"> = {
   severity: "critical",
   title: "a leader has lost its majority",
   explanation:
-    "It still reports that it leads, but it cannot commit anything. What clients read from it may be out of date. It steps down within one or two election timers.",
+    "The server still reports that it is the leader, but cannot commit writes and may serve stale data. The severity drops to warning if the other members have elected a new leader.",
   remedy: {
     kind: "wait",
-    text: "Wait one election timer: it steps down automatically. Until then, do not write to it and take no backup from it.",
+    text: "Wait for this leader to step down, which takes one or two election timeouts. Until then, do not write to it or take a backup from it.",
   },
   sources: ["status", "server"],
   sightings: 1,
@@ -83,12 +83,12 @@ export const twoLeaders: FindingDefinition<"two-leaders"> = {
   code: "two-leaders",
   area: "leader",
   severity: "critical",
-  title: "two members report that they lead",
+  title: "two members both claim to be the leader",
   explanation:
-    "For a moment this is normal: a leader that lost its connection needs up to two election timers to step down. If it lasts, the members may belong to different clusters.",
+    "Either a disconnected leader has not stepped down yet, or the members belong to different clusters (split brain). Clients can read different data from the two.",
   remedy: {
     kind: "inspect",
-    text: "Restart neither: the leader with the lower term steps down within two election timers. If both go on, a person must decide which cluster to keep.",
+    text: "Do not restart either member. The leader with the lower term should step down within two election timeouts. If both remain leaders, compare their cluster IDs and data to choose which cluster to keep.",
   },
   sources: ["status", "server"],
   sightings: 3,
@@ -119,10 +119,13 @@ export const connectedWithoutQuorum: FindingDefinition<"connected-without-quorum
   code: "connected-without-quorum",
   area: "members",
   severity: "critical",
-  title: "a member reports that it is connected, but it knows no leader",
+  title: "a member has no leader, but tells clients that it is connected",
   explanation:
-    "`_Server` keeps `connected` true on a follower that has lost its leader. Clients stay connected to it and their writes wait.",
-  remedy: { kind: "start", text: "Do not rely on `connected`. Run `ovnha recover`: it starts the missing members." },
+    "The member's `_Server` database still reports `connected: true`, so clients stay on this member and their writes hang.",
+  remedy: {
+    kind: "start",
+    text: "Do not rely on the `connected` column of `_Server` as a health check. Run `ovnha recover` to start the members that are down.",
+  },
   sources: ["status", "server"],
   sightings: 2,
   check: (context) =>
@@ -139,12 +142,12 @@ export const stuckCandidate: FindingDefinition<"stuck-candidate"> = {
   code: "stuck-candidate",
   area: "leader",
   severity: "warning",
-  title: "a member stays a candidate while the others follow a leader",
+  title: "a member is stuck as a candidate although the cluster has a leader",
   explanation:
-    "The leader hears it, but it does not accept the leader, so it takes no part in commits. This is a defect of releases before 2.14.",
+    "The member can reach the leader but does not follow it, and so does not help to commit writes. This is a bug in Open vSwitch before 2.14.",
   remedy: {
     kind: "restart",
-    text: "Run `ovnha recover`: it restarts the member. A person must decide when to upgrade to 2.14 or later.",
+    text: "Run `ovnha recover` to restart the member. To prevent this problem, upgrade to Open vSwitch 2.14 or later.",
     manualAction: "always",
   },
   sources: ["status"],
@@ -156,7 +159,7 @@ export const stuckCandidate: FindingDefinition<"stuck-candidate"> = {
       const voter = quorum.voters.find((one) => one.member === member);
       // A member that the leader does not hear is disconnected, which is another finding.
       if (status?.role !== "candidate" || status.term !== leader.status?.term || voter?.liveness !== "live") return [];
-      const text = `candidate in term ${status.term}, while ${leader.member} leads in term ${leader.status?.term} with ${quorum.live} live voters`;
+      const text = `candidate in term ${status.term}, while ${leader.member} is the leader in term ${leader.status?.term} (servers up: ${quorum.live})`;
       return [{ members: [member], evidence: [inStatus(member, text)] }];
     });
   },
@@ -166,12 +169,12 @@ export const termAhead: FindingDefinition<"term-ahead"> = {
   code: "term-ahead",
   area: "leader",
   severity: "warning",
-  title: "a member has a newer term than the leader",
+  title: "a member has a higher Raft term than the leader",
   explanation:
-    "It was cut off and started elections that it could not win. When the others hear it again, its term forces them to elect a new leader.",
+    "The member was cut off from the others and kept starting elections. When it reconnects, its higher term will force a new election.",
   remedy: {
     kind: "repair",
-    text: "A person must decide how to repair the network. Keep that member stopped until then. Release 3.3 and later avoid the election.",
+    text: "Repair the network between this member and the others, and keep the member stopped until then. Open vSwitch 3.3 and later avoid the extra election when a member reconnects.",
   },
   sources: ["status"],
   sightings: 2,
@@ -191,11 +194,12 @@ export const leaderSilent: FindingDefinition<"leader-silent"> = {
   code: "leader-silent",
   area: "leader",
   severity: "warning",
-  title: "a follower has not heard its leader for longer than an election timer",
-  explanation: "The leader may be down, or only this follower has lost its connection to it.",
+  title: "a follower is not receiving heartbeats from the leader",
+  explanation:
+    "The last message from the leader is older than the election timeout. Either the leader is down, or this follower has lost its connection to the leader.",
   remedy: {
     kind: "inspect",
-    text: "If the leader is down, the others elect a new one. Otherwise a person must decide how to repair the network between the two.",
+    text: "If the leader is down, wait for the other members to elect a new one. Otherwise check the network between the follower and the leader.",
   },
   sources: ["status"],
   sightings: 2,
@@ -208,7 +212,7 @@ export const leaderSilent: FindingDefinition<"leader-silent"> = {
         ({ nickname, short }) => nickname === status.leader || short === status.leader,
       );
       if (leader?.lastMessageMs === undefined || leader.lastMessageMs <= view.timerMs + 1_000) return [];
-      const text = `last message from its leader ${status.leader} ${leader.lastMessageMs} ms ago; the election timer is ${view.timerMs} ms`;
+      const text = `last message from its leader ${status.leader} was ${formatDuration(leader.lastMessageMs)} ago; the election timer is ${view.timerMs} ms`;
       return [{ members: [member], evidence: [inStatus(member, text)] }];
     }),
 };
@@ -217,11 +221,12 @@ export const replicationStalled: FindingDefinition<"replication-stalled"> = {
   code: "replication-stalled",
   area: "leader",
   severity: "warning",
-  title: "writes wait for the acknowledgement of a majority",
-  explanation: "The leader has entries that are not committed, and too few members have answered it lately.",
+  title: "writes are stalled waiting for a majority",
+  explanation:
+    "The leader has uncommitted Raft log entries, and too few members have responded recently to commit them.",
   remedy: {
     kind: "inspect",
-    text: "Stop no member. A person must decide how to make the members that are behind faster: disk, processor or network.",
+    text: "Do not stop any member. Check the lagging members for a slow disk, high CPU load or network problems.",
   },
   sources: ["status"],
   sightings: 2,
@@ -234,7 +239,7 @@ export const replicationStalled: FindingDefinition<"replication-stalled"> = {
       const line = leader.status?.servers?.find((one) => one.short === server.short && one.address === server.address);
       return line !== undefined && !line.isSelf && (line.matchIndex ?? 0) < last;
     });
-    const text = `${leader.status?.uncommitted} entries not committed; not acknowledged by ${waiting.map(nameOf).join(", ")}`;
+    const text = `${printEntries(leader.status?.uncommitted ?? 0)} not committed; not acknowledged by ${waiting.map(nameOf).join(", ")}`;
     return [
       {
         members: [leader.member],
@@ -250,7 +255,7 @@ function knowsLeader({ status }: MemberView): boolean {
 }
 
 function claim(one: MemberView): Evidence {
-  return inStatus(one.member, `role leader in term ${one.status?.term}, links ${printLinks(one)}`);
+  return inStatus(one.member, `role leader in term ${one.status?.term}, connections ${printLinks(one)}`);
 }
 
 function claimsToLead({ status, row }: MemberView): boolean {

@@ -1,7 +1,7 @@
 /** Members that leave or are removed, and servers that no longer serve the database. */
 import { type ConfiguredServer, keyOf, type MemberView } from "../quorum/view.ts";
 import type { Context, FindingDefinition, Subject } from "./definition.ts";
-import { inServerRow, inStatus, printLinks } from "./evidence.ts";
+import { inServerRow, inStatus, printEntries, printLinks } from "./evidence.ts";
 import { filesOf, inFile } from "./files-of.ts";
 import { lasting } from "./lasting.ts";
 import { isWorkingMember, leaderMissesSince, mayBeListed } from "./log-evidence.ts";
@@ -13,8 +13,11 @@ export const leaving: FindingDefinition<"leaving"> = {
   area: "joining",
   severity: "info",
   title: "a member is leaving the cluster",
-  explanation: "It was told to leave, and the remaining members must commit its removal.",
-  remedy: { kind: "wait", text: "Wait until no member lists it any more before you take the next step." },
+  explanation: "The member was asked to leave, and the remaining members have not committed its removal yet.",
+  remedy: {
+    kind: "wait",
+    text: "Wait until the member is gone from every member list before you make another change.",
+  },
   sources: ["status"],
   sightings: 1,
   check: (context) => membersLeaving(context, false),
@@ -25,10 +28,10 @@ export const leavingStuck: FindingDefinition<"leaving-stuck"> = {
   area: "joining",
   severity: "critical",
   title: "a member cannot leave the cluster",
-  explanation: "Only a leader can remove it, and there is none, or the removal is not committed.",
+  explanation: "The member was asked to leave, but the cluster has no leader or cannot commit the removal.",
   remedy: {
     kind: "start",
-    text: "Let no other member leave. Run `ovnha recover`: it starts the missing members, and cancels the leaving if there is no leader.",
+    text: "Do not remove any other member. Run `ovnha recover` to start the members that are down and, if there is no leader, cancel the request to leave.",
   },
   sources: ["status"],
   sightings: 2,
@@ -40,8 +43,8 @@ export const removing: FindingDefinition<"removing"> = {
   area: "joining",
   severity: "info",
   title: "the leader is removing a server",
-  explanation: "The removal is in its log and not committed yet.",
-  remedy: { kind: "wait", text: "Wait until it is committed. Do not repeat the command." },
+  explanation: "The leader has accepted the removal, but a majority has not committed it yet.",
+  remedy: { kind: "wait", text: "Wait until the removal is committed. Do not request it again." },
   sources: ["status"],
   sightings: 1,
   check: removals,
@@ -51,11 +54,12 @@ export const removalStuck: FindingDefinition<"removal-stuck"> = {
   code: "removal-stuck",
   area: "joining",
   severity: "warning",
-  title: "the removal of a server is not committed",
-  explanation: "It has waited for longer than two election timers. Too few members acknowledge entries.",
+  title: "a server's removal from the cluster is stuck",
+  explanation:
+    "The removal is still uncommitted after two election timeouts, because too few members are acknowledging Raft log entries.",
   remedy: {
     kind: "inspect",
-    text: "Do not repeat the command. If a member is down, run `ovnha recover`. Otherwise a person must decide how to repair the disk or the network of the member that is behind.",
+    text: "Do not request the removal again. If a member is down, run `ovnha recover`. If all members are running, check the disk and network of the member that is lagging.",
     manualAction: "always",
   },
   sources: ["status", "history"],
@@ -67,11 +71,12 @@ export const removingLiveMember: FindingDefinition<"removing-live-member"> = {
   code: "removing-live-member",
   area: "joining",
   severity: "warning",
-  title: "a member that is alive is being removed",
-  explanation: "This is normal if a member is replaced on purpose. The removed id can never be used again.",
+  title: "a running member is being removed from the cluster",
+  explanation:
+    "The leader was asked to remove a server that is still running. A removed server ID can never be used again.",
   remedy: {
     kind: "inspect",
-    text: "A person must decide whether this was intended. If it was not, run `ovnha recover` when the removal is committed.",
+    text: "If you intended to remove or replace this member, no action is needed. Otherwise wait until the removal is committed, then run `ovnha recover` to rejoin the member.",
     manualAction: "always",
   },
   sources: ["status"],
@@ -91,12 +96,12 @@ export const kickedFile: FindingDefinition<"kicked-file"> = {
   area: "joining",
   severity: "critical",
   title: "the database file belongs to a server that left the cluster",
-  explanation: "The server refuses to start with it: an id that was removed can never join again.",
+  explanation: "The server cannot start with this file, because a removed server ID can never rejoin the cluster.",
   remedy: {
     kind: "rejoin",
-    text: "If the member should return, run `ovnha recover`: it moves the file aside, and lets the server join with a new id. Otherwise remove the member from the site file.",
+    text: "To bring the member back, run `ovnha recover`, which renames its database file and rejoins it under a new server ID. If you no longer need the member, remove it from the site file.",
     untilConfirmed:
-      "Keep the file. If the member should return, run `ovnha recover`: it shows its plan first. Otherwise remove the member from the site file.",
+      "Keep the database file. To bring the member back, run `ovnha recover` and review the proposed repair. If you no longer need the member, remove it from the site file.",
   },
   sources: ["log", "file"],
   sightings: 1,
@@ -122,7 +127,7 @@ export const notClustered: FindingDefinition<"not-clustered"> = {
   severity: "info",
   title: "the database is not clustered",
   explanation:
-    "A standalone database has no quorum. Among members of a cluster it is a different database with the same name.",
+    "The database is standalone, so the Raft checks do not apply. The severity rises to critical if the other members form a cluster, because writes to this server never reach them.",
   remedy: { kind: "none", text: "Nothing to do for a standalone database." },
   sources: ["status", "server"],
   sightings: 1,
@@ -133,7 +138,7 @@ const STANDALONE: Pick<Subject, "severity" | "remedy"> = {
   severity: "critical",
   remedy: {
     kind: "inspect",
-    text: "Keep clients away from this member: the cluster does not get their writes. Check its entry in the site file. A person must decide which rows to save from its file. Then let it join: `ovnha replace MEMBER`.",
+    text: "Keep clients away from this member, because their writes do not reach the cluster. Check its entry in the site file, and save any rows that you need from its database file. Then join it to the cluster with `ovnha replace MEMBER`.",
     isDestructive: false,
     isIrreversible: false,
   },
@@ -155,10 +160,10 @@ export const databaseMissing: FindingDefinition<"database-missing"> = {
   area: "storage",
   severity: "warning",
   title: "a server does not serve this database",
-  explanation: "The server runs, but it was started without the file of this database.",
+  explanation: "The server is running, but was started without this database's file.",
   remedy: {
     kind: "inspect",
-    text: "A person must decide whether this server should have the database. If so, correct its start options; otherwise correct the site file.",
+    text: "If this server should serve the database, correct its start options. Otherwise correct the site file.",
   },
   sources: ["server"],
   sightings: 1,
@@ -170,11 +175,12 @@ export const storageFailed: FindingDefinition<"storage-failed"> = {
   area: "storage",
   severity: "critical",
   title: "a member closed its database after a failed write",
-  explanation: "The process runs, but it no longer takes part in the cluster.",
+  explanation: "The ovsdb-server process is still running, but no longer takes part in the cluster.",
   remedy: {
     kind: "rejoin",
-    text: "A person must decide how to free or repair its disk. Then run `ovnha recover`: it restarts the server, or lets it join again.",
-    untilConfirmed: "A person must decide how to free or repair its disk. Keep the file. Then run `ovnha recover`.",
+    text: "Free up space on the member's disk, or repair the disk if it is failing. Then run `ovnha recover` to restart or rejoin the member.",
+    untilConfirmed:
+      "Free up space on the member's disk, or repair the disk if it is failing. Keep the database file. Then run `ovnha recover`.",
     manualAction: "always",
   },
   sources: ["server", "status"],
@@ -187,10 +193,11 @@ export const believesRemoved: FindingDefinition<"believes-removed"> = {
   area: "joining",
   severity: "warning",
   title: "a member reports that it left, but the leader still lists it",
-  explanation: "Its vote counts and it does not vote. This is a defect of releases before 2.11.",
+  explanation:
+    "The member still counts toward the quorum, but no longer votes. This is a bug in Open vSwitch before 2.11.",
   remedy: {
     kind: "restart",
-    text: "Run `ovnha recover`: it restarts the member. A person must decide when to upgrade to 2.11 or later.",
+    text: "Run `ovnha recover` to restart the member. To prevent this problem, upgrade to Open vSwitch 2.11 or later.",
     manualAction: "always",
   },
   sources: ["status"],
@@ -203,12 +210,13 @@ export const notAMember: FindingDefinition<"not-a-member"> = {
   area: "joining",
   severity: "warning",
   title: "a server no longer serves the database",
-  explanation: "It left the cluster, was removed, or its storage failed.",
+  explanation:
+    "The process is running, but the server has left the cluster, was removed from it, or had a storage failure.",
   remedy: {
     kind: "rejoin",
-    text: "If the member should return, run `ovnha recover`: it moves the file aside, and lets the server join with a new id. Otherwise remove the member from the site file.",
+    text: "To bring the member back, run `ovnha recover`, which renames its database file and rejoins it under a new server ID. If you no longer need the member, remove it from the site file.",
     untilConfirmed:
-      "Keep the file. If the member should return, run `ovnha recover`: it shows its plan first. Otherwise remove the member from the site file.",
+      "Keep the database file. To bring the member back, run `ovnha recover` and review the proposed repair. If you no longer need the member, remove it from the site file.",
   },
   sources: ["status", "server"],
   sightings: 1,
@@ -220,7 +228,7 @@ function membersLeaving({ view }: Context, isStuck: boolean): Subject[] {
     const { member, status } = voice;
     if (status?.state !== "leaving cluster") return [];
     if ((!followsLeader(view, voice) && view.leader === undefined) !== isStuck) return [];
-    const text = `leaving, leader ${status.leader}, links ${printLinks(voice)}`;
+    const text = `leaving, leader ${status.leader}, connections ${printLinks(voice)}`;
     return [{ members: [member], evidence: [inStatus(member, text)] }];
   });
 }
@@ -229,7 +237,7 @@ function removals({ view }: Context): Subject[] {
   return view.voices.flatMap(({ member, status }) => {
     if (status?.removing === undefined) return [];
     const { short, address, phase } = status.removing;
-    const text = `Removing server ${short} at ${address} (${phase}), ${status.uncommitted ?? 0} entries not committed`;
+    const text = `Removing server ${short} at ${address} (${phase}), ${printEntries(status.uncommitted ?? 0)} not committed`;
     const servers = [keyOf(status.removing)];
     return [{ members: [`${short} (${address})`], servers, evidence: [inStatus(member, text)] }];
   });
@@ -280,7 +288,9 @@ function detailsOf(
     }
     case "failed":
       return {
-        evidence: [inServerRow(member, "_Server has the database, disconnected; cluster/status does not know it")],
+        evidence: [
+          inServerRow(member, "_Server lists the database as disconnected, and cluster/status does not find it"),
+        ],
       };
     case "no row":
       return { evidence: [inServerRow(member, "_Server has no row for this database")] };
@@ -303,7 +313,7 @@ function detailsOf(
 }
 
 function unknownCluster(member: string): Evidence {
-  return inStatus(member, "unknown cluster");
+  return inStatus(member, 'cluster/status returns "unknown cluster"');
 }
 
 /** The configured server that a member was before, by the id that earlier observations showed. */

@@ -10,10 +10,10 @@ export const listenFailed: FindingDefinition<"listen-failed"> = {
   severity: "warning",
   title: "a server cannot open one of its listeners",
   explanation:
-    "The port is in use, the address does not resolve or belong to the host, or the server lacks a permission or a certificate. The remedy depends on the error, and on whether the port is for Raft or for clients.",
+    "Clients or other members cannot connect to the affected port. The port may be in use, the address may not resolve or belong to the host, or the server may lack a permission or a certificate.",
   remedy: {
     kind: "repair",
-    text: "Correct the cause of the quoted error. The server retries automatically.",
+    text: 'Fix the cause given in the "listen failed" log message. The server retries automatically.',
   },
   sources: ["log"],
   sightings: 1,
@@ -47,7 +47,7 @@ function isOfRaft({ text }: Line): boolean {
 
 function listenRemedy(line: Line): string {
   const error = line.text.slice(line.text.lastIndexOf(": listen failed"));
-  const cause = explainListenError(error) ?? "Correct the cause of the quoted error.";
+  const cause = explainListenError(error) ?? "Fix the cause given in the log message.";
   if (isOfRaft(line))
     return `The Raft port is not open, so other members cannot connect to this server. ${cause} The server retries automatically.`;
   const source = /in use|assign requested|Address not available/.test(error)
@@ -70,12 +70,12 @@ export const defaultProbe: FindingDefinition<"default-probe"> = {
   code: "default-probe",
   area: "clients",
   severity: "warning",
-  title: "the default probe of 5 s drops the same clients again and again",
+  title: "the default 5 s inactivity probe keeps disconnecting the same clients",
   explanation:
-    "A busy ovn-controller or ovn-northd answers later than that, and starts over after each drop. A longer inactivity_probe has no effect unless its row has exactly the target of the listener, and the server reads that table.",
+    "A busy ovn-controller or ovn-northd can take more than 5 s to answer the probe, and must then reconnect. A longer inactivity_probe applies only if its Connection row has exactly the listener's target, and the server reads that table.",
   remedy: {
     kind: "repair",
-    text: "A person must decide how long clients may be silent; 60 s is usual. A listener from a --remote option ignores other Connection rows. Give each member a Local_Config database with a row for the same target and that inactivity_probe, and the option --remote=db:Local_Config,Config,connections.",
+    text: "Raise the listener's inactivity_probe, typically to 60000 (60 s). To do so, give each member a Local_Config database and the option --remote=db:Local_Config,Config,connections. Set the value there, in a Connection row whose target exactly matches the listener's --remote option.",
   },
   sources: ["log"],
   sightings: 1,

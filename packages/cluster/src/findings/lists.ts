@@ -10,11 +10,12 @@ export const unexpectedMembers: FindingDefinition<"unexpected-members"> = {
   code: "unexpected-members",
   area: "identity",
   severity: "warning",
-  title: "the cluster has members that are not expected",
-  explanation: "Every configured server counts for the quorum, so a forgotten one lowers the fault tolerance.",
+  title: "the cluster has unexpected members",
+  explanation:
+    "The cluster lists servers that the site file does not. Every listed server counts toward the quorum, so one that no longer exists reduces fault tolerance.",
   remedy: {
     kind: "inspect",
-    text: "A person must decide whether they belong to the cluster. If so, add them to the site file. Otherwise `ovnha kick DATABASE ADDRESS` removes one that is down.",
+    text: "If the extra servers belong to the cluster, add them to the site file. Otherwise remove each one that is down with `ovnha kick DATABASE ADDRESS`.",
   },
   sources: ["status", "expected"],
   sightings: 1,
@@ -29,7 +30,7 @@ export const missingMembers: FindingDefinition<"missing-members"> = {
   explanation: "A member left or was removed, and the cluster tolerates fewer failures.",
   remedy: {
     kind: "resize",
-    text: "If this was planned, correct the site file. Otherwise run `ovnha recover`: it lets the missing members of the site file join.",
+    text: "If you removed a member on purpose, update the site file. Otherwise run `ovnha recover` to rejoin the missing members.",
   },
   sources: ["status", "expected"],
   sightings: 1,
@@ -41,9 +42,12 @@ export const viewsDiffer: FindingDefinition<"views-differ"> = {
   code: "views-differ",
   area: "identity",
   severity: "warning",
-  title: "members report different lists of members",
-  explanation: "This is normal while a change of the membership reaches all members. The list of the leader is valid.",
-  remedy: { kind: "wait", text: "Wait: a member takes over the list of the leader as soon as it hears the leader." },
+  title: "members disagree about the member list",
+  explanation: "A membership change has not reached every member yet. The leader's list is authoritative.",
+  remedy: {
+    kind: "wait",
+    text: "Wait for the member to receive the leader's list. If the difference persists, check the member's connection to the leader.",
+  },
   sources: ["status"],
   sightings: 2,
   check: (context) =>
@@ -55,7 +59,7 @@ export const viewsDiffer: FindingDefinition<"views-differ"> = {
       const extra = own.filter((key) => !listed.includes(key));
       const missing = listed.filter((key) => !own.includes(key) && !motion.has(key));
       const texts = [
-        ...(extra.length > 0 ? [`lists also ${extra.join(", ")}`] : []),
+        ...(extra.length > 0 ? [`also lists ${extra.join(", ")}`] : []),
         ...(missing.length > 0 ? [`does not list ${missing.join(", ")}`] : []),
       ];
       return texts.length === 0
@@ -68,13 +72,14 @@ export const removedWhileDown: FindingDefinition<"removed-while-down"> = {
   code: "removed-while-down",
   area: "identity",
   severity: "warning",
-  title: "a server runs with an id that was removed from the cluster",
-  explanation: "It was removed while it was down, so it does not know it. It cannot take part in the cluster.",
+  title: "a server is running with an ID that was removed from the cluster",
+  explanation:
+    "The server was removed while it was down. It still considers itself a member, but cannot take part in the cluster.",
   remedy: {
     kind: "rejoin",
-    text: "If the member should return, run `ovnha recover`: it moves the file aside, and lets the server join with a new id. Otherwise stop only this database server, and remove it from the site file.",
+    text: "To bring the member back, run `ovnha recover`, which renames its database file and rejoins it under a new server ID. If you no longer need the member, stop only this database server and remove it from the site file.",
     untilConfirmed:
-      "Keep the file. If the member should return, run `ovnha recover`: it shows its plan first. Otherwise stop only this database server, and remove it from the site file.",
+      "Keep the database file. To bring the member back, run `ovnha recover` and review the proposed repair. If you no longer need the member, stop only this database server and remove it from the site file.",
   },
   sources: ["status"],
   sightings: 2,
@@ -88,8 +93,14 @@ export const removedWhileDown: FindingDefinition<"removed-while-down"> = {
           members: [voice.member],
           servers: [keyOf(self)],
           evidence: [
-            inStatus(leader.member, `does not list ${self.short}: ${configured.map(({ short }) => short).join(", ")}`),
-            inStatus(voice.member, `runs as ${self.short}, ${voice.status?.role}, leader ${voice.status?.leader}`),
+            inStatus(
+              leader.member,
+              `does not list server ${self.short}, only ${configured.map(({ short }) => short).join(", ")}`,
+            ),
+            inStatus(
+              voice.member,
+              `is running as server ${self.short}, ${voice.status?.role}, leader ${voice.status?.leader}`,
+            ),
           ],
         },
       ];
@@ -100,13 +111,13 @@ export const ownIdMissing: FindingDefinition<"own-id-missing"> = {
   code: "own-id-missing",
   area: "identity",
   severity: "warning",
-  title: "a server is missing from its own list of members",
-  explanation: "Its file was damaged or edited, or it is a copy from another member.",
+  title: "a server is missing from its own member list",
+  explanation: "The server's database file is corrupt, was edited, or was copied from another member.",
   remedy: {
     kind: "rejoin",
-    text: "Run `ovnha recover`: it moves the file aside, removes the old id, and lets the server join again.",
+    text: "Run `ovnha recover` to rename the database file, remove the old server ID and rejoin the member.",
     untilConfirmed:
-      "Keep the file, and do not start a server with it. Run `ovnha recover`: it compares the files of all members, and shows its plan first.",
+      "Keep the database file, but do not start a server with it. Run `ovnha recover`, which compares all members' files and proposes a repair.",
   },
   sources: ["status", "file"],
   sightings: 2,
@@ -116,7 +127,7 @@ export const ownIdMissing: FindingDefinition<"own-id-missing"> = {
       // A status with lines that are not known may be abbreviated.
       if (selfOf(voice) !== undefined || state !== "cluster member" || unknownLines.length > 0) return [];
       if (servers === undefined) return [];
-      const text = `lists ${servers.map(({ short }) => short).join(", ")} and not itself, ${voice.short}`;
+      const text = `lists ${servers.map(({ short }) => short).join(", ")}, but not its own ID ${voice.short}`;
       return [{ members: [voice.member], evidence: [inStatus(voice.member, text)] }];
     });
     const inFiles = filesOf(context).flatMap(({ member, facts, about, isRunning }): Subject[] => {
@@ -125,7 +136,7 @@ export const ownIdMissing: FindingDefinition<"own-id-missing"> = {
       // A server that joins gets the log before the entry that adds it.
       if (hasLeft === true || hasJoined === false || isRunning) return [];
       const shorts = Object.keys(servers).map((id) => id.slice(0, 4));
-      const text = `${path}: lists ${shorts.join(", ")} and not ${serverId.slice(0, 4)}`;
+      const text = `${path}: lists ${shorts.join(", ")}, but not its own ID ${serverId.slice(0, 4)}`;
       return [{ ...about, evidence: [inFile(member, text)] }];
     });
     return [...inLists, ...inFiles];
@@ -136,11 +147,12 @@ export const hostNotInList: FindingDefinition<"host-not-in-list"> = {
   code: "host-not-in-list",
   area: "identity",
   severity: "warning",
-  title: "a start script does not find its own address in its list of members",
-  explanation: "The list that the script was given is out of date, so the server is not started.",
+  title: "a host's address is missing from its start script's member list",
+  explanation:
+    "The start script refuses to start the server on a host that is not in its address list. The list is probably out of date.",
   remedy: {
     kind: "repair",
-    text: "A person must decide whether this host is a member. If so, correct the list (NODE_IPS, OVN_DB_IPS) where it is generated.",
+    text: "If this host should be a member, add its address to NODE_IPS or OVN_DB_IPS, in the configuration that generates the variable.",
   },
   sources: ["log"],
   sightings: 1,
@@ -177,7 +189,7 @@ function compareExpected({ view, quorum, expected }: Context): { extra: Subject[
   const arrivals = arrivalsOf([authority]);
   const evidence = (text: string): Evidence[] => [
     inStatus(authority.member, text),
-    { source: "expected", text: expected.addresses?.join(", ") ?? `${expected.members} members` },
+    { source: "expected", text: expected.addresses?.join(", ") ?? `expected cluster size ${expected.members}` },
   ];
   const names = configured.map(nameOf).join(", ");
   if (expected.addresses !== undefined) {
@@ -198,10 +210,10 @@ function compareExpected({ view, quorum, expected }: Context): { extra: Subject[
   if (expected.members === undefined) return { extra: [], missing: [] };
   const surplus = configured.length - quorum.ghosts - expected.members;
   const listed = configured.filter(({ key }) => arrivals.has(key)).length;
-  const about = { members: [], evidence: evidence(`${configured.length} configured: ${names}`) };
+  const about = { members: [], evidence: evidence(`cluster size ${configured.length}: ${names}`) };
   const remedy = advice(
     "inspect",
-    `If you added members on purpose, set expected.members to ${expected.members + surplus} in the site file, and check that it lists them all. Otherwise \`ovnha kick DATABASE ADDRESS\` removes one that is down.`,
+    `If you added members on purpose, set expected.members to ${expected.members + surplus} in the site file, and check that it lists them all. Otherwise remove each extra server that is down with \`ovnha kick DATABASE ADDRESS\`.`,
   );
   return {
     extra: surplus > 0 ? [{ ...about, remedy, ...(surplus <= listed ? TEMPORARY : {}) }] : [],

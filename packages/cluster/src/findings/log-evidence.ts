@@ -18,7 +18,7 @@ type Weighed = {
 
 const UNMEASURED: Evidence = {
   source: "observer",
-  text: "a client or a scanner can cause this, and no measurement confirms it",
+  text: "possibly harmless: a client or port scanner can cause this, and no other check confirms it",
 };
 
 /**

@@ -32,7 +32,7 @@ export function lostLinks(
     // When a peer restarts, each of the others loses one or two connections, once.
     if (rises.length < 3 || total < 6 || !isRecurring(timesMs, nowMs)) return [];
     const minutes = Math.round(FLAP_WINDOW_MS / 60_000);
-    const text = `${total} connections lost within ${minutes} minutes, in ${rises.length} observations`;
+    const text = `${total} connections lost in the last ${minutes} minutes, on at least ${rises.length} occasions`;
     return [{ members: [member], evidence: [inStatus(member, text)], total }];
   });
 }

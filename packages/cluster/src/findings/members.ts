@@ -13,10 +13,11 @@ export const peerDown: FindingDefinition<"peer-down"> = {
   area: "members",
   severity: "warning",
   title: "a member is down",
-  explanation: "The other members have no connection to it. Its vote still counts for the quorum.",
+  explanation:
+    "The other members have no connection to this member. It still counts toward the quorum, so the cluster tolerates fewer failures.",
   remedy: {
     kind: "start",
-    text: "Run `ovnha recover`: it starts the member with the file that it has, or lets it join again if the file is lost.",
+    text: "Run `ovnha recover` to start the member, or to rejoin it if its database file is lost.",
   },
   sources: ["status", "observer"],
   sightings: 2,
@@ -27,11 +28,12 @@ export const peerHung: FindingDefinition<"peer-hung"> = {
   code: "peer-hung",
   area: "members",
   severity: "warning",
-  title: "a member is connected but does not respond",
-  explanation: "Its process exists and does no work: it was stopped, or it waits for a disk or for its host.",
+  title: "a member is connected but is not responding",
+  explanation:
+    "The ovsdb-server process exists but is hung. It may be suspended (SIGSTOP), blocked on its disk, or on a stalled host.",
   remedy: {
     kind: "repair",
-    text: "Restart no other member. Run `ovnha recover`: it restarts this one. If it hangs again, look for a failed disk or a stalled host.",
+    text: "Do not restart any other member. Run `ovnha recover` to restart this one. If the member hangs again, check for a failing disk or a stalled host.",
   },
   sources: ["status", "observer"],
   sightings: 2,
@@ -43,10 +45,11 @@ export const peerLinkDown: FindingDefinition<"peer-link-down"> = {
   area: "members",
   severity: "warning",
   title: "two members are not connected",
-  explanation: "Both are alive. If one of them becomes the leader, the other cannot follow it.",
+  explanation:
+    "Both members are running, but cannot reach each other. If one of them becomes the leader, the other cannot follow it.",
   remedy: {
     kind: "repair",
-    text: "A person must decide how to repair the network. Check the routes, the firewall and the certificates between the two members.",
+    text: "Check the routes, the firewall and the certificates between the two members.",
   },
   sources: ["status"],
   sightings: 2,
@@ -62,10 +65,11 @@ export const oneWayLink: FindingDefinition<"one-way-link"> = {
   area: "members",
   severity: "warning",
   title: "two members are connected in one direction only",
-  explanation: "One member can connect to the other, but not the reverse. For the first 10 s this is only information.",
+  explanation:
+    "One member can connect to the other, but not the reverse. The severity is info for the first 10 s, because members need that long to reconnect after a restart.",
   remedy: {
     kind: "repair",
-    text: "A person must decide how to repair the network. Look for a firewall, a wrong address or a missing listener at the member that cannot be reached.",
+    text: "Check the member that is not accepting connections for a firewall rule, a wrong address or a missing Raft listener.",
   },
   sources: ["status"],
   sightings: 2,
@@ -76,7 +80,7 @@ export const oneWayLink: FindingDefinition<"one-way-link"> = {
       const sinceMs = history?.findings[findingKey("one-way-link", subject.members)]?.firstMs ?? nowMs;
       if (nowMs - sinceMs >= RECONNECT_MS) return subject;
       const remedy = waitRemedy(
-        "This is normal for 10 s after a member has started. It becomes a warning if it lasts.",
+        "No action is needed yet. Members can take 10 s to reconnect after a restart, and ovnha reports a warning after that.",
       );
       return { ...subject, severity: "info", remedy };
     }),
@@ -86,11 +90,11 @@ export const linkFlapping: FindingDefinition<"link-flapping"> = {
   code: "link-flapping",
   area: "members",
   severity: "warning",
-  title: "connections between members are lost repeatedly",
+  title: "connections between members keep dropping",
   explanation: "Each lost connection delays commits, and can cause an election.",
   remedy: {
     kind: "repair",
-    text: "A person must decide how to repair the network. Look for packet loss, a short probe interval, or a service that restarts.",
+    text: "Check for packet loss between the members, a short inactivity probe interval, or a service that keeps restarting.",
   },
   sources: ["history", "log"],
   sightings: 1,
@@ -101,11 +105,12 @@ export const memberUnreachable: FindingDefinition<"member-unreachable"> = {
   code: "member-unreachable",
   area: "members",
   severity: "info",
-  title: "a member did not answer this machine, but the other members hear it",
-  explanation: "The database may be healthy. The problem is between this machine and that member.",
+  title: "a member is unreachable from this machine, but its peers can reach it",
+  explanation:
+    "The member is still taking part in the cluster. Only the connection from the machine that runs ovnha is failing.",
   remedy: {
     kind: "inspect",
-    text: "A person must decide how this machine reaches that member. Check the network, the ports and the certificates between them.",
+    text: "Check the network, the ports and the certificates between this machine and the member.",
   },
   sources: ["observer"],
   sightings: 2,
@@ -115,7 +120,7 @@ export const memberUnreachable: FindingDefinition<"member-unreachable"> = {
       const voter = quorum.voters[index];
       if (voter === undefined || voter.isGhost || voter.liveness === "silent") return [];
       if (server.view?.isUnreachable !== true || voter.heardBy.length === 0) return [];
-      const text = `${server.view.failure ?? "no answer"}; heard by ${voter.heardBy.join(", ")}`;
+      const text = `${server.view.failure ?? "no answer"}; still in contact with ${voter.heardBy.join(", ")}`;
       return [{ members: [nameOf(server)], servers: [server.key], evidence: [unanswered(text)] }];
     });
     const { members, isHeard } = unlistedSilent(context);
@@ -131,11 +136,12 @@ export const memberSilent: FindingDefinition<"member-silent"> = {
   code: "member-silent",
   area: "members",
   severity: "warning",
-  title: "a member did not answer, and no other member can tell whether it is alive",
-  explanation: "Only `cluster/status` tells which members hear each other, and no member reported it.",
+  title: "a member is not responding and may be down",
+  explanation:
+    "The member is either down or unreachable from this machine. ovnha cannot tell which, because it has no `cluster/status` output that covers the member.",
   remedy: {
     kind: "inspect",
-    text: "A person must decide whether the member is down or only out of reach from here. With ssh or a control socket in the site file, ovnha can tell.",
+    text: "Check whether the member's server is running and reachable from this machine. To let ovnha check this, add SSH access or control sockets to the site file.",
   },
   sources: ["observer"],
   sightings: 2,
@@ -151,10 +157,10 @@ export const disconnected: FindingDefinition<"disconnected"> = {
   area: "members",
   severity: "warning",
   title: "a member reports that it is disconnected from the cluster",
-  explanation: "Clients that need a leader leave this server. What it serves may be out of date.",
+  explanation: "The member may be serving stale data. Clients that need a leader switch to another server.",
   remedy: {
     kind: "inspect",
-    text: "A person must decide how to repair the network. Check the firewall and the certificates between that member and the leader.",
+    text: "Check the network, the firewall and the certificates between this member and the leader.",
   },
   sources: ["server"],
   sightings: 2,
@@ -176,10 +182,11 @@ export const followerLagging: FindingDefinition<"follower-lagging"> = {
   area: "members",
   severity: "warning",
   title: "a member is far behind the leader",
-  explanation: "Clients of this member read old data, and a backup from it misses recent writes.",
+  explanation:
+    "The member is more than 1,000 Raft log entries behind. Its clients read stale data, and a backup from it would miss recent writes.",
   remedy: {
     kind: "inspect",
-    text: "Take no backup from it, and stop no member, until it has caught up. If it does not, a person must decide how to make its disk or its network faster.",
+    text: "Until this member has caught up, do not take a backup from it or stop any member. If it does not catch up, check it for a slow disk or network.",
   },
   sources: ["status", "server"],
   sightings: 2,
@@ -193,7 +200,7 @@ export const followerLagging: FindingDefinition<"follower-lagging"> = {
       const { matchIndex = 0 } = line ?? {};
       if (voter === undefined || voter.isGhost || voter.liveness === "silent" || line?.isSelf === true) return [];
       if (leader === undefined || matchIndex === 0 || last - matchIndex <= LAG_MAX) return [];
-      const evidence = [inStatus(leader.member, `match_index ${matchIndex} of ${last}`)];
+      const evidence = [inStatus(leader.member, `${nameOf(server)} has acknowledged entry ${matchIndex} of ${last}`)];
       return [{ members: [nameOf(server)], servers: [server.key], evidence }];
     });
     const first = leaderByRow(view);
@@ -204,7 +211,7 @@ export const followerLagging: FindingDefinition<"follower-lagging"> = {
       const isOlder = givenMs(context, seen.server) < askedMs(context, first.seen.server);
       const index = isOlder ? sampleBefore(context, seen.server)?.members[first.member]?.rowIndex : first.row?.index;
       if (index === undefined || index - row.index <= LAG_MAX) return [];
-      const text = `has applied ${row.index}, the leader ${first.member} ${index}`;
+      const text = `has applied entry ${row.index}, while the leader ${first.member} is at entry ${index}`;
       return [{ members: [member], evidence: [inServerRow(member, text)] }];
     });
     return [...byStatus, ...byRow];

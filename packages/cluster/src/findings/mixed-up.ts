@@ -10,12 +10,12 @@ export const clonedFile: FindingDefinition<"cloned-file"> = {
   code: "cloned-file",
   area: "identity",
   severity: "critical",
-  title: "two members have the same server id",
+  title: "two members have the same server ID",
   explanation:
-    "A database file or a whole disk was copied to another member. Two servers with one id can vote twice in one term.",
+    "A database file or a whole disk was copied to another member. Two servers with the same ID can vote twice in one term.",
   remedy: {
     kind: "inspect",
-    text: "Do not remove the id, because the original uses it. A person must decide whether the site file names one server twice. If it does not, the member that does not own this Raft address has a copy: stop only this database server, and move its file away. Then run `ovnha recover`.",
+    text: "Do not remove the server ID, because the original member still uses it. If the site file lists one server twice, correct the site file. Otherwise the copy is on the member that does not own the reported Raft address. Stop only that database server, and move its database file elsewhere. Then run `ovnha recover`.",
     manualAction: "always",
   },
   sources: ["status", "server", "file"],
@@ -25,7 +25,7 @@ export const clonedFile: FindingDefinition<"cloned-file"> = {
       if (id === "" || members.length < 2) return [];
       const evidence = members.map(({ member, serverId, address, status, seen }) => {
         const source = serverId === undefined ? inFile : status === undefined ? inServerRow : inStatus;
-        return source(member, `server id ${id} at ${address ?? diskOf(seen)?.file?.address ?? "an unknown address"}`);
+        return source(member, `server ID ${id} at ${address ?? diskOf(seen)?.file?.address ?? "an unknown address"}`);
       });
       // Client addresses alone can be two names of one server.
       const isRowsOnly = evidence.every(({ source }) => source === "server");
@@ -39,12 +39,12 @@ export const twoServers: FindingDefinition<"two-servers"> = {
   code: "two-servers",
   area: "identity",
   severity: "warning",
-  title: "the site file leads to two servers for one member",
+  title: "a member's entry in the site file points to two different servers",
   explanation:
-    "Its client address, control socket and file do not belong to the same server. A plan could check one server and stop another.",
+    "The member's client address, control socket and database file do not all belong to the same server. ovnha could check one server and then stop another.",
   remedy: {
     kind: "repair",
-    text: 'A person must decide which server is meant. Check "remote", "control", "file" and "ssh" of this member in the site file. If they are right, its file was overwritten: do not restart it.',
+    text: 'Make "remote", "control", "file" and "ssh" in this member\'s site file entry refer to the same server. If they already do, the database file was overwritten, so do not restart the member.',
   },
   sources: ["status", "server", "file"],
   sightings: 2,

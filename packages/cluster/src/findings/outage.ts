@@ -30,16 +30,18 @@ export function deadlockOf({ view, quorum }: Context): readonly MemberView[] {
 export function remedyOfCause(context: Context): Pick<Subject, "remedy"> {
   const { view, quorum } = context;
   if (deadlockOf(context).length > 0)
-    return { remedy: advice("start", "No election can succeed; see election-deadlock. Run `ovnha recover`.") };
+    return {
+      remedy: advice(
+        "start",
+        "Mixed Open vSwitch versions are blocking the election (see the election-deadlock finding). Run `ovnha recover`.",
+      ),
+    };
   if (splitMembers(context).length > 0)
-    return { remedy: advice("repair", "A person must decide how to repair the network; see network-split.") };
+    return { remedy: advice("repair", "Repair the network between the members (see the network-split finding).") };
   const slow = new Set(slowDisks(context).map(({ member }) => member));
   if (view.voices.length === quorum.configured && quorum.configured - slow.size < quorum.needed && slow.size > 0)
     return {
-      remedy: advice(
-        "repair",
-        `A person must decide how to repair the disks of ${[...slow].join(", ")}; see slow-disk.`,
-      ),
+      remedy: advice("repair", `Fix the slow storage on ${[...slow].join(", ")} (see the slow-disk finding).`),
     };
   return {};
 }

@@ -14,10 +14,10 @@ export const noQuorum: FindingDefinition<"no-quorum"> = {
   severity: "critical",
   title: "the cluster has no quorum",
   explanation:
-    "Fewer than a majority of the configured servers are alive. No write is committed and no leader can be elected. Servers that are down still count.",
+    "Fewer than a majority of the servers in the Raft configuration are available. The cluster can neither commit writes nor elect a leader.",
   remedy: {
     kind: "start",
-    text: "Delete no file: the cluster needs the votes of its members. Run `ovnha recover`: it starts those that are down, or rebuilds the cluster from the best file.",
+    text: "Do not delete any database file, because a member cannot vote without it. Run `ovnha recover` to start the members that are down or, if necessary, rebuild the cluster from the most recent usable file.",
   },
   sources: ["status", "server"],
   sightings: 1,
@@ -31,18 +31,19 @@ export const networkSplit: FindingDefinition<"network-split"> = {
   code: "network-split",
   area: "quorum",
   severity: "critical",
-  title: "enough members run, but they cannot reach each other",
-  explanation: "No member has links to a majority, so no election can succeed.",
+  title: "the running members cannot reach each other (network partition)",
+  explanation:
+    "Enough members are running for a quorum, but none is connected to a majority, so no leader can be elected.",
   remedy: {
     kind: "repair",
-    text: "A person must decide how to repair the network. Check the firewall and the certificates between the members; links in parentheses are down. Do not restart or rebuild anything.",
+    text: "Check the network, the firewall and the certificates between the members. Connections shown in parentheses are down. Do not restart or rebuild anything.",
   },
   sources: ["status"],
   sightings: 2,
   order: "cause",
   check(context) {
     const members = splitMembers(context);
-    const evidence = members.map((one) => inStatus(one.member, `links ${printLinks(one)}`));
+    const evidence = members.map((one) => inStatus(one.member, `connections ${printLinks(one)}`));
     return members.length === 0 ? [] : [{ members: members.map(({ member }) => member), evidence }];
   },
 };
@@ -51,11 +52,12 @@ export const partialView: FindingDefinition<"partial-view"> = {
   code: "partial-view",
   area: "quorum",
   severity: "info",
-  title: "the answers do not show the whole cluster",
-  explanation: "A client address does not reveal the other members. The health is unknown; the cluster may be healthy.",
+  title: "ovnha can see only part of the cluster",
+  explanation:
+    "A client address does not reveal the other members, so ovnha reports the health as unknown. This does not mean that the cluster has a problem.",
   remedy: {
     kind: "inspect",
-    text: "A person must decide how ovnha reaches the other members. Give the client addresses of all, or write a site file: `ovnha init --ssh USER@HOST`.",
+    text: "Pass the client addresses of all members, or create a site file with `ovnha init --ssh USER@HOST`.",
   },
   sources: ["server"],
   sightings: 1,
@@ -66,7 +68,7 @@ export const partialView: FindingDefinition<"partial-view"> = {
       return [];
     const answered = view.members.filter(({ hasAnswered }) => hasAnswered).length;
     const size = `${expected.members === undefined ? "probably " : ""}${rows.size}`;
-    const text = `${answered} of ${size} members answered${rows.hasLeader ? "" : ", but not the leader"}; no control socket lists the members`;
+    const text = `${answered} of ${size} ${rows.size === 1 ? "member" : "members"} answered${rows.hasLeader ? "" : ", but not the leader"}; the member list is available only through a control socket`;
     return [{ members: [], evidence: [unanswered(text)] }];
   },
 };
@@ -75,12 +77,12 @@ export const quorumLostToDeadIds: FindingDefinition<"quorum-lost-to-dead-ids"> =
   code: "quorum-lost-to-dead-ids",
   area: "quorum",
   severity: "critical",
-  title: "servers that no longer exist prevent a quorum",
+  title: "stale server IDs are preventing a quorum",
   explanation:
-    "The members that run would be a majority of the expected number, but the cluster still counts the ids of servers that were replaced or removed without being kicked.",
+    "The Raft configuration still lists the IDs of servers that were wiped or retired. These IDs count toward the quorum but cannot vote, so the running members are no longer a majority.",
   remedy: {
     kind: "start",
-    text: "No id can be removed without a leader. Run `ovnha recover`: it starts a missing server with its old file, or rebuilds the cluster from the best file.",
+    text: "Stale server IDs cannot be removed without a leader. Run `ovnha recover` to start a missing server that still has its database file, or else rebuild the cluster from the most recent usable file.",
   },
   sources: ["status"],
   sightings: 1,
@@ -93,7 +95,7 @@ export const quorumLostToDeadIds: FindingDefinition<"quorum-lost-to-dead-ids"> =
 
 const GET_ACCESS = advice(
   "inspect",
-  "This user was refused, so the servers may be working. Correct the login, or get the rights that are named above.",
+  "Access was denied, so the servers may still be healthy. Correct the login, or get the permissions named in the error.",
 );
 
 export const noAnswer: FindingDefinition<"no-answer"> = {
@@ -104,7 +106,7 @@ export const noAnswer: FindingDefinition<"no-answer"> = {
   explanation: "The state of the database is unknown. The servers may be down, or this machine cannot reach them.",
   remedy: {
     kind: "inspect",
-    text: "If the servers are down, run `ovnha recover`: it starts them in a safe order. If they run, check the network between this machine and their hosts.",
+    text: "If the servers are down, run `ovnha recover` to start them in a safe order. If the servers are running, check the network between this machine and their hosts.",
   },
   sources: ["observer"],
   sightings: 1,
@@ -124,7 +126,7 @@ export const singleMember: FindingDefinition<"single-member"> = {
   explanation: "If this server fails, the database is not available, and its disk holds the only copy.",
   remedy: {
     kind: "resize",
-    text: "A person must decide on two more hosts. Add each to the site file, and run `ovnha join MEMBER`. If one member is intended, set the expected number of members to 1.",
+    text: "Add two more hosts to the site file, and run `ovnha join MEMBER` for each. If you want only one member, set expected.members to 1 in the site file.",
   },
   sources: ["status"],
   sightings: 1,
@@ -142,10 +144,11 @@ export const evenMembers: FindingDefinition<"even-members"> = {
   area: "quorum",
   severity: "warning",
   title: "the number of members is even",
-  explanation: "An even number of members tolerates no more failures than one member fewer, and votes can be tied.",
+  explanation:
+    "An even number of members adds no fault tolerance, and allows tied votes. For example, four members tolerate one failure, the same as three.",
   remedy: {
     kind: "resize",
-    text: "A person must decide whether to add a member (`ovnha join MEMBER`) or to remove one (`ovnha leave all MEMBER`).",
+    text: "Use an odd number of members. To tolerate one more failure, add a member with `ovnha join MEMBER`. If you have more members than you need, remove one with `ovnha leave all MEMBER`.",
   },
   sources: ["status"],
   sightings: 1,
@@ -163,22 +166,22 @@ export const noFaultTolerance: FindingDefinition<"no-fault-tolerance"> = {
   code: "no-fault-tolerance",
   area: "quorum",
   severity: "warning",
-  title: "the next failure stops the database",
-  explanation: "Exactly as many members are alive as a majority needs.",
+  title: "the cluster cannot tolerate another failure",
+  explanation: "Only just enough members are available for a quorum. If one more fails, writes stop.",
   remedy: {
     kind: "inspect",
-    text: "Stop no member. If one is down, run `ovnha recover`. Otherwise add one to the site file, and run `ovnha join MEMBER`.",
+    text: "Do not stop any member. If a member is down, run `ovnha recover`. If all members are running, add a new one to the site file and run `ovnha join MEMBER`.",
   },
   sources: ["status"],
   sightings: 1,
   isAboutSize: true,
   check: (context) =>
     checkSize(context, ({ quorum, expected }, evidence) => {
-      const { state, configured, live, needed, toleranceLeft } = quorum;
+      const { state, configured, live, toleranceLeft } = quorum;
       const works = state === "yes" || state === "presumed" || state === "at-risk";
       if (!works || toleranceLeft > 0 || (expected.members ?? 3) <= 1) return [];
       const isForGhosts = toleranceOf(live, configured - quorum.ghosts) > 0;
-      const text = `${printQuorum(quorum)}: ${live} - ${needed} = no failure more`;
+      const text = `${printQuorum(quorum)}; tolerates 0 failures`;
       return [
         {
           members: [],
@@ -191,7 +194,7 @@ export const noFaultTolerance: FindingDefinition<"no-fault-tolerance"> = {
 };
 
 const UNTIL_REMOVED =
-  "Stop no member and add none. The cluster tolerates a failure again when the id of the replaced server is removed.";
+  "Do not stop or add any member. The cluster will tolerate a failure again once the stale server ID is removed.";
 
 function hasNoQuorum({ state, configured }: Quorum): boolean {
   return state === "no" && configured > 0;

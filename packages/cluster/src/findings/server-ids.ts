@@ -1,4 +1,5 @@
 /** Ids of servers: replaced, misused or changed. */
+import { formatDuration } from "../input/quantities.ts";
 import { groupBy } from "./group.ts";
 import type { Line } from "../observe/log-lines.ts";
 import { isSameId, lineOf } from "../quorum/view.ts";
@@ -13,14 +14,14 @@ export const duplicateAddress: FindingDefinition<"duplicate-address"> = {
   code: "duplicate-address",
   area: "identity",
   severity: "warning",
-  title: "two server ids have the same address",
+  title: "two server IDs have the same address",
   explanation:
-    "The server lost its file and joined again with a new id, but its old id was never removed. The old id still counts for the quorum and can never vote.",
+    "A member lost its database file and rejoined under a new server ID, but its old ID was never removed. The stale ID still counts toward the quorum and can never vote.",
   remedy: {
     kind: "kick",
-    text: "Run `ovnha recover`: it removes the id that is silent.",
+    text: "Run `ovnha recover` to remove the stale server ID.",
     untilConfirmed:
-      "Remove no id by hand. Run `ovnha recover`: it removes an id only when its server is known to be gone.",
+      "Do not remove either server ID manually. Run `ovnha recover`, which removes an ID only after verifying that its server is gone.",
   },
   sources: ["status"],
   sightings: 1,
@@ -39,7 +40,7 @@ export const duplicateAddress: FindingDefinition<"duplicate-address"> = {
           const line = lineOf(voice, server);
           if (line === undefined) return `${server.short} not listed`;
           if (line.isSelf) return `${server.short} is this server`;
-          return `${server.short} ${line.lastMessageMs === undefined ? "no message yet" : `last message ${line.lastMessageMs} ms ago`}`;
+          return `${server.short} ${line.lastMessageMs === undefined ? "no message yet" : `last message ${formatDuration(line.lastMessageMs)} ago`}`;
         });
         return inStatus(voice.member, `${address}: ${ages.join(", ")}`);
       });
@@ -63,11 +64,12 @@ export const misroutedMessages: FindingDefinition<"misrouted-messages"> = {
   code: "misrouted-messages",
   area: "identity",
   severity: "critical",
-  title: "members send messages to an id that no longer exists at its address",
-  explanation: "Members disagree about which server has an address. A wrong file may have been put in place.",
+  title: "a server is receiving Raft messages meant for another server ID",
+  explanation:
+    "The other members expect a different server ID at this address. The server may have been started with the wrong database file.",
   remedy: {
     kind: "inspect",
-    text: "Put no other file in place by hand. Run `ovnha recover`: it compares the ids and the files of all members, and keeps the best file.",
+    text: "Do not replace any database file manually. Run `ovnha recover` to compare all members' server IDs and files, and keep the most recent usable file.",
   },
   sources: ["log"],
   sightings: 1,
@@ -96,11 +98,11 @@ export const foreignServerAtAddress: FindingDefinition<"foreign-server-at-addres
   code: "foreign-server-at-address",
   area: "identity",
   severity: "warning",
-  title: "another server answers at a member's address",
-  explanation: "Name resolution or the network leads the members to a server with another id or another cluster.",
+  title: "the wrong server is responding at a member's address",
+  explanation: "DNS or routing is sending Raft connections to a server with a different server ID or cluster ID.",
   remedy: {
     kind: "repair",
-    text: "A person must decide which server belongs at that address. Check the name resolution of the members. Then reset the connections; release 3.7 and later do that automatically.",
+    text: "Make sure that each member's name resolves to the right host. Then reset the Raft connections to the wrong server, which Open vSwitch 3.7 and later do automatically.",
   },
   sources: ["log"],
   sightings: 2,
@@ -125,11 +127,11 @@ export const identityChanged: FindingDefinition<"identity-changed"> = {
   code: "identity-changed",
   area: "identity",
   severity: "warning",
-  title: "a member has another server id than before",
-  explanation: "Its database file was replaced, or its folder was empty when it started.",
+  title: "a member's server ID has changed",
+  explanation: "The member's database file was replaced, or its data directory was empty when the server started.",
   remedy: {
     kind: "inspect",
-    text: "Run `ovnha recover`: it removes the old id from the cluster. Then find out what replaced the folder, or it will happen again.",
+    text: "Run `ovnha recover` to remove the old server ID from the cluster. Find out what wiped or replaced the data directory, or it will happen again.",
   },
   sources: ["history", "file"],
   sightings: 1,
@@ -137,7 +139,7 @@ export const identityChanged: FindingDefinition<"identity-changed"> = {
     view.members.flatMap(({ member, serverId }) => {
       const past = history?.idOfMember[member];
       if (serverId === undefined || past === undefined || past === serverId) return [];
-      return [{ members: [member], evidence: [inStatus(member, `server id ${serverId}, was ${past}`)] }];
+      return [{ members: [member], evidence: [inStatus(member, `server ID changed from ${past} to ${serverId}`)] }];
     }),
 };
 
@@ -145,12 +147,12 @@ export const mixedProtocols: FindingDefinition<"mixed-protocols"> = {
   code: "mixed-protocols",
   area: "identity",
   severity: "warning",
-  title: "members use different protocols in their addresses",
+  title: "the cluster has both tcp: and ssl: Raft addresses",
   explanation:
-    "Raft traffic to the tcp: members is not encrypted, and they can connect to the ssl: members only if they have certificates. This is expected during a move to TLS.",
+    "Raft traffic to the tcp: members is not encrypted, and they can connect to the ssl: members only if they have certificates. Usually a migration to TLS is unfinished.",
   remedy: {
     kind: "rejoin",
-    text: "A person must decide which protocol to use. Replace the other members one at a time, because the address of a member cannot be changed.",
+    text: 'Choose one protocol, and replace the members that use the other, one at a time. A Raft address cannot be changed in place. See "Move Raft to TLS" in the manual.',
   },
   sources: ["status"],
   sightings: 1,

@@ -1,4 +1,5 @@
 /** Why a server is silent, and which links between members are broken. */
+import { formatDuration } from "../input/quantities.ts";
 import {
   arrivalsOf,
   type ConfiguredServer,
@@ -74,18 +75,26 @@ function evidenceOf(view: DatabaseView, server: ConfiguredServer, reason: Silenc
     if (line === undefined || !isWitness) continue;
     // While there is a leader, followers send each other nothing, so only their links count.
     const isListener = view.leader === undefined || voice === view.leader;
-    const heard = line.lastMessageMs === undefined ? "no message yet" : `last message ${line.lastMessageMs} ms ago`;
+    const heard =
+      line.lastMessageMs === undefined ? "no message yet" : `last message ${formatDuration(line.lastMessageMs)} ago`;
     const age = isListener ? `${heard}, ` : "";
     const match =
-      line.matchIndex === undefined ? "" : `match_index ${line.matchIndex} of ${(voice.status?.log?.end ?? 0) - 1}, `;
+      line.matchIndex === undefined
+        ? ""
+        : `acknowledged entry ${line.matchIndex} of ${(voice.status?.log?.end ?? 0) - 1}, `;
     evidence.push(
-      inStatus(voice.member, `${server.short}: ${age}${match}link ${link}; election timer ${view.timerMs} ms`),
+      inStatus(
+        voice.member,
+        `server ${server.short}: ${age}${match}connection ${link}; election timer ${view.timerMs} ms`,
+      ),
     );
   }
   const { view: own } = server;
   if (own?.isUnreachable === true) evidence.push(unanswered(`${own.member}: ${own.failure ?? "no answer"}`));
   if (reason === "disconnected" && own !== undefined)
-    evidence.push(inStatus(own.member, `${own.status?.role}, leader ${own.status?.leader}, links ${printLinks(own)}`));
+    evidence.push(
+      inStatus(own.member, `${own.status?.role}, leader ${own.status?.leader}, connections ${printLinks(own)}`),
+    );
   return evidence;
 }
 
@@ -111,7 +120,9 @@ export function brokenLinks({ view, quorum }: Context, kind: BrokenLink): Subjec
       const found = broken === "down" && voter.liveness !== "live" ? "unexplained" : broken;
       if (found !== kind) return [];
       const members = kind === "unexplained" ? [nameOf(server)] : [voice.member, nameOf(server)];
-      return [{ members, servers: [server.key], evidence: [inStatus(voice.member, `links ${printLinks(voice)}`)] }];
+      return [
+        { members, servers: [server.key], evidence: [inStatus(voice.member, `connections ${printLinks(voice)}`)] },
+      ];
     });
   });
 }

@@ -7,12 +7,12 @@ export const slowDisk: FindingDefinition<"slow-disk"> = {
   code: "slow-disk",
   area: "storage",
   severity: "warning",
-  title: "the disk of a member is slow",
+  title: "a member's disk is slow",
   explanation:
-    "A member acknowledges entries and votes only after a sync. While a majority has fast disks, writes are not delayed and a longer election timer does not help.",
+    "The member must sync to disk before it acknowledges a write or votes. Writes are delayed as soon as the quorum depends on this member.",
   remedy: {
     kind: "repair",
-    text: "Do not restart the member. A person must decide whether to stop other work on its disk (`iostat -x 1` shows the load), or to move the database to a faster disk.",
+    text: "Do not restart the member. If `iostat -x 1` shows other load on its disk, reduce that load. Otherwise move the database to a faster disk.",
   },
   sources: ["log", "status", "history"],
   sightings: 2,
@@ -38,12 +38,12 @@ export const slowLink: FindingDefinition<"slow-link"> = {
   code: "slow-link",
   area: "members",
   severity: "warning",
-  title: "entries reach a member late",
+  title: "the network between the leader and a member is slow",
   explanation:
-    "Its clients read old data, and writes become slow if another member fails. The delay is visible only while clients write.",
+    "Raft log entries reach the member late. Its clients read stale data, and writes will slow down if another member fails. ovnha can measure the delay only while clients are writing.",
   remedy: {
     kind: "repair",
-    text: "A person must decide how to repair the network. Measure delay, loss and bandwidth between the leader and that member (`ping`, `ss -ti`). A restart does not help.",
+    text: "Check latency, packet loss and bandwidth between the leader and this member (`ping`, `ss -ti`). A restart does not help.",
   },
   sources: ["status", "history"],
   sightings: 2,
@@ -58,11 +58,12 @@ export const slowPoll: FindingDefinition<"slow-poll"> = {
   code: "slow-poll",
   area: "leader",
   severity: "warning",
-  title: "a server pauses for longer than its election timer",
-  explanation: "While it pauses, it sends no heartbeats and no votes. The others may elect a new leader each time.",
+  title: "a server is stalling for longer than the election timeout",
+  explanation:
+    "The server sends no heartbeats or votes while its main loop is stalled, so each stall can trigger an election.",
   remedy: {
     kind: "repair",
-    text: "A person must decide whether the server needs more processor time, more memory, or a smaller database.",
+    text: "If the server is short of CPU or memory, give it more. Otherwise reduce the size of the database.",
   },
   sources: ["log"],
   sightings: 1,

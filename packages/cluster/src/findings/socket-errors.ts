@@ -18,10 +18,13 @@ const LISTEN: Explanations = [
   [UNRESOLVED, CHECK_NAME],
   // A Raft listener reports EAGAIN until its name resolves.
   [/Resource temporarily unavailable/, CHECK_NAME],
-  [/Address (?:already )?in use/, "The port is already in use. `ss -ltnp` on that host shows by which process."],
+  [
+    /Address (?:already )?in use/,
+    "The port is already in use. Run `ss -ltnp` on the server's host to see which process has it.",
+  ],
   [
     /Cannot assign requested address|Address not available/,
-    "The IP address does not belong to that host. Compare it with the output of `ip address`.",
+    "The IP address does not belong to the server's host. Compare it with the output of `ip address`.",
   ],
   [
     /Permission denied|Operation not permitted/,

@@ -6,18 +6,18 @@ import { quote } from "./logs.ts";
 
 /** The pid is 0 or missing if the holder is in another container. */
 const LOCKED = /\|lockfile\|WARN\|.{1,1024}: cannot lock file(?: because it is already locked by pid ([1-9]\d{0,9}))?/;
-const KEEP_THE_LOCK = "Never delete the lock file: two servers would then write one database file.";
+const KEEP_THE_LOCK = "Never delete the lock file, or two servers could write to the same database file.";
 
 export const fileLocked: FindingDefinition<"file-locked"> = {
   code: "file-locked",
   area: "storage",
   severity: "warning",
-  title: "a server does not start, because another process holds its database file",
+  title: "a server cannot start because another process has locked its database file",
   explanation:
-    "Usually that is an earlier server that outlived its container or its service. It may still vote and serve clients, but nothing controls it.",
+    "Usually an earlier ovsdb-server has outlived its container or service. That process may still be voting and serving clients.",
   remedy: {
     kind: "repair",
-    text: `A person must decide whether to end that process; \`lslocks\` on the host shows it. Then start the server. ${KEEP_THE_LOCK}`,
+    text: `Run \`lslocks\` on the host to find the process. If it is a leftover ovsdb-server and the other members have a quorum without it, terminate it and start the server again. ${KEEP_THE_LOCK}`,
   },
   sources: ["log"],
   sightings: 1,
@@ -33,14 +33,14 @@ export const fileLocked: FindingDefinition<"file-locked"> = {
       if (!isSpare(context, member)) return [{ ...subject, remedy: LEAVE_IT }];
       const pid = LOCKED.exec(refusals.at(-1)?.text ?? "")?.[1];
       if (pid === undefined) return [subject];
-      const text = `If \`ps ${pid}\` there shows an earlier ovsdb-server, end it with \`kill ${pid}\`, and start the server again. ${KEEP_THE_LOCK}`;
+      const text = `If \`ps ${pid}\` on the member's host shows a leftover ovsdb-server, run \`kill ${pid}\` and start the server again. ${KEEP_THE_LOCK}`;
       return [{ ...subject, remedy: advice("repair", text) }];
     }),
 };
 
 const LEAVE_IT = advice(
   "repair",
-  `The quorum may depend on that process, so leave it running until all other members work. ${KEEP_THE_LOCK}`,
+  `The quorum may depend on the process that holds the lock, so leave it running until all other members are healthy. ${KEEP_THE_LOCK}`,
 );
 
 /** Whether a member can stop without taking the quorum with it. One that is already silent can. */
@@ -56,12 +56,12 @@ export const fileForbidden: FindingDefinition<"file-forbidden"> = {
   code: "file-forbidden",
   area: "storage",
   severity: "warning",
-  title: "a server does not start, because it may not open its database file",
+  title: "a server cannot start because it has no write access to its database file",
   explanation:
-    "The file or the hidden lock file beside it has another owner, for example after ovsdb-tool ran as root, or the file system is read-only.",
+    "The file system is read-only, or the database file or its hidden lock file has the wrong owner, for example after ovsdb-tool ran as root.",
   remedy: {
     kind: "repair",
-    text: "A person must decide which user runs the server. Give that user the folder, the file and its lock file, on a writable file system. Then start the server.",
+    text: "Make sure that the file system is writable, and that the server's user owns the data directory, the database file and its lock file. Then start the server.",
   },
   sources: ["log"],
   sightings: 1,
@@ -78,12 +78,12 @@ export const stalePidFile: FindingDefinition<"stale-pid-file"> = {
   code: "stale-pid-file",
   area: "storage",
   severity: "warning",
-  title: "the pid file of a stopped server names another process",
+  title: "a stopped server has a stale PID file",
   explanation:
-    "The server crashed, and its process id was given out again. ovn-ctl can take that process for the server; it then reports success and starts nothing.",
+    "The server crashed, and an unrelated process now has its PID. ovn-ctl can mistake that process for the server, and report success without starting anything.",
   remedy: {
     kind: "repair",
-    text: "Remove the pid file, and leave that process alone. Then `ovnha recover` starts the server.",
+    text: "Delete the PID file, but do not kill the process that now has the PID. Then run `ovnha recover` to start the server.",
   },
   sources: ["file"],
   sightings: 2,
@@ -93,8 +93,8 @@ export const stalePidFile: FindingDefinition<"stale-pid-file"> = {
       const disk = diskOf(seen);
       if (disk?.process !== "stopped" || disk.stalePid === undefined) return [];
       const { path, pid } = disk.stalePid;
-      const text = `Run \`rm ${path}\` there, and leave process ${pid} alone. Then \`ovnha recover\` starts the server.`;
-      const evidence = [inFile(member, `${path} names process ${pid}, which does not have the database open`)];
+      const text = `Run \`rm ${path}\` on the member's host, but do not kill process ${pid}. Then run \`ovnha recover\` to start the server.`;
+      const evidence = [inFile(member, `${path} points to process ${pid}, which does not have the database open`)];
       // Any other path would need quotes in a command.
       const isPlain = /^\/[\w./-]+$/.test(path);
       return [{ members: [member], evidence, ...(isPlain ? { remedy: advice("repair", text) } : {}) }];

@@ -2,7 +2,7 @@
 import { WRITE_ERROR } from "../quorum/quorum.ts";
 import { lineOf, nameOf } from "../quorum/view.ts";
 import type { FindingDefinition, Subject } from "./definition.ts";
-import { inServerRow, inStatus } from "./evidence.ts";
+import { inServerRow, inStatus, printEntries } from "./evidence.ts";
 import { groupBy } from "./group.ts";
 import { isWorkingMember, leaderMissesSince } from "./log-evidence.ts";
 import { quote } from "./logs.ts";
@@ -20,14 +20,14 @@ export const peerNotReplicating: FindingDefinition<"peer-not-replicating"> = {
   code: "peer-not-replicating",
   area: "storage",
   severity: "warning",
-  title: "a member is connected but acknowledges no entries",
+  title: "a member is connected but is not acknowledging writes",
   explanation:
-    "Its disk may be full or its writes may fail. Its file can have a gap, and then the server refuses it at the next start.",
+    "The member's disk may be full or failing. If entries are missing from its database file, the server will not be able to start again.",
   remedy: {
     kind: "rejoin",
-    text: "A person must decide how to free or repair its disk. Then run `ovnha recover`: it lets the server join again if its file has a gap.",
+    text: "Free up space on the member's disk, or repair the disk if it is failing. Then run `ovnha recover`, which rejoins the member if its database file is missing entries.",
     untilConfirmed:
-      "Do not restart it. A person must decide how to repair its disk or its network. Then run `ovnha recover`.",
+      "Do not restart the member. Check it for a full or failing disk and for network problems, and fix them. Then run `ovnha recover`.",
     manualAction: "always",
   },
   sources: ["status"],
@@ -50,7 +50,7 @@ export const peerNotReplicating: FindingDefinition<"peer-not-replicating"> = {
       if (!isSameLeader || line?.isSelf !== false || voter?.liveness === "silent") return [];
       // It lacked entries at the previous observation, and has acknowledged none of them since.
       if (matched === undefined || line.matchIndex !== matched || matched >= lastBefore) return [];
-      const text = `match_index ${matched} in two observations; the log ended with ${lastBefore}, then ${last}`;
+      const text = `${nameOf(server)} is stuck at entry ${matched}, while the leader is at entry ${last} (previous check: ${lastBefore})`;
       return [{ members: [nameOf(server)], servers: [server.key], evidence: [inStatus(leader.member, text)] }];
     });
     return [...silent, ...standing.filter(isUnexplained)];
@@ -63,12 +63,12 @@ export const writeErrors: FindingDefinition<"write-errors"> = {
   severity: "critical",
   title: "a member cannot write to its disk",
   explanation:
-    "The disk is full or fails. The server goes on with a gap in its file, and refuses the file at the next start.",
+    "The disk is full or failing. The server keeps running, but its database file is missing entries, so the server will not be able to start again.",
   remedy: {
     kind: "rejoin",
-    text: "A person must decide how to free or repair its disk. Do not restart it by hand. Then run `ovnha recover`: it lets the server join again.",
+    text: "Do not restart the server manually. Free up space on the member's disk, or repair the disk if it is failing. Then run `ovnha recover` to rejoin the member.",
     untilConfirmed:
-      "A person must decide how to free or repair its disk. Do not restart it by hand, because its file may have a gap. Then run `ovnha recover`: it checks the file.",
+      "Do not restart the server manually, because its database file may be missing entries. Free up space on the member's disk, or repair the disk if it is failing. Then run `ovnha recover` to check the file.",
     manualAction: "always",
   },
   sources: ["log"],
@@ -110,13 +110,13 @@ export const storageInconsistent: FindingDefinition<"storage-inconsistent"> = {
   code: "storage-inconsistent",
   area: "storage",
   severity: "critical",
-  title: "a member could not apply an entry",
-  explanation: "The contents of its database differ from those of the other members.",
+  title: "a member could not apply a Raft log entry",
+  explanation: "The member's copy of the database now differs from the other members' copies.",
   remedy: {
     kind: "rejoin",
-    text: "Run `ovnha recover`: it lets that member join again, or rebuilds the cluster if most members report this.",
+    text: "Run `ovnha recover` to rejoin the member, or to rebuild the cluster if most members are affected.",
     untilConfirmed:
-      "Do not restart it. Run `ovnha recover`: it lets that member join again, or rebuilds the cluster if most members report this.",
+      "Do not restart the member. Run `ovnha recover` to rejoin it, or to rebuild the cluster if most members are affected.",
   },
   sources: ["storage"],
   sightings: 1,
@@ -132,11 +132,11 @@ export const frozenEntries: FindingDefinition<"frozen-entries"> = {
   code: "frozen-entries",
   area: "storage",
   severity: "warning",
-  title: "a member does not apply committed entries",
-  explanation: "Its clients read old data. A large transaction may still be in progress.",
+  title: "a member is not applying committed writes",
+  explanation: "The member's clients are reading stale data. The server may still be processing a large transaction.",
   remedy: {
     kind: "inspect",
-    text: "Wait if a large transaction is in progress. Otherwise a person must decide whether its host needs more processor time or memory.",
+    text: "If a large transaction is in progress, wait for it to finish. Otherwise check whether the member's host is short of CPU or memory.",
   },
   sources: ["status", "history"],
   sightings: 2,
@@ -152,7 +152,7 @@ export const frozenEntries: FindingDefinition<"frozen-entries"> = {
       if (first === undefined || index === undefined || indexBefore === undefined) return [];
       // It lacked entries at the previous observation, and has applied none of them since.
       if (clusterId !== first.clusterId || past >= indexBefore || index <= indexBefore) return [];
-      const text = `has applied ${past} in two observations, the leader ${indexBefore}, then ${index}`;
+      const text = `stuck at entry ${past}, while the leader advanced from entry ${indexBefore} to ${index}`;
       return [{ members: [member], evidence: [inServerRow(member, text)] }];
     });
     const last = (view.leader?.status?.log?.end ?? 0) - 1;
@@ -162,7 +162,7 @@ export const frozenEntries: FindingDefinition<"frozen-entries"> = {
       const { log, unapplied = 0, uncommitted = 0 } = status ?? {};
       const applied = log === undefined ? undefined : log.end - 1 - unapplied;
       if (applied === undefined || applied !== before.members[member]?.applied || unapplied <= uncommitted) return [];
-      const text = `has applied ${applied} in two observations, ${unapplied} entries wait`;
+      const text = `stuck at entry ${applied}, with ${printEntries(unapplied)} waiting to be applied`;
       return [{ members: [member], evidence: [inStatus(member, text)] }];
     });
     return [...byRow, ...byStatus];
@@ -173,12 +173,12 @@ export const logGrowth: FindingDefinition<"log-growth"> = {
   code: "log-growth",
   area: "storage",
   severity: "warning",
-  title: "the log grows and is not compacted",
+  title: "a member's Raft log is not being compacted",
   explanation:
-    "The server normally compacts its file at twice the size. A long log needs disk space and makes a start slow.",
+    "The log has more than 100,000 entries, which uses disk space and slows startup. A server normally compacts its database file when the file has doubled in size.",
   remedy: {
     kind: "repair",
-    text: "A person must decide when to compact it (`ovs-appctl -t SOCKET ovsdb-server/compact`). Its disk needs space for a second copy.",
+    text: "Check that the disk has room for a second copy of the database file. Then compact it with `ovs-appctl -t SOCKET ovsdb-server/compact`.",
   },
   sources: ["status"],
   sightings: 1,
@@ -194,11 +194,11 @@ export const sendBacklog: FindingDefinition<"send-backlog"> = {
   code: "send-backlog",
   area: "storage",
   severity: "warning",
-  title: "messages to a slow member accumulate",
-  explanation: "The member takes longer than the election timer for its messages, so the leader keeps them in memory.",
+  title: "messages to a slow member are piling up",
+  explanation: "A member is not reading its messages fast enough, so the leader queues them in memory.",
   remedy: {
     kind: "repair",
-    text: "A person must decide how to make that host or its network faster. Releases before 2.15 do not limit the backlog.",
+    text: "Check the lagging member for an overloaded host or a slow network. Before Open vSwitch 2.15, the backlog can grow without limit.",
   },
   sources: ["log", "memory"],
   sightings: 1,
@@ -220,11 +220,11 @@ export const schemaDiffers: FindingDefinition<"schema-differs"> = {
   code: "schema-differs",
   area: "storage",
   severity: "warning",
-  title: "a server cannot read what another release wrote",
-  explanation: "The members run different releases, or the schema of the database is older than a program expects.",
+  title: "a server is logging schema or version mismatch errors",
+  explanation: "The members are running different versions, or the database schema is older than a client expects.",
   remedy: {
     kind: "repair",
-    text: "A person must decide on one release for all members. After the upgrade, convert the schema.",
+    text: "Upgrade all members to the same version. Then convert the database schema with `ovnha convert`.",
   },
   sources: ["log"],
   sightings: 1,
@@ -240,11 +240,11 @@ export const versionsDiffer: FindingDefinition<"versions-differ"> = {
   code: "versions-differ",
   area: "storage",
   severity: "info",
-  title: "members run different releases",
+  title: "members are running different Open vSwitch versions",
   explanation: "This is normal during an upgrade.",
   remedy: {
     kind: "inspect",
-    text: "A person must decide when to finish the upgrade. Until then, let no start script convert the schema, and restart the leader last, when all members have caught up.",
+    text: "Finish the upgrade on all members. Until then, do not let a start script convert the schema. Restart the leader last, after all members have caught up.",
   },
   sources: ["server"],
   sightings: 1,

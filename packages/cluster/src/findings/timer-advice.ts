@@ -15,7 +15,7 @@ export function timerCommand(database: string, ms: number): string {
 export function withLongerTimer({ view }: Context, delayMs: number, repair: string): Pick<Subject, "remedy"> {
   if (2 * delayMs <= view.timerMs || 2 * delayMs > TIMER_CEILING_MS) return {};
   const ms = Math.min(TIMER_CEILING_MS, Math.ceil((3 * delayMs) / 1_000) * 1_000);
-  const when = view.leader === undefined ? "As soon as a member leads" : "Until then";
+  const when = view.leader === undefined ? "As soon as there is a leader" : "In the meantime";
   return {
     remedy: advice("timer", `${repair} ${when}, raise the election timer: ${timerCommand(view.database, ms)}.`),
   };

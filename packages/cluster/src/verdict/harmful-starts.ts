@@ -15,7 +15,7 @@ export function withoutHarmfulStarts(findings: readonly Finding[]): Finding[] {
       }),
     );
     if (causes.length === 0) return finding;
-    const text = `Do not ${remedy.kind} a server by hand before this is resolved: ${[...new Set(causes)].join(", ")}. "ovnha recover" finds a safe order.`;
+    const text = `Do not ${remedy.kind} any server manually until you have resolved ${[...new Set(causes)].join(", ")}. Run \`ovnha recover\` to repair the members in a safe order.`;
     return { ...finding, remedy: { ...remedy, kind: "inspect", text } };
   });
 }

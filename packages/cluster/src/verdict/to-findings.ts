@@ -111,7 +111,7 @@ function remedyOf({ kind, text, untilConfirmed }: FindingDefinition["remedy"], i
 /** Instead of changing the number of members while some belong to another cluster, whose files may be the valid ones. */
 const SETTLE_FIRST: Remedy = {
   kind: "wait",
-  text: "Add no member and let no server join while there are two clusters; see cluster-id-mismatch.",
+  text: "Do not add or rejoin any member while there are two clusters. Resolve the cluster-id-mismatch finding first.",
   isDestructive: false,
   isIrreversible: false,
 };
