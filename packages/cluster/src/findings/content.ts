@@ -62,7 +62,7 @@ function replaced({ view: { members }, expected, known }: Context, isGone: boole
   const before: Evidence =
     expected.clusterId === undefined
       ? { source: "history", text: `the cluster ID was previously ${wanted}` }
-      : { source: "expected", text: `the expected cluster ID is ${wanted}` };
+      : { source: "expected", text: `cluster ID ${wanted}` };
   const evidence = [before, ...running.map(clusterIdOf), ...files];
   return [{ members: isGone ? [] : running.map(({ member }) => member), evidence }];
 }

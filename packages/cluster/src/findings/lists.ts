@@ -189,7 +189,7 @@ function compareExpected({ view, quorum, expected }: Context): { extra: Subject[
   const arrivals = arrivalsOf([authority]);
   const evidence = (text: string): Evidence[] => [
     inStatus(authority.member, text),
-    { source: "expected", text: expected.addresses?.join(", ") ?? `expected cluster size ${expected.members}` },
+    { source: "expected", text: expected.addresses?.join(", ") ?? `cluster size ${expected.members}` },
   ];
   const names = configured.map(nameOf).join(", ");
   if (expected.addresses !== undefined) {
